@@ -39,9 +39,9 @@ pub fn sort_actions(actions: &[ActionDependencies]) -> Vec<usize> {
 pub fn sort_by_dependencies<'a>(count: usize, after: impl Fn(usize) -> &'a [usize]) -> (Vec<usize>, Vec<usize>) {
     let mut waiting = vec![0_usize; count];
     let mut behind: Vec<Vec<usize>> = vec![Vec::new(); count];
-    for at in 0..count {
+    for (at, waiting) in waiting.iter_mut().enumerate() {
         for &before in after(at).iter().filter(|&&before| before < count) {
-            waiting[at] += 1;
+            *waiting += 1;
             behind[before].push(at);
         }
     }

@@ -140,14 +140,16 @@ mod tests {
         let (one, mut other) = tokio::io::duplex(64);
         let (outbox, mut queue) = mpsc::unbounded_channel();
         outbox.send("x".repeat(1000)).unwrap();
-        let limit = Duration::from_millis(200);
+        let limit = MIN_SILENCE;
         let mut received: Vec<u32> = Vec::new();
         let talk = async {
             let text: String = receive(&mut other, limit).await.unwrap();
             send(&mut other, &7_u32).await.unwrap();
-            // Heartbeats keep the connection open, and are not messages.
-            let silent = receive::<String>(&mut other, limit);
-            assert!(timeout(3 * limit, silent).await.is_err(), "there are heartbeats");
+            // Heartbeats keep the connection open for longer than the limit, and are not messages.
+            for _ in 0..4 {
+                assert_eq!(other.read_u32().await.unwrap(), 0);
+                other.write_u32(0).await.unwrap();
+            }
             text.len()
         };
         let (end, length) = tokio::join!(run(one, &mut queue, limit, |number| received.push(number)), talk);

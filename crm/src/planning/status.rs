@@ -121,7 +121,8 @@ fn failure_records<'h>(
     id: &'h ResourceId,
     history: &'h History,
 ) -> impl Iterator<Item = FailureRecord> + use<'h> {
-    let timeout = situation.cib.failure_timeout(id).filter(|_| !history.failures.is_empty());
+    // The timeout needs a search through all resources.
+    let timeout = history.failures.first().and_then(|_| situation.cib.failure_timeout(id));
     let extra = timeout.map_or(Duration::ZERO, |timeout| history.setbacks.extra_timeout(timeout));
     let applies = !extra.is_zero() && situation.cib.runs_well_elsewhere(id, node);
     let extra_ms = if applies { u64::try_from(extra.as_millis()).unwrap_or(u64::MAX) } else { 0 };

@@ -62,7 +62,9 @@ impl Operation {
     #[must_use]
     pub fn all_options(&self) -> OperationOptions {
         let mut options = self.options.clone();
-        self.meta.iter().for_each(|set| options.fill(&set.values));
+        let mut sets: Vec<_> = self.meta.iter().collect();
+        sets.sort_by_key(|set| set.score);
+        sets.iter().rev().for_each(|set| options.fill(&set.values));
         options
     }
 }

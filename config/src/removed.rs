@@ -6,7 +6,7 @@
 //! clone becomes a single resource. The new form is left out until the old one has stopped.
 
 use crate::cluster::Config;
-use crate::constraint::{Colocation, OrderConstraint, ResourceSet};
+use crate::constraint::{Colocation, OrderConstraint, OrderKind, ResourceSet};
 use crate::id::ResourceId;
 use crate::meta::MetaAttributes;
 use crate::operation::{Operation, OperationName};
@@ -88,8 +88,14 @@ impl Configuration {
 
     fn add_removed(&mut self, before: &Configuration, names: &BTreeSet<&str>) {
         self.resources.retain(|top| !top.primitives().iter().any(|part| names.contains(part.id.as_str())));
-        let (unmanaged, names): (BTreeSet<&str>, BTreeSet<&str>) =
-            names.iter().copied().partition(|name| before.is_unmanaged(name));
+        // An unmanaged resource keeps running, and so must those that it needs.
+        let mut unmanaged: BTreeSet<&str> = names.iter().copied().filter(|name| before.is_unmanaged(name)).collect();
+        let mut open: Vec<&str> = unmanaged.iter().copied().collect();
+        while let Some(name) = open.pop() {
+            let needed = before.needed_by(name).into_iter().filter_map(|needed| names.get(needed).copied());
+            open.extend(needed.filter(|needed| unmanaged.insert(needed)));
+        }
+        let names: BTreeSet<&str> = names.difference(&unmanaged).copied().collect();
         let mut merge = Merge { whole: self, before, names: &names, containers: BTreeMap::new() };
         for top in &before.resources {
             if let Some(part) = top.reduced_to(&names) {
@@ -103,6 +109,22 @@ impl Configuration {
             merge.rename_containers(&mut part);
             merge.whole.resources.push(part);
         }
+    }
+
+    /// Returns the primitives that must start before this one: earlier members of its group, and those of orders.
+    fn needed_by(&self, name: &str) -> Vec<&str> {
+        let chain = self.chain(name).unwrap_or_default();
+        let groups = chain.iter().filter(|it| matches!(it.kind, ResourceKind::Group(_)));
+        let groups = groups.map(|group| group.parts().into_iter().map(|member| member.id.as_str()).collect());
+        let orders = self.constraints.orders.iter().filter(|order| order.kind == OrderKind::Mandatory).map(|order| {
+            let pair = [&order.first, &order.then].into_iter();
+            pair.chain(order.sets.iter().flat_map(|set| &set.members)).map(String::as_str).collect::<Vec<_>>()
+        });
+        let earlier = groups.chain(orders).flat_map(|mut sequence: Vec<&str>| {
+            sequence.truncate(sequence.iter().position(|it| chain.iter().any(|own| own.id == *it)).unwrap_or(0));
+            sequence
+        });
+        earlier.filter_map(|it| self.resource(it)).flat_map(Resource::primitives).map(|it| it.id.as_str()).collect()
     }
 
     /// Returns `true` if a resource is unmanaged at all times.
@@ -196,7 +218,7 @@ impl Merge<'_> {
         // The new configuration may have another template of this name.
         resource.template = None;
         if outermost {
-            resource.meta.splice(0..0, weakest(&self.before.resource_defaults));
+            resource.meta.splice(0..0, AttributeSet::weakest(&self.before.resource_defaults));
         }
         let values = MetaAttributes {
             target_role: Some(Role::Stopped),
@@ -214,7 +236,7 @@ impl Merge<'_> {
                 }
             }
             for operation in &mut resource.operations {
-                operation.meta.splice(0..0, weakest(&self.before.operation_defaults));
+                operation.meta.splice(0..0, AttributeSet::weakest(&self.before.operation_defaults));
             }
         }
         resource.parts_mut().into_iter().for_each(|part| self.complete(part, false, managed));
@@ -333,11 +355,4 @@ impl Merge<'_> {
 
 fn unordered(id: &str, members: Vec<String>) -> ResourceSet {
     ResourceSet { id: id.to_owned(), members, sequential: false, ..ResourceSet::default() }
-}
-
-/// Returns defaults as sets that all other sets precede.
-fn weakest<T: Clone>(defaults: &[AttributeSet<T>]) -> Vec<AttributeSet<T>> {
-    let mut sets = defaults.to_vec();
-    sets.sort_by_key(|set| set.score);
-    sets.into_iter().map(|set| AttributeSet { score: Score::NEVER, ..set }).collect()
 }

@@ -24,6 +24,16 @@ impl<T> AttributeSet<T> {
     pub fn with_values<U>(&self, values: U) -> AttributeSet<U> {
         AttributeSet { id: self.id.clone(), score: self.score, rule: self.rule.clone(), values }
     }
+
+    /// Returns the sets with their precedence among each other, but below all other sets.
+    pub(crate) fn weakest(sets: &[AttributeSet<T>]) -> Vec<AttributeSet<T>>
+    where
+        T: Clone,
+    {
+        let mut sets = sets.to_vec();
+        sets.sort_by_key(|set| set.score);
+        sets.into_iter().map(|set| AttributeSet { score: Score::NEVER, ..set }).collect()
+    }
 }
 
 /// Name and value of an option, parameter or attribute.

@@ -3,10 +3,11 @@
 //! Templates are applied once, when a configuration is read. Afterwards every resource is complete, and the name of a
 //! template only stands for its resources in constraints.
 
-use super::{Configuration, Resource, ResourceKind};
+use super::{AttributeSet, Configuration, Resource, ResourceKind};
 use crate::operation::{Operation, OperationOptions};
 use crate::option::Options;
 use crate::role::Role;
+use crate::score::Score;
 
 impl Configuration {
     /// Adds the options of templates to the resources that use them. If both have an operation, the resource's gets the
@@ -50,13 +51,24 @@ fn inherit_operations(own: &mut Vec<Operation>, template: &[Operation], replaces
             let mut same = template.iter().filter(|it| is_same(operation, it));
             let exact = same.clone().find(|it| it.interval == operation.interval);
             if let Some(inherited) = exact.or_else(|| same.next()) {
-                // An operation of the resource is enabled, and keeps its role.
-                let options = OperationOptions { enabled: None, role: None, ..inherited.options.clone() };
-                operation.options.fill(&options);
-                operation.meta.splice(0..0, inherited.meta.iter().cloned());
-                operation.params.splice(0..0, inherited.params.iter().cloned());
+                complete_operation(operation, inherited);
             }
         }
     }
     own.extend(missing);
+}
+
+/// Adds the options that an operation of the resource does not set. It is enabled, and keeps its role.
+fn complete_operation(operation: &mut Operation, inherited: &Operation) {
+    let options = OperationOptions { enabled: None, role: None, ..inherited.options.clone() };
+    let mut sets = inherited.meta.clone();
+    if operation.meta.is_empty() {
+        operation.options.fill(&options);
+    } else {
+        // As plain options, they would take precedence over the operation's own sets.
+        sets.push(AttributeSet { id: inherited.id.clone(), score: Score::MANDATORY, rule: None, values: options });
+        sets = AttributeSet::weakest(&sets);
+    }
+    operation.meta.splice(0..0, sets);
+    operation.params.splice(0..0, inherited.params.iter().cloned());
 }

@@ -21,6 +21,7 @@ mod overview;
 mod picture;
 mod render;
 mod report;
+mod reserved;
 mod sandbox;
 mod tls;
 mod webhook;

@@ -629,6 +629,9 @@ pub struct PlannedAction {
     /// Resource that the action stops or demotes, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interrupts: Option<ResourceId>,
+    /// Node that the action fences, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fences: Option<NodeId>,
     /// Numbers, counted from 1, of the actions in the same list that must end before this one begins. `None` if
     /// unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]

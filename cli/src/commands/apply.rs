@@ -10,6 +10,7 @@ use crate::draft::{self, DraftBase};
 use crate::failure::Failure;
 use crate::installed::AgentCheck;
 use crate::render::text::wrap;
+use crate::reserved;
 use crm::cib::Generation;
 use crm::control::{ControlRequest, ControlResponse};
 use std::path::PathBuf;
@@ -95,7 +96,7 @@ pub(super) fn apply_file(
         expect_unchanged(&mut client, &expected, base, &file.shown)?;
     }
     if !how.force {
-        check_devices(&mut client, &text, context)?;
+        check_environment(&mut client, &text, context)?;
     }
     let ways = config::parse(&text).config.map(|config| outage::avoidance_hints(&outages, &config)).unwrap_or_default();
     if !how.force && !ways.is_empty() {
@@ -118,14 +119,20 @@ pub(super) fn apply_file(
     before.map_or(Ok(()), |before| wait_and_check(&mut client, context, &ExpectedResult::Well, &before))
 }
 
-/// Checks that fence devices that are new or changed in this file work. Another host could name any program as a new
-/// device, so the devices of other hosts are not checked here.
-pub(super) fn check_devices(client: &mut Client, text: &str, context: &Context<'_>) -> Result<(), Failure> {
+/// Checks that new service addresses are not reserved, and that new or changed fence devices work. Another host could
+/// name any program as a new device, so the files of other hosts are not checked here.
+pub(super) fn check_environment(client: &mut Client, text: &str, context: &Context<'_>) -> Result<(), Failure> {
     let Some(config) = config::parse(text).config.filter(|_| context.place.is_this_host()) else { return Ok(()) };
     let before = match client.request(&ControlRequest::Config, REPLY_TIMEOUT)? {
         ControlResponse::Config { text, .. } => config::parse(&text).config,
         other => return Err(Failure::unexpected(&other)),
     };
+    let conflicts = reserved::find_conflicts(&config, before.as_ref(), reserved::resolve);
+    if !conflicts.is_empty() {
+        let failure = Failure::refused("nothing was changed: a service address is reserved");
+        let failure = conflicts.into_iter().fold(failure, |failure, conflict| failure.because(conflict));
+        return Err(failure.hint("use an address that belongs to no host: the cluster moves it between the nodes"));
+    }
     let own = match client.request(&ControlRequest::Nodes, REPLY_TIMEOUT)? {
         ControlResponse::Nodes { node, .. } => node,
         other => return Err(Failure::unexpected(&other)),

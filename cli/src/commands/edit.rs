@@ -5,7 +5,7 @@
 //! was fetched. Otherwise, the change is repeated in the new one.
 
 use super::Context;
-use super::apply::check_devices;
+use super::apply::check_environment;
 use super::settle::{ExpectedResult, request_status_once_joined, wait_and_check};
 use crate::client::{CHANGE_TIMEOUT, Client, REPLY_TIMEOUT};
 use crate::cluster_file::{ClusterFile, replace_file};
@@ -235,7 +235,7 @@ impl EditRequest<'_> {
                 confirm_interruptions(others.iter().copied().filter(|action| !anyway.contains(action)).collect())?;
             }
             if !self.how.force {
-                check_devices(&mut client, &text, context)?;
+                check_environment(&mut client, &text, context)?;
             }
             let wish = if others.is_empty() { ExpectedResult::Well } else { ExpectedResult::Less };
             match client.request(&ControlRequest::Apply { text, base: Some(base) }, CHANGE_TIMEOUT)? {
@@ -254,7 +254,7 @@ impl EditRequest<'_> {
             .hint("to see other changes: paceline events; then try again"))
     }
 
-    /// Returns the actions that interrupt services that the command line does not name.
+    /// Returns the actions that fence a node, or interrupt services that the command line does not name.
     fn unnamed_interruptions<'p>(
         &self,
         actions: &'p [PlannedAction],
@@ -262,7 +262,8 @@ impl EditRequest<'_> {
     ) -> Vec<&'p PlannedAction> {
         let named = self.named_resources(configs);
         let is_other = |action: &&PlannedAction| {
-            action.interrupts.as_ref().is_some_and(|resource| !named.contains(resource.base_name()))
+            action.fences.is_some()
+                || action.interrupts.as_ref().is_some_and(|resource| !named.contains(resource.base_name()))
         };
         actions.iter().filter(is_other).collect()
     }

@@ -281,6 +281,7 @@ fn plans() {
         why: why.to_owned(),
         after,
         interrupts: None,
+        fences: None,
     };
     golden("plan-nothing.txt", &plan::format_plan(&[], &Preview::default(), &[], Paint(false)));
     let differences =

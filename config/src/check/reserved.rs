@@ -4,6 +4,8 @@
 use super::Check;
 use crate::address::Address;
 use crate::agent::{AgentRef, Service};
+use crate::cluster::Config;
+use crate::id::ResourceId;
 use crate::written::{Configuration, Resource};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -33,6 +35,47 @@ pub fn moved_address(agent: &AgentRef, params: &BTreeMap<String, String>) -> Opt
     let AgentRef::Ocf { kind, .. } = agent else { return None };
     let text = ADDRESS_PARAMETERS.iter().find_map(|name| params.get(*name))?;
     ADDRESS_AGENTS.contains(&kind.as_str()).then(|| canonical_host(text)?.parse().ok()).flatten()
+}
+
+/// Parameters of fence agents that contain the address of the device.
+const DEVICE_PARAMETERS: [&str; 2] = ["ip", "ipaddr"];
+
+impl Config {
+    /// Returns the addresses that resources move between nodes, each with the name of its resource. Ignores rules.
+    #[must_use]
+    pub fn service_addresses(&self) -> Vec<(IpAddr, &ResourceId)> {
+        let mut addresses = Vec::new();
+        for (name, agent) in self.resources.iter().filter(|(_, agent)| moves_address(agent)) {
+            if let AgentRef::Service(Service::Address(address)) = agent {
+                addresses.push((address.ip.to_canonical(), name));
+                continue;
+            }
+            let chain = self.written.chain(name.as_str()).unwrap_or_default();
+            let values = chain.into_iter().flat_map(|part| &part.params).flat_map(|set| &set.values);
+            let values = values.filter(|it| ADDRESS_PARAMETERS.contains(&it.name.as_str()));
+            addresses.extend(values.filter_map(|it| Some((canonical_host(it.value.as_ref()?)?.parse().ok()?, name))));
+        }
+        addresses
+    }
+
+    /// Returns the host names that stand for addresses of nodes, fence devices and the arbiter, each with its owner.
+    /// The checks of a file cannot resolve them.
+    #[must_use]
+    pub fn reserved_names(&self) -> BTreeMap<String, String> {
+        let nodes = self
+            .nodes
+            .values()
+            .flat_map(|node| node.addresses.iter().map(move |text| (text, format!("the node {}", node.name))));
+        let arbiter = self.quorum.arbiter.iter().map(|it| (&it.address, "the arbiter".to_owned()));
+        // Other parameters may be secrets, which must not reach a name server.
+        let devices = self.devices.values().flat_map(|device| {
+            let texts = DEVICE_PARAMETERS.iter().filter_map(|name| device.params.get(*name));
+            texts.map(move |text| (text, format!("the fence device {}", device.name)))
+        });
+        let hosts =
+            nodes.chain(arbiter).chain(devices).filter_map(|(text, owner)| Some((canonical_host(text)?, owner)));
+        hosts.filter(|(host, _)| host.parse::<IpAddr>().is_err()).collect()
+    }
 }
 
 impl Check<'_, '_, '_> {

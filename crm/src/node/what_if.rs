@@ -74,6 +74,7 @@ pub(super) fn plan_for(situation: &Situation<'_>, text: &str) -> ControlResponse
         what: format!("{name} runs nowhere"),
         why: format_reasons(&schedule, name),
         interrupts: None,
+        fences: None,
         after: None,
     });
     ControlResponse::Plan {
@@ -217,6 +218,7 @@ pub(super) fn ordered_actions(schedule: &Schedule) -> Vec<PlannedAction> {
         why: action.cause.to_string(),
         after,
         interrupts: interrupted_resource(&action.kind),
+        fences: if let ActionKind::Fence { node, .. } = &action.kind { Some(node.clone()) } else { None },
     });
     planned.collect()
 }

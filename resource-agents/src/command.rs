@@ -56,6 +56,7 @@ pub fn invocation(commands: &CommandLines, operation: &Operation) -> Result<Invo
         lasting: match operation.name {
             OperationName::Start => LeftoverPolicy::Kept(operation.resource.clone()),
             OperationName::Stop => LeftoverPolicy::Ended(operation.resource.clone(), STOPPED),
+            _ if operation.interval.is_none() => LeftoverPolicy::Checked(operation.resource.clone(), NOT_RUNNING),
             _ => LeftoverPolicy::Free,
         },
     })

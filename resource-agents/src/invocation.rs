@@ -47,6 +47,9 @@ pub enum LeftoverPolicy {
     /// If the invocation exits with one of these codes, the service has stopped: the remaining processes of this
     /// resource are ended.
     Ended(ResourceId, ExitCodes),
+    /// If the invocation exits with one of these codes, it reports that the service does not run. While processes of
+    /// this resource remain, that counts as an error, so that a stop ends them before the next start.
+    Checked(ResourceId, ExitCodes),
 }
 
 /// Ranges of exit codes.

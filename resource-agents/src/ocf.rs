@@ -86,6 +86,10 @@ fn leftover_policy(operation: &Operation) -> LeftoverPolicy {
         | OperationName::Demote
         | OperationName::Reload => LeftoverPolicy::Kept(operation.resource.clone()),
         OperationName::Stop => LeftoverPolicy::Ended(operation.resource.clone(), STOPPED),
+        // A stop follows a failed recurring monitor anyway.
+        OperationName::Monitor if operation.interval.is_none() => {
+            LeftoverPolicy::Checked(operation.resource.clone(), NOT_RUNNING)
+        }
         OperationName::Monitor | OperationName::Notify | OperationName::MigrateTo => LeftoverPolicy::Free,
     }
 }

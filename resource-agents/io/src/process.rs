@@ -10,9 +10,10 @@ use crate::scan::is_program;
 use crate::secret::Secrets;
 use crate::service::cgroup::ServiceGroup;
 use crate::tail::OutputTail;
+use config::ResourceId;
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
-use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy, StartError};
+use resource_agents::{Exit, ExitCodes, Invocation, InvocationResult, LeftoverPolicy, Outcome, StartError};
 use std::collections::BTreeMap;
 use std::fmt;
 use std::future::Future;
@@ -204,9 +205,12 @@ async fn run_recorded(
         invocation.env.insert(name.to_owned(), mark.to_owned());
         marked(mark);
     }
-    let group = options.notes.as_ref().and_then(|notes| leftover_group(notes, &invocation.lasting));
-    // Without this check, the shell would hide why a program cannot be started.
-    if let (LeftoverPolicy::Kept(_), Some(group), true) = (&invocation.lasting, &group, is_program(&invocation.program))
+    let (lasting, timeout) = (invocation.lasting.clone(), invocation.timeout);
+    let mark = |resource| options.notes.as_ref().map(|notes| group_mark(notes, resource));
+    // Without the last check, the shell would hide why a program cannot be started.
+    if let LeftoverPolicy::Kept(resource) = &lasting
+        && let Some(group) = mark(resource).map(ServiceGroup::named)
+        && is_program(&invocation.program)
     {
         let program = invocation.program.display().to_string();
         let args = group.shell_args().into_iter().chain([program]).chain(std::mem::take(&mut invocation.args));
@@ -214,27 +218,36 @@ async fn run_recorded(
         invocation.program = PathBuf::from("/bin/sh");
         invocation.env.extend([group.environment()].map(|(name, value)| (name.to_owned(), value.to_owned())));
     }
-    let stopped = if let LeftoverPolicy::Ended(_, codes) = invocation.lasting { codes } else { &[] };
-    let timeout = invocation.timeout;
     let mut finished = run_with_secrets(invocation, &options.env, ended).await;
-    let is_over = matches!(finished.exit, Exit::Code(code) if stopped.iter().any(|codes| codes.contains(&code)));
-    if let Some(left) = group.filter(|_| is_over) {
-        let patience = timeout.saturating_sub(finished.elapsed) / 2;
-        if let Err(processes) = left.end_all(patience).await {
-            let why = format!("cannot kill its remaining processes ({processes}); they may hang in the kernel");
-            finished.exit = Exit::Refused(why);
+    let is_over =
+        |codes: ExitCodes| matches!(finished.exit, Exit::Code(code) if codes.iter().any(|it| it.contains(&code)));
+    match &lasting {
+        LeftoverPolicy::Ended(resource, codes) if is_over(codes) => {
+            let patience = timeout.saturating_sub(finished.elapsed) / 2;
+            if let Some(left) = mark(resource).map(ServiceGroup::named)
+                && let Err(processes) = left.end_all(patience).await
+            {
+                let why = format!("cannot kill its remaining processes ({processes}); they may hang in the kernel");
+                finished.exit = Exit::Refused(why);
+            }
         }
+        LeftoverPolicy::Checked(resource, codes) if is_over(codes) => {
+            if let Some(pid) = mark(resource).and_then(|mark| ServiceGroup::first_pid(&mark)) {
+                let why = format!("the agent does not find the service, but process {pid} of its start still runs");
+                finished.exit = Exit::Told(Outcome::Error, why);
+            }
+        }
+        _ => {}
     }
     drop(note);
     finished
 }
 
-/// Returns the group of processes that invocations of a resource leave running. Its name contains the directory of the
+/// Returns the mark of the processes that invocations of a resource leave running. It contains the directory of the
 /// records, because other daemons on this host, as in a sandbox, may have a resource with the same name.
-fn leftover_group(notes: &InvocationRecords, lasting: &LeftoverPolicy) -> Option<ServiceGroup> {
-    let (LeftoverPolicy::Kept(resource) | LeftoverPolicy::Ended(resource, _)) = lasting else { return None };
+fn group_mark(notes: &InvocationRecords, resource: &ResourceId) -> String {
     let place = notes.directory().display().to_string();
-    Some(ServiceGroup::named(format!("{}-{resource}", place.trim_matches('/').replace('/', "-"))))
+    format!("{}-{resource}", place.trim_matches('/').replace('/', "-"))
 }
 
 /// Runs an invocation after replacing its references to secrets.

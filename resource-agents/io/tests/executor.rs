@@ -207,6 +207,11 @@ async fn what_an_agent_has_started_is_over_when_it_reports_a_stop() {
         let is_alive = || Path::new("/proc").join(server.trim()).join("exe").read_link().is_ok();
         assert!(is_alive());
         fs::remove_file(&pid).unwrap();
+        // Without the right to create control groups, a probe believes the agent.
+        let groups = fs::read_to_string(Path::new("/proc").join(server.trim()).join("cgroup")).unwrap();
+        node.perform(order + 10, &operation(OperationName::Monitor));
+        let expected = if groups.contains("/paceline-") { Outcome::Error } else { Outcome::NotRunning };
+        assert_eq!(node.report().await.outcome, expected, "a stop must follow before the next start");
         node.perform(order + 1, &operation(OperationName::Stop));
         let report = node.report().await;
         assert_eq!(report.outcome, Outcome::Ok, "{report:?}");

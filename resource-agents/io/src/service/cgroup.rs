@@ -40,8 +40,7 @@ impl ServiceGroup {
 
     /// Returns the group with this name, which may already exist.
     pub(crate) fn named(mark: String) -> ServiceGroup {
-        let directory = own_directory().map(|own| own.join(format!("paceline-{mark}")));
-        let directory = directory.filter(|directory| match fs::create_dir(directory) {
+        let directory = group_directory(&mark).filter(|directory| match fs::create_dir(directory) {
             Ok(()) => true,
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => true,
             Err(error) => {
@@ -50,6 +49,12 @@ impl ServiceGroup {
             }
         });
         ServiceGroup { mark, directory }
+    }
+
+    /// Returns a process in the control group with this name. Does not search all processes if there is no such group,
+    /// because every probe calls this.
+    pub(crate) fn first_pid(mark: &str) -> Option<i32> {
+        group_pids(&group_directory(mark)?).into_iter().find(|pid| ProcessIdentity::find(*pid).is_some())
     }
 
     /// Returns arguments with which `/bin/sh` joins the group and executes the program that follows them. The program
@@ -130,6 +135,10 @@ fn group_pids(directory: &Path) -> BTreeSet<i32> {
     let text = fs::read_to_string(directory.join("cgroup.procs")).unwrap_or_default();
     let own = text.lines().filter_map(|line| line.parse().ok());
     own.chain(child_groups(directory).iter().flat_map(|inner| group_pids(inner))).collect()
+}
+
+fn group_directory(mark: &str) -> Option<PathBuf> {
+    Some(own_directory()?.join(format!("paceline-{mark}")))
 }
 
 /// Returns the directory of the daemon's own control group; `None` without cgroups version 2.

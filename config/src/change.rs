@@ -56,8 +56,11 @@ pub fn describe_rename(old: &str, new: &str) -> String {
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Definition(SubjectKind, BTreeMap<String, String>);
 
-/// Returns the definitions of all resources, groups and clones, by name.
-pub(crate) fn definitions(config: &Config) -> BTreeMap<String, Definition> {
+/// Definitions by name.
+pub(crate) type Definitions = BTreeMap<String, Definition>;
+
+/// Returns the definitions of all resources, groups and clones.
+pub(crate) fn definitions(config: &Config) -> Definitions {
     let is_resource = |kind| (SubjectKind::Resource..=SubjectKind::Bundle).contains(&kind);
     let facts = collect_facts(config).0.into_iter().filter(|((kind, _), _)| is_resource(*kind));
     let name = |subject: &str| subject.split_once(' ').map_or("", |(_, name)| name).to_owned();

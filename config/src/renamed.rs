@@ -1,25 +1,30 @@
 //! Resources that have another name in a new cluster file. Their services can continue under the new name.
 
-use crate::change::{Definition, definitions};
+use crate::agent::AgentRef;
+use crate::change::{Definition, Definitions, definitions};
 use crate::cluster::Config;
 use crate::constraint::{Constraints, LocationSubject, ResourceSet};
 use crate::id::ResourceId;
 use crate::written::{AttributeSet, Configuration, Resource, ResourceKind};
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// New names of resources, groups and clones, by their old names.
 pub type Renames = BTreeMap<ResourceId, ResourceId>;
 
 impl Config {
-    /// Returns the resources, groups and clones that `next` contains with the same definition under a new name. If
-    /// several missing or new names have that definition, none of them counts as renamed.
+    /// Returns the resources, groups and clones that `next` contains under a new name: with the same agent and
+    /// parameters, or the same members. If several missing or new names have these, their other settings must tell them
+    /// apart. Otherwise, none of them counts as renamed.
     #[must_use]
     pub fn renamed_in(&self, next: &Config) -> Renames {
         let (mut before, mut renames) = (Cow::Borrowed(self), Renames::new());
         loop {
             // Groups and clones have the same definition only once the new names of their resources are known.
-            let found = before.renamed_parts(next);
+            let mut found = before.renamed_parts(next, definitions);
+            if found.is_empty() {
+                found = before.renamed_parts(next, service_definitions);
+            }
             if found.is_empty() {
                 return renames;
             }
@@ -28,37 +33,33 @@ impl Config {
         }
     }
 
-    fn renamed_parts(&self, next: &Config) -> Renames {
-        let names = |config: &Config| -> BTreeSet<String> {
-            let parts = config.written.resources.iter().flat_map(Resource::with_contents);
-            parts.map(|part| part.id.clone()).collect()
-        };
-        let (old, new) = (names(self), names(next));
-        if old.is_subset(&new) || new.is_subset(&old) {
+    fn renamed_parts(&self, next: &Config, define: fn(&Config) -> Definitions) -> Renames {
+        let (old, new) = (self.services(), next.services());
+        // An old name may belong to another service now.
+        let is_gone = |name: &str| new.get(name) != old.get(name);
+        let is_new = |name: &str| !old.contains_key(name);
+        if !old.keys().any(|name| is_gone(name)) || !new.keys().any(|name| is_new(name)) {
             return Renames::new();
         }
-        let (gone, added) = (self.unique_definitions(&new), next.unique_definitions(&old));
-        let same = gone.into_iter().filter_map(|(definition, old)| {
-            let (old, new) = (old?, added.get(&definition)?.clone()?);
-            let service = |config: &Config, name: &str| {
-                let params = config.written.resource(name).into_iter().flat_map(|resource| &resource.params);
-                // The identifier of a set contains the name.
-                let params = params.map(|set| AttributeSet { id: String::new(), ..set.clone() });
-                (config.resources.get(name).cloned(), params.collect::<Vec<_>>(), config.written.form(name))
-            };
-            let is_same = service(self, &old) == service(next, &new);
-            Some((ResourceId::new(&old).ok()?, ResourceId::new(&new).ok()?)).filter(|_| is_same)
+        let (gone, added) = (unique_definitions(define(self), is_gone), unique_definitions(define(next), is_new));
+        let same = gone.into_iter().filter_map(|(definition, from)| {
+            let (from, to) = (from?, added.get(&definition)?.clone()?);
+            let is_same =
+                old.get(from.as_str()) == new.get(to.as_str()) && self.written.form(&from) == next.written.form(&to);
+            Some((ResourceId::new(&from).ok()?, ResourceId::new(&to).ok()?)).filter(|_| is_same)
         });
         same.collect()
     }
 
-    /// Returns the resources that are not in `others` by their definition; `None` if several have the same.
-    fn unique_definitions(&self, others: &BTreeSet<String>) -> BTreeMap<Definition, Option<String>> {
-        let mut unique = BTreeMap::new();
-        for (name, definition) in definitions(self).into_iter().filter(|(name, _)| !others.contains(name)) {
-            unique.entry(definition).and_modify(|known| *known = None).or_insert(Some(name));
-        }
-        unique
+    /// Returns the agent and the own parameters of each resource. Groups and clones have no agent.
+    fn services(&self) -> BTreeMap<&str, Option<(&AgentRef, Vec<AttributeSet>)>> {
+        let service = |resource: &Resource| {
+            // The identifier of a set contains the name.
+            let params = resource.params.iter().map(|set| AttributeSet { id: String::new(), ..set.clone() });
+            Some((self.resources.get(resource.id.as_str())?, params.collect()))
+        };
+        let all = self.written.resources.iter().flat_map(Resource::with_contents);
+        all.map(|resource| (resource.id.as_str(), service(resource))).collect()
     }
 
     /// Returns this configuration with other names of resources, in constraints and tags too.
@@ -81,6 +82,26 @@ impl Config {
         }
         config
     }
+}
+
+/// Returns the selected resources by their definition; `None` if several have the same.
+fn unique_definitions(all: Definitions, is_selected: impl Fn(&str) -> bool) -> BTreeMap<Definition, Option<String>> {
+    let mut unique = BTreeMap::new();
+    for (name, definition) in all.into_iter().filter(|(name, _)| is_selected(name)) {
+        unique.entry(definition).and_modify(|known| *known = None).or_insert(Some(name));
+    }
+    unique
+}
+
+/// Returns the definitions without the settings that can change while a service runs.
+fn service_definitions(config: &Config) -> Definitions {
+    fn reduce(resource: &mut Resource) {
+        (resource.template, resource.meta, resource.utilization, resource.operations) = Default::default();
+        resource.parts_mut().into_iter().for_each(reduce);
+    }
+    let mut config = config.clone();
+    config.written.resources.iter_mut().for_each(reduce);
+    definitions(&config)
 }
 
 impl Configuration {
@@ -165,10 +186,32 @@ mod tests {
     }
 
     #[test]
-    fn a_changed_or_ambiguous_definition_is_not_recognised() {
+    fn a_new_name_is_recognised_together_with_other_settings() {
+        let text = rename(FILE, "db", "pg").replace("pgsql\"\n", "pgsql\"\nmonitor = \"1m\"\nstickiness = 5\n");
+        assert_eq!(renamed(FILE, &text), ["db -> pg"]);
+        let text = rename(&text, "data", "storage").replace("members =", "priority = 3\nmembers =");
+        assert_eq!(renamed(FILE, &text), ["data -> storage", "db -> pg"]);
+    }
+
+    #[test]
+    fn old_names_can_pass_to_other_services() {
+        let disks = |disks: &[(&str, u32)]| {
+            let table = |(name, device): &(&str, u32)| {
+                format!("[resources.{name}]\nagent = \"ocf:heartbeat:Filesystem\"\nparams.device = {device}\n")
+            };
+            FILE.to_owned() + &disks.iter().map(table).collect::<String>()
+        };
+        let before = disks(&[("a", 1), ("b", 2)]);
+        assert_eq!(renamed(&before, &disks(&[("a", 3), ("b", 2), ("old", 1)])), ["a -> old"]);
+        assert_eq!(renamed(&before, &disks(&[("b", 1), ("c", 2)])), ["a -> b", "b -> c"]);
+        assert!(renamed(&before, &disks(&[("a", 1), ("b", 2), ("copy", 1)])).is_empty());
+        assert!(renamed(&before, &disks(&[("a", 2), ("b", 1)])).is_empty(), "the parameters change");
+    }
+
+    #[test]
+    fn another_or_an_ambiguous_service_is_not_recognised() {
         let text = rename(FILE, "db", "pg");
         assert!(renamed(FILE, &text.replace("pgsql\"\n", "pgsql\"\nparams = { pgport = 1 }\n")).is_empty());
-        assert!(renamed(FILE, &text.replace("pgsql\"\n", "pgsql\"\nmonitor = \"1m\"\n")).is_empty());
         let twice = |one: &str, other: &str| {
             format!("{FILE}[resources.{one}]\nagent = \"address\"\n[resources.{other}]\nagent = \"address\"\n")
                 .replace("address\"\n", "ocf:heartbeat:Dummy\"\n")

@@ -41,7 +41,7 @@ pub use scheduler_request::{SchedulerRequest, SchedulerResult};
 pub(crate) use what_if::format_reasons;
 
 use crate::cib::{
-    Applied, ArbiterReply, ChangeNews, ChangeOrigin, Cib, CibChange, Generation, MemberChange, NodeStatus,
+    Applied, ArbiterReply, ChangeNews, ChangeOrigin, Cib, CibChange, Generation, MemberChange, NodeStatus, ServiceNames,
 };
 use crate::controller::{Controller, ControllerOutput};
 use crate::event::EventKind;
@@ -119,8 +119,8 @@ pub struct Node {
     local_addresses: BTreeSet<IpAddr>,
     /// Addresses of this node that its host does not have.
     missing_addresses: Vec<String>,
-    /// Resources for which this node may run monitors.
-    monitored: Arc<Config>,
+    /// Resources for which this node may run monitors, and the names of their services.
+    monitored: (Arc<Config>, ServiceNames),
     /// Last settings sent to the ring: cluster file, revoked certificates and protocol version.
     told_ring: (Arc<Config>, BTreeMap<String, NodeId>, u8),
     /// Set while the ring has reserved what it needs for another cluster file.
@@ -190,7 +190,7 @@ impl Node {
         let alerts = Alerts::new(options.fencer.agent_directories.clone());
         let told_ring = (Arc::clone(&cib.config), cib.durable.revoked.clone(), cib.durable.protocol);
         Ok(Node {
-            monitored: Arc::clone(&cib.whole),
+            monitored: (Arc::clone(&cib.whole), cib.durable.service_names.clone()),
             controller: Controller::new(options.me.clone(), options.incarnation, options.release, cib),
             executor: Executor::new(options.executor),
             fencer: Fencer::new(options.fencer, options.seed),
@@ -724,14 +724,15 @@ impl Node {
         }
     }
 
-    /// Ends the monitors of removed resources that were not stopped by the cluster. Otherwise a monitor would report a
-    /// service that an operator starts later, and the cluster would stop it.
+    /// Ends the monitors of removed resources and old names that the cluster did not stop. Otherwise a monitor would report
+    /// a service that an operator starts later, and the cluster would stop it.
     fn end_removed_monitors(&mut self, now: Moment) {
         let cib = self.controller.cib();
-        if Arc::ptr_eq(&self.monitored, &cib.whole) || !self.is_synced() {
+        let (config, names) = &self.monitored;
+        if Arc::ptr_eq(config, &cib.whole) && *names == cib.durable.service_names || !self.is_synced() {
             return;
         }
-        self.monitored = Arc::clone(&cib.whole);
+        self.monitored = (Arc::clone(&cib.whole), cib.durable.service_names.clone());
         let is_removed = |service: &ResourceId| {
             let resource = cib.named_by_service(service);
             !cib.whole.resources.contains_key(resource.base_name()) && cib.history(&self.me, &resource).is_none()

@@ -18,6 +18,7 @@ mod pause;
 mod removed;
 mod restart;
 mod status;
+mod takeover;
 
 pub(crate) use call::build_single_call;
 pub(crate) use configuration::settings_at;

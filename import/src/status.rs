@@ -167,6 +167,8 @@ fn read_operation(element: &Element) -> Option<OperationHistory> {
     it.transition = transition.zip(parts.next().map(str::to_owned));
     // Without a digest, the parameters of the call are unknown and count as changed.
     it.digest.get_or_insert_default();
+    // Pacemaker does not compare the parameters of a demotion, so they need not be those of the running service.
+    it.digest.take_if(|_| it.name == config::OperationName::Demote);
     Some(it)
 }
 

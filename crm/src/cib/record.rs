@@ -2,11 +2,12 @@
 
 use super::{
     Activity, ChangeNews, Cib, Definition, FailureCount, FailureSeries, History, NodeState, OperationKey,
-    OperationRecord, PendingOrder, RecordSlot, RefusedChange, is_manual_order,
+    OperationRecord, PendingOrder, RefusedChange, is_manual_order,
 };
 use config::{NodeId, OperationName, ResourceId};
 use membership::Incarnation;
 use resource_agents::{ActionReport, Operation, OrderId, Outcome};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// Returns `true` if this result is a failure that counts. For a probe (a single monitor), "not running" and "not
@@ -77,7 +78,7 @@ impl Cib {
         // A resource that a probe finds running is adopted: it is stopped with the definition of the probe.
         let probe = *name == OperationName::Monitor && operation.interval.is_none();
         let redefines = name.brings_up() || *name == OperationName::Reload;
-        if redefines || (probe && history.started.is_none()) {
+        if redefines || (probe && (history.started.is_none() || history.runs_since == 0)) {
             history.started = Some(Definition::of(operation));
         }
         let key = OperationKey { name: *name, interval: operation.interval };
@@ -292,6 +293,8 @@ impl Cib {
             None => None,
         };
         let mut cleaned = self.clear_fenced_for(wanted.as_deref(), node);
+        let unmanaged =
+            BTreeSet::from_iter(self.unmanaged_services(|history| history.activity() != Activity::Inactive));
         for (name, status) in &mut self.status.nodes {
             if node.is_some_and(|node| node != name) {
                 continue;
@@ -300,6 +303,13 @@ impl Cib {
                 let meant = |wanted: &Vec<ResourceId>| wanted.iter().any(|name| name.as_str() == resource.base_name());
                 if wanted.as_ref().is_none_or(meant) {
                     cleaned |= history.clear_results(resource);
+                    // An operator may have restarted it by hand, so the probe adopts it as the cluster file defines it.
+                    // Only the daemon can start a changed program or container.
+                    let agent = self.whole.resources.get(resource.base_name());
+                    history.started.take_if(|started| {
+                        let is_adopted = !started.agent.is_inline() || agent == Some(&started.agent);
+                        is_adopted && unmanaged.contains(&(name.clone(), resource.clone()))
+                    });
                 }
             }
         }
@@ -338,8 +348,8 @@ impl History {
         }
         // A reload changes only the parameters of the running service.
         if key.name == OperationName::Reload && !record.is_failure() {
-            let last = self.records.iter_mut().find(|old| old.slot() == RecordSlot::Single);
-            last.into_iter().for_each(|last| last.fingerprint.clone_from(&record.fingerprint));
+            let once = self.records.iter_mut().filter(|old| old.report.interval.is_none());
+            once.for_each(|old| old.fingerprint.clone_from(&record.fingerprint));
             return;
         }
         if record.is_failure() {

@@ -3,7 +3,7 @@
 //! In the meantime, people may have started and stopped services by hand. So a service that was stopped is probed
 //! before it may start anywhere, and one that ran may be found stopped without counting as failed.
 
-use super::{Activity, Cib, CibChange};
+use super::{Activity, Cib, CibChange, History};
 use config::{NodeId, ResourceId};
 
 impl Cib {
@@ -12,9 +12,14 @@ impl Cib {
         if !matches!(change, CibChange::Configure { .. } | CibChange::Override(_)) {
             return Vec::new();
         }
-        let all = self.status.nodes.iter().flat_map(|(node, status)| status.resources.keys().map(move |id| (node, id)));
-        let unmanaged = all.filter(|(node, id)| self.is_unmanaged(node, id));
-        unmanaged.map(|(node, id)| (node.clone(), id.clone())).collect()
+        self.unmanaged_services(|_| true)
+    }
+
+    /// Returns the services that are not managed, of those with the selected histories.
+    pub(super) fn unmanaged_services(&self, is_selected: fn(&History) -> bool) -> Vec<(NodeId, ResourceId)> {
+        let all = self.status.nodes.iter().flat_map(|(node, status)| status.resources.iter().map(move |it| (node, it)));
+        let unmanaged = all.filter(|(node, (id, history))| is_selected(history) && self.is_unmanaged(node, id));
+        unmanaged.map(|(node, (id, _))| (node.clone(), id.clone())).collect()
     }
 
     /// Handles the end of the unmanaged period of those services that are managed now.

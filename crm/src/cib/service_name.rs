@@ -169,7 +169,11 @@ impl Cib {
     pub(crate) fn renamed_by(&self, next: &Config) -> Renames {
         let mut renames = self.config.renamed_in(next);
         let known = || self.status.nodes.values().flat_map(|node| node.resources.keys());
-        renames.retain(|_, new| !self.is_stopping(new) && known().all(|id| id.base_name() != new.as_str()));
+        let is_used = |name: &ResourceId| self.is_stopping(name) || known().any(|id| id.base_name() == name.as_str());
+        // A name that is in use becomes free if its resource is renamed too.
+        while let Some((old, _)) = renames.iter().find(|(_, new)| !renames.contains_key(*new) && is_used(new)) {
+            renames.remove(&old.clone());
+        }
         renames
     }
 
@@ -200,8 +204,15 @@ impl Cib {
     pub(super) fn forget_service_names(&mut self) -> bool {
         let names = &self.durable.service_names.0;
         let known = || self.status.nodes.values().flat_map(|node| node.resources.keys());
+        // The stop of a service that has died ends its monitors, and removes what it has left behind.
+        let is_monitored = |resource: &ResourceId| {
+            let histories = self.status.nodes.values().flat_map(|node| &node.resources);
+            let mut records =
+                histories.filter(|(id, _)| id.base_name() == resource.as_str()).flat_map(|(_, it)| &it.records);
+            records.any(|record| record.report.interval.is_some())
+        };
         let is_over = |resource: &ResourceId| match self.whole.resources.contains_key(resource) {
-            true => !self.may_run(resource),
+            true => !self.may_run(resource) && !is_monitored(resource),
             false => known().all(|id| id.base_name() != resource.as_str()),
         };
         let is_free = |resource: &ResourceId| names.values().all(|service| service != resource);

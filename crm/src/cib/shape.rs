@@ -199,7 +199,7 @@ impl Cib {
     }
 
     /// Returns `true` if the resource is configured, and the cluster file does not always make it unmanaged.
-    pub(super) fn may_be_managed(&self, resource: &ResourceId) -> bool {
+    pub(crate) fn may_be_managed(&self, resource: &ResourceId) -> bool {
         let around = self.enclosing_chain(resource.base_name());
         !around.is_empty()
             && self.possible_values(&around, |meta| meta.managed).iter().any(|managed| *managed != Some(false))

@@ -15,6 +15,7 @@ mod leaving;
 mod loops;
 mod network_return;
 mod operators;
+mod parameters;
 mod places;
 mod previews;
 mod private_attributes;

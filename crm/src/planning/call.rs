@@ -2,16 +2,16 @@
 //! agents of clones receive about the other instances.
 
 use super::{Situation, notify};
-use crate::cib::Definition;
+use crate::cib::{Activity, Definition, History};
 use config::{NodeId, OperationName, ResourceId};
 use notify::NotificationData;
 use resource_agents::{Operation, Outcome};
 use scheduler::facts::{Facts, digest};
 use scheduler::graph::Carrier;
-use scheduler::index::ResourceIx;
+use scheduler::index::{NodeIx, ResourceIx};
 use scheduler::reason::Reason;
 use scheduler::schedule::{ExpectedResult, Schedule, ScheduledAction, ScheduledOperation};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -26,6 +26,8 @@ pub(super) struct CallBuilder<'c, 'a> {
     /// Name of each resource in histories, by resource index.
     recorded: Vec<Option<ResourceId>>,
     notices: NotificationData,
+    /// Instances that the schedule starts or reloads, with their nodes.
+    redefined: BTreeSet<(Option<String>, Option<String>)>,
 }
 
 impl<'c, 'a> CallBuilder<'c, 'a> {
@@ -35,7 +37,10 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         let notices = NotificationData::collect(facts, &by_id, schedule);
         let name = |it: ResourceIx| ResourceId::try_from(facts[it].base.clone()).ok();
         let recorded = facts.all_resources().map(name).collect();
-        CallBuilder { situation, facts, by_id, recorded, notices }
+        let redefining = [OperationName::Start, OperationName::MigrateFrom, OperationName::Reload];
+        let redefined = schedule.actions.iter().filter(|it| redefining.iter().any(|name| it.calls_agent(*name)));
+        let redefined = redefined.map(|it| (it.resource.clone(), it.node.clone())).collect();
+        CallBuilder { situation, facts, by_id, recorded, notices, redefined }
     }
 
     /// Returns the name under which results of an action are recorded in histories.
@@ -68,8 +73,18 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         let place = self.facts.node_named(node.as_str()).ok_or_else(|| format!("unknown node: {node}"))?;
         let resource = &self.facts[at];
         let mut params = digest::parameters(self.facts, at, place, name.as_str(), action.interval_ms);
-        let fingerprint = digest::compute(&params);
-        let started = self.situation.cib.history(node, &recorded).and_then(|history| history.started.clone());
+        let history = self.situation.cib.history(node, &recorded);
+        let started = history.and_then(|history| history.started.clone());
+        let mut agent = resource.agent.as_deref();
+        let mut fingerprint = digest::compute(&params);
+        if let Some(running) = history.and_then(|history| self.running_definition(history, action, name)) {
+            self.use_running_parameters(&mut params, running, (at, place), (name, action.interval_ms));
+            agent = Some(&running.agent);
+            // The scheduler restarts a monitor whose fingerprint differs, and the service for all other operations.
+            if action.interval_ms == 0 {
+                fingerprint = digest::compute(&params);
+            }
+        }
         let ends = matches!(name, OperationName::Stop | OperationName::Demote | OperationName::MigrateTo);
         let is_gone = resource.removed && resource.parent.is_none();
         let definition = match started {
@@ -84,9 +99,9 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
                 return Err(format!("{recorded} runs on {node}, but {unknown}"));
             }
             Some(_) | None => {
-                let agent = resource.agent.as_ref().ok_or_else(|| format!("{recorded} has no agent"))?;
+                let agent = agent.ok_or_else(|| format!("{recorded} has no agent"))?;
                 params.retain(|name, _| !name.starts_with("CRM_meta_"));
-                Definition { agent: agent.clone().into_owned(), params }
+                Definition { agent: agent.clone(), params }
             }
         };
         let interval = (action.interval_ms > 0).then(|| Duration::from_millis(action.interval_ms));
@@ -102,6 +117,50 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             meta: self.notices.agent_metadata(self.facts, at, action),
         };
         Ok((operation, fingerprint))
+    }
+
+    /// Returns the definition with which the service runs during this action. It differs from the cluster file while a
+    /// restart is due, for example in a roll-out. With the new parameters, the agent would not find the service, or its
+    /// result would hide that the restart is still due.
+    fn running_definition<'h>(
+        &self,
+        history: &'h History,
+        action: &ScheduledAction,
+        name: OperationName,
+    ) -> Option<&'h Definition> {
+        let runs = history.activity() == Activity::Active || history.is_starting();
+        let is_redefined = || self.redefined.contains(&(action.resource.clone(), action.node.clone()));
+        let applies = match name {
+            OperationName::Demote => true,
+            OperationName::Monitor if action.interval_ms == 0 => history.is_unconfirmed(),
+            // While the service was unmanaged, an operator may have restarted it with the new parameters.
+            OperationName::Monitor | OperationName::Promote => runs && !history.released && !is_redefined(),
+            _ => false,
+        };
+        history.started.as_ref().filter(|_| applies)
+    }
+
+    /// Replaces the parameters of the resource with those of its running service. Those of operations stay as they are.
+    fn use_running_parameters(
+        &self,
+        params: &mut BTreeMap<String, String>,
+        running: &Definition,
+        (at, place): (ResourceIx, NodeIx),
+        (name, interval_ms): (OperationName, u64),
+    ) {
+        // A definition also contains the parameters of the operation that recorded it.
+        let recording =
+            [OperationName::Start, OperationName::MigrateFrom, OperationName::Reload, OperationName::Monitor];
+        let operations = recording.map(|name| (name, 0)).into_iter().chain([(name, interval_ms)]);
+        let own =
+            |(name, ms): (OperationName, u64)| digest::operation_parameters(self.facts, at, place, name.as_str(), ms);
+        let mut kept: BTreeSet<String> = operations.flat_map(own).map(|(name, _)| name).collect();
+        if interval_ms > 0 {
+            // A reload does not restart monitors.
+            kept.extend(self.situation.cib.advice(&running.agent).into_iter().flat_map(|it| it.reloadable.clone()));
+        }
+        params.retain(|name, _| kept.contains(name));
+        params.extend(running.params.clone().into_iter().filter(|(name, _)| !kept.contains(name)));
     }
 }
 

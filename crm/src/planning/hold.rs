@@ -1,6 +1,7 @@
 //! Decides which planned actions must wait, together with all actions that depend on them. An action waits if:
 //!
 //! - it is the first probe of a new resource, while a removed one is being stopped ([`super::removed`]).
+//! - it starts or probes a service that another resource is stopping ([`super::takeover`]).
 //! - an order for the same or a related resource is in progress ([`scheduler::pending`]); its result triggers a plan.
 //! - nodes not yet seen may still join (`dc-deadtime`): they are not fenced, and no resources are started.
 //! - it promotes an instance while a node is still being probed for the same service, which may be promoted there, for
@@ -12,6 +13,7 @@
 //! - the resource failed several times in a row ([`super::pause`]).
 //! - it would stop a healthy resource that cannot be started again now.
 
+use super::takeover::Takeovers;
 use super::{Situation, pause, removed};
 use crate::cib::{History, NodeState};
 use crate::schedule::{ActionKind, RestartPause};
@@ -32,11 +34,12 @@ pub(super) struct HeldActions {
     pub(super) pauses: Vec<RestartPause>,
 }
 
-pub(super) fn find_held_actions(
+pub(super) fn find_held_actions<'k>(
     situation: &Situation<'_>,
     facts: &Facts<'_>,
     schedule: &answer::Schedule,
-    kinds: &[Result<ActionKind, String>],
+    kinds: &'k [Result<ActionKind, String>],
+    takeovers: &Takeovers<'k>,
 ) -> HeldActions {
     let waiting = pending::waiting_actions(facts, &schedule.actions, &reporting_members(situation, kinds));
     let mut actions = BTreeSet::new();
@@ -51,7 +54,7 @@ pub(super) fn find_held_actions(
             Ok(kind) if situation.looks_ahead => waits_for_members(situation, kind),
             Ok(kind) => {
                 let pause = || pause::waits_for_pause(&pauses, kind);
-                let removed = || removed::waits_for_stop(situation.cib, kind);
+                let removed = || removed::waits_for_stop(situation.cib, kind, kinds);
                 let probe = || {
                     let (probe, why) = waits_for_probe(&probes, kind)?;
                     // A probe may itself wait for this action, for example if its node is unfenced after the stop.
@@ -64,6 +67,7 @@ pub(super) fn find_held_actions(
                     .or_else(advice)
                     .or_else(probe)
                     .or_else(removed)
+                    .or_else(|| takeovers.waits_for_stop(kind))
                     .or_else(pause)
                     .or_else(|| waiting.get(&at).cloned())
             }

@@ -8,6 +8,7 @@ use super::Situation;
 use super::call::CallBuilder;
 use super::hold::{self, HeldActions};
 use super::removed;
+use super::takeover::Takeovers;
 use crate::cib::{Cib, NodeState};
 use crate::schedule::{Action, ActionId, ActionKind, Graph};
 use config::{NodeId, OperationName, ResourceId};
@@ -39,7 +40,9 @@ pub(super) fn build_graph(
     if !situation.cib.durable.removed.is_empty() {
         removed::delay_first_probes(situation.cib, &kinds, &mut schedule.to_mut().actions);
     }
-    let held = hold::find_held_actions(situation, facts, &schedule, &kinds);
+    let takeovers = Takeovers::find(situation.cib, facts, &kinds);
+    takeovers.add_orders(&kinds, &mut schedule);
+    let held = hold::find_held_actions(situation, facts, &schedule, &kinds, &takeovers);
     let mut places: Vec<Option<u32>> = Vec::with_capacity(kinds.len());
     let mut count = 0;
     for (at, kind) in kinds.iter().enumerate() {
@@ -78,7 +81,7 @@ fn find_return_migrations(kinds: &[Result<ActionKind, String>], actions: &[Sched
 }
 
 /// Returns `true` if one action waits for another, directly or indirectly.
-fn comes_after(actions: &[ScheduledAction], later: usize, first: usize) -> bool {
+pub(super) fn comes_after(actions: &[ScheduledAction], later: usize, first: usize) -> bool {
     let (mut seen, mut next) = (BTreeSet::from([later]), vec![later]);
     while let Some(at) = next.pop() {
         let before = actions[at].after.iter().filter_map(|id| usize::try_from(*id).ok());

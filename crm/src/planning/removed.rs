@@ -64,23 +64,31 @@ pub(super) fn delay_first_probes(cib: &Cib, kinds: &[Result<ActionKind, String>]
     }
 }
 
-/// Returns a reason to wait if this is a first probe while a removed resource is being stopped. If a stop has failed,
-/// only resources with the same kind of agent wait: one of them may be the removed one, and would run twice.
-pub(super) fn waits_for_stop(cib: &Cib, kind: &ActionKind) -> Option<String> {
+/// Returns a reason to wait if this is a first probe while a removed resource is being stopped. If its stop has failed
+/// or is not among the `planned` actions, as in maintenance mode, only resources with the same kind of agent wait: one
+/// of them may be the removed one, and would run twice or end with its stop.
+pub(super) fn waits_for_stop(cib: &Cib, kind: &ActionKind, planned: &[Result<ActionKind, String>]) -> Option<String> {
     let probe = performed(kind)?;
     if cib.durable.removed.is_empty() || !is_first_probe(cib, probe) {
         return None;
     }
-    let histories = cib.status.nodes.values().flat_map(|node| &node.resources);
-    let mut removed = histories.filter(|(id, _)| cib.is_stopping(id));
-    removed.find_map(|(id, history)| {
-        let may_run = history.activity() == Activity::Doubtful || history.ran_when_last_known();
+    let planned = || planned.iter().filter_map(|kind| performed(kind.as_ref().ok()?));
+    let histories =
+        cib.status.nodes.iter().flat_map(|(name, node)| node.resources.iter().map(move |it| (name, node, it)));
+    histories.filter(|(.., (id, _))| cib.is_stopping(id)).find_map(|(name, node, (id, history))| {
         let is_same = history.started.as_ref().is_some_and(|started| started.agent.is_same(&probe.agent));
+        let stops_later = || {
+            let is_stop = |it: &Operation| it.name == OperationName::Stop && it.resource == *id && it.node == *name;
+            let returns = node.leaving || cib.online_incarnation(name).is_some();
+            history.activity() == Activity::Active && returns && cib.may_be_managed(id) && !planned().any(is_stop)
+        };
         let new = &probe.resource;
         if history.pending.values().any(|order| order.key.name == OperationName::Stop) {
             Some(format!("{id} is no longer in the cluster file and is being stopped"))
-        } else if may_run && is_same {
+        } else if is_same && (history.activity() == Activity::Doubtful || history.ran_when_last_known()) {
             Some(format!("{new} may be {id}, which is no longer in the cluster file and could not be stopped"))
+        } else if is_same && stops_later() {
+            Some(format!("{new} may be {id}, which is no longer in the cluster file and cannot stop on {name} yet"))
         } else {
             None
         }

@@ -44,7 +44,7 @@ pub fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
             } else if match operation.name {
                 // A probe counts only if it found the resource running.
                 OperationName::Monitor => matches!(operation.exit_code, code::OK | code::PROMOTED),
-                name => name.brings_up() || name == OperationName::Promote,
+                name => name.brings_up() || matches!(name, OperationName::Promote | OperationName::Demote),
             } {
                 changed |= compare_single(plan, resource, *node, operation);
             }
@@ -106,8 +106,8 @@ fn compare_recurring(
     }
 }
 
-/// Compares an operation that ran once (start, successful probe, promotion, end of a migration) with the configuration.
-/// Returns `true` if its definition changed.
+/// Compares an operation that ran once (start, successful probe, change of role, end of a migration) with the
+/// configuration. Returns `true` if its definition changed.
 fn compare_single(plan: &mut Plan<'_, '_>, resource: ResourceIx, node: NodeIx, operation: &OperationHistory) -> bool {
     let difference = digest::compare(plan.facts, resource, node, operation);
     match difference {

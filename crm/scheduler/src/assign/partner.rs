@@ -2,7 +2,8 @@
 //!
 //! An order does not affect placement. If both clones have fewer instances than there are nodes, an instance could
 //! therefore wait forever on a node without a partner, although another partner has none to wait for it. In this case
-//! the clone is also colocated with the other one.
+//! the clone is also colocated with the other one. The same applies if other resources must run with the clone: they
+//! could be placed with an instance that never starts.
 
 use super::Assignment;
 use super::score::NEVER;
@@ -36,8 +37,11 @@ pub(super) fn missing_colocation(
             let mut parts = facts[order.then].children.iter().flat_map(|it| facts.primitives(*it));
             parts.any(|part| assignment.score(part, node).is_some_and(|score| score > NEVER))
         };
+        let follows = |it: &Colocation| it.score.is_mandatory() && facts.top_level(it.primary) == order.then;
+        let is_followed =
+            || constraints.colocations.iter().any(|it| follows(it) && facts.top_level(it.dependent) != order.then);
         !waiting.iter().all(|node| partners.contains(node))
-            && partners.iter().any(|node| has_room(node) && is_allowed(*node))
+            && partners.iter().any(|node| is_allowed(*node) && (has_room(node) || is_followed()))
             && !constraints.colocations.iter().any(known)
     })?;
     Some(Colocation {

@@ -56,6 +56,7 @@ pub(super) fn apply(facts: &mut Facts<'_>) {
         effect::assume_active(facts, resource, node);
     }
     remote::finish_nodes(facts, &reader.read);
+    removed::keep_healthy_instances(facts);
     lock::update_locks(facts);
     update_failure_counts(facts);
     expiry::clear_outdated_counts(facts);

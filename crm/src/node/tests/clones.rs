@@ -53,6 +53,23 @@ fn members_of_a_cloned_group_start_in_order_however_its_instances_start() {
 }
 
 #[test]
+fn a_lower_number_of_instances_stops_only_one_that_nothing_needs() {
+    let dependent = super::cluster::service("db") + "with = \"all\"\nprefer = { gamma = 10 }\n";
+    for (clone, rest) in [(PROMOTABLE, ""), (CLONE, dependent.as_str())] {
+        let mut cluster = Cluster::started(THREE, &format!("{clone}{rest}"));
+        [("gamma", "100"), ("alpha", "50"), ("beta", "50")].iter().for_each(|(name, it)| wants(&mut cluster, name, it));
+        rests(&mut cluster, "alpha");
+        cluster.events.clear();
+        let text = file(THREE, &format!("{clone}clone-max = 2\n{rest}"));
+        cluster.ask("alpha", ControlRequest::Apply { text, base: None });
+        rests(&mut cluster, "alpha");
+        let mut orders = cluster.told("alpha", EventKind::Ordered);
+        orders.retain(|order| !order.starts_with("notify"));
+        assert_eq!(orders, ["stop many on beta"], "{clone}");
+    }
+}
+
+#[test]
 fn a_resource_that_needs_some_instances_does_not_wait_for_the_others() {
     let database = super::cluster::service("db");
     let others = format!("{}{}", super::cluster::service("a"), super::cluster::service("b"));

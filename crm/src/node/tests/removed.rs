@@ -53,7 +53,7 @@ fn a_resource_with_another_name_and_definition_stops_before_it_is_probed() {
         (after("disk"), after("data")),
         (after("disk"), member("data")),
     ] {
-        let new = new.replace("10s", "11s");
+        let new = new.replacen("\"up\"", "\"up --new\"", 1);
         let mut cluster = Cluster::new(THREE, &file(THREE, &old));
         cluster.same.insert("data".to_owned(), "disk".to_owned());
         cluster.join(&[THREE]);
@@ -71,6 +71,34 @@ fn a_resource_with_another_name_and_definition_stops_before_it_is_probed() {
 }
 
 #[test]
+fn a_resource_is_not_probed_while_the_stop_of_a_removed_one_waits_for_the_end_of_maintenance() {
+    let (maintenance, data) =
+        ("[properties]\nmaintenance-mode = true\n", service("data").replace("\"up\"", "\"up -n\""));
+    let mut cluster = Cluster::started(THREE, &service("disk"));
+    cluster.same.insert("data".to_owned(), "disk".to_owned());
+    apply(&mut cluster, &format!("{data}{maintenance}"));
+    cluster.pass(Duration::from_secs(5));
+    apply(&mut cluster, &data);
+    cluster.pass(Duration::from_secs(5));
+    assert!(runs(&cluster, "disk") && cluster.calls.contains_key("start data"), "{}", cluster.last_events(30));
+}
+
+#[test]
+fn what_an_unmanaged_resource_needs_keeps_running_with_it() {
+    let (disk, db, web) = (service("disk"), service("db") + "managed = true\n", service("web"));
+    for old in [
+        format!("{disk}{db}{web}[groups.g]\nmembers = [\"disk\", \"db\", \"web\"]\n"),
+        format!("{disk}{db}after = \"disk\"\n{web}after = \"db\"\n"),
+    ] {
+        let mut cluster = Cluster::started(THREE, &old);
+        apply(&mut cluster, &old.replace("managed = true", "managed = false"));
+        apply(&mut cluster, "");
+        cluster.pass(Duration::from_secs(5));
+        assert_eq!(["disk", "db", "web"].map(|name| runs(&cluster, name)), [true, true, false], "{old}");
+    }
+}
+
+#[test]
 fn a_resource_is_not_probed_while_it_may_be_a_removed_one_that_cannot_be_stopped() {
     let block = "operations = [{ name = \"stop\", on-fail = \"block\" }]\n";
     let mut cluster = Cluster::new(THREE, &file(THREE, &format!("{}{block}", service("disk"))));
@@ -79,7 +107,7 @@ fn a_resource_is_not_probed_while_it_may_be_a_removed_one_that_cannot_be_stopped
     cluster.run();
     cluster.failing.insert("stop disk".to_owned());
     let other = "[resources.other]\nagent = \"ocf:test:Dummy\"\n";
-    apply(&mut cluster, &format!("{}{other}", service("data").replace("10s", "11s")));
+    apply(&mut cluster, &format!("{}{other}", service("data").replace("\"up\"", "\"up --new\"")));
     cluster.pass(Duration::from_secs(30));
     assert!(!cluster.calls.contains_key("check data"), "{}", cluster.last_events(20));
     assert!(cluster.calls.contains_key("start other"), "another agent cannot be the removed one");
@@ -236,7 +264,7 @@ fn a_plan_shows_the_whole_interruption() {
     let old = service("disk") + &service("db") + GROUP;
     let mut cluster = Cluster::started(THREE, &old);
     cluster.run();
-    let text = file(THREE, &old.replace("disk", "data").replace("10s", "11s"));
+    let text = file(THREE, &old.replace("disk", "data").replacen("\"up\"", "\"up -n\"", 1));
     let ControlResponse::Plan { preview, stopped, .. } = cluster.ask("beta", ControlRequest::Plan { text }) else {
         panic!("no plan")
     };

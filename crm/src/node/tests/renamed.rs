@@ -70,9 +70,10 @@ fn agents_use_the_new_name_once_the_service_has_stopped() {
     // The monitor still finds the service, and finds its end.
     cluster.running.clear();
     cluster.pass(Duration::from_secs(15));
+    assert!(cluster.calls.contains_key("stop disk"), "this ends the monitor: {}", cluster.last_events(40));
+    assert!(cluster.nodes.values().all(|node| node.cib().durable.service_names.is_empty()));
     assert!(cluster.place("disk").is_none() && cluster.place("data").is_some(), "{}", cluster.last_events(40));
     assert_eq!(believed(&cluster, "data").len(), 1);
-    assert!(cluster.nodes.values().all(|node| node.cib().durable.service_names.is_empty()));
     // A service that stops on purpose is called by the name of its start.
     apply(&mut cluster, &service("disk"));
     let edit = OverrideEdit::TargetRole { resource: resource("disk"), role: Some(TargetRole::Stopped) };
@@ -242,7 +243,7 @@ fn a_plan_says_that_the_service_keeps_running() {
         other => panic!("{other:?}"),
     };
     assert_eq!(plan(&service("data")), (vec!["disk is now called data; it keeps running".to_owned()], 0));
-    let (differences, actions) = plan(&service("data").replace("10s", "11s"));
+    let (differences, actions) = plan(&service("data").replacen("\"up\"", "\"up -n\"", 1));
     assert_eq!(differences, ["resource data: added", "resource disk: removed"]);
     assert!(actions > 0);
 }

@@ -29,6 +29,22 @@ pub(super) fn add_instance<'a>(
     facts.primitives(made).into_iter().find(|&member| facts[member].base == base && facts[member].removed)
 }
 
+/// Lets surplus instances that run well compete with the others, if the clone limits how many may be unavailable. The
+/// scores then decide which one stops after `clone-max` was lowered. In Pacemaker, it is the one on the last node.
+pub(super) fn keep_healthy_instances(facts: &mut Facts<'_>) {
+    let runs_well = |part: ResourceIx| {
+        let it = &facts[part];
+        matches!(it.on[..], [node] if facts[node].online && !facts[node].unclean) && !it.failed
+    };
+    let limits = |clone: ResourceIx| facts[clone].is_clone() && facts[clone].meta.max_unavailable.is_some();
+    let surplus = facts.all_resources().filter(|&it| facts[it].removed && facts[it].parent.is_some_and(limits));
+    let mut parts = Vec::new();
+    for instance in surplus.filter(|&it| facts.primitives(it).into_iter().all(runs_well)) {
+        facts.each_part(instance, &mut |part| parts.push(part));
+    }
+    parts.into_iter().for_each(|part| facts.resources[part.at()].removed = false);
+}
+
 /// Adds a removed primitive with the agent from its history.
 pub(super) fn add_primitive(facts: &mut Facts<'_>, history: &ResourceHistory) -> ResourceIx {
     let container = history

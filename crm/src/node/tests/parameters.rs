@@ -1,0 +1,151 @@
+//! Changed parameters: each service restarts once, whatever happens before its restart.
+
+use super::THREE;
+use super::cluster::{Cluster, file, node, resource};
+use crate::cib::{Attribute, AttributeTarget, OverrideEdit};
+use crate::control::{ControlRequest, ControlResponse};
+use crate::event::EventKind;
+use std::time::Duration;
+
+const METADATA: &str = r#"<resource-agent name="Dummy">
+<parameters><parameter name="ip"/><parameter name="level" reloadable="1"/></parameters>
+<actions><action name="reload-agent" timeout="20s"/></actions></resource-agent>"#;
+
+const MAINTENANCE: &str = "[properties]\nmaintenance-mode = true\n";
+
+const CLEANUP: ControlRequest = ControlRequest::Cleanup { resource: None, node: None };
+
+fn service(name: &str, ip: u32) -> String {
+    format!("[resources.{name}]\nagent = \"ocf:test:Dummy\"\nmonitor = \"10s\"\nparams.ip = {ip}\n")
+}
+
+fn clone(ip: u32, options: &str) -> String {
+    format!("{}[clones.all]\nresource = \"many\"\n{options}", service("many", ip))
+}
+
+fn started(rest: &str) -> Cluster {
+    let mut cluster = Cluster::new(THREE, &file(THREE, rest));
+    cluster.agents_metadata = METADATA;
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(5));
+    cluster.events.clear();
+    cluster
+}
+
+fn change(cluster: &mut Cluster, request: ControlRequest) {
+    let response = cluster.ask("beta", request);
+    assert!(matches!(response, ControlResponse::Done { .. }), "{response:?}");
+    cluster.pass(Duration::from_secs(5));
+}
+
+fn apply(cluster: &mut Cluster, rest: &str) {
+    change(cluster, ControlRequest::Apply { text: file(THREE, rest), base: None });
+}
+
+/// Returns the number of orders that begin with these words.
+fn ordered(cluster: &Cluster, what: &str) -> usize {
+    cluster.told("beta", EventKind::Ordered).iter().filter(|text| text.starts_with(what)).count()
+}
+
+/// Returns the parameter `ip` of the last call.
+fn last_ip<'c>(cluster: &'c Cluster, call: &str) -> &'c str {
+    &cluster.calls[call]["OCF_RESKEY_ip"]
+}
+
+#[test]
+fn a_demoted_instance_restarts() {
+    let mut cluster = started(&clone(1, "promotable = true\n"));
+    for (name, score) in [("alpha", "10"), ("gamma", "1000")] {
+        let subject = AttributeTarget::Life { node: node(name) };
+        let attribute = Attribute { subject, name: "master-many".to_owned(), value: Some(score.to_owned()) };
+        change(&mut cluster, ControlRequest::SetAttribute { attribute });
+    }
+    assert_eq!((ordered(&cluster, "demote many on alpha"), ordered(&cluster, "stop")), (1, 0));
+    apply(&mut cluster, &clone(2, "promotable = true\n"));
+    cluster.pass(Duration::from_secs(30));
+    assert_eq!(ordered(&cluster, "start many"), 3, "{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_restart_of_the_daemon_does_not_hide_a_change() {
+    let mut cluster = started(&service("web", 1));
+    apply(&mut cluster, &(service("web", 2) + MAINTENANCE));
+    cluster.kill_daemon("alpha");
+    cluster.boot("alpha");
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(5));
+    assert_eq!(last_ip(&cluster, "check web"), "1", "the probe looks for the service that runs");
+    apply(&mut cluster, &service("web", 2));
+    assert_eq!((last_ip(&cluster, "stop web"), last_ip(&cluster, "start web")), ("1", "2"));
+}
+
+#[test]
+fn a_cleanup_does_not_end_a_roll_out() {
+    let mut cluster = started(&clone(1, ""));
+    cluster.failing.insert("start many".to_owned());
+    apply(&mut cluster, &clone(2, ""));
+    cluster.pass(Duration::from_secs(15));
+    assert_eq!((cluster.running.len(), last_ip(&cluster, "check many")), (2, "1"), "{}", cluster.last_events(40));
+    cluster.failing.clear();
+    cluster.events.clear();
+    change(&mut cluster, CLEANUP);
+    cluster.pass(Duration::from_secs(30));
+    assert_eq!(ordered(&cluster, "start many"), 3, "{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_cleanup_adopts_an_unmanaged_service_with_the_new_parameters() {
+    let mut cluster = started(&service("web", 1));
+    apply(&mut cluster, &(service("web", 2) + MAINTENANCE));
+    change(&mut cluster, CLEANUP);
+    apply(&mut cluster, &service("web", 2));
+    assert_eq!(ordered(&cluster, "stop"), 0, "{}", cluster.last_events(40));
+    apply(&mut cluster, "");
+    assert_eq!(last_ip(&cluster, "stop web"), "2");
+}
+
+#[test]
+fn a_cleanup_does_not_adopt_changed_command_lines() {
+    let old = super::cluster::service("web");
+    let new = old.replace("\"up\"", "\"up -n\"");
+    let mut cluster = started(&old);
+    apply(&mut cluster, &format!("{new}{MAINTENANCE}"));
+    change(&mut cluster, CLEANUP);
+    apply(&mut cluster, &new);
+    assert_eq!(ordered(&cluster, "start web"), 1, "{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_migrated_service_is_reloaded_once() {
+    let guest = |level: u32| format!("{}params.level = {level}\nallow-migrate = true\n", service("guest", 1));
+    let mut cluster = started(&guest(1));
+    let edit = OverrideEdit::Move { resource: resource("guest"), to: Some(node("gamma")) };
+    change(&mut cluster, ControlRequest::Override { edit });
+    assert!(cluster.calls.contains_key("migrate_from guest"));
+    apply(&mut cluster, &guest(2));
+    cluster.pass(Duration::from_secs(130));
+    assert_eq!(ordered(&cluster, "reload guest"), 1, "{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_service_stops_before_another_resource_takes_it_over() {
+    for new in [service("one", 2) + &service("two", 1), service("one", 2)] {
+        let mut cluster = started(&(service("one", 1) + &service("two", 2)));
+        cluster.hanging.insert("stop two".to_owned());
+        apply(&mut cluster, &new);
+        // The next transition must wait too.
+        apply(&mut cluster, &format!("{new}[resources.other]\nagent = \"ocf:test:Other\"\n"));
+        assert_eq!(ordered(&cluster, "start one"), 0, "{}", cluster.last_events(40));
+        cluster.hanging.clear();
+        cluster.run();
+        assert_eq!(last_ip(&cluster, "start one"), "2", "{}", cluster.last_events(40));
+    }
+}
+
+#[test]
+fn a_new_resource_takes_the_name_of_a_renamed_one_in_the_same_change() {
+    let mut cluster = started(&service("db", 1));
+    apply(&mut cluster, &(service("old-db", 1) + &service("db", 2)));
+    assert_eq!((ordered(&cluster, "stop"), cluster.running.len()), (0, 2), "{}", cluster.last_events(40));
+    assert_eq!((last_ip(&cluster, "start db"), last_ip(&cluster, "start db-2")), ("1", "2"));
+}

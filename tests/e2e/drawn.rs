@@ -8,7 +8,7 @@ use crate::sandbox::{POLL_INTERVAL, Sandbox, with_nodes};
 use crate::{programs, watch};
 pub use agent::{AGENT, run as run_agent};
 use agent::{CallReader, Services};
-use cluster_files::{Agent, Call, Instance, Observation, Progress, Site, Step, TICKET, Trial};
+use cluster_files::{Agent, Call, Instance, Mode, Observation, Progress, Site, Step, TICKET, Trial};
 use fastrand::Rng;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -158,14 +158,15 @@ impl DrawnRun<'_> {
             Step::Disable(name, true) => self.change(&["resource", "disable", "--force", name]),
             Step::Disable(name, false) => self.change(&["resource", "enable", name]),
             Step::Move(name, node) => self.try_change(&["resource", "move", name, node]),
-            Step::Standby(node, begins) => self.change(&["node", if *begins { "standby" } else { "online" }, node]),
+            Step::Ban(name, Some(node)) => self.change(&["resource", "ban", name, node]),
+            Step::Ban(name, None) => self.change(&["resource", "clear", name]),
+            Step::Mode(node, mode) => self.set_mode(node, *mode),
             Step::Maintenance(node) | Step::Update(node) => {
-                let standby = self.trial.period().standby.contains(node);
-                self.change(&["node", "maintenance", node])?;
+                self.set_mode(node, Mode::Maintenance)?;
                 if matches!(step, Step::Update(_)) {
                     self.restart(node)?;
                 }
-                self.change(&["node", if standby { "standby" } else { "online" }, node])
+                self.set_mode(node, self.trial.period().usual_mode(node))
             }
             Step::Ticket(true) => self.change(&["ticket", "grant", TICKET, "--yes"]),
             Step::Ticket(false) => self.change(&["ticket", "revoke", TICKET]),
@@ -188,6 +189,15 @@ impl DrawnRun<'_> {
                 self.sandbox.sandbox("heal", node)
             }
         }
+    }
+
+    fn set_mode(&mut self, node: &str, mode: Mode) -> Result<(), String> {
+        let command = match mode {
+            Mode::Online => "online",
+            Mode::Standby => "standby",
+            Mode::Maintenance => "maintenance",
+        };
+        self.change(&["node", command, node])
     }
 
     /// Stops the daemon of a node, as its service manager does, and starts it again. Returns when the node has

@@ -3,6 +3,7 @@
 //!
 //! ```text
 //! sim [--seeds N] [--first S]   N seeds from S, or from a new one
+//!     [--stop]                  only until the first failure
 //! sim --seed X [--trace]        one seed, with a line per event (--frames: also for every frame)
 //!     [--mutation NAME]         with an injected bug
 //!     [--duel]                  two nodes that lose contact
@@ -27,11 +28,12 @@ const FIXED_SEEDS: [u64; 2] = [40, 150];
 const NEW_SEEDS: [u64; 2] = [10, 50];
 /// Number of seeds with two nodes that lose contact.
 const DUEL_SEEDS: [u64; 2] = [20, 200];
-/// Number of seeds with random cluster files. They are new only in a run of all tests: about one new file in 200 still
-/// finds a fault, which would fail unrelated changes.
-const FILE_SEEDS: [u64; 2] = [40, 1_000];
+/// Numbers of fixed and of new seeds with random cluster files.
+const FILE_SEEDS: [(u64, u64); 2] = [(30, 10), (30, 1_000)];
 /// Maximum number of seeds until an injected bug must be detected.
 const MAX_MUTATION_SEEDS: u64 = 200;
+/// Number of failed seeds after which a run stops.
+const MAX_FAILURES: usize = 20;
 /// Maximum number of trace lines that are printed for a failed seed.
 const MAX_TRACE_LINES: usize = 400;
 
@@ -46,6 +48,7 @@ struct Arguments {
     files: bool,
     releases: bool,
     remote: bool,
+    stop: bool,
     list: bool,
 }
 
@@ -78,7 +81,11 @@ fn main() -> ExitCode {
             let first = arguments.first.unwrap_or_else(new_seed);
             let count = arguments.seeds.unwrap_or(1);
             println!("sim: seeds {first} to {}", first + count - 1);
-            run_seeds((first..first + count).collect(), arguments.options())
+            run_until(
+                (first..first + count).collect(),
+                arguments.options(),
+                if arguments.stop { 1 } else { MAX_FAILURES },
+            )
         }
     };
     if good { ExitCode::SUCCESS } else { ExitCode::FAILURE }
@@ -95,6 +102,7 @@ fn parse_arguments(mut words: impl Iterator<Item = String>) -> Result<Arguments,
             "--seeds" => arguments.seeds = Some(number()?.max(1)),
             "--first" => arguments.first = Some(number()?),
             "--seed" => arguments.seed = Some(number()?),
+            "--stop" => arguments.stop = true,
             "--duel" => arguments.duel = true,
             "--files" => arguments.files = true,
             "--releases" => arguments.releases = true,
@@ -171,10 +179,12 @@ fn run_tests(arguments: &Arguments) -> bool {
     passed += u32::from(duels);
     failed += u32::from(!duels);
     println!("test the right one of two nodes survives ... {}", if duels { "ok" } else { "FAILED" });
-    let first = if runs_all_tests() { first } else { 0 };
-    let last = first + FILE_SEEDS[usize::from(runs_all_tests())];
-    println!("sim --files: seeds {first} to {}", last - 1);
-    let files = run_seeds((first..last).collect(), WorldOptions { files: true, ..WorldOptions::default() });
+    let (fixed, more) = FILE_SEEDS[usize::from(runs_all_tests())];
+    println!("sim --files: seeds 0 to {}, and {first} to {}", fixed - 1, first + more - 1);
+    let files = run_seeds(
+        (0..fixed).chain(first..first + more).collect(),
+        WorldOptions { files: true, ..WorldOptions::default() },
+    );
     passed += u32::from(files);
     failed += u32::from(!files);
     println!("test laws of cluster files ... {}", if files { "ok" } else { "FAILED" });
@@ -233,6 +243,11 @@ fn simulate_seed(seed: u64, options: WorldOptions) -> (WorldOutcome, Vec<String>
 
 /// Runs many seeds on two threads and prints a trace of the first failure. Returns `true` if there is none.
 fn run_seeds(seeds: Vec<u64>, options: WorldOptions) -> bool {
+    run_until(seeds, options, MAX_FAILURES)
+}
+
+/// Like [`run_seeds`], but stops after this number of failures.
+fn run_until(seeds: Vec<u64>, options: WorldOptions, max_failures: usize) -> bool {
     let began = Instant::now();
     let next = AtomicU64::new(0);
     let stop = AtomicBool::new(false);
@@ -270,7 +285,7 @@ fn run_seeds(seeds: Vec<u64>, options: WorldOptions) -> bool {
             if outcome.violation.is_some() {
                 println!("{}", describe(seed, &outcome));
                 failed.push(seed);
-                if failed.len() >= 20 {
+                if failed.len() >= max_failures {
                     println!("sim: too many failures, stopping");
                     stop.store(true, Ordering::Relaxed);
                 }

@@ -13,7 +13,7 @@ use crate::mutation::Mutation;
 use crate::operators::{RequestKind, node_id};
 use crate::trace::note;
 use crate::world::World;
-use cluster_files::{Agent, Broken, Call, Instance, Observation, Progress, Site, Step, TICKET, Trial};
+use cluster_files::{Agent, Broken, Call, Instance, Mode, Observation, Progress, Site, Step, TICKET, Trial};
 use config::{NodeMode, ResourceId, TargetRole};
 use crm::cib::{OverrideEdit, TicketEdit};
 use crm::control::{ControlRequest, ControlResponse, Refusal};
@@ -61,6 +61,11 @@ impl DrawnFiles {
     /// Returns `true` if the file has nodes fenced because of the present step.
     pub(crate) fn fences(&self) -> bool {
         self.trial.period().fences
+    }
+
+    /// Returns `true` until the cluster has come to rest after a step.
+    pub(crate) fn is_settling(&self) -> bool {
+        self.trial.is_settling()
     }
 
     /// Returns the text of the last file.
@@ -177,7 +182,14 @@ impl World {
         let at = |name: &str| MACHINES.iter().position(|known| *known == name).expect("the node exists");
         let request = |request| vec![StepPart::Request(request)];
         let change = |edit: OverrideEdit| request(ControlRequest::Override { edit });
-        let mode = |node: &str, mode| OverrideEdit::Node { node: node_id(at(node)), mode };
+        let set_mode = |node: &str, mode| {
+            let mode = match mode {
+                Mode::Online => None,
+                Mode::Standby => Some(NodeMode::Standby),
+                Mode::Maintenance => Some(NodeMode::Maintenance),
+            };
+            change(OverrideEdit::Node { node: node_id(at(node)), mode })
+        };
         let parts = match step {
             Step::Apply => {
                 let text = self.drawn.as_mut().map(DrawnFiles::write_file).unwrap_or_default();
@@ -196,13 +208,16 @@ impl World {
             Step::Move(name, node) => {
                 change(OverrideEdit::MoveOnce { resource: resource(&name), to: node_id(at(&node)) })
             }
-            Step::Standby(node, begins) => change(mode(&node, begins.then_some(NodeMode::Standby))),
+            Step::Ban(name, Some(node)) => {
+                change(OverrideEdit::Ban { resource: resource(&name), node: node_id(at(&node)), banned: true })
+            }
+            Step::Ban(name, None) => change(OverrideEdit::Move { resource: resource(&name), to: None }),
+            Step::Mode(node, mode) => set_mode(&node, mode),
             Step::Maintenance(ref node) | Step::Update(ref node) => {
-                let before = self.drawn.as_ref().is_some_and(|it| it.trial.period().standby.contains(node));
-                let before = before.then_some(NodeMode::Standby);
-                let mut parts = change(mode(node, Some(NodeMode::Maintenance)));
+                let before = self.drawn.as_ref().map_or(Mode::Online, |it| it.trial.period().usual_mode(node));
+                let mut parts = set_mode(node, Mode::Maintenance);
                 parts.extend(matches!(step, Step::Update(_)).then(|| StepPart::StopDaemon { at: at(node) }));
-                parts.extend(change(mode(node, before)));
+                parts.extend(set_mode(node, before));
                 parts
             }
             Step::Ticket(grants) => {

@@ -4,6 +4,7 @@
 use crate::checks::{Verdict, Violation};
 use crate::clock::{MS, SECOND};
 use crate::cluster::{ClusterFile, MACHINES, RESOURCES};
+use crate::drawn::DrawnFiles;
 use crate::event::WorldEvent;
 use crate::machine::Machine;
 use crate::mutation::Mutation;
@@ -289,8 +290,10 @@ impl World {
             if self.settling.is_some() || self.drawn.is_some() { 250 * MS } else { 700 * MS },
             WorldEvent::Look,
         );
+        // The laws for a cluster at rest need no status, which takes much of the time.
+        let needs_status = self.drawn.as_ref().is_none_or(DrawnFiles::is_settling);
         for at in 0..self.machines.len() {
-            if self.machines[at].daemon.is_some() && self.machines[at].paused.is_none() {
+            if needs_status && self.machines[at].daemon.is_some() && self.machines[at].paused.is_none() {
                 self.send_request(at, RequestKind::Look, ControlRequest::Status);
             }
         }

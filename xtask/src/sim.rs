@@ -4,6 +4,9 @@ use crate::workspace::cargo;
 use anyhow::{Context, Result};
 use clap::Args;
 
+/// Number of seeds from which an optimised build saves time.
+const OPTIMISED_FROM: u64 = 2_000;
+
 #[derive(Args)]
 pub struct SimOptions {
     /// Number of seeds
@@ -44,7 +47,11 @@ pub struct SimOptions {
 /// Runs the simulation. Returns `true` if no seed failed.
 pub fn run(options: &SimOptions) -> Result<bool> {
     let program = if options.ring { ["rings", "rings"] } else { ["tests", "sim"] };
-    let mut command = cargo(&["test", "--quiet", "--package", program[0], "--test", program[1], "--"]);
+    let mut command = cargo(&["test", "--quiet", "--package", program[0], "--test", program[1]]);
+    if options.seeds >= OPTIMISED_FROM {
+        command.args(["--profile", "sim"]);
+    }
+    command.arg("--");
     match (options.seed, options.explore, options.sizes) {
         (Some(seed), _, _) => command.args(["--seed", &seed.to_string()]),
         (_, Some(deeper), _) => command.args(["--explore", &deeper.to_string()]),

@@ -22,11 +22,13 @@ pub enum Action {
     MigrateTo,
     /// Takes over the running service from another node.
     MigrateFrom,
+    /// Passes new parameters to the running service.
+    Reload,
 }
 
 impl Action {
     /// All actions.
-    const ALL: [Action; 8] = [
+    const ALL: [Action; 9] = [
         Action::Start,
         Action::Stop,
         Action::Monitor,
@@ -35,6 +37,7 @@ impl Action {
         Action::Notify,
         Action::MigrateTo,
         Action::MigrateFrom,
+        Action::Reload,
     ];
 
     /// Returns the name of the operation in a cluster file.
@@ -49,6 +52,7 @@ impl Action {
             Action::Notify => "notify",
             Action::MigrateTo => "migrate_to",
             Action::MigrateFrom => "migrate_from",
+            Action::Reload => "reload-agent",
         }
     }
 
@@ -102,11 +106,14 @@ pub struct Place {
 pub struct Instance {
     /// Service and node.
     pub place: Place,
-    /// Parameters with which the service was started.
+    /// Parameters with which the service was started or reloaded.
     pub params: BTreeMap<String, String>,
     /// `true` if the instance is promoted.
     pub promoted: bool,
 }
+
+/// Parameter that [`Action::Reload`] can change.
+pub(crate) const RELOADABLE: &str = "size";
 
 /// Prefix of a parameter's environment variable, and of values from the cluster.
 const PARAMETER: &str = "OCF_RESKEY_";
@@ -169,7 +176,7 @@ impl Call {
             Action::Stop | Action::MigrateTo => self.found.is_some(),
             Action::Promote => !promoted,
             Action::Demote => promoted,
-            Action::Monitor | Action::Notify => false,
+            Action::Monitor | Action::Notify | Action::Reload => false,
         }
     }
 
@@ -197,6 +204,10 @@ pub fn apply(call: &Call, running: &mut Vec<Instance>) {
         }
         (Action::Promote, Some(at)) => running[at].promoted = true,
         (Action::Demote, Some(at)) => running[at].promoted = false,
+        (Action::Reload, Some(at)) => {
+            running[at].params.remove(RELOADABLE);
+            running[at].params.extend(call.params.get(RELOADABLE).map(|value| (RELOADABLE.to_owned(), value.clone())));
+        }
         _ => {}
     }
 }
@@ -207,7 +218,7 @@ pub fn exit_code(call: &Call, running: &[Instance]) -> i32 {
     match (call.action, running.iter().find(|instance| instance.place == call.place)) {
         (Action::Monitor, None) => 7,
         (Action::Monitor, Some(instance)) if instance.promoted => 8,
-        (Action::Promote | Action::MigrateTo | Action::MigrateFrom, None) => 1,
+        (Action::Promote | Action::MigrateTo | Action::MigrateFrom | Action::Reload, None) => 1,
         _ => 0,
     }
 }

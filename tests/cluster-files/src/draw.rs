@@ -1,13 +1,13 @@
 //! Draws intents that a healthy cluster can fulfil.
 
-use crate::call::Action;
+use crate::call::{Action, RELOADABLE};
 use crate::intent::{Agent, CloneOptions, Intent, Operation, Role, Service, Unit, id_of_resource};
 use crate::setting::{CONTAINER, META, PROPERTIES};
 use fastrand::Rng;
 use std::collections::BTreeMap;
 
 /// Names of drawn parameters.
-const PARAMETERS: [&str; 3] = ["colour", "size", "OPTIONS"];
+const PARAMETERS: [&str; 3] = ["colour", RELOADABLE, "OPTIONS"];
 
 /// Reactions to failed monitors, apart from a restart.
 const ON_FAIL: [&str; 6] = ["ban", "block", "fence", "ignore", "standby", "stop"];
@@ -97,7 +97,7 @@ impl Intent {
         name
     }
 
-    fn draw_service(&mut self, is_cloned: bool, only_ocf: bool, rng: &mut Rng) -> Service {
+    pub(crate) fn draw_service(&mut self, is_cloned: bool, only_ocf: bool, rng: &mut Rng) -> Service {
         let name = self.next_name('s');
         let agent = match rng.u32(0..12) {
             _ if only_ocf => Agent::Ocf,
@@ -195,7 +195,7 @@ fn draw_timeout(rng: &mut Rng) -> u64 {
     rng.u64(10..60) * 1_000
 }
 
-fn draw_clone(nodes: usize, rng: &mut Rng) -> CloneOptions {
+pub(crate) fn draw_clone(nodes: usize, rng: &mut Rng) -> CloneOptions {
     let promotable = rng.u32(0..3) == 0;
     let mut options = BTreeMap::new();
     for name in ["ordered", "notify"] {

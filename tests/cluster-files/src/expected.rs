@@ -1,6 +1,6 @@
 //! Calls that agents must get for a service: parameters, timeouts and monitors.
 
-use crate::call::{Action, Instance};
+use crate::call::{Action, Call, RELOADABLE};
 use crate::intent::{Agent, Intent, Operation, Role, Service, Unit};
 use std::collections::BTreeMap;
 
@@ -8,8 +8,13 @@ use std::collections::BTreeMap;
 const DEFAULT_TIMEOUT: u64 = 20_000;
 
 /// Timeouts and monitor interval in [`crate::METADATA`], in milliseconds.
-const ADVISED: [(Action, u64); 4] =
-    [(Action::Start, 25_000), (Action::Stop, 26_000), (Action::MigrateTo, 27_000), (Action::MigrateFrom, 28_000)];
+const ADVISED: [(Action, u64); 5] = [
+    (Action::Start, 25_000),
+    (Action::Stop, 26_000),
+    (Action::MigrateTo, 27_000),
+    (Action::MigrateFrom, 28_000),
+    (Action::Reload, 29_000),
+];
 const ADVISED_INTERVAL: u64 = 3_000;
 
 /// Timeout for starts and stops of systemd units, in milliseconds.
@@ -33,16 +38,28 @@ impl Service {
         params
     }
 
-    /// Returns all parameters that the agent must receive to stop this instance.
+    /// Returns all parameters that the agent must receive in a call, which may be for a running instance.
     #[must_use]
-    pub fn params_of_stop(&self, started: &Instance) -> BTreeMap<String, String> {
-        let own = self.operation(Action::Stop, 0).filter(|_| self.agent.has_params());
-        started
-            .params
-            .iter()
-            .chain(own.into_iter().flat_map(|it| &it.params))
-            .map(|(k, v)| (k.clone(), v.clone()))
-            .collect()
+    pub fn params_of_call(&self, call: &Call, interval_ms: u64) -> BTreeMap<String, String> {
+        let of_file = self.expected_params(call.action, interval_ms);
+        let Some(found) = &call.found else { return of_file };
+        let mut params = found.params.clone();
+        match call.action {
+            Action::Start | Action::MigrateFrom | Action::Reload => return of_file,
+            Action::Stop | Action::Demote | Action::MigrateTo => {}
+            Action::Notify => return of_file,
+            // A check by the daemon does not use the environment of the service.
+            _ if !self.agent.has_params() => return call.params.clone(),
+            // These may run before or after a reload.
+            Action::Monitor | Action::Promote if call.params.get(RELOADABLE) == of_file.get(RELOADABLE) => {
+                params.remove(RELOADABLE);
+                params.extend(of_file.get_key_value(RELOADABLE).map(|(name, value)| (name.clone(), value.clone())));
+            }
+            Action::Monitor | Action::Promote => {}
+        }
+        let own = self.operation(call.action, interval_ms).filter(|_| self.agent.has_params());
+        params.extend(own.into_iter().flat_map(|it| it.params.clone()));
+        params
     }
 
     fn operation(&self, action: Action, interval_ms: u64) -> Option<&Operation> {

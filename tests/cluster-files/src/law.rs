@@ -27,7 +27,8 @@ type Verdict = Result<(), Broken>;
 /// Nodes on which a unit runs, and those on which it is promoted.
 type Places = BTreeMap<Role, BTreeSet<String>>;
 
-/// Checks that every service runs on the right nodes and in the right number. `nodes` are those that are on.
+/// Checks that every service runs on the right nodes, in the right number and with the parameters of the file. `nodes`
+/// are those that are on.
 ///
 /// # Errors
 /// Returns the first service that does not.
@@ -51,6 +52,11 @@ pub fn what_should_run_runs(period: &Period, nodes: &BTreeSet<String>, running: 
             let most = unit.clone.as_ref().map_or(1, |clone| clone.node_max);
             if let Some(node) = on.iter().find(|node| on.iter().filter(|other| other == node).count() > most) {
                 return broken(format!("{} runs more than {most} times on {node}", service.name));
+            }
+            let params = service.expected_params(Action::Start, 0);
+            if let Some(it) = instances.iter().find(|it| it.params != params && !period.deferred.contains(&unit.name)) {
+                let (name, node) = (&service.name, &it.place.node);
+                return broken(format!("{name} runs on {node} with {:?} instead of {params:?}", it.params));
             }
             let in_role = |role: Role| {
                 let found = instances.iter().filter(|it| role == Role::Started || it.promoted);
@@ -88,6 +94,7 @@ fn allowed_nodes(
         return BTreeSet::new();
     }
     let mut allowed: BTreeSet<String> = usable.difference(&unit.avoid).cloned().collect();
+    allowed.retain(|node| period.banned.get(&unit.name) != Some(node));
     for (name, role) in unit.with.iter().chain(waits_per_node(period, unit)) {
         allowed = allowed.intersection(&on(name, role)).cloned().collect();
     }
@@ -171,15 +178,15 @@ pub fn a_roll_out_keeps_the_others(period: &Period, calls: &[Call]) -> Verdict {
     Ok(())
 }
 
-/// Checks that agents get parameters and timeouts of the file. While a step takes effect, those of the file before are
-/// also right. A service stops with the parameters with which it was started, and those of the operation `stop`.
+/// Checks that agents get parameters and timeouts of one of these files. Until a service restarts, its agent gets the
+/// parameters with which it runs.
 ///
 /// # Errors
 /// Returns the first call with another environment.
-pub fn agents_get_what_the_file_sets(period: &Period, calls: &[Call]) -> Verdict {
+pub fn agents_get_what_the_file_sets(files: &[&Intent], calls: &[Call]) -> Verdict {
     for call in calls {
         let mut problem = Some("the file has no such service".to_owned());
-        for intent in [&period.before, &period.intent] {
+        for intent in files {
             if problem.is_some() && intent.service(&call.place.service).is_some() {
                 problem = wrong_environment(intent, call);
             }
@@ -203,10 +210,7 @@ fn wrong_environment(intent: &Intent, call: &Call) -> Option<String> {
     };
     let mut problem = None;
     for interval in intervals {
-        let params = match &call.found {
-            Some(instance) if call.action == Action::Stop => service.params_of_stop(instance),
-            _ => service.expected_params(call.action, interval),
-        };
+        let params = service.params_of_call(call, interval);
         let timeout = service.timeout_ms(intent, call.action, interval);
         if call.params == params && call.timeout_ms.is_none_or(|it| it == timeout) {
             return None;
@@ -226,7 +230,7 @@ fn wrong_environment(intent: &Intent, call: &Call) -> Option<String> {
 /// # Errors
 /// Returns the first service that is not.
 pub fn running_services_are_monitored(
-    intent: &Intent,
+    period: &Period,
     running: &[Instance],
     calls: &[Call],
     (from_ms, to_ms): (u64, u64),
@@ -234,13 +238,13 @@ pub fn running_services_are_monitored(
 ) -> Verdict {
     let broken = |text: String| Err(Broken { law: "running_services_are_monitored", text });
     for it in running {
-        let Some((unit, service)) = intent.service(&it.place.service) else { continue };
+        let Some((unit, service)) = period.intent.service(&it.place.service) else { continue };
         let (id, node) = (&it.place.service, &it.place.node);
         let monitors = calls.iter().filter(|call| call.action == Action::Monitor && call.place == it.place);
         let monitors: Vec<&Call> = monitors.collect();
         let role = if it.promoted { Role::Promoted } else { Role::Started };
         let intervals =
-            if in_maintenance(intent, service) { Vec::new() } else { service.monitor_intervals(unit, role) };
+            if in_maintenance(period, service, node) { Vec::new() } else { service.monitor_intervals(unit, role) };
         for interval in &intervals {
             let mut last = from_ms;
             let times = monitors.iter().filter(|call| call.interval_ms.is_none_or(|of| of == *interval));
@@ -258,9 +262,11 @@ pub fn running_services_are_monitored(
     Ok(())
 }
 
-fn in_maintenance(intent: &Intent, service: &Service) -> bool {
+fn in_maintenance(period: &Period, service: &Service, node: &String) -> bool {
     let is_set = |value: Option<&String>| value.is_some_and(|value| value == "true");
-    is_set(intent.properties.get("maintenance-mode")) || is_set(service.meta.get("maintenance"))
+    period.maintenance.as_ref() == Some(node)
+        || is_set(period.intent.properties.get("maintenance-mode"))
+        || is_set(service.meta.get("maintenance"))
 }
 
 /// Checks that services start after those that they depend on and stop before them, and that only clones have several

@@ -21,14 +21,15 @@ pub use call::{Action, Call, Instance, Place, apply, exit_code};
 pub use draw::TICKET;
 pub use intent::{Agent, CloneOptions, Intent, Operation, Role, Service, Unit, service_of_address};
 pub use law::Broken;
-pub use scenario::{Period, Scenario, Step};
+pub use scenario::{Mode, Period, Scenario, Step};
 pub use trial::{Observation, Progress, Trial};
 pub use write::{Site, write};
 
 /// Metadata of the agent `ocf:drawn:Service`, which environments must provide.
 pub const METADATA: &str = "<resource-agent name=\"drawn\"><version>1.0</version><parameters>\
-    <parameter name=\"id\"/><parameter name=\"colour\"/><parameter name=\"size\"/><parameter name=\"OPTIONS\"/>\
-    <parameter name=\"depth\"/></parameters><actions>\
+    <parameter name=\"id\"/><parameter name=\"colour\"/><parameter name=\"size\" reloadable=\"1\"/>\
+    <parameter name=\"OPTIONS\"/><parameter name=\"depth\"/></parameters><actions>\
+    <action name=\"reload-agent\" timeout=\"29s\"/>\
     <action name=\"start\" timeout=\"25s\"/><action name=\"stop\" timeout=\"26s\"/>\
     <action name=\"migrate_to\" timeout=\"27s\"/><action name=\"migrate_from\" timeout=\"28s\"/>\
     <action name=\"monitor\" timeout=\"20s\" interval=\"3s\" depth=\"0\"/></actions></resource-agent>";

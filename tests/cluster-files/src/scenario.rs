@@ -3,9 +3,9 @@
 mod edit;
 
 use crate::intent::{Agent, Intent, Role, Unit};
-use edit::edit;
+use edit::{Edit, edit, edit_any_parameter};
 use fastrand::Rng;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Step of a scenario. The environment performs it, and then waits until the cluster has come to rest.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,8 +20,10 @@ pub enum Step {
     Disable(String, bool),
     /// Move the resource with this name to this node. The move ends when the resource has arrived.
     Move(String, String),
-    /// Set (`true`) or end the standby mode of this node.
-    Standby(String, bool),
+    /// Ban the resource with this name from this node, or clear its bans.
+    Ban(String, Option<String>),
+    /// Set the mode of this node.
+    Mode(String, Mode),
     /// Set the maintenance mode of this node, and end it.
     Maintenance(String),
     /// Restart the daemon of this node in maintenance mode, as for an update.
@@ -40,6 +42,17 @@ pub enum Step {
     Isolate(String),
 }
 
+/// Mode of a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    /// The node runs services.
+    Online,
+    /// The node runs no services.
+    Standby,
+    /// The services of the node are unmanaged.
+    Maintenance,
+}
+
 /// Time between two steps, with everything that must hold then.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Period {
@@ -53,8 +66,16 @@ pub struct Period {
     pub interrupts: BTreeSet<String>,
     /// Nodes that an operator put in standby.
     pub standby: BTreeSet<String>,
+    /// Node that an operator put in maintenance mode.
+    pub maintenance: Option<String>,
     /// Units that an operator disabled.
     pub disabled: BTreeSet<String>,
+    /// Nodes from which an operator banned units, by unit.
+    pub banned: BTreeMap<String, String>,
+    /// Units whose parameters changed in maintenance mode. They restart when it ends.
+    pub deferred: BTreeSet<String>,
+    /// `true` if the step gives a resource another name.
+    pub renames: bool,
     /// `true` while the site holds the ticket.
     pub has_ticket: bool,
     /// Units that a failure may have stopped until the next cleanup, with all related ones.
@@ -69,6 +90,14 @@ pub struct Period {
     pub rolls_out: Option<String>,
 }
 
+impl Period {
+    /// Returns the mode of a node outside of its maintenance.
+    #[must_use]
+    pub fn usual_mode(&self, node: &str) -> Mode {
+        if self.standby.contains(node) { Mode::Standby } else { Mode::Online }
+    }
+}
+
 /// Part of the cluster that an operator has excluded from its control.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Pause {
@@ -76,6 +105,8 @@ enum Pause {
     Cluster,
     /// One unit, with `managed` or `maintenance`.
     Unit(String, &'static str),
+    /// One node.
+    Node(String),
 }
 
 /// Random sequence of steps.
@@ -125,14 +156,16 @@ impl Scenario {
         let before = self.period.intent.clone();
         self.period.before = before.clone();
         (self.period.migrates, self.period.isolated, self.period.fences) = (None, None, false);
+        self.period.renames = false;
         let failed = std::mem::take(&mut self.period.failed);
         let (what, step, touched) = if !failed.is_empty() {
             ("cleanup after a failure".to_owned(), Step::Cleanup(None), failed.into_iter().collect())
         } else if self.pause.is_some() || self.rng.u32(0..12) == 0 {
             let (what, step) = self.begin_or_end_pause();
-            (what, step, Vec::new())
+            let due = if self.pause.is_none() { std::mem::take(&mut self.period.deferred) } else { BTreeSet::new() };
+            (what, step, due.into_iter().collect())
         } else if self.rng.bool() || before.units.is_empty() {
-            let (what, touched) = edit(&mut self.period.intent, &self.nodes, &mut self.rng);
+            let (what, touched) = self.edit_intent();
             (what, Step::Apply, touched)
         } else {
             let unit = self.rng.choice(&before.units).expect("there is a unit").clone();
@@ -151,6 +184,23 @@ impl Scenario {
         step
     }
 
+    /// Changes one thing in the intent. Returns its description and the units that it may interrupt.
+    fn edit_intent(&mut self) -> (String, Vec<String>) {
+        let Period { intent, disabled, banned, renames, .. } = &mut self.period;
+        let overridden = disabled.iter().chain(banned.keys()).chain(&self.moved).cloned().collect();
+        let Edit { what, touched, renamed } = edit(intent, &self.nodes, &overridden, &mut self.rng);
+        if let Some((old, new)) = renamed {
+            *renames = true;
+            for names in [disabled, &mut self.moved] {
+                let renamed = names.take(&old).map(|_| new.clone());
+                names.extend(renamed);
+            }
+            let renamed = banned.remove(&old).map(|node| (new, node));
+            banned.extend(renamed);
+        }
+        (what, touched)
+    }
+
     /// Excludes something from the control of the cluster, or ends this. Between the two, there may be other steps.
     fn begin_or_end_pause(&mut self) -> (String, Step) {
         let begins = self.pause.is_none();
@@ -158,12 +208,26 @@ impl Scenario {
             let node = self.nodes[self.rng.usize(..self.nodes.len())].clone();
             let steps = [Step::Apply, Step::ApplyAgain, Step::Cleanup(None), Step::Crash(node)];
             let step = steps[self.rng.usize(..steps.len())].clone();
+            let step = match step {
+                // The cleanup would declare that the services run with the new parameters.
+                Step::Cleanup(_) if !self.period.deferred.is_empty() => Step::ApplyAgain,
+                Step::Apply if self.pause == Some(Pause::Cluster) => {
+                    self.period.deferred.extend(edit_any_parameter(&mut self.period.intent, &mut self.rng));
+                    step
+                }
+                step => step,
+            };
             return (format!("{step:?} during {:?}", self.pause), step);
         }
         let unit = self.rng.choice(&self.period.intent.units).map(|unit| unit.name.clone());
         let option = ["managed", "maintenance"][self.rng.usize(..2)];
-        let drawn = unit.filter(|_| self.rng.u32(0..3) > 0).map_or(Pause::Cluster, |unit| Pause::Unit(unit, option));
+        let drawn = match (self.rng.u32(0..4), unit) {
+            (0 | 1, Some(unit)) => Pause::Unit(unit, option),
+            (2, _) => Pause::Node(self.nodes[self.rng.usize(..self.nodes.len())].clone()),
+            _ => Pause::Cluster,
+        };
         let pause = self.pause.take().unwrap_or(drawn);
+        let mut step = Step::Apply;
         match &pause {
             Pause::Cluster => drop(self.period.intent.properties.insert("maintenance-mode", begins.to_string())),
             Pause::Unit(name, option) => {
@@ -173,10 +237,14 @@ impl Scenario {
                     service.meta.insert(option, value.clone());
                 }
             }
+            Pause::Node(node) => {
+                self.period.maintenance = begins.then(|| node.clone());
+                step = Step::Mode(node.clone(), if begins { Mode::Maintenance } else { self.period.usual_mode(node) });
+            }
         }
         let what = format!("{pause:?} {}", if begins { "begins" } else { "ends" });
         self.pause = begins.then_some(pause);
-        (what, Step::Apply)
+        (what, step)
     }
 
     /// Draws a step that does not change the intent. Returns also the units that it interrupts.
@@ -184,7 +252,7 @@ impl Scenario {
         let node = self.nodes[self.rng.usize(..self.nodes.len())].clone();
         let (name, of_unit) = (unit.name.clone(), vec![unit.name.clone()]);
         let all = all_units(&self.period.intent);
-        match self.rng.u32(0..16) {
+        match self.rng.u32(0..18) {
             0 | 1 => (Step::Apply, Vec::new()),
             2 => (Step::ApplyAgain, Vec::new()),
             // `paceline resource enable` would override the file.
@@ -195,8 +263,9 @@ impl Scenario {
                 (Step::Disable(name, disables), of_unit)
             }
             5 => {
-                let begins = toggle(&mut self.period.standby, &node);
-                (Step::Standby(node, begins), all)
+                toggle(&mut self.period.standby, &node);
+                let mode = self.period.usual_mode(&node);
+                (Step::Mode(node, mode), all)
             }
             6 => (Step::Maintenance(node), Vec::new()),
             7 => (Step::Cleanup(self.rng.bool().then_some(name)), Vec::new()),
@@ -237,6 +306,13 @@ impl Scenario {
                 (Step::Isolate(node), all)
             }
             14 => (Step::Update(node), Vec::new()),
+            15 | 16 => {
+                let node = self.period.banned.remove(&name).is_none().then_some(node);
+                self.period.banned.extend(node.clone().map(|node| (name.clone(), node)));
+                (Step::Ban(name, node), of_unit)
+            }
+            // The move would lift the ban.
+            _ if self.period.banned.get(&name) == Some(&node) => (Step::ApplyAgain, Vec::new()),
             _ => {
                 self.period.migrates = can_migrate(&self.period.intent, unit).then(|| unit.services[0].id.clone());
                 (Step::Move(name, node), of_unit)

@@ -23,6 +23,8 @@ pub struct Trial {
     scenario: Scenario,
     /// Random numbers for the way in which files are written.
     rng: Rng,
+    /// Seed of the way in which the active file is written.
+    style: u64,
     site: Site,
     /// Text of the active file.
     text: String,
@@ -78,6 +80,7 @@ impl Trial {
         Trial {
             scenario: Scenario::new(nodes, agents, rng.fork()),
             rng,
+            style: 0,
             site,
             text: String::new(),
             phase: Phase::Settling { since_ms: 0 },
@@ -99,9 +102,19 @@ impl Trial {
         self.scenario.period()
     }
 
-    /// Writes a new cluster file with the present intent.
+    /// Returns `true` until the cluster has come to rest after a step.
+    #[must_use]
+    pub fn is_settling(&self) -> bool {
+        matches!(self.phase, Phase::Settling { .. })
+    }
+
+    /// Writes a new cluster file with the present intent. For a new name, the parameters stay in their places: the
+    /// cluster recognises a resource by them.
     pub fn write_file(&mut self) -> &str {
-        self.text = write(&self.scenario.period().intent, &self.site, &mut self.rng);
+        if !self.period().renames {
+            self.style = self.rng.u64(..);
+        }
+        self.text = write(&self.scenario.period().intent, &self.site, &mut Rng::with_seed(self.style));
         &self.text
     }
 
@@ -179,9 +192,11 @@ impl Trial {
         law::others_are_not_interrupted(period, calls)?;
         law::live_migration_keeps_the_service(period, calls)?;
         law::a_roll_out_keeps_the_others(period, calls)?;
-        law::agents_get_what_the_file_sets(period, calls)?;
+        // While a step takes effect, either file can be active.
+        law::agents_get_what_the_file_sets(&[&period.before, &period.intent], calls)?;
         law::dependencies_are_kept(period, calls)?;
         let (quiet, time) = (&seen.calls[first_quiet..], (rest_ms, seen.now_ms));
-        law::running_services_are_monitored(&period.intent, seen.running, quiet, time, seen.delay_ms)
+        law::agents_get_what_the_file_sets(&[&period.intent], quiet)?;
+        law::running_services_are_monitored(period, seen.running, quiet, time, seen.delay_ms)
     }
 }

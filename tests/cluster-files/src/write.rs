@@ -32,13 +32,17 @@ pub struct Site {
 pub fn write(intent: &Intent, site: &Site, rng: &mut Rng) -> String {
     let services: Vec<&Service> = intent.units.iter().flat_map(|unit| &unit.services).collect();
     let templates = service::draw_templates(&services, rng);
+    let of_params = rng.fork();
     let mut writer =
         Writer { intent, site, rng, services, templates, shared: BTreeSet::new(), file: Tables::default() };
     writer.write_site();
     writer.write_services();
     writer.write_units();
     writer.write_meta();
+    // The places of parameters depend on no other setting.
+    let of_others = std::mem::replace(writer.rng, of_params);
     writer.write_params();
+    *writer.rng = of_others;
     writer.write_default_timeout();
     writer.write_constraints();
     writer.write_options_without_effect();

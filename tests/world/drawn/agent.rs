@@ -84,7 +84,7 @@ impl World {
         let verb = match self.drawn.as_ref().map(|drawn| drawn.calls[number].action) {
             Some(Action::Start | Action::Promote | Action::MigrateTo | Action::MigrateFrom) => ServiceAction::Start,
             Some(Action::Stop | Action::Demote) => ServiceAction::Stop,
-            Some(Action::Monitor | Action::Notify) | None => ServiceAction::Check,
+            Some(Action::Monitor | Action::Notify | Action::Reload) | None => ServiceAction::Check,
         };
         draw_service_result(&mut self.rng, verb, FailureRates::default(), timeout)
     }

@@ -19,7 +19,7 @@ pub(super) fn draw_templates(services: &[&Service], rng: &mut Rng) -> Vec<Option
         let can_have_one = matches!(service.agent, Agent::Ocf | Agent::Unit | Agent::Commands);
         let mut known = services.iter().zip(&templates).filter(|(other, _)| other.agent == service.agent);
         let shared = known.find_map(|(_, template)| template.clone()).filter(|_| rng.bool());
-        let template = shared.unwrap_or_else(|| format!("t-{}", service.name));
+        let template = shared.unwrap_or_else(|| format!("t-{}", service.id));
         templates.push((can_have_one && rng.u32(0..3) == 0).then_some(template));
     }
     templates
@@ -28,6 +28,11 @@ pub(super) fn draw_templates(services: &[&Service], rng: &mut Rng) -> Vec<Option
 /// Returns the operations of a service with this action.
 fn operations(service: &Service, action: Action) -> Vec<&Operation> {
     service.operations.iter().filter(|operation| operation.action == action).collect()
+}
+
+/// Returns `true` if a service sets the timeout of this action, which runs once.
+fn sets_timeout(service: &Service, action: Action) -> bool {
+    operations(service, action).iter().any(|it| it.interval_ms.is_none() && it.timeout_ms.is_some())
 }
 
 impl<'w> Writer<'w> {
@@ -62,6 +67,9 @@ impl<'w> Writer<'w> {
                     }
                     if self.shared.contains(&(template.clone(), *action)) {
                         *place = if is_first { header.clone() } else { String::new() };
+                    } else if is_first && users.iter().all(|user| sets_timeout(user, *action)) && self.rng.bool() {
+                        let overridden = Operation { timeout_ms: Some(7_000), ..Operation::new(*action) };
+                        self.write_operation(&header, &overridden);
                     }
                 }
             }

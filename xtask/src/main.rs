@@ -47,7 +47,7 @@ enum XtaskCommand {
     Chaos(chaos::ChaosOptions),
     /// Test every decoder with mutated input
     Fuzz(fuzz::FuzzOptions),
-    /// Plant bugs in the ring and check that its simulation detects them
+    /// Plant bugs in the code and check that a simulation detects them
     Mutants(mutants::MutantsOptions),
     /// Build a Debian package, an RPM, and a signed apt repository
     Package(package::PackageOptions),

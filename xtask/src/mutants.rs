@@ -1,12 +1,12 @@
-//! `cargo xtask mutants`: plants bugs in a copy of the ring, one at a time, and checks that the simulation of rings
-//! detects them. This shows that the simulation is effective, without test code in the ring itself.
+//! `cargo xtask mutants`: plants bugs in a copy of the project, one at a time, and checks that a simulation detects
+//! them. This shows that the simulation is effective, without test code in the product.
 
-mod list;
+mod files;
+mod ring;
 
 use crate::workspace::{cargo, root, target_directory};
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
-use list::{MUTANTS, Mutant};
 use std::fs;
 use std::path::Path;
 use std::process::Command;
@@ -16,30 +16,81 @@ use std::time::Instant;
 pub struct MutantsOptions {
     /// Run only mutants whose names contain this text
     name: Option<String>,
-    /// Number of seeds within which each mutant must be detected
-    #[arg(long, default_value_t = 400)]
+    /// Number of seeds within which each mutant must be detected [default: 400, or 1000 with --files]
+    #[arg(long)]
+    seeds: Option<u64>,
+    /// Plant bugs for the simulation of random cluster files, instead of that of rings
+    #[arg(long)]
+    files: bool,
+}
+
+/// Bug to plant.
+struct Mutant {
+    /// Description of the wrong behavior.
+    name: &'static str,
+    /// File, relative to [`Simulation::sources`].
+    file: &'static str,
+    /// Original code. It must occur exactly once in the file.
+    from: &'static str,
+    /// Replacement for the original code.
+    to: &'static str,
+    /// Test in `membership` that detects the mutant, if the random seeds rarely cover it.
+    case: Option<&'static str>,
+}
+
+const fn mutant(name: &'static str, file: &'static str, from: &'static str, to: &'static str) -> Mutant {
+    Mutant { name, file, from, to, case: None }
+}
+
+impl Mutant {
+    /// Sets the test that detects the mutant.
+    const fn by(mut self, case: &'static str) -> Mutant {
+        self.case = Some(case);
+        self
+    }
+}
+
+/// Simulation, and the bugs that it must detect.
+struct Simulation {
+    mutants: &'static [Mutant],
+    /// Directory of the files that the mutants change.
+    sources: &'static str,
+    /// Arguments of `cargo test` that run it.
+    arguments: &'static [&'static str],
+    /// Default number of seeds.
     seeds: u64,
 }
 
-/// Number of nodes in the simulated rings. Four are fast and enough for every mutant.
-const NODES: &str = "4";
-/// Packages that the simulation of rings consists of.
-const PACKAGES: [&str; 3] = ["config", "membership", "tests/ring"];
+/// Rings of four nodes are fast and enough for every mutant.
+const RINGS: Simulation = Simulation {
+    mutants: ring::MUTANTS,
+    sources: "membership/src",
+    arguments: &["--package", "rings", "--test", "rings", "--", "--nodes", "4"],
+    seeds: 400,
+};
+
+const FILES: Simulation = Simulation {
+    mutants: files::MUTANTS,
+    sources: "",
+    arguments: &["--package", "tests", "--test", "sim", "--", "--files"],
+    seeds: 1_000,
+};
 
 /// Runs the mutants. Returns `true` if each of them was detected.
 pub fn run(options: &MutantsOptions) -> Result<bool> {
-    let copy = target_directory().join("mutants");
-    copy_tree(&copy)?;
+    let simulation = if options.files { FILES } else { RINGS };
+    let copy = target_directory().join("mutants/project");
     let wanted = |mutant: &&Mutant| options.name.as_ref().is_none_or(|name| mutant.name.contains(name.as_str()));
     println!("| planted bug | detected by | seed | time |\n|---|---|---|---|");
     let mut good = true;
-    for mutant in MUTANTS.iter().filter(wanted) {
+    for mutant in simulation.mutants.iter().filter(wanted) {
         let began = Instant::now();
-        let noticed = apply_mutant(&copy, mutant).and_then(|()| match mutant.case {
-            Some(case) => run_case(&copy, case),
-            None => run_simulation(&copy, options.seeds),
-        })?;
-        restore_file(&copy, mutant)?;
+        update_copy(&root(), &copy)?;
+        apply_mutant(&copy.join(simulation.sources), mutant)?;
+        let noticed = match mutant.case {
+            Some(case) => run_case(&copy, case)?,
+            None => run_simulation(&copy, simulation.arguments, options.seeds.unwrap_or(simulation.seeds))?,
+        };
         let after = began.elapsed().as_secs();
         match noticed {
             Some((rule, seed)) => println!("| {} | `{rule}` | {seed} | {after} s |", mutant.name),
@@ -52,60 +103,35 @@ pub fn run(options: &MutantsOptions) -> Result<bool> {
     Ok(good)
 }
 
-/// Copies the packages, and writes a manifest that contains only them.
-fn copy_tree(copy: &Path) -> Result<()> {
-    for package in PACKAGES {
-        let to = copy.join(package);
-        if to.exists() {
-            fs::remove_dir_all(&to).with_context(|| format!("cannot remove {}", to.display()))?;
-        }
-        copy_sources(&root().join(package), &to)?;
-    }
-    let manifest = fs::read_to_string(root().join("Cargo.toml")).context("cannot read Cargo.toml")?;
-    let (before, rest) = manifest.split_once("members = [").context("Cargo.toml has no list of members")?;
-    let (_, after) = rest.split_once(']').context("the list of members in Cargo.toml has no end")?;
-    let manifest = format!("{before}members = {PACKAGES:?}{after}");
-    fs::write(copy.join("Cargo.toml"), manifest).context("cannot write the manifest of the copy")?;
-    for file in ["Cargo.lock", "clippy.toml"] {
-        fs::copy(root().join(file), copy.join(file)).with_context(|| format!("cannot copy {file}"))?;
-    }
-    Ok(())
-}
-
-/// Copies a package without the packages inside it.
-fn copy_sources(from: &Path, to: &Path) -> Result<()> {
+/// Copies a directory without hidden files and build results. Files that are the same are not written, so that cargo
+/// does not build them again.
+fn update_copy(from: &Path, to: &Path) -> Result<()> {
     fs::create_dir_all(to).with_context(|| format!("cannot create {}", to.display()))?;
     for entry in fs::read_dir(from).with_context(|| format!("cannot read {}", from.display()))? {
-        let path = entry.with_context(|| format!("cannot read {}", from.display()))?.path();
-        let target = to.join(path.file_name().context("a directory entry has no name")?);
+        let entry = entry.with_context(|| format!("cannot read {}", from.display()))?;
+        let (path, name) = (entry.path(), entry.file_name());
+        if name.to_string_lossy().starts_with('.') || name == "target" || path == target_directory() {
+            continue;
+        }
+        let target = to.join(name);
         if path.is_dir() {
-            if !path.join("Cargo.toml").exists() {
-                copy_sources(&path, &target)?;
-            }
-        } else {
+            update_copy(&path, &target)?;
+        } else if fs::read(&path).ok() != fs::read(&target).ok() {
             fs::copy(&path, &target).with_context(|| format!("cannot copy {}", path.display()))?;
         }
     }
     Ok(())
 }
 
-fn apply_mutant(copy: &Path, mutant: &Mutant) -> Result<()> {
-    let path = copy.join("membership/src").join(mutant.file);
+fn apply_mutant(sources: &Path, mutant: &Mutant) -> Result<()> {
+    let Mutant { file, from, to, .. } = mutant;
+    let path = sources.join(file);
     let text = fs::read_to_string(&path).with_context(|| format!("cannot read {}", path.display()))?;
-    if text.matches(mutant.from).count() != 1 {
-        bail!(
-            "{:?} must be in membership/src/{} exactly once: the ring has changed, so adapt xtask/src/mutants/list.rs",
-            mutant.from,
-            mutant.file
-        );
-    }
-    fs::write(&path, text.replace(mutant.from, mutant.to)).with_context(|| format!("cannot write {}", path.display()))
-}
-
-fn restore_file(copy: &Path, mutant: &Mutant) -> Result<()> {
-    let path = Path::new("membership/src").join(mutant.file);
-    fs::copy(root().join(&path), copy.join(&path)).with_context(|| format!("cannot copy {}", path.display()))?;
-    Ok(())
+    ensure!(
+        text.matches(from).count() == 1,
+        "{from:?} must be in {file} exactly once: the code has changed, so adapt the list in xtask/src/mutants"
+    );
+    fs::write(&path, text.replace(from, to)).with_context(|| format!("cannot write {}", path.display()))
 }
 
 /// Returns a `cargo` command that runs in the copy.
@@ -134,18 +160,19 @@ fn run_case(copy: &Path, case: &str) -> Result<Option<(String, String)>> {
 }
 
 /// Runs the simulation. Returns the rule that detected the mutant, and the seed.
-fn run_simulation(copy: &Path, seeds: u64) -> Result<Option<(String, String)>> {
-    let output = cargo_in_copy(copy, &["test", "--quiet", "--package", "rings", "--test", "rings", "--"])
-        .args(["--stop", "--nodes", NODES, "--first", "0", "--seeds", &seeds.to_string()])
+fn run_simulation(copy: &Path, arguments: &[&str], seeds: u64) -> Result<Option<(String, String)>> {
+    let output = cargo_in_copy(copy, &["test", "--quiet"])
+        .args(arguments)
+        .args(["--stop", "--first", "0", "--seeds", &seeds.to_string()])
         .output()
-        .context("cannot run the simulation of rings")?;
+        .context("cannot run the simulation")?;
     let text = String::from_utf8_lossy(&output.stdout);
     if output.status.success() {
         return Ok(None);
     }
     let told = text.lines().find_map(|line| {
         let (seed, rest) = line.strip_prefix("seed ")?.split_once(": ")?;
-        Some((rest.split_once(" does not hold")?.0.to_owned(), seed.to_owned()))
+        Some((rest.split_once([' ', ':'])?.0.to_owned(), seed.to_owned()))
     });
     match told {
         Some(told) => Ok(Some(told)),

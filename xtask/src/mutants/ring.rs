@@ -1,33 +1,9 @@
-//! List of the mutants. Each replaces a piece of code in `membership/src`.
+//! Mutants of the ring.
 
-/// Bug to plant in the ring.
-pub struct Mutant {
-    /// Description of the wrong behavior.
-    pub name: &'static str,
-    /// File, relative to `membership/src`.
-    pub file: &'static str,
-    /// Original code. It must occur exactly once in the file.
-    pub from: &'static str,
-    /// Replacement for the original code.
-    pub to: &'static str,
-    /// Test in `membership` that detects the mutant, if the random seeds rarely cover it.
-    pub case: Option<&'static str>,
-}
+use super::{Mutant, mutant};
 
-const fn mutant(name: &'static str, file: &'static str, from: &'static str, to: &'static str) -> Mutant {
-    Mutant { name, file, from, to, case: None }
-}
-
-impl Mutant {
-    /// Sets the test that detects the mutant.
-    const fn by(mut self, case: &'static str) -> Mutant {
-        self.case = Some(case);
-        self
-    }
-}
-
-/// All mutants.
-pub const MUTANTS: &[Mutant] = &[
+/// All mutants. Their files are relative to `membership/src`.
+pub(super) const MUTANTS: &[Mutant] = &[
     mutant(
         "a view is installed before missing packets of the previous view have arrived",
         "ring/recover.rs",

@@ -1,0 +1,69 @@
+//! Mutants that random cluster files must detect.
+
+use super::{Mutant, mutant};
+
+/// All mutants. Their files are relative to the root of the project.
+pub(super) const MUTANTS: &[Mutant] = &[
+    // Faults that paceline once had.
+    mutant(
+        "a removed resource stops without its old definition",
+        "crm/src/cib/removed.rs",
+        "self.durable.removed = self.removed_by(&config, &renames);",
+        "",
+    ),
+    mutant(
+        "a renamed resource is stopped and started",
+        "crm/src/cib/service_name.rs",
+        "self.config.renamed_in(next)",
+        "Renames::new()",
+    ),
+    mutant(
+        "an OCF service with a template gets no monitor from its agent's metadata",
+        "crm/src/cib/advice.rs",
+        "!self.config.properties.peer_defaults",
+        "resource.template.is_none()",
+    ),
+    mutant(
+        "after a cleanup or a restart of the daemon, a service counts as stopped until it is probed",
+        "crm/src/cib/last_known.rs",
+        "self.activity() != Activity::Active || changing",
+        "true",
+    ),
+    mutant(
+        "the parameters of the operation `stop` are ignored",
+        "crm/src/planning/call.rs",
+        "started.params.extend(digest::operation_parameters(self.facts, at, place, name.as_str(), 0));",
+        "",
+    ),
+    // Bugs by authors who did not know the laws.
+    mutant(
+        "after a reload, the stop gets the parameters from before the reload",
+        "crm/src/cib/record.rs",
+        "let redefines = name.brings_up() || *name == OperationName::Reload;",
+        "let redefines = name.brings_up();",
+    ),
+    mutant(
+        "a renamed resource loses its bans and may run on a banned node",
+        "crm/src/cib/service_name.rs",
+        "            name_keys(&mut overrides.moves, &name);\n            name_keys(&mut overrides.bans, &name);\n",
+        "            name_keys(&mut overrides.moves, &name);\n",
+    ),
+    mutant(
+        "monitors keep running on a node in maintenance mode",
+        "crm/scheduler/src/actions/changed.rs",
+        "let reached = facts[*node].is_usable() || (facts[*node].maintenance && facts[*node].online);",
+        "let reached = facts[*node].is_usable();",
+    ),
+    mutant(
+        "an operation gets the options of its template instead of its own",
+        "config/src/written/template.rs",
+        "operation.options.fill(&options);",
+        "let own = std::mem::replace(&mut operation.options, options); operation.options.fill(&own);",
+    ),
+    mutant(
+        "a monitor keeps its old timeout and parameters",
+        "resource-agents/src/executor/queue.rs",
+        "                    added.drop_running = true;\n                }\n            }\n",
+        "                    added.drop_running = true;\n                }\n            } else {\n                monitor = RecurringMonitor { order: Some(order), due: Some(now), ..old };\n            }\n",
+    ),
+];

@@ -1,8 +1,8 @@
 //! End-to-end tests with the real programs: loopback sandboxes for any user, hosts in network namespaces for root.
 //!
-//! One program with seven modes. Called as `fence_hosts`, it is the fence agent of the test hosts, and as
+//! One program with eight modes. Called as `fence_hosts`, it is the fence agent of the test hosts, and as
 //! `drawn/Service` the agent of random cluster files. With `host-init` it is the first process of a test host. With
-//! `chaos` it injects random faults, with `speed` or `status` it measures. Otherwise it runs the tests.
+//! `chaos` it injects random faults, with `speed`, `stacks` or `status` it measures. Otherwise it runs the tests.
 
 // These tests use real clocks, sockets and processes, and print results.
 #![allow(clippy::disallowed_methods, clippy::disallowed_types, clippy::print_stdout, clippy::print_stderr)]
@@ -128,6 +128,7 @@ fn main() -> ExitCode {
         Some("host-init") => return init::run(arguments.collect()),
         Some("chaos") => return chaos::run(arguments),
         Some("speed") => return speed::run(arguments),
+        Some("stacks") => return stacks::bench::run(arguments),
         Some("status") => return status::run(arguments),
         _ => {}
     }
@@ -151,11 +152,13 @@ fn main() -> ExitCode {
         ("systemd: quick start of the guide, on three hosts", Needs::Root(page::FILES), quickstart::short_way),
         ("systemd: every command in docs/operations.md", Needs::Long(page::FILES), operations::every_command),
         ("stacks: every cluster file in docs/stacks.md", Needs::Files(stacks::AGENTS), stacks::valid),
-        ("stacks: HAProxy with an address", Needs::Long(stacks::HAPROXY), stacks::haproxy),
-        ("stacks: Redis", Needs::Long(stacks::REDIS), stacks::redis),
-        ("stacks: MariaDB with Galera", Needs::Long(stacks::GALERA), stacks::galera),
-        ("stacks: PostgreSQL with PAF", Needs::Long(stacks::PAF), stacks::paf),
-        ("stacks: a virtual machine", Needs::Long(stacks::GUEST), stacks::virtual_machine),
+        ("stacks: HAProxy with an address", Needs::Long(stacks::HAPROXY.files), || stacks::test(&stacks::HAPROXY)),
+        ("stacks: Redis", Needs::Long(stacks::REDIS.files), || stacks::test(&stacks::REDIS)),
+        ("stacks: MariaDB with Galera", Needs::Long(stacks::GALERA.files), || stacks::test(&stacks::GALERA)),
+        ("stacks: PostgreSQL with PAF", Needs::Long(stacks::PAF.files), || stacks::test(&stacks::PAF)),
+        ("stacks: a virtual machine", Needs::Long(stacks::GUEST.files), || stacks::test(&stacks::GUEST)),
+        ("stacks: NFS on LVM", Needs::Long(stacks::NFS.files), || stacks::test(&stacks::NFS)),
+        ("stacks: PostgreSQL on DRBD", Needs::Long(stacks::DRBD.files), || stacks::test(&stacks::DRBD)),
         ("systemd: the package next to Pacemaker", Needs::Long(systemd::FILES), package::next_to_pacemaker),
         ("systemd: from Pacemaker to paceline and back", Needs::Long(takeover::FILES), takeover::there_and_back),
         ("systemd: updates of packages", Needs::Long(package::UPDATES), package::updates),

@@ -9,6 +9,9 @@ use std::time::{Duration, Instant};
 /// Files that are required to run Pacemaker.
 const FILES: [&str; 2] = ["/usr/sbin/corosync", "/usr/sbin/pacemakerd"];
 
+/// Path of Corosync's configuration, without the leading slash.
+pub const CONFIG_FILE: &str = "etc/corosync/corosync.conf";
+
 /// Name prefixes of the daemons.
 pub const DAEMONS: [&str; 2] = ["corosync", "pacemaker"];
 
@@ -26,18 +29,22 @@ pub fn install_config(machine: &SystemdHost) -> Result<(), String> {
             machine.remove(&link)?;
         }
     }
-    let nodes = NODES.iter().enumerate().fold(String::new(), |mut text, (at, node)| {
+    machine.write(CONFIG_FILE, &corosync_config(&NODES, None))
+}
+
+/// Returns Corosync's configuration for these nodes. `token` replaces the default token timeout.
+pub fn corosync_config(nodes: &[&str], token: Option<Duration>) -> String {
+    let two_node = u8::from(nodes.len() == 2);
+    let token = token.map(|token| format!("  token: {}\n", token.as_millis())).unwrap_or_default();
+    let nodes = nodes.iter().enumerate().fold(String::new(), |mut text, (at, node)| {
         let id = at + 1;
         let _ = writeln!(text, "  node {{\n    nodeid: {id}\n    name: {node}\n    ring0_addr: 10.77.0.{id}\n  }}");
         text
     });
-    machine.write(
-        "etc/corosync/corosync.conf",
-        &format!(
-            "totem {{\n  version: 2\n  cluster_name: shop\n  transport: knet\n  crypto_cipher: none\n  \
-             crypto_hash: none\n}}\nnodelist {{\n{nodes}}}\nquorum {{\n  provider: corosync_votequorum\n}}\n\
-             logging {{\n  to_syslog: yes\n}}\n"
-        ),
+    format!(
+        "totem {{\n  version: 2\n  cluster_name: shop\n  transport: knet\n  crypto_cipher: none\n  \
+         crypto_hash: none\n{token}}}\nnodelist {{\n{nodes}}}\nquorum {{\n  provider: corosync_votequorum\n  \
+         two_node: {two_node}\n}}\nlogging {{\n  to_syslog: yes\n}}\n"
     )
 }
 

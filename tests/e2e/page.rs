@@ -18,15 +18,15 @@ use std::time::{Duration, Instant};
 pub const FILES: &[&str] = &[systemd_host::NSPAWN, "/usr/sbin/nginx"];
 
 /// Working directory of the commands.
-const HOME: &str = "/srv/page";
+pub const HOME: &str = "/srv/page";
 
 /// Network in the pages, and network of the test hosts.
-const NETWORKS: (&str, &str) = ("10.0.0.", "10.77.0.");
+pub const NETWORKS: (&str, &str) = ("10.0.0.", "10.77.0.");
 
 const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Simulated agent for the power strip in the pages. The plugs switch the power of the hosts.
-const STRIP: &str = r#"#!/bin/sh
+pub const STRIP: &str = r#"#!/bin/sh
 input=$(cat)
 case $input in
 *action=metadata*)

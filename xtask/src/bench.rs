@@ -6,6 +6,7 @@ mod network;
 mod paceline;
 pub mod scheduler;
 mod services;
+mod stacks;
 mod status;
 mod table;
 mod watch;
@@ -41,6 +42,8 @@ enum Benchmark {
     /// Measure how fast services start, fail over and recover on three hosts with systemd (as root), and compare with
     /// Pacemaker if it is installed
     Services(services::ServicesOptions),
+    /// Measure outages and lost writes of the stacks in docs/stacks.md (as root), and compare with Pacemaker
+    Stacks(stacks::StacksOptions),
     /// Measure how fast `paceline status` shows a hundred resources on three hosts with systemd (as root), and compare
     /// with `crm_mon` and `pcs status` if they are installed
     Status(status::StatusOptions),
@@ -86,6 +89,7 @@ pub fn run(options: &BenchOptions) -> Result<bool> {
         Benchmark::Ring(options) => bench_ring(options),
         Benchmark::Scheduler(options) => Ok(scheduler::run(options)? != Some(false)),
         Benchmark::Services(options) => services::run(options),
+        Benchmark::Stacks(options) => stacks::run(options),
         Benchmark::Status(options) => status::run(options),
         Benchmark::Watch(options) => watch::run(options),
     }

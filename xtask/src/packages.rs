@@ -39,7 +39,7 @@ const NEEDED: [Package; 29] = [
 ];
 
 /// Packages for tests that only run with `--all`.
-const NEEDED_FOR_ALL: [Package; 11] = [
+const NEEDED_FOR_ALL: [Package; 20] = [
     ("rpm", "/usr/bin/rpmbuild", "the RPM"),
     ("gnupg", "/usr/bin/gpg", "the apt repository"),
     ("apt-utils", "/usr/bin/apt-ftparchive", "the apt repository"),
@@ -47,6 +47,15 @@ const NEEDED_FOR_ALL: [Package; 11] = [
     ("redis-server", "/usr/bin/redis-server", "Redis with replication"),
     ("mariadb-server", "/usr/sbin/mariadbd", "a Galera cluster"),
     ("rsync", "/usr/bin/rsync", "a Galera cluster"),
+    ("libvirt-daemon-system", "/usr/sbin/libvirtd", "a virtual machine"),
+    ("openssh-server", "/usr/sbin/sshd", "a virtual machine"),
+    ("binutils", "/usr/bin/as", "a virtual machine"),
+    ("qemu-system-x86", "/usr/bin/qemu-system-x86_64", "virtual and emulated machines"),
+    ("qemu-utils", "/usr/bin/qemu-img", "emulated machines"),
+    ("mmdebstrap", "/usr/bin/mmdebstrap", "emulated machines"),
+    ("libnfs-utils", "/usr/bin/nfs-cp", "an NFS server"),
+    ("pacemaker", "/usr/sbin/pacemakerd", "a cluster of Pacemaker"),
+    ("pcs", "/usr/sbin/pcs", "a cluster of Pacemaker"),
     ("python3-venv", "/usr/share/doc/python3-venv", "generated clients"),
     ("chromium", "/usr/bin/chromium", "`paceline console`"),
     ("npm", "/usr/bin/npm", "`paceline console`"),

@@ -175,7 +175,8 @@ pub const NFS: Stack = Stack {
     platform: Platform::Emulated,
     files: &[machines::QEMU, machines::QEMU_IMG, machines::MMDEBSTRAP, "/usr/bin/nfs-cp"],
     resource: "server",
-    process: "nfsd",
+    // The threads of the server in the kernel ignore signals.
+    process: "rpc.statd",
     // The client runs in user space, so that this host needs no NFS in its kernel. Each number is the name of a file.
     usage: Usage::Writes {
         prepare: "chmod 777 /srv/nfs/data",

@@ -134,6 +134,8 @@ impl Machines {
             machines.write(node, "/usr/local/agents/fence_hosts", POWER_AGENT)?;
         }
         machines.shell_on_each("chmod +x /usr/sbin/fence_apc /usr/local/agents/fence_hosts")?;
+        // With this script, `systemctl disable postgresql` takes a minute.
+        machines.shell_on_each("rm /etc/init.d/postgresql")?;
         machines.shell_on_each("tar -C / -xf /dev/vdd && systemd-sysusers paceline.conf")?;
         Ok(machines)
     }
@@ -207,7 +209,7 @@ impl Testbed for Machines {
         // options also save processor time.
         let options = format!(
             "root=/dev/vda rw quiet norandmaps mitigations=off init_on_alloc=0 audit=0 apparmor=0 tsc=reliable \
-             cryptomgr.notests cgroup_disable=memory net.ifnames=0 systemd.unit=shell.service \
+             cryptomgr.notests cgroup_disable=memory net.ifnames=0 systemd.unit=shell.service systemd.wants=rpcbind.service \
              systemd.hostname={node} systemd.setenv=ADDRESS=10.77.0.{number}/24"
         );
         let emulator = Command::new("ip")

@@ -192,6 +192,7 @@ fn cluster_file(nodes: &[&str], timing: &Timing) -> String {
 }
 
 /// Adds the resources of a stack to Pacemaker. As in paceline, they prefer their current node.
+/// Pacemaker must not slow down under load, because each container sees the load of all of them.
 pub fn add_to_pacemaker(hosts: &dyn Testbed, stack: &Stack) -> Result<(), String> {
     let timeouts = stack
         .platform
@@ -200,6 +201,7 @@ pub fn add_to_pacemaker(hosts: &dyn Testbed, stack: &Stack) -> Result<(), String
         .map(|timeout| format!("sed -i '/<op /s/timeout=\"[^\"]*\"/timeout=\"{timeout:?}\"/' cib.xml"));
     let script = format!(
         "address() {{ pcs resource create vip ocf:heartbeat:IPaddr2 ip={SERVICE} \"$@\"; }}
+         pcs property set load-threshold=0% --force
          pcs resource defaults update resource-stickiness=1\n{}\n{}",
         Manager::Pacemaker.adapt(stack.pcs),
         timeouts.unwrap_or_default()

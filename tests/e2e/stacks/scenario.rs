@@ -82,9 +82,7 @@ impl Outcome {
 
     /// Returns `true` if the step had no fault, and interrupted the client only if it may do so.
     pub fn is_acceptable(&self, step: Step, stack: &Stack) -> bool {
-        let timing = stack.platform.timing();
-        // A request can take up to its timeout on a busy host.
-        let is_interrupted = step.is_harmless() && self.time > timing.request + timing.pause;
+        let is_interrupted = step.is_harmless() && self.time > stack.platform.timing().undisturbed;
         !self.has_faults() && !is_interrupted
     }
 }

@@ -23,6 +23,8 @@ pub struct Timing {
     pub request: Duration,
     /// Pause before each write, so that the client leaves processor time for the cluster.
     pub pause: Duration,
+    /// Maximum time between two replies of a service that keeps running, on a busy host.
+    pub undisturbed: Duration,
     /// Token timeout, if the default is too short.
     pub token: Option<Duration>,
     /// Timeout of all operations, if those of the agents are too short.
@@ -36,15 +38,17 @@ impl Platform {
                 wait: Duration::from_secs(120),
                 poll: Duration::from_millis(200),
                 request: Duration::from_secs(1),
-                pause: Duration::ZERO,
+                pause: Duration::from_millis(100),
+                undisturbed: Duration::from_secs(1),
                 token: None,
                 operation: None,
             },
             Platform::Emulated => Timing {
                 wait: Duration::from_secs(300),
                 poll: Duration::from_secs(4),
-                request: Duration::from_secs(5),
+                request: Duration::from_secs(8),
                 pause: Duration::from_secs(1),
+                undisturbed: Duration::from_secs(15),
                 token: Some(Duration::from_secs(8)),
                 operation: Some(Duration::from_secs(180)),
             },

@@ -164,11 +164,11 @@ impl Scenario {
             }
             self.cluster.bring_back(off)?;
         }
-        if self.cluster.manager.has_failures(self.cluster.hosts.as_ref())? {
+        self.cluster.wait_until_idle()?;
+        if self.cluster.wait_for("the status", || self.cluster.manager.has_failures(self.cluster.hosts.as_ref()))? {
             if step.is_harmless() {
                 outcome.faults.push("failed operations".to_owned());
             }
-            self.cluster.wait_until_idle()?;
             self.cluster.shell(node, "paceline resource cleanup")?;
         }
         self.cluster.wait_until_ready()?;

@@ -133,7 +133,10 @@ impl Scenario {
     /// Runs a step, and restores the cluster for the next one. Fails if the cluster does not recover.
     pub fn run(&mut self, step: Step) -> Result<Outcome, String> {
         let outcome = if step == Step::Removed { self.remove() } else { self.measure(step) };
-        let outcome = outcome.map_err(|error| format!("{error}\nin the step: {}\n{}", step.name(), self.logs()))?;
+        let outcome = outcome.map_err(|error| {
+            let off: Vec<String> = self.hosts_that_are_off().iter().map(|off| format!("{off} is off, ")).collect();
+            format!("{}{error}\nin the step: {}\n{}", off.concat(), step.name(), self.logs())
+        })?;
         println!("{}, {}, {}: {outcome}", self.cluster.stack.heading, self.cluster.manager.name(), step.name());
         Ok(outcome)
     }

@@ -37,7 +37,7 @@ ip -n $0 link add br0 up type bridge
 ip -n $0 address add 10.77.0.254/24 dev br0
 for node in alpha beta; do
     ip -n $0 tuntap add dev $node mode tap
-    ip -n $0 link set $node master br0 up
+    ip -n $0 link set "$node" master br0 up
     qemu-img create -q -f qcow2 -F raw -b "$1/root.img" $node.qcow2
     truncate -s 200M $node.img
 done

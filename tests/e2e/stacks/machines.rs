@@ -208,7 +208,7 @@ impl Testbed for Machines {
         // With random addresses, the emulator would translate the libraries again for each process. The next
         // options also save processor time.
         let options = format!(
-            "root=/dev/vda rw quiet norandmaps mitigations=off init_on_alloc=0 audit=0 apparmor=0 tsc=reliable \
+            "root=/dev/vda rw quiet norandmaps mitigations=off init_on_alloc=0 audit=0 apparmor=0 \
              cryptomgr.notests cgroup_disable=memory net.ifnames=0 systemd.unit=shell.service systemd.wants=rpcbind.service \
              systemd.hostname={node} systemd.setenv=ADDRESS=10.77.0.{number}/24"
         );

@@ -85,7 +85,7 @@ pub fn run(options: &MutantsOptions) -> Result<bool> {
     let mut good = true;
     for mutant in simulation.mutants.iter().filter(wanted) {
         let began = Instant::now();
-        update_copy(&root(), &copy)?;
+        update_copy(root(), &copy)?;
         apply_mutant(&copy.join(simulation.sources), mutant)?;
         let noticed = match mutant.case {
             Some(case) => run_case(&copy, case)?,

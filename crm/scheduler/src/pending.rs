@@ -15,7 +15,7 @@
 
 use crate::constraint::{self, Constraints, OrderSymmetry};
 use crate::facts::Facts;
-use crate::graph::Carrier;
+use crate::graph::{Carrier, Task};
 use crate::index::{NodeIx, ResourceIx};
 use crate::schedule::ScheduledAction;
 use crate::situation::OperationStatus;
@@ -34,8 +34,10 @@ impl PendingOperation {
         !matches!(self.operation, OperationName::Monitor | OperationName::Notify)
     }
 
-    fn brings_up(&self) -> bool {
-        matches!(self.operation, OperationName::Start | OperationName::Promote)
+    /// Returns `true` if an order that needs this `task` of only some instances handles the operation itself. It counts
+    /// pending starts, but would take a pending promotion for a finished one.
+    fn is_counted_by(&self, task: Task) -> bool {
+        self.operation == OperationName::Start || self.operation == OperationName::Promote && task != Task::Promote
     }
 
     fn is_migration(&self) -> bool {
@@ -122,7 +124,7 @@ fn related_primitives(
             let side_by_side = facts[it.first].is_collective() && facts[it.then].is_collective();
             let on = (side_by_side && facts[it.then].meta.interleave).then_some(order.node);
             let needed = if it.symmetry == OrderSymmetry::Inverse { it.then } else { it.first };
-            if it.enough.is_some() && order.brings_up() && is_meant(needed) {
+            if it.enough.is_some() && order.is_counted_by(it.first_task) && is_meant(needed) {
                 continue;
             }
             match (is_meant(it.first), is_meant(it.then)) {
@@ -133,7 +135,7 @@ fn related_primitives(
         }
         for it in &constraints.gatherings {
             if it.firsts.iter().any(|first| is_meant(*first)) {
-                let thens = it.thens.iter().filter(|_| !order.brings_up());
+                let thens = it.thens.iter().filter(|_| !order.is_counted_by(it.first_task));
                 thens.for_each(|then| add(*then, None));
             } else if it.thens.iter().any(|then| is_meant(*then)) {
                 it.firsts.iter().for_each(|first| add(*first, None));

@@ -53,6 +53,23 @@ fn members_of_a_cloned_group_start_in_order_however_its_instances_start() {
 }
 
 #[test]
+fn a_resource_that_needs_some_promoted_instances_waits_for_their_promotion() {
+    let order = "[[order]]\nfirst = \"all\"\nfirst-action = \"promote\"\nthen = \"db\"\nthen-action = \"start\"\n";
+    let rest = format!("{PROMOTABLE}clone-min = 1\n{}{order}", super::cluster::service("db"));
+    let mut cluster = Cluster::started(THREE, &rest);
+    cluster.hanging.insert("promote many".to_owned());
+    // The second score causes a new plan during the promotion.
+    for (name, score) in [("alpha", "10"), ("beta", "5")] {
+        wants(&mut cluster, name, score);
+        cluster.pass(Duration::from_secs(2));
+    }
+    assert_eq!(cluster.place("db"), None, "{}", cluster.last_events(40));
+    cluster.hanging.clear();
+    rests(&mut cluster, "alpha");
+    assert!(cluster.place("db").is_some());
+}
+
+#[test]
 fn a_lower_number_of_instances_stops_only_one_that_nothing_needs() {
     let dependent = super::cluster::service("db") + "with = \"all\"\nprefer = { gamma = 10 }\n";
     for (clone, rest) in [(PROMOTABLE, ""), (CLONE, dependent.as_str())] {

@@ -724,8 +724,8 @@ impl Node {
         }
     }
 
-    /// Ends the monitors of removed resources and old names that the cluster did not stop. Otherwise a monitor would report
-    /// a service that an operator starts later, and the cluster would stop it.
+    /// Ends the monitors of removed resources and old names that the cluster did not stop. Otherwise a monitor would
+    /// report a service that an operator starts later, and the cluster would stop it.
     fn end_removed_monitors(&mut self, now: Moment) {
         let cib = self.controller.cib();
         let (config, names) = &self.monitored;

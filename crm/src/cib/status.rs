@@ -162,8 +162,8 @@ pub struct History {
     /// `true` since the resource is managed again, until its next result: people may have stopped it in the meantime.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
-    /// Definition used by the last start or reload in this incarnation of the node or by the probe that found the service.
-    /// A stop uses it too, even if the cluster file has changed since.
+    /// Definition used by the last start or reload in this incarnation of the node, or by the probe that found the
+    /// service. A stop uses it too, even if the cluster file has changed since.
     #[serde(default)]
     pub started: Option<Definition>,
 }

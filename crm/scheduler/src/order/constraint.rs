@@ -137,6 +137,9 @@ impl EdgeBuilder<'_, '_> {
         let (one, other) = (self.facts[first.0].is_collective(), self.facts[then.0].is_collective());
         if !one && !other {
             self.connect(first, then, terms);
+            if terms.contains(Terms::THEN_NEEDS_FIRST) && then.1 == Task::Stop && self.facts[then.0].is_group() {
+                self.end_migrations(first.0, then.0);
+            }
             return;
         }
         let local = if other { Terms::NONE } else { common_terms(terms, Terms::FIRST_NEEDS_THEN) };
@@ -146,6 +149,16 @@ impl EdgeBuilder<'_, '_> {
         }
         if other && !one && terms.contains(Terms::THEN_NEEDS_FIRST) {
             self.relate_by_node(first, then, Terms::THEN_ENDS_MIGRATION);
+        }
+    }
+
+    /// Lets the restart of any member of a group end the live migrations of a dependent. The group as a whole does not
+    /// show this restart if other members migrate.
+    fn end_migrations(&mut self, dependent: ResourceIx, group: ResourceIx) {
+        let (facts, graph) = (self.facts, &*self.graph);
+        let stops = |whole| facts.primitives(whole).into_iter().flat_map(move |part| graph.tasks(part, Task::Stop));
+        for migrating in stops(dependent).filter(|&stop| graph[stop].migratable) {
+            stops(group).for_each(|stop| self.edges.add(migrating, stop, Terms::THEN_ENDS_MIGRATION));
         }
     }
 

@@ -27,10 +27,12 @@ pub fn delayed_restarts(plan: &Plan<'_, '_>) -> BTreeSet<ResourceIx> {
         let instances = &plan.facts[clone].children;
         let (available, away): (Vec<ResourceIx>, Vec<ResourceIx>) =
             instances.iter().filter(|&&it| is_placed(plan, it)).partition(|&&it| is_available(plan, it));
+        // A failure on a node is no obstacle if the clone has enough instances without that node.
+        let missing = usize::try_from(plan.facts[clone].meta.clone_max).unwrap_or(0).saturating_sub(available.len());
         let restarts = |it: &ResourceIx| plan.facts.primitives(*it).iter().any(|part| plan.restart.contains(part));
         let mut restarting: Vec<ResourceIx> = available.into_iter().filter(restarts).collect();
         restarting.sort_by_key(|&instance| rank(plan, instance));
-        let down = nodes_without_instance(plan, clone, &away);
+        let down = nodes_without_instance(plan, clone, &away).min(missing);
         let later = restarting.into_iter().skip(most.saturating_sub(down));
         delayed.extend(later.flat_map(|instance| plan.facts.primitives(instance)));
     }

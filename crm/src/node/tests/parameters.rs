@@ -94,6 +94,16 @@ fn a_cleanup_does_not_end_a_roll_out() {
 }
 
 #[test]
+fn old_failures_on_unused_nodes_do_not_stop_a_roll_out() {
+    let mut cluster = started(&clone(1, ""));
+    cluster.running.clear();
+    cluster.pass(Duration::from_secs(30));
+    apply(&mut cluster, &clone(1, "clone-max = 1\n"));
+    apply(&mut cluster, &clone(2, "clone-max = 1\n"));
+    assert_eq!(last_ip(&cluster, "start many"), "2", "{}", cluster.last_events(40));
+}
+
+#[test]
 fn a_cleanup_adopts_an_unmanaged_service_with_the_new_parameters() {
     let mut cluster = started(&service("web", 1));
     apply(&mut cluster, &(service("web", 2) + MAINTENANCE));

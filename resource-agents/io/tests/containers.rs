@@ -265,7 +265,8 @@ async fn an_engine_that_hangs_does_not_prevent_a_stop(world: &World) {
     let stopped = node.ask_within(&service, ServiceAction::Stop, Duration::from_secs(8)).await;
     lock(F_UNLCK);
     assert_eq!(stopped, (Outcome::Ok, String::new()));
-    assert!(!Path::new(&format!("/proc/{main}")).exists(), "the process must end, too");
+    // Until the engine has collected its exit status, the process is still listed, but without a program.
+    assert!(fs::read_link(format!("/proc/{main}/exe")).is_err(), "the process must end, too");
     assert_eq!(node.ask(&service, ServiceAction::Start).await, (Outcome::Ok, String::new()));
     assert_eq!(node.ask(&service, ServiceAction::Stop).await, (Outcome::Ok, String::new()));
 }

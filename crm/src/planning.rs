@@ -117,6 +117,7 @@ pub fn schedule(situation: &Situation<'_>) -> Result<Schedule, UnsafePlan> {
         continues: answer.continues,
         reasons: placement_reasons(&answer),
         intended: intended_stops(&facts, &answer),
+        without_partner: instances_without_partner(&answer),
         standby: standby_nodes(&facts),
         staying: BTreeMap::new(),
         unpromoted: BTreeMap::new(),
@@ -214,6 +215,20 @@ fn intended_stops(facts: &Facts<'_>, answer: &answer::Schedule) -> BTreeSet<Reso
         }
         intended = found;
     }
+}
+
+/// Returns the primitives with instances that wait for a partner, with their nodes and the reason.
+fn instances_without_partner(answer: &answer::Schedule) -> BTreeMap<ResourceId, String> {
+    let mut waiting: BTreeMap<ResourceId, (Vec<&str>, &Reason)> = BTreeMap::new();
+    for change in answer.summary.iter().filter(|change| change.blocked) {
+        if let Some(reason @ Reason::NoPartner(_)) = change.because.as_deref()
+            && let Some(name) = change.resource.as_deref().and_then(orders::configured_name)
+        {
+            waiting.entry(name).or_insert((Vec::new(), reason)).0.extend(change.to.as_deref());
+        }
+    }
+    let describe = |(nodes, reason): (Vec<&str>, _)| format!("does not start on {}: {reason}", nodes.join(", "));
+    waiting.into_iter().map(|(name, it)| (name, describe(it))).collect()
 }
 
 /// Returns the scheduler's reasons for the placement of each primitive.

@@ -74,6 +74,13 @@ impl Outcome {
         }
     }
 
+    /// Returns `true` if the agent cannot work on its node, or with its parameters. The state of the service is unknown.
+    #[must_use]
+    pub fn is_agent_error(self) -> bool {
+        use Outcome::{InsufficientPrivilege, InvalidParameter, NotConfigured, NotInstalled, Unimplemented};
+        matches!(self, InsufficientPrivilege | InvalidParameter | NotConfigured | NotInstalled | Unimplemented)
+    }
+
     /// Returns `true` if this is the expected outcome, or the same one of a degraded service.
     #[must_use]
     pub fn meets(self, expect: Outcome) -> bool {

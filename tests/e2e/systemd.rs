@@ -222,6 +222,18 @@ agent = "systemd:gone"
 run = "exec sleep infinity"
 "#;
 
+/// Installs a package that stops a unit while its files are replaced. It fails if the cluster starts the unit meanwhile,
+/// or does not show the update. `$0` is the path of `paceline`.
+const PACKAGE_UPDATE: &str = r#"
+mkdir -p /tmp/web/DEBIAN; cd /tmp/web/DEBIAN
+printf 'Package: web\nVersion: 2\nArchitecture: all\nMaintainer: none\nDescription: none\n' >control
+printf '#!/bin/sh\nsystemctl stop web\n' >preinst
+printf '#!/bin/sh -e\nsleep 1\nif systemctl is-active web; then exit 1; fi\n' >postinst
+echo "$0 status --json | grep -q 'dpkg updates packages'; systemctl start web" >>postinst
+chmod 755 . preinst postinst
+dpkg-deb --build /tmp/web /tmp/web.deb
+dpkg --no-triggers --install /tmp/web.deb"#;
+
 /// Units are started, monitored and stopped by their real state, not by the results of systemd's jobs. Restarts of
 /// systemd and of the daemon do not stop them.
 pub fn managed() -> Result<(), String> {
@@ -308,6 +320,10 @@ pub fn managed() -> Result<(), String> {
         return Err("the web server was restarted although nothing happened to it".to_owned());
     }
 
+    host.run(&["sh", "-ec", PACKAGE_UPDATE, &paceline])?;
+    host.until("the end of the update", || state("site") == ("started".to_owned(), String::new()))?;
+
+    let before = main()?;
     host.run(&["kill", "-KILL", &before])?;
     let took = host.until("another process", || main().is_ok_and(|pid| pid != before && pid != "0"))?;
     println!("a killed unit runs again within {} ms", took.as_millis());

@@ -28,8 +28,7 @@ const FIXED_SEEDS: [u64; 2] = [40, 150];
 const NEW_SEEDS: [u64; 2] = [10, 50];
 /// Number of seeds with two nodes that lose contact.
 const DUEL_SEEDS: [u64; 2] = [20, 200];
-/// Numbers of fixed and of new seeds with random cluster files. About one new file in 1,500 still finds a fault, such
-/// as the seeds 827605676308, 827605677536 and 827605678696.
+/// Numbers of fixed and of new seeds with random cluster files.
 const FILE_SEEDS: [(u64, u64); 2] = [(30, 10), (30, 1_000)];
 /// Maximum number of seeds until an injected bug must be detected.
 const MAX_MUTATION_SEEDS: u64 = 200;

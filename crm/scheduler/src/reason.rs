@@ -210,6 +210,8 @@ pub enum Reason {
         /// Reason for that change, if known.
         because: Option<Box<Reason>>,
     },
+    /// An instance of an interleaved clone starts after one of the named resource, and its node has none.
+    NoPartner(String),
     /// The action only orders other actions.
     OrderOnly,
 }

@@ -219,14 +219,7 @@ impl Cib {
     /// counts as unusable on the node, and the service as stopped. But this one was configured and installed, and may
     /// still run.
     fn doubt_probe(&self, node: &NodeId, mut report: ActionReport) -> ActionReport {
-        let cannot_run = matches!(
-            report.outcome,
-            Outcome::InsufficientPrivilege
-                | Outcome::InvalidParameter
-                | Outcome::NotConfigured
-                | Outcome::NotInstalled
-                | Outcome::Unimplemented
-        );
+        let cannot_run = report.outcome.is_agent_error();
         let is_probe = report.name == OperationName::Monitor && report.interval.is_none();
         if cannot_run && is_probe && self.history(node, &report.resource).is_some_and(History::ran_when_last_known) {
             report.outcome = Outcome::Error;

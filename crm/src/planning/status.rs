@@ -225,15 +225,7 @@ fn operation_status(report: &ActionReport) -> OperationStatus {
         Outcome::InsufficientPrivilege | Outcome::NotConfigured | Outcome::Unimplemented if probe => {
             OperationStatus::NotInstalled
         }
-        Outcome::InsufficientPrivilege
-        | Outcome::InvalidParameter
-        | Outcome::NotConfigured
-        | Outcome::NotInstalled
-        | Outcome::Unimplemented
-            if runs =>
-        {
-            OperationStatus::FailedForNow
-        }
+        outcome if runs && outcome.is_agent_error() => OperationStatus::FailedForNow,
         _ => OperationStatus::Done,
     }
 }

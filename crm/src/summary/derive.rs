@@ -467,7 +467,7 @@ fn placement_note(
                     "{node} was lost, and it may still run there; when {node} is off: paceline fencing confirm {node}"
                 )
             }
-            None => format!("will run on {to}"),
+            None => schedule?.without_partner.get(name).cloned().unwrap_or_else(|| format!("will run on {to}")),
         });
     }
     let to: Vec<&NodeId> = wanted.iter().filter(|place| place.promoted).map(|place| &place.node).collect();
@@ -515,16 +515,8 @@ pub(super) fn end_maintenance(cib: &Cib, node: &NodeId) -> String {
 pub(super) fn agent_error(history: &History) -> Option<String> {
     let last = history.records.iter().max_by_key(|record| record.call)?;
     let report = &last.report;
-    let hard = matches!(
-        report.outcome,
-        Outcome::NotInstalled
-            | Outcome::InvalidParameter
-            | Outcome::InsufficientPrivilege
-            | Outcome::NotConfigured
-            | Outcome::Unimplemented
-    );
     let reason = report.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
-    hard.then(|| format!("{}{reason}", report.outcome))
+    report.outcome.is_agent_error().then(|| format!("{}{reason}", report.outcome))
 }
 
 fn open_fencing(cib: &Cib) -> Vec<FencingSummary> {

@@ -8,6 +8,7 @@ mod address;
 pub(crate) mod cgroup;
 mod container;
 mod neighbours;
+mod package_manager;
 mod process_identity;
 mod program;
 mod record;

@@ -52,13 +52,17 @@ impl Draft<'_> {
             }
             return;
         }
-        // An anti-colocation must avoid all instances, not only one.
-        if self.interleaves(of) && !of.score.is_never() {
+        // An anti-colocation must avoid all instances. If a running dependent avoided only the one on its best node,
+        // it would leave every node that it moves to.
+        let repelled_on = self.facts.current_node(dependent).filter(|_| of.score.value() < 0);
+        if self.interleaves(of) && !of.score.is_never() && repelled_on.is_none() {
             self.colocate_with_counterpart(dependent, clone, of);
             return;
         }
-        let instances = self.placed.children(clone).to_vec();
+        let mut instances = self.placed.children(clone).to_vec();
         if of.score.value() < MANDATORY {
+            // An optional anti-colocation does not rule out the last usable node. This should be the current one.
+            instances.sort_by_key(|&it| repelled_on.is_some() && self.placed.node(it) == repelled_on);
             instances.into_iter().for_each(|instance| self.colocate(dependent, instance, of));
             return;
         }

@@ -152,7 +152,7 @@ impl Draft<'_> {
 
     /// Adds the scaled scores of `source`. Each node gets the best score of all nodes that share its location.
     fn add_scores_of(&self, source: ResourceIx, row: &mut [i32], of: &Colocation, merge: ScoreMerge) {
-        let scores = &self.heard_scores(source, merge)[..];
+        let scores = &self.heard_scores(source, of, merge)[..];
         let stickiness = self.facts[merge.target].meta.stickiness.map_or(0, |score| score.value());
         let has_one_node = scores.iter().filter(|&&score| score >= 0).count() == 1;
         let must_yield = has_one_node && scale(NEVER, merge.factor) > stickiness;
@@ -187,10 +187,10 @@ impl Draft<'_> {
     /// Returns the scores of `source` that others take into account. A resource that becomes unmanaged must not move
     /// others: the node that it keeps is mandatory only for mandatory colocations. One instance of a clone there is
     /// enough.
-    fn heard_scores(&self, source: ResourceIx, merge: ScoreMerge) -> Cow<'_, [i32]> {
+    fn heard_scores(&self, source: ResourceIx, of: &Colocation, merge: ScoreMerge) -> Cow<'_, [i32]> {
         let mut scores = Cow::Borrowed(self.scores.row(source));
         for &(_, node, usual) in self.kept.iter().filter(|(resource, ..)| *resource == source) {
-            let enough = merge.factor.abs() < 1.0 || self.has_other_instance(merge.target, node);
+            let enough = merge.factor.abs() < 1.0 || self.has_other_instance(merge.target, node, of);
             if enough && scores[node.at()] >= MANDATORY {
                 scores.to_mut()[node.at()] = usual;
             }
@@ -198,11 +198,15 @@ impl Draft<'_> {
         scores
     }
 
-    /// Returns `true` if another instance of the clone of `instance` runs on `node`.
-    fn has_other_instance(&self, instance: ResourceIx, node: NodeIx) -> bool {
-        let Some(clone) = self.facts.clone_of(instance) else { return false };
+    /// Returns `true` if `node` has an instance of a clone other than `target`, which is an instance or the clone. The
+    /// scores of the clone also decide promotions, so they count if the colocation requires a role.
+    fn has_other_instance(&self, target: ResourceIx, node: NodeIx, of: &Colocation) -> bool {
         let runs = |it: ResourceIx| self.facts.current_node(it) == Some(node);
-        !runs(instance) && self.placed.children(clone).iter().any(|&other| runs(other))
+        let clone = match self.facts[target].is_clone() {
+            true => Some(target).filter(|_| of.primary_role.is_none()),
+            false => self.facts.clone_of(target).filter(|_| !runs(target)),
+        };
+        clone.is_some_and(|clone| self.placed.children(clone).iter().any(|&other| runs(other)))
     }
 
     /// Returns the best score of the usable nodes that share a location with `node`.

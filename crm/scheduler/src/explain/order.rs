@@ -4,6 +4,7 @@
 use super::{Explainer, Obstacle};
 use crate::graph::{Action, ActionKey, Task};
 use crate::index::ResourceIx;
+use crate::reason::Reason;
 use crate::reason::describe_constraint;
 use std::iter::successors;
 
@@ -53,6 +54,10 @@ impl Explainer<'_, '_> {
         // The chain can include pseudo-actions of a group or clone that contains the resource.
         let why = |action: &&Action| Some(&self.graph[action.blocked_by.or(action.needed_by)?]);
         let way = successors(Some(step), why).take(MAX_CHAIN);
+        let own = way.clone().take_while(|action| action.key.resource.is_none_or(|it| after.contains(&it)));
+        if let Some(reason) = own.flat_map(|it| &it.because).find(|it| matches!(it, Reason::NoPartner(_))) {
+            return Some(Obstacle::of(reason.to_string()));
+        }
         let mut others = way.filter_map(|action| Some((action.key.resource?, action)));
         let (by, action) = others.find(|(other, _)| !after.contains(other))?;
         let (first, before) = (&self.facts[by].id, around(by));

@@ -9,6 +9,7 @@ use crate::constraint::{Constraints, Order, OrderSymmetry, PartialSetOrder};
 use crate::facts::Facts;
 use crate::graph::{ActionKey, Carrier, Graph, Relation, RelationPoint, Task, Terms};
 use crate::index::{ActionIx, NodeIx, ResourceIx};
+use crate::reason::Reason;
 use crate::role::Role;
 use crate::situation::OrderKind;
 use std::collections::BTreeMap;
@@ -314,7 +315,7 @@ impl EdgeBuilder<'_, '_> {
                 let stays =
                     terms.contains(Terms::ASYMMETRIC) && self.instance_nodes(instance.place, true).contains(&node);
                 if !stays {
-                    self.block_instance(then);
+                    self.block_instance(then, order.first);
                 }
             }
         }
@@ -336,10 +337,10 @@ impl EdgeBuilder<'_, '_> {
             .collect()
     }
 
-    /// Blocks an instance that has no matching instance on its node.
-    fn block_instance(&mut self, instance: ResourceIx) {
+    /// Blocks an instance that has no instance of `first` on its node.
+    fn block_instance(&mut self, instance: ResourceIx, first: ResourceIx) {
         let never = self.graph.add_hidden();
-        self.graph[never].possible = false;
+        self.graph.mark_impossible(never, Reason::NoPartner(self.facts[first].id.clone()));
         for verb in [Verb::Start, Verb::Promote] {
             if let Some(whole) = self.wholes.get(instance, verb) {
                 self.edges.add(never, whole.demand, Terms::THEN_WANTS_POSSIBLE);

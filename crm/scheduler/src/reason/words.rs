@@ -65,6 +65,12 @@ impl fmt::Display for Reason {
                     describe_constraint("location constraint", constraint)
                 );
             }
+            Reason::NoPartner(first) => {
+                return write!(
+                    f,
+                    "it needs an instance of {first} on the same node (`interleave`), and none is assigned there"
+                );
+            }
             Reason::Unseen(node) => return write!(f, "{node} has not been seen since the cluster started"),
             Reason::Moves { to, because: Some(because) } => return write!(f, "it moves to {to}: {because}"),
             Reason::Moves { to, because: None } => return write!(f, "it moves to {to}, which has a higher score"),

@@ -53,6 +53,18 @@ fn members_of_a_cloned_group_start_in_order_however_its_instances_start() {
 }
 
 #[test]
+fn instances_without_a_partner_are_not_shown_as_starting() {
+    let second = CLONE.replace("many", "many-b").replace("all", "second");
+    let mut cluster =
+        Cluster::started(THREE, &format!("{CLONE}clone-max = 1\n{second}interleave = true\nafter = \"all\"\n"));
+    rests(&mut cluster, "alpha");
+    let summary = cluster.summary("alpha");
+    let notes: Vec<&str> = summary.resources.iter().filter_map(|it| it.note.as_deref()).collect();
+    let why = "it needs an instance of all on the same node (`interleave`), and none is assigned there";
+    assert_eq!(notes, [format!("does not start on beta, gamma: {why}")]);
+}
+
+#[test]
 fn a_resource_that_needs_some_promoted_instances_waits_for_their_promotion() {
     let order = "[[order]]\nfirst = \"all\"\nfirst-action = \"promote\"\nthen = \"db\"\nthen-action = \"start\"\n";
     let rest = format!("{PROMOTABLE}clone-min = 1\n{}{order}", super::cluster::service("db"));

@@ -4,7 +4,7 @@
 //! reply although it was executed. Such errors say nothing about a unit: the daemon connects again and repeats the
 //! action until the task times out.
 
-use super::{Verdict, lock, ok, systemctl};
+use super::{Verdict, lock, ok, package_manager, systemctl};
 use config::ResourceId;
 use futures_util::StreamExt;
 use resource_agents::{Outcome, ServiceAction, UnitState};
@@ -51,6 +51,9 @@ const BUS_TIMEOUT: Duration = Duration::from_secs(5);
 /// Timeout for killed processes of a unit to exit.
 const KILL_WAIT: Duration = Duration::from_secs(3);
 
+/// Maximum time for which a unit may stay stopped while packages are updated. After it, the unit has failed.
+const MAX_UPDATE_TIME: Duration = Duration::from_secs(300);
+
 /// Maximum number of unread signals from the bus.
 const SIGNAL_BACKLOG: usize = 4096;
 
@@ -71,6 +74,8 @@ struct WatchedUnit {
     resource: ResourceId,
     /// Notifies tasks that wait for a change of the unit.
     news: watch::Sender<()>,
+    /// Time at which a start or check last found the unit active.
+    active_at: Option<Instant>,
 }
 
 /// Reloads of systemd's unit files. Simultaneous requests share one reload.
@@ -182,14 +187,36 @@ impl Units {
     /// Starts to report changes of this unit for the resource. Fails if another resource uses the unit.
     fn watch_unit(&self, path: &OwnedObjectPath, resource: &ResourceId) -> Result<watch::Receiver<()>, Verdict> {
         let mut watched = lock(&self.watched);
-        let unit = watched
-            .entry(path.to_string())
-            .or_insert_with(|| WatchedUnit { resource: resource.clone(), news: watch::Sender::new(()) });
+        let unit = watched.entry(path.to_string()).or_insert_with(|| WatchedUnit {
+            resource: resource.clone(),
+            news: watch::Sender::new(()),
+            active_at: None,
+        });
         if unit.resource == *resource {
             return Ok(unit.news.subscribe());
         }
         let why = format!("resource {} manages the same unit, perhaps under an alias", unit.resource);
         Err((Outcome::NotConfigured, why))
+    }
+
+    /// Watches a unit that is active, and returns the verdict of its check.
+    fn note_active(&self, path: &OwnedObjectPath, resource: &ResourceId) -> Verdict {
+        if let Err(verdict) = self.watch_unit(path, resource) {
+            return verdict;
+        }
+        lock(&self.watched).entry(path.to_string()).and_modify(|unit| unit.active_at = Some(Instant::now()));
+        ok()
+    }
+
+    /// Returns the verdict for a unit that a package manager has probably stopped, and will start again. A recovery
+    /// would start the service while its files are being replaced.
+    fn update_verdict(&self, path: &OwnedObjectPath, state: &UnitState) -> Option<Verdict> {
+        let active_at = lock(&self.watched).get(path.as_str())?.active_at?;
+        if state.result != "success" || active_at.elapsed() > MAX_UPDATE_TIME {
+            return None;
+        }
+        let manager = package_manager::running_manager()?;
+        Some((Outcome::Degraded, format!("{} is stopped while {manager} updates packages", state.id)))
     }
 
     fn unwatch_unit(&self, path: &OwnedObjectPath) {
@@ -204,7 +231,7 @@ impl Units {
             Err(verdict) => return Ok(verdict),
         };
         if !state.has_job && state.check_outcome().is_some_and(|(outcome, _)| outcome == Outcome::Ok) {
-            return Ok(ok());
+            return Ok(self.note_active(&path, resource));
         }
         if let Some(verdict) = state.load_error() {
             self.unwatch_unit(&path);
@@ -225,6 +252,7 @@ impl Units {
                 Some((Outcome::Ok, _)) if !settled => {
                     settled = timeout(SETTLE_TIME, news.changed()).await.is_err();
                 }
+                Some((Outcome::Ok, _)) => break self.note_active(&path, resource),
                 Some(verdict) => break verdict,
                 None => drop(timeout(POLL_INTERVAL, news.changed()).await),
             }
@@ -281,17 +309,17 @@ impl Units {
     async fn check(&self, link: &SystemdConnection, resource: &ResourceId, unit: &str) -> zbus::Result<Verdict> {
         let path: OwnedObjectPath = link.call_manager("LoadUnit", &unit).await?;
         if link.get_property(&path, UNIT_INTERFACE, "ActiveState").await?.as_str() == "active" {
-            return Ok(self.watch_unit(&path, resource).map_or_else(|verdict| verdict, |_| ok()));
+            return Ok(self.note_active(&path, resource));
         }
         let mut news = watch::Sender::new(()).subscribe();
         loop {
             let state = link.read_state(&path, unit).await?;
             match state.check_outcome() {
-                Some((Outcome::Ok, _)) => match self.watch_unit(&path, resource) {
-                    Ok(_) => return Ok(ok()),
-                    Err(verdict) => return Ok(verdict),
-                },
+                Some((Outcome::Ok, _)) => return Ok(self.note_active(&path, resource)),
                 Some((Outcome::NotRunning, why)) => {
+                    if let Some(verdict) = self.update_verdict(&path, &state) {
+                        return Ok(verdict);
+                    }
                     let left = link.count_processes(&state.id).await?;
                     return Ok(match left {
                         0 => state.load_error().unwrap_or((Outcome::NotRunning, why)),

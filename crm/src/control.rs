@@ -13,6 +13,7 @@ pub use ring::{CertificateReport, LinkReport, PeerLinks, RingReport, TimeReport}
 
 use crate::cib::{Attribute, Attributes, Author, ForcedQuorum, Generation, OverrideEdit, Readiness, Revocation};
 use crate::event::{Event, EventKind};
+use crate::host_check::HostReport;
 use crate::incident::Incident;
 use crate::summary::Summary;
 use config::{JobId, NodeId, NodeMode, OperationName, Problem, QuorumOptions, ResourceId};
@@ -113,6 +114,13 @@ pub enum ControlRequest {
     /// member.
     #[schemars(extend("post" = "plan"))]
     Plan {
+        /// Text of the new file.
+        text: String,
+    },
+    /// Returns what the hosts of the members lack for a new cluster file, and tests its new fence devices. Changes
+    /// nothing.
+    #[schemars(extend("post" = "hosts-checked"))]
+    CheckHosts {
         /// Text of the new file.
         text: String,
     },
@@ -426,6 +434,13 @@ pub enum ControlResponse {
         stopped: Vec<PlannedAction>,
         /// Warnings of the file's validation.
         warnings: Vec<Problem>,
+    },
+    /// Response to [`ControlRequest::CheckHosts`].
+    HostsChecked {
+        /// Problems that each member found.
+        reports: BTreeMap<NodeId, HostReport>,
+        /// Members that did not reply in time.
+        silent: BTreeSet<NodeId>,
     },
     /// Response to [`ControlRequest::Preview`].
     Preview(Preview),

@@ -25,6 +25,7 @@ use crate::cib::{
 };
 use crate::control::ControlResponse;
 use crate::event::EventKind;
+use crate::host_check::{CheckId, CheckStep};
 use crate::message::{Message, MessageError, RestartStep, ViewProgress};
 use crate::node::ClientId;
 use crate::remote::RemoteCommand;
@@ -87,6 +88,8 @@ pub(crate) enum ControllerOutput {
     Stored,
     /// A step of the restart of this member's daemon was delivered.
     Restart(NodeId, RestartStep),
+    /// This member has sent a message of a check of the hosts.
+    HostCheck(NodeId, CheckId, CheckStep),
     /// Send this response to a client.
     Answer(ClientId, ControlResponse),
     /// Log an event: kind, subject and text.
@@ -365,6 +368,9 @@ impl Controller {
             {
                 self.outputs.push(ControllerOutput::Restart(node, step));
             }
+            (ControllerPhase::Synced(_), Message::HostCheck { id, step, .. }) => {
+                self.outputs.push(ControllerOutput::HostCheck(from.clone(), id, step));
+            }
             // Two members excluded the same late member, or an exclusion made a snapshot unnecessary.
             (ControllerPhase::Synced(_), Message::Exclude { .. } | Message::Snapshot { .. }) => {}
             (ControllerPhase::Apart | ControllerPhase::Syncing(_) | ControllerPhase::Synced(_), _) => {
@@ -440,6 +446,13 @@ impl Controller {
     pub(crate) fn send_restart(&mut self, node: NodeId, step: RestartStep) {
         if let Some(ring) = self.ring() {
             self.multicast(&Message::Restart { ring, node, step });
+        }
+    }
+
+    /// Sends a message of a check of the hosts.
+    pub(crate) fn send_host_check(&mut self, id: CheckId, step: CheckStep) {
+        if let Some(ring) = self.ring() {
+            self.multicast(&Message::HostCheck { ring, id, step });
         }
     }
 

@@ -10,6 +10,7 @@ pub mod cib;
 pub mod control;
 mod controller;
 pub mod event;
+pub mod host_check;
 pub mod incident;
 mod message;
 pub mod node;

@@ -6,6 +6,7 @@
 //! is ignored, and its sender must send it again.
 
 use crate::cib::{CibChange, Fork, Generation, NodeStatus};
+use crate::host_check::{CheckId, CheckStep};
 use config::{NodeId, ResourceId};
 use membership::codec::{self, as_json};
 use membership::{RingId, VoterRoll};
@@ -100,6 +101,13 @@ pub(crate) enum Message {
         node: NodeId,
         #[serde(with = "as_json")]
         step: RestartStep,
+    },
+    /// Check of the hosts for a cluster file that is not active yet.
+    HostCheck {
+        ring: RingId,
+        id: CheckId,
+        #[serde(with = "as_json")]
+        step: CheckStep,
     },
 }
 
@@ -224,7 +232,8 @@ impl Message {
             | Message::Asked { ring, .. }
             | Message::Planned { ring, .. }
             | Message::PrivateAttributes { ring, .. }
-            | Message::Restart { ring, .. } => ring,
+            | Message::Restart { ring, .. }
+            | Message::HostCheck { ring, .. } => ring,
         }
     }
 }

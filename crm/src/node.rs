@@ -15,6 +15,7 @@ mod daemon_restart;
 mod dc;
 mod electorate;
 mod event_text;
+mod host_check;
 mod interface;
 mod interruption;
 mod jobs;
@@ -45,6 +46,7 @@ use crate::cib::{
 };
 use crate::controller::{Controller, ControllerOutput};
 use crate::event::EventKind;
+use crate::host_check::{CheckStep, OpenChecks};
 use crate::transition::{OwedNotifications, Progress};
 use alerts::Alerts;
 use config::{Config, NodeId, Renames, ResourceId};
@@ -106,6 +108,7 @@ pub struct Node {
     returning: BTreeMap<NodeId, ExpectedReturn>,
     /// Clients that wait for the restart of a daemon.
     restarts: Vec<RestartWaiter>,
+    host_checks: OpenChecks,
     reboots: RebootProgress,
     jobs: Jobs,
     remote: RemoteNodes,
@@ -209,6 +212,7 @@ impl Node {
             store_failed: None,
             returning: BTreeMap::new(),
             restarts: Vec::new(),
+            host_checks: OpenChecks::default(),
             reboots: RebootProgress::new(options.boot),
             jobs: Jobs::default(),
             remote: RemoteNodes::default(),
@@ -275,6 +279,7 @@ impl Node {
             self.risks.deadline(),
             self.returning.values().map(|expected| expected.until).chain(self.isolated.values().copied()).min(),
             self.restarts.iter().map(|waiter| waiter.deadline).min(),
+            self.host_checks.deadline(),
             self.reboots.deadline(),
             self.jobs.deadline(),
             self.remote_deadline(),
@@ -384,6 +389,7 @@ impl Node {
             Input::Arbiter { ring, granted } => self.on_arbiter(&ring, granted),
             Input::Reserved(able) => self.controller.send_consent(able),
             Input::ProgramChecked(checked) => self.send_restart_result(checked),
+            Input::HostChecked(id, report) => self.controller.send_host_check(id, CheckStep::Report(report)),
             Input::RebootFailed(why) => self.stop_reboots(format!("{} does not reboot: {why}", self.me)),
             Input::Answered(answered) => self.on_scheduler_result(now, *answered),
             Input::Left => self.on_left(),
@@ -395,6 +401,7 @@ impl Node {
                 self.questions.remove_client(client);
                 self.journal.remove_follower(client);
                 self.controller.forget_client(client);
+                self.host_checks.remove_client(client);
                 self.restarts.retain(|waiter| !waiter.is_for(client));
             }
             Input::InvocationDone { key: key @ InvocationKey::Debug(_), finished } => self.on_call_done(key, &finished),
@@ -452,6 +459,7 @@ impl Node {
         }
         self.moved |= self.expire_returns(now);
         self.expire_restarts(now);
+        self.end_host_checks(now);
         let dc_state = self.dc_state.as_ref().and_then(DcState::deadline);
         let others = [self.stuck.deadline(), self.risks.deadline(), self.reboots.deadline(), self.jobs.deadline()];
         let own = [dc_state, self.clients.deadline(), self.leave.deadline(), self.remote_deadline()];
@@ -564,6 +572,7 @@ impl Node {
             ControllerOutput::Asked | ControllerOutput::Planned => self.moved = true,
             ControllerOutput::Stored => self.continue_own_runs(now),
             ControllerOutput::Restart(node, step) => self.on_restart_step(now, &node, step),
+            ControllerOutput::HostCheck(from, id, step) => self.on_host_check(now, from, id, step),
             ControllerOutput::Answer(client, response) => self.effects.push(Effect::Reply { client, response }),
             ControllerOutput::Event(kind, subject, text) => self.record_event(now, kind, subject, text),
             ControllerOutput::Stop(reason) => self.stop(now, reason),
@@ -651,6 +660,7 @@ impl Node {
     fn on_synced(&mut self, now: Moment, turns: &[MemberChange]) {
         self.moved = true;
         self.jobs.begin_view();
+        self.host_checks.begin_view(now.at);
         if self.is_quorate() {
             self.first_quorate.get_or_insert(now.at);
         }

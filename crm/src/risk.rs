@@ -66,11 +66,29 @@ pub enum ProblemKind {
     EnabledUnit(String),
 }
 
+impl ProblemKind {
+    /// Describes the software that a resource needs and the host lacks; `None` for other problems.
+    #[must_use]
+    pub fn describe_missing(&self) -> Option<String> {
+        match self {
+            ProblemKind::MissingFile(file) => Some(format!("{file} is not installed")),
+            ProblemKind::MissingUnit(unit) => Some(format!("there is no unit {unit}")),
+            ProblemKind::MaskedUnit(unit) => Some(format!("{unit} is masked")),
+            ProblemKind::MissingImage { image, .. } => Some(format!("the image {image} is missing")),
+            ProblemKind::Hangs(_)
+            | ProblemKind::NoMessageBus
+            | ProblemKind::ActiveUnit(_)
+            | ProblemKind::EnabledUnit(_) => None,
+        }
+    }
+}
+
 impl HostProblem {
     /// Converts the problem to a risk of a node.
     #[must_use]
     pub fn to_risk(&self, node: &NodeId) -> Risk {
         let HostProblem { resource, kind } = self;
+        let missing = kind.describe_missing().unwrap_or_default();
         let (problem, remedy) = match kind {
             ProblemKind::ActiveUnit(unit) => {
                 let text = format!(
@@ -86,10 +104,9 @@ impl HostProblem {
                 );
                 return Risk::new(RiskKind::BootUnit, format!("{unit} on {node}"), text);
             }
-            ProblemKind::MissingFile(file) => (format!("{file} is not installed"), "install it".to_owned()),
-            ProblemKind::MissingUnit(unit) => (format!("there is no unit {unit}"), "install it".to_owned()),
-            ProblemKind::MaskedUnit(unit) => (format!("{unit} is masked"), format!("systemctl unmask {unit}")),
-            ProblemKind::MissingImage { image, command } => (format!("the image {image} is missing"), command.clone()),
+            ProblemKind::MissingFile(_) | ProblemKind::MissingUnit(_) => (missing, "install it".to_owned()),
+            ProblemKind::MaskedUnit(unit) => (missing, format!("systemctl unmask {unit}")),
+            ProblemKind::MissingImage { command, .. } => (missing, command.clone()),
             ProblemKind::Hangs(program) => {
                 (format!("{program} does not respond"), "check its disks and services, or restart the host".to_owned())
             }

@@ -116,7 +116,7 @@ struct EventLoop {
     news: bool,
     /// Configured addresses of this node that its host does not have.
     missing_addresses: Vec<MissingAddress>,
-    /// Channel for the results of [`Effect::CheckProgram`] and [`Effect::Reboot`].
+    /// Channel for the results of [`Effect::CheckProgram`], [`Effect::CheckHost`] and [`Effect::Reboot`].
     task_results: mpsc::UnboundedSender<Input>,
 }
 
@@ -266,7 +266,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         keys_directory,
         next_look: Instant::now(),
         ring_status: ring_status_sender,
-        host_checks: HostChecks::start(local.ocf_root.clone(), problems_sender)?,
+        host_checks: HostChecks::start(local, problems_sender)?,
         links_before: Vec::new(),
         leave_by: None,
         reserving: mpsc::unbounded_channel().1,
@@ -689,6 +689,10 @@ impl EventLoop {
                     // Sending fails only when the daemon ends.
                     drop(results.send(Input::ProgramChecked(checked)));
                 });
+            }
+            Effect::CheckHost(id, needs) => {
+                let results = self.task_results.clone();
+                self.host_checks.check_needs(*needs, move |report| drop(results.send(Input::HostChecked(id, report))));
             }
             Effect::Reboot => {
                 let (results, is_managed) = (self.task_results.clone(), self.manager.is_present());

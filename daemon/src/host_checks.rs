@@ -3,9 +3,14 @@
 //!
 //! These can change at any time. A thread regularly compares the times of the directories that contain them. It starts
 //! `systemctl` and container engines only after a change.
+//!
+//! The same checks run for a cluster file that is not applied yet, together with those of its fence devices.
 
+use crate::device_checks::check_devices;
+use crate::local::LocalConfig;
 use anyhow::{Context, Result};
 use config::{AgentRef, Config, Container, Engine, ResourceId, Service};
+use crm::host_check::{HostNeeds, HostReport};
 use crm::risk::{HostProblem, ProblemKind};
 use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy, StartError};
 use resource_agents_io::RunnerOptions;
@@ -42,24 +47,56 @@ const MESSAGE_BUS: &str = "/run/dbus/system_bus_socket";
 const PROGRAM_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Thread that checks this host.
-pub struct HostChecks(Sender<Arc<Config>>);
+pub struct HostChecks {
+    requests: Sender<Arc<Config>>,
+    ocf_root: PathBuf,
+    fence_directories: Vec<PathBuf>,
+}
 
 impl HostChecks {
     /// Starts the thread. It sends all problems after each check.
-    pub fn start(ocf_root: PathBuf, problems: UnboundedSender<Vec<HostProblem>>) -> Result<HostChecks> {
+    pub fn start(local: &LocalConfig, problems: UnboundedSender<Vec<HostProblem>>) -> Result<HostChecks> {
+        let ocf_root = local.ocf_root.clone();
         let (sender, requests) = channel();
         let programs = Programs::new(resource_agents_io::program_directories(), PROGRAM_TIMEOUT)?;
         let run = move || check_requests(&ocf_root, &programs, &requests, &problems);
         std::thread::Builder::new().name("host-checks".into()).spawn(run).context("cannot start a thread")?;
-        Ok(HostChecks(sender))
+        Ok(HostChecks {
+            requests: sender,
+            ocf_root: local.ocf_root.clone(),
+            fence_directories: local.all_fence_directories(),
+        })
     }
 
     /// Requests a check for this cluster file.
     pub fn request(&self, config: &Arc<Config>) {
         // Sending fails only when the daemon ends.
-        let _ = self.0.send(Arc::clone(config));
+        let _ = self.requests.send(Arc::clone(config));
+    }
+
+    /// Checks the needs of a new cluster file in a thread of its own. If there is none, this member stays silent.
+    pub fn check_needs(&self, needs: HostNeeds, report: impl FnOnce(HostReport) + Send + 'static) {
+        let (ocf_root, directories) = (self.ocf_root.clone(), self.fence_directories.clone());
+        let check = move || {
+            let Ok(programs) = Programs::new(resource_agents_io::program_directories(), PROGRAM_TIMEOUT) else {
+                return;
+            };
+            let problems = find_problems(&needs.agents, &ocf_root, &programs).into_iter();
+            let alerts = needs.alerts.into_iter().filter(|(_, path)| !Path::new(path).exists());
+            report(HostReport {
+                resources: problems.filter_map(|it| Some((it.resource, it.kind.describe_missing()?))).collect(),
+                alerts: alerts.map(|(alert, path)| (alert, format!("{path} is not installed"))).collect(),
+                devices: check_devices(&needs.devices, &directories),
+            });
+        };
+        if let Err(error) = std::thread::Builder::new().name("file-check".into()).spawn(check) {
+            tracing::warn!(%error, "cannot check a new cluster file");
+        }
     }
 }
+
+/// Agents of resources.
+type Agents = BTreeMap<ResourceId, AgentRef>;
 
 fn check_requests(
     ocf_root: &Path,
@@ -73,7 +110,7 @@ fn check_requests(
         let config = requests.try_iter().last().unwrap_or(config);
         let times = read_times(&config, ocf_root);
         if last.as_ref().is_none_or(|(before, old)| !Arc::ptr_eq(before, &config) || *old != times) {
-            found = find_problems(&config, ocf_root, programs);
+            found = find_problems(&config.resources, ocf_root, programs);
             // An engine can store its images in another directory, so that nothing shows when a missing one arrives.
             // Nor does anything show when a program responds again.
             let may_end = |kind: &_| matches!(kind, ProblemKind::MissingImage { .. } | ProblemKind::Hangs(_));
@@ -85,9 +122,9 @@ fn check_requests(
     }
 }
 
-/// Returns the systemd units of the cluster file.
-fn units(config: &Config) -> impl Iterator<Item = (&ResourceId, &str)> {
-    config.resources.iter().filter_map(|(resource, agent)| match agent {
+/// Returns the systemd units among these agents.
+fn units(agents: &Agents) -> impl Iterator<Item = (&ResourceId, &str)> {
+    agents.iter().filter_map(|(resource, agent)| match agent {
         AgentRef::Service(Service::Unit(unit)) => Some((resource, unit.as_str())),
         _ => None,
     })
@@ -98,7 +135,7 @@ fn bus_problems(config: &Config) -> impl Iterator<Item = HostProblem> {
     let is_missing = Path::new(SYSTEMD).exists() && UnixStream::connect(MESSAGE_BUS).is_err();
     let problem =
         |(resource, _): (&ResourceId, _)| HostProblem { resource: resource.clone(), kind: ProblemKind::NoMessageBus };
-    units(config).filter(move |_| is_missing).map(problem)
+    units(&config.resources).filter(move |_| is_missing).map(problem)
 }
 
 /// Returns the units of the cluster file that are active.
@@ -108,7 +145,7 @@ fn active_units(config: &Config, directory: &Path) -> impl Iterator<Item = HostP
         resource: resource.clone(),
         kind: ProblemKind::ActiveUnit(unit.to_owned()),
     };
-    units(config).filter(active).map(problem)
+    units(&config.resources).filter(active).map(problem)
 }
 
 /// Returns the times of all directories whose content matters for these resources.
@@ -122,7 +159,7 @@ fn read_times(config: &Config, ocf_root: &Path) -> Vec<Option<SystemTime>> {
         }
     };
     let agents = || config.resources.values();
-    if units(config).next().is_some() {
+    if units(&config.resources).next().is_some() {
         add_with_content(&UNIT_DIRECTORIES);
     }
     if agents().any(|agent| matches!(agent, AgentRef::Service(Service::Container(_)))) {
@@ -156,10 +193,10 @@ fn program(line: &str) -> Option<PathBuf> {
     (is_plain && PROGRAM_DIRECTORIES.iter().any(|parent| word.starts_with(parent))).then(|| PathBuf::from(word))
 }
 
-fn find_problems(config: &Config, ocf_root: &Path, programs: &Programs) -> Vec<HostProblem> {
+fn find_problems(agents: &Agents, ocf_root: &Path, programs: &Programs) -> Vec<HostProblem> {
     let mut problems: Vec<HostProblem> = Vec::new();
-    let units: BTreeMap<&str, &ResourceId> = units(config).map(|(resource, unit)| (unit, resource)).collect();
-    for (resource, agent) in &config.resources {
+    let units: BTreeMap<&str, &ResourceId> = units(agents).map(|(resource, unit)| (unit, resource)).collect();
+    for (resource, agent) in agents {
         let missing = files(agent, ocf_root).into_iter().find(|file| !file.exists());
         let kind = missing.map(|file| ProblemKind::MissingFile(file.display().to_string()));
         let kind = kind.or_else(|| match agent {
@@ -302,10 +339,10 @@ mod tests {
         let config = config::parse(text).config.expect("a valid file");
         let before = read_times(&config, &root);
         let programs = Programs::new(Vec::new(), PROGRAM_TIMEOUT).unwrap();
-        assert_eq!(find_problems(&config, &root, &programs), []);
+        assert_eq!(find_problems(&config.resources, &root, &programs), []);
         fs::remove_file(&agent).unwrap();
         assert_ne!(read_times(&config, &root), before);
-        let found = find_problems(&config, &root, &programs);
+        let found = find_problems(&config.resources, &root, &programs);
         assert!(matches!(&found[..], [HostProblem { kind: ProblemKind::MissingFile(_), .. }]));
         fs::remove_dir_all(&root).unwrap();
     }
@@ -323,7 +360,7 @@ mod tests {
         let config = config::parse(text).config.expect("a valid file");
         let programs = Programs::new(vec![root.clone()], Duration::from_millis(300)).unwrap();
         let began = Instant::now();
-        let found = find_problems(&config, &root, &programs);
+        let found = find_problems(&config.resources, &root, &programs);
         let found: Vec<_> = found.into_iter().map(|it| (it.resource.to_string(), it.kind)).collect();
         let hangs = |resource: &str, program: &str| (resource.to_owned(), ProblemKind::Hangs(program.to_owned()));
         assert_eq!(found, [hangs("db", "podman"), hangs("shop", "podman"), hangs("web", "systemctl")]);

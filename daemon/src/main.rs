@@ -12,6 +12,7 @@ mod boot;
 mod config_history;
 mod control;
 mod crash_backoff;
+mod device_checks;
 mod disk;
 mod event_loop;
 mod events;
@@ -233,14 +234,7 @@ fn create_node(local: &LocalConfig, durable: Durable, incarnation: Incarnation) 
         durable,
         last_known: last_known::LastKnownFile::new(&local.control_socket).read(),
         executor: executor_options(local),
-        fencer: fencing::FencerOptions {
-            me: local.node.clone(),
-            agent_directories: {
-                // Some agents are part of `paceline`.
-                let own = tools::find_program().and_then(|program| program.parent().map(PathBuf::from));
-                local.fence_agent_directories.iter().cloned().chain(own).collect()
-            },
-        },
+        fencer: fencing::FencerOptions { me: local.node.clone(), agent_directories: local.all_fence_directories() },
         seed: fastrand::u64(..),
         events,
     };

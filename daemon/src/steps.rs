@@ -24,7 +24,7 @@ impl StepMonitor {
             Input::Delivered(_) => "a message from the ring",
             Input::Notice(_) | Input::Link { .. } | Input::Warning(_) | Input::Left => "an event of the ring",
             Input::RingRisks(_) => "a check of links and certificates",
-            Input::HostProblems(_) => "a check of this host",
+            Input::HostProblems(_) | Input::HostChecked(..) => "a check of this host",
             Input::Addresses { .. } => "an address change",
             Input::Arbiter { .. } | Input::ArbiterConnection(_) => "a decision of the arbiter",
             Input::Reserved(_) => "a check of a new cluster file",

@@ -31,6 +31,16 @@ pub fn unknown() -> Result<(), String> {
             sandbox.wait_for_event("alpha", 0, &[&format!("ghost on {node}: not installed"), path])?;
             sandbox.expect_status_text(node, &["ghost", "not installed", path])?;
         }
+        // A typing error must not cost a running service. A new resource or alert only gets a warning.
+        let (config, typo) = (sandbox.paceline("alpha", &["config", "show"])?, "/usr/bin/wroker");
+        let apply =
+            |text: String| sandbox.run_on("alpha", &["apply", &sandbox.write("typo.toml", &text)?.to_string_lossy()]);
+        let missing = format!("{typo} is not installed");
+        let replaced = config.replacen("start = '''", &format!("start = '''{typo} "), 1);
+        apply(replaced)?.expect_output(1, &["no node can run", &format!("web: {missing}")])?;
+        let added = format!("{config}[resources.new]\nrun = \"{typo}\"\n[alerts.mail]\nrun = \"{typo}\"\n");
+        let on = "on alpha, beta, gamma";
+        apply(added)?.expect_output(0, &[&format!("new cannot run {on}"), &format!("alert mail fails {on}")])?;
         sandbox.running_node("web")?;
         sandbox.check_cluster(&NODES)
     })

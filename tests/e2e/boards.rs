@@ -2,7 +2,7 @@
 //! own fence agent and the public one use the same boards.
 
 use crate::hosts::{Hosts, NODES};
-use crate::programs::{self, run};
+use crate::programs::run;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
@@ -215,12 +215,7 @@ impl FencingTest {
         let nodes = before.split("[fencing").next().unwrap_or_default();
         let file = self.hosts.directory.join(name);
         fs::write(&file, format!("{nodes}{rest}")).map_err(|error| error.to_string())?;
-        let network = format!("--net=/run/netns/{}", self.hosts.network_of("alpha"));
-        let socket = self.hosts.directory.join("bundle/alpha/control.sock");
-        let (socket, file) = (format!("PACELINE_SOCKET={}", socket.display()), file.display().to_string());
-        let paceline = programs::directory().join("paceline").display().to_string();
-        // On the host's network, because `apply` connects to the boards itself.
-        run("nsenter", &[&network, "env", &socket, "NO_COLOR=1", &paceline, "apply", &file])
+        self.hosts.paceline("alpha", &["apply", &file.display().to_string()])
     }
 }
 
@@ -234,7 +229,9 @@ pub fn everything() -> Result<(), String> {
     let mut story = FencingTest { hosts };
     println!("all boards were ready after {} ms", story.wait_until_ready()?.as_millis());
 
-    let refused = story.apply("wrong.toml", &with("ipmi", "wrong")).err().unwrap_or_default();
+    // Only the board of the node on which the command runs has a wrong password.
+    let wrong = with("ipmi", "secret").replacen("\"secret\"", "\"wrong\"", 1);
+    let refused = story.apply("wrong.toml", &wrong).err().unwrap_or_default();
     if !refused.contains("incorrect password for this user") || refused.contains("wrong\"") {
         return Err(format!("unexpected error for a wrong password: {refused}"));
     }

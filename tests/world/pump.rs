@@ -20,6 +20,7 @@ use crate::world::World;
 use crate::{cluster, services};
 use bytes::Bytes;
 use crm::event::EventKind;
+use crm::host_check::HostReport;
 use crm::node::{Effect, Input, InvocationKey, Moment, StopKind};
 use membership::{Configuration, Delivery, View};
 use resource_agents::{Exit, Invocation, InvocationResult, OUTPUT_LIMIT};
@@ -410,6 +411,7 @@ impl World {
                 self.power_off(at);
                 self.schedule_power_on(at);
             }
+            Effect::CheckHost(id, _) => self.step_node(at, Input::HostChecked(id, HostReport::default())),
             Effect::CheckProgram => self.step_node(at, Input::ProgramChecked(Ok(()))),
             // The node runs nothing. If the others fence it before its goodbye arrives, that does no harm.
             Effect::Reboot => {

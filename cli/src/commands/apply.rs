@@ -5,14 +5,15 @@ use super::settle::{ExpectedResult, request_status_once_joined, wait_and_check};
 use super::{Context, outage, plan};
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::cluster_file::ClusterFile;
-use crate::devices;
 use crate::draft::{self, DraftBase};
 use crate::failure::Failure;
+use crate::hosts::judge_reports;
 use crate::installed::AgentCheck;
 use crate::render::text::wrap;
 use crate::reserved;
 use crm::cib::Generation;
-use crm::control::{ControlRequest, ControlResponse};
+use crm::control::{ControlRequest, ControlResponse, Preview};
+use crm::host_check::{HostNeeds, REPORT_TIMEOUT};
 use std::path::PathBuf;
 
 #[derive(clap::Args, Debug)]
@@ -40,7 +41,7 @@ pub(super) struct ApplyOptions {
     /// Wait until the cluster is idle
     #[arg(long)]
     wait: bool,
-    /// Skip the checks with agents on this host and with new fence devices; disable members of groups even if other
+    /// Skip the checks of agents, installed software and new fence devices; disable members of groups even if other
     /// members stop with them
     #[arg(long)]
     force: bool,
@@ -87,17 +88,18 @@ pub(super) fn apply_file(
     let before = if how.wait { Some(request_status_once_joined(&mut client)?) } else { None };
     // The plan returns the version that it is based on. The request below names it, so that a change made in between is
     // not overwritten.
-    let (base, differences, outages) =
+    let (base, differences, preview) =
         match client.request(&ControlRequest::Plan { text: text.clone() }, REPLY_TIMEOUT)? {
-            ControlResponse::Plan { base, differences, preview, .. } => (base, differences, preview.outages),
+            ControlResponse::Plan { base, differences, preview, .. } => (base, differences, preview),
             other => return Err(Failure::unexpected(&other)),
         };
     if let Some(expected) = expected {
         expect_unchanged(&mut client, &expected, base, &file.shown)?;
     }
     if !how.force {
-        check_environment(&mut client, &text, context)?;
+        check_environment(&mut client, &text, &preview, context)?;
     }
+    let outages = preview.outages;
     let ways = config::parse(&text).config.map(|config| outage::avoidance_hints(&outages, &config)).unwrap_or_default();
     if !how.force && !ways.is_empty() {
         let failure = Failure::refused("nothing was changed: disabling a member of a group would stop other members");
@@ -119,33 +121,40 @@ pub(super) fn apply_file(
     before.map_or(Ok(()), |before| wait_and_check(&mut client, context, &ExpectedResult::Well, &before))
 }
 
-/// Checks that new service addresses are not reserved, and that new or changed fence devices work. Another host could
-/// name any program as a new device, so the files of other hosts are not checked here.
-pub(super) fn check_environment(client: &mut Client, text: &str, context: &Context<'_>) -> Result<(), Failure> {
-    let Some(config) = config::parse(text).config.filter(|_| context.place.is_this_host()) else { return Ok(()) };
-    let before = match client.request(&ControlRequest::Config, REPLY_TIMEOUT)? {
-        ControlResponse::Config { text, .. } => config::parse(&text).config,
-        other => return Err(Failure::unexpected(&other)),
-    };
-    let conflicts = reserved::find_conflicts(&config, before.as_ref(), reserved::resolve);
-    if !conflicts.is_empty() {
-        let failure = Failure::refused("nothing was changed: a service address is reserved");
-        let failure = conflicts.into_iter().fold(failure, |failure, conflict| failure.because(conflict));
-        return Err(failure.hint("use an address that belongs to no host: the cluster moves it between the nodes"));
+/// Checks that new service addresses are not reserved, that the members have the software of new resources, and that new
+/// fence devices work. `preview` has the effects of the file.
+pub(super) fn check_environment(
+    client: &mut Client,
+    text: &str,
+    preview: &Preview,
+    context: &Context<'_>,
+) -> Result<(), Failure> {
+    let Some(config) = config::parse(text).config else { return Ok(()) };
+    let before = context.active_config(client)?;
+    // Another computer may resolve names differently.
+    if context.place.is_this_host() {
+        let conflicts = reserved::find_conflicts(&config, Some(&before), reserved::resolve);
+        if !conflicts.is_empty() {
+            let failure = Failure::refused("nothing was changed: a service address is reserved");
+            let failure = conflicts.into_iter().fold(failure, |failure, conflict| failure.because(conflict));
+            return Err(failure.hint("use an address that belongs to no host: the cluster moves it between the nodes"));
+        }
     }
-    let own = match client.request(&ControlRequest::Nodes, REPLY_TIMEOUT)? {
-        ControlResponse::Nodes { node, .. } => node,
-        other => return Err(Failure::unexpected(&other)),
-    };
-    let added = devices::changed_devices(&config, before.as_ref(), &own);
-    if !added.is_empty() {
-        context.output.note("checking new fence devices");
-    }
-    let refusals = devices::check_devices(&added);
-    if refusals.is_empty() {
+    let needs = HostNeeds::added_by(&config, &before);
+    if needs == HostNeeds::default() {
         return Ok(());
     }
-    let failure = Failure::refused("nothing was changed: a fence device does not work");
-    let failure = refusals.into_iter().fold(failure, |failure, refusal| failure.because(refusal));
-    Err(failure.hint("to skip this check: paceline apply --force"))
+    if !needs.devices.is_empty() {
+        context.output.note("checking new fence devices");
+    }
+    let request = ControlRequest::CheckHosts { text: text.to_owned() };
+    let (reports, silent) = match client.request(&request, REPORT_TIMEOUT + REPLY_TIMEOUT)? {
+        ControlResponse::HostsChecked { reports, silent } => (reports, silent),
+        other => return Err(Failure::unexpected(&other)),
+    };
+    let interrupts = preview.actions.iter().any(|action| action.interrupts.is_some());
+    for warning in judge_reports(&config, &reports, &silent, interrupts)? {
+        context.output.note(&format!("warning: {warning}"));
+    }
+    Ok(())
 }

@@ -235,7 +235,7 @@ impl EditRequest<'_> {
                 confirm_interruptions(others.iter().copied().filter(|action| !anyway.contains(action)).collect())?;
             }
             if !self.how.force {
-                check_environment(&mut client, &text, context)?;
+                check_environment(&mut client, &text, &preview, context)?;
             }
             let wish = if others.is_empty() { ExpectedResult::Well } else { ExpectedResult::Less };
             match client.request(&ControlRequest::Apply { text, base: Some(base) }, CHANGE_TIMEOUT)? {

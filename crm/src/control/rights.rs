@@ -113,7 +113,10 @@ impl ControlRequest {
             | ControlRequest::SetAttribute { .. }
             | ControlRequest::SetPrivateAttribute { .. }
             | ControlRequest::EndAgent { .. } => Right::Agents,
-            ControlRequest::Apply { .. } | ControlRequest::ApplyOffline { .. } => Right::Configure,
+            // A check runs the fence agents of the file.
+            ControlRequest::Apply { .. } | ControlRequest::ApplyOffline { .. } | ControlRequest::CheckHosts { .. } => {
+                Right::Configure
+            }
             ControlRequest::ForceQuorum { .. } => Right::ForceQuorum,
             ControlRequest::Revoke(_) | ControlRequest::ReloadKeys => Right::Keys,
             ControlRequest::Fence { .. } | ControlRequest::ConfirmFenced { .. } => Right::Fence,

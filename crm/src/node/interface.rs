@@ -5,6 +5,7 @@ use super::scheduler_request::{SchedulerRequest, SchedulerResult};
 use crate::cib::{Attributes, Durable, Generation, NodeNumbers, NodeStatus, Reboots, ServiceNames};
 use crate::control::{ControlRequest, ControlResponse};
 use crate::event::Event;
+use crate::host_check::{CheckId, HostNeeds, HostReport};
 use crate::remote::ToRemote;
 use crate::risk::{HostProblem, Risk};
 use bytes::Bytes;
@@ -144,6 +145,8 @@ pub enum Input {
     Reserved(Result<(), String>),
     /// Reply to [`Effect::CheckProgram`], with the reason if the installed program cannot replace this daemon.
     ProgramChecked(Result<(), String>),
+    /// Reply to [`Effect::CheckHost`].
+    HostChecked(CheckId, HostReport),
     /// Reply to [`Effect::Reboot`] if the host does not reboot, with the reason.
     RebootFailed(String),
     /// Reply to [`Effect::Ask`].
@@ -234,6 +237,8 @@ pub enum Effect {
     },
     /// Check that the installed program can read the state of this node, and reply with [`Input::ProgramChecked`].
     CheckProgram,
+    /// Check whether this host meets these needs, and reply with [`Input::HostChecked`].
+    CheckHost(CheckId, Box<HostNeeds>),
     /// Reboot the host, which first stops the daemon in order.
     Reboot,
     /// Run the scheduler and reply with [`Input::Answered`]. This may take long; the node continues meanwhile.

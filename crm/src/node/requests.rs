@@ -95,6 +95,7 @@ impl Node {
             }
             ControlRequest::Situation => self.situation_response(now).map(Some),
             ControlRequest::Plan { text } => self.request_for_client(now, client, RequestSubject::File(text)),
+            ControlRequest::CheckHosts { text } => self.request_host_check(now, client, &text),
             ControlRequest::Apply { text, base } => self.apply(now, client, text, base),
             ControlRequest::ApplyOffline { .. } => Err(RefusedChange::new(
                 Refusal::Unavailable,

@@ -6,6 +6,7 @@ use super::remote::RemoteHosts;
 use crate::cib::{Durable, Generation, JobRun, NodeStatus};
 use crate::control::{ControlRequest, ControlResponse};
 use crate::event::{Event, EventKind};
+use crate::host_check::HostReport;
 use crate::node::{ClientId, Effect, Input, InvocationKey, Moment, Node, NodeOptions, SchedulerRequest, StopKind};
 use crate::planning::schedule;
 use crate::remote::RemoteInput;
@@ -402,6 +403,13 @@ impl Cluster {
             }
             Effect::Reply { client, response } => self.replies.push((name.clone(), client, response)),
             Effect::Event(event) => self.events.push((name.clone(), event)),
+            Effect::CheckHost(id, needs) => {
+                let devices = needs.devices.iter().map(|(device, target)| format!("{} for {target}", device.name));
+                let report = HostReport { devices: devices.collect(), ..HostReport::default() };
+                if !self.unable.contains_key(name) {
+                    self.step(name, Input::HostChecked(id, report));
+                }
+            }
             Effect::CheckProgram => self.step(name, Input::ProgramChecked(Ok(()))),
             Effect::Reboot => {
                 self.rebooting.insert(name.clone());

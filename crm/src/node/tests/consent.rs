@@ -174,3 +174,30 @@ fn wherever_a_view_breaks_all_have_the_change_or_none_and_nobody_keeps_anything(
 fn parsed(text: &str) -> config::Config {
     config::parse(text).config.unwrap()
 }
+
+/// Requests a check of the hosts on alpha for a new fence device. In the test cluster, each tested plug is an error.
+fn check_new_device(cluster: &mut Cluster) {
+    let device = "[fencing.new]\nagent = \"fence_test\"\nnodes = [\"alpha\", \"beta\"]\n";
+    cluster.request("alpha", ControlRequest::CheckHosts { text: file(THREE, device) });
+}
+
+#[test]
+fn one_member_tests_each_plug_and_never_its_own() {
+    let mut cluster = Cluster::started(THREE, "");
+    check_new_device(&mut cluster);
+    cluster.settle();
+    let ControlResponse::HostsChecked { reports, silent } = cluster.answer() else { panic!("another response") };
+    let tested: Vec<String> = reports.iter().map(|(node, it)| format!("{node}: {}", it.devices.join(", "))).collect();
+    assert_eq!(tested, ["alpha: new for beta", "beta: new for alpha", "gamma: "]);
+    assert!(silent.is_empty());
+}
+
+#[test]
+fn a_check_of_the_hosts_ends_without_a_member_that_hangs() {
+    let mut cluster = Cluster::started(THREE, "");
+    cluster.unable.insert(node("gamma"), None);
+    check_new_device(&mut cluster);
+    cluster.pass(crate::host_check::REPORT_TIMEOUT);
+    let ControlResponse::HostsChecked { reports, silent } = cluster.answer() else { panic!("another response") };
+    assert_eq!((reports.len(), silent), (2, [node("gamma")].into()));
+}

@@ -1,0 +1,146 @@
+//! Checks of all members before a cluster file is applied: do their hosts have what the file needs, and do its fence
+//! devices work? A typing error must be noticed before a running service is stopped for it.
+//!
+//! ```text
+//!   requesting node: Request --> each member: checks its host --> Report --> requesting node: replies to its client
+//! ```
+//!
+//! Unlike the consent to a file, these checks decide nothing. The client judges the reports.
+
+use crate::control::ControlResponse;
+use crate::node::ClientId;
+use config::{AgentRef, AlertId, AlertProgram, Config, Device, NodeId, ResourceId};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+
+/// Timeout for the reports of all members. A check of a fence device or a container engine may take 20 seconds.
+pub const REPORT_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// New and changed parts of a cluster file that depend on the hosts.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HostNeeds {
+    /// Agents of resources.
+    pub agents: BTreeMap<ResourceId, AgentRef>,
+    /// Paths of alert programs.
+    pub alerts: BTreeMap<AlertId, String>,
+    /// Fence devices, each with a node that it fences.
+    pub devices: Vec<(Device, NodeId)>,
+}
+
+impl HostNeeds {
+    /// Returns the needs of `new` that `old` does not have.
+    #[must_use]
+    pub fn added_by(new: &Config, old: &Config) -> HostNeeds {
+        let known: BTreeSet<&AgentRef> = old.resources.values().collect();
+        let agents = new.resources.iter().filter(|(_, agent)| !known.contains(agent));
+        let alerts =
+            new.alerts.values().filter(|alert| old.alerts.get(&alert.name).is_none_or(|it| it.run != alert.run));
+        let alerts = alerts.filter_map(|alert| match &alert.run {
+            AlertProgram::File(path) => Some((alert.name.clone(), path.clone())),
+            _ => None,
+        });
+        // Watchdogs are armed only after the file is applied.
+        let devices = new.devices.values().filter(|device| new.properties.fencing_enabled && !device.needs_watchdog());
+        let devices = devices.filter(|device| old.devices.get(&device.name) != Some(*device));
+        HostNeeds {
+            agents: agents.map(|(resource, agent)| (resource.clone(), agent.clone())).collect(),
+            alerts: alerts.collect(),
+            devices: devices.flat_map(|it| it.plugs.keys().map(|node| (it.clone(), node.clone()))).collect(),
+        }
+    }
+
+    /// Returns the needs that the member `me` checks. Only one member connects to each fence device, because boards
+    /// lock a user after a few wrong passwords. It is never the fenced node, which may be unable to reach its own
+    /// board.
+    pub(crate) fn checked_by<'m>(
+        mut self,
+        me: &NodeId,
+        members: impl Iterator<Item = &'m NodeId> + Clone,
+    ) -> HostNeeds {
+        self.devices.retain(|(_, target)| members.clone().find(|member| *member != target) == Some(me));
+        self
+    }
+}
+
+/// Problems that one member found.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct HostReport {
+    /// Resources whose agent, unit, program or image is missing, with a description.
+    pub resources: BTreeMap<ResourceId, String>,
+    /// Alerts whose program is missing, with a description.
+    pub alerts: BTreeMap<AlertId, String>,
+    /// Errors of fence devices, without secrets.
+    pub devices: Vec<String>,
+}
+
+/// Identifies a check: member that requested it, and sequence number.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CheckId {
+    pub(crate) node: NodeId,
+    number: u64,
+}
+
+/// Message of a check.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum CheckStep {
+    Request(HostNeeds),
+    Report(HostReport),
+}
+
+/// Checks that this node has requested, and that wait for reports.
+#[derive(Debug, Default)]
+pub(crate) struct OpenChecks {
+    /// Sequence number of the last check.
+    count: u64,
+    open: Vec<OpenCheck>,
+}
+
+#[derive(Debug)]
+struct OpenCheck {
+    id: CheckId,
+    client: ClientId,
+    deadline: Instant,
+    reports: BTreeMap<NodeId, HostReport>,
+    silent: BTreeSet<NodeId>,
+}
+
+impl OpenChecks {
+    /// Begins to wait for the reports of these members.
+    pub(crate) fn begin(&mut self, now: Instant, me: &NodeId, client: ClientId, members: BTreeSet<NodeId>) -> CheckId {
+        self.count += 1;
+        let id = CheckId { node: me.clone(), number: self.count };
+        let deadline = now + REPORT_TIMEOUT;
+        self.open.push(OpenCheck { id: id.clone(), client, deadline, reports: BTreeMap::new(), silent: members });
+        id
+    }
+
+    /// Records a report, if this node waits for it.
+    pub(crate) fn record_report(&mut self, id: &CheckId, from: NodeId, report: HostReport) {
+        if let Some(check) = self.open.iter_mut().find(|check| check.id == *id)
+            && check.silent.remove(&from)
+        {
+            check.reports.insert(from, report);
+        }
+    }
+
+    /// Ends the wait for all checks, because messages of an earlier view are ignored.
+    pub(crate) fn begin_view(&mut self, now: Instant) {
+        self.open.iter_mut().for_each(|check| check.deadline = now);
+    }
+
+    pub(crate) fn remove_client(&mut self, client: ClientId) {
+        self.open.retain(|check| check.client != client);
+    }
+
+    pub(crate) fn deadline(&self) -> Option<Instant> {
+        self.open.iter().map(|check| check.deadline).min()
+    }
+
+    /// Removes the checks that are complete or have timed out, and returns the replies to their clients.
+    pub(crate) fn take_replies(&mut self, now: Instant) -> Vec<(ClientId, ControlResponse)> {
+        let ended = self.open.extract_if(.., |check| check.silent.is_empty() || check.deadline <= now);
+        ended.map(|it| (it.client, ControlResponse::HostsChecked { reports: it.reports, silent: it.silent })).collect()
+    }
+}

@@ -1,23 +1,73 @@
-// Shows `paceline status`, and again after each event of the cluster, with the rights of the logged-in user.
-const page = document.getElementById("status");
-const daemon = cockpit.http("/run/paceline/control.sock", { superuser: "try" });
-let isShowing = false, isOld = false;
+// Runs `paceline console` with the rights of the logged-in user, and shows its pages. The browser cannot reach the port
+// of the console, so links and forms become requests through Cockpit.
+const headers = { Host: "localhost", Origin: "http://localhost" };
+let http, root, stream;
 
-async function show() {
-  isOld = true;
-  if (isShowing) return;
-  isShowing = true;
-  while (isOld) {
-    isOld = false;
-    const command = cockpit.spawn(["paceline", "status"], { superuser: "try", err: "out" });
-    page.textContent = await command.catch((error, output) => output || error.message);
-  }
-  isShowing = false;
+const request = (method, path, body = "") => http.request({ method, path: root + path, headers, body: String(body) });
+
+// Returns the text of a reply, also of an error page.
+const read = (reply) => new Promise((resolve) => reply.done(resolve).fail((error, text) => resolve(text || error.message)));
+
+const server = {
+  follow(path, show, onerror) {
+    let rest = "";
+    const mine = stream = request("GET", path);
+    mine.stream((text) => {
+      const events = (rest + text).split("\n\n");
+      rest = events.pop();
+      if (events.length > 0) show(events.pop().replace(/^data: /gm, ""));
+    });
+    mine.always(() => stream === mine && onerror());
+  },
+  post: (path, fields) => read(request("POST", path, fields)),
+};
+
+async function showPage(reply) {
+  const page = await reply, old = stream;
+  stream = null;
+  old?.close();
+  // The parser would apply the base of the console's pages, which Cockpit forbids.
+  document.body.replaceWith(new DOMParser().parseFromString(page.replace(/<base .*>/, ""), "text/html").body);
+  activatePage(server);
 }
 
-function follow() {
-  const again = () => { show(); setTimeout(follow, 1000); };
-  daemon.get("/events").stream(show).then(again, again);
+const showLocation = () => showPage(read(request("GET", cockpit.location.options.page ?? "")));
+
+function showError(text) {
+  const message = Object.assign(document.createElement("pre"), { textContent: text });
+  document.body.replaceChildren(message);
 }
 
-follow();
+async function open(link) {
+  const url = new URL(link);
+  [http, root] = [cockpit.http(Number(url.port), { address: url.hostname }), url.pathname];
+  await request("GET", "").response((_, reply) => { headers.Cookie = reply["set-cookie"].split(";")[0]; });
+  cockpit.addEventListener("locationchanged", showLocation);
+  showLocation();
+}
+
+document.addEventListener("click", (event) => {
+  const path = event.target.closest("a")?.getAttribute("href");
+  if (!path) return;
+  event.preventDefault();
+  const page = path === "." ? "" : path;
+  if (page === (cockpit.location.options.page ?? "")) showLocation();
+  else cockpit.location.go([], { page });
+});
+
+document.addEventListener("submit", (event) => {
+  event.preventDefault();
+  const fields = new URLSearchParams(new FormData(event.target, event.submitter));
+  showPage(server.post(event.target.getAttribute("action"), fields));
+});
+
+// With a terminal, the console ends when the page is closed.
+let output = "", isOpen = false;
+cockpit.spawn(["paceline", "console", "--port", "0"], { pty: true, environ: ["NO_COLOR=1"] })
+  .stream((text) => {
+    output += text;
+    const link = output.match(/^(http:\S+)\s/)?.[1];
+    if (link && !isOpen) open(link);
+    isOpen ||= Boolean(link);
+  })
+  .always(() => isOpen || showError(output || "paceline console has ended"));

@@ -11,7 +11,7 @@ pub const FILES: &[&str] = &[CURL];
 pub const GENERATOR: &[&str] = &[PYTHON];
 
 /// Replaces ssh: runs the command here, unless the host is called "off".
-const SSH: &str = "#!/bin/sh
+pub const SSH: &str = "#!/bin/sh
 while [ \"$1\" != -- ]; do shift; done
 [ \"$2\" != off ] || exit 255
 shift 2

@@ -1,5 +1,5 @@
-// Uses the pages of `paceline console` in a browser. Arguments: the link, the link of a console of a viewer, and a
-// program that runs `paceline` for the sandbox.
+// Uses the pages of `paceline console` in a browser. Arguments: the links of three consoles (of root, of a viewer, and
+// for several clusters), and a program that runs `paceline` for the sandbox.
 const assert = require("node:assert");
 const { execFile } = require("node:child_process");
 const { promisify } = require("node:util");
@@ -8,7 +8,7 @@ const { chromium } = require("playwright-core");
 // Maximum time from the event of a lost node to the changed page, on a busy host.
 const MAX_DELAY_MS = 1000;
 
-const [link, viewer, paceline] = process.argv.slice(2);
+const [link, viewer, several, paceline] = process.argv.slice(2);
 
 async function main() {
   const browser = await chromium.launch({ executablePath: "/usr/bin/chromium" });
@@ -83,6 +83,15 @@ async function main() {
   await reader.getByRole("link", { name: "paceline resource restart site" }).click();
   await reader.getByRole("button", { name: "Do it" }).click();
   await reader.getByText("nobody has the role viewer, but the request requires the role operator").waitFor();
+
+  // Several clusters: the one that cannot be reached comes first.
+  await run(paceline, ["resource", "delete", "hostile", "--yes", "--wait"]);
+  await reader.goto(several);
+  await reader.getByText("cannot reach any host").waitFor();
+  await reader.getByText("beta").first().waitFor();
+  assert.deepEqual(await reader.locator("h2").allTextContents(), ["bank", "shop"]);
+  await reader.getByText("beta").first().click();
+  await reader.getByRole("link", { name: "site", exact: true }).waitFor();
 
   // The console ends, and the page says so.
   await page.bringToFront();

@@ -30,6 +30,7 @@ mod disk;
 mod documents;
 mod drawn;
 mod drbd;
+mod echo;
 mod edit;
 mod explain;
 mod failover;
@@ -90,6 +91,8 @@ enum Needs {
     Root(&'static [&'static str]),
     /// Like `Root`, but the test takes more than 15 seconds and only runs with all tests.
     Long(&'static [&'static str]),
+    /// The programs of a later release.
+    LaterRelease,
 }
 
 impl Needs {
@@ -98,6 +101,9 @@ impl Needs {
         match self {
             Needs::Nothing => None,
             Needs::Files(files) => absent(files),
+            Needs::LaterRelease => {
+                std::env::var_os(releases::LATER).is_none().then(|| "needs a second build (cargo xtask upgrade)".into())
+            }
             Needs::Long(_) if std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "usual") => {
                 Some("takes long (cargo xtask test --all)".into())
             }
@@ -218,10 +224,11 @@ fn main() -> ExitCode {
         ),
         ("life: restart of all daemons, of two nodes and with one off", Needs::Nothing, releases::restarted),
         ("life: reboots one after the other, with a failed command", Needs::Nothing, reboot::one_after_the_other),
+        ("life: reboots of two nodes, and with one off", Needs::Long(&[echo::PYTHON]), reboot::two_nodes),
         ("life: power cuts during reboots", Needs::Long(&[]), reboot::power_cuts),
         ("systemd: reboots of three hosts", Needs::Long(reboot::FILES), reboot::hosts),
         ("systemd: power cuts during a restart", Needs::Long(reboot::FILES), reboot::power_cuts_during_restart),
-        ("life: an upgrade node by node, and back", Needs::Long(&[]), releases::upgraded_and_back),
+        ("life: an upgrade node by node, and back", Needs::LaterRelease, releases::upgraded_and_back),
         ("pause: shorter than the token timeout", Needs::Nothing, pause::short),
         ("pause: the DC until it is fenced", Needs::Nothing, pause::frozen_dc),
         ("pause: a member until it is fenced", Needs::Nothing, pause::frozen_member),
@@ -230,6 +237,7 @@ fn main() -> ExitCode {
         ("api: other programs, and a cluster through ssh", Needs::Files(api::FILES), api::other_programs),
         ("api: a generated client", Needs::Long(api::GENERATOR), api::generated_client),
         ("console: a browser", Needs::Long(console::FILES), console::in_browser),
+        ("console: in Cockpit", Needs::Long(console::COCKPIT), console::in_cockpit),
         ("command: without a daemon, without quorum", Needs::Nothing, command::nobody),
         ("monitor: a failure and a restart on a terminal", Needs::Files(&[terminal::TMUX]), terminal::monitor),
         ("command: the same file twice, and speed", Needs::Nothing, command::twice_and_fast),

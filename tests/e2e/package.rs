@@ -1,5 +1,6 @@
 //! Tests the packages: their content, and the Debian package on hosts with systemd and with remains of Pacemaker.
 
+use crate::hosts::{Hosts, NODES};
 use crate::programs::{self, output};
 use crate::systemd::Host;
 use crate::systemd_host::{self, SystemdHost};
@@ -113,35 +114,33 @@ export GNUPGHOME="$PWD/keys"
 mkdir -m 700 keys
 trap 'gpgconf --kill gpg-agent' EXIT
 gpg --batch --quiet --passphrase '' --quick-generate-key test
-"$0/xtask" package --programs "$0" --out package --key test
+"$0/xtask" package --programs "$0" --out repository --key test
 mkdir -p debian/partial
 apt-get --yes --no-install-recommends --download-only --reinstall install pacemaker needrestart \
     -o Dir::Cache::archives="$PWD/debian" -o Debug::NoLocking=true
 "#;
 
-/// Cluster with a program and a systemd unit.
+/// A program and a systemd unit on each node.
 const SERVICES: &str = r#"
-[cluster]
-name = "one"
-[nodes.alpha]
-addresses = ["127.0.0.1"]
-[properties]
-fencing-enabled = false
 [resources.program]
 run = "exec sleep infinity"
+[clones.programs]
+resource = "program"
 [resources.unit]
 agent = "systemd:site"
+[clones.units]
+resource = "unit"
 "#;
 
-/// Installs the package from the repository, as an administrator does, and creates the cluster.
-const INSTALL: &str = "
+/// Makes apt use only the repository, and starts a node. `$PWD` is the directory of the hosts.
+const JOIN: &str = r#"
 rm -rf /etc/apt/sources.list* /usr/sbin/policy-rc.d
-mkdir /etc/apt/sources.list.d
-echo 'deb [signed-by=/package/paceline.asc] file:/package ./' >/etc/apt/sources.list.d/paceline.list
+mkdir -p /etc/apt/sources.list.d /etc/paceline
+echo "deb [signed-by=$PWD/repository/paceline.asc] file:$PWD/repository ./" >/etc/apt/sources.list.d/paceline.list
 apt-get update
-apt-get --yes --no-install-recommends install paceline
-paceline cluster init one --name alpha --address 127.0.0.1
-paceline apply /cluster.toml --wait";
+cp -r bundle/$(hostname)/. /etc/paceline
+sed -i '/^state-directory/d; /^control-socket/d' /etc/paceline/local.toml
+systemctl enable --now pacelined"#;
 
 /// Updates after which the same processes must run.
 const STEPS: [&str; 4] = [
@@ -150,8 +149,8 @@ const STEPS: [&str; 4] = [
      apt-get --yes upgrade
      ! dpkg-query --show paceline | grep 0.0.1",
     // The first time may be an installation.
-    "dpkg --install /debian/*.deb",
-    "dpkg --install /debian/*.deb",
+    "dpkg --install debian/*.deb",
+    "dpkg --install debian/*.deb",
     "for library in /lib/*/libc.so.6 /lib/*/libgcc_s.so.1; do
          file=$(readlink -f $library)
          cp --archive $file $file.new
@@ -160,39 +159,39 @@ const STEPS: [&str; 4] = [
      needrestart -r a | grep 'restart pacelined'",
 ];
 
-/// Updates of paceline, Pacemaker and a library do not restart the daemon or its services. The removal of the package
-/// stops them, and they return with it.
+/// Updates of paceline, Pacemaker and a library on three hosts restart no daemon and no service. The removal of the
+/// package stops those of its host, and they return with it.
 pub fn updates() -> Result<(), String> {
-    let host = Host::furnished(|machine| {
-        let mut prepare = Command::new("sh");
-        output(prepare.current_dir(machine.file("")).args(["-ec", REPOSITORY]).arg(programs::directory()))?;
-        // The database of manual pages takes several seconds.
-        machine.remove("var/lib/man-db/auto-update")?;
-        machine.write(&format!("{UNITS}/site.service"), "[Service]\nExecStart=/bin/sleep infinity\n")?;
-        machine.write("cluster.toml", SERVICES)
+    let hosts = Hosts::with_package("updates", |machine, _| {
+        machine.write(&format!("{UNITS}/site.service"), "[Service]\nExecStart=/bin/sleep infinity\n")
     })?;
-    let shell = |line: &str| host.run(&["sh", "-ec", line]);
-    let processes = || shell("pgrep -x 'pacelined|sleep' || true");
-    shell(INSTALL)?;
-    let before = processes()?;
-    if before.lines().count() != 3 {
-        return Err(format!("the daemon and its two services do not run: {before:?}"));
+    output(Command::new("sh").current_dir(&hosts.directory).args(["-ec", REPOSITORY]).arg(programs::directory()))?;
+    let shell =
+        |node, line: &str| hosts.run(node, &["sh", "-ec", &format!("cd {}\n{line}", hosts.directory.display())]);
+    let processes = |node| shell(node, "pgrep -x 'pacelined|sleep' || true");
+    let all_processes = || NODES.into_iter().map(processes).collect::<Result<String, String>>();
+    NODES.into_iter().try_for_each(|node| shell(node, JOIN).map(drop))?;
+    shell("alpha", &format!("paceline wait\n(paceline config show; echo '{SERVICES}') | paceline apply - --wait"))?;
+    let before = all_processes()?;
+    if before.lines().count() != 9 {
+        return Err(format!("three daemons and six services do not run: {before:?}"));
     }
-    for step in STEPS {
-        shell(step)?;
-        let after = processes()?;
+    for (step, node) in STEPS.into_iter().flat_map(|step| NODES.map(|node| (step, node))) {
+        shell(node, step)?;
+        let after = all_processes()?;
         if after != before {
-            return Err(format!("`{step}` changed the processes from {before:?} to {after:?}"));
+            return Err(format!("`{step}` on {node} changed the processes from {before:?} to {after:?}"));
         }
     }
-    shell("apt-get --yes remove paceline")?;
-    if !processes()?.is_empty() {
+    shell("gamma", "apt-get --yes remove paceline")?;
+    if !processes("gamma")?.is_empty() {
         return Err("the removed package left processes running".to_owned());
     }
-    shell("apt-get --yes install paceline && systemctl is-enabled pacelined && systemctl start pacelined")?;
-    shell("paceline wait")?;
-    if processes()?.lines().count() != 3 {
-        return Err("the services did not return with the package".to_owned());
+    shell("gamma", "apt-get --yes install paceline && systemctl is-enabled pacelined && systemctl start pacelined")?;
+    shell("gamma", "paceline wait")?;
+    let after = all_processes()?;
+    match after.lines().count() == 9 && after.lines().take(6).eq(before.lines().take(6)) {
+        true => Ok(()),
+        false => Err(format!("after a new installation on gamma, the processes {before:?} are {after:?}")),
     }
-    Ok(())
 }

@@ -2,6 +2,7 @@
 //! These also lose power during `paceline cluster restart`.
 
 use crate::client::{Client, ClientRequest};
+use crate::echo::{self, EchoClient};
 use crate::hosts::{Hosts, NODES, SERVICE};
 use crate::programs;
 use crate::sandbox::{self, Sandbox, service};
@@ -55,6 +56,33 @@ pub fn one_after_the_other() -> Result<(), String> {
             "beta" if !NODES.iter().any(|node| fenced.contains(node)) => Ok(()),
             node => Err(format!("web runs on {node}; fencing history: {fenced}")),
         }
+    })
+}
+
+/// Two nodes reboot with outages like that of a planned move. Two of three do not reboot, because that costs quorum.
+pub fn two_nodes() -> Result<(), String> {
+    let (server, reboot) = (echo::server("web", "prefer = { alpha = 100 }"), ["cluster", "reboot", "--yes"]);
+    sandbox::with_pair("pair", &format!("{server}[quorum]\ntwo-node = true\n"), |sandbox| {
+        let measure = |words: &[&str]| {
+            let client = EchoClient::start(sandbox);
+            sandbox.paceline("alpha", words)?;
+            sandbox.wait_for_agreement(&sandbox::PAIR)?;
+            client.longest_pause()
+        };
+        let planned = measure(&["resource", "move", "web", "beta"])?;
+        let (restart, longest) = (measure(&["cluster", "restart"])?, measure(&reboot)?);
+        println!("longest pause of a planned move: {planned:?}; of restarts: {restart:?}; of reboots: {longest:?}");
+        let is_short = restart.max(longest) <= planned * 2 + Duration::from_millis(500);
+        is_short.then_some(()).ok_or_else(|| "the outage was too long".to_owned())
+    })?;
+    sandbox::with(&server, |sandbox| {
+        sandbox.sandbox("kill", "gamma")?;
+        sandbox.wait_for_agreement(&sandbox::PAIR)?;
+        let client = EchoClient::start(sandbox);
+        sandbox.paceline("alpha", &["cluster", "restart"])?;
+        sandbox.run_on("alpha", &[&reboot[..], &sandbox::PAIR].concat())?.expect_output(1, &["quorum"])?;
+        println!("with one node off: {} requests, none lost", client.expect_no_interruption()?);
+        Ok(())
     })
 }
 

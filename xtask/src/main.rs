@@ -49,6 +49,8 @@ enum XtaskCommand {
     Fuzz(fuzz::FuzzOptions),
     /// Plant bugs in the code and check that a simulation detects them
     Mutants(mutants::MutantsOptions),
+    /// Build a later release, and upgrade a sandbox to it and back
+    Upgrade,
     /// Build a Debian package, an RPM, and a signed apt repository
     Package(package::PackageOptions),
     /// Prepare a release: version, changelog, packages, checksums and a list of dependencies
@@ -71,6 +73,7 @@ fn main() -> ExitCode {
         XtaskCommand::Soak(options) => soak::run(&options),
         XtaskCommand::Fuzz(options) => fuzz::run(&options),
         XtaskCommand::Mutants(options) => mutants::run(&options),
+        XtaskCommand::Upgrade => mutants::later_release::run(),
         XtaskCommand::Package(options) => package::run(&options),
         XtaskCommand::Release(options) => release::run(&options),
         XtaskCommand::Tidy => tidy::run(),

@@ -2,6 +2,7 @@
 //! them. This shows that the simulation is effective, without test code in the product.
 
 mod files;
+pub mod later_release;
 mod ring;
 
 use crate::workspace::{cargo, root, target_directory};

@@ -36,6 +36,7 @@ const PROGRAMS: [(&str, &str); 3] =
 const UNITS: &str = "usr/lib/systemd/system";
 
 const DOCUMENTS: &str = "usr/share/doc/paceline";
+const COCKPIT: &str = "usr/share/cockpit/paceline";
 
 /// Scripts of the package, with their names in Debian and in RPM. An upgrade does not restart the daemon: operators
 /// decide when to do that (docs/operations.md). Before the package is removed, the node leaves its cluster in order.
@@ -98,9 +99,10 @@ pub fn run(options: &PackageOptions) -> Result<bool> {
     for name in ["paceline.rules.yml", "paceline.dashboard.json", "paceline.html"] {
         copy_into(&root().join("packaging/prometheus").join(name), &tree.join(DOCUMENTS), 0o644)?;
     }
-    for (from, to) in
-        [("docs", format!("{DOCUMENTS}/docs")), ("packaging/cockpit", "usr/share/cockpit/paceline".to_owned())]
-    {
+    for name in ["console.css", "console.js"] {
+        copy_into(&root().join("cli/src/console").join(name), &tree.join(COCKPIT), 0o644)?;
+    }
+    for (from, to) in [("docs", format!("{DOCUMENTS}/docs")), ("packaging/cockpit", COCKPIT.to_owned())] {
         for entry in fs::read_dir(root().join(from))? {
             copy_into(&entry?.path(), &tree.join(&to), 0o644)?;
         }

@@ -39,7 +39,7 @@ const NEEDED: [Package; 29] = [
 ];
 
 /// Packages for tests that only run with `--all`.
-const NEEDED_FOR_ALL: [Package; 20] = [
+const NEEDED_FOR_ALL: [Package; 22] = [
     ("rpm", "/usr/bin/rpmbuild", "the RPM"),
     ("gnupg", "/usr/bin/gpg", "the apt repository"),
     ("apt-utils", "/usr/bin/apt-ftparchive", "the apt repository"),
@@ -58,6 +58,8 @@ const NEEDED_FOR_ALL: [Package; 20] = [
     ("pcs", "/usr/sbin/pcs", "a cluster of Pacemaker"),
     ("python3-venv", "/usr/share/doc/python3-venv", "generated clients"),
     ("chromium", "/usr/bin/chromium", "`paceline console`"),
+    ("cockpit-ws", "/usr/lib/cockpit/cockpit-ws", "the page for Cockpit"),
+    ("cockpit-bridge", "/usr/bin/cockpit-bridge", "the page for Cockpit"),
     ("npm", "/usr/bin/npm", "`paceline console`"),
     ("iputils-ping", "/usr/bin/ping /bin/ping", "services that need the network"),
 ];

@@ -7,7 +7,7 @@
 use crate::bench::scheduler;
 use crate::conformance::{self, Verdict};
 use crate::workspace::{build_tests, cargo, programs_directory};
-use crate::{chaos, packages, tidy};
+use crate::{chaos, mutants, packages, tidy};
 use anyhow::{Context, Result};
 use clap::Args;
 use std::io::{BufRead, BufReader};
@@ -78,6 +78,7 @@ pub fn run(options: &TestOptions) -> Result<bool> {
     run_rust_tests(&mut count, options.all)?;
     if options.all {
         compare_with_pacemaker(&mut count)?;
+        count.record_check("an upgrade to a later release, and back", mutants::later_release::run()?);
         let events = chaos::ChaosOptions { minutes: 3, ..chaos::ChaosOptions::default() };
         count.record_check("chaos: random events on real daemons", chaos::run_test(&events)?);
         let files = chaos::ChaosOptions { files: true, ..events };

@@ -1,0 +1,51 @@
+// Uses the page for Cockpit in a browser. Arguments: the port of Cockpit, and a file for a screenshot.
+const assert = require("node:assert");
+const { execFileSync } = require("node:child_process");
+const { chromium } = require("playwright-core");
+
+const [port, screenshot] = process.argv.slice(2);
+
+// Returns `true` while the user of Cockpit runs a console.
+const hasConsole = () => execFileSync("sh", ["-c", "pgrep -cu nobody -f '^paceline console' || true"]) > 0;
+
+async function main() {
+  const browser = await chromium.launch({ executablePath: "/usr/bin/chromium" });
+  const page = await browser.newPage({ viewport: { width: 1200, height: 800 } });
+  const errors = [];
+  page.on("pageerror", (error) => errors.push(error.message));
+  const row = page.locator("tr", { has: page.getByRole("link", { name: "db", exact: true }) });
+  await page.goto(`http://127.0.0.1:${port}/cockpit/@localhost/paceline/index.html`);
+  await row.getByText("beta").waitFor();
+  assert.equal(await page.locator("nav .user").textContent(), "nobody");
+
+  execFileSync("paceline", ["sandbox", "kill", "beta"]);
+  await row.getByText(/alpha|gamma/).waitFor();
+  if (screenshot) await page.screenshot({ path: screenshot });
+
+  await page.getByRole("link", { name: "db", exact: true }).click();
+  await page.getByRole("link", { name: "paceline resource restart db" }).click();
+  await page.getByText("Expected outages").waitFor();
+  await page.getByRole("button", { name: "Do it" }).click();
+  await page.getByText("db is being restarted").waitFor();
+
+  await page.getByRole("link", { name: "Cluster file" }).click();
+  await page.locator("textarea").fill("[resources.site]\nagnet = 1\n");
+  await page.locator("#plan").getByText("agnet").waitFor();
+  await page.getByRole("link", { name: "Graph" }).click();
+  await page.locator(".picture").getByText("db", { exact: true }).waitFor();
+  await page.goBack();
+  await page.locator("textarea").waitFor();
+  assert.deepEqual(errors, []);
+
+  assert(hasConsole());
+  await browser.close();
+  for (let tries = 0; hasConsole(); tries++) {
+    assert(tries < 100, "the console ends with its page");
+    await new Promise((resolve) => setTimeout(resolve, 100));
+  }
+}
+
+main().catch((error) => {
+  console.error(error);
+  process.exit(1);
+});

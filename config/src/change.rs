@@ -116,7 +116,9 @@ fn diff_fields(
 /// Returns `true` if the value is a password or other secret in plain text, not a reference to one.
 fn is_secret_value(field: &str, value: Option<&String>) -> bool {
     // The fields of tables, such as `params.password` and `attributes.api-token`, have names that the file defines.
-    let is_secret = field.starts_with("env.") || field.split_once('.').is_some_and(|(_, name)| is_secret(name));
+    // Meta attributes have no prefix, and `token` is a timeout.
+    let name = field.split_once('.').map_or(field, |(_, name)| name);
+    let is_secret = field.starts_with("env.") || is_secret(name) && field != "token";
     is_secret && value.is_some_and(|value| !SecretSource::is_reference(value))
 }
 

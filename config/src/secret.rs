@@ -39,31 +39,79 @@ pub fn is_secret(name: &str) -> bool {
         && (is_pass || SECRET_WORDS.iter().any(|word| name.contains(word)))
 }
 
+/// Programs with a short option for a password, as the start of their names and the option.
+const PASSWORD_OPTIONS: [(&str, &str); 5] =
+    [("mysql", "-p"), ("mariadb", "-p"), ("sshpass", "-p"), ("ipmitool", "-P"), ("redis-cli", "-a")];
+
+/// Options whose value is `NAME:PASSWORD`.
+const LOGIN_OPTIONS: [&str; 4] = ["-u", "-U", "--user", "--creds"];
+
 /// Returns the secrets in a value, which may be a URL, a command line or part of one: in `//NAME:PASSWORD@`, and after
-/// `--password=`, `--token`, `-u NAME:` and `Authorization: Bearer`.
+/// `password=`, `--token`, `-u NAME:`, `"password":` and `Authorization: Bearer`.
 #[must_use]
 pub fn secrets_in_line(line: &str) -> Vec<&str> {
-    let words =
-        line.split(|c: char| c.is_whitespace() || matches!(c, '"' | '\'' | ';')).filter(|word| !word.is_empty());
-    let words: Vec<&str> = words.collect();
-    let option = |word: &str| word.starts_with('-') && is_secret(word);
-    let scheme = |word: &str| word.eq_ignore_ascii_case("bearer") || word.eq_ignore_ascii_case("basic");
-    let header = |word: &str| word.strip_suffix(':').is_some_and(is_secret);
+    // In the text of a file, a backslash may precede a quote.
+    let words = line.split(|c: char| c.is_whitespace() || matches!(c, '"' | '\'' | ';'));
+    let words: Vec<&str> = words.map(|word| word.trim_end_matches('\\')).filter(|word| !word.is_empty()).collect();
     let mut secrets: Vec<&str> = line.match_indices("://").filter_map(|(at, _)| url_password(&line[at..])).collect();
     for (at, word) in words.iter().enumerate() {
-        let before = at.checked_sub(1).map(|before| words[before]);
-        let secret = match word.split_once('=') {
-            _ if before.is_some_and(|before| scheme(before) || header(before)) && !scheme(word) => Some(*word),
-            // In `NAME="VALUE"`, the quote separates the value from the name, so the value is the next word.
-            Some((name, "")) => words.get(at + 1).copied().filter(|_| is_secret(name)),
-            Some((name, value)) => Some(value).filter(|_| is_secret(name)),
-            None if before.is_some_and(|before| !before.contains('=') && option(before)) => Some(*word),
-            None if matches!(before, Some("-u" | "-U" | "--user")) => word.split_once(':').map(|(_, secret)| secret),
-            None => None,
-        };
-        secrets.extend(secret.filter(|secret| !secret.is_empty() && !secret.starts_with(['$', '-'])));
+        let secret = secret_after(&words[..at], word).or_else(|| secret_within(word));
+        let secret = secret.filter(|secret| !secret.is_empty() && !secret.starts_with(['$', '-']));
+        secrets.extend(secret.map(|secret| whole_quote(line, secret)));
     }
     secrets
+}
+
+/// Returns the part of a word that is secret because of the words before it.
+fn secret_after<'w>(before: &[&str], word: &'w str) -> Option<&'w str> {
+    let is_scheme = |word: &str| ["bearer", "basic"].iter().any(|scheme| word.eq_ignore_ascii_case(scheme));
+    let is_header = |word: &str| word.strip_suffix(':').is_some_and(is_secret);
+    let is_run =
+        |program: &str| before.iter().any(|it| it.rsplit('/').next().is_some_and(|it| it.starts_with(program)));
+    if let Some((_, option)) = PASSWORD_OPTIONS.iter().find(|(program, _)| is_run(program)) {
+        // For MySQL, the word after `-p` is the name of a database.
+        let is_next = before.last() == Some(option) && !is_run("mysql") && !is_run("mariadb");
+        if let Some(secret) = word.strip_prefix(option).or(is_next.then_some(word)) {
+            return Some(secret);
+        }
+    }
+    let is_value = match before {
+        [.., name, ":" | "Token" | "token"] if is_secret(name) => true,
+        [.., last] if is_header(last) => !is_scheme(word) && !word.eq_ignore_ascii_case("token"),
+        [.., last] if LOGIN_OPTIONS.contains(last) => return word.split_once(':').map(|(_, secret)| secret),
+        // In `NAME="VALUE"`, the quote separates the value from the name.
+        [.., last] if last.contains('=') => secret_within(last) == Some(""),
+        [.., last] => {
+            is_scheme(last) && !is_scheme(word) || last.starts_with('-') && is_secret(last) && !word.contains('=')
+        }
+        [] => false,
+    };
+    is_value.then_some(word)
+}
+
+/// Returns the secret in a word such as `--env=PASSWORD=x`, `https://db?user=a&password=x` or `X-Api-Key:x`.
+fn secret_within(word: &str) -> Option<&str> {
+    let mut start = 0;
+    for (at, _) in word.match_indices(['=', '?', '&']) {
+        let (name, value) = (&word[start..at], &word[at + 1..]);
+        if word[at..].starts_with('=') && is_secret(name) {
+            return Some(if word.contains("://") { value.split('&').next().unwrap_or(value) } else { value });
+        } else if LOGIN_OPTIONS.contains(&name) {
+            return value.split_once(':').map(|(_, secret)| secret);
+        }
+        start = at + 1;
+    }
+    let is_name = |name: &str| name.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '_'));
+    let header =
+        word.split_once(':').filter(|(name, value)| is_name(name) && is_secret(name) && !value.starts_with("//"));
+    header.map(|(_, value)| value)
+}
+
+/// Returns `word` with the rest of the quoted text that it begins. If it begins none, returns `word`.
+fn whole_quote<'l>(line: &'l str, word: &'l str) -> &'l str {
+    let (before, rest) = line.split_at(range_of(line, word).start);
+    let quote = before.chars().last().filter(|c| matches!(c, '"' | '\''));
+    quote.and_then(|quote| rest.split_once(quote)).map_or(word, |(quoted, _)| quoted.trim_end_matches('\\'))
 }
 
 /// Returns the password in `://user:password@host`.
@@ -83,7 +131,7 @@ pub fn mask_line(text: &str) -> String {
 /// Returns the part of a URL after the host. In the address of a webhook, it is as secret as a password.
 #[must_use]
 pub fn url_secret(url: &str) -> Option<&str> {
-    let path = url.split_once("://")?.1.split_once('/')?.1;
+    let path = url.split_once("://")?.1.split_once(['/', '?'])?.1;
     Some(path).filter(|path| !path.is_empty())
 }
 
@@ -92,9 +140,17 @@ pub fn url_secret(url: &str) -> Option<&str> {
 #[must_use]
 pub fn mask_secrets(text: &str) -> String {
     let mut masked = text.as_bytes().to_vec();
-    for secret in secrets_in_file(text) {
-        masked[secret].iter_mut().filter(|byte| **byte != b'\n').for_each(|byte| *byte = b'*');
+    let mut secrets = secrets_in_file(text);
+    for comment in text.lines().filter(|line| line.trim_start().starts_with('#')) {
+        let (mut found, start) = (Vec::new(), range_of(text, comment).start);
+        find_in_broken_file(comment, &mut found);
+        secrets.texts.extend(found.into_iter().map(|it| start + it.start..start + it.end));
     }
+    for secret in secrets.texts.iter().chain(&secrets.numbers) {
+        masked[secret.clone()].iter_mut().filter(|byte| **byte != b'\n').for_each(|byte| *byte = b'*');
+    }
+    // A masked number becomes a string, so that the file stays valid.
+    secrets.numbers.iter().for_each(|number| (masked[number.start], masked[number.end - 1]) = (b'"', b'"'));
     String::from_utf8(masked).expect("every byte of a whole character is replaced by an ASCII character")
 }
 
@@ -105,28 +161,35 @@ pub fn is_masked(text: &str) -> bool {
         let secret = &text[secret];
         secret.contains('*') && secret.bytes().all(|byte| matches!(byte, b'*' | b'\n'))
     };
-    secrets_in_file(text).into_iter().any(is_stars)
+    secrets_in_file(text).texts.into_iter().any(is_stars)
 }
 
-/// Returns the byte ranges of the secret values in a cluster file.
-fn secrets_in_file(text: &str) -> Vec<Range<usize>> {
-    let mut secrets = Vec::new();
+/// Byte ranges of the secret values in a cluster file.
+#[derive(Default)]
+struct Secrets {
+    texts: Vec<Range<usize>>,
+    /// Numbers of three or more characters.
+    numbers: Vec<Range<usize>>,
+}
+
+fn secrets_in_file(text: &str) -> Secrets {
+    let mut secrets = Secrets::default();
     match DeTable::parse(text) {
         Ok(table) => find_in_table(text, &[], table.get_ref(), &mut secrets),
-        Err(_) => find_in_broken_file(text, &mut secrets),
+        Err(_) => find_in_broken_file(text, &mut secrets.texts),
     }
     secrets
 }
 
 /// Collects the secrets of the table at `path`.
-fn find_in_table(text: &str, path: &[&str], table: &DeTable<'_>, secrets: &mut Vec<Range<usize>>) {
+fn find_in_table(text: &str, path: &[&str], table: &DeTable<'_>, secrets: &mut Secrets) {
     for (key, value) in table {
         find_in_value(text, &[path, &[key.get_ref().as_ref()]].concat(), value, secrets);
     }
 }
 
 /// Collects the secrets of the value at `path`.
-fn find_in_value(text: &str, path: &[&str], value: &Spanned<DeValue<'_>>, secrets: &mut Vec<Range<usize>>) {
+fn find_in_value(text: &str, path: &[&str], value: &Spanned<DeValue<'_>>, secrets: &mut Secrets) {
     // `env` of a resource, template or alert, whose name may be `env` as well.
     let is_env = path.get(2) == Some(&"env");
     let is_secret = path.last().is_some_and(|name| is_secret(name)) && path != ["cluster", "token"];
@@ -136,17 +199,16 @@ fn find_in_value(text: &str, path: &[&str], value: &Spanned<DeValue<'_>>, secret
         DeValue::String(_) => {
             let range = value_range(text, value.span().start);
             let shown = &text[range.clone()];
-            if SecretSource::is_reference(shown) {
-                return;
-            }
-            if is_secret || is_env {
-                secrets.push(range);
+            if (is_secret || is_env) && !SecretSource::is_reference(shown) {
+                secrets.texts.push(range);
             } else {
                 let path = url_secret(shown).filter(|_| path.last() == Some(&"recipients"));
-                secrets.extend(path.into_iter().chain(secrets_in_line(shown)).map(|part| range_of(text, part)));
+                secrets.texts.extend(path.into_iter().chain(secrets_in_line(shown)).map(|part| range_of(text, part)));
             }
         }
-        _ if is_secret => secrets.push(value.span()),
+        DeValue::Integer(_) | DeValue::Float(_) if (is_secret || is_env) && value.span().len() > 2 => {
+            secrets.numbers.push(value.span());
+        }
         _ => {}
     }
 }
@@ -217,12 +279,19 @@ mod tests {
         for (line, secrets) in [
             ("sleep 1000 --password=hunter2", &["hunter2"][..]),
             ("curl -fs -u admin:hunter2 http://localhost/", &["hunter2"]),
-            ("tool --api-token abc --retries 3; PGPASSWORD='x y' psql", &["abc", "x"]),
+            ("tool --api-token abc --retries 3; PGPASSWORD='x y' psql", &["abc", "x y"]),
             ("mysql --password -u root", &[]),
             ("app --password=$PASSWORD --password-file /etc/x", &[]),
             ("postgres://app:hunter2@db/x", &["hunter2"]),
             ("curl -H 'Authorization: Bearer abc==' -H 'X-Api-Key: key1' http://a/", &["abc==", "key1"]),
             ("Bearer hunter2", &["hunter2"]),
+            ("jdbc:postgresql://db/x?user=a&password=pw&ssl=1", &["pw"]),
+            ("podman run --env=PASSWORD=pw1 --creds=me:pw2 --user=me:pw3", &["pw1", "pw2", "pw3"]),
+            ("curl -H 'Authorization: Token pw1' -H X-Api-Key:pw2 -d '{\"password\":\"pw3\"}'", &["pw1", "pw2", "pw3"]),
+            ("mysql -uroot -ppw1 shop", &["pw1"]),
+            ("/usr/bin/mysql -p shop", &[]),
+            ("redis-cli -a pw1 -p 6379", &["pw1"]),
+            ("${credential:board} token://host", &[]),
         ] {
             assert_eq!(secrets_in_line(line), secrets, "{line}");
         }
@@ -236,7 +305,10 @@ mod tests {
                 "params = { ip = \"a\", password = \"******\", x = 1 }",
             ),
             ("params.password = 'it'\nip = \"b\"", "params.password = '**'\nip = \"b\""),
-            ("\"api-key\"=1234\nip = 5", "\"api-key\"=****\nip = 5"),
+            ("\"api-key\"=1234\nip = 5", "\"api-key\"=\"**\"\nip = 5"),
+            (r#"run = "PGPASSWORD=\"pw\" psql""#, r#"run = "PGPASSWORD=\"**\" psql""#),
+            ("password = '${command:curl -u me:pw x}'", "password = '${command:curl -u me:** x}'"),
+            ("recipients = ['https://chat.example?key=a']", "recipients = ['https://chat.example?*****']"),
             ("[cluster]\ntoken = \"soon\"", "[cluster]\ntoken = \"soon\""),
             ("passwd = \"not closed\nip = \"b\"", "passwd = \"**********\nip = \"b\""),
             ("token = \"\"\"a\nb=\"c\"\"\"\"\nip = 1", "token = \"\"\"*\n****\"\"\"\"\nip = 1"),
@@ -260,6 +332,11 @@ mod tests {
             assert_eq!(mask_secrets(text), shown);
             assert_eq!((is_masked(text), is_masked(shown)), (false, text != shown), "{text}");
         }
+    }
+
+    #[test]
+    fn a_password_in_a_comment_is_masked() {
+        assert_eq!(mask_secrets("# password = \"old\"\nip = 1"), "# password = \"***\"\nip = 1");
     }
 
     #[test]

@@ -220,11 +220,11 @@ fn intended_stops(facts: &Facts<'_>, answer: &answer::Schedule) -> BTreeSet<Reso
 /// Returns the primitives with instances that wait for a partner, with their nodes and the reason.
 fn instances_without_partner(answer: &answer::Schedule) -> BTreeMap<ResourceId, String> {
     let mut waiting: BTreeMap<ResourceId, (Vec<&str>, &Reason)> = BTreeMap::new();
-    for change in answer.summary.iter().filter(|change| change.blocked) {
-        if let Some(reason @ Reason::NoPartner(_)) = change.because.as_deref()
-            && let Some(name) = change.resource.as_deref().and_then(orders::configured_name)
+    for placed in &answer.placements {
+        if let Some(reason @ Reason::NoPartner(_)) = placed.because.last()
+            && let Some(name) = orders::configured_name(&placed.resource)
         {
-            waiting.entry(name).or_insert((Vec::new(), reason)).0.extend(change.to.as_deref());
+            waiting.entry(name).or_insert((Vec::new(), reason)).0.extend(placed.node.as_deref());
         }
     }
     let describe = |(nodes, reason): (Vec<&str>, _)| format!("does not start on {}: {reason}", nodes.join(", "));

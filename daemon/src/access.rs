@@ -17,7 +17,7 @@ const GROUP_MODE: u32 = 0o660;
 const SHARED_MODE: u32 = 0o666;
 
 /// Maximum size of a cluster file that users other than admins can preview, because the daemon stores waiting requests.
-const MAX_PREVIEW: usize = 256 * 1024;
+pub const MAX_PREVIEW: usize = 256 * 1024;
 
 /// System user of the metrics service, who is always a viewer, and its group.
 const METRICS_USER: &str = "paceline-metrics";

@@ -2,7 +2,7 @@
 //!
 //! The node never waits for a client: if a client does not read its replies, its connection is closed.
 
-use crate::access::Caller;
+use crate::access::{Caller, MAX_PREVIEW};
 use crate::places::Places;
 use anyhow::{Context, Result, bail};
 use bytes::Bytes;
@@ -39,6 +39,12 @@ const WRITE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Maximum number of concurrent connections of users without a role.
 const MAX_UNAUTHORIZED: usize = 16;
+
+/// Maximum size of a request that is parsed on the node's thread, in bytes. Users without a role get no more.
+const MAX_SMALL_REQUEST: usize = 4096;
+
+/// Maximum size of a request of viewers and operators, in bytes. It has room for the largest file that they can preview.
+const MAX_USER_REQUEST: usize = 2 * MAX_PREVIEW;
 
 /// Maximum number of events that are sent to a client at once.
 const BATCH: usize = 64;
@@ -176,7 +182,7 @@ async fn refuse_request(
     caller: &Caller,
     access: &watch::Receiver<Access>,
 ) -> io::Result<Response<ReplyBody>> {
-    let request = read_request(request).await.unwrap_or(ControlRequest::Status);
+    let request = read_request(request, MAX_SMALL_REQUEST).await.unwrap_or(ControlRequest::Status);
     // Without a refusal, the user has a role by now. It applies to the next connection.
     let refusal = caller.check_request(&access.borrow(), &request).ok_or(io::ErrorKind::ConnectionReset)?;
     refuse(refusal)
@@ -210,7 +216,8 @@ impl Session {
     }
 
     async fn reply(self: Arc<Session>, request: Request<Incoming>) -> io::Result<Response<ReplyBody>> {
-        let request = match read_request(request).await {
+        let limit = if self.caller.is_admin(&self.access.borrow()) { MAX_REQUEST } else { MAX_USER_REQUEST };
+        let request = match read_request(request, limit).await {
             Ok(request) => request,
             Err(refusal) => return refuse(refusal),
         };
@@ -242,7 +249,8 @@ impl Session {
     ) -> ReplyBody {
         let parts = unfold(Some((self, queue, vec![first])), async |state| {
             let (session, mut queue, mut replies) = state?;
-            if replies.is_empty() && queue.recv_many(&mut replies, BATCH).await == 0 {
+            let is_closed = replies.is_empty() && queue.recv_many(&mut replies, BATCH).await == 0;
+            if is_closed || !session.caller.is_known(&session.access.borrow()) {
                 return Some((Err(io::ErrorKind::ConnectionReset.into()), None));
             }
             let is_end = replies.iter().any(|reply| matches!(reply, ClientReply::One(ControlResponse::EventsEnd)));
@@ -300,12 +308,14 @@ fn refuse(refusal: ControlResponse) -> io::Result<Response<ReplyBody>> {
     reply_with_json(refusal.http_status(), encode(&refusal.into())?)
 }
 
-/// Reads a request, or returns the refusal if it is invalid.
-async fn read_request(request: Request<Incoming>) -> Result<ControlRequest, ControlResponse> {
+/// Reads a request of up to `limit` bytes, or returns the refusal if it is invalid.
+async fn read_request(request: Request<Incoming>, limit: usize) -> Result<ControlRequest, ControlResponse> {
     let (head, body) = request.into_parts();
-    let body = Limited::new(body, MAX_REQUEST).collect().await;
-    let body = body.map_err(|error| invalid_request(&format!("{error}; the limit is {MAX_REQUEST} bytes")))?;
-    let request = ControlRequest::from_http(head.uri.path(), head.uri.query().unwrap_or_default(), &body.to_bytes());
+    let body = Limited::new(body, limit).collect().await;
+    let body = body.map_err(|error| invalid_request(&format!("{error}; the limit is {limit} bytes")))?.to_bytes();
+    let (is_small, uri) = (body.len() <= MAX_SMALL_REQUEST, head.uri.clone());
+    let parse = move || ControlRequest::from_http(uri.path(), uri.query().unwrap_or_default(), &body);
+    let request = if is_small { parse() } else { spawn_blocking(parse).await.expect("a panic ends the daemon") };
     let mut request = request.map_err(|error| invalid_request(&error.to_string()))?;
     if let (ControlRequest::Events(query), Some(id)) = (&mut request, head.headers.get("last-event-id")) {
         query.since = id.to_str().ok().and_then(|id| id.parse().ok());

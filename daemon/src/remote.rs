@@ -2,6 +2,7 @@
 //! [`RemoteConnections`] are its counterpart on the members.
 
 mod connection;
+mod handshakes;
 mod listener;
 mod members;
 

@@ -65,7 +65,7 @@ impl SchedulerThreads {
     pub fn send_request(&self, question: SchedulerRequest, client: Option<&Client>) -> Result<()> {
         let thread = match client {
             Some(client) if !client.is_admin => {
-                self.start_process(question, client);
+                self.start_process(question.without_secret_attributes(), client);
                 return Ok(());
             }
             _ if question.is_urgent() => &self.urgent,

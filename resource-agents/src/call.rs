@@ -20,10 +20,10 @@ use crate::invocation::{Exit, ExitCodes, Invocation, InvocationResult, StartErro
 use crate::operation::Operation;
 use crate::outcome::Outcome;
 use crate::reason::{reason_of, single_line};
-use crate::redact::redact;
+use crate::redact::{redact, redact_values};
 use crate::task::{self, ServiceTask};
 use crate::{command, ocf};
-use config::{AgentRef, OperationName};
+use config::{AgentRef, OperationName, secrets_in_line};
 use std::path::Path;
 
 /// Reason why an operation cannot run.
@@ -93,7 +93,12 @@ pub(crate) fn reported_outcome(name: OperationName, outcome: Outcome) -> Outcome
 }
 
 fn failure_reason(operation: &Operation, finished: &InvocationResult, outcome: Outcome) -> Option<String> {
-    let words = reason_of(&redact(&finished.stderr, &operation.params));
+    let lines = match &operation.agent {
+        AgentRef::Command(lines) => vec![&lines.start, &lines.stop, &lines.check],
+        _ => Vec::new(),
+    };
+    let said = redact_values(&finished.stderr, lines.into_iter().flat_map(|line| secrets_in_line(line)));
+    let words = reason_of(&redact(&said, &operation.params));
     let reason = match (&finished.exit, words) {
         (Exit::TimedOut, None) => Some(format!("did not finish within {:?} and was killed", operation.timeout)),
         (Exit::TimedOut, Some(words)) => {

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 const PYTHON: &str = "/usr/bin/python3";
 
-pub const FILES: &[&str] = &[PYTHON];
+pub const FILES: &[&str] = &[PYTHON, "/usr/bin/curl"];
 
 /// User and group `nobody`.
 const NOBODY: u32 = 65534;
@@ -63,7 +63,7 @@ fn start_script(script: &str, arguments: &[&Path]) -> Result<Script, String> {
     if line.trim() == "ready" { Ok(script) } else { Err(format!("the script failed: {line}")) }
 }
 
-/// Opens 300 connections, sends the third argument 200 times on each, and reads nothing.
+/// Opens 300 connections, sends the content of a file on each, and reads nothing.
 const CLIENTS: &str = "
 import socket, sys, time
 clients = []
@@ -74,7 +74,7 @@ for _ in range(300):
     clients.append(client)
     try:
         client.connect(sys.argv[1])
-        client.sendall(request * 200)
+        client.sendall(request)
     except OSError:
         pass
 print('ready', flush=True)
@@ -105,9 +105,13 @@ pub fn many_clients() -> Result<(), String> {
             format!("POST {path} HTTP/1.1\r\nHost: a\r\nContent-Length: {}\r\n\r\n{body}", body.len())
         };
         let usual = time_status(sandbox)?;
-        for (what, request) in
-            [("idle", String::new()), ("unread", request("/config", "")), ("expensive", request("/plan", &plan))]
-        {
+        let nested = format!("{{\"text\":[{}0]}}", "{\"a\":[0]},".repeat(400_000));
+        for (what, request) in [
+            ("idle", String::new()),
+            ("unread", request("/config", "").repeat(200)),
+            ("expensive", request("/plan", &plan).repeat(200)),
+            ("large", request("/plan", &nested).repeat(3)),
+        ] {
             let file = sandbox.write(what, &request)?;
             fs::set_permissions(&file, fs::Permissions::from_mode(0o644)).map_err(|error| error.to_string())?;
             let attack = start_script(CLIENTS, &[&sandbox.node_file("alpha", "control.sock"), &file])?;
@@ -132,12 +136,34 @@ pub fn many_clients() -> Result<(), String> {
         if memory > 100 {
             return Err(format!("after a preview of a million instances, the daemon uses {memory} MiB"));
         }
+        guess_secret_attribute(sandbox)?;
         match sandbox.log("alpha").matches("refused a connection of the user").count() {
             0 => Err("the refused connections are not in the log".to_owned()),
             1..10 => Ok(()),
             lines => Err(format!("{lines} lines in the log about refused connections")),
         }
     })
+}
+
+/// Fails if a rule in a viewer's preview can read a secret attribute, as it can for root.
+fn guess_secret_attribute(sandbox: &Sandbox) -> Result<(), String> {
+    sandbox.paceline("alpha", &["node", "attribute", "beta", "db-password=right"])?;
+    let rule = "[[location]]\nresource = \"web\"\nrule = \"db-password eq right\"\nscore = \"mandatory\"\n";
+    let active = sandbox
+        .paceline("alpha", &["config", "show"])?
+        .replace("[resources.web]", "[resources.web]\nprefer = { gamma = 1000 }");
+    let plan = sandbox.write("guess.json", &serde_json::json!({ "text": active + rule }).to_string())?;
+    fs::set_permissions(&plan, fs::Permissions::from_mode(0o644)).map_err(|error| error.to_string())?;
+    let is_revealed = |user: u32| {
+        let mut curl = Command::new("curl");
+        curl.args(["-s", "http://localhost/plan", "--unix-socket"]).arg(sandbox.node_file("alpha", "control.sock"));
+        let plan = programs::output(curl.arg("--data-binary").arg(format!("@{}", plan.display())).uid(user).gid(user))?;
+        Ok::<_, String>(!plan.contains("start web on gamma"))
+    };
+    match (is_revealed(0)?, is_revealed(NOBODY)?) {
+        (true, false) => Ok(()),
+        found => Err(format!("the rule matches for root and for the viewer: {found:?}")),
+    }
 }
 
 /// Returns the longest of five durations of `paceline status`.

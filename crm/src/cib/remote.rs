@@ -14,12 +14,19 @@
 //! The node numbers its reports. The CIB takes them in this order and each of them once, whichever member passes it on.
 
 use super::handover::MemberChange;
-use super::{ChangeNews, Cib, NodeState, NodeStatus};
+use super::{ChangeNews, Cib, NodeState, NodeStatus, OperationKey, OperationRecord};
 use config::NodeId;
 use membership::{Incarnation, Release};
-use resource_agents::{ActionReport, OrderId};
+use resource_agents::{ActionReport, OrderId, Outcome, single_line};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+/// Maximum running time in a report. No timeout is longer.
+const MAX_ELAPSED: Duration = Duration::from_secs(24 * 3600);
+
+/// Latest time in a report, in milliseconds since 1970: a year after 10,000.
+const MAX_WALL_MS: u64 = 1 << 48;
 
 /// Run of a remote node's daemon.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -88,6 +95,15 @@ pub enum RemoteReport {
 }
 
 impl RemoteReport {
+    /// Limits the texts and numbers that a remote node has sent, before they reach the other members.
+    pub(crate) fn limit_values(&mut self) {
+        if let RemoteReport::Result { report, wall_ms } = self {
+            report.reason = report.reason.as_deref().map(single_line);
+            report.elapsed = report.elapsed.min(MAX_ELAPSED);
+            *wall_ms = MAX_WALL_MS.min(*wall_ms);
+        }
+    }
+
     /// Returns `true` if this ends the order.
     pub(crate) fn answers(&self, order: OrderId) -> bool {
         match self {
@@ -174,13 +190,14 @@ impl Cib {
         quorate: bool,
     ) -> Option<ChangeNews> {
         let last = self.last_remote_report(node, incarnation).max(report.deleted);
-        if self.online_incarnation(node) != Some(incarnation) || report.number != last + 1 {
+        if self.online_incarnation(node) != Some(incarnation) || Some(report.number) != last.checked_add(1) {
             return None;
         }
         self.status.nodes.get_mut(node)?.last_report = Some((incarnation, report.number));
         match &report.report {
             RemoteReport::Result { report, wall_ms } => {
-                self.record_result(node, incarnation, report, *wall_ms, quorate)
+                let report = ActionReport { expect: self.expected_outcome(node, report)?, ..report.clone() };
+                self.record_result(node, incarnation, &report, *wall_ms, quorate)
             }
             RemoteReport::Dropped(orders) => {
                 let news = ChangeNews::Remote { node: node.clone(), turns: Vec::new() };
@@ -188,6 +205,21 @@ impl Cib {
             }
             RemoteReport::Leaving => self.mark_leaving(node),
         }
+    }
+
+    /// Returns the outcome that the cluster expects of the operation in a report; `None` if it has not ordered it. The
+    /// cluster trusts a remote node only with its own operations: other results could stop services elsewhere.
+    fn expected_outcome(&self, node: &NodeId, report: &ActionReport) -> Option<Outcome> {
+        let history = self.history(node, &self.named_by_service(&report.resource))?;
+        let key = OperationKey { name: report.name, interval: report.interval };
+        if let Some(pending) = report.order.and_then(|order| history.pending.get(&order)) {
+            return (pending.key == key).then_some(pending.expect);
+        }
+        // A recurring monitor reports a change, or a result arrives after the DC has reported a timeout.
+        let continues =
+            |record: &&OperationRecord| key.interval.is_some() || record.report.outcome == Outcome::TimedOut;
+        let record = history.records.iter().filter(|record| record.key() == key).find(continues);
+        record.map(|record| record.report.expect)
     }
 
     /// Returns the number of the last report of this incarnation, or 0.
@@ -269,8 +301,6 @@ mod tests {
     use crate::cib::{Activity, Applied, CibChange, History};
     use config::OperationName;
     use fencing::UnfencingMode;
-    use resource_agents::Outcome;
-    use std::time::Duration;
 
     const LIFE: Incarnation = Incarnation(5);
 
@@ -283,20 +313,25 @@ mod tests {
         let session = RemoteSession { incarnation: LIFE, boot: "1".to_owned(), release: Release::current() };
         let change = RemoteChange::Connected { member: node("alpha"), session };
         cib.apply(&from(1), &CibChange::Remote { node: node("far"), change }, QUORATE);
+        // A recurring monitor runs there.
+        cib.record_result(&node("far"), LIFE, &result(Outcome::NotRunning), 0, true);
         cib
     }
 
-    fn monitor(number: u64, deleted: u64, outcome: Outcome) -> CibChange {
-        let report = ActionReport {
+    fn result(outcome: Outcome) -> ActionReport {
+        ActionReport {
             order: None,
             resource: web(),
             name: OperationName::Monitor,
-            interval: None,
+            interval: Some(Duration::from_secs(10)),
             outcome,
             expect: Outcome::Ok,
             reason: None,
             elapsed: Duration::ZERO,
-        };
+        }
+    }
+
+    fn report(number: u64, deleted: u64, report: ActionReport) -> CibChange {
         let report = NumberedReport { number, deleted, report: RemoteReport::Result { report, wall_ms: 0 } };
         CibChange::Remote { node: node("far"), change: RemoteChange::Report { incarnation: LIFE, report } }
     }
@@ -307,7 +342,7 @@ mod tests {
         let mut counter = 1;
         let mut takes = |number, deleted, outcome| {
             counter += 1;
-            let applied = cib.apply(&from(counter), &monitor(number, deleted, outcome), QUORATE);
+            let applied = cib.apply(&from(counter), &report(number, deleted, result(outcome)), QUORATE);
             let activity = cib.history(&node("far"), &web()).map(History::activity);
             (matches!(applied, Applied::Changed(_)), activity == Some(Activity::Active))
         };
@@ -316,6 +351,32 @@ mod tests {
         assert_eq!(takes(2, 0, Outcome::Ok), (true, true));
         assert_eq!(takes(1, 0, Outcome::NotRunning), (false, true), "another member passes it on again");
         assert_eq!(takes(9, 8, Outcome::NotRunning), (true, false), "the node no longer has those before");
+    }
+
+    #[test]
+    fn results_that_the_cluster_has_not_ordered_are_ignored() {
+        let mut cib = with_far();
+        let before = cib.status.nodes[&node("far")].resources.clone();
+        let invented = [
+            ActionReport { name: OperationName::Start, interval: None, ..result(Outcome::NotConfigured) },
+            ActionReport { order: Some(OrderId(7)), interval: None, ..result(Outcome::Ok) },
+            ActionReport { interval: Some(Duration::MAX), ..result(Outcome::Error) },
+            ActionReport { resource: "ghost".parse().unwrap(), ..result(Outcome::Ok) },
+        ];
+        for (invented, number) in invented.into_iter().zip(1..) {
+            cib.apply(&from(number + 1), &report(number, 0, invented), QUORATE);
+            assert_eq!(cib.last_remote_report(&node("far"), LIFE), number, "the node need not send it again");
+        }
+        cib.apply(&from(9), &report(0, u64::MAX, result(Outcome::Ok)), QUORATE);
+        assert_eq!(cib.status.nodes[&node("far")].resources, before);
+    }
+
+    #[test]
+    fn a_report_cannot_fill_the_cib() {
+        let report = ActionReport { reason: Some("x".repeat(100_000)), ..result(Outcome::Error) };
+        let mut report = RemoteReport::Result { report, wall_ms: u64::MAX };
+        report.limit_values();
+        assert!(serde_json::to_string(&report).unwrap().len() < 1000);
     }
 
     #[test]

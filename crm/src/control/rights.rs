@@ -131,8 +131,13 @@ impl ControlRequest {
 
 impl ControlRequest {
     /// Returns `true` if programs on this remote node may send the request: they can read the status, and set the
-    /// attributes of their own node.
-    pub(crate) fn is_allowed_for_remote(&self, remote: &NodeId) -> bool {
+    /// attributes of their own node. Rules rely on the attributes in the cluster file, and on built-in ones such as
+    /// `#uname`, so these stay as they are.
+    pub(crate) fn is_allowed_for_remote(&self, remote: &config::Node) -> bool {
+        let may_set = |node: &NodeId, name: &str| {
+            let is_built_in = name.starts_with('#') && !name.starts_with("#health");
+            *node == remote.name && !is_built_in && !remote.attributes.contains_key(name)
+        };
         match self {
             ControlRequest::Status
             | ControlRequest::Quorum
@@ -142,11 +147,11 @@ impl ControlRequest {
             | ControlRequest::Operations { .. }
             | ControlRequest::WaitIdle { .. }
             | ControlRequest::Events(_) => true,
-            ControlRequest::SetAttribute { attribute: Attribute { subject, .. } } => matches!(
+            ControlRequest::SetAttribute { attribute: Attribute { subject, name, .. } } => matches!(
                 subject,
-                AttributeTarget::Life { node } | AttributeTarget::Node { node } if node == remote
+                AttributeTarget::Life { node } | AttributeTarget::Node { node } if may_set(node, name)
             ),
-            ControlRequest::SetPrivateAttribute { node, .. } => node == remote,
+            ControlRequest::SetPrivateAttribute { node, name, .. } => may_set(node, name),
             _ => false,
         }
     }
@@ -208,6 +213,18 @@ mod tests {
         let (name, value) = ("api-token".to_owned(), Some("hunter2".to_owned()));
         let event = Attribute { subject: AttributeTarget::Node { node }, name, value }.to_string();
         assert_eq!(event, "alpha: api-token has a new value");
+    }
+
+    #[test]
+    fn a_remote_node_cannot_change_the_attributes_that_rules_rely_on() {
+        let file = "cluster.name = \"t\"\nnodes.a.addresses = [\"a\"]\n[nodes.far]\naddresses = [\"f\"]\n\
+                    role = \"remote\"\nattributes.zone = \"dmz\"\n";
+        let far = &config::parse(file).config.unwrap().nodes[&NodeId::new("far").unwrap()];
+        for (name, is_allowed) in [("master-db", true), ("#health-cpu", true), ("zone", false), ("#uname", false)] {
+            let request =
+                ControlRequest::SetPrivateAttribute { node: far.name.clone(), name: name.to_owned(), value: None };
+            assert_eq!(request.is_allowed_for_remote(far), is_allowed, "{name}");
+        }
     }
 
     #[test]

@@ -3,8 +3,8 @@
 use super::{ClientId, Effect, InvocationKey, Moment, Node};
 use crate::cib::{CibChange, Generation, JobChange, JobEnd, JobRun, JobStep, RefusedChange};
 use crate::control::ControlResponse;
-use config::{Job, JobId, NodeId, mask_line};
-use resource_agents::{Exit, Invocation, InvocationId, InvocationResult, LeftoverPolicy, reason_of};
+use config::{Job, JobId, NodeId, mask_line, secrets_in_line};
+use resource_agents::{Exit, Invocation, InvocationId, InvocationResult, LeftoverPolicy, reason_of, redact_values};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -164,8 +164,11 @@ impl Node {
     /// Handles the end of a job's command.
     pub(super) fn on_job_done(&mut self, now: Moment, id: InvocationId, finished: &InvocationResult) {
         self.moved = true;
-        let is_it = |own: &&mut OwnRun| matches!(own.progress, RunProgress::Running(running, _) if running == id);
-        let Some(own) = self.jobs.own.values_mut().find(is_it) else { return };
+        let is_it = |own: &OwnRun| matches!(own.progress, RunProgress::Running(running, _) if running == id);
+        let Some((job, own)) = self.jobs.own.iter_mut().find(|(_, own)| is_it(own)) else { return };
+        let run = self.controller.cib().config.jobs.get(job).map_or("", |job| &job.run);
+        let [stdout, stderr] = [&finished.stdout, &finished.stderr].map(|it| redact_values(it, secrets_in_line(run)));
+        let finished = &InvocationResult { stdout, stderr, ..finished.clone() };
         let RunProgress::Running(_, killed) = &mut own.progress else { return };
         let failure = killed.take().or_else(|| match &finished.exit {
             Exit::Code(0) => None,

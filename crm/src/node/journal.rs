@@ -47,6 +47,10 @@ impl Journal {
         room
     }
 
+    pub(super) fn is_follower(&self, client: ClientId) -> bool {
+        self.followers.contains_key(&client)
+    }
+
     /// Removes a client that disconnected.
     pub(super) fn remove_follower(&mut self, client: ClientId) {
         self.followers.remove(&client);

@@ -13,6 +13,12 @@ use std::time::Instant;
 /// Lowest number of the clients of remote nodes. Local clients have lower ones.
 const FIRST_CLIENT: u64 = 1 << 63;
 
+/// Maximum number of clients of one remote node.
+const MAX_CLIENTS: usize = 32;
+
+/// Maximum number of clients of all remote nodes that follow events. The other places are for clients of this member.
+const MAX_FOLLOWERS: usize = 32;
+
 /// Event of a connection to a remote node.
 #[derive(Clone, Debug)]
 pub enum RemoteEvent {
@@ -108,7 +114,8 @@ impl Node {
                 }
             }
             RemoteEvent::Received(message) => match *message {
-                FromRemote::Report(report) => {
+                FromRemote::Report(mut report) => {
+                    report.report.limit_values();
                     if let Some(link) = self.remote.links.get(&node) {
                         let change = RemoteChange::Report { incarnation: link.session.incarnation, report };
                         self.controller.submit_change(CibChange::Remote { node, change });
@@ -132,10 +139,9 @@ impl Node {
     }
 
     fn on_remote_request(&mut self, now: Moment, node: NodeId, number: u64, request: ControlRequest) {
-        if !request.is_allowed_for_remote(&node) {
-            let message = format!("the remote node {node} may only read the status and set its own attributes");
+        if let Some((kind, message)) = self.refuse_remote_request(&node, number, &request) {
             let hint = Some("run the command on a member of the cluster".to_owned());
-            let response = Box::new(ControlResponse::Refused { kind: Refusal::Forbidden, message, hint });
+            let response = Box::new(ControlResponse::Refused { kind, message, hint });
             return self.send_to_remote(&node, ToRemote::Reply { client: number, response });
         }
         let its = (node, number);
@@ -155,6 +161,21 @@ impl Node {
             request => request,
         };
         self.handle_request(now, client, request);
+    }
+
+    /// Returns the reason why a client of a remote node may not send this request now.
+    fn refuse_remote_request(&self, node: &NodeId, client: u64, request: &ControlRequest) -> Option<(Refusal, String)> {
+        if !self.cib().config.nodes.get(node).is_some_and(|remote| request.is_allowed_for_remote(remote)) {
+            let message = format!(
+                "the remote node {node} may only read the status, and set its own attributes unless the cluster defines \
+                 them"
+            );
+            return Some((Refusal::Forbidden, message));
+        }
+        let others = self.remote.clients.values().filter(|(of, number)| of == node && *number != client).count();
+        let followers = || self.remote.clients.keys().filter(|it| self.journal.is_follower(**it)).count();
+        let is_full = others >= MAX_CLIENTS || request.has_events() && followers() >= MAX_FOLLOWERS;
+        is_full.then(|| (Refusal::Unavailable, format!("{} has too many clients on remote nodes", self.me)))
     }
 
     /// Passes on a command that the ring has delivered.

@@ -148,6 +148,15 @@ impl SchedulerRequest {
         }
     }
 
+    /// Returns the request with masked values of secret attributes. Rules in a previewed file could compare them.
+    #[must_use]
+    pub fn without_secret_attributes(mut self) -> SchedulerRequest {
+        let (lasting, nodes) = (&mut self.cib.durable.attributes, self.cib.status.nodes.values_mut());
+        let all = lasting.nodes.values_mut().chain([&mut lasting.cluster]).chain(nodes.map(|it| &mut it.attributes));
+        all.flatten().filter(|(name, _)| config::is_secret(name)).for_each(|(_, value)| "*".clone_into(value));
+        self
+    }
+
     /// Returns a refusal as the result of a client's request.
     #[must_use]
     pub fn refuse(&self, message: String, hint: &str) -> SchedulerResult {

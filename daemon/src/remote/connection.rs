@@ -16,8 +16,14 @@ pub const PROTOCOL: &[u8] = b"paceline-remote/1";
 /// Difference between the port of a node's address in the ring (UDP) and the port for remote nodes (TCP).
 pub const PORT_OFFSET: u16 = 1;
 
-/// Maximum length of a message in bytes. The status of a large cluster has several megabytes.
-const MAX_MESSAGE: usize = 64 * 1024 * 1024;
+/// Maximum length of a member's message in bytes. The status of a large cluster has several megabytes.
+pub const MAX_FROM_MEMBER: usize = 64 * 1024 * 1024;
+
+/// Maximum length of a remote node's message in bytes.
+pub const MAX_FROM_REMOTE: usize = 256 * 1024;
+
+/// Maximum length of the first message in each direction, in bytes. The CIB stores that of the remote node.
+pub const MAX_GREETING: usize = 1024;
 
 /// Minimum time without any data after which a connection ends.
 const MIN_SILENCE: Duration = Duration::from_secs(1);
@@ -59,15 +65,17 @@ pub async fn send<T: Serialize>(stream: &mut (impl AsyncWrite + Unpin), message:
 /// Receives the next message that is not a heartbeat. Not cancel-safe.
 ///
 /// # Errors
-/// Fails if the connection has ended, is silent for `limit`, or if the message is invalid.
+/// Fails if the connection has ended, is silent for `limit`, or if the message is invalid or has more than
+/// `max_bytes`.
 pub async fn receive<T: DeserializeOwned>(
     stream: &mut (impl AsyncRead + Unpin),
     limit: Duration,
+    max_bytes: usize,
 ) -> Result<T, ConnectionEnd> {
     loop {
         let length = timeout(limit, stream.read_u32()).await.map_err(|_| ConnectionEnd::Silent)??;
         let length = usize::try_from(length).unwrap_or(usize::MAX);
-        if length > MAX_MESSAGE {
+        if length > max_bytes {
             return Err(ConnectionEnd::Closed(format!("a message of {length} bytes is too long")));
         }
         if length > 0 {
@@ -85,18 +93,19 @@ pub async fn receive<T: DeserializeOwned>(
 }
 
 /// Sends the messages in `outbox` and heartbeats, and passes received messages to `receiver`, until the connection ends
-/// or the sender of `outbox` is dropped.
-pub async fn run<T: Serialize, R: DeserializeOwned>(
+/// or the sender of `outbox` is dropped. The next message is read when the future of `receiver` has completed.
+pub async fn run<T: Serialize, R: DeserializeOwned, F: Future<Output = ()>>(
     stream: impl AsyncRead + AsyncWrite,
     outbox: &mut mpsc::UnboundedReceiver<T>,
     limit: Duration,
-    mut receiver: impl FnMut(R),
+    max_bytes: usize,
+    mut receiver: impl FnMut(R) -> F,
 ) -> ConnectionEnd {
     let (mut reader, mut writer) = split(stream);
     let read = async {
         loop {
-            match receive(&mut reader, limit).await {
-                Ok(message) => receiver(message),
+            match receive(&mut reader, limit, max_bytes).await {
+                Ok(message) => receiver(message).await,
                 Err(end) => return end,
             }
         }
@@ -143,7 +152,7 @@ mod tests {
         let limit = MIN_SILENCE;
         let mut received: Vec<u32> = Vec::new();
         let talk = async {
-            let text: String = receive(&mut other, limit).await.unwrap();
+            let text: String = receive(&mut other, limit, MAX_GREETING).await.unwrap();
             send(&mut other, &7_u32).await.unwrap();
             // Heartbeats keep the connection open for longer than the limit, and are not messages.
             for _ in 0..4 {
@@ -152,7 +161,11 @@ mod tests {
             }
             text.len()
         };
-        let (end, length) = tokio::join!(run(one, &mut queue, limit, |number| received.push(number)), talk);
+        let receiver = |number| {
+            received.push(number);
+            async {}
+        };
+        let (end, length) = tokio::join!(run(one, &mut queue, limit, MAX_GREETING, receiver), talk);
         assert_eq!((end, length, received), (ConnectionEnd::Silent, 1000, vec![7]));
     }
 }

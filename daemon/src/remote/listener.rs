@@ -1,6 +1,7 @@
 //! Remote nodes that connect to this member. It listens at its own addresses while the cluster file has remote nodes.
 
-use super::connection::{self, ConnectionEnd, PORT_OFFSET, PROTOCOL, silence_limit};
+use super::connection::{self, ConnectionEnd, MAX_FROM_REMOTE, MAX_GREETING, PORT_OFFSET, PROTOCOL, silence_limit};
+use super::handshakes::{Handshakes, Place};
 use crate::keys;
 use crate::local::LocalConfig;
 use config::{Address, Config, NodeId};
@@ -8,22 +9,29 @@ use crm::node::{Input, Node, RemoteEvent};
 use crm::remote::{FromRemote, RemoteSession, ToRemote};
 use membership_io::{Identity, node_named_in, tls};
 use std::collections::{BTreeMap, BTreeSet};
+use std::convert::Infallible;
 use std::io;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream, lookup_host};
-use tokio::sync::{Semaphore, mpsc, watch};
+use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::{AbortHandle, JoinSet};
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 
 /// Timeout for the handshake of a new connection.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Maximum number of concurrent handshakes.
-const MAX_HANDSHAKES: usize = 128;
+/// Minimum time between two log lines about refused connections.
+const LOG_INTERVAL: Duration = Duration::from_secs(10);
+
+/// Pause after a report of a remote node, so that one node cannot fill the ring.
+const REPORT_PAUSE: Duration = Duration::from_millis(1);
+
+/// Minimum pause after a request of a remote node's client. Its reply may be large, and waits in memory.
+const REQUEST_PAUSE: Duration = Duration::from_millis(10);
 
 /// Pause before the next attempt to listen at an address.
 const BIND_PAUSE: Duration = Duration::from_secs(2);
@@ -35,8 +43,11 @@ pub struct ConnectionEvent(NodeId, u64, Change);
 #[derive(Debug)]
 enum Change {
     Opened(RemoteSession, mpsc::UnboundedSender<ToRemote>),
-    Received(Box<FromRemote>),
-    Ended { is_silent: bool },
+    /// A message arrived. The connection reads the next one when the sender is dropped.
+    Received(Box<FromRemote>, oneshot::Sender<Infallible>),
+    Ended {
+        is_silent: bool,
+    },
 }
 
 /// Settings that the connections follow.
@@ -107,7 +118,6 @@ impl RemoteConnections {
             keys: self.keys.clone(),
             settings: self.settings.subscribe(),
             events: self.events.clone(),
-            handshakes: Semaphore::new(MAX_HANDSHAKES),
         });
         let bind = self.bind.map(|bind| SocketAddr::new(bind.ip(), bind.port().saturating_add(PORT_OFFSET)));
         let start = |address: &String| tokio::spawn(accept(address.clone(), bind, Arc::clone(&shared))).abort_handle();
@@ -124,7 +134,7 @@ impl RemoteConnections {
                 RemoteEvent::Connected(session)
             }
             _ if !is_current => return None,
-            Change::Received(message) => RemoteEvent::Received(message),
+            Change::Received(message, _handled) => RemoteEvent::Received(message),
             Change::Ended { is_silent } => {
                 self.open.remove(&node);
                 RemoteEvent::Disconnected { is_silent }
@@ -152,7 +162,6 @@ struct Shared {
     keys: PathBuf,
     settings: watch::Receiver<Settings>,
     events: mpsc::UnboundedSender<ConnectionEvent>,
-    handshakes: Semaphore,
 }
 
 /// Accepts connections at an address, or at `bind` if the host does not have the address, until the task is aborted.
@@ -173,16 +182,22 @@ async fn accept(address: String, bind: Option<SocketAddr>, shared: Arc<Shared>) 
     };
     // Dropping the set ends the connections.
     let mut connections = JoinSet::new();
+    let (mut handshakes, mut quiet_until) = (Handshakes::default(), Instant::now());
     loop {
-        while connections.try_join_next().is_some() {}
-        match listener.accept().await {
+        let accepted = tokio::select! {
+            accepted = listener.accept() => accepted,
+            Some(ended) = connections.join_next() => {
+                if let Ok((from, Err(reason))) = ended && quiet_until <= Instant::now() {
+                    tracing::warn!("refused the connection of a remote node from {from}: {reason}");
+                    quiet_until = Instant::now() + LOG_INTERVAL;
+                }
+                continue;
+            }
+        };
+        match accepted {
             Ok((stream, from)) => {
-                let shared = Arc::clone(&shared);
-                connections.spawn(async move {
-                    if let Err(reason) = serve(stream, &shared).await {
-                        tracing::warn!("refused the connection of a remote node from {from}: {reason}");
-                    }
-                });
+                let (shared, place) = (Arc::clone(&shared), handshakes.add(from.ip()));
+                connections.spawn(async move { (from, serve(stream, &shared, place).await) });
             }
             Err(error) => {
                 tracing::warn!("a remote node could not connect: {error}");
@@ -201,27 +216,29 @@ async fn listen_at(address: &str, bind: Option<SocketAddr>) -> io::Result<TcpLis
 }
 
 /// Checks the host on the other side, and runs the connection.
-async fn serve(stream: TcpStream, shared: &Shared) -> Result<(), String> {
-    let place = shared.handshakes.try_acquire().map_err(|_| "too many hosts are connecting".to_owned())?;
+async fn serve(stream: TcpStream, shared: &Shared, place: Place) -> Result<(), String> {
     let mut settings = shared.settings.clone();
     let Settings { config, revoked } = settings.borrow_and_update().clone();
     let limit = silence_limit(config.cluster.token);
     let directory = shared.keys.clone();
-    // Replaced keys apply to new connections.
-    let identity = tokio::task::spawn_blocking(move || Identity::load(&directory)).await;
-    let identity = identity.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
-    let identity = identity.with_revoked(revoked);
     // Without this, small messages would wait for the confirmation of earlier ones.
     stream.set_nodelay(true).map_err(|error| error.to_string())?;
     let handshake = async {
+        // Replaced keys apply to new connections.
+        let identity = tokio::task::spawn_blocking(move || Identity::load(&directory)).await;
+        let identity = identity.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
+        let identity = identity.with_revoked(revoked);
         let acceptor = TlsAcceptor::from(Arc::new(tls::server_config(&identity, PROTOCOL)?));
         let mut stream = acceptor.accept(stream).await.map_err(|error| error.to_string())?;
-        let session: RemoteSession = connection::receive(&mut stream, HANDSHAKE_TIMEOUT)
+        let session: RemoteSession = connection::receive(&mut stream, HANDSHAKE_TIMEOUT, MAX_GREETING)
             .await
             .map_err(|end| format!("it sent no valid greeting: {end:?}"))?;
-        Ok::<_, String>((stream, session))
+        Ok::<_, String>((stream, session, identity))
     };
-    let (mut stream, session) = timeout(HANDSHAKE_TIMEOUT, handshake).await.map_err(|_| "timeout".to_owned())??;
+    let (mut stream, session, identity) = tokio::select! {
+        done = timeout(HANDSHAKE_TIMEOUT, handshake) => done.map_err(|_| "timeout".to_owned())??,
+        _ = place => return Err("too many hosts are connecting".to_owned()),
+    };
     let certificates = stream.get_ref().1.peer_certificates().unwrap_or_default();
     let certificate = certificates.first().ok_or("it has no certificate")?.clone().into_owned();
     let node = node_named_in(&certificate).ok_or("its certificate names no node")?;
@@ -233,7 +250,6 @@ async fn serve(stream: TcpStream, shared: &Shared) -> Result<(), String> {
     let answer = refusal(&config, &identity).map_or(Ok(()), Err);
     connection::send(&mut stream, &answer).await.map_err(|error| error.to_string())?;
     answer.map_err(|reason| format!("{node}: {reason}"))?;
-    drop(place);
 
     let number = fastrand::u64(..);
     let (sender, mut outbox) = mpsc::unbounded_channel();
@@ -249,8 +265,18 @@ async fn serve(stream: TcpStream, shared: &Shared) -> Result<(), String> {
         }
         std::future::pending().await
     };
+    let receive = |message: FromRemote| {
+        let (is_request, began) = (matches!(message, FromRemote::Request { .. }), Instant::now());
+        let (sender, handled) = oneshot::channel();
+        tell(Change::Received(Box::new(message), sender));
+        async move {
+            let _ = handled.await;
+            // Requests of one node get at most half of this member's time.
+            sleep(if is_request { began.elapsed().max(REQUEST_PAUSE) } else { REPORT_PAUSE }).await;
+        }
+    };
     let end = tokio::select! {
-        end = connection::run(stream, &mut outbox, limit, |message| tell(Change::Received(Box::new(message)))) => end,
+        end = connection::run(stream, &mut outbox, limit, MAX_FROM_REMOTE, receive) => end,
         reason = refused => ConnectionEnd::Closed(reason),
     };
     tracing::info!("{node} is no longer connected to this member: {end:?}");

@@ -128,7 +128,9 @@ impl MemberTask {
             let mut stream = stream.map_err(|error| error.to_string())?;
             connection::send(&mut stream, &self.session).await.map_err(|error| error.to_string())?;
             let answer: Result<(), String> =
-                connection::receive(&mut stream, CONNECT_TIMEOUT).await.map_err(|end| format!("{end:?}"))?;
+                connection::receive(&mut stream, CONNECT_TIMEOUT, connection::MAX_GREETING)
+                    .await
+                    .map_err(|end| format!("{end:?}"))?;
             answer.map(|()| stream)
         };
         let stream = timeout(CONNECT_TIMEOUT, handshake).await.map_err(|_| "timeout".to_owned())??;
@@ -137,8 +139,11 @@ impl MemberTask {
         // Sending fails only when the daemon ends.
         let tell = |event| drop(self.events.send(event));
         tell(MemberEvent::Connected(self.member.clone(), sender));
-        let receive = |message| tell(MemberEvent::Received(self.member.clone(), message));
-        let end = connection::run(stream, &mut outbox, self.limit, receive).await;
+        let receive = |message| {
+            tell(MemberEvent::Received(self.member.clone(), message));
+            async {}
+        };
+        let end = connection::run(stream, &mut outbox, self.limit, connection::MAX_FROM_MEMBER, receive).await;
         tell(MemberEvent::Disconnected(self.member.clone()));
         Ok(end)
     }

@@ -20,14 +20,34 @@ use std::sync::Arc;
 #[must_use]
 pub fn write_schedule(facts: &Facts<'_>, assignment: &Assignment, ordered: &OrderedGraph) -> Schedule {
     let causes = Causes::new(facts, &ordered.graph);
+    let mut placements = assignment.placements(facts);
+    for (instance, reason) in instances_without_partner(facts, &ordered.graph, &causes) {
+        placements
+            .iter_mut()
+            .filter(|it| it.resource == instance)
+            .for_each(|it| it.because.push(Reason::clone(&reason)));
+    }
     Schedule {
         actions: scheduled_actions(facts, ordered, &causes),
         summary: summarize(facts, assignment, &ordered.graph, &causes),
-        placements: assignment.placements(facts),
+        placements,
         continues: !ordered.graph.delayed.is_empty(),
         recheck_ms: facts.recheck_ms,
         warnings: facts.warnings.clone(),
     }
+}
+
+/// Returns the instances that have a node but no partner there. The summary has no change for them.
+fn instances_without_partner<'f>(
+    facts: &'f Facts<'_>,
+    graph: &Graph,
+    causes: &Causes<'_, '_>,
+) -> Vec<(&'f str, Arc<Reason>)> {
+    let actions = graph.actions.iter().enumerate();
+    let starts = actions.filter(|(_, it)| it.key.task == Task::Start && it.key.node.is_some() && !it.possible);
+    let reasons =
+        starts.filter_map(|(at, it)| Some((facts[it.key.resource?].id.as_str(), causes.reason_for(ActionIx::new(at)))));
+    reasons.filter(|(_, reason)| matches!(**reason, Reason::NoPartner(_))).collect()
 }
 
 /// Returns `true` if an action is part of the transition.

@@ -201,6 +201,7 @@ fn record() -> String {
             ControlRequest::Cleanup { resource: Some(web), node: None },
             ControlRequest::Revoke(Revocation { node: alpha, certificate: format!("sha256:{}", "7f".repeat(32)) }),
             ControlRequest::Upgrade { dry_run: false },
+            ControlRequest::CheckHosts { text: file(THREE, &service("new")) },
             // The file without `db` deletes its history.
             ControlRequest::Apply { text: file(THREE, &service("web")), base: None },
         ]

@@ -51,7 +51,7 @@ impl ClusterFile {
     /// `before`. An error makes the file invalid.
     pub(crate) fn check_with_agents(&mut self, before: Option<&Config>, depth: AgentCheck) {
         let Some(config) = &self.parsed.config else { return };
-        let found = installed::check_with_agents(&self.text, config, before, depth);
+        let found = installed::check_with_agents(&self.text, config, &self.parsed.parameters, before, depth);
         if found.iter().any(|problem| problem.severity == Severity::Error) {
             self.parsed.config = None;
         }

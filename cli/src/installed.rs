@@ -10,17 +10,18 @@ mod parameter;
 use crate::render::time::wall_ms;
 use config::written::{AttributeSet, Resource};
 use config::{
-    AgentRef, Config, OperationName, Problem, ResourceId, Severity, agent_parameters, format_duration, nearest_name,
+    AgentRef, Config, OperationName, Parameter, Problem, ResourceId, Severity, format_duration, nearest_name,
 };
 use parameter::{CheckedResource, invalid_parameters, missing_parameters, shared_parameters};
 use resource_agents::Metadata;
 use resource_agents_io::scan;
 use scheduler::facts::{self, Facts, operation};
 use scheduler::situation::Situation;
-use std::collections::BTreeMap;
+use std::cell::OnceCell;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use toml_edit::{Document, DocumentMut, Item};
+use toml_edit::{Document, DocumentMut, Item, TableLike};
 
 /// Returns the root directory of OCF agents, from the variable that agents use as well.
 pub(crate) fn ocf_root() -> PathBuf {
@@ -37,29 +38,49 @@ pub(crate) enum AgentCheck {
     Parameters,
 }
 
+/// Text of a cluster file. It is parsed again only if the position of a problem is needed.
+#[derive(Debug)]
+struct Source {
+    text: String,
+    document: OnceCell<Option<Document<String>>>,
+}
+
+impl Source {
+    fn new(text: &str) -> Source {
+        Source { text: text.to_owned(), document: OnceCell::new() }
+    }
+
+    /// Returns the table `[section.name]`.
+    fn table(&self, section: &str, name: &str) -> Option<&dyn TableLike> {
+        let document = self.document.get_or_init(|| Document::parse(self.text.clone()).ok());
+        document.as_ref()?.get(section)?.get(name)?.as_table_like()
+    }
+}
+
 /// Returns all problems, in the order of the text. Skips resources and devices that are the same in `before`.
 pub(crate) fn check_with_agents(
     text: &str,
     config: &Config,
+    parameters: &[Parameter],
     before: Option<&Config>,
     depth: AgentCheck,
 ) -> Vec<Problem> {
-    let Ok(document) = Document::parse(text) else { return Vec::new() };
-    let mut found = check_resources(&ocf_root(), text, &document, config, before);
-    found.extend(device::check_devices(text, &document, config, before, depth));
+    let source = Source::new(text);
+    let mut found = check_resources(&ocf_root(), &source, config, parameters, before);
+    found.extend(device::check_devices(&source, config, before, depth));
     found.sort_by_key(|problem| problem.span.start);
     found
 }
 
 fn check_resources(
     ocf_root: &Path,
-    text: &str,
-    document: &Document<&str>,
+    source: &Source,
     config: &Config,
+    parameters: &[Parameter],
     before: Option<&Config>,
 ) -> Vec<Problem> {
-    let parameters = agent_parameters(text);
-    let resources = CheckedResource::find_all(document, config, &parameters);
+    let text = &source.text;
+    let resources = CheckedResource::find_all(source, config, parameters);
     let is_known = |resource: &&CheckedResource<'_>| {
         before.is_some_and(|old| definition(old, resource.name) == definition(config, resource.name))
     };
@@ -71,14 +92,11 @@ fn check_resources(
     found.extend(invalid_parameters(&asked, text).into_iter().map(|(_, problem)| problem));
     let situation = Situation::just_started(config.written.clone(), i64::try_from(wall_ms()).unwrap_or(i64::MAX));
     let facts = facts::read(&situation);
-    for (at, (resource, metadata)) in asked.iter().enumerate() {
-        // If two of the checked resources conflict, the problem is reported for the second one.
-        let others: Vec<&CheckedResource<'_>> =
-            asked[..at].iter().map(|(earlier, _)| *earlier).chain(known.iter().copied()).collect();
+    for (resource, metadata) in &asked {
         found.extend(missing_parameters(resource, metadata, text));
         found.extend(short_timeouts(text, &facts, resource, metadata));
-        found.extend(shared_parameters(resource, metadata, text, &others));
     }
+    found.extend(shared_parameters(&asked, &known, text));
     found
 }
 
@@ -98,9 +116,11 @@ fn unknown_agents(ocf_root: &Path, text: &str, resources: &[&CheckedResource<'_>
         }
         let near = nearest_name(name, alike().map(|it| it.provider_and_name().1))?;
         let message = format!("`{}`: {agent} is not installed on this host", resource.name);
-        Some(new_warning(text, resource.span.clone(), message, &format!("did you mean {near:?}?")))
+        Some(new_warning(text, resource.span(), message, &format!("did you mean {near:?}?")))
     };
-    resources.iter().filter_map(warning).collect()
+    let exists: BTreeSet<&AgentRef> = installed.iter().collect();
+    let named = resources.iter().filter(|it| !it.agent.is_inline() && !exists.contains(it.agent));
+    named.filter_map(warning).collect()
 }
 
 /// Returns everything that determines the calls of a resource's agent.
@@ -112,9 +132,8 @@ fn definition<'c>(config: &'c Config, name: &ResourceId) -> Option<(&'c Resource
 /// Removes parameters that the installed agents do not have, and therefore never read: most of them are other options
 /// in the wrong place. Returns the new text and the removed parameters, or `None` if there are none.
 pub(crate) fn remove_unknown_parameters(text: &str) -> Option<(String, Vec<String>)> {
-    let config = config::parse(text).config?;
-    let parameters = agent_parameters(text);
-    let resources = CheckedResource::find_all(&Document::parse(text).ok()?, &config, &parameters);
+    let (parsed, source) = (config::parse(text), Source::new(text));
+    let resources = CheckedResource::find_all(&source, parsed.config.as_ref()?, &parsed.parameters);
     let mut document: DocumentMut = text.parse().ok()?;
     let described = scan::installed_metadata(&ocf_root(), resources.iter().map(|resource| resource.agent).collect());
     let described: Vec<(&CheckedResource<'_>, &Metadata)> = resources
@@ -154,7 +173,7 @@ fn short_timeouts(
     let words = words.collect::<Vec<_>>().join(", and ");
     let hint = "if a stop times out, the node is fenced; without `timeout`, the value that the agent advises applies";
     let message = format!("`{}`: {words}", resource.name);
-    (!short.is_empty()).then(|| new_warning(text, resource.span.clone(), message, hint))
+    (!short.is_empty()).then(|| new_warning(text, resource.span(), message, hint))
 }
 
 fn new_warning(text: &str, span: Range<usize>, message: String, hint: &str) -> Problem {
@@ -208,8 +227,7 @@ END
             let text = format!("{head}{rest}\n");
             let parsed = config::parse(&text);
             let config = parsed.config.unwrap_or_else(|| panic!("{:?}", parsed.problems));
-            let document = Document::parse(text.as_str()).unwrap();
-            let mut found = check_resources(root.path(), &text, &document, &config, None);
+            let mut found = check_resources(root.path(), &Source::new(&text), &config, &parsed.parameters, None);
             found.sort_by_key(|problem| problem.span.start);
             found.iter().map(|it| format!("{}:{} {}", it.line, it.column, it.message)).collect::<Vec<_>>()
         };

@@ -70,7 +70,7 @@ pub use operation::{OPERATION_TIMEOUT, OnFail, Operation, OperationName, Operati
 pub use option::{Options, cluster_options};
 pub use order_loop::{DroppedOrder, OrderLoop};
 pub use overrides::{NodeMode, Overrides, TargetRole, Ticket};
-pub use parse::{MAX_FILE, ParsedFile, agent_parameters, parse, parse_stored, supports_property};
+pub use parse::{MAX_FILE, ParsedFile, parse, parse_stored, supports_property};
 pub use position::Parameter;
 pub use problem::{Problem, Severity};
 pub use property::{

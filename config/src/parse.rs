@@ -28,7 +28,7 @@ use crate::check;
 use crate::cluster::Config;
 use crate::id::NameError;
 use crate::option::FILE;
-use crate::position::Positions;
+use crate::position::{Parameter, Positions};
 use crate::problem::Problem;
 use crate::property::Properties;
 use crate::report::Report;
@@ -37,7 +37,6 @@ use std::collections::BTreeMap;
 use toml::de::DeTable;
 use value::Located;
 
-pub use parameter::agent_parameters;
 pub(crate) use value::join_choices;
 pub use written::supports_property;
 
@@ -51,6 +50,8 @@ pub struct ParsedFile {
     pub config: Option<Config>,
     /// Errors and warnings in the order of the text: at most 100, and one more that counts the rest.
     pub problems: Vec<Problem>,
+    /// Parameters of agents, with their positions in the text.
+    pub parameters: Vec<Parameter>,
 }
 
 /// Parses and checks a cluster file.
@@ -71,7 +72,7 @@ fn parse_and_check(text: &str, is_stored: bool) -> ParsedFile {
     if text.len() > MAX_FILE {
         let message = format!("the file has {} bytes; the limit is {MAX_FILE}", text.len());
         report.error(0..0, message, None);
-        return ParsedFile { config: None, problems: report.finish() };
+        return ParsedFile { config: None, problems: report.finish(), parameters: Vec::new() };
     }
     let mended = syntax::remove_invalid(text, &mut report);
     let (root, _) = DeTable::parse_recoverable(&mended);
@@ -79,7 +80,7 @@ fn parse_and_check(text: &str, is_stored: bool) -> ParsedFile {
     check::check(&draft.config, &draft.spots, &mut report);
     draft.config.beyond = report.finish_unsupported();
     let config = (!report.has_errors()).then_some(draft.config);
-    ParsedFile { config, problems: report.finish() }
+    ParsedFile { config, problems: report.finish(), parameters: draft.spots.parameters }
 }
 
 /// Configuration before the checks, with positions in the text. References in it may be invalid.

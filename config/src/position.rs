@@ -44,7 +44,7 @@ pub(crate) struct NameReference {
 }
 
 /// An agent parameter in the table of a resource, group, clone or template.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Parameter {
     /// Section of the table: `resources`, `groups`, `clones` or `templates`.
     pub section: &'static str,

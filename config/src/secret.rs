@@ -161,7 +161,7 @@ pub fn is_masked(text: &str) -> bool {
         let secret = &text[secret];
         secret.contains('*') && secret.bytes().all(|byte| matches!(byte, b'*' | b'\n'))
     };
-    secrets_in_file(text).texts.into_iter().any(is_stars)
+    text.contains('*') && secrets_in_file(text).texts.into_iter().any(is_stars)
 }
 
 /// Byte ranges of the secret values in a cluster file.

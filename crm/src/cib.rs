@@ -23,6 +23,7 @@ mod migration;
 mod number;
 mod operation;
 mod outdated_copy;
+mod proposed_file;
 mod protocol;
 mod readiness;
 mod reboot;
@@ -52,6 +53,7 @@ pub(crate) use job::{JobStep, format_minute};
 pub(crate) use manual_operation::{is_manual_order, manual_order_id};
 pub use number::NodeNumbers;
 pub use outdated_copy::OUTDATED_COPY;
+pub use proposed_file::ProposedFile;
 pub use readiness::{DeviceAnswer, DeviceReadiness, Readiness};
 pub use reboot::{RebootStage, RebootTurn, Reboots};
 pub use remote::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
@@ -215,7 +217,7 @@ impl Cib {
 
     /// Returns a copy in which another cluster file is active, to plan what the file would change.
     #[must_use]
-    pub fn with_config(&self, text: String, config: Config) -> Cib {
+    pub fn with_config(&self, text: String, config: Arc<Config>) -> Cib {
         let mut copy = self.clone();
         copy.replace_config(text, config);
         copy.sync_nodes();

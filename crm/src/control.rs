@@ -434,6 +434,9 @@ pub enum ControlResponse {
         stopped: Vec<PlannedAction>,
         /// Warnings of the file's validation.
         warnings: Vec<Problem>,
+        /// `true` if the file has new software or fence devices, which [`ControlRequest::CheckHosts`] would check.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        needs_host_check: bool,
     },
     /// Response to [`ControlRequest::CheckHosts`].
     HostsChecked {

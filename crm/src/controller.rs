@@ -21,7 +21,7 @@ mod sync;
 mod view_start;
 
 use crate::cib::{
-    Applied, ChangeNews, ChangeOrigin, Cib, CibChange, Durable, Generation, ViewContext, is_manual_order,
+    Applied, ChangeNews, ChangeOrigin, Cib, CibChange, Durable, Generation, ProposedFile, ViewContext, is_manual_order,
 };
 use crate::control::ControlResponse;
 use crate::event::EventKind;
@@ -150,6 +150,8 @@ pub(crate) struct Controller {
     private: PrivateAttributes,
     acknowledge: PendingResponses,
     inquiry: Option<ConsentInquiry>,
+    /// Last cluster file that was planned or checked.
+    pub(crate) proposed: Option<ProposedFile>,
     /// Number of ring checks that this incarnation has requested.
     asked: u64,
     progress: ViewProgress,
@@ -173,6 +175,7 @@ impl Controller {
             private: PrivateAttributes::default(),
             acknowledge: PendingResponses::default(),
             inquiry: None,
+            proposed: None,
             asked: 0,
             progress: ViewProgress::default(),
             since: None,
@@ -471,7 +474,7 @@ impl Controller {
         let context = ViewContext { view: synced.view.ring.number, quorate: synced.quorum.quorate };
         self.record_progress();
         let (before, roll) = (self.cib.durable.generation, self.cib.durable.roll.clone());
-        let applied = self.cib.apply(&origin, &change, context);
+        let applied = self.cib.apply_with_file(&origin, &change, context, self.proposed.as_ref());
         let stored = self.cib.durable.generation != before;
         if stored && self.cib.durable.roll != roll {
             self.record_roll();

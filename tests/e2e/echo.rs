@@ -33,11 +33,13 @@ pub fn server(name: &str, options: &str) -> String {
     format!("\n[resources.{name}]\nrun = '''{SERVER}'''\n{place}\n{options}\n")
 }
 
+/// Time and result of each request.
+type Results = Vec<(Instant, Result<String, String>)>;
+
 /// Client that sends requests until it is stopped.
 pub struct EchoClient {
     stop: Arc<AtomicBool>,
-    /// Time and result of each request.
-    requests: JoinHandle<Vec<(Instant, Result<String, String>)>>,
+    requests: JoinHandle<Results>,
 }
 
 impl EchoClient {
@@ -59,7 +61,7 @@ impl EchoClient {
         EchoClient { stop, requests }
     }
 
-    fn finish(self) -> Result<Vec<(Instant, Result<String, String>)>, String> {
+    fn finish(self) -> Result<Results, String> {
         self.stop.store(true, Ordering::Relaxed);
         self.requests.join().map_err(|_| "the client has failed".to_owned())
     }

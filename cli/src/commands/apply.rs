@@ -11,10 +11,15 @@ use crate::hosts::judge_reports;
 use crate::installed::AgentCheck;
 use crate::render::text::wrap;
 use crate::reserved;
+use config::Config;
 use crm::cib::Generation;
-use crm::control::{ControlRequest, ControlResponse, Preview};
-use crm::host_check::{HostNeeds, REPORT_TIMEOUT};
+use crm::control::{ControlRequest, ControlResponse, PlannedAction, Preview};
+use crm::host_check::REPORT_TIMEOUT;
 use std::path::PathBuf;
+use std::time::Duration;
+
+/// Time after which a check of the hosts is announced.
+const QUIET_TIME: Duration = Duration::from_secs(1);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -88,29 +93,26 @@ pub(super) fn apply_file(
     let before = if how.wait { Some(request_status_once_joined(&mut client)?) } else { None };
     // The plan returns the version that it is based on. The request below names it, so that a change made in between is
     // not overwritten.
-    let (base, differences, preview) =
-        match client.request(&ControlRequest::Plan { text: text.clone() }, REPLY_TIMEOUT)? {
-            ControlResponse::Plan { base, differences, preview, .. } => (base, differences, preview),
-            other => return Err(Failure::unexpected(&other)),
-        };
+    let plan = FilePlan::request(&mut client, text.clone())?;
+    let (base, outages) = (plan.base, &plan.preview.outages);
+    let config = file.valid_config(context.output)?;
     if let Some(expected) = expected {
         expect_unchanged(&mut client, &expected, base, &file.shown)?;
     }
     if !how.force {
-        check_environment(&mut client, &text, &preview, context)?;
+        check_environment(&mut client, (&text, config), &plan, context)?;
     }
-    let outages = preview.outages;
-    let ways = config::parse(&text).config.map(|config| outage::avoidance_hints(&outages, &config)).unwrap_or_default();
+    let ways = outage::avoidance_hints(outages, config);
     if !how.force && !ways.is_empty() {
         let failure = Failure::refused("nothing was changed: disabling a member of a group would stop other members");
         let failure = outages.iter().fold(failure, |failure, outage| failure.because(outage::describe_outage(outage)));
         return Err(failure.hint(format!("{}; to stop all of them: paceline apply --force", ways.join("; "))));
     }
-    outage::report_outages(&outages, context);
+    outage::report_outages(outages, context);
     let done = client.request_change(&ControlRequest::Apply { text: text.clone(), base: Some(base) })?;
     file.renew_draft(done.generation, &text, context.output);
     if done.changed {
-        differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));
+        plan.differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));
         context.output.line(&format!(
             "{} is active as configuration {}, and stored on a quorum of nodes",
             file.shown, done.generation
@@ -121,39 +123,59 @@ pub(super) fn apply_file(
     before.map_or(Ok(()), |before| wait_and_check(&mut client, context, &ExpectedResult::Well, &before))
 }
 
-/// Checks that new service addresses are not reserved, that the members have the software of new resources, and that new
-/// fence devices work. `preview` has the effects of the file.
+/// Effects of a new cluster file. See [`ControlResponse::Plan`].
+pub(super) struct FilePlan {
+    base: Generation,
+    pub(super) differences: Vec<String>,
+    pub(super) preview: Preview,
+    pub(super) stopped: Vec<PlannedAction>,
+    needs_host_check: bool,
+}
+
+impl FilePlan {
+    pub(super) fn request(client: &mut Client, text: String) -> Result<FilePlan, Failure> {
+        match client.request(&ControlRequest::Plan { text }, REPLY_TIMEOUT)? {
+            ControlResponse::Plan { base, differences, preview, stopped, needs_host_check, .. } => {
+                Ok(FilePlan { base, differences, preview, stopped, needs_host_check })
+            }
+            other => Err(Failure::unexpected(&other)),
+        }
+    }
+}
+
+/// Checks that new service addresses are not reserved, that the members have the software of new resources, and that
+/// new fence devices work.
 pub(super) fn check_environment(
     client: &mut Client,
-    text: &str,
-    preview: &Preview,
+    (text, config): (&str, &Config),
+    plan: &FilePlan,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
-    let Some(config) = config::parse(text).config else { return Ok(()) };
-    let before = context.active_config(client)?;
     // Another computer may resolve names differently.
-    if context.place.is_this_host() {
-        let conflicts = reserved::find_conflicts(&config, Some(&before), reserved::resolve);
+    if context.place.is_this_host() && !config.reserved_names().is_empty() {
+        let conflicts = reserved::find_conflicts(config, Some(&context.active_config(client)?), reserved::resolve);
         if !conflicts.is_empty() {
             let failure = Failure::refused("nothing was changed: a service address is reserved");
             let failure = conflicts.into_iter().fold(failure, |failure, conflict| failure.because(conflict));
             return Err(failure.hint("use an address that belongs to no host: the cluster moves it between the nodes"));
         }
     }
-    let needs = HostNeeds::added_by(&config, &before);
-    if needs == HostNeeds::default() {
+    if !plan.needs_host_check {
         return Ok(());
     }
-    if !needs.devices.is_empty() {
-        context.output.note("checking new fence devices");
+    client.send(&ControlRequest::CheckHosts { text: text.to_owned() })?;
+    let mut response = client.receive(QUIET_TIME)?;
+    if response.is_none() {
+        context.output.note("the members are checking new software and fence devices");
+        response = client.receive(REPORT_TIMEOUT + REPLY_TIMEOUT)?;
     }
-    let request = ControlRequest::CheckHosts { text: text.to_owned() };
-    let (reports, silent) = match client.request(&request, REPORT_TIMEOUT + REPLY_TIMEOUT)? {
-        ControlResponse::HostsChecked { reports, silent } => (reports, silent),
-        other => return Err(Failure::unexpected(&other)),
+    let (reports, silent) = match response {
+        Some(ControlResponse::HostsChecked { reports, silent }) => (reports, silent),
+        Some(other) => return Err(Failure::unexpected(&other)),
+        None => return Err(Failure::no_reply("nothing was changed: the daemon did not finish its checks")),
     };
-    let interrupts = preview.actions.iter().any(|action| action.interrupts.is_some());
-    for warning in judge_reports(&config, &reports, &silent, interrupts)? {
+    let interrupts = plan.preview.actions.iter().any(|action| action.interrupts.is_some());
+    for warning in judge_reports(config, &reports, &silent, interrupts)? {
         context.output.note(&format!("warning: {warning}"));
     }
     Ok(())

@@ -5,7 +5,7 @@
 //! was fetched. Otherwise, the change is repeated in the new one.
 
 use super::Context;
-use super::apply::check_environment;
+use super::apply::{FilePlan, check_environment};
 use super::settle::{ExpectedResult, request_status_once_joined, wait_and_check};
 use crate::client::{CHANGE_TIMEOUT, Client, REPLY_TIMEOUT};
 use crate::cluster_file::{ClusterFile, replace_file};
@@ -15,7 +15,7 @@ use crate::render::{self, text::wrap};
 use config::{Config, Severity};
 use config_edit::{EditError, Editor, FileChange};
 use crm::cib::Generation;
-use crm::control::{ControlRequest, ControlResponse, PlannedAction, Preview, Refusal};
+use crm::control::{ControlRequest, ControlResponse, PlannedAction, Refusal};
 use std::collections::BTreeSet;
 use std::io::{IsTerminal, Write};
 use std::path::{Path, PathBuf};
@@ -219,23 +219,19 @@ impl EditRequest<'_> {
             } else {
                 file.text_for_daemon(&client, context.output)?
             };
-            let (differences, preview, stopped) = request_plan(&mut client, text.clone())?;
+            let plan = FilePlan::request(&mut client, text.clone())?;
+            let FilePlan { differences, preview, stopped, .. } = &plan;
             if self.how.dry_run {
-                context.output.print(&render::plan::format_plan(
-                    &differences,
-                    &preview,
-                    &stopped,
-                    context.output.paint,
-                ));
+                context.output.print(&render::plan::format_plan(differences, preview, stopped, context.output.paint));
                 return Ok(());
             }
             let others = self.unnamed_interruptions(&preview.actions, [&old.parsed.config, &file.parsed.config]);
             if !others.is_empty() && !self.how.yes {
-                let anyway = request_plan(&mut client, old.text.clone())?.1.actions;
+                let anyway = FilePlan::request(&mut client, old.text.clone())?.preview.actions;
                 confirm_interruptions(others.iter().copied().filter(|action| !anyway.contains(action)).collect())?;
             }
             if !self.how.force {
-                check_environment(&mut client, &text, &preview, context)?;
+                check_environment(&mut client, (&text, file.valid_config(context.output)?), &plan, context)?;
             }
             let wish = if others.is_empty() { ExpectedResult::Well } else { ExpectedResult::Less };
             match client.request(&ControlRequest::Apply { text, base: Some(base) }, CHANGE_TIMEOUT)? {
@@ -283,16 +279,6 @@ fn has_same_nodes(one: &ClusterFile, other: &ClusterFile) -> bool {
     configs.is_some_and(|(one, other)| {
         one.has_same_ring(other) && one.devices == other.devices && one.levels == other.levels
     })
-}
-
-/// Differences of a cluster file, resulting actions, and resources that could not run.
-type EditPlan = (Vec<String>, Preview, Vec<PlannedAction>);
-
-fn request_plan(client: &mut Client, text: String) -> Result<EditPlan, Failure> {
-    match client.request(&ControlRequest::Plan { text }, REPLY_TIMEOUT)? {
-        ControlResponse::Plan { differences, preview, stopped, .. } => Ok((differences, preview, stopped)),
-        other => Err(Failure::unexpected(&other)),
-    }
 }
 
 /// Asks for confirmation before services are interrupted that the command line does not name.

@@ -38,9 +38,8 @@ pub(super) fn show_plan(
     }
     let mut client = context.connect()?;
     let text = file.text_for_daemon(&client, context.output)?;
-    let config = config::parse(&text).config;
     let response = client.request(&ControlRequest::Plan { text }, REPLY_TIMEOUT)?;
-    let ControlResponse::Plan { base, differences, preview, stopped, warnings: _ } = &response else {
+    let ControlResponse::Plan { base, differences, preview, stopped, .. } = &response else {
         return Err(Failure::unexpected(&response));
     };
     if let Some(expected) = expected
@@ -53,7 +52,7 @@ pub(super) fn show_plan(
     } else {
         // Warnings were already shown, with their lines in the original file.
         context.output.print(&render::plan::format_plan(differences, preview, stopped, context.output.paint));
-        for way in config.map(|config| outage::avoidance_hints(&preview.outages, &config)).unwrap_or_default() {
+        for way in file.parsed.config.iter().flat_map(|config| outage::avoidance_hints(&preview.outages, config)) {
             context.output.print(&wrap("  ", &way));
         }
     }

@@ -1,6 +1,6 @@
 //! Checks the fence devices of a cluster file with their agents, without connecting to any device.
 
-use super::{AgentCheck, fence_directories, new_warning};
+use super::{AgentCheck, Source, fence_directories, new_warning};
 use config::{Config, Device, NodeId, Problem, Severity, WATCHDOG, nearest_name};
 use fencing::{Description, agent};
 use resource_agents::metadata::AgentParameter;
@@ -9,7 +9,7 @@ use resource_agents_io::scan;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::thread;
-use toml_edit::{Document, TableLike};
+use toml_edit::TableLike;
 
 /// Maximum number of devices checked at the same time.
 const MAX_PARALLEL: usize = 8;
@@ -28,8 +28,7 @@ struct DeviceFault {
 
 /// Returns all problems. Devices that are the same in `before` are not checked.
 pub(super) fn check_devices(
-    text: &str,
-    document: &Document<&str>,
+    source: &Source,
     config: &Config,
     before: Option<&Config>,
     depth: AgentCheck,
@@ -46,20 +45,20 @@ pub(super) fn check_devices(
             asked.into_iter().map(|asked| asked.join().expect("a panic ends the program")).collect::<Vec<_>>()
         });
         for (device, faults) in some.iter().zip(answers) {
-            found.extend(faults.into_iter().filter_map(|fault| to_problem(text, document, device, fault)));
+            found.extend(faults.into_iter().filter_map(|fault| to_problem(source, device, fault)));
         }
     }
     found
 }
 
-fn to_problem(text: &str, document: &Document<&str>, device: &Device, fault: DeviceFault) -> Option<Problem> {
-    let table = document.get("fencing")?.get(device.name.as_str())?.as_table_like()?;
+fn to_problem(source: &Source, device: &Device, fault: DeviceFault) -> Option<Problem> {
+    let table = source.table("fencing", device.name.as_str())?;
     let span = fault
         .parameter
         .as_deref()
         .and_then(|name| parameter_span(table, name))
         .or_else(|| table.get("agent")?.span())?;
-    let problem = new_warning(text, span, format!("`{}`: {}", device.name, fault.message), &fault.hint);
+    let problem = new_warning(&source.text, span, format!("`{}`: {}", device.name, fault.message), &fault.hint);
     Some(Problem { severity: fault.severity, ..problem })
 }
 
@@ -174,7 +173,7 @@ mod tests {
              params = {params}\n"
         );
         let config = config::parse(&text).config.unwrap();
-        let found = check_devices(&text, &Document::parse(text.as_str()).unwrap(), &config, None, depth);
+        let found = check_devices(&Source::new(&text), &config, None, depth);
         found.iter().map(|it| format!("{}:{} {}", it.line, it.column, it.message)).collect()
     }
 

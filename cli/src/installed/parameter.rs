@@ -1,45 +1,51 @@
 //! Checks the parameters that OCF agents receive, wherever the cluster file has them: in the resource, its template,
 //! its group or clone, their `sets`, and operations.
 
-use super::new_warning;
-use config::written::ResourceKind;
+use super::{Source, new_warning};
+use config::written::{Resource, ResourceKind};
 use config::{AgentRef, Config, Parameter, Problem, ResourceId, Severity};
 use resource_agents::Metadata;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
-use toml_edit::Document;
 
 /// Resource with the parameters that its agent receives.
 #[derive(Clone, Debug)]
 pub(super) struct CheckedResource<'c> {
     pub(super) name: &'c ResourceId,
     pub(super) agent: &'c AgentRef,
-    /// Position of the option that names the agent: `agent` or `template`.
-    pub(super) span: Range<usize>,
+    source: &'c Source,
     /// Parameters from all tables, those that take precedence first, each with the number of resources that receive it.
     parameters: Vec<(&'c Parameter, usize)>,
 }
 
 impl<'c> CheckedResource<'c> {
-    /// Returns all resources that name an agent, in the order of the file. `parameters` are those of the whole file.
+    /// Returns all resources with an agent, in the order of the file. `parameters` are those of the whole file.
     pub(super) fn find_all(
-        document: &Document<&str>,
+        source: &'c Source,
         config: &'c Config,
         parameters: &'c [Parameter],
     ) -> Vec<CheckedResource<'c>> {
-        let find = |(name, agent): (&'c ResourceId, &'c AgentRef)| {
-            let table = document.get("resources")?.get(name.as_str())?;
-            let span = table.get("agent").or_else(|| table.get("template"))?.span()?;
-            let of_table = |(section, owner, receivers): (&'static str, &str, usize)| {
-                let own = parameters.iter().filter(|it| it.section == section && it.owner == owner);
-                own.map(|parameter| (parameter, receivers)).collect::<Vec<_>>()
-            };
-            let parameters = parameter_tables(config, name).into_iter().flat_map(of_table).collect();
-            Some(CheckedResource { name, agent, span, parameters })
+        let mut by_table: BTreeMap<(&str, &str), Vec<&Parameter>> = BTreeMap::new();
+        parameters.iter().for_each(|it| by_table.entry((it.section, &it.owner)).or_default().push(it));
+        let mut tables = BTreeMap::new();
+        config.written.resources.iter().for_each(|top| add_tables(top, &[], &mut tables));
+        let mut users: BTreeMap<&str, usize> = BTreeMap::new();
+        tables.values().flatten().filter(|it| it.0 == "templates").for_each(|it| *users.entry(it.1).or_default() += 1);
+        let of_table = |&(section, owner, receivers): &ParameterTable<'c>| {
+            let receivers = if section == "templates" { users[owner] } else { receivers };
+            by_table.get(&(section, owner)).into_iter().flatten().map(move |parameter| (*parameter, receivers))
         };
-        let mut all: Vec<_> = config.resources.iter().filter_map(find).collect();
-        all.sort_by_key(|resource| resource.span.start);
-        all
+        let find = |name: &'c ResourceId| {
+            let parameters = tables.get(name.as_str())?.iter().flat_map(of_table).collect();
+            Some(CheckedResource { name, agent: config.resources.get(name)?, source, parameters })
+        };
+        config.resource_order.iter().filter_map(find).collect()
+    }
+
+    /// Returns the position of the option that names the agent: `agent` or `template`.
+    pub(super) fn span(&self) -> Range<usize> {
+        let table = self.source.table("resources", self.name.as_str());
+        table.and_then(|table| table.get("agent").or_else(|| table.get("template"))?.span()).unwrap_or_default()
     }
 
     fn parameter(&self, name: &str) -> Option<&Parameter> {
@@ -53,19 +59,29 @@ impl<'c> CheckedResource<'c> {
     }
 }
 
-/// Returns the tables with parameters of a resource, and the number of resources that each one is for.
-fn parameter_tables<'c>(config: &'c Config, resource: &'c ResourceId) -> Vec<(&'static str, &'c str, usize)> {
-    let mut tables = vec![("resources", resource.as_str(), 1)];
-    let mut chain = config.written.chain(resource.as_str()).unwrap_or_default();
-    if let Some(template) = chain.pop().and_then(|it| it.template.as_ref()) {
-        let all = config.written.resources.iter().flat_map(|it| it.with_contents());
-        tables.push(("templates", template, all.filter(|it| it.template.as_ref() == Some(template)).count()));
-    }
-    tables.extend(chain.into_iter().rev().map(|around| {
-        let section = if matches!(around.kind, ResourceKind::Group(_)) { "groups" } else { "clones" };
-        (section, around.id.as_str(), around.with_contents().into_iter().filter_map(|it| it.agent()).count())
-    }));
-    tables
+/// Section and name of a table with parameters, and the number of resources that receive them.
+type ParameterTable<'c> = (&'static str, &'c str, usize);
+
+/// Adds the tables with parameters for each primitive in `resource`, those that take precedence first. `around` are
+/// the tables of its group and clone.
+fn add_tables<'c>(
+    resource: &'c Resource,
+    around: &[ParameterTable<'c>],
+    tables: &mut BTreeMap<&'c str, Vec<ParameterTable<'c>>>,
+) {
+    let section = match resource.kind {
+        ResourceKind::Primitive(_) => {
+            let template = resource.template.iter().map(|template| ("templates", template.as_str(), 1));
+            let own = [("resources", resource.id.as_str(), 1)].into_iter().chain(template);
+            tables.insert(&resource.id, own.chain(around.iter().copied()).collect());
+            return;
+        }
+        ResourceKind::Group(_) => "groups",
+        ResourceKind::Clone(_) | ResourceKind::Bundle(_) => "clones",
+    };
+    let receivers = resource.with_contents().into_iter().filter_map(Resource::agent).count();
+    let around = [&[(section, resource.id.as_str(), receivers)], around].concat();
+    resource.parts().into_iter().for_each(|part| add_tables(part, &around, tables));
 }
 
 /// Returns the parameters that these agents do not have, or that have an invalid value. A parameter for several
@@ -93,32 +109,43 @@ pub(super) fn invalid_parameters<'c>(
 pub(super) fn missing_parameters(resource: &CheckedResource<'_>, metadata: &Metadata, text: &str) -> Vec<Problem> {
     let all = resource.parameters.iter().map(|(it, _)| (it.name.clone(), it.value.clone())).collect();
     let missing = metadata.validate(&all).into_iter().filter(|fault| resource.parameter(&fault.parameter).is_none());
-    missing.map(|fault| resource.error(text, &resource.span, &fault.message)).collect()
+    missing.map(|fault| resource.error(text, &resource.span(), &fault.message)).collect()
 }
 
-/// Reports a parameter that must be unique, such as the address of `IPaddr2`, if two resources have the same value.
+/// Reports resources that have the same value as an earlier or a `known` one for a parameter that must be unique, such
+/// as the address of `IPaddr2`.
 pub(super) fn shared_parameters(
-    resource: &CheckedResource<'_>,
-    metadata: &Metadata,
+    checked: &[(&CheckedResource<'_>, &Metadata)],
+    known: &[&CheckedResource<'_>],
     text: &str,
-    others: &[&CheckedResource<'_>],
-) -> Option<Problem> {
-    let mut groups: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    for parameter in &metadata.parameters {
-        if let Some(group) = &parameter.unique_group {
-            groups.entry(group).or_default().push(&parameter.name);
+) -> Vec<Problem> {
+    let mut groups: BTreeMap<&AgentRef, BTreeMap<&str, BTreeSet<&str>>> = BTreeMap::new();
+    for (resource, metadata) in checked {
+        let unique = metadata.parameters.iter().filter_map(|it| Some((it.unique_group.as_deref()?, it.name.as_str())));
+        let of_agent = groups.entry(resource.agent).or_default();
+        for (group, name) in unique {
+            of_agent.entry(group).or_default().insert(name);
         }
     }
-    groups.into_values().find_map(|names| {
-        let values = |of: &CheckedResource<'_>| {
-            names.iter().map(|name| of.parameter(name).map(|it| it.value.clone())).collect::<Vec<_>>()
-        };
-        let own = values(resource);
-        let mut same = others.iter().filter(|other| other.agent == resource.agent);
-        let other = same.find(|other| own.iter().any(Option::is_some) && values(other) == own)?;
-        let span = names.iter().find_map(|name| Some(&resource.parameter(name)?.key)).unwrap_or(&resource.span);
-        let message = format!("`{}` and `{}` have the same {}", resource.name, other.name, names.join(" and "));
-        let hint = format!("{} must be unique; to skip this check: paceline apply --force", names.join(" with "));
-        Some(Problem { severity: Severity::Error, ..new_warning(text, span.clone(), message, &hint) })
-    })
+    let (mut owners, mut found) = (BTreeMap::new(), Vec::new());
+    let all = known.iter().map(|it| (*it, false)).chain(checked.iter().map(|(it, _)| (*it, true)));
+    for (resource, is_checked) in all {
+        for (group, names) in groups.get(resource.agent).into_iter().flatten() {
+            let Some(first) = names.iter().find_map(|name| resource.parameter(name)) else { continue };
+            let values: Vec<_> = names.iter().map(|name| resource.parameter(name).map(|it| &it.value)).collect();
+            let owner = *owners.entry((resource.agent, group, values)).or_insert(resource.name);
+            if is_checked && owner != resource.name {
+                let names: Vec<&str> = names.iter().copied().collect();
+                let message = format!("`{}` and `{owner}` have the same {}", resource.name, names.join(" and "));
+                let hint =
+                    format!("{} must be unique; to skip this check: paceline apply --force", names.join(" with "));
+                found.push(Problem {
+                    severity: Severity::Error,
+                    ..new_warning(text, first.key.clone(), message, &hint)
+                });
+                break;
+            }
+        }
+    }
+    found
 }

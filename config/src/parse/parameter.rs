@@ -7,12 +7,6 @@ use toml::de::{DeTable, DeValue};
 /// Tables whose entries can set agent parameters.
 const SECTIONS: [&str; 4] = ["resources", "groups", "clones", "templates"];
 
-/// Returns the agent parameters in the text of a cluster file.
-#[must_use]
-pub fn agent_parameters(text: &str) -> Vec<Parameter> {
-    collect_parameters(DeTable::parse_recoverable(text).0.get_ref())
-}
-
 /// Returns the parameters of all resources, groups, clones and templates.
 pub(super) fn collect_parameters(file: &DeTable<'_>) -> Vec<Parameter> {
     let mut found = Vec::new();

@@ -3,7 +3,7 @@
 
 use super::{
     Attribute, Author, ChangeCounter, Cib, CibChange, ForcedQuorum, Generation, JobChange, MemberChange, NodeState,
-    OverrideEdit, Revocation, TicketEdit,
+    OverrideEdit, ProposedFile, Revocation, TicketEdit,
 };
 use crate::control::Refusal;
 use config::{AgentRef, Config, JobId, NodeId, Renames, ResourceId, Ticket};
@@ -12,6 +12,7 @@ use membership::Incarnation;
 use resource_agents::ActionReport;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// Sender and sequence number of a change.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -171,6 +172,17 @@ pub enum ChangeNews {
 impl Cib {
     /// Applies a change that the ring delivered.
     pub fn apply(&mut self, origin: &ChangeOrigin, change: &CibChange, context: ViewContext) -> Applied {
+        self.apply_with_file(origin, change, context, None)
+    }
+
+    /// Like [`Cib::apply`], and with the same result. If the change has the text of `proposed`, it is not parsed again.
+    pub(crate) fn apply_with_file(
+        &mut self,
+        origin: &ChangeOrigin,
+        change: &CibChange,
+        context: ViewContext,
+        proposed: Option<&ProposedFile>,
+    ) -> Applied {
         if let Some(seen) = self.status.counters.get(&origin.node)
             && seen.incarnation == origin.incarnation
             && seen.value >= origin.counter
@@ -180,7 +192,7 @@ impl Cib {
         let counter = ChangeCounter { incarnation: origin.incarnation, value: origin.counter };
         self.status.counters.insert(origin.node.clone(), counter);
         let unmanaged = self.unmanaged_before(change);
-        match self.apply_change(change, context) {
+        match self.apply_change(change, context, proposed) {
             Ok(Some(news)) => {
                 self.release(&unmanaged);
                 self.drop_maintenance_watchdogs();
@@ -193,14 +205,21 @@ impl Cib {
         }
     }
 
-    fn apply_change(&mut self, change: &CibChange, context: ViewContext) -> Result<Option<ChangeNews>, RefusedChange> {
+    fn apply_change(
+        &mut self,
+        change: &CibChange,
+        context: ViewContext,
+        proposed: Option<&ProposedFile>,
+    ) -> Result<Option<ChangeNews>, RefusedChange> {
         match change {
             CibChange::Configure { view, .. } if *view != context.view => Err(RefusedChange::new(
                 Refusal::Conflict,
                 "the cluster file was not changed on any node: the members of the cluster changed during the check",
                 Some("check the plan again, then apply the file again"),
             )),
-            CibChange::Configure { base, text, author, .. } => self.apply_config(*base, text, author, context),
+            CibChange::Configure { base, text, author, .. } => {
+                self.apply_config(*base, text, author, context, proposed)
+            }
             CibChange::Override(edit) => self.edit_overrides(edit, context),
             CibChange::Note { attribute, life } => self.note(attribute, *life, context),
             CibChange::Record { node, incarnation, report, wall_ms } => {
@@ -267,13 +286,15 @@ impl Cib {
         text: &str,
         author: &Author,
         context: ViewContext,
+        proposed: Option<&ProposedFile>,
     ) -> Result<Option<ChangeNews>, RefusedChange> {
         require_quorum(context, "the cluster file was not changed")?;
         self.check_base(base)?;
         if text == self.durable.text {
             return Ok(None);
         }
-        let Some(config) = config::parse_stored(text).config else {
+        let known = proposed.filter(|file| file.text == text).map(|file| Arc::clone(&file.config));
+        let Some(config) = known.or_else(|| config::parse_stored(text).config.map(Arc::new)) else {
             return Err(RefusedChange::new(
                 Refusal::Invalid,
                 "the cluster file is not valid",

@@ -28,14 +28,14 @@ impl Cib {
     }
 
     /// Replaces the cluster file. Returns the previous `whole` with the new names of renamed resources, and these.
-    pub(super) fn replace_config(&mut self, text: String, config: Config) -> (Config, Renames) {
+    pub(super) fn replace_config(&mut self, text: String, config: Arc<Config>) -> (Config, Renames) {
         self.forget_stopped();
         self.forget_service_names();
         let renames = self.renamed_by(&config);
         self.durable.removed = self.removed_by(&config, &renames);
         self.rename_resources(&renames, &config);
         self.durable.text = text;
-        self.config = Arc::new(config);
+        self.config = config;
         let before = self.whole.with_names(&renames);
         self.update_whole();
         (before, renames)
@@ -68,7 +68,9 @@ impl Cib {
         // The last file first: an older one may order its resources relative to those that the last one removed.
         for old in self.durable.removed.iter().rev() {
             let names: BTreeSet<ResourceId> = old.names.difference(&self.status.stopped).cloned().collect();
-            if let Some(config) = config::parse_stored(&old.text).config.filter(|_| !names.is_empty()) {
+            if !names.is_empty()
+                && let Some(config) = config::parse_stored(&old.text).config
+            {
                 self.whole = Arc::new(self.whole.with_removed(&config, &names));
             }
         }

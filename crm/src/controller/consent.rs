@@ -12,12 +12,12 @@
 //! send one at once, the agreed order decides which counts.
 
 use super::{Controller, ControllerOutput, ControllerPhase};
-use crate::cib::{Author, CibChange, Generation};
+use crate::cib::{Author, CibChange, Generation, ProposedFile};
 use crate::control::{ControlResponse, Refusal};
 use crate::event::EventKind;
 use crate::message::Message;
 use crate::node::ClientId;
-use config::{Config, NodeId, Severity};
+use config::{Config, NodeId, Problem, Severity};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -97,20 +97,26 @@ impl Controller {
         synced.question = Some((from.clone(), number));
         match self.check_file(text) {
             Ok(config) if !config.has_same_ring(&self.cib.config) => {
-                self.outputs.push(ControllerOutput::Reserve(Arc::new(config)));
+                self.outputs.push(ControllerOutput::Reserve(config));
             }
             checked => self.send_consent(checked.map(drop)),
         }
     }
 
+    /// Returns the content of a cluster file, or its problems. The same file is parsed only once.
+    pub(crate) fn parse_file(&mut self, text: &str) -> Result<Arc<Config>, Vec<Problem>> {
+        let known = self.proposed.take().filter(|file| file.text == text);
+        let file = known.map_or_else(|| ProposedFile::parse(text), Ok)?;
+        Ok(Arc::clone(&self.proposed.insert(file).config))
+    }
+
     /// Returns the content of a cluster file, or the reason why this release cannot apply it.
-    fn check_file(&self, text: &str) -> Result<Config, String> {
-        let parsed = config::parse(text);
-        let Some(config) = parsed.config else {
-            let error = parsed.problems.iter().find(|problem| problem.severity == Severity::Error);
+    fn check_file(&mut self, text: &str) -> Result<Arc<Config>, String> {
+        let config = self.parse_file(text).map_err(|problems| {
+            let error = problems.iter().find(|problem| problem.severity == Severity::Error);
             let what = error.map(|problem| format!(": line {}: {}", problem.line, problem.message)).unwrap_or_default();
-            return Err(format!("release {} cannot read the file{what}", self.release.name));
-        };
+            format!("release {} cannot read the file{what}", self.release.name)
+        })?;
         self.cib.check_new_config(&config).map_err(|refused| refused.message)?;
         Ok(config)
     }

@@ -15,9 +15,9 @@ impl Node {
         text: &str,
     ) -> Result<Option<ControlResponse>, RefusedChange> {
         self.check_change_allowed()?;
-        let parsed = config::parse(text);
-        let Some(config) = parsed.config else {
-            return Ok(Some(ControlResponse::Invalid { problems: parsed.problems }));
+        let config = match self.controller.parse_file(text) {
+            Ok(config) => config,
+            Err(problems) => return Ok(Some(ControlResponse::Invalid { problems })),
         };
         let needs = HostNeeds::added_by(&config, &self.cib().config);
         let members = self.view().into_iter().flat_map(|view| view.members.keys().cloned()).collect();

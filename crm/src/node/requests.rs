@@ -303,9 +303,9 @@ impl Node {
         base: Option<Generation>,
     ) -> Result<Option<ControlResponse>, RefusedChange> {
         self.check_quorate_change("the cluster file was not changed")?;
-        let parsed = config::parse(&text);
-        let Some(config) = parsed.config else {
-            return Ok(Some(ControlResponse::Invalid { problems: parsed.problems }));
+        let config = match self.controller.parse_file(&text) {
+            Ok(config) => config,
+            Err(problems) => return Ok(Some(ControlResponse::Invalid { problems })),
         };
         if config::is_masked(&text) {
             return Err(RefusedChange::new(

@@ -6,7 +6,7 @@ use super::command_preview::preview_intent;
 use super::reboot::check_reboot;
 use super::what_if::{add_reasons, check_move, completed_move, plan_for, refusal_response, schedule_with_reasons};
 use super::{ClientId, Effect, Moment, Node};
-use crate::cib::{Cib, CibChange, OverrideEdit, Reboots, RefusedChange};
+use crate::cib::{Cib, CibChange, OverrideEdit, ProposedFile, Reboots, RefusedChange};
 use crate::control::{ControlResponse, PreviewCommand, Refusal};
 use crate::planning::{Situation, schedule};
 use crate::schedule::Schedule;
@@ -111,6 +111,9 @@ pub(super) enum ResultContent {
 pub struct SchedulerResult {
     pub(super) number: u64,
     pub(super) said: ResultContent,
+    /// File that was planned, which will probably be applied next.
+    #[serde(skip)]
+    file: Option<ProposedFile>,
 }
 
 impl SchedulerRequest {
@@ -161,7 +164,7 @@ impl SchedulerRequest {
     #[must_use]
     pub fn refuse(&self, message: String, hint: &str) -> SchedulerResult {
         let refused = RefusedChange::new(Refusal::Unavailable, message, Some(hint));
-        SchedulerResult { number: self.number, said: ResultContent::Response(refusal_response(refused)) }
+        SchedulerResult { number: self.number, said: ResultContent::Response(refusal_response(refused)), file: None }
     }
 
     /// Returns `true` if the cluster waits for the result, and not only a client.
@@ -182,13 +185,17 @@ impl SchedulerRequest {
             waiting_for_nodes: self.waiting_for_nodes,
             looks_ahead: false,
         };
+        let mut file = None;
         let said = match self.about {
             RequestSubject::Plan => ResultContent::Schedule(run_scheduler(&situation)),
             RequestSubject::Reasons(None) => ResultContent::Schedule(schedule_with_reasons(&situation)),
             RequestSubject::Reasons(Some(schedule)) => {
                 ResultContent::Schedule(Ok(add_reasons(&situation, Schedule::clone(&schedule))))
             }
-            RequestSubject::File(text) => ResultContent::Response(plan_for(&situation, &text)),
+            RequestSubject::File(text) => ResultContent::Response(match ProposedFile::parse(&text) {
+                Ok(parsed) => plan_for(&situation, file.insert(parsed)),
+                Err(problems) => ControlResponse::Invalid { problems },
+            }),
             RequestSubject::Intent(intent) => {
                 let preview = preview_intent(&situation, &intent).map(ControlResponse::Preview);
                 ResultContent::Response(preview.unwrap_or_else(refusal_response))
@@ -201,7 +208,7 @@ impl SchedulerRequest {
                 ResultContent::Change(check_reboot(&situation, &after).map(|()| CibChange::Reboots { before, after }))
             }
         };
-        SchedulerResult { number: self.number, said }
+        SchedulerResult { number: self.number, said, file }
     }
 }
 
@@ -245,6 +252,9 @@ impl Node {
     /// Handles a result of the scheduler.
     pub(super) fn on_scheduler_result(&mut self, now: Moment, answered: SchedulerResult) {
         let Some(asker) = self.questions.open.remove(&answered.number) else { return };
+        if answered.file.is_some() {
+            self.controller.proposed = answered.file;
+        }
         match (asker, answered.said) {
             (Requester::Dc, ResultContent::Schedule(schedule)) => {
                 self.on_plan(now, answered.number, schedule);

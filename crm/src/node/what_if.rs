@@ -3,13 +3,15 @@
 use super::command_preview::preview;
 use super::event_text;
 use super::scheduler_request::run_scheduler;
-use crate::cib::{Cib, OverrideEdit, RefusedChange};
+use crate::cib::{Cib, OverrideEdit, ProposedFile, RefusedChange};
 use crate::control::{ControlResponse, PlannedAction, Refusal};
+use crate::host_check::HostNeeds;
 use crate::planning::{self, Situation, exclusion_reason};
 use crate::schedule::{Action, ActionKind, MisplacedResource, Schedule, TargetPlace};
 use crate::summary::misplaced_resources;
-use config::{NodeId, NodeMode, OperationName, Problem, ResourceId};
+use config::{NodeId, NodeMode, OperationName, ResourceId};
 use scheduler::steps::{ActionDependencies, list_steps};
+use std::sync::Arc;
 
 /// Returns the schedule, with the reasons why resources run nowhere or stay where they should not be.
 pub(super) fn schedule_with_reasons(situation: &Situation<'_>) -> Result<Schedule, RefusedChange> {
@@ -40,22 +42,21 @@ fn unpromoted_clones(cib: &Cib, schedule: &Schedule) -> Vec<ResourceId> {
     placed.map(|(name, _)| name).filter(|name| cib.promotable_clone(name).is_some()).cloned().collect()
 }
 
-/// Returns the differences and actions that `text` would cause as the new cluster file.
-pub(super) fn plan_for(situation: &Situation<'_>, text: &str) -> ControlResponse {
-    let parsed = config::parse(text);
-    let Some(config) = parsed.config else { return ControlResponse::Invalid { problems: parsed.problems } };
+/// Returns the differences and actions that a new cluster file would cause.
+pub(super) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> ControlResponse {
+    let config = &file.config;
     let now = situation.cib;
-    if let Err(refused) = now.check_new_config(&config) {
+    if let Err(refused) = now.check_new_config(config) {
         return refusal_response(refused);
     }
-    let mut differences = config::diff(&now.config, &config);
-    for (old, new) in now.renamed_by(&config) {
+    let mut differences = config::diff(&now.config, config);
+    for (old, new) in now.renamed_by(config) {
         let text = config::describe_rename(old.as_str(), new.as_str());
         let is_running = now.primitives(&old).iter().any(|name| !now.active_nodes(name).is_empty());
         let difference = differences.iter_mut().find(|difference| is_running && **difference == text);
         difference.into_iter().for_each(|difference| difference.push_str("; it keeps running"));
     }
-    let cib = now.with_config(text.to_owned(), config);
+    let cib = now.with_config(file.text.clone(), Arc::clone(config));
     for name in cib.unmanaged_at(situation.wall_ms).iter().filter(|name| cib.is_stopping(name)) {
         let nodes = cib.active_nodes(name);
         if !nodes.is_empty() {
@@ -82,7 +83,8 @@ pub(super) fn plan_for(situation: &Situation<'_>, text: &str) -> ControlResponse
         differences,
         stopped: stopped.collect(),
         preview: preview(situation, &after, &schedule),
-        warnings: warnings(parsed.problems),
+        warnings: file.warnings.clone(),
+        needs_host_check: HostNeeds::added_by(config, &now.config) != HostNeeds::default(),
     }
 }
 
@@ -202,10 +204,6 @@ pub(super) fn unsynced_refusal(awaited: &[NodeId]) -> RefusedChange {
         format!("the members of a new view are being synchronised (waiting for {})", event_text::join_names(awaited))
     };
     RefusedChange::new(Refusal::Unavailable, message, Some("try again in a moment"))
-}
-
-fn warnings(problems: Vec<Problem>) -> Vec<Problem> {
-    problems.into_iter().filter(|problem| problem.severity == config::Severity::Warning).collect()
 }
 
 /// Returns the actions that do something, each after those that it waits for.

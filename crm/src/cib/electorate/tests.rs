@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 fn alpha_only_votes(cib: &mut Cib) {
     let text = cib.durable.text.replace("\"10.0.0.1\"]", "\"10.0.0.1\"]\nrole = \"arbiter\"");
     let config = config::parse(&text).config.unwrap();
-    *cib = cib.with_config(text, config);
+    *cib = cib.with_config(text, config.into());
     assert!(cib.is_vote_only(&node("alpha")));
 }
 

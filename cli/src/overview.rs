@@ -5,12 +5,12 @@ mod command;
 mod rows;
 
 pub(crate) use command::{Command, Consent, general_commands};
-pub(crate) use rows::{Row, Subject};
+pub(crate) use rows::{NODES, Row, Subject};
 
 use crate::client::{DaemonOptions, News};
 use crate::outages::Outages;
 use crate::render::time::Clock;
-use crm::event::Event;
+use crm::event::{Event, EventKind};
 use crm::summary::Summary;
 use std::collections::VecDeque;
 use std::io::{self, Read, Write};
@@ -29,7 +29,7 @@ pub(crate) struct Overview {
     pub(crate) summary: Option<Box<Summary>>,
     /// Reason why `summary` is outdated.
     pub(crate) silent: Option<String>,
-    /// Latest events, oldest first.
+    /// Latest events that are not routine, oldest first.
     pub(crate) events: VecDeque<Event>,
     /// Time of the last event before missed ones, in milliseconds since 1970.
     gap_ms: Option<u64>,
@@ -45,6 +45,12 @@ impl Overview {
             }
             News::Event(event) => {
                 self.outages.add_event(&event);
+                if is_routine(&event) {
+                    return;
+                }
+                if event.kind == EventKind::FencingFailed {
+                    self.events.retain(|old| (old.kind, &old.subject) != (event.kind, &event.subject));
+                }
                 self.events.push_back(event);
                 if self.events.len() > MAX_EVENTS {
                     self.events.pop_front();
@@ -65,6 +71,13 @@ impl Overview {
             || "Events".to_owned(),
             |gap| format!("Events (after {}, some are missing; see: paceline incident)", clock.moment(gap)),
         )
+    }
+
+    /// Returns the time at which a node was fenced, if that is the last event about it.
+    fn fenced_at(&self, node: &str) -> Option<u64> {
+        let is_about = |event: &&Event| event.subject.as_deref() == Some(node) && event.kind != EventKind::Alert;
+        let last = self.events.iter().filter(is_about).rfind(|event| event.kind != EventKind::Configuration)?;
+        (last.kind == EventKind::Fenced).then_some(last.wall_ms)
     }
 
     /// Returns `true` if a visible duration grows, so that the overview changes without news.
@@ -96,8 +109,16 @@ impl Overview {
 
     /// Returns the rows, most important first.
     pub(crate) fn rows(&self, clock: &Clock) -> Vec<Row> {
-        self.summary.as_ref().map_or_else(Vec::new, |summary| rows::overview(summary, &self.outages, clock))
+        self.summary.as_ref().map_or_else(Vec::new, |summary| rows::overview(summary, self, clock))
     }
+}
+
+/// Returns `true` for steps that would push the important events off the screen. `paceline events` shows them.
+fn is_routine(event: &Event) -> bool {
+    use EventKind::{Aborted, Attribute, Dc, Idle, Link, Ordered, Plan, Silence, Synced};
+    let is_check = ["monitor ", "probe ", "notify "].iter().any(|operation| event.text.starts_with(operation));
+    let is_step = matches!(event.kind, Aborted | Attribute | Dc | Idle | Link | Ordered | Plan | Silence | Synced);
+    event.services.is_empty() && (is_step || event.kind == EventKind::Result && is_check)
 }
 
 /// Runs this program with other arguments. Returns `true` if it succeeded, and everything that it printed, in the order

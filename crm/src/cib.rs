@@ -21,6 +21,7 @@ mod last_known;
 mod manual_operation;
 mod migration;
 mod number;
+mod old_failure;
 mod operation;
 mod outdated_copy;
 mod proposed_file;

@@ -148,17 +148,16 @@ pub fn many_clients() -> Result<(), String> {
 /// Fails if a rule in a viewer's preview can read a secret attribute, as it can for root.
 fn guess_secret_attribute(sandbox: &Sandbox) -> Result<(), String> {
     sandbox.paceline("alpha", &["node", "attribute", "beta", "db-password=right"])?;
-    let rule = "[[location]]\nresource = \"web\"\nrule = \"db-password eq right\"\nscore = \"mandatory\"\n";
-    let active = sandbox
-        .paceline("alpha", &["config", "show"])?
-        .replace("[resources.web]", "[resources.web]\nprefer = { gamma = 1000 }");
+    let rule = "[resources.guess]\nrun = \"true\"\nprefer = { gamma = 1 }\n[[location]]\nresource = \"guess\"\n\
+                rule = \"db-password eq right\"\nscore = 100\n";
+    let active = sandbox.paceline("alpha", &["config", "show"])?;
     let plan = sandbox.write("guess.json", &serde_json::json!({ "text": active + rule }).to_string())?;
     fs::set_permissions(&plan, fs::Permissions::from_mode(0o644)).map_err(|error| error.to_string())?;
     let is_revealed = |user: u32| {
         let mut curl = Command::new("curl");
         curl.args(["-s", "http://localhost/plan", "--unix-socket"]).arg(sandbox.node_file("alpha", "control.sock"));
         let plan = programs::output(curl.arg("--data-binary").arg(format!("@{}", plan.display())).uid(user).gid(user))?;
-        Ok::<_, String>(!plan.contains("start web on gamma"))
+        plan.contains("start guess on").then(|| plan.contains("start guess on beta")).ok_or(plan)
     };
     match (is_revealed(0)?, is_revealed(NOBODY)?) {
         (true, false) => Ok(()),

@@ -133,11 +133,17 @@ pub(crate) fn run(command: FencingCommand, context: &Context<'_>) -> Result<(), 
         }
         FencingCommand::Disk(command) => disk::run(command, context),
         FencingCommand::Confirm { target, dry_run: true, .. } => {
+            context.output.line(&describe_danger(&target));
             outage::show_preview(&mut context.connect()?, PreviewCommand::ConfirmFenced(target), context)
         }
         FencingCommand::Confirm { target, yes, .. } => {
             if !yes {
-                confirm_node_off(&target)?;
+                confirm_by_name(
+                    &describe_danger(&target),
+                    "node",
+                    target.as_str(),
+                    &format!("{target} is still unclean"),
+                )?;
             }
             let done = format!("{target} is now treated as off, as you confirmed");
             context.request_change(&ControlRequest::ConfirmFenced { node: target }, &done, None)
@@ -195,14 +201,13 @@ fn fence_node(client: &mut Client, target: &NodeId, yes: bool, context: &Context
     Err(Failure::refused(message).hint("see: paceline fencing history"))
 }
 
-/// Explains the danger and asks the user to type the node's name.
-fn confirm_node_off(node: &NodeId) -> Result<(), Failure> {
-    let danger = format!(
+/// Explains the danger of a confirmation that a node is off.
+fn describe_danger(node: &NodeId) -> String {
+    format!(
         "You are about to confirm that {node} is off. The cluster will start its services on other nodes.\n\
          If {node} still runs, two copies of a service will write to the same data and destroy it.\n\
          Check the host, or pull its power plug, before you continue.\n"
-    );
-    confirm_by_name(&danger, "node", node.as_str(), &format!("{node} is still unclean"))
+    )
 }
 
 /// Prints a warning and fails unless the user types `name`. `otherwise` describes the unchanged state, for the error.

@@ -2,7 +2,7 @@
 
 use super::ShownCluster;
 use crate::output::Paint;
-use crate::overview::{Command, Overview, Row, Subject, general_commands};
+use crate::overview::{Command, NODES, Overview, Row, Subject, general_commands};
 use crate::render::events::kind_label;
 use crate::render::health::{Health, check_health};
 use crate::render::incident::{format_incident, outage_duration};
@@ -17,7 +17,7 @@ pub(super) const STYLE: &str = include_str!("console.css");
 pub(super) const SCRIPT: &str = include_str!("console.js");
 
 /// Number of events on the overview.
-const EVENTS: usize = 12;
+const EVENTS: usize = 5;
 
 #[derive(Template)]
 #[template(path = "page.html")]
@@ -221,7 +221,9 @@ pub(super) fn overview(cluster: &str, overview: &Overview, clock: &Clock) -> Str
         let cells = vec![clock.format_event_time(event.wall_ms), kind, event.text.clone()];
         SectionRow { class: style.class().to_owned(), link: String::new(), cells }
     });
-    sections.push(Section { class: "events", title: overview.events_title(clock), rows: events.collect() });
+    // Above the nodes and resources, so that they are on the first screen.
+    let place = sections.iter().position(|section| section.title == NODES).unwrap_or(sections.len());
+    sections.insert(place, Section { class: "events", title: overview.events_title(clock), rows: events.collect() });
     let facts = overview.summary.as_ref().map_or_else(Vec::new, |summary| {
         let quorum = if summary.quorum.quorate { "good" } else { "bad" };
         let dc = summary.dc.as_ref().map_or("none yet", |dc| dc.as_str());

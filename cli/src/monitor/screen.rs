@@ -16,6 +16,12 @@ use unicode_width::UnicodeWidthStr;
 /// Keys of the overview.
 const KEYS: &str = "enter act  / find  s status  i incident  f fencing  l links  c changes  q quit";
 
+/// Maximum number of lines of a problem.
+const MAX_PROBLEM_LINES: usize = 4;
+
+/// Minimum width of the screen for a column with the kinds of events.
+const KIND_WIDTH: usize = 100;
+
 /// Draws the visible page at the time of `clock`.
 pub(crate) fn draw(monitor: &Monitor, clock: &Clock, paint: Paint, frame: &mut Frame<'_>) {
     let screen = Screen { monitor, clock, paint, width: frame.area().width.into() };
@@ -106,9 +112,9 @@ impl<'a> Screen<'a> {
         };
         let dc = summary.dc.as_ref().map_or("none yet", |dc| dc.as_str());
         let quorum_style = if summary.quorum.quorate { Style::Good } else { Style::Bad };
-        let mut line = self.line(Style::Head, &summary.cluster);
+        let mut line = self.line(Style::Head, &format!("{}, seen by {}", summary.cluster, summary.node));
         line.push_span(Span::styled(format!("  {}", describe_quorum(&summary.quorum)), self.style(quorum_style)));
-        line.push_span(Span::raw(format!("  DC {dc}, seen by {}", summary.node)));
+        line.push_span(Span::raw(format!("  DC {dc}")));
         line
     }
 
@@ -126,7 +132,12 @@ impl<'a> Screen<'a> {
             if number == position {
                 selected = lines.len();
             }
-            lines.push(self.choice(row.style, &row.text(), number == position));
+            // The remedy is at the end of a problem.
+            let text =
+                if row.is_problem() { wrap_to("", &row.text(), self.width.saturating_sub(5)) } else { row.text() };
+            let mut parts = text.lines().take(MAX_PROBLEM_LINES);
+            lines.push(self.choice(row.style, parts.next().unwrap_or_default(), number == position));
+            lines.extend(parts.map(|part| self.choice(row.style, &format!("  {part}"), false)));
         }
         let Monitor { filter, is_typing, .. } = self.monitor;
         let keys = match (is_typing, filter.is_empty()) {
@@ -181,7 +192,8 @@ impl<'a> Screen<'a> {
         for event in events.iter().skip((events.len() + 1).saturating_sub(height)) {
             let (kind, style) = kind_label(event.kind);
             let mut line = self.line(Style::Dim, &self.clock.format_event_time(event.wall_ms));
-            line.push_span(Span::styled(format!("  {kind:<17}  "), self.style(style)));
+            let kind = if self.width < KIND_WIDTH { "  ".to_owned() } else { format!("  {kind:<17}  ") };
+            line.push_span(Span::styled(kind, self.style(style)));
             line.push_span(Span::raw(cell(&event.text, self.width.saturating_sub(line.width()))));
             lines.push(line);
         }

@@ -102,6 +102,27 @@ fn problems_are_first_on_any_screen() {
 }
 
 #[test]
+fn the_first_screen_has_the_error_of_a_fencing_and_its_remedy() {
+    let mut monitor = monitor(false);
+    let mut summary = monitor.overview.summary.clone().unwrap();
+    (summary.fencing[0].failed_attempts, summary.fencing[0].last_failure) = (8, Some("no route to host".to_owned()));
+    monitor.update(Input::News(News::Status(summary)), &Clock::fixed(NOW));
+    golden("fencing-fails.txt", &screen(&monitor, 80, 24));
+}
+
+#[test]
+fn a_node_without_quorum_does_not_claim_that_services_are_down() {
+    let mut monitor = monitor(false);
+    let mut summary = monitor.overview.summary.clone().unwrap();
+    (summary.quorum.quorate, summary.quorum.votes) = (false, 1);
+    summary.fencing.clear();
+    monitor.update(Input::News(News::Status(summary)), &Clock::fixed(NOW));
+    golden("no-quorum.txt", &screen(&monitor, 80, 24));
+    let offered = |name| monitor.overview.commands_for(name, false).iter().map(|it| it.line()).collect::<String>();
+    assert!(offered("").contains("quorum status") && !offered("gamma").contains("confirm"));
+}
+
+#[test]
 fn a_change_first_shows_its_effects() {
     let mut monitor = monitor(false);
     assert_eq!(press(&mut monitor, "/site\n\n"), None);

@@ -81,8 +81,13 @@ pub(super) fn undo_command(undo: &str) -> Option<Command> {
     undo.strip_prefix("paceline ").map(|line| Command::new(line, Consent::Preview))
 }
 
-/// Returns the commands for a node.
-pub(super) fn node_commands(node: &NodeSummary) -> Vec<Command> {
+/// Returns the commands for a partition without quorum.
+pub(super) fn quorum_commands() -> Vec<Command> {
+    ["quorum status", "link status"].map(|line| Command::new(line, Consent::NotNeeded)).into()
+}
+
+/// Returns the commands for a node. Without quorum, an unclean node is probably healthy, so it is not declared off.
+pub(super) fn node_commands(node: &NodeSummary, quorate: bool) -> Vec<Command> {
     let name = &node.name;
     let mut commands = vec![
         Command::new(&format!("events {name}"), Consent::NotNeeded),
@@ -92,10 +97,11 @@ pub(super) fn node_commands(node: &NodeSummary) -> Vec<Command> {
     match node.state {
         NodeCondition::Online => commands.extend([change("node standby"), change("node maintenance")]),
         NodeCondition::Standby | NodeCondition::Maintenance => commands.push(change("node online")),
-        NodeCondition::Unclean => {
+        NodeCondition::Unclean if quorate => {
             commands.push(Command::new(&format!("fencing confirm {name}"), Consent::Name(name.clone())));
         }
-        NodeCondition::Arbiter
+        NodeCondition::Unclean
+        | NodeCondition::Arbiter
         | NodeCondition::Leaving
         | NodeCondition::Offline
         | NodeCondition::NotSeen

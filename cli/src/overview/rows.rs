@@ -1,17 +1,23 @@
 //! Rows of the overview: problems first, then what operators have set, nodes and resources.
 
-use super::command::{Command, node_commands, resource_commands};
-use crate::outages::Outages;
+use super::Overview;
+use super::command::{Command, node_commands, quorum_commands, resource_commands};
 use crate::output::Style;
 use crate::render::health::{self, Health, Problem};
 use crate::render::status::{format_place, group_members, node_style, resource_style, state_label};
 use crate::render::text::{cell, format_count, max_width};
 use crate::render::time::{Clock, format_span};
 use config::{NodeId, ResourceId};
-use crm::summary::{NodeSummary, OverrideSummary, ResourceSummary, Summary};
+use crm::summary::{
+    FailureSummary, NodeCondition, NodeSummary, OverrideSummary, ResourceCondition, ResourceSummary, Summary,
+};
+use std::collections::BTreeSet;
 
 /// Heading of the problems.
 const PROBLEMS: &str = "Problems";
+
+/// Heading of the nodes.
+pub(crate) const NODES: &str = "Nodes";
 
 /// Heading of the resources.
 const RESOURCES: &str = "Resources";
@@ -80,7 +86,10 @@ impl Subject {
 /// Returns the commands for the node, resource, group or clone with this name.
 pub(super) fn commands_for(name: &str, summary: &Summary) -> Vec<Command> {
     if let Some(node) = summary.nodes.iter().find(|node| node.name.as_str() == name) {
-        return node_commands(node);
+        return node_commands(node, summary.quorum.quorate);
+    }
+    if name.is_empty() && !summary.quorum.quorate {
+        return quorum_commands();
     }
     let Ok(name) = ResourceId::new(name) else { return Vec::new() };
     let parts: Vec<&ResourceSummary> = summary.resources.iter().filter(|it| it.has_name(&name)).collect();
@@ -88,39 +97,74 @@ pub(super) fn commands_for(name: &str, summary: &Summary) -> Vec<Command> {
 }
 
 /// Returns the rows of the overview.
-pub(super) fn overview(summary: &Summary, outages: &Outages, clock: &Clock) -> Vec<Row> {
-    let mut rows = problem_rows(summary, outages, clock);
+pub(super) fn overview(summary: &Summary, known: &Overview, clock: &Clock) -> Vec<Row> {
+    let mut rows = problem_rows(summary, known, clock);
     rows.extend(summary.overrides.iter().map(override_row));
     rows.extend(node_rows(summary));
     rows.extend(resource_rows(summary, clock));
     rows
 }
 
-/// Returns the services that are down, with the time since then, followed by all other problems.
-fn problem_rows(summary: &Summary, outages: &Outages, clock: &Clock) -> Vec<Row> {
-    let mut rows = Vec::new();
-    for (service, since_ms) in outages.down() {
-        let Some(resource) = summary.resources.iter().find(|resource| resource.has_name(service)) else { continue };
-        let note = resource.note.as_ref().map(|note| format!(": {note}")).unwrap_or_default();
-        rows.push(Row {
-            subject: Subject::Outage(service.clone()),
-            section: PROBLEMS,
-            columns: vec![(format!("{service} is down for {}{note}", format_span(clock.since(since_ms))), 0)],
-            style: Style::Bad,
-        });
-    }
-    let is_outage = |problem: &Problem| {
-        problem.health == Health::Critical && outages.down().any(|(service, _)| service.as_str() == problem.about)
+/// Returns the problems, causes before their effects: quorum, fencing, services that are down, and all others.
+fn problem_rows(summary: &Summary, known: &Overview, clock: &Clock) -> Vec<Row> {
+    let row = |subject, style, text| Row { subject, section: PROBLEMS, columns: vec![(text, 0)], style };
+    let problem_row = |problem: Problem| {
+        let style = if problem.health == Health::Critical { Style::Bad } else { Style::Warn };
+        let text = describe_problem(&problem, summary, known, clock);
+        row(Subject::Problem { about: problem.about, text: problem.text }, style, text)
     };
-    for problem in health::sorted_problems(summary).into_iter().filter(|problem| !is_outage(problem)) {
-        rows.push(Row {
-            style: if problem.health == Health::Critical { Style::Bad } else { Style::Warn },
-            section: PROBLEMS,
-            columns: vec![(problem.text.clone(), 0)],
-            subject: Subject::Problem { about: problem.about, text: problem.text },
-        });
+    let outage_row = |(service, since_ms): (&ResourceId, u64)| {
+        let resource = summary.resources.iter().find(|resource| resource.has_name(service))?;
+        let (span, why) = (format_span(clock.since(since_ms)), explain_resource(resource, summary, clock));
+        let state = if summary.quorum.quorate { "is down" } else { "has not run in this partition" };
+        Some(row(Subject::Outage(service.clone()), Style::Bad, format!("{service} {state} for {span}{why}")))
+    };
+    let is_fenced = |problem: &Problem| summary.fencing.iter().any(|it| it.node.as_str() == problem.about);
+    let is_down = |problem: &Problem| known.outages.down().any(|(service, _)| service.as_str() == problem.about);
+    let mut problems = health::sorted_problems(summary);
+    problems.retain(|problem| problem.health != Health::Critical || !is_down(problem));
+    // The first problem of a node that must be fenced is about its fencing. The others only repeat it.
+    let mut fenced = BTreeSet::new();
+    problems.retain(|problem| !is_fenced(problem) || fenced.insert(problem.about.clone()));
+    let (causes, others): (Vec<_>, Vec<_>) = problems.into_iter().partition(|it| is_quorum_lost(it) || is_fenced(it));
+    let outages = known.outages.down().filter_map(outage_row);
+    causes.into_iter().map(problem_row).chain(outages).chain(others.into_iter().map(problem_row)).collect()
+}
+
+fn is_quorum_lost(problem: &Problem) -> bool {
+    problem.about.is_empty() && problem.health == Health::Critical
+}
+
+/// Returns the text of a problem, with what a user would otherwise have to look up.
+fn describe_problem(problem: &Problem, summary: &Summary, known: &Overview, clock: &Clock) -> String {
+    let Problem { about, text, health } = problem;
+    if is_quorum_lost(problem) {
+        return format!(
+            "{text}. Nodes that {} cannot reach may still run the services: look there first",
+            summary.node
+        );
     }
-    rows
+    let resource = summary.resources.iter().find(|it| it.name.as_str() == about && !it.state.is_up());
+    if let Some(resource) = resource.filter(|it| *health == Health::Critical && last_failure(it, summary).is_some()) {
+        return format!("{about} is {}{}", resource.state, explain_resource(resource, summary, clock));
+    }
+    let is_off = summary.nodes.iter().any(|node| node.name.as_str() == about && node.state == NodeCondition::Offline);
+    match known.fenced_at(about).filter(|_| is_off) {
+        Some(wall_ms) => format!("{text}: it was fenced at {}", clock.moment(wall_ms)),
+        None => text.clone(),
+    }
+}
+
+fn last_failure<'s>(resource: &ResourceSummary, summary: &'s Summary) -> Option<&'s FailureSummary> {
+    summary.failures.iter().rfind(|failure| failure.resource.base_name() == resource.name.as_str())
+}
+
+/// Returns the rest of a sentence about a resource that is down: the words of its agent, and what happens next.
+fn explain_resource(resource: &ResourceSummary, summary: &Summary, clock: &Clock) -> String {
+    let failure = last_failure(resource, summary).filter(|_| resource.state != ResourceCondition::Blocked);
+    let failure = failure.map(|it| format!("on {} at {}, {}", it.node, clock.moment(it.wall_ms), it.last));
+    let reasons: Vec<String> = failure.into_iter().chain(resource.note.clone()).collect();
+    if reasons.is_empty() { String::new() } else { format!(": {}", reasons.join("; ")) }
 }
 
 fn override_row(set: &OverrideSummary) -> Row {
@@ -137,7 +181,7 @@ fn node_rows(summary: &Summary) -> Vec<Row> {
         let note = node.note.clone().unwrap_or_default();
         Row {
             subject: Subject::Node(node.name.clone()),
-            section: "Nodes",
+            section: NODES,
             columns: vec![
                 (node.name.to_string(), width),
                 (node.state.to_string(), 11),
@@ -155,6 +199,7 @@ fn node_rows(summary: &Summary) -> Vec<Row> {
 fn resource_rows(summary: &Summary, clock: &Clock) -> Vec<Row> {
     // Unlike a duration, the time stays correct.
     let since = |resource: &ResourceSummary| resource.since_ms.map(|since| format!("since {}", clock.moment(since)));
+    let unmanaged = |resource: &ResourceSummary| (!resource.managed).then(|| "unmanaged".to_owned());
     let width = max_width(summary.resources.iter().map(|resource| resource.name.as_str()), 8, MAX_NAME_WIDTH);
     let mut rows: Vec<Row> = Vec::new();
     let mut around = None;
@@ -178,7 +223,15 @@ fn resource_rows(summary: &Summary, clock: &Clock) -> Vec<Row> {
                 (format!("{indent}{}", resource.name), width + 2),
                 (state_label(resource), 9),
                 (format_place(resource), 12),
-                (resource.note.clone().or_else(|| since(resource)).unwrap_or_default(), 0),
+                (
+                    resource
+                        .note
+                        .clone()
+                        .or_else(|| unmanaged(resource))
+                        .or_else(|| since(resource))
+                        .unwrap_or_default(),
+                    0,
+                ),
             ],
             style: resource_style(resource),
         });

@@ -82,9 +82,14 @@ fn find_problems(summary: &Summary) -> Vec<Problem> {
     let quorum = quorum_warning(&summary.quorum);
     quorum.iter().for_each(|text| add(Health::Critical, &"", text.clone()));
     for fencing in &summary.fencing {
-        let health = if fencing.failed_attempts > 0 { Health::Critical } else { Health::Warning };
-        let verb = if fencing.failed_attempts > 0 { "cannot be fenced" } else { "is being fenced" };
-        add(health, &fencing.node, format!("{} {verb}: {}", fencing.node, fencing.reason));
+        let node = &fencing.node;
+        if fencing.failed_attempts == 0 {
+            add(Health::Warning, node, format!("{node} is being fenced: {}", fencing.reason));
+        } else {
+            let why = fencing.last_failure.as_deref().unwrap_or("no reason given");
+            let remedy = format!("If you know that it is off: paceline fencing confirm {node}");
+            add(Health::Critical, node, format!("{node} cannot be fenced: {why}. {remedy}"));
+        }
     }
     for node in summary.nodes.iter().filter(|node| !is_present(node.state)) {
         add(Health::Warning, &node.name, format!("node {} is {}", node.name, node.state));

@@ -192,9 +192,11 @@ impl Cib {
         let counter = ChangeCounter { incarnation: origin.incarnation, value: origin.counter };
         self.status.counters.insert(origin.node.clone(), counter);
         let unmanaged = self.unmanaged_before(change);
+        let reactions = self.reactions_before(change);
         match self.apply_change(change, context, proposed) {
             Ok(Some(news)) => {
                 self.release(&unmanaged);
+                self.drop_old_failures(&reactions);
                 self.drop_maintenance_watchdogs();
                 self.end_stopped(context);
                 self.record_failure(change, &news, context);

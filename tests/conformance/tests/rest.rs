@@ -41,31 +41,43 @@ fn the_computed_state_is_that_of_the_histories() {
     assert!(different.len() <= DIFFERENT_STATES, "{} clusters: {different:?}", different.len());
 }
 
-/// Two colocations would move a resource back and forth, in a small cluster and in a large one.
+/// Resources would move back and forth, in a small cluster and in a large one.
 #[test]
 fn what_would_move_for_ever_stays() {
-    for others in [0, 120] {
-        goes_round(others);
+    for count in [0, 120] {
+        let other = |number| format!("<primitive id=\"other{number}\" class=\"ocf\" provider=\"x\" type=\"c\"/>");
+        let resources = (0..count).map(other).collect::<String>() + "</resources>";
+        let text = include_str!("../cases/moves_to_and_fro.xml").replace("</resources>", &resources);
+        let warnings = warnings_of_only_transition(&import::read(&text).expect("well-formed"));
+        assert!(warnings.iter().any(|line| line.contains(" would move endlessly")), "{count}: {warnings:?}");
     }
 }
 
-fn goes_round(others: usize) {
-    let other = |number| format!("<primitive id=\"other{number}\" class=\"ocf\" provider=\"x\" type=\"c\"/>");
-    let others: String = (0..others).map(other).collect();
+/// Two colocations with opposite scores do not move a resource back and forth.
+#[test]
+fn opposite_colocations_come_to_rest() {
     let resources = "<clone id=\"a-clone\"><group id=\"a\"><primitive id=\"a1\" class=\"ocf\" provider=\"x\" type=\"a\"/></group>\
                      </clone><primitive id=\"b\" class=\"ocf\" provider=\"x\" type=\"b\"><meta_attributes id=\"m\"><nvpair id=\"s\" \
                      name=\"resource-stickiness\" value=\"1\"/></meta_attributes></primitive>";
     let constraints = "<rsc_colocation id=\"near\" rsc=\"b\" with-rsc=\"a-clone\" score=\"1000\"/>\
                        <rsc_colocation id=\"far\" rsc=\"b\" with-rsc=\"a-clone\" score=\"-100\"/>";
-    let situation = cluster(&format!("{resources}{others}"), constraints, "");
+    assert_eq!(warnings_of_only_transition(&cluster(resources, constraints, "")), [""; 0]);
+}
+
+/// Instances of a clone stay on their nodes although all nodes have a negative score.
+#[test]
+fn instances_do_not_replace_each_other() {
+    let text = include_str!("../cases/instances_stay_on_nodes_with_negative_scores.xml");
+    assert_eq!(warnings_of_only_transition(&import::read(text).expect("well-formed")), [""; 0]);
+}
+
+/// Checks that the cluster is idle after one transition. Returns the last warnings.
+fn warnings_of_only_transition(situation: &Situation) -> Vec<String> {
     let mut warnings = Vec::new();
-    let course = simulate_course(&situation, None, |_, schedule, _| warnings.clone_from(&schedule.warnings));
+    let course = simulate_course(situation, None, |_, schedule, _| warnings.clone_from(&schedule.warnings));
     assert_eq!(course.end, CourseEnd::Rest, "{:#?}", course.transitions);
-    assert_eq!(course.transitions.len(), 1, "{:#?}", course.transitions);
-    assert!(
-        warnings.iter().any(|line| line.starts_with("b") && line.contains(" would move endlessly")),
-        "{warnings:?}"
-    );
+    assert!(course.transitions.len() <= 1, "{:#?}", course.transitions);
+    warnings
 }
 
 /// Weak colocations and little capacity would move resources in each of many transitions.

@@ -2,7 +2,7 @@
 
 use super::draft::Draft;
 use super::ledger::ScoreCause;
-use super::score::ABSENT;
+use super::score::{ABSENT, NEVER};
 use crate::index::{NodeIx, ResourceIx};
 
 impl Draft<'_> {
@@ -135,7 +135,8 @@ impl Draft<'_> {
         per_node: u32,
         free: i64,
     ) -> bool {
-        if self.scores[(instance, current)] < 0 || !self.placed.is_usable(current) {
+        // Colocations may still raise a negative score. Another instance would then replace this one, again and again.
+        if self.scores[(instance, current)] <= NEVER || !self.placed.is_usable(current) {
             return false;
         }
         let mut rows = Vec::new();

@@ -257,7 +257,7 @@ impl Explainer<'_, '_> {
         let because = format!("it waits until {all} {are} fenced, since it may still run there");
         // Manual confirmation is not listed as a remedy, because the cluster already fences the nodes.
         let mut each = vec![
-            format!("the cluster fences {all} automatically: no action is required"),
+            format!("the cluster fences {all} automatically: `paceline fencing status` shows the progress"),
             format!(
                 "ONLY if that fails, and you have checked that {all} {has} no power (otherwise {} may run twice)",
                 here.base

@@ -313,6 +313,28 @@ fn a_node_that_a_failure_has_put_in_standby_is_called_so() {
 }
 
 #[test]
+fn a_new_on_fail_applies_only_to_new_failures() {
+    for reaction in ["stop", "standby", "fence"] {
+        let mut cluster = started(&service("web"));
+        let fail = |cluster: &mut Cluster| {
+            cluster.running.clear();
+            cluster.pass(Duration::from_secs(30));
+        };
+        fail(&mut cluster);
+        let place = cluster.place("web").unwrap();
+        let monitor = format!("operations = [{{ name = \"monitor\", interval = \"10s\", on-fail = \"{reaction}\" }}]\n");
+        let text = file(THREE, &service("web").replace("monitor = \"10s\"\n", &monitor));
+        cluster.ask("beta", ControlRequest::Apply { text, base: None });
+        cluster.pass(Duration::from_secs(30));
+        assert_eq!(cluster.place("web").as_ref(), Some(&place), "{reaction}: {}", cluster.last_events(20));
+        assert!(cluster.fenced.is_empty(), "{reaction}");
+        assert_eq!(cluster.summary("beta").failures.iter().map(|it| it.count).collect::<Vec<_>>(), [1]);
+        fail(&mut cluster);
+        assert_ne!(cluster.place("web"), Some(place), "{reaction}");
+    }
+}
+
+#[test]
 fn a_service_made_from_a_template_has_the_agent_of_the_template() {
     let mut cluster = started("[templates.t]\nagent = \"ocf:heartbeat:Dummy\"\n[resources.web]\ntemplate = \"t\"\n");
     assert_eq!(state(&mut cluster, "web").agent, "ocf:heartbeat:Dummy");

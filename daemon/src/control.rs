@@ -43,7 +43,7 @@ const MAX_UNAUTHORIZED: usize = 16;
 /// Maximum size of a request that is parsed on the node's thread, in bytes. Users without a role get no more.
 const MAX_SMALL_REQUEST: usize = 4096;
 
-/// Maximum size of a request of viewers and operators, in bytes. It has room for the largest file that they can preview.
+/// Maximum size of a request of viewers and operators, in bytes. It fits the largest file that they can preview.
 const MAX_USER_REQUEST: usize = 2 * MAX_PREVIEW;
 
 /// Maximum number of events that are sent to a client at once.

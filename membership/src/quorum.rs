@@ -82,6 +82,9 @@ pub struct QuorumFacts {
     pub all: bool,
     /// Members without stored data: new nodes, and nodes that lost their data.
     pub blank: BTreeSet<NodeId>,
+    /// `true` if a node is missing that last-man-standing has removed from the roll. It may have returned to another
+    /// partition.
+    pub dropped_missing: bool,
     /// Reply of the arbiter for this view, if any.
     pub external: Option<bool>,
 }
@@ -103,7 +106,7 @@ pub fn compute_quorum(view: &View, roll: &VoterRoll, options: &QuorumOptions, se
         Vec::new()
     };
     // If all nodes are online, no other partition can have continued with data that a blank node has lost.
-    let complete = roll.nodes().iter().all(|node| view.contains(node));
+    let complete = !seen.dropped_missing && roll.nodes().iter().all(|node| view.contains(node));
     let counts = |node: &NodeId| view.contains(node) && !seen.blank.contains(node);
     let carried = |here: &dyn Fn(&NodeId) -> bool, granted: bool| {
         awaited.is_empty() && roll.electorates().all(|chamber| chamber.tally(here, granted).has_quorum())

@@ -74,7 +74,7 @@ impl Outcome {
         }
     }
 
-    /// Returns `true` if the agent cannot work on its node, or with its parameters. The state of the service is unknown.
+    /// Returns `true` if the agent cannot work on its node, or with its parameters. The service's state is unknown.
     #[must_use]
     pub fn is_agent_error(self) -> bool {
         use Outcome::{InsufficientPrivilege, InvalidParameter, NotConfigured, NotInstalled, Unimplemented};

@@ -112,13 +112,13 @@ pub fn in_cockpit() -> Result<(), String> {
         prepare(cluster)?;
         let (programs, base) = (programs::directory(), cluster.base.display());
         let unpack =
-            format!("{0}/xtask package --programs {0} --out . && dpkg-deb -x paceline_*.deb root", programs.display());
+            format!("{0}/xtask package --programs {0} --out . && dpkg-deb -x paceline_*.deb files", programs.display());
         cluster.shell("alpha", &unpack)?.expect_output(0, &[])?;
         let free = TcpListener::bind("127.0.0.1:0").and_then(|listener| listener.local_addr());
         let port = free.map_err(|error| error.to_string())?.port().to_string();
         let mut server = command_as(cluster, NOBODY, COCKPIT_SERVER);
         server.args(["--local-session=/usr/bin/cockpit-bridge", "--no-tls", "--address=127.0.0.1", "--port", &port]);
-        let _server = Program(spawn(server.env("XDG_DATA_DIRS", format!("{base}/root/usr/share:/usr/share")))?);
+        let _server = Program(spawn(server.env("XDG_DATA_DIRS", format!("{base}/files/usr/share:/usr/share")))?);
         cluster.write("cockpit.js", include_str!("cockpit.js"))?;
         let mut script = command_as(cluster, 0, "/usr/bin/node");
         script.args(["cockpit.js", &port]).args(std::env::var("PACELINE_SCREENSHOT"));

@@ -222,8 +222,8 @@ agent = "systemd:gone"
 run = "exec sleep infinity"
 "#;
 
-/// Installs a package that stops a unit while its files are replaced. It fails if the cluster starts the unit meanwhile,
-/// or does not show the update. `$0` is the path of `paceline`.
+/// Installs a package that stops a unit while its files are replaced. It fails if the cluster starts the unit
+/// meanwhile, or does not show the update. `$0` is the path of `paceline`.
 const PACKAGE_UPDATE: &str = r#"
 mkdir -p /tmp/web/DEBIAN; cd /tmp/web/DEBIAN
 printf 'Package: web\nVersion: 2\nArchitecture: all\nMaintainer: none\nDescription: none\n' >control

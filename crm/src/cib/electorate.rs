@@ -71,7 +71,9 @@ impl Cib {
     pub fn quorum(&self, view: &View, blank: &BTreeSet<NodeId>) -> Quorum {
         let grant = self.status.grant.filter(|grant| grant.view == view.ring.number);
         let external = grant.map(|grant| grant.granted);
-        let seen = QuorumFacts { all: self.status.all_seen, blank: blank.clone(), external };
+        let has_shrunk = self.durable.roll.is_some() && self.durable.forced.is_none();
+        let dropped_missing = has_shrunk && self.config.ring_nodes().any(|node| !view.members.contains_key(&node.name));
+        let seen = QuorumFacts { all: self.status.all_seen, blank: blank.clone(), dropped_missing, external };
         compute_quorum(view, &self.roll(), &self.config.quorum, &seen)
     }
 

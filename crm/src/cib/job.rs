@@ -144,6 +144,9 @@ impl Cib {
 
     /// Decides what the DC does for a job.
     pub(crate) fn next_job_step(&self, job: &Job, wall_ms: u64) -> JobStep {
+        if self.other_node_may_continue() {
+            return JobStep::Wait(None);
+        }
         let state = self.durable.jobs.get(&job.name);
         if let Some(run) = state.and_then(JobState::current_run) {
             if self.may_still_run(run) {
@@ -166,6 +169,14 @@ impl Cib {
             },
             Some(due_ms) => JobStep::Wait(due_ms),
         }
+    }
+
+    /// Returns `true` if the other node of a `two-node` cluster may have quorum too, and run the same jobs.
+    fn other_node_may_continue(&self) -> bool {
+        let mut states = self.config.ring_nodes().filter_map(|node| self.status.nodes.get(&node.name));
+        !self.quorum_decides()
+            && self.config.properties.fencing_enabled
+            && states.any(|status| matches!(status.state, NodeState::Lost { .. }))
     }
 
     /// Returns a run that would begin now, or `None` if the job's resource does not run on any node.

@@ -3,6 +3,8 @@
 //! The scheduler reads the last failure of a service with the `on-fail` that is configured now. `stop`, `standby` and
 //! `fence` last until the failure is cleared. Adding one of them would stop a service, or fence a node, for a failure
 //! from which the cluster recovered long ago. So that failure is deleted. Its fail count stays.
+//!
+//! Rules are not evaluated here. For those, the scheduler ignores the reaction if the service runs on that node again.
 
 use super::{Cib, CibChange};
 use config::{NodeId, OnFail, ResourceId};

@@ -349,8 +349,12 @@ impl History {
             self.last_failure = Some(record.clone());
         }
         let (slot, ends_monitors) = (record.slot(), key.name.ends_monitors());
+        // A service that could neither be demoted nor stopped may still be promoted, which only both records show.
+        let stop_failed = key.name == OperationName::Stop && record.is_failure();
         self.records.retain(|old| {
-            old.slot() != slot && !(ends_monitors && old.report.interval.is_some()) && !old.is_unconfirmed()
+            let is_kept =
+                old.slot() != slot || stop_failed && old.report.name == OperationName::Demote && old.is_failure();
+            is_kept && !(ends_monitors && old.report.interval.is_some()) && !old.is_unconfirmed()
         });
         self.records.push(record);
         match self.activity() {

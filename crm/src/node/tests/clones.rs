@@ -53,6 +53,25 @@ fn members_of_a_cloned_group_start_in_order_however_its_instances_start() {
 }
 
 #[test]
+fn no_instance_is_promoted_while_one_could_neither_be_demoted_nor_stopped() {
+    let blocking = PROMOTABLE.replace("operations = [", "operations = [{ name = \"stop\", on-fail = \"block\" },");
+    let mut cluster = Cluster::started(THREE, &blocking);
+    wants(&mut cluster, "alpha", "10");
+    rests(&mut cluster, "alpha");
+    cluster.failing.extend(["demote many".to_owned(), "stop many".to_owned()]);
+    wants(&mut cluster, "beta", "1000");
+    cluster.pass(Duration::from_secs(60));
+    assert!(cluster.calls.contains_key("stop many"), "{}", cluster.last_events(40));
+    assert_eq!(promoted(&cluster), ["alpha"]);
+    // The operator stops it by hand.
+    cluster.failing.clear();
+    cluster.promoted.clear();
+    cluster.ask("alpha", ControlRequest::Cleanup { resource: None, node: None });
+    rests(&mut cluster, "alpha");
+    assert_eq!(promoted(&cluster), ["beta"]);
+}
+
+#[test]
 fn instances_without_a_partner_are_not_shown_as_starting() {
     let second = CLONE.replace("many", "many-b").replace("all", "second");
     let mut cluster =

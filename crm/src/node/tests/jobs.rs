@@ -99,6 +99,19 @@ fn no_time_has_two_runs_if_the_dc_is_lost_at_that_time() {
 }
 
 #[test]
+fn with_two_nodes_a_run_waits_until_the_other_node_is_fenced() {
+    let mut cluster = Cluster::started(&["alpha", "beta"], &(backup("00:20") + "[quorum]\ntwo-node = true\n"));
+    cluster.fencing_fails = 1_000;
+    cluster.join(&[&["alpha"], &["beta"]]);
+    cluster.pass(5 * MINUTE);
+    assert!(cluster.now.wall_ms > DUE && cluster.job_runs.is_empty());
+    cluster.power_off("beta");
+    cluster.fencing_fails = 0;
+    cluster.pass(5 * MINUTE);
+    assert_eq!(cluster.job_runs.len(), 1);
+}
+
+#[test]
 fn an_interrupted_run_is_a_risk_and_is_not_repeated() {
     let mut cluster = daily(Duration::from_secs(1));
     cluster.hanging.insert("run backup".to_owned());

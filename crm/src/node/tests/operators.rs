@@ -314,20 +314,24 @@ fn a_node_that_a_failure_has_put_in_standby_is_called_so() {
 
 #[test]
 fn a_new_on_fail_applies_only_to_new_failures() {
-    for reaction in ["stop", "standby", "fence"] {
-        let mut cluster = started(&service("web"));
+    let reactions = ["stop", "standby", "fence"].into_iter();
+    // With a threshold of 1, the service recovers on another node.
+    for (reaction, threshold) in reactions.flat_map(|reaction| [(reaction, 1), (reaction, 5)]) {
+        let web = format!("{}migration-threshold = {threshold}\n", service("web"));
+        let mut cluster = started(&web);
         let fail = |cluster: &mut Cluster| {
             cluster.running.clear();
             cluster.pass(Duration::from_secs(30));
         };
         fail(&mut cluster);
         let place = cluster.place("web").unwrap();
-        let monitor = format!("operations = [{{ name = \"monitor\", interval = \"10s\", on-fail = \"{reaction}\" }}]\n");
-        let text = file(THREE, &service("web").replace("monitor = \"10s\"\n", &monitor));
+        let monitor =
+            format!("operations = [{{ name = \"monitor\", interval = \"10s\", on-fail = \"{reaction}\" }}]\n");
+        let text = file(THREE, &web.replace("monitor = \"10s\"\n", &monitor));
         cluster.ask("beta", ControlRequest::Apply { text, base: None });
         cluster.pass(Duration::from_secs(30));
         assert_eq!(cluster.place("web").as_ref(), Some(&place), "{reaction}: {}", cluster.last_events(20));
-        assert!(cluster.fenced.is_empty(), "{reaction}");
+        assert!(cluster.summary("beta").nodes.iter().all(|it| it.state == NodeCondition::Online), "{reaction}");
         assert_eq!(cluster.summary("beta").failures.iter().map(|it| it.count).collect::<Vec<_>>(), [1]);
         fail(&mut cluster);
         assert_ne!(cluster.place("web"), Some(place), "{reaction}");

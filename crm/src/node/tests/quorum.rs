@@ -273,6 +273,33 @@ fn a_node_without_its_disk_does_not_found_a_cluster_with_one_that_was_never_ther
 }
 
 #[test]
+fn a_new_disk_does_not_complete_the_votes_that_last_man_standing_has_left() {
+    let mut cluster = Cluster::started(THREE, LAST_MAN);
+    left(&mut cluster, &["alpha", "beta"]);
+    cluster.pass(Duration::from_secs(60));
+    assert_eq!(count(&cluster, "beta"), "yes 2 of 2");
+    // Only alpha and gamma learn that gamma returns. Then alpha loses its disk.
+    left(&mut cluster, &["alpha"]);
+    cluster.boot("gamma");
+    cluster.join(&[&["alpha", "gamma"]]);
+    cluster.pass(Duration::from_secs(60));
+    let text = file(THREE, &(service("web") + LAST_MAN));
+    assert!(matches!(cluster.ask("gamma", apply(&text)), ControlResponse::Done { changed: true, .. }));
+    cluster.power_off("alpha");
+    cluster.power_off("gamma");
+    cluster.disks.insert(node("alpha"), crate::node::NodeOptions::first_durable(file(THREE, LAST_MAN)));
+    cluster.boot("alpha");
+    cluster.boot("beta");
+    cluster.join(&[&["alpha", "beta"]]);
+    cluster.run();
+    assert!(!quorum(&cluster, "beta").quorate, "only gamma has the acknowledged change");
+    cluster.boot("gamma");
+    cluster.join(&[THREE]);
+    cluster.run();
+    assert!(quorum(&cluster, "beta").quorate && cluster.disks[&node("beta")].text == text);
+}
+
+#[test]
 fn a_node_is_added_when_old_and_new_have_stored_it() {
     let four: &[&str] = &["alpha", "beta", "gamma", "delta"];
     let mut cluster = Cluster::started(THREE, "");

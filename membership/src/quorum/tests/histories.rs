@@ -64,8 +64,13 @@ impl World {
             let enough = roll.settled.tally(|_| false, false).expected / 2;
             return side.members.len() > usize::try_from(enough).unwrap();
         }
-        compute_quorum(side, &roll, &QuorumOptions::default(), &QuorumFacts { all: true, blank, external: None })
-            .quorate
+        compute_quorum(
+            side,
+            &roll,
+            &QuorumOptions::default(),
+            &QuorumFacts { all: true, blank, ..QuorumFacts::default() },
+        )
+        .quorate
     }
 
     /// Stores a roll on some members of a partition. Returns the members that reported it as stored.

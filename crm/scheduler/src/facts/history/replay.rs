@@ -100,7 +100,6 @@ impl<'a> Replay<'_, 'a> {
                 let asks = outcome::is_probe(op) || op.name == OperationName::Stop;
                 self.guessed = asks && (self.guessed || !self.role.is_running());
                 self.handle_failure(op, outcome);
-                // Any other reaction would have prevented the start that mended it, so `on-fail` was changed since.
                 if op.is_mended {
                     self.drop_reaction();
                 }
@@ -228,8 +227,12 @@ impl<'a> Replay<'_, 'a> {
             self.facts.resources[self.resource.at()].failed = true;
             running::block_resource(self.facts, self.resource, because);
         }
-        let (mut on_fail, fail_role) =
+        let (mut on_fail, mut fail_role) =
             operation::on_failure(self.facts, self.resource, op.name.as_str(), op.interval_ms);
+        // Any other reaction would have prevented the start that mended it, so `on-fail` was changed since.
+        if op.is_mended && on_fail != OnFail::Ignore {
+            (on_fail, fail_role) = (OnFail::Restart, Role::Started);
+        }
         if on_fail == OnFail::Ignore && op.status == OperationStatus::NotInstalled {
             // Without its agent, the resource can be neither monitored nor stopped here.
             on_fail = OnFail::Ban;
@@ -258,7 +261,7 @@ impl<'a> Replay<'_, 'a> {
     }
 
     fn record_failure(&mut self, op: &'a OperationHistory, exit_code: i32, on_fail: OnFail, fail_role: Role) {
-        self.failure = Some(op);
+        let earlier = self.failure.replace(op);
         if severity(self.on_fail) < severity(on_fail) {
             self.on_fail = on_fail;
         }
@@ -267,6 +270,11 @@ impl<'a> Replay<'_, 'a> {
             OperationName::Stop => {
                 let node = self.node;
                 self.facts.resources[self.resource.at()].bans.push((node, because.clone()));
+                // After a failed demotion, only the stop or fencing ends the promoted role.
+                let demotion_failed = earlier.is_some_and(|it| it.name == OperationName::Demote);
+                if demotion_failed && self.role.is_running() && on_fail != OnFail::Fence {
+                    self.role = Role::Promoted;
+                }
             }
             OperationName::MigrateTo => migration::migrate_to_failed(self, op),
             OperationName::MigrateFrom => migration::migrate_from_failed(self, op),
@@ -276,6 +284,8 @@ impl<'a> Replay<'_, 'a> {
                 self.facts.resources[self.resource.at()].next_role = Some((Role::Stopped, because.clone().into()));
             }
             OperationName::Demote if exit_code == code::NOT_RUNNING => self.role = Role::Stopped,
+            // No stop follows, so the instance may stay promoted.
+            OperationName::Demote if self.facts[self.node].maintenance => self.role = Role::Promoted,
             OperationName::Demote => self.role = Role::Unpromoted,
             _ => {}
         }

@@ -4,12 +4,12 @@
 //! Each event is reported by one node only: operations of a resource by the node that ran them, everything else by the
 //! DC.
 
-use super::{Effect, InvocationKey, Moment, Node};
+use super::{Effect, InvocationKey, Member, Moment};
 use crate::alert::{self, PACEMAKER_VERSION, Variables};
 use crate::cib::{AttributeTarget, ChangeNews, MemberChange};
 use crate::event::EventKind;
 use crate::risk::{Risk, RiskKind};
-use config::{Alert, AlertKind, NodeId, OperationName};
+use config::{Alert, AlertId, AlertKind, NodeId, OperationName};
 use fencing::HistoryEntry;
 use resource_agents::{ActionReport, Exit, Invocation, InvocationId, InvocationResult, Outcome};
 use std::collections::{BTreeMap, VecDeque};
@@ -36,6 +36,8 @@ pub(super) struct Alerts {
     sequence: u64,
     /// Set while calls are dropped; this is reported once.
     dropping: bool,
+    /// Alerts whose last call failed, with the reason.
+    failing: BTreeMap<AlertId, String>,
     /// Directories to search for the `paceline` program.
     directories: Vec<PathBuf>,
 }
@@ -44,12 +46,10 @@ impl Alerts {
     pub(super) fn new(directories: Vec<PathBuf>) -> Alerts {
         Alerts { directories, ..Alerts::default() }
     }
-}
 
-impl Node {
     /// Calls alert programs for nodes that joined or left with the new view, if this node is DC.
-    pub(super) fn alert_member_changes(&mut self, now: Moment, turns: &[MemberChange]) {
-        if self.controller.cib().config.alerts.is_empty() || !self.is_dc() {
+    pub(super) fn on_member_changes(&mut self, member: &mut Member, now: Moment, turns: &[MemberChange]) {
+        if member.cib().config.alerts.is_empty() || !member.is_dc() {
             return;
         }
         for turn in turns {
@@ -58,40 +58,40 @@ impl Node {
                 MemberChange::Lost(node) | MemberChange::Left(node) | MemberChange::Away(node) => (node, "lost"),
                 MemberChange::NoLongerFenced(_) => continue,
             };
-            let id = self.node_number(node);
-            self.queue_alerts(now, AlertKind::Node, node, vec![("desc", state.to_owned()), ("nodeid", id)]);
+            let id = node_number(member, node);
+            self.queue_alerts(member, now, AlertKind::Node, node, vec![("desc", state.to_owned()), ("nodeid", id)]);
         }
     }
 
     /// Calls alert programs for an applied change of the CIB, if this node must report it.
-    pub(super) fn alert_change(&mut self, now: Moment, news: &ChangeNews) {
-        if self.controller.cib().config.alerts.is_empty() {
+    pub(super) fn on_change(&mut self, member: &mut Member, now: Moment, news: &ChangeNews) {
+        if member.cib().config.alerts.is_empty() {
             return;
         }
         match news {
-            ChangeNews::Recorded { node, report } if *node == self.me && should_report(report) => {
-                self.queue_alerts(now, AlertKind::Resource, node, describe_operation(report));
+            ChangeNews::Recorded { node, report } if *node == member.me && should_report(report) => {
+                self.queue_alerts(member, now, AlertKind::Resource, node, describe_operation(report));
             }
-            ChangeNews::Fenced { entry, .. } if self.is_dc() => {
-                self.queue_alerts(now, AlertKind::Fencing, &entry.target, describe_fencing(entry));
+            ChangeNews::Fenced { entry, .. } if member.is_dc() => {
+                self.queue_alerts(member, now, AlertKind::Fencing, &entry.target, describe_fencing(entry));
             }
-            ChangeNews::FencingFailed { target, attempt } if self.is_dc() => {
+            ChangeNews::FencingFailed { target, attempt } if member.is_dc() => {
                 let why = attempt.result.as_ref().err().map_or("", String::as_str);
                 let desc = format!("Operation of {target} by {}: {why}", attempt.by);
                 let about = vec![("desc", desc), ("rc", "1".to_owned()), ("task", FENCING_TASK.to_owned())];
-                self.queue_alerts(now, AlertKind::Fencing, target, about);
+                self.queue_alerts(member, now, AlertKind::Fencing, target, about);
             }
-            ChangeNews::Noted(attribute) if self.is_dc() => {
+            ChangeNews::Noted(attribute) if member.is_dc() => {
                 let (AttributeTarget::Life { node } | AttributeTarget::Node { node }) = &attribute.subject else {
                     return;
                 };
                 let value = attribute.value.clone().unwrap_or_default();
-                let id = self.node_number(node);
+                let id = node_number(member, node);
                 let about =
                     vec![("attribute_name", attribute.name.clone()), ("attribute_value", value), ("nodeid", id)];
-                self.queue_alerts(now, AlertKind::Attribute, node, about);
+                self.queue_alerts(member, now, AlertKind::Attribute, node, about);
             }
-            ChangeNews::Remote { turns, .. } => self.alert_member_changes(now, turns),
+            ChangeNews::Remote { turns, .. } => self.on_member_changes(member, now, turns),
             // All variants are listed on purpose: a new one may need an alert.
             ChangeNews::Recorded { .. }
             | ChangeNews::Fenced { .. }
@@ -121,34 +121,30 @@ impl Node {
     }
 
     /// Calls alert programs for a new risk, if this node is DC.
-    pub(super) fn alert_risk(&mut self, now: Moment, risk: &Risk) {
+    pub(super) fn on_risk(&mut self, member: &mut Member, now: Moment, risk: &Risk) {
         // An alert about a failing alert would fail, too, and cause the next one.
-        if self.is_dc() && risk.kind != RiskKind::Alert {
+        if member.is_dc() && risk.kind != RiskKind::Alert {
             let about = vec![("desc", risk.text.clone()), ("risk", risk.kind.as_str().to_owned())];
-            let me = self.me.clone();
-            self.queue_alerts(now, AlertKind::Risk, &me, about);
+            let me = member.me.clone();
+            self.queue_alerts(member, now, AlertKind::Risk, &me, about);
         }
     }
 
-    fn node_number(&self, node: &NodeId) -> String {
-        self.cib().durable.numbers.number_of(node).map(|number| number.to_string()).unwrap_or_default()
-    }
-
     /// Queues a call of every alert program that is configured for this event.
-    fn queue_alerts(&mut self, now: Moment, kind: AlertKind, node: &NodeId, about: Variables) {
-        let config = std::sync::Arc::clone(&self.controller.cib().config);
+    fn queue_alerts(&mut self, member: &mut Member, now: Moment, kind: AlertKind, node: &NodeId, about: Variables) {
+        let config = std::sync::Arc::clone(&member.cib().config);
         let attribute = about.iter().find(|(name, _)| *name == "attribute_name").map(|(_, value)| value.clone());
         let is_wanted = |alert: &&Alert| {
             let is_named =
                 attribute.as_ref().is_none_or(|name| alert.attributes.is_empty() || alert.attributes.contains(name));
             alert.on.contains(&kind) && is_named
         };
-        self.alerts.sequence += 1;
+        self.sequence += 1;
         let mut variables = about;
         variables.extend([
             ("kind", kind.as_str().to_owned()),
             ("node", node.to_string()),
-            ("node_sequence", self.alerts.sequence.to_string()),
+            ("node_sequence", self.sequence.to_string()),
             ("timestamp", format_timestamp(now.wall_ms)),
             ("timestamp_epoch", (now.wall_ms / 1_000).to_string()),
             ("timestamp_usec", (now.wall_ms % 1_000 * 1_000).to_string()),
@@ -158,57 +154,81 @@ impl Node {
             let nobody = [String::new()];
             let recipients = if alert.recipients.is_empty() { &nobody[..] } else { &alert.recipients[..] };
             for recipient in recipients {
-                if self.alerts.waiting.len() >= MAX_QUEUED {
-                    self.drop_alert(now, alert);
+                if self.waiting.len() >= MAX_QUEUED {
+                    self.drop_alert(member, now, alert);
                     continue;
                 }
-                let invocation = alert::alert_invocation(alert, recipient, &variables, &self.alerts.directories);
-                self.alerts.waiting.push_back((alert.clone(), invocation));
+                let invocation = alert::alert_invocation(alert, recipient, &variables, &self.directories);
+                self.waiting.push_back((alert.clone(), invocation));
             }
         }
-        self.start_alerts();
+        self.start_alerts(member);
     }
 
-    fn drop_alert(&mut self, now: Moment, alert: &Alert) {
-        if !std::mem::replace(&mut self.alerts.dropping, true) {
+    fn drop_alert(&mut self, member: &mut Member, now: Moment, alert: &Alert) {
+        if !std::mem::replace(&mut self.dropping, true) {
             let text = format!(
                 "{MAX_QUEUED} calls of alert programs are queued; new calls of {} are dropped. Check if it is slow: \
                  its timeout is {} s",
                 alert.name,
                 alert.timeout.as_secs()
             );
-            self.record_event(now, EventKind::Alert, None, text);
+            member.record_event(now, EventKind::Alert, None, text);
         }
     }
 
-    fn start_alerts(&mut self) {
-        while self.alerts.running.len() < MAX_RUNNING
-            && let Some((alert, invocation)) = self.alerts.waiting.pop_front()
+    fn start_alerts(&mut self, member: &mut Member) {
+        while self.running.len() < MAX_RUNNING
+            && let Some((alert, invocation)) = self.waiting.pop_front()
         {
-            self.alerts.last_invocation += 1;
-            let id = InvocationId(self.alerts.last_invocation);
-            self.alerts.running.insert(id, alert);
-            self.effects.push(Effect::Start { key: InvocationKey::Alert(id), invocation });
+            self.last_invocation += 1;
+            let id = InvocationId(self.last_invocation);
+            self.running.insert(id, alert);
+            member.effects.push(Effect::Start { key: InvocationKey::Alert(id), invocation });
         }
-        if self.alerts.waiting.is_empty() {
-            self.alerts.dropping = false;
+        if self.waiting.is_empty() {
+            self.dropping = false;
         }
+    }
+
+    /// Returns a risk for each alert whose last call on this node failed.
+    pub(super) fn risks(&self, member: &Member) -> Vec<Risk> {
+        let me = &member.me;
+        let describe = |(name, why): (&AlertId, &String)| {
+            let text = format!(
+                "alert {name} fails on {me}, so its recipients miss events: {why}. To test it there: paceline alert test {name}"
+            );
+            Risk::new(RiskKind::Alert, format!("{name} on {me}"), text)
+        };
+        self.failing.iter().filter(|(name, _)| member.cib().config.alerts.contains_key(*name)).map(describe).collect()
     }
 
     /// Handles the end of an alert program.
-    pub(super) fn on_alert_done(&mut self, now: Moment, invocation: InvocationId, finished: &InvocationResult) {
-        let Some(alert) = self.alerts.running.remove(&invocation) else { return };
+    pub(super) fn on_done(
+        &mut self,
+        member: &mut Member,
+        now: Moment,
+        invocation: InvocationId,
+        finished: &InvocationResult,
+    ) {
+        let Some(alert) = self.running.remove(&invocation) else { return };
         let why = (finished.exit != Exit::Code(0)).then(|| {
             let words = alert::alert_error(&alert, finished).map(|words| format!(": {words}"));
             format!("{}{}", finished.exit, words.unwrap_or_default())
         });
-        if let Some(why) = &why {
-            self.record_event(now, EventKind::Alert, None, format!("alert {} failed: {why}", alert.name));
+        if let Some(why) = why {
+            member.record_event(now, EventKind::Alert, None, format!("alert {} failed: {why}", alert.name));
+            self.failing.insert(alert.name, why);
+        } else {
+            self.failing.remove(&alert.name);
         }
-        self.risks.record_alert(&alert.name, why);
-        self.moved = true;
-        self.start_alerts();
+        member.moved = true;
+        self.start_alerts(member);
     }
+}
+
+fn node_number(member: &Member, node: &NodeId) -> String {
+    member.cib().durable.numbers.number_of(node).map(|number| number.to_string()).unwrap_or_default()
 }
 
 /// Returns `false` for probes with the expected result, for which no alert program is called.

@@ -1,7 +1,7 @@
 //! Changes of the electorate (the nodes whose votes count), proposed by the DC. With last-man-standing, the votes of
 //! nodes that have been lost for some time no longer count; those of returning nodes count again at once.
 
-use super::{Moment, Node};
+use super::{Member, Moment};
 use crate::cib::CibChange;
 use config::NodeId;
 use std::collections::BTreeSet;
@@ -31,26 +31,22 @@ impl ElectorateProposals {
     pub(super) fn deadline(&self) -> Option<Instant> {
         self.due
     }
-}
 
-impl Node {
     /// Proposes a new electorate if one is needed and due.
-    pub(super) fn propose_electorate(&mut self, now: Moment) {
-        let wanted = self.controller.wanted_electorate();
-        let window = self.cib().config.quorum.last_man_standing_window;
-        let Some(dc_state) = &mut self.dc_state else { return };
-        let counting = &mut dc_state.counting;
-        counting.due = None;
-        let Some((nodes, grows)) = wanted.filter(|(nodes, _)| counting.proposed.as_ref() != Some(nodes)) else {
+    pub(super) fn propose(&mut self, member: &mut Member, now: Moment) {
+        let wanted = member.controller.wanted_electorate();
+        let window = member.cib().config.quorum.last_man_standing_window;
+        self.due = None;
+        let Some((nodes, grows)) = wanted.filter(|(nodes, _)| self.proposed.as_ref() != Some(nodes)) else {
             return;
         };
-        let due = counting.since + window;
+        let due = self.since + window;
         if !grows && now.at < due {
-            counting.due = Some(due);
+            self.due = Some(due);
             return;
         }
-        counting.proposed = Some(nodes.clone());
-        let Some(view) = self.view().map(|view| view.ring.number) else { return };
-        self.controller.submit_change(CibChange::Count { view, nodes });
+        self.proposed = Some(nodes.clone());
+        let Some(view) = member.view().map(|view| view.ring.number) else { return };
+        member.controller.submit_change(CibChange::Count { view, nodes });
     }
 }

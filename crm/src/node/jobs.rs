@@ -1,8 +1,8 @@
 //! Part of this node in the runs of jobs. The DC decides when and where a job runs, and the node runs the command.
 
-use super::{ClientId, Effect, InvocationKey, Moment, Node};
-use crate::cib::{CibChange, Generation, JobChange, JobEnd, JobRun, JobStep, RefusedChange};
-use crate::control::ControlResponse;
+use super::member::Answer;
+use super::{ClientId, Effect, InvocationKey, Member, Moment};
+use crate::cib::{CibChange, Generation, JobChange, JobEnd, JobRun, JobStep};
 use config::{Job, JobId, NodeId, mask_line, secrets_in_line};
 use resource_agents::{Exit, Invocation, InvocationId, InvocationResult, LeftoverPolicy, reason_of, redact_values};
 use std::collections::{BTreeMap, BTreeSet};
@@ -58,63 +58,48 @@ impl Jobs {
     pub(super) fn begin_view(&mut self) {
         self.requested.clear();
     }
-}
-
-impl Node {
-    /// Handles the request of a client to run a job now.
-    pub(super) fn request_job(
-        &mut self,
-        now: Moment,
-        client: ClientId,
-        job: JobId,
-    ) -> Result<Option<ControlResponse>, RefusedChange> {
-        self.check_quorate_change(&format!("{job} was not started"))?;
-        let run = self.cib().requested_run(&job, self.author(now, client))?;
-        let change = JobChange::Begin { run: Box::new(run), next: None };
-        self.submit(now, client, CibChange::Job { job, change })
-    }
 
     /// Continues all jobs, as far as this node is responsible.
-    pub(super) fn continue_jobs(&mut self, now: Moment) {
-        self.continue_own_runs(now);
-        self.direct_jobs(now);
+    pub(super) fn proceed(&mut self, member: &mut Member, now: Moment) {
+        self.continue_own_runs(member, now);
+        self.direct_jobs(member, now);
     }
 
     /// Does the part of the DC: begins runs, and ends those whose daemon has ended.
-    fn direct_jobs(&mut self, now: Moment) {
-        self.jobs.due = None;
-        if !self.is_dc() || !self.is_quorate() {
+    fn direct_jobs(&mut self, member: &mut Member, now: Moment) {
+        self.due = None;
+        if !member.is_dc() || !member.is_quorate() {
             return;
         }
-        let cib = self.controller.cib();
+        let cib = member.controller.cib();
         let mut changes = Vec::new();
         for job in cib.config.jobs.values() {
             match cib.next_job_step(job, now.wall_ms) {
                 JobStep::Change(change) => changes.push((job.name.clone(), change)),
                 JobStep::Wait(until) => {
                     let until = until.map(|until| now.at + Duration::from_millis(until.saturating_sub(now.wall_ms)));
-                    self.jobs.due = self.jobs.due.into_iter().chain(until).min();
+                    self.due = self.due.into_iter().chain(until).min();
                 }
             }
         }
         for (job, change) in changes {
-            if self.jobs.requested.insert(job.clone()) {
-                self.controller.submit_change(CibChange::Job { job, change });
+            if self.requested.insert(job.clone()) {
+                member.controller.submit_change(CibChange::Job { job, change });
             }
         }
     }
 
     /// Does the part of the node that runs the commands. A run ends before its resource stops.
-    pub(super) fn continue_own_runs(&mut self, now: Moment) {
-        let cib = self.controller.cib();
-        let is_own = |run: &JobRun| run.node == self.me && run.incarnation == self.controller.incarnation();
+    pub(super) fn continue_own_runs(&mut self, member: &mut Member, now: Moment) {
+        let cib = member.controller.cib();
+        let is_own = |run: &JobRun| run.node == member.me && run.incarnation == member.controller.incarnation();
         // Without quorum, no result can be recorded.
-        let synced = self.controller.synced().filter(|synced| synced.quorum.quorate);
+        let synced = member.controller.synced().filter(|synced| synced.quorum.quorate);
         let view = synced.map(|synced| synced.view.ring.number);
         let mut changes = Vec::new();
-        self.jobs.own.retain(|name, own| {
+        self.own.retain(|name, own| {
             let is_current = cib.current_run(name).is_some_and(|run| is_own(run) && run.number == own.number);
-            let can_continue = is_current && cib.can_continue_job(name, &self.me);
+            let can_continue = is_current && cib.can_continue_job(name, &member.me);
             let job = cib.config.jobs.get(name);
             match &mut own.progress {
                 RunProgress::Recorded(_) if !is_current => return false,
@@ -124,18 +109,18 @@ impl Node {
                         RunProgress::Ended(JobEnd { wall_ms: now.wall_ms, failure, output: String::new() }, None);
                 }
                 RunProgress::Recorded(generation) => {
-                    if let Some(job) = job.filter(|_| self.controller.is_secured(*generation)) {
-                        self.jobs.last_invocation += 1;
-                        let id = InvocationId(self.jobs.last_invocation);
-                        let (key, invocation) = (InvocationKey::Job(id), job_invocation(job, &self.me));
-                        self.effects.push(Effect::Start { key, invocation });
+                    if let Some(job) = job.filter(|_| member.controller.is_secured(*generation)) {
+                        self.last_invocation += 1;
+                        let id = InvocationId(self.last_invocation);
+                        let (key, invocation) = (InvocationKey::Job(id), job_invocation(job, &member.me));
+                        member.effects.push(Effect::Start { key, invocation });
                         own.progress = RunProgress::Running(id, None);
                     }
                 }
                 RunProgress::Running(id, killed @ None) if !can_continue => {
                     let with = job.map_or("its resource".to_owned(), |job| job.with.to_string());
-                    *killed = Some(format!("killed because {with} stopped on {}", self.me));
-                    self.effects.push(Effect::Kill(InvocationKey::Job(*id)));
+                    *killed = Some(format!("killed because {with} stopped on {}", member.me));
+                    member.effects.push(Effect::Kill(InvocationKey::Job(*id)));
                 }
                 RunProgress::Running(..) => {}
                 RunProgress::Ended(..) if !is_current => return false,
@@ -154,19 +139,19 @@ impl Node {
             cib.config.jobs.keys().filter_map(|job| Some((job, cib.current_run(job).filter(|run| is_own(run))?)));
         for (job, run) in recorded {
             let progress = RunProgress::Recorded(cib.durable.generation);
-            self.jobs.own.entry(job.clone()).or_insert(OwnRun { number: run.number, progress });
+            self.own.entry(job.clone()).or_insert(OwnRun { number: run.number, progress });
         }
         for change in changes {
-            self.controller.submit_change(change);
+            member.controller.submit_change(change);
         }
     }
 
     /// Handles the end of a job's command.
-    pub(super) fn on_job_done(&mut self, now: Moment, id: InvocationId, finished: &InvocationResult) {
-        self.moved = true;
+    pub(super) fn on_done(&mut self, member: &mut Member, now: Moment, id: InvocationId, finished: &InvocationResult) {
+        member.moved = true;
         let is_it = |own: &OwnRun| matches!(own.progress, RunProgress::Running(running, _) if running == id);
-        let Some((job, own)) = self.jobs.own.iter_mut().find(|(_, own)| is_it(own)) else { return };
-        let run = self.controller.cib().config.jobs.get(job).map_or("", |job| &job.run);
+        let Some((job, own)) = self.own.iter_mut().find(|(_, own)| is_it(own)) else { return };
+        let run = member.controller.cib().config.jobs.get(job).map_or("", |job| &job.run);
         let [stdout, stderr] = [&finished.stdout, &finished.stderr].map(|it| redact_values(it, secrets_in_line(run)));
         let finished = &InvocationResult { stdout, stderr, ..finished.clone() };
         let RunProgress::Running(_, killed) = &mut own.progress else { return };
@@ -180,6 +165,14 @@ impl Node {
         let end = JobEnd { wall_ms: now.wall_ms, failure, output: last_output(finished) };
         own.progress = RunProgress::Ended(end, None);
     }
+}
+
+/// Handles the request of a client to run a job now.
+pub(super) fn request_run(member: &mut Member, now: Moment, client: ClientId, job: JobId) -> Answer {
+    member.check_quorate_change(&format!("{job} was not started"))?;
+    let run = member.cib().requested_run(&job, member.author(now, client))?;
+    let change = JobChange::Begin { run: Box::new(run), next: None };
+    member.submit(now, client, CibChange::Job { job, change })
 }
 
 /// Returns the end of the output, without passwords: standard output, then standard error.

@@ -1,10 +1,11 @@
 //! Leaving the cluster: the cluster stops the resources on this node, then the ring leaves. The time is limited: if
 //! resources cannot be stopped, the node leaves anyway with an alert, and the other nodes may fence it.
 
-use super::{ClientId, Effect, Moment, Node, StopKind};
+use super::{ClientId, Effect, Member, Moment, StopKind};
 use crate::cib::{Activity, CibChange};
 use crate::control::ControlResponse;
-use crate::event::EventKind;
+use config::ResourceId;
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 /// Maximum wait for resources to stop while no operation runs on this node, even if their stop timeouts are longer.
@@ -48,9 +49,9 @@ impl LeaveProgress {
         }
     }
 
-    /// Returns `true` while this node is leaving.
-    pub(super) fn is_under_way(&self) -> bool {
-        !matches!(self, LeaveProgress::No)
+    /// Returns the time at which the node leaves anyway, while its resources are being stopped.
+    pub(super) fn emptying_deadline(&self) -> Option<Instant> {
+        self.deadline().filter(|_| matches!(self, LeaveProgress::Emptying { .. }))
     }
 
     pub(super) fn add_client(&mut self, client: ClientId) {
@@ -59,46 +60,38 @@ impl LeaveProgress {
             LeaveProgress::Emptying { clients, .. } | LeaveProgress::Goodbye { clients, .. } => clients.push(client),
         }
     }
-}
 
-impl Node {
     /// Starts to leave the cluster, unless this node is leaving already.
-    pub(super) fn begin_leaving(&mut self, now: Moment) {
-        if self.leave.is_under_way() {
+    pub(super) fn begin(&mut self, member: &mut Member, now: Moment) {
+        if member.is_leaving {
             return;
         }
-        self.moved = true;
-        self.leave = LeaveProgress::Emptying { deadline: now.at + self.stop_time_limit(), clients: Vec::new() };
-        let is_told = self.cib().status.nodes.get(&self.me).is_some_and(|node| node.leaving);
-        if self.view().is_some() && !is_told {
-            self.controller.submit_change(CibChange::Leaving { node: self.me.clone() });
+        member.moved = true;
+        member.is_leaving = true;
+        *self = LeaveProgress::Emptying { deadline: now.at + stop_time_limit(member), clients: Vec::new() };
+        let is_told = member.cib().status.nodes.get(&member.me).is_some_and(|node| node.leaving);
+        if member.view().is_some() && !is_told {
+            member.controller.submit_change(CibChange::Leaving { node: member.me.clone() });
         }
     }
 
-    /// Returns the time allowed for stopping all resources: the sum of their stop timeouts, because stops may wait for
-    /// each other, here or on other nodes. It is extended while operations run on this node.
-    fn stop_time_limit(&self) -> Duration {
-        let cib = self.cib();
-        let resources = cib.status.nodes.get(&self.me).map(|node| &node.resources);
-        let running = resources.into_iter().flatten().filter(|(_, history)| history.activity() != Activity::Inactive);
-        let stops = running.filter_map(|(name, _)| cib.stop_timeout(name));
-        (stops.sum::<Duration>() + STOP_GRACE).min(MAX_STOP_WAIT)
-    }
-
-    /// Makes the ring leave as soon as all resources have stopped, or when the time is up.
-    pub(super) fn continue_leaving(&mut self, now: Moment) {
-        match &mut self.leave {
+    /// Makes the ring leave as soon as all resources have stopped, or when the time is up. `unmanaged_then` gets
+    /// the resources that rules make unmanaged at this time.
+    pub(super) fn proceed(&mut self, member: &mut Member, now: Moment, unmanaged_then: &mut BTreeSet<ResourceId>) {
+        match self {
             LeaveProgress::No => {}
             LeaveProgress::Emptying { deadline, clients } => {
-                let cib = self.controller.cib();
-                let apart = self.controller.view().is_none();
-                let announced = cib.status.nodes.get(&self.me).is_some_and(|node| node.leaving);
+                let cib = member.controller.cib();
+                let apart = member.controller.view().is_none();
+                let announced = cib.status.nodes.get(&member.me).is_some_and(|node| node.leaving);
                 let unmanaged = cib.unmanaged_at(now.wall_ms);
-                let empty =
-                    self.controller.synced().is_some() && announced && cib.runs_nothing_except(&self.me, &unmanaged);
+                let empty = member.controller.synced().is_some()
+                    && announced
+                    && cib.runs_nothing_except(&member.me, &unmanaged);
                 // Every order has a timeout, so this ends.
-                let mut histories = cib.status.nodes.get(&self.me).into_iter().flat_map(|node| node.resources.values());
-                if self.controller.synced().is_some() && histories.any(|history| !history.pending.is_empty()) {
+                let mut histories =
+                    cib.status.nodes.get(&member.me).into_iter().flat_map(|node| node.resources.values());
+                if member.controller.synced().is_some() && histories.any(|history| !history.pending.is_empty()) {
                     *deadline = (*deadline).max(now.at + STOP_GRACE);
                 }
                 let late = *deadline <= now.at;
@@ -106,47 +99,54 @@ impl Node {
                     return;
                 }
                 let clients = std::mem::take(clients);
-                let behind = cib.resources_left_running(&self.me, &unmanaged);
+                let behind = cib.resources_left_running(&member.me, &unmanaged);
                 let reason = match (late && !empty && !apart, behind.is_empty()) {
                     (true, _) => "left the cluster, but not all resources stopped in time".to_owned(),
                     (false, true) => "left the cluster".to_owned(),
                     (false, false) => format!("left the cluster, but these services still run: {}", behind.join(", ")),
                 };
                 let loud = late || !behind.is_empty();
-                self.leave =
+                *self =
                     LeaveProgress::Goodbye { deadline: now.at + RING_LEAVE_TIMEOUT, clients, reason: reason.clone() };
-                self.unmanaged = unmanaged;
+                *unmanaged_then = unmanaged;
                 if loud {
-                    self.record_event(
-                        now,
-                        EventKind::Alert,
-                        Some(self.me.to_string()),
-                        format!("{}: {reason}", self.me),
-                    );
+                    member.record_alert(now, format!("{}: {reason}", member.me));
                 }
-                self.effects.push(Effect::Leave);
+                member.effects.push(Effect::Leave);
             }
             LeaveProgress::Goodbye { deadline, .. } => {
                 if *deadline <= now.at {
-                    self.on_left();
+                    self.on_left(member);
                 }
             }
         }
     }
 
     /// Stops this node after its ring has left.
-    pub(super) fn on_left(&mut self) {
-        let generation = self.generation();
-        let kind = if self.leave.is_under_way() { StopKind::Left } else { StopKind::Failed };
-        let (clients, reason) = match std::mem::take(&mut self.leave) {
+    pub(super) fn on_left(&mut self, member: &mut Member) {
+        let generation = member.generation();
+        let kind = if std::mem::take(&mut member.is_leaving) { StopKind::Left } else { StopKind::Failed };
+        let (clients, reason) = match std::mem::take(self) {
             LeaveProgress::Goodbye { clients, reason, .. } => (clients, reason),
             LeaveProgress::Emptying { clients, .. } => (clients, "the ring left".to_owned()),
             LeaveProgress::No => (Vec::new(), "the ring left".to_owned()),
         };
         for client in clients {
-            self.effects.push(Effect::Reply { client, response: ControlResponse::Done { generation, changed: true } });
+            member
+                .effects
+                .push(Effect::Reply { client, response: ControlResponse::Done { generation, changed: true } });
         }
-        self.effects.push(Effect::Stop { reason, kind });
-        self.stopped = true;
+        member.effects.push(Effect::Stop { reason, kind });
+        member.stopped = true;
     }
+}
+
+/// Returns the time allowed for stopping all resources: the sum of their stop timeouts, because stops may wait for
+/// each other, here or on other nodes. It is extended while operations run on this node.
+fn stop_time_limit(member: &Member) -> Duration {
+    let cib = member.cib();
+    let resources = cib.status.nodes.get(&member.me).map(|node| &node.resources);
+    let running = resources.into_iter().flatten().filter(|(_, history)| history.activity() != Activity::Inactive);
+    let stops = running.filter_map(|(name, _)| cib.stop_timeout(name));
+    (stops.sum::<Duration>() + STOP_GRACE).min(MAX_STOP_WAIT)
 }

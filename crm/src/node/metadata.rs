@@ -1,7 +1,7 @@
 //! Metadata of the OCF agents in the cluster file. Each node reads it in advance, and reports the recommended settings
 //! to the cluster.
 
-use super::{Effect, InvocationKey, Node};
+use super::{Effect, InvocationKey, Member};
 use crate::cib::{Cib, CibChange};
 use config::{AgentRef, Config};
 use resource_agents::{Advice, Exit, InvocationId, InvocationResult, Metadata, ocf};
@@ -65,31 +65,28 @@ impl AgentMetadata {
         self.read.insert(agent.clone(), metadata.map(|metadata| Advice::from_metadata(&metadata)));
         self.untold.insert(agent);
     }
-}
 
-impl Node {
     /// Queries agents of the cluster file that were not queried yet, and reports the results to the cluster.
-    pub(super) fn read_metadata(&mut self) {
-        let view = self.controller.synced().map(|synced| synced.view.ring.number);
-        let agents = &mut self.agents;
-        agents.update(self.controller.cib(), view);
-        while agents.asked.len() < MAX_QUERIES
-            && let Some(agent) = agents.unread.pop_first()
+    pub(super) fn read(&mut self, member: &mut Member) {
+        let view = member.controller.synced().map(|synced| synced.view.ring.number);
+        self.update(member.controller.cib(), view);
+        while self.asked.len() < MAX_QUERIES
+            && let Some(agent) = self.unread.pop_first()
         {
             let AgentRef::Ocf { provider, kind } = &agent else { continue };
-            let invocation = ocf::meta_data_invocation(&agents.ocf_root, provider, kind);
-            agents.last_invocation += 1;
-            let id = InvocationId(agents.last_invocation);
-            agents.asked.insert(id, agent);
-            self.effects.push(Effect::Start { key: InvocationKey::Metadata(id), invocation });
+            let invocation = ocf::meta_data_invocation(&self.ocf_root, provider, kind);
+            self.last_invocation += 1;
+            let id = InvocationId(self.last_invocation);
+            self.asked.insert(id, agent);
+            member.effects.push(Effect::Start { key: InvocationKey::Metadata(id), invocation });
         }
         if view.is_none() {
             return;
         }
-        for agent in std::mem::take(&mut agents.untold) {
-            let Some(advice) = agents.read.get(&agent) else { continue };
-            if self.controller.cib().is_new_advice(&agent, advice.as_ref()) {
-                self.controller.submit_change(CibChange::Advised { agent, advice: advice.clone() });
+        for agent in std::mem::take(&mut self.untold) {
+            let Some(advice) = self.read.get(&agent) else { continue };
+            if member.controller.cib().is_new_advice(&agent, advice.as_ref()) {
+                member.controller.submit_change(CibChange::Advised { agent, advice: advice.clone() });
             }
         }
     }

@@ -1,7 +1,7 @@
 //! Remote nodes that are connected to this member: passes on the DC's commands, and sends the cluster their results and
 //! the state of their connections. `remote/node.rs` is the other side.
 
-use super::{ClientId, Effect, Moment, Node};
+use super::{ClientId, Effect, Input, Member, Moment};
 use crate::cib::{Attribute, AttributeTarget, CibChange, RemoteChange, RemoteSession};
 use crate::control::{ControlRequest, ControlResponse, Refusal};
 use crate::remote::{FromRemote, RemoteCommand, ToRemote, ViewNotice};
@@ -83,11 +83,16 @@ impl RemoteNodes {
         };
         effects.into_iter().map(address).collect()
     }
-}
 
-impl Node {
-    pub(super) fn on_remote_event(&mut self, now: Moment, node: NodeId, event: RemoteEvent) {
-        self.moved = true;
+    /// Handles an event of a connection. Returns what the clients of the remote node have done, as inputs for this node.
+    pub(super) fn on_event(
+        &mut self,
+        member: &mut Member,
+        now: Moment,
+        node: NodeId,
+        event: RemoteEvent,
+    ) -> Vec<Input> {
+        member.moved = true;
         match event {
             RemoteEvent::Connected(session) => {
                 let link = RemoteLink {
@@ -100,56 +105,52 @@ impl Node {
                     file: None,
                     may_leave: false,
                 };
-                self.remote.links.insert(node, link);
+                self.links.insert(node, link);
+                Vec::new()
             }
             RemoteEvent::Disconnected { is_silent } => {
-                let token = self.cib().config.cluster.token;
-                if let Some(link) = self.remote.links.get_mut(&node) {
+                let token = member.cib().config.cluster.token;
+                if let Some(link) = self.links.get_mut(&node) {
                     // Only the daemon may have ended: its service manager starts it again at once.
                     link.lost_at = Some(if is_silent { now.at } else { now.at + token });
                 }
-                let gone = self.remote.clients.iter().filter(|(_, (of, _))| *of == node).map(|(client, _)| *client);
-                for client in gone.collect::<Vec<_>>() {
-                    self.remove_remote_client(now, client);
-                }
+                self.remove_clients(|(of, _)| *of == node)
             }
             RemoteEvent::Received(message) => match *message {
                 FromRemote::Report(mut report) => {
                     report.report.limit_values();
-                    if let Some(link) = self.remote.links.get(&node) {
+                    if let Some(link) = self.links.get(&node) {
                         let change = RemoteChange::Report { incarnation: link.session.incarnation, report };
-                        self.controller.submit_change(CibChange::Remote { node, change });
+                        member.controller.submit_change(CibChange::Remote { node, change });
                     }
+                    Vec::new()
                 }
-                FromRemote::Request { client, request } => self.on_remote_request(now, node, client, *request),
-                FromRemote::ClientGone(number) => {
-                    let mut clients = self.remote.clients.iter();
-                    let client = clients.find(|(_, its)| **its == (node.clone(), number)).map(|(client, _)| *client);
-                    if let Some(client) = client {
-                        self.remove_remote_client(now, client);
-                    }
+                FromRemote::Request { client, request } => {
+                    self.on_request(member, node, client, *request).into_iter().collect()
                 }
+                FromRemote::ClientGone(number) => self.remove_clients(|(of, its)| *of == node && *its == number),
             },
         }
     }
 
-    fn remove_remote_client(&mut self, now: Moment, client: ClientId) {
-        self.remote.clients.remove(&client);
-        self.handle_input(now, super::Input::ClientGone(client));
+    fn remove_clients(&mut self, is_gone: impl Fn(&(NodeId, u64)) -> bool) -> Vec<Input> {
+        self.clients.extract_if(.., |_, its| is_gone(its)).map(|(client, _)| Input::ClientGone(client)).collect()
     }
 
-    fn on_remote_request(&mut self, now: Moment, node: NodeId, number: u64, request: ControlRequest) {
-        if let Some((kind, message)) = self.refuse_remote_request(&node, number, &request) {
+    /// Returns the request as one of a local client, unless it is refused.
+    fn on_request(&mut self, member: &mut Member, node: NodeId, number: u64, request: ControlRequest) -> Option<Input> {
+        if let Some((kind, message)) = self.refuse_request(member, &node, number, &request) {
             let hint = Some("run the command on a member of the cluster".to_owned());
             let response = Box::new(ControlResponse::Refused { kind, message, hint });
-            return self.send_to_remote(&node, ToRemote::Reply { client: number, response });
+            self.send(member, &node, ToRemote::Reply { client: number, response });
+            return None;
         }
         let its = (node, number);
-        let known = self.remote.clients.iter().find(|(_, known)| **known == its).map(|(client, _)| *client);
+        let known = self.clients.iter().find(|(_, known)| **known == its).map(|(client, _)| *client);
         let client = known.unwrap_or_else(|| {
-            self.remote.last_client += 1;
-            let client = ClientId(FIRST_CLIENT + self.remote.last_client);
-            self.remote.clients.insert(client, its);
+            self.last_client += 1;
+            let client = ClientId(FIRST_CLIENT + self.last_client);
+            self.clients.insert(client, its);
             client
         });
         // Only members have private attributes.
@@ -160,64 +161,70 @@ impl Node {
             }
             request => request,
         };
-        self.handle_request(now, client, request);
+        Some(Input::Request { client, request })
     }
 
     /// Returns the reason why a client of a remote node may not send this request now.
-    fn refuse_remote_request(&self, node: &NodeId, client: u64, request: &ControlRequest) -> Option<(Refusal, String)> {
-        if !self.cib().config.nodes.get(node).is_some_and(|remote| request.is_allowed_for_remote(remote)) {
+    fn refuse_request(
+        &self,
+        member: &Member,
+        node: &NodeId,
+        client: u64,
+        request: &ControlRequest,
+    ) -> Option<(Refusal, String)> {
+        if !member.cib().config.nodes.get(node).is_some_and(|remote| request.is_allowed_for_remote(remote)) {
             let message = format!(
                 "the remote node {node} may only read the status, and set its own attributes unless the cluster defines \
                  them"
             );
             return Some((Refusal::Forbidden, message));
         }
-        let others = self.remote.clients.values().filter(|(of, number)| of == node && *number != client).count();
-        let followers = || self.remote.clients.keys().filter(|it| self.journal.is_follower(**it)).count();
+        let others = self.clients.values().filter(|(of, number)| of == node && *number != client).count();
+        let followers = || self.clients.keys().filter(|it| member.journal.is_follower(**it)).count();
         let is_full = others >= MAX_CLIENTS || request.has_events() && followers() >= MAX_FOLLOWERS;
-        is_full.then(|| (Refusal::Unavailable, format!("{} has too many clients on remote nodes", self.me)))
+        is_full.then(|| (Refusal::Unavailable, format!("{} has too many clients on remote nodes", member.me)))
     }
 
     /// Passes on a command that the ring has delivered.
-    pub(super) fn relay_command(&mut self, node: &NodeId, position: u64, command: RemoteCommand) {
-        let Some(view) = self.view().map(|view| view.ring.number) else { return };
-        self.send_to_remote(node, ToRemote::Command { view, position, command });
+    pub(super) fn relay_command(&self, member: &mut Member, node: &NodeId, position: u64, command: RemoteCommand) {
+        let Some(view) = member.view().map(|view| view.ring.number) else { return };
+        self.send(member, node, ToRemote::Command { view, position, command });
     }
 
-    fn send_to_remote(&mut self, node: &NodeId, message: ToRemote) {
-        if self.remote.links.get(node).is_some_and(|link| link.lost_at.is_none()) {
-            self.effects.push(Effect::ToRemote { node: node.clone(), message: Box::new(message) });
+    fn send(&self, member: &mut Member, node: &NodeId, message: ToRemote) {
+        if self.links.get(node).is_some_and(|link| link.lost_at.is_none()) {
+            member.effects.push(Effect::ToRemote { node: node.clone(), message: Box::new(message) });
         }
     }
 
     /// Does not report the connections of a fenced node for a moment: they end when the node is off.
-    pub(super) fn suspend_fenced_remote(&mut self, now: Moment, node: &NodeId) {
-        let token = self.cib().config.cluster.token;
-        if let Some(link) = self.remote.links.get_mut(node) {
+    pub(super) fn suspend_fenced(&mut self, member: &Member, now: Moment, node: &NodeId) {
+        let token = member.cib().config.cluster.token;
+        if let Some(link) = self.links.get_mut(node) {
             (link.reported, link.silent_until) = (None, Some(now.at + 2 * token));
         }
     }
 
     /// Returns the time of the next report on a connection. Only members that know the state of the cluster report.
-    pub(super) fn remote_deadline(&self) -> Option<Instant> {
-        self.controller.synced()?;
-        self.remote.links.values().flat_map(|link| [link.lost_at, link.silent_until]).flatten().min()
+    pub(super) fn deadline(&self, member: &Member) -> Option<Instant> {
+        member.controller.synced()?;
+        self.links.values().flat_map(|link| [link.lost_at, link.silent_until]).flatten().min()
     }
 
     /// Reports connections that the CIB does not have, and sends remote nodes what has changed for them.
-    pub(super) fn update_remote_nodes(&mut self, now: Moment) {
-        let Some(synced) = self.controller.synced() else { return };
+    pub(super) fn update(&mut self, member: &mut Member, now: Moment) {
+        let Some(synced) = member.controller.synced() else { return };
         let (view, quorate) = (synced.view.ring.number, synced.quorum.quorate);
-        let cib = self.controller.cib();
-        let (me, mut changes, mut messages) = (&self.me, Vec::new(), Vec::new());
-        if self.remote.links.is_empty() {
+        let cib = member.controller.cib();
+        let (me, mut changes, mut messages) = (&member.me, Vec::new(), Vec::new());
+        if self.links.is_empty() {
             return;
         }
-        if self.remote.file.as_ref().is_none_or(|(config, _)| !Arc::ptr_eq(config, &cib.config)) {
-            self.remote.file = Some((Arc::clone(&cib.config), config::file_for_remote_nodes(&cib.durable.text)));
+        if self.file.as_ref().is_none_or(|(config, _)| !Arc::ptr_eq(config, &cib.config)) {
+            self.file = Some((Arc::clone(&cib.config), config::file_for_remote_nodes(&cib.durable.text)));
         }
         let (votes, needed) = (cib.votes_of(me), cib.order_votes());
-        self.remote.links.retain(|node, link| {
+        self.links.retain(|node, link| {
             let incarnation = link.session.incarnation;
             let status = cib.status.nodes.get(node);
             let present = cib.online_incarnation(node);
@@ -251,7 +258,7 @@ impl Node {
                 link.recorded = recorded;
                 send(ToRemote::Recorded(recorded));
             }
-            if let Some((config, text)) = &self.remote.file
+            if let Some((config, text)) = &self.file
                 && link.file.as_ref().is_none_or(|known| !Arc::ptr_eq(known, config))
             {
                 link.file = Some(Arc::clone(config));
@@ -265,10 +272,10 @@ impl Node {
             true
         });
         for change in changes {
-            self.controller.submit_change(change);
+            member.controller.submit_change(change);
         }
         for (node, message) in messages {
-            self.send_to_remote(&node, message);
+            self.send(member, &node, message);
         }
     }
 }

@@ -1,7 +1,8 @@
 //! Services that run on any node, as known to this node. With this, events report that a service stopped or started
 //! again, and outages can be measured afterwards.
 
-use super::{Moment, Node};
+use super::Moment;
+use super::daemon_grace::ExpectedReturns;
 use crate::cib::{Activity, Cib, History, NodeState};
 use crate::event::ServiceChange;
 use config::{AgentRef, NodeId, Renames, ResourceId};
@@ -68,46 +69,25 @@ impl RunningServices {
         };
         Some(ServiceChange { service: service.clone(), runs, nodes, before_ms: 0, unnoticed_ms: 0 })
     }
-}
-
-fn subtract_time(now: Instant, time: Duration) -> Instant {
-    now.checked_sub(time).unwrap_or(now)
-}
-
-/// Returns `true` if a resource with this history provides its service. For promotable clones this requires promotion.
-fn provides_service(cib: &Cib, resource: &ResourceId, history: &History) -> bool {
-    history.activity() == Activity::Active && (history.is_promoted() || cib.promotable_clone(resource).is_none())
-}
-
-/// Returns `true` if only a monitor detects that this resource has stopped. Otherwise the host reports it.
-fn is_polled(cib: &Cib, resource: &ResourceId) -> bool {
-    !matches!(cib.config.resources.get(resource.base_name()), Some(AgentRef::Service(_)))
-}
-
-impl Node {
-    /// Returns `true` if services of this node may run: it is online, or only its daemon ended and may be back soon.
-    fn is_alive(&self, node: &NodeId) -> bool {
-        match self.cib().status.nodes.get(node).map(|node| node.state) {
-            Some(NodeState::Online { .. }) => true,
-            Some(NodeState::Lost { .. }) => self.returning.contains_key(node),
-            _ => false,
-        }
-    }
 
     /// Compares the resource of this report with its last reported state, and returns the change.
-    pub(super) fn compare_service(&mut self, report: &ActionReport) -> Option<ServiceChange> {
-        let cib = self.cib();
+    pub(super) fn compare_service(
+        &mut self,
+        cib: &Cib,
+        returns: &ExpectedReturns,
+        report: &ActionReport,
+    ) -> Option<ServiceChange> {
         let service = ResourceId::new(report.resource.base_name()).ok()?;
         let nodes = cib.status.nodes.iter().filter(|(node, status)| {
             let mut instances =
                 status.resources.range(service.clone()..).take_while(|(id, _)| may_be_instance(id, &service));
-            self.is_alive(node)
+            is_alive(cib, returns, node)
                 && instances
                     .any(|(id, history)| id.base_name() == service.as_str() && provides_service(cib, id, history))
         });
         let nodes = nodes.map(|(node, _)| node.clone()).collect();
         let polled = report.interval.filter(|_| is_polled(cib, &service));
-        let mut change = self.serving.record_service(&service, nodes)?;
+        let mut change = self.record_service(&service, nodes)?;
         if let Some(interval) = polled.filter(|_| !change.runs) {
             change.unnoticed_ms = millis(interval + report.elapsed);
         }
@@ -115,11 +95,10 @@ impl Node {
     }
 
     /// Compares all resources with their last reported state, and returns the changes.
-    pub(super) fn compare_services(&mut self, now: Moment) -> Vec<ServiceChange> {
-        let cib = self.cib();
+    pub(super) fn compare_services(&mut self, cib: &Cib, now: Moment, returns: &ExpectedReturns) -> Vec<ServiceChange> {
         // Nodes on which each resource is active, and whether it is promoted there.
         let mut active: BTreeMap<&str, Vec<(&NodeId, bool)>> = BTreeMap::new();
-        for (node, status) in cib.status.nodes.iter().filter(|(node, _)| self.is_alive(node)) {
+        for (node, status) in cib.status.nodes.iter().filter(|(node, _)| is_alive(cib, returns, node)) {
             for (id, history) in status.resources.iter().filter(|(_, it)| it.activity() == Activity::Active) {
                 active.entry(id.base_name()).or_default().push((node, history.is_promoted()));
             }
@@ -136,17 +115,40 @@ impl Node {
             }
         }
         let ended: Vec<ResourceId> =
-            self.serving.running.keys().filter(|service| !running.contains_key(*service)).cloned().collect();
+            self.running.keys().filter(|service| !running.contains_key(*service)).cloned().collect();
         let all = ended.into_iter().map(|service| (service, BTreeSet::new())).chain(running);
         let mut changes: Vec<ServiceChange> =
-            all.filter_map(|(service, nodes)| self.serving.record_service(&service, nodes)).collect();
+            all.filter_map(|(service, nodes)| self.record_service(&service, nodes)).collect();
         for change in changes.iter_mut().filter(|change| !change.runs) {
             // The service ran until the last of its nodes was lost.
-            let heard = change.nodes.iter().map(|node| self.serving.last_heard(now, node)).max();
+            let heard = change.nodes.iter().map(|node| self.last_heard(now, node)).max();
             change.before_ms = heard.map_or(0, |heard| millis(now.at.saturating_duration_since(heard)));
         }
-        self.serving.heard.clear();
+        self.heard.clear();
         changes
+    }
+}
+
+fn subtract_time(now: Instant, time: Duration) -> Instant {
+    now.checked_sub(time).unwrap_or(now)
+}
+
+/// Returns `true` if a resource with this history provides its service. For promotable clones this requires promotion.
+fn provides_service(cib: &Cib, resource: &ResourceId, history: &History) -> bool {
+    history.activity() == Activity::Active && (history.is_promoted() || cib.promotable_clone(resource).is_none())
+}
+
+/// Returns `true` if only a monitor detects that this resource has stopped. Otherwise the host reports it.
+fn is_polled(cib: &Cib, resource: &ResourceId) -> bool {
+    !matches!(cib.config.resources.get(resource.base_name()), Some(AgentRef::Service(_)))
+}
+
+/// Returns `true` if services of this node may run: it is online, or only its daemon ended and may be back soon.
+fn is_alive(cib: &Cib, returns: &ExpectedReturns, node: &NodeId) -> bool {
+    match cib.status.nodes.get(node).map(|node| node.state) {
+        Some(NodeState::Online { .. }) => true,
+        Some(NodeState::Lost { .. }) => returns.is_restarting(node),
+        _ => false,
     }
 }
 

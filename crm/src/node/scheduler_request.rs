@@ -2,10 +2,11 @@
 //! so that another thread can process it while the node continues. The result comes back as an input, and the node then
 //! decides whether it is still valid.
 
+use super::ClientId;
 use super::command_preview::preview_intent;
+use super::plan_cache::PlanNumber;
 use super::reboot::check_reboot;
 use super::what_if::{add_reasons, check_move, completed_move, plan_for, refusal_response, schedule_with_reasons};
-use super::{ClientId, Effect, Moment, Node};
 use crate::cib::{Cib, CibChange, OverrideEdit, ProposedFile, Reboots, RefusedChange};
 use crate::control::{ControlResponse, PreviewCommand, Refusal};
 use crate::planning::{Situation, schedule};
@@ -25,8 +26,8 @@ const MAX_CLIENT_REQUESTS: usize = 16;
 pub(super) enum Requester {
     /// The DC, which runs the plan.
     Dc,
-    /// Clients that wait for the summary. Contains the view and number of the DC's plan; see [`Node::plan_number`].
-    People((u64, u64)),
+    /// Clients that wait for the summary, which shows this plan of the DC.
+    People(PlanNumber),
     /// A single client.
     Client(ClientId),
     /// The DC, which ends temporary moves.
@@ -45,6 +46,31 @@ pub(super) struct OpenRequests {
 }
 
 impl OpenRequests {
+    pub(super) fn next_number(&self) -> u64 {
+        self.last + 1
+    }
+
+    pub(super) fn add(&mut self, asker: Requester, request: &SchedulerRequest) {
+        self.last = request.number;
+        self.plans += u64::from(!matches!(request.about, RequestSubject::Reasons(Some(_))));
+        self.open.insert(request.number, asker);
+    }
+
+    /// Removes the request that has this result. Returns its sender, unless that has left.
+    pub(super) fn close(&mut self, result: &SchedulerResult) -> Option<Requester> {
+        self.open.remove(&result.number)
+    }
+
+    /// Checks that a user may send another request. `is_user` selects the clients of this user.
+    pub(super) fn check_limit(&self, me: &NodeId, is_user: impl Fn(ClientId) -> bool) -> Result<(), RefusedChange> {
+        let of_user = self.open.values().filter(|asker| matches!(asker, Requester::Client(client) if is_user(*client)));
+        if of_user.count() < MAX_CLIENT_REQUESTS {
+            return Ok(());
+        }
+        let message = format!("{me} is already processing {MAX_CLIENT_REQUESTS} previews and moves for this user");
+        Err(RefusedChange::new(Refusal::Unavailable, message, Some("try again in a moment")))
+    }
+
     /// Removes the requests of a client that has left.
     pub(super) fn remove_client(&mut self, client: ClientId) {
         self.open.retain(|_, asker| *asker != Requester::Client(client));
@@ -113,15 +139,20 @@ pub struct SchedulerResult {
     pub(super) said: ResultContent,
     /// File that was planned, which will probably be applied next.
     #[serde(skip)]
-    file: Option<ProposedFile>,
+    pub(super) file: Option<ProposedFile>,
 }
 
 impl SchedulerRequest {
     /// Creates a request about the present situation.
-    pub(super) fn new(number: u64, about: RequestSubject, situation: &Situation<'_>) -> SchedulerRequest {
+    pub(super) fn new(
+        number: u64,
+        asker: Requester,
+        about: RequestSubject,
+        situation: &Situation<'_>,
+    ) -> SchedulerRequest {
         SchedulerRequest {
             number,
-            client: None,
+            client: if let Requester::Client(client) = asker { Some(client) } else { None },
             about,
             cib: situation.cib.clone(),
             members: situation.members.clone(),
@@ -209,85 +240,6 @@ impl SchedulerRequest {
             }
         };
         SchedulerResult { number: self.number, said, file }
-    }
-}
-
-impl Node {
-    /// Creates a request about the present situation. Fails while no view is synchronised.
-    pub(super) fn new_scheduler_request(
-        &mut self,
-        now: Moment,
-        asker: Requester,
-        about: RequestSubject,
-    ) -> Result<SchedulerRequest, RefusedChange> {
-        let number = self.questions.last + 1;
-        let plans = u64::from(!matches!(about, RequestSubject::Reasons(Some(_))));
-        let question = self.with_situation(now, |situation| SchedulerRequest::new(number, about, situation))?;
-        self.questions.last = number;
-        self.questions.plans += plans;
-        self.questions.open.insert(number, asker);
-        Ok(question)
-    }
-
-    /// Sends a client's request to the scheduler.
-    pub(super) fn request_for_client(
-        &mut self,
-        now: Moment,
-        client: ClientId,
-        about: RequestSubject,
-    ) -> Result<Option<ControlResponse>, RefusedChange> {
-        let is_same =
-            |asker: &&Requester| matches!(asker, Requester::Client(it) if self.clients.has_same_user(*it, client));
-        if self.questions.open.values().filter(is_same).count() >= MAX_CLIENT_REQUESTS {
-            let message =
-                format!("{} is already processing {MAX_CLIENT_REQUESTS} previews and moves for this user", self.me);
-            return Err(RefusedChange::new(Refusal::Unavailable, message, Some("try again in a moment")));
-        }
-        let mut question = self.new_scheduler_request(now, Requester::Client(client), about)?;
-        question.client = Some(client);
-        self.effects.push(Effect::Ask(Box::new(question)));
-        Ok(None)
-    }
-
-    /// Handles a result of the scheduler.
-    pub(super) fn on_scheduler_result(&mut self, now: Moment, answered: SchedulerResult) {
-        let Some(asker) = self.questions.open.remove(&answered.number) else { return };
-        if answered.file.is_some() {
-            self.controller.proposed = answered.file;
-        }
-        match (asker, answered.said) {
-            (Requester::Dc, ResultContent::Schedule(schedule)) => {
-                self.on_plan(now, answered.number, schedule);
-                self.resume_summaries(now);
-            }
-            (Requester::People(plan), ResultContent::Schedule(schedule)) => self.on_reasons(now, plan, schedule),
-            (Requester::Client(client), ResultContent::Response(response)) => self.reply(client, response),
-            (Requester::Client(client), ResultContent::Change(change)) => {
-                let submitted = change.and_then(|change| {
-                    self.check_quorate_change("nothing was changed")?;
-                    self.submit(now, client, change)
-                });
-                if let Err(refused) = submitted {
-                    self.reply(client, refusal_response(refused));
-                }
-            }
-            (Requester::Moves, ResultContent::Ended(edit)) => {
-                // The change has no effect if another move was requested meanwhile.
-                if let Some(edit) = edit {
-                    self.controller.submit_change(CibChange::Override(edit));
-                }
-            }
-            (Requester::Reboots, ResultContent::Change(Ok(change))) => {
-                self.controller.submit_change(change);
-            }
-            (Requester::Reboots, ResultContent::Change(Err(refused))) => self.stop_reboots(refused.message),
-            (
-                Requester::Dc | Requester::People(_) | Requester::Client(_) | Requester::Moves | Requester::Reboots,
-                _,
-            ) => {
-                unreachable!("a result matches its request")
-            }
-        }
     }
 }
 

@@ -1,8 +1,11 @@
 //! Detection of a stalled shutdown. The node reports the cause as a risk, which all nodes show.
 
+use super::dc::DcState;
 use super::leave::LeaveProgress;
-use super::{Moment, Node};
-use crate::event::EventKind;
+use super::plan_cache::{PlanCache, request_reasons};
+use super::status_line::describe_running;
+use super::{Member, Moment};
+use crate::schedule::Schedule;
 use std::time::{Duration, Instant};
 
 /// Time without running operations after which a shutdown counts as stalled.
@@ -37,56 +40,56 @@ impl ShutdownStall {
             ShutdownStall::No | ShutdownStall::Perhaps(_) | ShutdownStall::Asked => None,
         }
     }
-}
 
-impl Node {
     /// Reports what keeps this node from leaving, once per stall.
-    pub(super) fn report_stall(&mut self, now: Moment) {
-        let own = self.cib().status.nodes.get(&self.me).map(|node| &node.resources);
+    pub(super) fn report(
+        &mut self,
+        member: &mut Member,
+        now: Moment,
+        leave: &LeaveProgress,
+        plans: &PlanCache,
+        dc_state: Option<&DcState>,
+    ) {
+        let own = member.cib().status.nodes.get(&member.me).map(|node| &node.resources);
         let at_work = own.into_iter().flatten().any(|(_, history)| !history.pending.is_empty());
-        let LeaveProgress::Emptying { deadline, .. } = self.leave else {
-            self.stuck = ShutdownStall::No;
+        let Some(deadline) = leave.emptying_deadline().filter(|_| !at_work && !member.stopped) else {
+            *self = ShutdownStall::No;
             return;
         };
-        if at_work || self.stopped {
-            self.stuck = ShutdownStall::No;
-            return;
-        }
-        let due = match self.stuck {
+        let due = match *self {
             ShutdownStall::No => {
-                self.stuck = ShutdownStall::Perhaps(now.at + STALL_DELAY);
+                *self = ShutdownStall::Perhaps(now.at + STALL_DELAY);
                 false
             }
             ShutdownStall::Perhaps(at) => at <= now.at,
-            ShutdownStall::Asked => !self.is_explaining(),
+            ShutdownStall::Asked => !member.questions.has_summary_request(),
             ShutdownStall::Told(_) => false,
         };
         if !due {
             return;
         }
-        if matches!(self.stuck, ShutdownStall::Perhaps(_)) && self.is_synced() && self.current_plan().is_none() {
-            self.stuck = ShutdownStall::Asked;
-            return self.request_reasons(now);
+        if matches!(*self, ShutdownStall::Perhaps(_)) && member.is_synced() && !plans.is_current(member, dc_state) {
+            *self = ShutdownStall::Asked;
+            return request_reasons(member, now, dc_state);
         }
-        let reasons = self.leave_blockers();
+        let reasons = leave_blockers(member, plans.schedule());
         let left = deadline.saturating_duration_since(now.at).as_secs();
-        let text = format!("{reasons}. In {left} s, {} leaves anyway and may be fenced", self.me);
-        if !self.is_synced() {
+        let text = format!("{reasons}. In {left} s, {} leaves anyway and may be fenced", member.me);
+        if !member.is_synced() {
             // Risks are announced only in a synchronised view.
-            self.record_event(now, EventKind::Alert, Some(self.me.to_string()), text.clone());
+            member.record_alert(now, text.clone());
         }
-        self.stuck = ShutdownStall::Told(text);
+        *self = ShutdownStall::Told(text);
     }
+}
 
-    /// Returns what keeps this node from leaving, as far as it is known.
-    fn leave_blockers(&self) -> String {
-        let schedule = self.explained.as_ref().and_then(|answer| answer.schedule.as_ref().ok());
-        let all = schedule.map(|schedule| crate::summary::leave_obstacles(self.cib(), schedule)).unwrap_or_default();
-        let own: Vec<String> = all.into_iter().filter(|(node, _)| *node == self.me).map(|(_, text)| text).collect();
-        if own.is_empty() {
-            format!("{} cannot leave yet ({})", self.me, self.describe_running())
-        } else {
-            own.join("; ")
-        }
+/// Returns what keeps this node from leaving, as far as it is known.
+fn leave_blockers(member: &Member, schedule: Option<&Schedule>) -> String {
+    let all = schedule.map(|schedule| crate::summary::leave_obstacles(member.cib(), schedule)).unwrap_or_default();
+    let own: Vec<String> = all.into_iter().filter(|(node, _)| *node == member.me).map(|(_, text)| text).collect();
+    if own.is_empty() {
+        format!("{} cannot leave yet ({})", member.me, describe_running(member))
+    } else {
+        own.join("; ")
     }
 }

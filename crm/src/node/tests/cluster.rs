@@ -662,7 +662,8 @@ impl Cluster {
     fn expect_nothing_left(&mut self, name: &NodeId) {
         self.told_idle += 1;
         let Some(node) = self.nodes.get(name) else { return };
-        let left = node.with_situation(self.now, |now| schedule(now).expect("a safe plan").graph).expect("a member");
+        let left =
+            node.member.with_situation(self.now, |now| schedule(now).expect("a safe plan").graph).expect("a member");
         assert!(left.is_empty(), "{name} says idle: {left:#?}\n{}", self.last_events(40));
     }
 

@@ -47,7 +47,7 @@ fn arbiter_says(cluster: &mut Cluster, name: &str, granted: bool) {
 /// Sends an arbiter's reply to all members, without the checks that a node normally makes first.
 fn arbiter_says_of(cluster: &mut Cluster, name: &str, grant: ArbiterReply) {
     let member = cluster.nodes.get_mut(&node(name)).unwrap();
-    member.controller.submit_change(CibChange::Granted(grant));
+    member.member.controller.submit_change(CibChange::Granted(grant));
     cluster.step(&node(name), crate::node::Input::Wake);
     cluster.settle();
 }
@@ -102,7 +102,7 @@ fn the_arbiters_word_makes_a_view_quorate_for_all_its_members_at_once() {
     cluster.run();
     let view = cluster.nodes[&node("alpha")].view().unwrap().ring.number;
     let late = CibChange::Granted(ArbiterReply { view, granted: false });
-    cluster.nodes.get_mut(&node("alpha")).unwrap().controller.submit_change(late);
+    cluster.nodes.get_mut(&node("alpha")).unwrap().member.controller.submit_change(late);
     cluster.run();
     assert_eq!(count(&cluster, "alpha"), "yes 2 of 3", "a grant is never withdrawn");
 }

@@ -1,0 +1,193 @@
+//! Changes that clients request. Any member checks a change and sends it; its client gets a reply when it is complete.
+
+use super::member::Answer;
+use super::scheduler_request::RequestSubject;
+use super::what_if::unsynced_refusal;
+use super::{ClientId, Member, Moment};
+use crate::cib::{
+    Attribute, AttributeTarget, CibChange, ForcedQuorum, Generation, OverrideEdit, RefusedChange, Revocation,
+    ViewContext,
+};
+use crate::control::{ControlResponse, Refusal};
+use config::{NodeId, ResourceId};
+use std::collections::BTreeSet;
+
+/// Makes nodes leave, all at the same time.
+pub(super) fn request_leave(member: &mut Member, now: Moment, client: ClientId, nodes: BTreeSet<NodeId>) -> Answer {
+    if member.controller.synced().is_none() {
+        return Err(unsynced_refusal(&member.controller.awaited_members()));
+    }
+    let mut leaving = nodes.into_iter().map(|node| CibChange::Leaving { node });
+    let Some(last) = leaving.next_back() else {
+        return Err(RefusedChange::new(Refusal::Invalid, "no node to leave was given".to_owned(), None));
+    };
+    for change in leaving {
+        member.controller.submit_change(change);
+    }
+    member.submit(now, client, last)
+}
+
+pub(super) fn force_quorum(
+    member: &mut Member,
+    now: Moment,
+    client: ClientId,
+    given_up: BTreeSet<NodeId>,
+    fence: bool,
+) -> Answer {
+    member.check_change_allowed()?;
+    let Some(synced) = member.controller.synced() else {
+        return Err(unsynced_refusal(&member.controller.awaited_members()));
+    };
+    let context = ViewContext { view: synced.view.ring.number, quorate: synced.quorum.quorate };
+    let forced = ForcedQuorum {
+        view: context.view,
+        nodes: synced.view.members.keys().cloned().collect(),
+        vouched: if fence { BTreeSet::new() } else { given_up.clone() },
+        given_up,
+        by: member.me.clone(),
+        wall_ms: now.wall_ms,
+    };
+    member.cib().check_forced_quorum(&forced, context)?;
+    member.submit(now, client, CibChange::ForceQuorum(forced))
+}
+
+pub(super) fn apply(
+    member: &mut Member,
+    now: Moment,
+    client: ClientId,
+    text: String,
+    base: Option<Generation>,
+) -> Answer {
+    member.check_quorate_change("the cluster file was not changed")?;
+    let config = match member.controller.parse_file(&text) {
+        Ok(config) => config,
+        Err(problems) => return Ok(Some(ControlResponse::Invalid { problems })),
+    };
+    if config::is_masked(&text) {
+        return Err(RefusedChange::new(
+            Refusal::Invalid,
+            "the cluster file was not changed: its passwords are masked",
+            Some("do not use a file from a report; get the cluster file as an admin"),
+        ));
+    }
+    member.cib().check_base(base)?;
+    member.cib().check_new_config(&config)?;
+    let author = member.author(now, client);
+    member.controller.ask_members(client, text, base, author, now.at);
+    Ok(None)
+}
+
+pub(super) fn apply_override(member: &mut Member, now: Moment, client: ClientId, mut edit: OverrideEdit) -> Answer {
+    member.check_quorate_change("nothing was changed")?;
+    edit.set_cluster_incarnation(member.cib().status.life);
+    member.cib().check_override(&edit)?;
+    let changes = edit.apply_to(&mut member.cib().durable.overrides.clone());
+    if changes && edit.destination().is_some() {
+        return member.request_for_client(now, client, RequestSubject::Move(edit));
+    }
+    member.submit(now, client, CibChange::Override(edit))
+}
+
+pub(super) fn upgrade(member: &mut Member, now: Moment, client: ClientId, dry_run: bool) -> Answer {
+    member.check_quorate_change("the cluster was not upgraded")?;
+    let version = member.cib().newest_protocol()?;
+    if dry_run {
+        let changed = version > member.cib().durable.protocol;
+        return Ok(Some(ControlResponse::Done { generation: member.generation(), changed }));
+    }
+    member.submit(now, client, CibChange::Upgrade { version })
+}
+
+pub(super) fn revoke(member: &mut Member, now: Moment, client: ClientId, revocation: Revocation) -> Answer {
+    member.check_quorate_change("the certificate was not revoked")?;
+    member.cib().may_revoke(&revocation)?;
+    member.submit(now, client, CibChange::Revoke(revocation))
+}
+
+pub(super) fn set_attribute(
+    member: &mut Member,
+    now: Moment,
+    client: ClientId,
+    attribute: Attribute,
+    private: bool,
+) -> Answer {
+    if attribute.is_durable() {
+        member.check_quorate_change("the attribute was not set")?;
+    } else if !member.is_synced() || member.controller.is_overloaded() {
+        // Temporary attributes can be set on a leaving node too: its agents set them while they stop.
+        return Err(unsynced_refusal(&member.controller.awaited_members()));
+    }
+    member.cib().check_attribute(&attribute)?;
+    if let AttributeTarget::Life { node } = &attribute.subject
+        && stays_private(member, &attribute.name, private)
+    {
+        let value = attribute.value.unwrap_or_default();
+        member.controller.set_private_attribute(node.clone(), attribute.name, value)?;
+        return Ok(Some(ControlResponse::Done { generation: member.generation(), changed: true }));
+    }
+    let life = member.cib().attribute_incarnation(&attribute.subject);
+    member.submit(now, client, CibChange::Note { attribute, life })
+}
+
+pub(super) fn cleanup(
+    member: &mut Member,
+    now: Moment,
+    client: ClientId,
+    resource: Option<ResourceId>,
+    node: Option<NodeId>,
+) -> Answer {
+    member.check_change_allowed()?;
+    if let Some(resource) = &resource {
+        member.cib().check_cleanup(resource)?;
+    }
+    if let Some(node) = &node {
+        member.cib().check_node(node)?;
+    }
+    member.submit(now, client, CibChange::Cleanup { resource, node })
+}
+
+pub(super) fn restart(member: &mut Member, now: Moment, client: ClientId, resource: ResourceId) -> Answer {
+    member.check_quorate_change(&format!("{resource} was not restarted"))?;
+    member.cib().check_resource(&resource)?;
+    let running = member.cib().primitives(&resource).iter().any(|name| !member.cib().active_nodes(name).is_empty());
+    if !running {
+        let message = format!("{resource} was not restarted: it does not run");
+        let hint = format!("see why: paceline explain {resource}");
+        return Err(RefusedChange::new(Refusal::Invalid, message, Some(&hint)));
+    }
+    let nodes = member.cib().primitives(&resource).into_iter().flat_map(|name| member.cib().active_nodes(&name));
+    if let Some(node) = nodes.into_iter().find(|node| member.cib().is_in_maintenance(node)) {
+        let message =
+            format!("{resource} was not restarted: {node} is in maintenance mode, so its resources are unmanaged");
+        let hint = format!(
+            "to end maintenance mode: paceline node online {node}, or change `maintenance-mode` in \
+         the cluster file"
+        );
+        return Err(RefusedChange::new(Refusal::Invalid, message, Some(&hint)));
+    }
+    member.submit(now, client, CibChange::Restart(resource))
+}
+
+pub(super) fn fence(member: &mut Member, now: Moment, client: ClientId, target: NodeId) -> Answer {
+    member.check_quorate_change(&format!("{target} was not fenced"))?;
+    let incarnation = member.cib().may_fence(&target)?;
+    let Some(view) = member.controller.synced().map(|synced| synced.view.ring.number) else {
+        return Err(unsynced_refusal(&member.controller.awaited_members()));
+    };
+    let reason = format!("requested by an operator on {}", member.me);
+    let (failed, wall_ms) = (BTreeSet::new(), now.wall_ms);
+    member.submit(now, client, CibChange::RequestFencing { view, target, incarnation, failed, reason, wall_ms })
+}
+
+pub(super) fn confirm_fenced(member: &mut Member, now: Moment, client: ClientId, node: NodeId) -> Answer {
+    member.check_quorate_change(&format!("{node} was not confirmed as off"))?;
+    member.cib().may_confirm_off(&node)?;
+    member.submit(now, client, CibChange::ConfirmFenced { target: node, wall_ms: now.wall_ms })
+}
+
+/// Returns `true` if a temporary attribute is private. As in Pacemaker, its first setting decides for all nodes:
+/// agents set an attribute with `--private` and delete it without.
+fn stays_private(member: &Member, name: &str, wanted: bool) -> bool {
+    let is_public = || member.cib().status.nodes.values().any(|node| node.attributes.contains_key(name));
+    member.controller.is_private_attribute(name) || wanted && !is_public()
+}

@@ -1,0 +1,74 @@
+//! Connects the executor to the cluster: protects the addresses of this node, and ends monitors that nothing needs.
+
+use super::{Member, Moment, PartOutput};
+use crate::cib::{Cib, ServiceNames};
+use config::{Address, Config, ResourceId};
+use resource_agents::{Executor, InvocationId, Operation, OrderId};
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::Instant;
+
+/// The executor, and what it must know of this node.
+#[derive(Debug)]
+pub(super) struct LocalExecutor {
+    executor: Executor,
+    /// Addresses of this node that its host has, with all names resolved.
+    pub(super) local_addresses: BTreeSet<IpAddr>,
+    /// Resources for which this node may run monitors, and the names of their services.
+    monitored: (Arc<Config>, ServiceNames),
+}
+
+impl LocalExecutor {
+    pub(super) fn new(executor: Executor, cib: &Cib) -> LocalExecutor {
+        let monitored = (Arc::clone(&cib.whole), cib.durable.service_names.clone());
+        LocalExecutor { executor, local_addresses: BTreeSet::new(), monitored }
+    }
+
+    pub(super) fn deadline(&self) -> Option<Instant> {
+        self.executor.deadline()
+    }
+
+    /// Returns the order for which an agent was started.
+    pub(super) fn order_of(&self, invocation: InvocationId) -> Option<OrderId> {
+        self.executor.order_of(invocation)
+    }
+
+    /// Runs an operation, which must not remove an address of this node from its host.
+    pub(super) fn perform(&mut self, member: &mut Member, now: Moment, order: OrderId, operation: Operation) {
+        self.executor.protect_addresses(self.own_addresses(member));
+        self.step(member, now, resource_agents::Input::Perform { order, operation });
+    }
+
+    /// Returns the addresses of this node in the cluster file, and those to which its names resolve.
+    fn own_addresses(&self, member: &Member) -> BTreeSet<IpAddr> {
+        let written = member.cib().config.nodes.get(&member.me).into_iter().flat_map(|node| &node.addresses);
+        let ip = |text: &String| Address::parse(text).ok()?.host.parse::<IpAddr>().ok();
+        written.filter_map(ip).map(|ip| ip.to_canonical()).chain(self.local_addresses.iter().copied()).collect()
+    }
+
+    /// Ends the monitors of removed resources and old names that the cluster did not stop. Otherwise a monitor would
+    /// report a service that an operator starts later, and the cluster would stop it.
+    pub(super) fn end_removed_monitors(&mut self, member: &mut Member, now: Moment) {
+        let cib = member.controller.cib();
+        let (config, names) = &self.monitored;
+        if Arc::ptr_eq(config, &cib.whole) && *names == cib.durable.service_names || !member.is_synced() {
+            return;
+        }
+        self.monitored = (Arc::clone(&cib.whole), cib.durable.service_names.clone());
+        let is_removed = |service: &ResourceId| {
+            let resource = cib.named_by_service(service);
+            !cib.whole.resources.contains_key(resource.base_name()) && cib.history(&member.me, &resource).is_none()
+        };
+        let mut monitors = self.executor.running_monitors();
+        monitors.retain(|(service, _)| is_removed(service));
+        for (resource, interval) in monitors {
+            self.step(member, now, resource_agents::Input::CancelMonitor { resource, interval });
+        }
+    }
+
+    pub(super) fn step(&mut self, member: &mut Member, now: Moment, input: resource_agents::Input) {
+        let outputs = self.executor.step(now.at, input);
+        member.outputs.extend(outputs.into_iter().map(PartOutput::Executor));
+    }
+}

@@ -1,0 +1,35 @@
+//! What the next incarnation of this daemon needs to know of its node, so that a restart moves no service.
+
+use super::{Effect, Member};
+use crate::cib::{Attribute, AttributeTarget, ChangeNews, NodeStatus};
+
+/// Status in the last [`Effect::Remember`].
+#[derive(Debug)]
+pub(super) struct LastKnown(pub(super) NodeStatus);
+
+impl LastKnown {
+    /// Updates what the next incarnation of this daemon needs to know, after a change that may concern its node.
+    pub(super) fn remember_change(&mut self, member: &mut Member, news: &ChangeNews) {
+        let is_concerned = match news {
+            ChangeNews::Recorded { node, .. } | ChangeNews::Forgotten { node, .. } | ChangeNews::Leaving(node) => {
+                *node == member.me
+            }
+            ChangeNews::Noted(Attribute { subject: AttributeTarget::Life { node }, .. }) => *node == member.me,
+            ChangeNews::Cleaned { .. } => true,
+            _ => false,
+        };
+        if is_concerned {
+            self.remember_status(member);
+        }
+    }
+
+    /// Keeps what the next incarnation of this daemon needs to know of its node.
+    pub(super) fn remember_status(&mut self, member: &mut Member) {
+        let known = member.cib().status.nodes.get(&member.me).map(NodeStatus::last_known).unwrap_or_default();
+        let known = member.cib().by_service(known);
+        if known != self.0 {
+            self.0.clone_from(&known);
+            member.effects.push(Effect::Remember(Box::new(known)));
+        }
+    }
+}

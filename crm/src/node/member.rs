@@ -1,0 +1,268 @@
+//! What all parts of a node share: its membership in the cluster, and the ways to act. A part owns its own state, and
+//! gets the [`Member`] as an argument. It cannot reach other parts, unless the node passes them too.
+
+use super::clients::Clients;
+use super::journal::Journal;
+use super::scheduler_request::{OpenRequests, RequestSubject, Requester};
+use super::what_if::unsynced_refusal;
+use super::{ClientId, Effect, Moment, PartOutput, SchedulerRequest, StopKind, event_text};
+use crate::cib::{Author, Cib, CibChange, Generation, NodeState, RefusedChange};
+use crate::control::{ControlResponse, Refusal};
+use crate::controller::{Controller, SyncedView, WorkLeft};
+use crate::event::{Event, EventKind, ServiceChange};
+use crate::planning::Situation;
+use config::NodeId;
+use membership::{Quorum, View};
+use std::collections::{BTreeSet, VecDeque};
+use std::time::{Duration, Instant};
+
+/// Time in which running remote nodes connect to a cluster that has just started.
+const REMOTE_RETURN_TIME: Duration = Duration::from_secs(3);
+
+/// Result of a client's request: the response, or `None` if it follows later.
+pub(super) type Answer = Result<Option<ControlResponse>, RefusedChange>;
+
+/// This node as a member of the cluster.
+#[derive(Debug)]
+pub(super) struct Member {
+    pub(super) me: NodeId,
+    pub(super) controller: Controller,
+    pub(super) journal: Journal,
+    pub(super) clients: Clients,
+    /// Open requests to the scheduler.
+    pub(super) questions: OpenRequests,
+    /// Time of the first synchronised quorate view. The wait for nodes not yet seen (`dc-deadtime`) starts then.
+    pub(super) first_quorate: Option<Instant>,
+    /// Set while this node leaves the cluster.
+    pub(super) is_leaving: bool,
+    /// Set when the state of the node has changed, so that the consequences must be checked.
+    pub(super) moved: bool,
+    pub(super) stopped: bool,
+    /// Effects of the present step.
+    pub(super) effects: Vec<Effect>,
+    /// Outputs of parts that the present step must still process.
+    pub(super) outputs: VecDeque<PartOutput>,
+}
+
+impl Member {
+    /// Creates a member that is not in a view yet, with the events of earlier incarnations.
+    pub(super) fn new(me: NodeId, controller: Controller, events: Vec<Event>) -> Member {
+        Member {
+            me,
+            controller,
+            journal: Journal::new(events),
+            clients: Clients::default(),
+            questions: OpenRequests::default(),
+            first_quorate: None,
+            is_leaving: false,
+            moved: true,
+            stopped: false,
+            effects: Vec::new(),
+            outputs: VecDeque::new(),
+        }
+    }
+
+    /// Returns the CIB as known to this node.
+    pub(super) fn cib(&self) -> &Cib {
+        self.controller.cib()
+    }
+
+    /// Returns the current view. Once it is synchronised, excluded members are left out.
+    pub(super) fn view(&self) -> Option<&View> {
+        self.controller.view()
+    }
+
+    /// Returns `true` if the members of the view hold the same CIB, so that changes are applied.
+    pub(super) fn is_synced(&self) -> bool {
+        self.controller.synced().is_some()
+    }
+
+    /// Returns the DC of the synchronised view.
+    pub(super) fn dc(&self) -> Option<&NodeId> {
+        self.controller.synced().map(|synced| &synced.dc)
+    }
+
+    /// Returns `true` if this node is the DC.
+    pub(super) fn is_dc(&self) -> bool {
+        self.dc() == Some(&self.me)
+    }
+
+    /// Returns votes and quorum of the synchronised view.
+    pub(super) fn quorum(&self) -> Option<&Quorum> {
+        self.controller.synced().map(|synced| &synced.quorum)
+    }
+
+    /// Returns `true` if this node is in a synchronised, quorate view.
+    pub(super) fn is_quorate(&self) -> bool {
+        self.quorum().is_some_and(|quorum| quorum.quorate)
+    }
+
+    /// Returns the version of the durable part of the CIB.
+    pub(super) fn generation(&self) -> Generation {
+        self.cib().durable.generation
+    }
+
+    /// Returns the work that is left to do, as reported by the DC.
+    pub(super) fn work_left(&self) -> WorkLeft {
+        self.controller.synced().map_or(WorkLeft::Unknown, SyncedView::work_left)
+    }
+
+    /// Passes the present input of the scheduler to `look`. Fails while no view is synchronised.
+    pub(super) fn with_situation<T>(
+        &self,
+        now: Moment,
+        look: impl FnOnce(&Situation<'_>) -> T,
+    ) -> Result<T, RefusedChange> {
+        let synced = self.controller.synced().ok_or_else(|| unsynced_refusal(&self.controller.awaited_members()))?;
+        let members: BTreeSet<NodeId> =
+            synced.view.members.keys().chain(self.cib().online_remote_nodes()).cloned().collect();
+        let quorum: &Quorum = &synced.quorum;
+        let waiting_for_nodes = self.unseen_wait_end(now).is_some();
+        let dc = Some(&synced.dc);
+        let (cib, wall_ms) = (self.cib(), now.wall_ms);
+        Ok(look(&Situation { cib, members: &members, dc, quorum, wall_ms, waiting_for_nodes, looks_ahead: false }))
+    }
+
+    /// Returns the time until which a newly started cluster waits for nodes not yet seen; `None` if it does not wait.
+    pub(super) fn unseen_wait_end(&self, now: Moment) -> Option<Instant> {
+        let cib = self.cib();
+        let unseen = cib.status.nodes.iter().filter(|(_, node)| node.state == NodeState::Unseen);
+        let waits = unseen.filter(|(name, _)| !cib.is_vote_only(name)).map(|(name, _)| {
+            let most = cib.config.properties.dc_deadtime;
+            if cib.config.is_remote(name) { most.min(REMOTE_RETURN_TIME) } else { most }
+        });
+        let until = self.first_quorate.unwrap_or(now.at) + waits.max()?;
+        (until > now.at).then_some(until)
+    }
+
+    /// Checks the conditions for any change: this node stays, its view is synchronised, and few changes are pending.
+    pub(super) fn check_change_allowed(&self) -> Result<(), RefusedChange> {
+        if self.is_leaving {
+            return Err(RefusedChange::new(
+                Refusal::Unavailable,
+                format!("{} is leaving", self.me),
+                Some("send the request to another node"),
+            ));
+        }
+        if self.controller.is_overloaded() {
+            let message = format!("{} has too many pending changes", self.me);
+            return Err(RefusedChange::new(Refusal::Unavailable, message, Some("try again in a moment")));
+        }
+        if self.is_synced() { Ok(()) } else { Err(unsynced_refusal(&self.controller.awaited_members())) }
+    }
+
+    /// Checks the conditions for changes that require quorum, in addition to those for any change.
+    pub(super) fn check_quorate_change(&self, what: &str) -> Result<(), RefusedChange> {
+        self.check_change_allowed()?;
+        match self.quorum() {
+            Some(quorum) if !quorum.quorate => {
+                let message = format!("{what}: this partition is {}", event_text::describe_quorum(quorum));
+                Err(RefusedChange::new(Refusal::NotQuorate, message, Some("see: paceline quorum status")))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the author of a client's change.
+    pub(super) fn author(&self, now: Moment, client: ClientId) -> Author {
+        let user = self.clients.user_of(client).to_owned();
+        Author { user, node: self.me.clone(), wall_ms: now.wall_ms }
+    }
+
+    /// Sends a change to the cluster. The client gets its response when the change is complete.
+    pub(super) fn submit(&mut self, now: Moment, client: ClientId, change: CibChange) -> Answer {
+        self.controller.submit_for(client, change, now.at);
+        Ok(None)
+    }
+
+    pub(super) fn reply(&mut self, client: ClientId, response: ControlResponse) {
+        self.effects.push(Effect::Reply { client, response });
+    }
+
+    /// Records an event and sends it to the log and to followers.
+    pub(super) fn record_event(&mut self, now: Moment, kind: EventKind, subject: Option<String>, text: String) {
+        self.record_service_event(now, kind, subject, text, Vec::new());
+    }
+
+    /// Records an event about this node that needs attention.
+    pub(super) fn record_alert(&mut self, now: Moment, text: String) {
+        self.record_event(now, EventKind::Alert, Some(self.me.to_string()), text);
+    }
+
+    /// Records an event, and the services that stopped or started again with it.
+    pub(super) fn record_service_event(
+        &mut self,
+        now: Moment,
+        kind: EventKind,
+        subject: Option<String>,
+        text: String,
+        services: Vec<ServiceChange>,
+    ) {
+        // An incident ends when the cluster is idle, although the CIB removes it only with the next message.
+        let is_idle = self.work_left() == WorkLeft::Nothing;
+        let belongs = belongs_to_incident(kind) && !is_idle;
+        let incident = if belongs { self.cib().incident_of(subject.as_deref()) } else { None };
+        let (number, steady_ms) = (self.journal.next_number(now), self.journal.steady_ms(now));
+        let event = Event { number, wall_ms: now.wall_ms, steady_ms, kind, subject, text, incident, services };
+        self.journal.add_event(event, &mut self.effects);
+    }
+
+    /// Creates a request about the present situation. Fails while no view is synchronised.
+    pub(super) fn new_scheduler_request(
+        &mut self,
+        now: Moment,
+        asker: Requester,
+        about: RequestSubject,
+    ) -> Result<SchedulerRequest, RefusedChange> {
+        let number = self.questions.next_number();
+        let question = self.with_situation(now, |situation| SchedulerRequest::new(number, asker, about, situation))?;
+        self.questions.add(asker, &question);
+        Ok(question)
+    }
+
+    /// Sends a request about the present situation to the scheduler. Fails while no view is synchronised.
+    pub(super) fn ask_scheduler(
+        &mut self,
+        now: Moment,
+        asker: Requester,
+        about: RequestSubject,
+    ) -> Result<(), RefusedChange> {
+        let question = self.new_scheduler_request(now, asker, about)?;
+        self.effects.push(Effect::Ask(Box::new(question)));
+        Ok(())
+    }
+
+    /// Sends a client's request to the scheduler.
+    pub(super) fn request_for_client(&mut self, now: Moment, client: ClientId, about: RequestSubject) -> Answer {
+        self.questions.check_limit(&self.me, |other| self.clients.has_same_user(other, client))?;
+        self.ask_scheduler(now, Requester::Client(client), about).map(|()| None)
+    }
+
+    /// Ends the daemon because of a failure.
+    pub(super) fn stop(&mut self, now: Moment, reason: String) {
+        self.record_alert(now, reason.clone());
+        self.end_daemon(reason, StopKind::Failed);
+    }
+
+    /// Ends the daemon without moving its services.
+    pub(super) fn end_daemon(&mut self, reason: String, kind: StopKind) {
+        self.effects.push(Effect::Leave);
+        self.effects.push(Effect::Stop { reason, kind });
+        self.stopped = true;
+        self.outputs.clear();
+    }
+}
+
+/// Returns `true` if events of this kind belong to an incident while the cluster handles one. Unfencing and changes by
+/// operators and agents do not. Neither do silence and link events, which differ from node to node.
+fn belongs_to_incident(kind: EventKind) -> bool {
+    !matches!(
+        kind,
+        EventKind::Silence
+            | EventKind::Link
+            | EventKind::LinkFault
+            | EventKind::Configuration
+            | EventKind::Attribute
+            | EventKind::Unfenced
+    )
+}

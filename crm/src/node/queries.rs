@@ -1,0 +1,107 @@
+//! Responses to clients that only read the CIB of this node.
+
+use super::what_if::unsynced_refusal;
+use super::{Member, Moment};
+use crate::cib::RefusedChange;
+use crate::control::{ControlResponse, NodeReport, QuorumSetting, Refusal};
+use crate::controller::WorkLeft;
+use crate::summary::SummaryContext;
+use config::{NodeId, NodeMode, ResourceId};
+
+pub(super) fn summary_context(member: &Member, now: Moment, left: WorkLeft) -> SummaryContext<'_> {
+    SummaryContext {
+        me: &member.me,
+        view: member.view(),
+        dc: member.dc(),
+        quorum: member.quorum(),
+        left,
+        waiting: member.unseen_wait_end(now).is_some(),
+        awaited: member.controller.awaited_members(),
+        wall_ms: now.wall_ms,
+    }
+}
+
+/// Returns the present input of the scheduler as JSON.
+pub(super) fn situation_response(member: &Member, now: Moment) -> Result<ControlResponse, RefusedChange> {
+    let situation = member.with_situation(now, |situation| situation.for_scheduler())?;
+    match serde_json::to_value(&situation) {
+        Ok(situation) => Ok(ControlResponse::Situation { situation }),
+        Err(error) => {
+            let message = format!("cannot encode the scheduler's input: {error}");
+            Err(RefusedChange::new(Refusal::Unavailable, message, Some("please report it, with the cluster file")))
+        }
+    }
+}
+
+pub(super) fn quorum_response(member: &Member) -> Result<ControlResponse, RefusedChange> {
+    let (Some(view), Some(quorum)) = (member.view(), member.quorum()) else {
+        return Err(unsynced_refusal(&member.controller.awaited_members()));
+    };
+    let members = view.members.keys().cloned().collect();
+    let cib = member.cib();
+    let setting = QuorumSetting {
+        options: cib.config.quorum.clone(),
+        nodes: cib.config.ring_nodes().map(|node| (node.name.clone(), node.votes)).collect(),
+        all_seen: cib.status.all_seen,
+        forced: cib.durable.forced.clone(),
+        in_doubt: cib.nodes_in_doubt(),
+    };
+    Ok(ControlResponse::Quorum {
+        quorum: quorum.clone(),
+        view: view.ring.to_string(),
+        members,
+        setting: Box::new(setting),
+    })
+}
+
+pub(super) fn fencing_response(member: &Member) -> ControlResponse {
+    let cib = member.cib();
+    let open = cib.status.fencing.open.values().cloned().collect();
+    ControlResponse::Fencing { open, history: cib.fencings().cloned().collect(), readiness: cib.readiness() }
+}
+
+pub(super) fn attributes_response(member: &Member) -> ControlResponse {
+    let cib = member.cib();
+    let lives = cib.status.nodes.iter().map(|(name, node)| (name.clone(), node.attributes.clone()));
+    ControlResponse::Attributes {
+        node: member.me.clone(),
+        lives: lives.collect(),
+        lasting: cib.durable.attributes.clone(),
+        private: member.controller.private_attributes(),
+    }
+}
+
+pub(super) fn nodes_response(member: &Member) -> Result<ControlResponse, RefusedChange> {
+    let Some(view) = member.view() else { return Err(unsynced_refusal(&member.controller.awaited_members())) };
+    let cib = member.cib();
+    let runs = cib.config.nodes.values().filter(|node| !cib.is_vote_only(&node.name));
+    let report = |node: &config::Node| NodeReport {
+        name: node.name.clone(),
+        number: cib.durable.numbers.number_of(&node.name).unwrap_or_default(),
+        member: view.members.contains_key(&node.name),
+        mode: cib.durable.overrides.nodes.get(&node.name).copied().unwrap_or(match node {
+            node if node.maintenance => NodeMode::Maintenance,
+            node if node.standby => NodeMode::Standby,
+            _ => NodeMode::Online,
+        }),
+    };
+    Ok(ControlResponse::Nodes { node: member.me.clone(), nodes: runs.map(report).collect() })
+}
+
+pub(super) fn operations_response(
+    member: &Member,
+    node: Option<&NodeId>,
+    resource: Option<&ResourceId>,
+) -> Result<ControlResponse, RefusedChange> {
+    if !member.is_synced() {
+        return Err(unsynced_refusal(&member.controller.awaited_members()));
+    }
+    let cib = member.cib();
+    node.map_or(Ok(()), |node| cib.check_node(node))?;
+    let here = |name: &NodeId| node.is_none_or(|wanted| wanted == name);
+    let meant = |id: &ResourceId| resource.is_none_or(|wanted| wanted == id || wanted.as_str() == id.base_name());
+    let nodes = cib.status.nodes.iter().filter(|(name, _)| here(name));
+    let histories = nodes.flat_map(|(name, status)| status.resources.iter().map(move |(id, of)| (name, id, of)));
+    let told = histories.filter(|(_, id, _)| meant(id)).flat_map(|(name, id, of)| cib.operation_reports(name, id, of));
+    Ok(ControlResponse::Operations { operations: told.collect() })
+}

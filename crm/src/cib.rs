@@ -26,6 +26,7 @@ mod operation;
 mod outdated_copy;
 mod proposed_file;
 mod protocol;
+mod rank;
 mod readiness;
 mod reboot;
 mod record;
@@ -55,6 +56,7 @@ pub(crate) use manual_operation::{is_manual_order, manual_order_id};
 pub use number::NodeNumbers;
 pub use outdated_copy::OUTDATED_COPY;
 pub use proposed_file::ProposedFile;
+pub use rank::Rank;
 pub use readiness::{DeviceAnswer, DeviceReadiness, Readiness};
 pub use reboot::{RebootStage, RebootTurn, Reboots};
 pub use remote::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
@@ -76,7 +78,7 @@ use std::str::FromStr;
 use std::sync::Arc;
 
 /// Version of the durable part of the CIB. Each quorate view starts a new one with its ring number, and each durable
-/// change increases `index`. After a merge, the highest version wins.
+/// change increases `index`. After a merge, the version with the highest [`Rank`] wins.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, schemars::JsonSchema,
 )]
@@ -110,6 +112,10 @@ impl fmt::Display for Generation {
 pub struct Durable {
     /// Version of this content.
     pub generation: Generation,
+    /// Version that this node had when it began to continue without the other node of a `two-node` cluster. It is void
+    /// once the content has changed since. See [`Durable::rank`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub alone_since: Option<Generation>,
     /// Active protocol version, which all nodes support.
     #[serde(default = "first_protocol", skip_serializing_if = "is_first_protocol")]
     pub protocol: u8,

@@ -354,7 +354,7 @@ impl World {
             .clone()
             .or_else(|| Some(VoterRoll::new(Electorate::from_config(&config::parse(&durable.text).config?))));
         let carries = |chamber: &Electorate| chamber.tally(|node| *node == me.name, false).has_quorum();
-        let knows = |machine: &Machine| machine.disk.durable.as_ref().map(|durable| durable.generation);
+        let knows = |machine: &Machine| machine.disk.durable.as_ref().map(crm::cib::Durable::rank);
         let others = (0..self.machines.len()).filter(|other| *other != at).map(|other| knows(&self.machines[other]));
         roll.is_some_and(|roll| roll.electorates().all(carries)) && others.max().flatten() < knows(me)
     }

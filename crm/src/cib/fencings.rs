@@ -88,7 +88,11 @@ mod tests {
         let version = cib.durable.generation;
         cib.apply(&from(2), &attempt(0, Ok(())), ViewContext { quorate: false, ..QUORATE });
         assert_eq!((stored(&cib), cib.fencings().count(), cib.durable.generation), (0, 1, version));
-        cib.stamp_generation(&RingId { number: 9, representative: node("beta") });
+        cib.stamp_generation(&membership::View {
+            ring: RingId { number: 9, representative: node("beta") },
+            members: [].into(),
+            came_along: [].into(),
+        });
         assert_eq!((stored(&cib), cib.fencings().count()), (1, 1));
     }
 }

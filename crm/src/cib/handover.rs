@@ -1,10 +1,10 @@
 //! Changes of the CIB at the beginning of a view: a newer CIB is adopted, every member brings its own histories, and
 //! missing nodes are marked as lost or offline.
 
-use super::{Activity, Cib, Durable, Generation, History, NodeState, NodeStatus, Status};
+use super::{Activity, Cib, Durable, History, NodeState, NodeStatus, Status};
 use config::{NodeId, Problem, ResourceId};
 use fencing::{FencingRequest, HistoryEntry};
-use membership::{Incarnation, RingId};
+use membership::{Incarnation};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -89,14 +89,6 @@ impl Cib {
         let all = self.config.ring_nodes().all(|node| members.contains_key(&node.name));
         self.status.all_seen |= all;
         turns
-    }
-
-    /// Marks the durable part with the ring number of a quorate view, so that it wins over all older versions.
-    pub(crate) fn stamp_generation(&mut self, ring: &RingId) {
-        self.durable.generation = Generation { view: ring.number, index: 0 };
-        self.move_unstored_fencings();
-        self.forget_stopped();
-        self.forget_service_names();
     }
 
     pub(super) fn add_member(

@@ -172,7 +172,7 @@ impl Cib {
     }
 
     /// Returns `true` if the other node of a `two-node` cluster may have quorum too, and run the same jobs.
-    fn other_node_may_continue(&self) -> bool {
+    pub(crate) fn other_node_may_continue(&self) -> bool {
         let mut states = self.config.ring_nodes().filter_map(|node| self.status.nodes.get(&node.name));
         !self.quorum_decides()
             && self.config.properties.fencing_enabled
@@ -254,6 +254,10 @@ impl Cib {
         context: ViewContext,
     ) -> Result<Option<ChangeNews>, RefusedChange> {
         require_quorum(context, &format!("the state of {name} was not changed"))?;
+        if self.other_node_may_continue() {
+            let why = format!("the state of {name} was not changed: the other node is lost, and not fenced yet");
+            return Err(RefusedChange::new(Refusal::Unavailable, why, Some("see: paceline fencing status")));
+        }
         let Some(job) = self.config.jobs.get(name) else { return Ok(None) };
         let mut state = self.durable.jobs.get(name).cloned().unwrap_or_default();
         match change {

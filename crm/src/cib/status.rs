@@ -303,6 +303,8 @@ impl OperationRecord {
             (_, Outcome::Promoted | Outcome::FailedPromoted | Outcome::DegradedPromoted) => Some(true),
             // A failed promotion may have taken effect.
             (OperationName::Promote, outcome) => Some(outcome != Outcome::NotRunning),
+            // A failed demotion may have had no effect.
+            (OperationName::Demote, outcome) if outcome != Outcome::Ok => Some(outcome != Outcome::NotRunning),
             (
                 OperationName::Demote | OperationName::Start | OperationName::Stop | OperationName::Monitor,
                 Outcome::Ok,

@@ -323,7 +323,11 @@ fn a_node_that_was_not_asked_counts_as_empty_only_where_nobody_would_ask() {
 #[test]
 fn durable_changes_need_quorum_and_count_generations() {
     let mut cib = cib();
-    cib.stamp_generation(&RingId { number: 7, representative: node("alpha") });
+    cib.stamp_generation(&membership::View {
+        ring: RingId { number: 7, representative: node("alpha") },
+        members: [].into(),
+        came_along: [].into(),
+    });
     let edit = |role| CibChange::Override(OverrideEdit::TargetRole { resource: web(), role });
     let stopped = Some(config::TargetRole::Stopped);
     let refused = cib.apply(&from(1), &edit(stopped), MINORITY);

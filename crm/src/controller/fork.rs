@@ -65,6 +65,7 @@ mod tests {
         let hello = Hello {
             ring: RingId { number: 20, representative: node.clone() },
             generation,
+            rank: Generation::default().into(),
             durable: 0,
             status: 0,
             progress: ViewProgress::default(),

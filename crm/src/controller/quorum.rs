@@ -33,9 +33,8 @@ impl Controller {
         }
         self.forgot = false;
         self.cib.status.all_seen = true;
-        let ring = synced.view.ring.clone();
-        if self.cib.durable.generation.view != ring.number {
-            self.cib.stamp_generation(&ring);
+        if self.cib.durable.generation.view != synced.view.ring.number {
+            self.cib.stamp_generation(&synced.view);
             self.record_roll();
         }
         self.record_progress();

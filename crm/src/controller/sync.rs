@@ -189,7 +189,7 @@ impl Syncing {
     fn winners(&self) -> Option<Winners> {
         let mut heard: Vec<(&NodeId, &Hello)> = self.valid_hellos().collect();
         heard.reverse();
-        let (durable, best) = heard.iter().max_by_key(|(_, hello)| hello.generation)?;
+        let (durable, best) = heard.iter().max_by_key(|(_, hello)| (hello.rank, hello.generation))?;
         let (status, newest) = heard.iter().max_by_key(|(_, hello)| hello.progress)?;
         Some(Winners {
             durable: (*durable).clone(),
@@ -235,6 +235,7 @@ mod tests {
         let hello = Hello {
             ring: RingId { number: 1, representative: node.clone() },
             generation: Generation::default(),
+            rank: Generation::default().into(),
             durable: 0,
             status: 0,
             progress: ViewProgress::default(),

@@ -24,6 +24,7 @@ impl Controller {
         let status = self.cib.status_by_service();
         let own = status.nodes.get(&self.me).cloned().unwrap_or_default();
         let hello = Hello {
+            rank: self.cib.durable.rank(),
             ring: view.ring.clone(),
             generation: self.cib.durable.generation,
             durable: self.cib.durable.digest(),
@@ -165,7 +166,7 @@ impl Controller {
             if won == Generation::default() {
                 self.cib.start_with_newest_protocol();
             }
-            self.cib.stamp_generation(&view.ring);
+            self.cib.stamp_generation(&view);
         }
         self.since.get_or_insert(view.ring.number);
         let contained = self.last_contained_change();

@@ -58,6 +58,7 @@ impl NodeOptions {
     #[must_use]
     pub fn first_durable(text: String) -> Durable {
         Durable {
+            alone_since: None,
             generation: Generation::default(),
             protocol: VERSIONS.oldest,
             text,

@@ -206,3 +206,29 @@ fn a_cluster_starts_with_a_file_that_is_no_longer_accepted() {
     let corrected = cluster.ask("beta", apply(&file(THREE, &vip("10.0.0.99"))));
     assert!(matches!(corrected, ControlResponse::Done { changed: true, .. }), "{corrected:?}");
 }
+
+/// Both of two nodes have quorum after they lose contact, and either view may get the higher number.
+#[test]
+fn a_change_that_one_of_two_nodes_acknowledged_alone_survives_the_return_of_the_other() {
+    let two: &[&str] = &["alpha", "beta"];
+    let first = "[quorum]\ntwo-node = true\n";
+    for (changes, other) in [("alpha", "beta"), ("beta", "alpha")] {
+        for is_fenced in [other, changes] {
+            let mut cluster = Cluster::started(two, first);
+            cluster.fencing_fails = 1_000;
+            cluster.join(&[&["alpha"], &["beta"]]);
+            cluster.settle();
+            let text = file(two, &format!("{first}# changed\n"));
+            let response = cluster.ask(changes, ControlRequest::Apply { text: text.clone(), base: None });
+            assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
+            // A further view without a change does not count either.
+            cluster.join(&[&[other]]);
+            cluster.settle();
+            cluster.power_off(is_fenced);
+            cluster.boot(is_fenced);
+            cluster.join(&[two]);
+            cluster.settle();
+            assert!(cluster.disks.values().all(|disk| disk.text == text), "on {changes}, {is_fenced} was fenced");
+        }
+    }
+}

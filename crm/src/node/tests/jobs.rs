@@ -101,6 +101,9 @@ fn no_time_has_two_runs_if_the_dc_is_lost_at_that_time() {
 #[test]
 fn with_two_nodes_a_run_waits_until_the_other_node_is_fenced() {
     let mut cluster = Cluster::started(&["alpha", "beta"], &(backup("00:20") + "[quorum]\ntwo-node = true\n"));
+    // The DC has requested the run, but not yet received its own message.
+    cluster.pass(Duration::from_millis(DUE - cluster.now.wall_ms - 1_000));
+    cluster.advance(Duration::from_secs(1));
     cluster.fencing_fails = 1_000;
     cluster.join(&[&["alpha"], &["beta"]]);
     cluster.pass(5 * MINUTE);

@@ -8,6 +8,7 @@ mod attribute;
 mod author;
 mod blocked_stop;
 mod change;
+mod definitions;
 mod digest;
 mod electorate;
 mod fence_request;
@@ -20,6 +21,7 @@ mod job;
 mod last_known;
 mod manual_operation;
 mod migration;
+mod nodes;
 mod number;
 mod old_failure;
 mod operation;
@@ -37,22 +39,25 @@ mod removed;
 mod restart_backoff;
 mod revocation;
 mod service_name;
-mod shape;
+mod settings;
 mod status;
 mod unfencing;
 
 pub use active_override::ActiveOverride;
+pub use advice::AgentAdvice;
 pub use apply::{Applied, ChangeNews, ChangeOrigin, RefusedChange, ViewContext};
 pub use attribute::{Attribute, AttributeTarget, Attributes, MAX_ATTRIBUTE_NAME, MAX_ATTRIBUTE_VALUE, MAX_ATTRIBUTES};
 pub use author::Author;
 pub use change::{CibChange, DurableChange, OverrideEdit, TicketEdit};
+pub use definitions::Definitions;
 pub use electorate::{ArbiterReply, ForcedQuorum, Fork};
-pub use fencing_limit::{BlockedResource, FencedFor};
+pub use fencing_limit::{BlockedResource, FencedFor, FencingCauses};
 pub use handover::MemberChange;
 pub use incident::{IncidentId, Incidents};
 pub use job::{JobChange, JobEnd, JobRun, JobState, NextTime};
 pub(crate) use job::{JobStep, format_minute};
 pub(crate) use manual_operation::{is_manual_order, manual_order_id};
+pub use nodes::Nodes;
 pub use number::NodeNumbers;
 pub use outdated_copy::OUTDATED_COPY;
 pub use proposed_file::ProposedFile;
@@ -178,7 +183,7 @@ pub struct Cib {
     /// `durable.text`, parsed.
     pub config: Arc<Config>,
     /// `config` and the resources of `durable.removed`, disabled.
-    pub whole: Arc<Config>,
+    pub definitions: Definitions,
     /// Volatile part: not stored on disk, but sent in snapshots and rebuilt by probes.
     pub status: Status,
 }
@@ -213,12 +218,12 @@ impl Cib {
     pub fn new(mut durable: Durable) -> Result<Cib, Vec<Problem>> {
         let parsed = config::parse_stored(&durable.text);
         let Some(config) = parsed.config.filter(|config| config.beyond.is_empty()) else { return Err(parsed.problems) };
-        let nodes = config.nodes.keys().map(|node| (node.clone(), NodeStatus::default())).collect();
+        let nodes = Nodes(config.nodes.keys().map(|node| (node.clone(), NodeStatus::default())).collect());
         durable.numbers.assign(config.nodes.keys());
         let config = Arc::new(config);
         let status = Status { nodes, ..Status::default() };
-        let mut cib = Cib { durable, whole: Arc::clone(&config), config, status };
-        cib.update_whole();
+        let mut cib = Cib { durable, definitions: Definitions(Arc::clone(&config)), config, status };
+        cib.update_definitions();
         Ok(cib)
     }
 
@@ -234,44 +239,27 @@ impl Cib {
         while let Some(agent) = copy.unread_fence_agent().map(str::to_owned) {
             copy.status.fencing.agents.insert(agent, None);
         }
-        let unread: Vec<String> = copy.unread_ocf_agents().into_iter().map(ToString::to_string).collect();
-        copy.status.advice.extend(unread.into_iter().map(|agent| (agent, None)));
+        copy.status.advice.skip_unread(&copy.definitions);
         copy
     }
 
     /// Returns the operation history of a resource on a node, if any.
     #[must_use]
     pub fn history(&self, node: &NodeId, resource: &ResourceId) -> Option<&History> {
-        self.status.nodes.get(node)?.resources.get(resource)
+        self.status.nodes.history(node, resource)
     }
 
     /// Returns the incarnation of a node, if it is online.
     #[must_use]
     pub fn online_incarnation(&self, node: &NodeId) -> Option<membership::Incarnation> {
-        match self.status.nodes.get(node)?.state {
-            NodeState::Online { incarnation } => Some(incarnation),
-            NodeState::Unseen | NodeState::Lost { .. } | NodeState::Offline => None,
-        }
-    }
-
-    /// Returns the incarnation of a node, if it is online or lost.
-    fn last_incarnation(&self, node: &NodeId) -> Option<membership::Incarnation> {
-        match self.status.nodes.get(node)?.state {
-            NodeState::Online { incarnation } | NodeState::Lost { incarnation } => Some(incarnation),
-            NodeState::Unseen | NodeState::Offline => None,
-        }
-    }
-
-    /// Returns `true` if a node is known to be off or to run nothing ([`NodeState::Offline`]).
-    fn is_off(&self, node: &NodeId) -> bool {
-        self.status.nodes.get(node).is_some_and(|node| node.state == NodeState::Offline)
+        self.status.nodes.online_incarnation(node)
     }
 
     /// Returns `true` if `node` may run resources according to this CIB, but is offline in `others`, the status of
     /// another partition.
     pub(crate) fn counts_as_off(&self, node: &NodeId, others: &Status) -> bool {
         let state = others.nodes.get(node).map(|node| node.state);
-        state == Some(NodeState::Offline) && !self.is_off(node) && !self.runs_nothing(node)
+        state == Some(NodeState::Offline) && !self.status.nodes.is_off(node) && !self.runs_nothing(node)
     }
 
     /// Adds a status and a number for each new node, and removes those of nodes that are no longer configured.

@@ -5,7 +5,7 @@
 //! Every message names the view in which it was sent. The ring may deliver a queued message in a later view. There it
 //! is ignored, and its sender must send it again.
 
-use crate::cib::{CibChange, Fork, Generation, NodeStatus, Rank};
+use crate::cib::{CibChange, Fork, Generation, NodeStatus};
 use crate::host_check::{CheckId, CheckStep};
 use config::{NodeId, ResourceId};
 use membership::codec::{self, as_json};
@@ -142,8 +142,9 @@ pub(crate) struct Hello {
     pub(crate) ring: RingId,
     /// Version of the sender's durable part.
     pub(crate) generation: Generation,
-    /// Precedence of the durable part over that of other members.
-    pub(crate) rank: Rank,
+    /// See [`crate::cib::Durable::alone_since`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) alone_since: Option<Generation>,
     /// Checksum of the durable part.
     pub(crate) durable: u64,
     /// Checksum of the status.

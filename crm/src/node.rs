@@ -3,7 +3,7 @@
 //! The ring runs on its own thread in the daemon. Queues in both directions connect it to the node, in production and
 //! in the simulator.
 //!
-//! Each part owns its state, and gets what all parts share as a `Member`. Only this file connects the parts.
+//! Each part owns its state, and gets what all parts share as a `Member`. Only this file and `requests` connect them.
 //!
 //! A step passes its input to one part. Outputs for other parts are queued and processed in order. Then the node checks
 //! what follows from its new state as a whole (a new plan, new input for the fencer, a reply to a client), and repeats

@@ -72,7 +72,8 @@ impl Situation<'_> {
     #[must_use]
     pub fn for_scheduler(&self) -> input::Situation {
         let configuration = configuration::active_configuration(self);
-        let agents = self.cib.whole.resources.iter().map(|(name, agent)| (name.as_str(), Arc::new(agent.clone())));
+        let agents =
+            self.cib.definitions.resources.iter().map(|(name, agent)| (name.as_str(), Arc::new(agent.clone())));
         let agents = agents.collect();
         let status = status::node_statuses(self, &agents);
         let input = input::Situation {

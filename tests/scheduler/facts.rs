@@ -48,11 +48,12 @@ impl ClusterState {
         // The metadata of all agents was requested, but no member could read it.
         let advice = config.resources.values().map(|agent| (agent.to_string(), None)).collect();
         let nodes = config.nodes.keys().enumerate().map(node).collect();
-        let status = Status { nodes, advice, ..Status::default() };
+        let status =
+            Status { nodes: crm::cib::Nodes(nodes), advice: crm::cib::AgentAdvice(advice), ..Status::default() };
         let durable = crm::node::NodeOptions::first_durable(text.to_owned());
         let config = Arc::new(config);
         ClusterState {
-            cib: Cib { durable, whole: Arc::clone(&config), config, status },
+            cib: Cib { durable, definitions: crm::cib::Definitions(Arc::clone(&config)), config, status },
             members: BTreeSet::new(),
             quorum: Quorum { quorate: true, votes: 1, expected: 1, needed: 1, ..Quorum::default() },
             wall_ms: 1_000_000,

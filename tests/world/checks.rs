@@ -6,6 +6,7 @@ mod fingerprint;
 mod histories;
 mod lineage;
 mod needless_fencing;
+mod pair;
 mod quorate_partitions;
 
 pub(crate) use delivery::Deliveries;
@@ -57,6 +58,8 @@ pub(crate) struct Checks {
     pub(crate) deliveries: Deliveries,
     /// Histories of the CIB's durable part.
     pub(crate) histories: Histories,
+    /// Acknowledged changes of a cluster of two nodes, which `histories` does not check.
+    pub(crate) pair: pair::PairHistory,
     /// Failed stops, for the check that no node is fenced needlessly.
     pub(crate) failed_stops: FailedStops,
     /// `held[resource][machine]`: set if the service may run there, according to agents and fence devices.
@@ -83,6 +86,7 @@ impl Checks {
             sides: QuoratePartitions::new(machines),
             deliveries: Deliveries::new(machines),
             histories: Histories::default(),
+            pair: pair::PairHistory::default(),
             failed_stops: FailedStops::default(),
             held: Default::default(),
             leading: Default::default(),

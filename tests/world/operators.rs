@@ -274,12 +274,15 @@ impl World {
         change: Option<u64>,
     ) {
         let Some(daemon) = &self.machines[at].daemon else { return };
-        // With two nodes, each may continue alone. Fencing protects the data instead of quorum, and other checks cover
-        // that.
         if self.machines.len() > 2 {
             let present = &daemon.node.cib().durable;
             let verdict = self.checks.histories.acknowledged_change_is_never_lost(at, present, generation, change);
             self.record_violation(verdict);
+        } else if daemon.node.is_quorate()
+            && generation.index > 0
+            && daemon.node.view().is_some_and(|it| it.members.len() == 1)
+        {
+            self.checks.pair.record_acknowledged(at, &daemon.node.cib().durable);
         }
         self.operators.told.insert(client);
     }

@@ -343,10 +343,19 @@ impl World {
     fn record_version(&mut self, at: usize, generation: crm::cib::Generation, durable: Option<&crm::cib::Durable>) {
         // Two nodes may both continue alone and use the same number for different versions, which they detect when they
         // meet again.
+        let Some(daemon) = &self.machines[at].daemon else { return };
         if self.machines.len() == 2 {
+            let (Some(durable), Some(view), true) = (durable, daemon.node.view(), daemon.node.is_quorate()) else {
+                return;
+            };
+            if view.members.len() == 1 {
+                self.checks.pair.record_alone(at, durable);
+            } else if generation.index == 0 {
+                let verdict = self.checks.pair.change_of_one_node_is_never_lost(durable);
+                self.record_violation(verdict);
+            }
             return;
         }
-        let Some(daemon) = &self.machines[at].daemon else { return };
         let durable = durable.unwrap_or(&daemon.node.cib().durable);
         let quorate = self.checks.is_quorate(daemon.view.as_ref()) || generation == crm::cib::Generation::default();
         let verdict = self.checks.histories.same_content(at, durable, quorate);
@@ -473,7 +482,12 @@ impl World {
             self.schedule_write(at);
         }
         match written {
-            WriteResult::Stored(generation) => self.step_node(at, Input::Stored(generation)),
+            WriteResult::Stored(generation) => {
+                if self.machines.len() == 2 {
+                    self.checks.pair.record_written(at, generation.view);
+                }
+                self.step_node(at, Input::Stored(generation));
+            }
             WriteResult::Full(generation) => {
                 let reason = "write the state file: no space left on device".to_owned();
                 self.step_node(at, Input::StoreFailed { generation, reason });

@@ -1,10 +1,11 @@
 //! Settings that OCF agents recommend in their metadata: timeouts, monitor intervals, and parameters that can change
 //! without a restart. The cluster file takes precedence.
 
-use super::{ChangeNews, Cib};
+use super::{ChangeNews, Cib, Definitions};
 use config::written::Resource;
 use config::{AgentRef, OPERATION_TIMEOUT, Operation, OperationName, ResourceId, Role, Service};
 use resource_agents::Advice;
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -12,34 +13,33 @@ use std::time::Duration;
 /// (`DefaultTimeoutStartSec`, `DefaultTimeoutStopSec`) and kills units that do not stop.
 const UNIT_TIMEOUT: Duration = Duration::from_secs(100);
 
-impl Cib {
-    /// Returns the OCF agents of the cluster file.
-    #[must_use]
-    pub fn ocf_agents(&self) -> BTreeSet<&AgentRef> {
-        self.whole.resources.values().filter(|agent| matches!(agent, AgentRef::Ocf { .. })).collect()
-    }
+/// Settings that OCF agents recommend, by agent name; `None` if no member could read the agent's metadata.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct AgentAdvice(pub BTreeMap<String, Option<Advice>>);
 
+impl AgentAdvice {
     /// Returns the OCF agents of the cluster file for which no member has reported metadata, or that it cannot be read.
     #[must_use]
-    pub(crate) fn unread_ocf_agents(&self) -> BTreeSet<&AgentRef> {
-        let mut agents = self.ocf_agents();
-        agents.retain(|agent| !self.status.advice.contains_key(&agent.to_string()));
+    pub(crate) fn unread_agents<'d>(&self, definitions: &'d Definitions) -> BTreeSet<&'d AgentRef> {
+        let mut agents = definitions.ocf_agents();
+        agents.retain(|agent| !self.0.contains_key(&agent.to_string()));
         agents
     }
 
     /// Returns the settings that an agent recommends, if a member could read its metadata.
     #[must_use]
-    pub fn advice(&self, agent: &AgentRef) -> Option<&Advice> {
-        self.status.advice.get(&agent.to_string())?.as_ref()
+    pub fn of(&self, agent: &AgentRef) -> Option<&Advice> {
+        self.0.get(&agent.to_string())?.as_ref()
     }
 
     /// Merges the settings that a member read from an agent's metadata with the known ones. Returns `None` if nothing
     /// changes. If the member could not read them (`advice` is `None`), the known ones stay.
-    fn merge_advice(&self, agent: &AgentRef, advice: Option<&Advice>) -> Option<Option<Advice>> {
-        if !self.whole.resources.values().any(|used| used == agent) {
+    fn merge(&self, definitions: &Definitions, agent: &AgentRef, advice: Option<&Advice>) -> Option<Option<Advice>> {
+        if !definitions.resources.values().any(|used| used == agent) {
             return None;
         }
-        let known = self.status.advice.get(&agent.to_string());
+        let known = self.0.get(&agent.to_string());
         let merged = match (known, advice) {
             (None, advice) => advice.cloned(),
             (Some(None), Some(advice)) => Some(advice.clone()),
@@ -55,48 +55,43 @@ impl Cib {
 
     /// Returns `true` if recording these settings would change the CIB.
     #[must_use]
-    pub(crate) fn is_new_advice(&self, agent: &AgentRef, advice: Option<&Advice>) -> bool {
-        self.merge_advice(agent, advice).is_some()
+    pub(crate) fn is_new(&self, definitions: &Definitions, agent: &AgentRef, advice: Option<&Advice>) -> bool {
+        self.merge(definitions, agent, advice).is_some()
     }
 
     /// Records the settings that an agent recommends; `advice` is `None` if the member could not read its metadata.
-    pub(super) fn record_advice(&mut self, agent: &AgentRef, advice: Option<&Advice>) -> Option<ChangeNews> {
-        let merged = self.merge_advice(agent, advice)?;
-        self.status.advice.insert(agent.to_string(), merged);
-        let used: BTreeSet<String> = self.ocf_agents().into_iter().map(ToString::to_string).collect();
-        self.status.advice.retain(|agent, _| used.contains(agent));
+    pub(super) fn record(
+        &mut self,
+        definitions: &Definitions,
+        agent: &AgentRef,
+        advice: Option<&Advice>,
+    ) -> Option<ChangeNews> {
+        let merged = self.merge(definitions, agent, advice)?;
+        self.0.insert(agent.to_string(), merged);
+        let used: BTreeSet<String> = definitions.ocf_agents().into_iter().map(ToString::to_string).collect();
+        self.0.retain(|agent, _| used.contains(agent));
         Some(ChangeNews::Advised(agent.clone()))
     }
 
     /// Returns the timeouts that an agent recommends for its operations.
-    pub(crate) fn advised_timeouts(&self, agent: &AgentRef) -> BTreeMap<OperationName, Duration> {
+    pub(crate) fn timeouts(&self, agent: &AgentRef) -> BTreeMap<OperationName, Duration> {
         match agent {
             AgentRef::Service(Service::Unit(_)) => {
                 [OperationName::Start, OperationName::Stop].map(|name| (name, UNIT_TIMEOUT)).into()
             }
-            agent => self.advice(agent).map(|advice| advice.timeouts.clone()).unwrap_or_default(),
+            agent => self.of(agent).map(|advice| advice.timeouts.clone()).unwrap_or_default(),
         }
-    }
-
-    /// Returns the timeout for stopping a resource; `None` if it is not configured.
-    #[must_use]
-    pub(crate) fn stop_timeout(&self, resource: &ResourceId) -> Option<Duration> {
-        let stop = OperationName::Stop;
-        let agent = self.whole.resources.get(resource.base_name())?;
-        let advised = || self.advised_timeouts(agent).get(&stop).copied().unwrap_or_default();
-        let written = self.operation_options(resource, stop, Duration::ZERO).timeout;
-        Some(written.unwrap_or_else(|| advised().max(OPERATION_TIMEOUT)))
     }
 
     /// Adds monitors to a primitive, so that each role of the running resource has one: a copy of the monitor without a
     /// role, which applies only to unpromoted instances, or else the agent's recommendation. Gives each monitor an
     /// interval of its own, because results are recorded by interval.
-    pub(crate) fn complete_monitors(&self, resource: &mut Resource, promotable: bool) {
+    pub(crate) fn complete_monitors(&self, definitions: &Definitions, resource: &mut Resource, promotable: bool) {
         let Some(agent) = resource.agent() else { return };
-        let advised = self.advice(agent).map(|advice| advice.monitors.as_slice()).unwrap_or_default();
+        let advised = self.of(agent).map(|advice| advice.monitors.as_slice()).unwrap_or_default();
         let roles = if promotable { &[Role::Unpromoted, Role::Promoted][..] } else { &[Role::Started] };
         let missing = roles.iter().copied().filter(|role| !resource.operations.iter().any(|it| it.monitors(*role)));
-        let missing = missing.filter(|_| !self.config.properties.peer_defaults);
+        let missing = missing.filter(|_| !definitions.properties.peer_defaults);
         let added = missing.filter_map(|role| {
             let general =
                 resource.operations.iter().filter(|it| it.is_recurring_monitor() && it.options.role.is_none());
@@ -121,6 +116,28 @@ impl Cib {
             }
         }
     }
+
+    /// Treats agents whose metadata was not read yet as having none.
+    pub(super) fn skip_unread(&mut self, definitions: &Definitions) {
+        let unread = self.unread_agents(definitions);
+        self.0.extend(unread.into_iter().map(|agent| (agent.to_string(), None)));
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+}
+
+impl Cib {
+    /// Returns the timeout for stopping a resource; `None` if it is not configured.
+    #[must_use]
+    pub(crate) fn stop_timeout(&self, resource: &ResourceId) -> Option<Duration> {
+        let stop = OperationName::Stop;
+        let agent = self.definitions.resources.get(resource.base_name())?;
+        let advised = || self.status.advice.timeouts(agent).get(&stop).copied().unwrap_or_default();
+        let written = self.operation_options(resource, stop, Duration::ZERO).timeout;
+        Some(written.unwrap_or_else(|| advised().max(OPERATION_TIMEOUT)))
+    }
 }
 
 #[cfg(test)]
@@ -140,14 +157,19 @@ mod tests {
              addresses = [\"10.0.0.2\"]\n[resources.db]\nagent = \"ocf:heartbeat:pgsql\"\n"
                 .to_owned(),
         );
-        let agent = (*cib.unread_ocf_agents().first().expect("the metadata was not read yet")).clone();
+        let agent =
+            (*cib.status.advice.unread_agents(&cib.definitions).first().expect("the metadata was not read yet"))
+                .clone();
         let mut number = 0;
         let mut tell = |cib: &mut Cib, advice| {
             number += 1;
             cib.apply(&from(number), &CibChange::Advised { agent: agent.clone(), advice }, QUORATE)
         };
         tell(&mut cib, None);
-        assert_eq!((cib.unread_ocf_agents().first(), cib.advice(&agent)), (None, None));
+        assert_eq!(
+            (cib.status.advice.unread_agents(&cib.definitions).first(), cib.status.advice.of(&agent)),
+            (None, None)
+        );
         let stop = |cib: &Cib| cib.stop_timeout(&ResourceId::new("db").unwrap()).unwrap().as_secs();
         assert_eq!(stop(&cib), 20);
         for (advised, counts) in [(60, 60), (40, 60), (120, 120)] {

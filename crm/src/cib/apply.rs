@@ -1,6 +1,7 @@
 //! Applies delivered changes to the CIB. Every member of a view does this with the same arguments in the same order, so
 //! the result must not depend on anything else.
 
+use super::record::is_failure;
 use super::{
     Attribute, Author, ChangeCounter, Cib, CibChange, ForcedQuorum, Generation, JobChange, MemberChange, NodeState,
     OverrideEdit, ProposedFile, Revocation, TicketEdit,
@@ -199,7 +200,9 @@ impl Cib {
                 self.drop_old_failures(&reactions);
                 self.drop_maintenance_watchdogs();
                 self.end_stopped(context);
-                self.record_failure(change, &news, context);
+                let is_ignored = matches!(&news, ChangeNews::Recorded { report, .. }
+                    if is_failure(report) && self.ignores_failure(&report.resource, report));
+                self.status.incidents.record_failure(&self.status.nodes, change, &news, is_ignored, context);
                 Applied::Changed(news)
             }
             Ok(None) => Applied::Unchanged,
@@ -234,7 +237,7 @@ impl Cib {
             CibChange::RequestFencing { target, incarnation, failed, reason, wall_ms, .. } => {
                 let request = self.request_fencing(target, *incarnation, failed, reason, *wall_ms, context.quorate);
                 if request.is_some() {
-                    self.record_fenced_for(target, failed, reason, *wall_ms);
+                    self.status.fenced_for.record(&self.status.nodes, target, failed, reason, *wall_ms);
                 }
                 Ok(request)
             }
@@ -255,7 +258,9 @@ impl Cib {
             CibChange::Count { view, nodes } => self.propose_electorate(*view, nodes, context),
             CibChange::ForceQuorum(forced) => self.force_quorum(forced, context),
             CibChange::Described { agent, automatic_on } => Ok(self.record_agent_metadata(agent, *automatic_on)),
-            CibChange::Advised { agent, advice } => Ok(self.record_advice(agent, advice.as_ref())),
+            CibChange::Advised { agent, advice } => {
+                Ok(self.status.advice.record(&self.definitions, agent, advice.as_ref()))
+            }
             CibChange::Unfence { view, .. } if *view != context.view => Ok(None),
             CibChange::Unfence { node, incarnation, .. } => Ok(self.start_unfencing(node, *incarnation)),
             CibChange::Unfenced(attempt) => Ok(self.record_unfencing_attempt(attempt)),
@@ -312,7 +317,8 @@ impl Cib {
         self.sync_nodes();
         self.drop_orphaned_overrides();
         self.drop_removed_jobs();
-        self.update_fenced_for(&before);
+        self.drop_removed_histories();
+        self.status.fenced_for.update(&mut self.status.nodes, &before, &self.definitions);
         self.drop_outdated_answers(&before);
         self.prepare_added_nodes(&before);
         if !self.config.properties.fencing_enabled {
@@ -504,7 +510,7 @@ impl Cib {
 
     /// Requests a restart of the instances of a resource that are running now.
     pub(crate) fn mark_for_restart(&mut self, resource: &ResourceId) {
-        for primitive in self.primitives(resource) {
+        for primitive in self.definitions.primitives(resource) {
             self.status.restarts.insert(primitive, self.status.calls + 1);
         }
     }

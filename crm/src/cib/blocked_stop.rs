@@ -21,11 +21,11 @@ impl Cib {
         unmanaged: &BTreeSet<ResourceId>,
     ) -> Option<ResourceId> {
         let resources = &self.status.nodes.get(node)?.resources;
-        let around = self.enclosing_chain(instance.base_name());
+        let around = self.definitions.enclosing_chain(instance.base_name());
         let group = around.iter().position(|part| matches!(part.kind, ResourceKind::Group(_)))?;
         let ResourceKind::Group(members) = &around[group].kind else { return None };
         // An unordered group holds back nothing, because its members stop in any order.
-        if self.possible_values(&around[..=group], |meta| meta.ordered).contains(&Some(false)) {
+        if self.definitions.possible_values(&around[..=group], |meta| meta.ordered).contains(&Some(false)) {
             return None;
         }
         let number = |id: &ResourceId| id.as_str()[id.base_name().len()..].to_owned();

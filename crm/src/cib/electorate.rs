@@ -233,7 +233,7 @@ impl Cib {
     pub(super) fn may_change_roles(&self, config: &Config) -> Result<(), RefusedChange> {
         let moves =
             |name: &&NodeId| config.nodes.contains_key(*name) && config.is_remote(name) != self.config.is_remote(name);
-        if let Some(name) = self.config.nodes.keys().filter(moves).find(|name| !self.is_off(name)) {
+        if let Some(name) = self.config.nodes.keys().filter(moves).find(|name| !self.status.nodes.is_off(name)) {
             let what = format!("the role of {name} cannot change while it runs: remote nodes are not part of the ring");
             let hint = format!("stop the daemon on {name} first");
             return Err(RefusedChange::new(Refusal::Invalid, what, Some(&hint)));

@@ -99,7 +99,7 @@ impl Cib {
         wall_ms: u64,
     ) -> Option<ChangeNews> {
         let request = self.status.fencing.open.remove(&id)?;
-        let sent = self.possibly_migrated(&request.target);
+        let sent = self.status.nodes.possibly_migrated(&self.definitions, &request.target);
         if let Some(node) = self.status.nodes.get_mut(&request.target) {
             let same = match node.state {
                 NodeState::Unseen => request.incarnation.is_none(),

@@ -44,7 +44,9 @@ impl Cib {
 
     /// Returns the priority of the resource, or of the nearest enclosing resource that has one.
     fn priority(&self, resource: &ResourceId) -> i64 {
-        let said = self.possible_values(&self.enclosing_chain(resource.base_name()), |meta| meta.priority);
+        let said = self
+            .definitions
+            .possible_values(&self.definitions.enclosing_chain(resource.base_name()), |meta| meta.priority);
         said.into_iter().flatten().next().map_or(0, |priority| i64::from(priority.value()))
     }
 }

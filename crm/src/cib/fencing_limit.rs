@@ -8,7 +8,7 @@
 //! A node is also not fenced for a failed resource if the other nodes would lose quorum: they could not take over, and
 //! would stop what still runs.
 
-use super::{Cib, FailureCount, History, OperationRecord};
+use super::{Cib, FailureCount, Nodes, OperationRecord};
 use config::{Config, NodeId, OnFail, OperationName, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,18 +42,106 @@ pub struct BlockedResource<'a> {
     pub fenced: &'a [FencedFor],
 }
 
+/// Fencings caused by failures of each resource, oldest first, until an operator runs `cleanup`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct FencingCauses(pub(crate) BTreeMap<ResourceId, Vec<FencedFor>>);
+
+impl FencingCauses {
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Records that fencing of a node was requested because of these resources.
+    pub(super) fn record(
+        &mut self,
+        nodes: &Nodes,
+        node: &NodeId,
+        resources: &BTreeSet<ResourceId>,
+        reason: &str,
+        wall_ms: u64,
+    ) {
+        for resource in resources {
+            let failures = nodes.instances(resource, node).map(|(id, history)| (id.clone(), history.failures.clone()));
+            let failures = failures.filter(|(_, counts)| !counts.is_empty()).collect();
+            let fenced = FencedFor { node: node.clone(), wall_ms, reason: reason.to_owned(), failures };
+            let list = self.0.entry(resource.clone()).or_default();
+            list.push(fenced);
+            let excess = list.len().saturating_sub(MAX_FENCINGS);
+            list.drain(..excess);
+        }
+    }
+
+    /// Restores the failures for which a node was fenced, when it returns in a new incarnation.
+    pub(super) fn restore_failures(&mut self, nodes: &mut Nodes, node: &NodeId) {
+        let Some(status) = nodes.get_mut(node) else { return };
+        for fenced in self.0.values().flatten().filter(|fenced| fenced.node == *node) {
+            for (instance, failures) in &fenced.failures {
+                status.resources.entry(instance.clone()).or_default().failures.clone_from(failures);
+            }
+        }
+    }
+
+    /// Drops the failures of an instance that were stored with fencings of a node. The number of fencings stays the
+    /// same.
+    pub(super) fn drop_stored_failures(&mut self, node: &NodeId, instance: &ResourceId) {
+        let fenced = self.0.get_mut(instance.base_name()).into_iter().flatten();
+        for fenced in fenced.filter(|fenced| fenced.node == *node) {
+            fenced.failures.remove(instance);
+        }
+    }
+
+    /// Deletes the fencings of these resources on a node after a cleanup, so that nodes may be fenced for them again.
+    /// `None` stands for all resources or all nodes. Returns `true` if there were any.
+    pub(super) fn cleanup(&mut self, resources: Option<&[ResourceId]>, node: Option<&NodeId>) -> bool {
+        let mut any = false;
+        for (resource, fenced) in &mut self.0 {
+            if resources.is_none_or(|resources| resources.contains(resource)) {
+                let before = fenced.len();
+                fenced.retain(|fenced| node.is_some_and(|node| *node != fenced.node));
+                any |= fenced.len() != before;
+            }
+        }
+        self.0.retain(|_, fenced| !fenced.is_empty());
+        any
+    }
+
+    /// Adapts the entries to a new cluster file: a resource with a changed definition is tried again where it failed.
+    pub(super) fn update(&mut self, nodes: &mut Nodes, before: &Config, now: &Config) {
+        let definition = |config: &Config, resource: &ResourceId| {
+            let chain = config.written.chain(resource.as_str())?;
+            Some((chain.last()?.agent().cloned(), chain.iter().map(|it| it.params.clone()).collect::<Vec<_>>()))
+        };
+        let names: Vec<ResourceId> = self.0.keys().cloned().collect();
+        for resource in names.iter().filter(|name| definition(before, name) != definition(now, name)) {
+            let fenced = self.0.get_mut(resource).into_iter().flatten();
+            let recalled: Vec<(NodeId, ResourceId)> = fenced
+                .flat_map(|it| std::mem::take(&mut it.failures).into_keys().map(|id| (it.node.clone(), id)))
+                .collect();
+            for (node, instance) in recalled {
+                let status = nodes.get_mut(&node);
+                let history = status.and_then(|status| status.resources.get_mut(&instance));
+                // Failures since the node's return are kept: their record shows which definition failed.
+                if let Some(history) = history.filter(|history| history.last_failure.is_none()) {
+                    history.failures.clear();
+                }
+            }
+        }
+    }
+}
+
 impl Cib {
     /// Returns the earlier fencings that prevent another one for the failure of `resource` on `node`. Returns none
     /// below the limit, and while the node is being fenced. The time window ends at the last failure, so waiting does
     /// not lift the limit.
     #[must_use]
     pub fn fencings_over_limit(&self, resource: &ResourceId, node: &NodeId) -> &[FencedFor] {
-        let fenced = self.status.fenced_for.get(resource.base_name()).map_or(&[][..], Vec::as_slice);
+        let fenced = self.status.fenced_for.0.get(resource.base_name()).map_or(&[][..], Vec::as_slice);
         // Most resources never caused a fencing, and every plan calls this for all of them.
         if fenced.is_empty() {
             return &[];
         }
-        let Some(failed) = self.last_failure_time(resource, node) else { return &[] };
+        let Some(failed) = self.status.nodes.last_failure_time(resource, node) else { return &[] };
         if self.status.fencing.open.values().any(|request| request.target == *node) {
             return &[];
         }
@@ -107,102 +195,11 @@ impl Cib {
         record.is_failure() && on_fail.map_or(by_default, |on_fail| on_fail == OnFail::Fence)
     }
 
-    /// Returns the time of the last failure of any instance of a resource on a node, milliseconds since 1970.
-    fn last_failure_time(&self, resource: &ResourceId, node: &NodeId) -> Option<u64> {
-        let failures = self.instances(resource, node).flat_map(|(_, history)| &history.failures);
-        failures.map(|failure| failure.last_wall_ms).max()
-    }
-
-    fn instances(&self, resource: &ResourceId, node: &NodeId) -> impl Iterator<Item = (&ResourceId, &History)> {
-        let histories = self.status.nodes.get(node).into_iter().flat_map(|status| &status.resources);
-        let base = resource.base_name().to_owned();
-        histories.filter(move |(id, _)| id.base_name() == base)
-    }
-
     /// Returns `true` if a node may be fenced for failures of these resources. An empty set means that the node itself
     /// is the reason, which is always allowed.
     pub(super) fn may_be_fenced_for(&self, node: &NodeId, resources: &BTreeSet<ResourceId>) -> bool {
         let is_within_limit = |resource: &ResourceId| self.fencings_over_limit(resource, node).is_empty();
         resources.is_empty() || !self.needs_for_quorum(node) && resources.iter().any(is_within_limit)
-    }
-
-    /// Records that fencing of a node was requested because of these resources.
-    pub(super) fn record_fenced_for(
-        &mut self,
-        node: &NodeId,
-        resources: &BTreeSet<ResourceId>,
-        reason: &str,
-        wall_ms: u64,
-    ) {
-        for resource in resources {
-            let failures = self.instances(resource, node).map(|(id, history)| (id.clone(), history.failures.clone()));
-            let failures = failures.filter(|(_, counts)| !counts.is_empty()).collect();
-            let fenced = FencedFor { node: node.clone(), wall_ms, reason: reason.to_owned(), failures };
-            let list = self.status.fenced_for.entry(resource.clone()).or_default();
-            list.push(fenced);
-            let excess = list.len().saturating_sub(MAX_FENCINGS);
-            list.drain(..excess);
-        }
-    }
-
-    /// Restores the failures for which a node was fenced, when it returns in a new incarnation.
-    pub(super) fn restore_failures(&mut self, node: &NodeId) {
-        let Some(status) = self.status.nodes.get_mut(node) else { return };
-        for fenced in self.status.fenced_for.values().flatten().filter(|fenced| fenced.node == *node) {
-            for (instance, failures) in &fenced.failures {
-                status.resources.entry(instance.clone()).or_default().failures.clone_from(failures);
-            }
-        }
-    }
-
-    /// Drops the failures of an instance that were stored with fencings of a node. The number of fencings stays the
-    /// same.
-    pub(super) fn drop_stored_failures(&mut self, node: &NodeId, instance: &ResourceId) {
-        let fenced = self.status.fenced_for.get_mut(instance.base_name()).into_iter().flatten();
-        for fenced in fenced.filter(|fenced| fenced.node == *node) {
-            fenced.failures.remove(instance);
-        }
-    }
-
-    /// Deletes the fencings of these resources on a node after a cleanup, so that nodes may be fenced for them again.
-    /// `None` stands for all resources or all nodes. Returns `true` if there were any.
-    pub(super) fn clear_fenced_for(&mut self, resources: Option<&[ResourceId]>, node: Option<&NodeId>) -> bool {
-        let mut any = false;
-        for (resource, fenced) in &mut self.status.fenced_for {
-            if resources.is_none_or(|resources| resources.contains(resource)) {
-                let before = fenced.len();
-                fenced.retain(|fenced| node.is_some_and(|node| *node != fenced.node));
-                any |= fenced.len() != before;
-            }
-        }
-        self.status.fenced_for.retain(|_, fenced| !fenced.is_empty());
-        any
-    }
-
-    /// Adapts the entries to a new cluster file: a resource with a changed definition is tried again where it failed,
-    /// and resources that are neither configured nor running are dropped.
-    pub(super) fn update_fenced_for(&mut self, before: &Config) {
-        self.drop_removed_histories();
-        let now = std::sync::Arc::clone(&self.whole);
-        let definition = |config: &Config, resource: &ResourceId| {
-            let chain = config.written.chain(resource.as_str())?;
-            Some((chain.last()?.agent().cloned(), chain.iter().map(|it| it.params.clone()).collect::<Vec<_>>()))
-        };
-        let names: Vec<ResourceId> = self.status.fenced_for.keys().cloned().collect();
-        for resource in names.iter().filter(|name| definition(before, name) != definition(&now, name)) {
-            let fenced = self.status.fenced_for.get_mut(resource).into_iter().flatten();
-            let recalled: Vec<(NodeId, ResourceId)> = fenced
-                .flat_map(|it| std::mem::take(&mut it.failures).into_keys().map(|id| (it.node.clone(), id)))
-                .collect();
-            for (node, instance) in recalled {
-                let status = self.status.nodes.get_mut(&node);
-                let history = status.and_then(|status| status.resources.get_mut(&instance));
-                // Failures since the node's return are kept: their record shows which definition failed.
-                if let Some(history) = history.filter(|history| history.last_failure.is_none()) {
-                    history.failures.clear();
-                }
-            }
-        }
     }
 }
 

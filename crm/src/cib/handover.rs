@@ -4,7 +4,7 @@
 use super::{Activity, Cib, Durable, History, NodeState, NodeStatus, Status};
 use config::{NodeId, Problem, ResourceId};
 use fencing::{FencingRequest, HistoryEntry};
-use membership::{Incarnation};
+use membership::Incarnation;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -44,7 +44,7 @@ impl Cib {
     /// Adopts the volatile part of another member's CIB, which has the names of services.
     pub(crate) fn adopt_status(&mut self, status: Status) {
         self.set_status(status);
-        self.update_whole();
+        self.update_definitions();
     }
 
     /// Begins a view with these members. `own` contains the status that each of them sent about itself, with the names
@@ -61,7 +61,13 @@ impl Cib {
         let names: Vec<NodeId> = self.status.nodes.keys().cloned().collect();
         let lives: Vec<_> = names
             .iter()
-            .map(|name| (name.clone(), self.last_incarnation(name), self.possibly_migrated(name)))
+            .map(|name| {
+                (
+                    name.clone(),
+                    self.status.nodes.last_incarnation(name),
+                    self.status.nodes.possibly_migrated(&self.definitions, name),
+                )
+            })
             .collect();
         for name in names {
             match members.get(&name) {
@@ -71,7 +77,7 @@ impl Cib {
             }
         }
         for (name, life, sent) in lives {
-            if life.is_some() && self.last_incarnation(&name) != life {
+            if life.is_some() && self.status.nodes.last_incarnation(&name) != life {
                 self.recheck_resources(&sent);
             }
         }
@@ -118,7 +124,7 @@ impl Cib {
             node.recheck_arrivals(since);
         } else {
             node.arrivals.clear();
-            self.restore_failures(name);
+            self.status.fenced_for.restore_failures(&mut self.status.nodes, name);
         }
         if stayed {
             return;
@@ -140,7 +146,7 @@ impl Cib {
     pub(super) fn remove_member(&mut self, name: &NodeId, turns: &mut Vec<MemberChange>) {
         // Resources that a rule may make unmanaged may have been left running. Only the scheduler knows if the rule
         // applied at that time. If it did not, the scheduler has the node fenced.
-        let clean = self.runs_nothing_except(name, &self.possibly_unmanaged());
+        let clean = self.runs_nothing_except(name, &self.definitions.possibly_unmanaged());
         // Resources that were started before the node became vote-only may still run there.
         let left = self.possibly_running(name);
         let idle = left.is_empty();
@@ -201,21 +207,21 @@ impl Cib {
             return false;
         }
         // Neither end of a live migration may leave before the service has arrived.
-        if !self.migrations_from(name).is_empty() || self.has_incoming_migration(name) {
+        if !self.status.nodes.migrations_from(name).is_empty() || self.status.nodes.has_incoming_migration(name) {
             return false;
         }
         // Resources that are no longer configured are stopped before the node leaves.
-        let removed = |id: &ResourceId| !self.whole.resources.contains_key(id.base_name());
+        let removed = |id: &ResourceId| !self.definitions.resources.contains_key(id.base_name());
         let runs = |history: &History| !matches!(history.activity(), Activity::Inactive | Activity::Unknown);
         if self.stops_removed(name) && node.resources.iter().any(|(id, history)| removed(id) && runs(history)) {
             return false;
         }
         let mut managed =
-            self.whole.resources.keys().filter(|resource| self.is_managed_except(name, resource, unmanaged));
+            self.definitions.resources.keys().filter(|resource| self.is_managed_except(name, resource, unmanaged));
         managed.all(|resource| {
             // Each instance of a unique clone has its own history.
             let mut known = node.resources.iter().filter(|(id, _)| id.base_name() == resource.as_str()).peekable();
-            let asked = known.peek().is_some() || !self.is_probed(resource, name);
+            let asked = known.peek().is_some() || !self.definitions.is_probed(resource, name);
             let stopped = |(id, history): (&ResourceId, &History)| match history.activity() {
                 Activity::Inactive => true,
                 Activity::Active => self.held_by(name, id, unmanaged).is_some(),

@@ -2,9 +2,8 @@
 //! from the view in which the failure happened, so all members agree on them.
 
 use super::record::is_failure;
-use super::{Activity, ChangeNews, Cib, CibChange, MemberChange, ViewContext, is_manual_order};
+use super::{ChangeNews, CibChange, MemberChange, Nodes, ViewContext, is_manual_order};
 use config::{NodeId, ResourceId};
-use resource_agents::ActionReport;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
@@ -125,45 +124,32 @@ impl Incidents {
             }
         }
     }
-}
 
-/// Returns the nodes that were lost.
-fn lost_nodes(turns: &[MemberChange]) -> BTreeSet<NodeId> {
-    let lost = turns.iter().filter_map(|turn| match turn {
-        MemberChange::Lost(node) => Some(node.clone()),
-        _ => None,
-    });
-    lost.collect()
-}
-
-impl Cib {
     /// Begins a new view. If nodes were lost with the previous one, records that as an incident.
-    pub(crate) fn record_losses(&mut self, turns: &[MemberChange], context: ViewContext) {
+    pub(crate) fn record_losses(&mut self, nodes: &Nodes, turns: &[MemberChange], context: ViewContext) {
         let lost = lost_nodes(turns);
         if !lost.is_empty() {
-            let resources = self.services_on(&lost);
-            let id = IncidentId { view: self.status.incidents.view, number: 0 };
-            self.status.incidents.add_failure(id, lost, resources);
+            let resources = nodes.services_on(&lost);
+            let id = IncidentId { view: self.view, number: 0 };
+            self.add_failure(id, lost, resources);
         }
-        let incidents = &mut self.status.incidents;
-        (incidents.view, incidents.quorate, incidents.begun) = (context.view, context.quorate, 0);
+        (self.view, self.quorate, self.begun) = (context.view, context.quorate, 0);
     }
 
-    /// Returns the resources that ran on these nodes, or may have.
-    fn services_on(&self, nodes: &BTreeSet<NodeId>) -> BTreeSet<ResourceId> {
-        let known = nodes.iter().filter_map(|node| self.status.nodes.get(node)).flat_map(|node| &node.resources);
-        let ran = known.filter(|(_, history)| {
-            matches!(history.activity(), Activity::Active | Activity::Doubtful) || history.is_starting()
-        });
-        ran.map(|(id, _)| base_resource(id)).collect()
-    }
-
-    /// If the change is a failure or a fencing request, adds it to its incident, or begins a new one.
-    pub(super) fn record_failure(&mut self, change: &CibChange, news: &ChangeNews, context: ViewContext) {
-        self.status.incidents.quorate = context.quorate;
-        let (nodes, resources) = match (change, news) {
+    /// If the change is a failure or a fencing request, adds it to its incident, or begins a new one. `is_ignored` is
+    /// `true` for a result with `on-fail = "ignore"`.
+    pub(super) fn record_failure(
+        &mut self,
+        nodes: &Nodes,
+        change: &CibChange,
+        news: &ChangeNews,
+        is_ignored: bool,
+        context: ViewContext,
+    ) {
+        self.quorate = context.quorate;
+        let (lost, resources) = match (change, news) {
             (CibChange::Record { .. } | CibChange::Remote { .. }, ChangeNews::Recorded { report, .. })
-                if self.is_incident(report) =>
+                if is_failure(report) && !report.order.is_some_and(is_manual_order) && !is_ignored =>
             {
                 (BTreeSet::new(), [base_resource(&report.resource)].into())
             }
@@ -172,7 +158,7 @@ impl Cib {
             }
             (CibChange::Remote { .. }, ChangeNews::Remote { turns, .. }) if !lost_nodes(turns).is_empty() => {
                 let lost = lost_nodes(turns);
-                let resources = self.services_on(&lost);
+                let resources = nodes.services_on(&lost);
                 (lost, resources)
             }
             // All variants are listed on purpose: a new one may be a failure.
@@ -207,26 +193,20 @@ impl Cib {
                 _,
             ) => return,
         };
-        let id = IncidentId { view: context.view, number: self.status.incidents.begun + 1 };
-        self.status.incidents.add_failure(id, nodes, resources);
-    }
-
-    fn is_incident(&self, report: &ActionReport) -> bool {
-        is_failure(report)
-            && !report.order.is_some_and(is_manual_order)
-            && !self.ignores_failure(&report.resource, report)
+        let id = IncidentId { view: context.view, number: self.begun + 1 };
+        self.add_failure(id, lost, resources);
     }
 
     /// Closes all incidents, because the cluster is idle. Later failures begin new ones.
-    pub(crate) fn end_incidents(&mut self) {
-        self.status.incidents.open.clear();
+    pub(crate) fn close_all(&mut self) {
+        self.open.clear();
     }
 
     /// Returns the incident that an event about this node or resource belongs to now. Events about other subjects, or
     /// about the whole cluster, belong to the newest open incident.
     #[must_use]
-    pub fn incident_of(&self, subject: Option<&str>) -> Option<IncidentId> {
-        let open = &self.status.incidents.open;
+    pub fn of(&self, subject: Option<&str>) -> Option<IncidentId> {
+        let open = &self.open;
         let names = |incident: &&OpenIncident| {
             let subject = subject.map(|name| name.split_once(':').map_or(name, |(name, _)| name));
             let nodes = incident.nodes.iter().map(NodeId::as_str);
@@ -236,8 +216,17 @@ impl Cib {
     }
 }
 
+/// Returns the nodes that were lost.
+fn lost_nodes(turns: &[MemberChange]) -> BTreeSet<NodeId> {
+    let lost = turns.iter().filter_map(|turn| match turn {
+        MemberChange::Lost(node) => Some(node.clone()),
+        _ => None,
+    });
+    lost.collect()
+}
+
 /// Returns the resource that an instance belongs to, such as `web` for `web:1`.
-fn base_resource(resource: &ResourceId) -> ResourceId {
+pub(super) fn base_resource(resource: &ResourceId) -> ResourceId {
     ResourceId::new(resource.base_name()).unwrap_or_else(|_| resource.clone())
 }
 

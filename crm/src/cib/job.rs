@@ -217,8 +217,8 @@ impl Cib {
     fn serves(&self, resource: &ResourceId, node: &NodeId, is_up: impl Fn(Activity) -> bool) -> bool {
         let Some(status) = self.status.nodes.get(node) else { return false };
         let ends = |name| matches!(name, OperationName::Stop | OperationName::Demote | OperationName::MigrateTo);
-        self.primitives(resource).iter().all(|primitive| {
-            let is_promotable = self.promotable_clone(primitive).is_some();
+        self.definitions.primitives(resource).iter().all(|primitive| {
+            let is_promotable = self.definitions.promotable_clone(primitive).is_some();
             status.resources.iter().any(|(id, history)| {
                 id.base_name() == primitive.as_str()
                     && is_up(history.activity())

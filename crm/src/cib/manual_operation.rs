@@ -27,7 +27,7 @@ impl Cib {
         if self.is_managed(node, resource) {
             return Err(format!("the cluster manages {resource} and would undo it"));
         }
-        if !name.brings_up() || self.may_run_everywhere(resource) {
+        if !name.brings_up() || self.definitions.may_run_everywhere(resource) {
             return Ok(());
         }
         let mut others = self.status.nodes.keys().filter(|other| *other != node);
@@ -46,7 +46,7 @@ impl Cib {
             (NodeState::Online { .. }, Some(history)) => {
                 history.activity() == Activity::Inactive && history.pending.is_empty()
             }
-            (NodeState::Online { .. }, None) => !self.is_probed(resource, node),
+            (NodeState::Online { .. }, None) => !self.definitions.is_probed(resource, node),
         }
     }
 }

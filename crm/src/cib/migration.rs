@@ -10,7 +10,7 @@
 //! record is the only trace of the service, so the source must not leave before the target has replied. If the source
 //! is lost, all other nodes are probed for the service before it is started.
 
-use super::{Activity, Cib, History, NodeState, NodeStatus, OperationRecord};
+use super::{Activity, Cib, Definitions, History, NodeState, NodeStatus, Nodes, OperationRecord};
 use config::{NodeId, OperationName, ResourceId};
 
 /// Service that was sent to another node by live migration.
@@ -36,31 +36,29 @@ fn sent_migrations(source: &NodeId, resource: &ResourceId, history: &History) ->
     all.collect()
 }
 
-impl Cib {
+impl Nodes {
     /// Returns the migrations from `source` to members that have not reported on the resource since.
     pub(super) fn migrations_from(&self, source: &NodeId) -> Vec<SentMigration> {
-        let resources = self.status.nodes.get(source).into_iter().flat_map(|status| &status.resources);
+        let resources = self.0.get(source).into_iter().flat_map(|status| &status.resources);
         let sent = resources.flat_map(|(resource, history)| sent_migrations(source, resource, history));
         sent.filter(|sent| self.is_migrating(sent)).collect()
     }
 
     /// Returns `true` if a service is migrating to this node.
     pub(super) fn has_incoming_migration(&self, node: &NodeId) -> bool {
-        self.status.nodes.keys().any(|source| self.migrations_from(source).iter().any(|sent| sent.target == *node))
+        self.0.keys().any(|source| self.migrations_from(source).iter().any(|sent| sent.target == *node))
     }
 
     /// Returns the member other than `node` that a resource is migrating to, if any.
     pub(super) fn other_migration_target(&self, resource: &ResourceId, node: &NodeId) -> Option<NodeId> {
-        let sources =
-            self.status.nodes.iter().filter_map(|(source, status)| Some((source, status.resources.get(resource)?)));
+        let sources = self.0.iter().filter_map(|(source, status)| Some((source, status.resources.get(resource)?)));
         let mut sent = sources.flat_map(|(source, history)| sent_migrations(source, resource, history));
         sent.find(|sent| sent.target != *node && self.is_migrating(sent)).map(|sent| sent.target)
     }
 
     /// Returns `true` while a resource is on its way to another node: no node reports that it runs there.
     pub(super) fn is_on_its_way(&self, resource: &ResourceId) -> bool {
-        let all =
-            self.status.nodes.iter().flat_map(|(source, status)| status.resources.iter().map(move |it| (source, it)));
+        let all = self.0.iter().flat_map(|(source, status)| status.resources.iter().map(move |it| (source, it)));
         let mut histories = all.filter(|(_, (id, _))| id.base_name() == resource.as_str());
         histories
             .any(|(source, (id, history))| sent_migrations(source, id, history).iter().any(|it| self.is_unanswered(it)))
@@ -78,54 +76,27 @@ impl Cib {
     }
 
     /// Returns the resources that may have left `source` by live migration, even if no other member received the order.
-    pub(super) fn possibly_migrated(&self, source: &NodeId) -> Vec<ResourceId> {
-        let resources = self.status.nodes.get(source).into_iter().flat_map(|status| &status.resources);
+    pub(super) fn possibly_migrated(&self, definitions: &Definitions, source: &NodeId) -> Vec<ResourceId> {
+        let resources = self.0.get(source).into_iter().flat_map(|status| &status.resources);
         let ran = |history: &History| matches!(history.activity(), Activity::Active | Activity::Doubtful);
         let unanswered = |id, history| sent_migrations(source, id, history).iter().any(|sent| self.is_unanswered(sent));
-        let known = resources.filter(|(id, history)| (ran(history) || unanswered(id, history)) && self.may_migrate(id));
+        let known =
+            resources.filter(|(id, history)| (ran(history) || unanswered(id, history)) && definitions.may_migrate(id));
         known.map(|(resource, _)| resource.clone()).collect()
-    }
-
-    /// Requires probes of these resources on all nodes before they start anywhere. They may have migrated away from a
-    /// node whose records were deleted, so no record shows where they run. Lost nodes are probed when they return.
-    pub(super) fn recheck_resources(&mut self, sent: &[ResourceId]) {
-        let names: Vec<NodeId> = self.status.nodes.keys().cloned().collect();
-        names.iter().for_each(|name| self.recheck_resources_on(name, sent));
-    }
-
-    /// Requires probes on the targets of live migrations from a node that joins. If it comes from another partition,
-    /// call numbers cannot be compared: a service may have arrived after the last report of its target.
-    pub(super) fn recheck_migrations_from(&mut self, source: &NodeId) {
-        let resources = self.status.nodes.get(source).into_iter().flat_map(|status| &status.resources);
-        let all: Vec<SentMigration> =
-            resources.flat_map(|(resource, history)| sent_migrations(source, resource, history)).collect();
-        all.iter().for_each(|sent| self.recheck_resources_on(&sent.target, std::slice::from_ref(&sent.resource)));
-    }
-
-    /// Requires probes of these resources on one node, except those that are never probed there.
-    fn recheck_resources_on(&mut self, node: &NodeId, sent: &[ResourceId]) {
-        let since = self.status.calls.max(1);
-        let looked_for = sent.iter().filter(|resource| self.is_probed(resource, node));
-        let looked_for: Vec<ResourceId> = looked_for.cloned().collect();
-        let Some(status) = self.status.nodes.get_mut(node) else { return };
-        if matches!(status.state, NodeState::Online { .. } | NodeState::Lost { .. }) {
-            status.arrivals.extend(looked_for);
-            status.recheck_arrivals(since);
-        }
     }
 
     /// Deletes the records of completed live migrations of a resource. Otherwise such a record would look like a
     /// migration in progress as soon as the service is found at the other end again.
     pub(super) fn drop_ended_migrations(&mut self, resource: &ResourceId) {
         let mut over = Vec::new();
-        for (node, status) in &self.status.nodes {
+        for (node, status) in &self.0 {
             let Some(history) = status.resources.get(resource) else { continue };
             for record in history.records.iter().filter(|record| self.has_migration_ended(history, record)) {
                 over.push((node.clone(), record.call));
             }
         }
         for (node, call) in over {
-            let history = self.status.nodes.get_mut(&node).and_then(|status| status.resources.get_mut(resource));
+            let history = self.0.get_mut(&node).and_then(|status| status.resources.get_mut(resource));
             let Some(history) = history else { continue };
             history.records.retain(|record| record.call != call);
             // The record may still count as a failure, but no longer as a migration.
@@ -146,9 +117,39 @@ impl Cib {
         let there =
             || self.history(other, &record.report.resource).is_some_and(|it| it.records.iter().any(|it| later(&it)));
         // A lost node may return with the service, and without a record of it.
-        let may_come_back = self.status.nodes.get(other).is_some_and(|it| matches!(it.state, NodeState::Lost { .. }));
+        let may_come_back = self.0.get(other).is_some_and(|it| matches!(it.state, NodeState::Lost { .. }));
         let is_off = self.online_incarnation(other).is_none() && !may_come_back;
         here && history.activity() != Activity::Doubtful && (is_off || there())
+    }
+}
+
+impl Cib {
+    /// Requires probes of these resources on all nodes before they start anywhere. They may have migrated away from a
+    /// node whose records were deleted, so no record shows where they run. Lost nodes are probed when they return.
+    pub(super) fn recheck_resources(&mut self, sent: &[ResourceId]) {
+        let names: Vec<NodeId> = self.status.nodes.keys().cloned().collect();
+        names.iter().for_each(|name| self.recheck_resources_on(name, sent));
+    }
+
+    /// Requires probes on the targets of live migrations from a node that joins. If it comes from another partition,
+    /// call numbers cannot be compared: a service may have arrived after the last report of its target.
+    pub(super) fn recheck_migrations_from(&mut self, source: &NodeId) {
+        let resources = self.status.nodes.get(source).into_iter().flat_map(|status| &status.resources);
+        let all: Vec<SentMigration> =
+            resources.flat_map(|(resource, history)| sent_migrations(source, resource, history)).collect();
+        all.iter().for_each(|sent| self.recheck_resources_on(&sent.target, std::slice::from_ref(&sent.resource)));
+    }
+
+    /// Requires probes of these resources on one node, except those that are never probed there.
+    fn recheck_resources_on(&mut self, node: &NodeId, sent: &[ResourceId]) {
+        let since = self.status.calls.max(1);
+        let looked_for = sent.iter().filter(|resource| self.definitions.is_probed(resource, node));
+        let looked_for: Vec<ResourceId> = looked_for.cloned().collect();
+        let Some(status) = self.status.nodes.get_mut(node) else { return };
+        if matches!(status.state, NodeState::Online { .. } | NodeState::Lost { .. }) {
+            status.arrivals.extend(looked_for);
+            status.recheck_arrivals(since);
+        }
     }
 }
 

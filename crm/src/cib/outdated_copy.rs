@@ -3,16 +3,16 @@
 //!
 //! The records are permanent node attributes, so a quorum of nodes stores them.
 
-use super::Cib;
+use super::Attributes;
 use config::NodeId;
 
 /// Prefix of the node attributes for outdated copies. The name of the DRBD resource follows.
 pub const OUTDATED_COPY: &str = "drbd-outdated-";
 
-impl Cib {
+impl Attributes {
     /// Returns all outdated copies, each as the name of the DRBD resource and the node.
     pub(crate) fn outdated_copies(&self) -> impl Iterator<Item = (&str, &NodeId)> {
-        let nodes = self.durable.attributes.nodes.iter();
+        let nodes = self.nodes.iter();
         let all = nodes.flat_map(|(node, attributes)| attributes.keys().map(move |name| (name, node)));
         all.filter_map(|(name, node)| Some((name.strip_prefix(OUTDATED_COPY)?, node)))
     }

@@ -7,10 +7,9 @@
 
 use super::{Cib, Durable, Generation};
 use membership::View;
-use serde::{Deserialize, Serialize};
 
 /// Precedence of a durable part over others. The highest one wins.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Rank {
     view: u64,
     /// `true` if a node continued alone after this view. This wins over a last change that only the other node stored,
@@ -19,9 +18,12 @@ pub struct Rank {
     index: u64,
 }
 
-impl From<Generation> for Rank {
-    fn from(Generation { view, index }: Generation) -> Rank {
-        Rank { view, continued: false, index }
+impl Rank {
+    /// Returns the rank of a durable part with this generation and [`Durable::alone_since`].
+    pub(crate) fn new(generation: Generation, alone_since: Option<Generation>) -> Rank {
+        let since = alone_since.filter(|_| generation.index == 0);
+        let Generation { view, index } = since.unwrap_or(generation);
+        Rank { view, continued: since.is_some(), index }
     }
 }
 
@@ -29,11 +31,7 @@ impl Durable {
     /// Returns the precedence of this content over that of other nodes.
     #[must_use]
     pub fn rank(&self) -> Rank {
-        self.unchanged_since().map_or(self.generation.into(), |since| Rank { continued: true, ..since.into() })
-    }
-
-    fn unchanged_since(&self) -> Option<Generation> {
-        self.alone_since.filter(|_| self.generation.index == 0)
+        Rank::new(self.generation, self.alone_since)
     }
 }
 
@@ -41,8 +39,8 @@ impl Cib {
     /// Marks the durable part with the ring number of a quorate view, so that it wins over all older versions.
     pub(crate) fn stamp_generation(&mut self, view: &View) {
         let is_alone = view.members.len() == 1 && !self.quorum_decides();
-        let since = self.durable.unchanged_since().unwrap_or(self.durable.generation);
-        self.durable.alone_since = is_alone.then_some(since);
+        let last = self.durable.rank();
+        self.durable.alone_since = is_alone.then_some(Generation { view: last.view, index: last.index });
         self.durable.generation = Generation { view: view.ring.number, index: 0 };
         self.move_unstored_fencings();
         self.forget_stopped();

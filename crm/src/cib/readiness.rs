@@ -130,7 +130,7 @@ impl Cib {
         let (incarnation, timeout) = self.status.fencing.armed.get(node)?;
         // Nodes that were given up may have quorum in their own partition, and then do not reset themselves.
         let is_ours = self.durable.forced.as_ref().is_none_or(|forced| forced.nodes.contains(node));
-        (is_decided && is_ours && self.last_incarnation(node) == Some(*incarnation)).then_some(*timeout)
+        (is_decided && is_ours && self.status.nodes.last_incarnation(node) == Some(*incarnation)).then_some(*timeout)
     }
 
     /// Records that a node armed or disarmed its watchdog.

@@ -133,6 +133,34 @@ impl Reboots {
             None => Reboots::default(),
         }
     }
+
+    /// Returns `true` if a node must not run resources because of its reboot. A failed command may have left it in an
+    /// undefined state, so it stays empty then.
+    pub(crate) fn empties(&self, node: &NodeId) -> bool {
+        let Reboots { turn, problem, .. } = self;
+        turn.as_ref().is_some_and(|turn| {
+            turn.node == *node
+                && match turn.stage {
+                    RebootStage::Preparing { .. } => true,
+                    RebootStage::Emptying | RebootStage::Rebooting { .. } => problem.is_none(),
+                    RebootStage::Permitted { .. } | RebootStage::Returned => false,
+                }
+        })
+    }
+
+    /// Returns the risk that reboots have stopped, or that one takes long.
+    pub(crate) fn risk(&self, wall_ms: u64) -> Option<Risk> {
+        let is_long = |turn: &RebootTurn| u128::from(wall_ms.saturating_sub(turn.wall_ms)) > LONG_TURN.as_millis();
+        let remedy = match &self.problem {
+            Some(_) => "To continue: paceline cluster reboot --continue; to end this: paceline cluster reboot --cancel",
+            None if self.turn.as_ref().is_some_and(is_long) => {
+                "This takes more than an hour, and no other node can reboot meanwhile. To end this: paceline cluster \
+                 reboot --cancel"
+            }
+            None => return None,
+        };
+        Some(Risk::new(RiskKind::Reboot, "", format!("{self}. {remedy}")))
+    }
 }
 
 impl RebootTurn {
@@ -230,20 +258,6 @@ impl Cib {
         !online.flat_map(|(_, status)| &status.risks).any(|risk| risk.kind == RiskKind::Arbiter)
     }
 
-    /// Returns `true` if a node must not run resources because of its reboot. A failed command may have left it in an
-    /// undefined state, so it stays empty then.
-    pub(crate) fn is_emptied_for_reboot(&self, node: &NodeId) -> bool {
-        let Reboots { turn, problem, .. } = &self.durable.reboots;
-        turn.as_ref().is_some_and(|turn| {
-            turn.node == *node
-                && match turn.stage {
-                    RebootStage::Preparing { .. } => true,
-                    RebootStage::Emptying | RebootStage::Rebooting { .. } => problem.is_none(),
-                    RebootStage::Permitted { .. } | RebootStage::Returned => false,
-                }
-        })
-    }
-
     /// Returns the reason why a node that has rebooted is not healthy, if it is not.
     pub(crate) fn problem_after_reboot(&self, turn: &RebootTurn) -> Option<String> {
         let node = &turn.node;
@@ -256,20 +270,5 @@ impl Cib {
         let unfencing = || Some(format!("unfencing of {node} failed: {}", self.unfencing_error(node)?));
         let is_new = |risk: &&Risk| !turn.known.iter().any(|known| known.is_same(risk));
         failed.or_else(unfencing).or_else(|| status.risks.iter().find(is_new).map(|risk| risk.text.clone()))
-    }
-
-    /// Returns the risk that reboots have stopped, or that one takes long.
-    pub(crate) fn reboot_risk(&self, wall_ms: u64) -> Option<Risk> {
-        let reboots = &self.durable.reboots;
-        let is_long = |turn: &RebootTurn| u128::from(wall_ms.saturating_sub(turn.wall_ms)) > LONG_TURN.as_millis();
-        let remedy = match &reboots.problem {
-            Some(_) => "To continue: paceline cluster reboot --continue; to end this: paceline cluster reboot --cancel",
-            None if reboots.turn.as_ref().is_some_and(is_long) => {
-                "This takes more than an hour, and no other node can reboot meanwhile. To end this: paceline cluster \
-                 reboot --cancel"
-            }
-            None => return None,
-        };
-        Some(Risk::new(RiskKind::Reboot, "", format!("{reboots}. {remedy}")))
     }
 }

@@ -64,7 +64,7 @@ impl Cib {
             return Err(format!("{resource} may still run on {other}"));
         }
         if name.brings_up()
-            && let Some(target) = self.other_migration_target(resource, node)
+            && let Some(target) = self.status.nodes.other_migration_target(resource, node)
         {
             return Err(format!("{resource} is migrating to {target}"));
         }
@@ -96,7 +96,7 @@ impl Cib {
         node: &NodeId,
         resource: &ResourceId,
     ) -> impl Iterator<Item = (&NodeId, &super::NodeStatus)> {
-        let fencing = self.config.properties.fencing_enabled && self.may_require_fencing(resource);
+        let fencing = self.config.properties.fencing_enabled && self.definitions.may_require_fencing(resource);
         let others = self.status.nodes.iter().filter(move |(name, _)| *name != node);
         others.filter(move |(_, status)| match status.state {
             NodeState::Online { .. } => true,
@@ -108,7 +108,7 @@ impl Cib {
     }
 
     fn other_holder(&self, resource: &ResourceId, node: &NodeId) -> Option<&NodeId> {
-        if self.may_run_everywhere(resource) {
+        if self.definitions.may_run_everywhere(resource) {
             return None;
         }
         let mut holders = self.possible_holders(node, resource).filter(|(_, status)| {
@@ -131,7 +131,7 @@ impl Cib {
             instances.map(|(_, history)| history).any(promoted)
         });
         let (first, _) = holders.next()?;
-        let most = self.promoted_max(resource);
+        let most = self.definitions.promoted_max(resource);
         (1 + holders.count() >= most).then_some(first)
     }
 
@@ -181,7 +181,7 @@ impl Cib {
             OperationName::Start => self.config.properties.start_failure_is_fatal,
             name => name == OperationName::Stop,
         };
-        let expiry = self.failure_timeout(&report.resource);
+        let expiry = self.definitions.failure_timeout(&report.resource);
         self.status.calls += 1;
         let call = self.status.calls;
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
@@ -211,7 +211,7 @@ impl Cib {
         if excused {
             history.last_failure = last_failure;
         }
-        self.drop_ended_migrations(&report.resource);
+        self.status.nodes.drop_ended_migrations(&report.resource);
         Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() })
     }
 
@@ -231,7 +231,7 @@ impl Cib {
     fn record_manual_failure(&mut self, node: &NodeId, report: &ActionReport) -> ChangeNews {
         self.status.calls += 1;
         let since = self.status.calls;
-        let asked = self.is_probed(&report.resource, node);
+        let asked = self.definitions.is_probed(&report.resource, node);
         let resources = self.status.nodes.get_mut(node).map(|status| &mut status.resources);
         if let Some(history) = resources.and_then(|resources| resources.get_mut(&report.resource)) {
             history.pending.retain(|order, _| Some(*order) != report.order);
@@ -250,7 +250,7 @@ impl Cib {
             return None;
         }
         let cleared = history.clear_failures();
-        self.drop_stored_failures(node, resource);
+        self.status.fenced_for.drop_stored_failures(node, resource);
         cleared.then(|| ChangeNews::FailuresCleared { resource: resource.clone(), node: node.clone() })
     }
 
@@ -281,14 +281,14 @@ impl Cib {
         let wanted = match resource {
             Some(resource) => {
                 self.check_cleanup(resource)?;
-                Some(self.primitives(resource))
+                Some(self.definitions.primitives(resource))
             }
             None => None,
         };
-        let mut cleaned = self.clear_fenced_for(wanted.as_deref(), node);
+        let mut cleaned = self.status.fenced_for.cleanup(wanted.as_deref(), node);
         let unmanaged =
             BTreeSet::from_iter(self.unmanaged_services(|history| history.activity() != Activity::Inactive));
-        for (name, status) in &mut self.status.nodes {
+        for (name, status) in self.status.nodes.iter_mut() {
             if node.is_some_and(|node| node != name) {
                 continue;
             }
@@ -298,7 +298,7 @@ impl Cib {
                     cleaned |= history.clear_results(resource);
                     // An operator may have restarted it by hand, so the probe adopts it as the cluster file defines it.
                     // Only the daemon can start a changed program or container.
-                    let agent = self.whole.resources.get(resource.base_name());
+                    let agent = self.definitions.resources.get(resource.base_name());
                     history.started.take_if(|started| {
                         let is_adopted = !started.agent.is_inline() || agent == Some(&started.agent);
                         is_adopted && unmanaged.contains(&(name.clone(), resource.clone()))

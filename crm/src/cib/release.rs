@@ -40,6 +40,6 @@ impl Cib {
 
     /// Returns `true` for a configured resource that the cluster does not manage on this node.
     fn is_unmanaged(&self, node: &NodeId, id: &ResourceId) -> bool {
-        self.whole.resources.contains_key(id.base_name()) && !self.is_managed(node, id)
+        self.definitions.resources.contains_key(id.base_name()) && !self.is_managed(node, id)
     }
 }

@@ -236,7 +236,8 @@ impl Cib {
         turns: &mut Vec<MemberChange>,
     ) {
         let RemoteSession { incarnation, boot, release } = session;
-        let (last, sent) = (self.last_incarnation(node), self.possibly_migrated(node));
+        let (last, sent) =
+            (self.status.nodes.last_incarnation(node), self.status.nodes.possibly_migrated(&self.definitions, node));
         let Some(status) = self.status.nodes.get(node) else { return };
         if status.state != (NodeState::Online { incarnation: *incarnation }) {
             let known = match status.state {

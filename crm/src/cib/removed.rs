@@ -1,7 +1,7 @@
 //! Resources that left the cluster file while they may have been running. The CIB keeps the file that defined them
 //! until they have stopped, so that they stop as that file says.
 
-use super::{Activity, Cib, History, NodeState, ViewContext};
+use super::{Activity, Cib, Definitions, History, NodeState, ViewContext};
 use config::{Config, Renames, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -27,7 +27,7 @@ impl Cib {
         self.durable.removed.iter().flat_map(|old| &old.names).filter(|name| !self.status.stopped.contains(*name))
     }
 
-    /// Replaces the cluster file. Returns the previous `whole` with the new names of renamed resources, and these.
+    /// Replaces the cluster file. Returns the previous definitions with new names for renamed resources, and these.
     pub(super) fn replace_config(&mut self, text: String, config: Arc<Config>) -> (Config, Renames) {
         self.forget_stopped();
         self.forget_service_names();
@@ -36,8 +36,8 @@ impl Cib {
         self.rename_resources(&renames, &config);
         self.durable.text = text;
         self.config = config;
-        let before = self.whole.with_names(&renames);
-        self.update_whole();
+        let before = self.definitions.with_names(&renames);
+        self.update_definitions();
         (before, renames)
     }
 
@@ -58,9 +58,9 @@ impl Cib {
         kept
     }
 
-    /// Updates `whole` after a change of the cluster file or of the removed resources.
-    pub(super) fn update_whole(&mut self) {
-        self.whole = Arc::clone(&self.config);
+    /// Updates `definitions` after a change of the cluster file or of the removed resources.
+    pub(super) fn update_definitions(&mut self) {
+        self.definitions = Definitions(Arc::clone(&self.config));
         let mut stop = self.config.written.properties.iter();
         if !stop.all(|set| set.values.stop_removed_resources != Some(false)) {
             return;
@@ -71,7 +71,7 @@ impl Cib {
             if !names.is_empty()
                 && let Some(config) = config::parse_stored(&old.text).config
             {
-                self.whole = Arc::new(self.whole.with_removed(&config, &names));
+                self.definitions = Definitions(Arc::new(self.definitions.with_removed(&config, &names)));
             }
         }
     }
@@ -85,7 +85,7 @@ impl Cib {
         let ended: Vec<ResourceId> = self.stopping().filter(|name| !self.may_run(name)).cloned().collect();
         if !ended.is_empty() {
             self.status.stopped.extend(ended);
-            self.update_whole();
+            self.update_definitions();
             self.drop_removed_histories();
         }
         let may_store = context.quorate && self.quorum_decides();
@@ -115,18 +115,18 @@ impl Cib {
     pub(crate) fn without_removed(&self) -> Cib {
         let mut copy = self.clone();
         copy.durable.removed.clear();
-        copy.update_whole();
+        copy.update_definitions();
         copy
     }
 
     /// Deletes the histories of resources that are neither configured nor running.
     pub(super) fn drop_removed_histories(&mut self) {
-        let known = Arc::clone(&self.whole);
+        let known = Arc::clone(&self.definitions);
         let is_over = |history: &History| history.activity() == Activity::Inactive && history.pending.is_empty();
         for node in self.status.nodes.values_mut() {
             node.resources.retain(|id, history| known.resources.contains_key(id.base_name()) || !is_over(history));
         }
-        self.status.fenced_for.retain(|resource, _| known.resources.contains_key(resource));
+        self.status.fenced_for.0.retain(|resource, _| known.resources.contains_key(resource));
     }
 
     /// Returns `true` unless the resource is known to be stopped on every node.
@@ -134,10 +134,10 @@ impl Cib {
         let mut nodes = self.status.nodes.iter().filter(|(name, _)| !self.is_vote_only(name));
         let somewhere = nodes.any(|(name, node)| {
             let mut known = node.resources.iter().filter(|(id, _)| id.base_name() == resource.as_str()).peekable();
-            let is_known = known.peek().is_some() || !self.is_probed(resource, name);
+            let is_known = known.peek().is_some() || !self.definitions.is_probed(resource, name);
             let stopped = |history: &History| history.activity() == Activity::Inactive && history.pending.is_empty();
             node.state != NodeState::Offline && !(is_known && known.all(|(_, history)| stopped(history)))
         });
-        somewhere || self.is_on_its_way(resource)
+        somewhere || self.status.nodes.is_on_its_way(resource)
     }
 }

@@ -79,7 +79,8 @@ impl super::Cib {
         let active = |history: &History| history.activity() == super::Activity::Active;
         let mut others =
             self.status.nodes.keys().filter(|other| *other != node && self.online_incarnation(other).is_some());
-        others.any(|other| self.history(other, resource).is_some_and(active)) && !self.may_run_everywhere(resource)
+        others.any(|other| self.history(other, resource).is_some_and(active))
+            && !self.definitions.may_run_everywhere(resource)
     }
 }
 

@@ -96,8 +96,8 @@ impl NodeStatus {
 impl Status {
     fn name_resources(&mut self, name: &dyn Fn(&ResourceId) -> ResourceId) {
         self.nodes.values_mut().for_each(|node| node.name_resources(name));
-        name_keys(&mut self.fenced_for, name);
-        self.fenced_for.values_mut().flatten().for_each(|fenced| name_keys(&mut fenced.failures, name));
+        name_keys(&mut self.fenced_for.0, name);
+        self.fenced_for.0.values_mut().flatten().for_each(|fenced| name_keys(&mut fenced.failures, name));
         name_keys(&mut self.restarts, name);
         self.stopped = self.stopped.iter().map(name).collect();
         self.incidents.name_resources(name);
@@ -211,7 +211,7 @@ impl Cib {
                 histories.filter(|(id, _)| id.base_name() == resource.as_str()).flat_map(|(_, it)| &it.records);
             records.any(|record| record.report.interval.is_some())
         };
-        let is_over = |resource: &ResourceId| match self.whole.resources.contains_key(resource) {
+        let is_over = |resource: &ResourceId| match self.definitions.resources.contains_key(resource) {
             true => !self.may_run(resource) && !is_monitored(resource),
             false => known().all(|id| id.base_name() != resource.as_str()),
         };

@@ -1,11 +1,13 @@
 //! Status of nodes and resources: operation histories, failures, pending orders and fencing.
 
-use super::{ActiveOverride, ArbiterReply, DeviceAnswer, FailureSeries, FencedFor, Generation, Incidents};
+use super::{
+    ActiveOverride, AgentAdvice, ArbiterReply, DeviceAnswer, FailureSeries, FencingCauses, Generation, Incidents, Nodes,
+};
 use crate::risk::Risk;
 use config::{AgentRef, NodeId, OperationName, ResourceId};
 use fencing::{FencingRequest, RequestId, Unfencing, UnfencingMode};
 use membership::{Incarnation, Release};
-use resource_agents::{ActionReport, Advice, Operation, OrderId, Outcome};
+use resource_agents::{ActionReport, Operation, OrderId, Outcome};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -14,15 +16,15 @@ use std::time::Duration;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Status {
     /// Status of every configured node.
-    pub nodes: BTreeMap<NodeId, NodeStatus>,
+    pub nodes: Nodes,
     /// Fencing requests, unfencing, and replies of fence devices.
     pub fencing: FencingStatus,
-    /// Fencings caused by failures of each resource, oldest first, until an operator runs `cleanup`.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub fenced_for: BTreeMap<ResourceId, Vec<FencedFor>>,
-    /// Settings that OCF agents recommend, by agent name; `None` if no member could read the agent's metadata.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub advice: BTreeMap<String, Option<Advice>>,
+    /// Fencings caused by failures of resources.
+    #[serde(default, skip_serializing_if = "FencingCauses::is_empty")]
+    pub fenced_for: FencingCauses,
+    /// Settings that OCF agents recommend.
+    #[serde(default, skip_serializing_if = "AgentAdvice::is_empty")]
+    pub advice: AgentAdvice,
     /// Set once all nodes were in one view since the last full stop (for `wait-for-all`), or quorum was reached.
     pub all_seen: bool,
     /// Last reply of the arbiter. It is valid only for its view.

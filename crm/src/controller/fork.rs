@@ -65,7 +65,7 @@ mod tests {
         let hello = Hello {
             ring: RingId { number: 20, representative: node.clone() },
             generation,
-            rank: Generation::default().into(),
+            alone_since: None,
             durable: 0,
             status: 0,
             progress: ViewProgress::default(),

@@ -41,7 +41,7 @@ impl SyncedView {
     /// at that point all members have received the same reports, so they agree.
     pub(super) fn end_incidents(&self, cib: &mut Cib) {
         if self.quorum.quorate && self.work_left() == WorkLeft::Nothing {
-            cib.end_incidents();
+            cib.status.incidents.close_all();
         }
     }
 

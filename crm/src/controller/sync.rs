@@ -5,7 +5,7 @@
 //! order on all members, and the view is synchronised there. A member that is late is excluded by a message, whose
 //! position is also the same for all.
 
-use crate::cib::{Durable, Generation, Status};
+use crate::cib::{Durable, Generation, Rank, Status};
 use crate::message::Hello;
 use config::NodeId;
 use membership::{Incarnation, Versions, View};
@@ -189,7 +189,8 @@ impl Syncing {
     fn winners(&self) -> Option<Winners> {
         let mut heard: Vec<(&NodeId, &Hello)> = self.valid_hellos().collect();
         heard.reverse();
-        let (durable, best) = heard.iter().max_by_key(|(_, hello)| (hello.rank, hello.generation))?;
+        let rank = |hello: &Hello| (Rank::new(hello.generation, hello.alone_since), hello.generation);
+        let (durable, best) = heard.iter().max_by_key(|(_, hello)| rank(hello))?;
         let (status, newest) = heard.iter().max_by_key(|(_, hello)| hello.progress)?;
         Some(Winners {
             durable: (*durable).clone(),
@@ -235,7 +236,7 @@ mod tests {
         let hello = Hello {
             ring: RingId { number: 1, representative: node.clone() },
             generation: Generation::default(),
-            rank: Generation::default().into(),
+            alone_since: None,
             durable: 0,
             status: 0,
             progress: ViewProgress::default(),

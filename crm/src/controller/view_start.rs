@@ -24,9 +24,9 @@ impl Controller {
         let status = self.cib.status_by_service();
         let own = status.nodes.get(&self.me).cloned().unwrap_or_default();
         let hello = Hello {
-            rank: self.cib.durable.rank(),
             ring: view.ring.clone(),
             generation: self.cib.durable.generation,
+            alone_since: self.cib.durable.alone_since,
             durable: self.cib.durable.digest(),
             status: status.digest(),
             progress: self.progress,
@@ -161,7 +161,11 @@ impl Controller {
         self.cib.status.all_seen |= quorum.quorate;
         self.forgot = !quorum.quorate && (self.forgot || blank.contains(&self.me));
         self.cib.status.blank = blank;
-        self.cib.record_losses(&turns, ViewContext { view: view.ring.number, quorate: quorum.quorate });
+        self.cib.status.incidents.record_losses(
+            &self.cib.status.nodes,
+            &turns,
+            ViewContext { view: view.ring.number, quorate: quorum.quorate },
+        );
         if quorum.quorate {
             if won == Generation::default() {
                 self.cib.start_with_newest_protocol();

@@ -149,13 +149,15 @@ pub(super) fn cleanup(
 pub(super) fn restart(member: &mut Member, now: Moment, client: ClientId, resource: ResourceId) -> Answer {
     member.check_quorate_change(&format!("{resource} was not restarted"))?;
     member.cib().check_resource(&resource)?;
-    let running = member.cib().primitives(&resource).iter().any(|name| !member.cib().active_nodes(name).is_empty());
+    let running =
+        member.cib().definitions.primitives(&resource).iter().any(|name| !member.cib().active_nodes(name).is_empty());
     if !running {
         let message = format!("{resource} was not restarted: it does not run");
         let hint = format!("see why: paceline explain {resource}");
         return Err(RefusedChange::new(Refusal::Invalid, message, Some(&hint)));
     }
-    let nodes = member.cib().primitives(&resource).into_iter().flat_map(|name| member.cib().active_nodes(&name));
+    let nodes =
+        member.cib().definitions.primitives(&resource).into_iter().flat_map(|name| member.cib().active_nodes(&name));
     if let Some(node) = nodes.into_iter().find(|node| member.cib().is_in_maintenance(node)) {
         let message =
             format!("{resource} was not restarted: {node} is in maintenance mode, so its resources are unmanaged");

@@ -57,7 +57,7 @@ pub(super) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
 
 /// Restores the known state of all resources in a preview of a cleanup. The probes would probably find the same.
 fn restore_known_state(cib: &mut Cib, before: &Cib) {
-    for (node, status) in &mut cib.status.nodes {
+    for (node, status) in cib.status.nodes.iter_mut() {
         for (resource, history) in &mut status.resources {
             let known = before.history(node, resource);
             let known = known.filter(|known| matches!(known.activity(), Activity::Active | Activity::Inactive));

@@ -111,7 +111,7 @@ impl DcState {
         OrderId(view << 32 | u64::from(*orders))
     }
 
-    /// Requests and runs plans. Returns a request that the node must process at once. It then calls `run_plan`.
+    /// Requests and runs plans. If this returns a request, the node must process it and call `run_plan` at once.
     pub(super) fn act(
         &mut self,
         member: &mut Member,
@@ -139,8 +139,8 @@ impl DcState {
         if returns.awaits_return(member) {
             return None;
         }
-        let whole = &member.controller.cib().whole;
-        if self.stale.is_none() && self.planned_for.as_ref().is_some_and(|known| !Arc::ptr_eq(known, whole)) {
+        let present = &member.cib().definitions;
+        if self.stale.is_none() && self.planned_for.as_ref().is_some_and(|known| !Arc::ptr_eq(known, present)) {
             // Resources that depended on a removed one can start again.
             self.handle_progress(member, now, Progress::Unforeseen("removed resources have stopped".to_owned()), false);
         }
@@ -181,7 +181,7 @@ impl DcState {
 
     fn request_plan(&mut self, member: &mut Member, now: Moment) -> Option<SchedulerRequest> {
         let mut question = member.new_scheduler_request(now, Requester::Dc, RequestSubject::Plan).ok()?;
-        self.planned_for = Some(Arc::clone(&member.cib().whole));
+        self.planned_for = Some(Arc::clone(&member.cib().definitions));
         for (node, resource, order) in self.engine.open_announcements() {
             question.ignore_order(node, resource, order);
         }

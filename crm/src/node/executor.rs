@@ -21,7 +21,7 @@ pub(super) struct LocalExecutor {
 
 impl LocalExecutor {
     pub(super) fn new(executor: Executor, cib: &Cib) -> LocalExecutor {
-        let monitored = (Arc::clone(&cib.whole), cib.durable.service_names.clone());
+        let monitored = (Arc::clone(&cib.definitions), cib.durable.service_names.clone());
         LocalExecutor { executor, local_addresses: BTreeSet::new(), monitored }
     }
 
@@ -52,13 +52,14 @@ impl LocalExecutor {
     pub(super) fn end_removed_monitors(&mut self, member: &mut Member, now: Moment) {
         let cib = member.controller.cib();
         let (config, names) = &self.monitored;
-        if Arc::ptr_eq(config, &cib.whole) && *names == cib.durable.service_names || !member.is_synced() {
+        if Arc::ptr_eq(config, &cib.definitions) && *names == cib.durable.service_names || !member.is_synced() {
             return;
         }
-        self.monitored = (Arc::clone(&cib.whole), cib.durable.service_names.clone());
+        self.monitored = (Arc::clone(&cib.definitions), cib.durable.service_names.clone());
         let is_removed = |service: &ResourceId| {
             let resource = cib.named_by_service(service);
-            !cib.whole.resources.contains_key(resource.base_name()) && cib.history(&member.me, &resource).is_none()
+            !cib.definitions.resources.contains_key(resource.base_name())
+                && cib.history(&member.me, &resource).is_none()
         };
         let mut monitors = self.executor.running_monitors();
         monitors.retain(|(service, _)| is_removed(service));

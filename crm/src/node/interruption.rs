@@ -20,7 +20,7 @@ struct PlanTime {
 /// Returns the services that a plan stops and starts again. For clones only the promoted role counts: when one instance
 /// stops, the others continue.
 pub(super) fn interruptions(now: &Cib, schedule: &Schedule) -> Vec<Interruption> {
-    let clones = now.clones();
+    let clones = now.definitions.clones();
     let mut gone: BTreeMap<&str, PlanTime> = BTreeMap::new();
     let mut back: BTreeMap<&str, PlanTime> = BTreeMap::new();
     for (action, begin, end) in timeline(now, &schedule.graph.actions) {

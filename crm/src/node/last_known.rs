@@ -1,4 +1,4 @@
-//! What the next incarnation of this daemon needs to know of its node, so that a restart moves no service.
+//! Status that this daemon keeps for its next incarnation, so that a restart moves no service.
 
 use super::{Effect, Member};
 use crate::cib::{Attribute, AttributeTarget, ChangeNews, NodeStatus};

@@ -1,4 +1,4 @@
-//! What all parts of a node share: its membership in the cluster, and the ways to act. A part owns its own state, and
+//! State that all parts of a node share: its membership in the cluster, and its effects. A part owns its own state, and
 //! gets the [`Member`] as an argument. It cannot reach other parts, unless the node passes them too.
 
 use super::clients::Clients;
@@ -201,7 +201,7 @@ impl Member {
         // An incident ends when the cluster is idle, although the CIB removes it only with the next message.
         let is_idle = self.work_left() == WorkLeft::Nothing;
         let belongs = belongs_to_incident(kind) && !is_idle;
-        let incident = if belongs { self.cib().incident_of(subject.as_deref()) } else { None };
+        let incident = if belongs { self.cib().status.incidents.of(subject.as_deref()) } else { None };
         let (number, steady_ms) = (self.journal.next_number(now), self.journal.steady_ms(now));
         let event = Event { number, wall_ms: now.wall_ms, steady_ms, kind, subject, text, incident, services };
         self.journal.add_event(event, &mut self.effects);

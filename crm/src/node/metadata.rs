@@ -51,7 +51,7 @@ impl AgentMetadata {
         self.known = Some((Arc::clone(&cib.config), view));
         if !same_file {
             self.read.retain(|_, advice| advice.is_some());
-            self.unread = cib.ocf_agents().into_iter().cloned().collect();
+            self.unread = cib.definitions.ocf_agents().into_iter().cloned().collect();
             self.unread.retain(|agent| !self.read.contains_key(agent) && !self.asked.values().any(|it| it == agent));
         }
         self.untold = self.read.keys().cloned().collect();
@@ -85,7 +85,11 @@ impl AgentMetadata {
         }
         for agent in std::mem::take(&mut self.untold) {
             let Some(advice) = self.read.get(&agent) else { continue };
-            if member.controller.cib().is_new_advice(&agent, advice.as_ref()) {
+            if member.controller.cib().status.advice.is_new(
+                &member.controller.cib().definitions,
+                &agent,
+                advice.as_ref(),
+            ) {
                 member.controller.submit_change(CibChange::Advised { agent, advice: advice.clone() });
             }
         }

@@ -84,7 +84,7 @@ impl RemoteNodes {
         effects.into_iter().map(address).collect()
     }
 
-    /// Handles an event of a connection. Returns what the clients of the remote node have done, as inputs for this node.
+    /// Handles an event of a connection. Returns the inputs that follow for the remote node's clients.
     pub(super) fn on_event(
         &mut self,
         member: &mut Member,

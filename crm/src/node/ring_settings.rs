@@ -6,7 +6,7 @@ use config::{Config, NodeId};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// What the ring was told.
+/// Settings that the ring has.
 #[derive(Debug)]
 pub(super) struct RingSettings {
     /// Last settings sent to the ring: cluster file, revoked certificates and protocol version.

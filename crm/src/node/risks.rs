@@ -251,5 +251,5 @@ fn runs_only_elsewhere(member: &Member, resource: &ResourceId) -> bool {
         cib.online_incarnation(node).is_some() && history.is_some_and(|history| history.activity() == activity)
     };
     let elsewhere = cib.config.nodes.keys().any(|node| *node != member.me && is(node, Activity::Active));
-    elsewhere && is(&member.me, Activity::Inactive) && !cib.may_run_everywhere(resource)
+    elsewhere && is(&member.me, Activity::Inactive) && !cib.definitions.may_run_everywhere(resource)
 }

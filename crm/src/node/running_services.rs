@@ -107,7 +107,7 @@ impl RunningServices {
         for (name, nodes) in active {
             let Ok(service) = ResourceId::new(name) else { continue };
             // Determined once per resource, because it reads the cluster file.
-            let any = cib.promotable_clone(&service).is_none();
+            let any = cib.definitions.promotable_clone(&service).is_none();
             let nodes: BTreeSet<NodeId> =
                 nodes.into_iter().filter(|(_, promoted)| any || *promoted).map(|(node, _)| node.clone()).collect();
             if !nodes.is_empty() {
@@ -135,7 +135,8 @@ fn subtract_time(now: Instant, time: Duration) -> Instant {
 
 /// Returns `true` if a resource with this history provides its service. For promotable clones this requires promotion.
 fn provides_service(cib: &Cib, resource: &ResourceId, history: &History) -> bool {
-    history.activity() == Activity::Active && (history.is_promoted() || cib.promotable_clone(resource).is_none())
+    history.activity() == Activity::Active
+        && (history.is_promoted() || cib.definitions.promotable_clone(resource).is_none())
 }
 
 /// Returns `true` if only a monitor detects that this resource has stopped. Otherwise the host reports it.

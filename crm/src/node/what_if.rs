@@ -39,7 +39,7 @@ pub(super) fn add_reasons(situation: &Situation<'_>, mut schedule: Schedule) -> 
 fn unpromoted_clones(cib: &Cib, schedule: &Schedule) -> Vec<ResourceId> {
     let none = |places: &[TargetPlace]| !places.is_empty() && places.iter().all(|place| !place.promoted);
     let placed = schedule.placement.iter().filter(|(_, places)| none(places));
-    placed.map(|(name, _)| name).filter(|name| cib.promotable_clone(name).is_some()).cloned().collect()
+    placed.map(|(name, _)| name).filter(|name| cib.definitions.promotable_clone(name).is_some()).cloned().collect()
 }
 
 /// Returns the differences and actions that a new cluster file would cause.
@@ -52,7 +52,7 @@ pub(super) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Contro
     let mut differences = config::diff(&now.config, config);
     for (old, new) in now.renamed_by(config) {
         let text = config::describe_rename(old.as_str(), new.as_str());
-        let is_running = now.primitives(&old).iter().any(|name| !now.active_nodes(name).is_empty());
+        let is_running = now.definitions.primitives(&old).iter().any(|name| !now.active_nodes(name).is_empty());
         let difference = differences.iter_mut().find(|difference| is_running && **difference == text);
         difference.into_iter().for_each(|difference| difference.push_str("; it keeps running"));
     }
@@ -97,7 +97,7 @@ pub(super) fn check_move(situation: &Situation<'_>, edit: &OverrideEdit) -> Resu
         let message = format!("{resource} cannot be moved to {node}: {node} is not online");
         return Err(RefusedChange::new(Refusal::Invalid, message, None));
     }
-    let promotable = cib.promotable_clone(resource).is_some();
+    let promotable = cib.definitions.promotable_clone(resource).is_some();
     if promotable && !cib.offers_promotion(resource, node) {
         let message = format!("{resource} cannot be promoted on {node}: its agent has set no promotion score there");
         let hint = format!("see its promotion scores: paceline node attribute {node}");
@@ -110,7 +110,7 @@ pub(super) fn check_move(situation: &Situation<'_>, edit: &OverrideEdit) -> Resu
     edit.apply_to(&mut copy.durable.overrides);
     let moved = Situation { cib: &copy, ..*situation };
     let schedule = schedule_with_reasons(&moved)?;
-    for primitive in cib.primitives(resource) {
+    for primitive in cib.definitions.primitives(resource) {
         let there = |places: &Vec<TargetPlace>| {
             places.iter().any(|place| place.node == *node && (place.promoted || !promotable))
         };
@@ -136,9 +136,9 @@ pub(super) fn completed_move(situation: &Situation<'_>) -> Option<OverrideEdit> 
         let mut copy = situation.cib.clone();
         edit.apply_to(&mut copy.durable.overrides);
         let schedule = run_scheduler(&Situation { cib: &copy, ..*situation }).ok()?;
-        let promotable = situation.cib.promotable_clone(resource).is_some();
+        let promotable = situation.cib.definitions.promotable_clone(resource).is_some();
         let is_there = |schedule: &Schedule| {
-            situation.cib.primitives(resource).iter().all(|primitive| {
+            situation.cib.definitions.primitives(resource).iter().all(|primitive| {
                 let places = schedule.placement.get(primitive).map(Vec::as_slice).unwrap_or_default();
                 places.iter().any(|place| place.node == *at && (place.promoted || !promotable))
             })
@@ -167,8 +167,8 @@ fn enable_all_nodes(cib: &mut Cib) -> bool {
 /// Refuses to move a clone to a node that already has an instance, because all instances are alike.
 fn check_instances(situation: &Situation<'_>, resource: &ResourceId, node: &NodeId) -> Result<(), RefusedChange> {
     let cib = situation.cib;
-    let primitives = cib.primitives(resource);
-    let clones = cib.clones();
+    let primitives = cib.definitions.primitives(resource);
+    let clones = cib.definitions.clones();
     if !primitives.iter().any(|primitive| clones.contains_key(primitive.as_str())) {
         return Ok(());
     }

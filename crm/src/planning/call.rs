@@ -157,7 +157,9 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         let mut kept: BTreeSet<String> = operations.flat_map(own).map(|(name, _)| name).collect();
         if interval_ms > 0 {
             // A reload does not restart monitors.
-            kept.extend(self.situation.cib.advice(&running.agent).into_iter().flat_map(|it| it.reloadable.clone()));
+            kept.extend(
+                self.situation.cib.status.advice.of(&running.agent).into_iter().flat_map(|it| it.reloadable.clone()),
+            );
         }
         params.retain(|name, _| kept.contains(name));
         params.extend(running.params.clone().into_iter().filter(|(name, _)| !kept.contains(name)));

@@ -34,7 +34,7 @@ pub(crate) fn settings_at(cib: &Cib, wall_ms: u64) -> scheduler::situation::Situ
 
 /// Returns the active configuration with all overrides.
 fn with_overrides(cib: &Cib) -> Configuration {
-    let mut configuration = cib.whole.written.clone();
+    let mut configuration = cib.definitions.written.clone();
     configuration.resources.iter_mut().for_each(keep_member_order);
     // Vote-only nodes are left out: they run no resources, are not probed and need no fencing.
     configuration.nodes.retain(|node| node.kind != NodeKind::Ping);
@@ -66,7 +66,7 @@ fn with_overrides(cib: &Cib) -> Configuration {
     for (name, node) in &cib.durable.overrides.moves {
         // For a promotable clone the promoted role moves, and only to a node where the agent offers promotion: an
         // instance whose data is out of date must not be promoted because of an earlier move.
-        let promotable = cib.promotable_clone(name);
+        let promotable = cib.definitions.promotable_clone(name);
         if promotable.is_some() && !cib.offers_promotion(name, node) {
             continue;
         }
@@ -76,7 +76,7 @@ fn with_overrides(cib: &Cib) -> Configuration {
     for (name, nodes) in &cib.durable.overrides.bans {
         locations.extend(nodes.iter().map(|node| place(BAN_CONSTRAINT, name.to_string(), None, node, Score::NEVER)));
     }
-    for (disk, node) in cib.outdated_copies() {
+    for (disk, node) in cib.durable.attributes.outdated_copies() {
         let mirrors = configuration.resources.iter().filter(|resource| uses_drbd_resource(resource, disk));
         let ban =
             |mirror: &Resource| place(OUTDATED_CONSTRAINT, mirror.id.clone(), Some(Role::Promoted), node, Score::NEVER);
@@ -130,8 +130,8 @@ fn keep_member_order(resource: &mut Resource) {
 /// Applies the timeouts and monitors that agents advise in their metadata, where the configuration has none.
 fn apply_advice(configuration: &mut Configuration, cib: &Cib) {
     let milliseconds = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
-    for agent in cib.whole.resources.values().collect::<BTreeSet<_>>() {
-        let timeouts = cib.advised_timeouts(agent).into_iter();
+    for agent in cib.definitions.resources.values().collect::<BTreeSet<_>>() {
+        let timeouts = cib.status.advice.timeouts(agent).into_iter();
         let timeouts = timeouts.map(|(name, time)| (name.as_str().to_owned(), milliseconds(time))).collect();
         configuration.advised_timeouts.push(AdvisedTimeouts { agent: agent.clone(), timeouts });
     }
@@ -140,7 +140,7 @@ fn apply_advice(configuration: &mut Configuration, cib: &Cib) {
 
 fn complete_monitors(resource: &mut Resource, promotable: bool, cib: &Cib) {
     let promotable = promotable || resource.is_promotable();
-    cib.complete_monitors(resource, promotable);
+    cib.status.advice.complete_monitors(&cib.definitions, resource, promotable);
     resource.parts_mut().into_iter().for_each(|part| complete_monitors(part, promotable, cib));
 }
 

@@ -46,7 +46,7 @@ pub(super) fn find_held_actions<'k>(
     let mut words = BTreeSet::new();
     let pauses = pause::planned_pauses(situation, kinds);
     let probes = planned_probes(situation, kinds);
-    let unread = situation.cib.unread_ocf_agents();
+    let unread = situation.cib.status.advice.unread_agents(&situation.cib.definitions);
     for (at, kind) in kinds.iter().enumerate() {
         let why = match kind {
             Err(why) => Some(why.clone()),
@@ -133,7 +133,7 @@ fn waits_for_advice(situation: &Situation<'_>, unread: &BTreeSet<&AgentRef>, kin
     if unread.is_empty() || operation.name == OperationName::Monitor && operation.interval.is_none() {
         return None;
     }
-    let agent = situation.cib.whole.resources.get(operation.resource.base_name())?;
+    let agent = situation.cib.definitions.resources.get(operation.resource.base_name())?;
     unread.contains(agent).then(|| format!("the metadata of {agent} is not loaded yet"))
 }
 

@@ -80,7 +80,10 @@ pub(super) fn waits_for_stop(cib: &Cib, kind: &ActionKind, planned: &[Result<Act
         let stops_later = || {
             let is_stop = |it: &Operation| it.name == OperationName::Stop && it.resource == *id && it.node == *name;
             let returns = node.leaving || cib.online_incarnation(name).is_some();
-            history.activity() == Activity::Active && returns && cib.may_be_managed(id) && !planned().any(is_stop)
+            history.activity() == Activity::Active
+                && returns
+                && cib.definitions.may_be_managed(id)
+                && !planned().any(is_stop)
         };
         let new = &probe.resource;
         if history.pending.values().any(|order| order.key.name == OperationName::Stop) {

@@ -21,7 +21,7 @@ pub(super) fn restart_reason(
     if active && status.restarts.get(id.base_name()).is_some_and(|since| history.runs_since < *since) {
         return Some(Restart::Asked);
     }
-    let today = situation.cib.whole.resources.get(id.base_name())?;
+    let today = situation.cib.definitions.resources.get(id.base_name())?;
     let started = history.started.as_ref()?;
     let changed = started.agent.is_inline() && today.is_inline() && started.agent != *today;
     changed.then_some(Restart::Changed)

@@ -104,7 +104,7 @@ fn transient_attributes(
     if refused || situation.cib.is_unfenced(name) {
         values.push(attribute_value("#node-unfenced", "1"));
     }
-    if refused || situation.cib.is_emptied_for_reboot(name) {
+    if refused || situation.cib.durable.reboots.empties(name) {
         values.push(attribute_value("standby", "true"));
     }
     let names = &situation.cib.durable.service_names;
@@ -122,7 +122,7 @@ fn failure_records<'h>(
     history: &'h History,
 ) -> impl Iterator<Item = FailureRecord> + use<'h> {
     // The timeout needs a search through all resources.
-    let timeout = history.failures.first().and_then(|_| situation.cib.failure_timeout(id));
+    let timeout = history.failures.first().and_then(|_| situation.cib.definitions.failure_timeout(id));
     let extra = timeout.map_or(Duration::ZERO, |timeout| history.setbacks.extra_timeout(timeout));
     let applies = !extra.is_zero() && situation.cib.runs_well_elsewhere(id, node);
     let extra_ms = if applies { u64::try_from(extra.as_millis()).unwrap_or(u64::MAX) } else { 0 };
@@ -181,7 +181,7 @@ fn resource_history(
 /// parameters; `None` if none is reloadable.
 fn reload_parameters(situation: &Situation<'_>, history: &History) -> Option<(String, Vec<String>)> {
     let started = history.started.as_ref()?;
-    let reloadable = &situation.cib.advice(&started.agent)?.reloadable;
+    let reloadable = &situation.cib.status.advice.of(&started.agent)?.reloadable;
     let fixed = started.params.iter().filter(|(name, _)| !reloadable.contains(*name));
     let fixed: BTreeMap<&str, &str> = fixed.map(|(name, value)| (name.as_str(), value.as_str())).collect();
     (!reloadable.is_empty()).then(|| (digest::compute(&fixed), reloadable.iter().cloned().collect()))

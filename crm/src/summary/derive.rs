@@ -59,7 +59,7 @@ pub(crate) fn duplicated_resources(cib: &Cib) -> BTreeMap<ResourceId, Vec<NodeId
             places.entry(resource).or_default().push(node.clone());
         }
     }
-    places.retain(|resource, nodes| nodes.len() > 1 && !cib.may_run_everywhere(resource));
+    places.retain(|resource, nodes| nodes.len() > 1 && !cib.definitions.may_run_everywhere(resource));
     places.into_iter().map(|(resource, nodes)| (resource.clone(), nodes)).collect()
 }
 
@@ -69,7 +69,7 @@ pub(crate) fn is_duplicated(cib: &Cib, resource: &ResourceId) -> bool {
         cib.online_incarnation(node).is_some()
             && cib.history(node, resource).is_some_and(|history| history.activity() == Activity::Active)
     };
-    cib.status.nodes.keys().filter(active).nth(1).is_some() && !cib.may_run_everywhere(resource)
+    cib.status.nodes.keys().filter(active).nth(1).is_some() && !cib.definitions.may_run_everywhere(resource)
 }
 
 fn join_names<T: std::fmt::Display>(items: impl IntoIterator<Item = T>) -> String {
@@ -90,7 +90,7 @@ impl Summary {
         let nobody = || Quorum { expected: nobody.expected, needed: nobody.needed, ..Quorum::default() };
         let blocked = cib.blocked_by_limit();
         let resources = cib.config.resource_order.iter().filter(|name| cib.config.resources.contains_key(*name));
-        let (known, clones) = (instance_histories(cib), cib.clones());
+        let (known, clones) = (instance_histories(cib), cib.definitions.clones());
         let settings = settings_at(cib, context.wall_ms);
         let now = &facts::read(&settings);
         let resources: Vec<ResourceSummary> = resources
@@ -612,7 +612,7 @@ fn failures(cib: &Cib) -> Vec<FailureSummary> {
 
 /// Returns the reason for which a node was fenced if this resource had failed there.
 fn fencing_reason(cib: &Cib, node: &NodeId, resource: &ResourceId) -> Option<String> {
-    let mut fenced = cib.status.fenced_for.get(resource.base_name())?.iter().rev();
+    let mut fenced = cib.status.fenced_for.0.get(resource.base_name())?.iter().rev();
     let fenced = fenced.find(|fenced| fenced.node == *node && fenced.failures.contains_key(resource))?;
     Some(format!("{node} was fenced: {}", fenced.reason))
 }

@@ -37,7 +37,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     add_node_risks(cib, &mut risks);
     add_fencing_risks(cib, &mut risks);
     add_agent_risks(cib, &mut risks);
-    for (disk, node) in cib.outdated_copies() {
+    for (disk, node) in cib.durable.attributes.outdated_copies() {
         let text = format!(
             "the DRBD resource {disk} is outdated on {node}, so it cannot be promoted there. This ends when DRBD has copied \
              the changes. To see the progress, run on {node}: drbdadm status {disk}"
@@ -52,7 +52,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
         );
         risks.push(Risk::new(RiskKind::RunsTwice, name, text));
     }
-    risks.extend(cib.reboot_risk(wall_ms));
+    risks.extend(cib.durable.reboots.risk(wall_ms));
     risks.extend(cib.job_risks(wall_ms));
     add_reminders(cib, wall_ms, &mut risks);
     risks

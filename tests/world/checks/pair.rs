@@ -5,7 +5,7 @@ use crate::cluster::MACHINES;
 use crm::cib::Durable;
 use std::collections::BTreeSet;
 
-/// What each of two nodes did while it was alone.
+/// Changes that each of two nodes made while it was alone.
 #[derive(Debug, Default)]
 pub(crate) struct PairHistory {
     /// Contents that the node had since it last acknowledged a change; empty if it acknowledged none.

@@ -20,7 +20,7 @@ pub(super) const MUTANTS: &[Mutant] = &[
     mutant(
         "an OCF service with a template gets no monitor from its agent's metadata",
         "crm/src/cib/advice.rs",
-        "!self.config.properties.peer_defaults",
+        "!definitions.properties.peer_defaults",
         "resource.template.is_none()",
     ),
     mutant(

@@ -116,7 +116,7 @@ fn a_cleanup_on_a_node_forgets_what_that_node_was_fenced_for() {
     (0..3).for_each(|at| story.stop_fails(at, 1_000));
     (0..2).for_each(|at| assert!(story.fence(at, &[web()], 1_000)));
     assert!(story.apply(&CibChange::Cleanup { resource: Some(web()), node: Some(node("alpha")) }));
-    assert_eq!(story.cib.status.fenced_for[&web()].len(), 1);
+    assert_eq!(story.cib.status.fenced_for.0[&web()].len(), 1);
     assert!(story.fence(2, &[web()], 1_000));
     assert!(story.apply(&CibChange::Cleanup { resource: None, node: None }));
     assert!(story.cib.status.fenced_for.is_empty());

@@ -40,14 +40,14 @@ fn what_is_managed_is_told_by_the_resource_its_template_what_is_around_it_and_th
 fn a_limit_of_instances_is_the_widest_that_may_hold() {
     let clone = |rest: &str| cib(&format!("[resources.db]\n{DUMMY}[clones.all]\nresource = \"db\"\n{rest}"));
     let promotable = "promotable = true\n";
-    assert_eq!(clone(promotable).promoted_max(&id("db").instance_name(0)), 1);
-    assert_eq!(clone(&format!("{promotable}promoted-max = 2")).promoted_max(&id("db")), 2);
+    assert_eq!(clone(promotable).definitions.promoted_max(&id("db").instance_name(0)), 1);
+    assert_eq!(clone(&format!("{promotable}promoted-max = 2")).definitions.promoted_max(&id("db")), 2);
     let sets = format!("sets = [{{ of = \"meta\", values = {{ promoted-max = \"3\" }}, {RULE} }}]");
-    assert_eq!(clone(&format!("{promotable}promoted-max = 2\n{sets}")).promoted_max(&id("db")), 3);
-    assert!(clone("").may_run_everywhere(&id("db")));
-    assert!(!clone("globally-unique = true").may_run_everywhere(&id("db")));
-    assert!(!clone("clone-node-max = 2").may_run_everywhere(&id("db")), "several on a node are not alike");
+    assert_eq!(clone(&format!("{promotable}promoted-max = 2\n{sets}")).definitions.promoted_max(&id("db")), 3);
+    assert!(clone("").definitions.may_run_everywhere(&id("db")));
+    assert!(!clone("globally-unique = true").definitions.may_run_everywhere(&id("db")));
+    assert!(!clone("clone-node-max = 2").definitions.may_run_everywhere(&id("db")), "several on a node are not alike");
     let sets = format!("sets = [{{ of = \"meta\", values = {{ globally-unique = \"true\" }}, {RULE} }}]");
-    assert!(!clone(&sets).may_run_everywhere(&id("db")), "they may be different");
-    assert!(!cib(&format!("[resources.db]\n{DUMMY}")).may_run_everywhere(&id("db")));
+    assert!(!clone(&sets).definitions.may_run_everywhere(&id("db")), "they may be different");
+    assert!(!cib(&format!("[resources.db]\n{DUMMY}")).definitions.may_run_everywhere(&id("db")));
 }

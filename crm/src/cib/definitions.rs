@@ -1,19 +1,26 @@
-//! Structure and options of resources: the group and the clone around a primitive, according to the cluster file.
+//! Structure and options of resources according to the cluster file: the group and the clone around a primitive.
 
-use super::Cib;
-use crate::planning::settings_at;
 use config::written::{Resource, ResourceKind};
-use config::{
-    Discovery, Location, LocationPreference, MetaAttributes, NodeId, OnFail, OperationName, OperationOptions, Requires,
-    ResourceId, Score,
-};
-use resource_agents::ActionReport;
+use config::{AgentRef, Config, Discovery, Location, LocationPreference, MetaAttributes, NodeId, Requires, ResourceId};
 use scheduler::facts::possible_values::{certainly_applies, possible_values};
-use scheduler::word::parse_score as score_of;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Deref;
+use std::sync::Arc;
 use std::time::Duration;
 
-impl Cib {
+/// Cluster file together with the removed resources that may still run, which are disabled.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Definitions(pub Arc<Config>);
+
+impl Deref for Definitions {
+    type Target = Arc<Config>;
+
+    fn deref(&self) -> &Arc<Config> {
+        &self.0
+    }
+}
+
+impl Definitions {
     /// Returns the possible values of a meta attribute of the last resource in `around`, read as the scheduler reads
     /// it. There are several if a rule decides; `None` means not set.
     pub(super) fn possible_values<T>(
@@ -21,7 +28,7 @@ impl Cib {
         around: &[&Resource],
         said: impl Fn(&MetaAttributes) -> Option<T>,
     ) -> Vec<Option<T>> {
-        possible_values(&self.whole.written, around, said)
+        possible_values(&self.written, around, said)
     }
 
     /// Returns the resources from the outermost one down to the clone that contains a primitive; none without a clone.
@@ -33,13 +40,13 @@ impl Cib {
     }
 
     pub(super) fn enclosing_chain(&self, name: &str) -> Vec<&Resource> {
-        self.whole.written.chain(name).unwrap_or_default()
+        self.written.chain(name).unwrap_or_default()
     }
 
     /// Returns the names of all clones and of the groups and primitives in them, each with its clone.
     #[must_use]
     pub fn clones(&self) -> BTreeMap<&str, &Resource> {
-        let clones = self.whole.written.resources.iter();
+        let clones = self.written.resources.iter();
         let clones = clones.filter(|resource| matches!(resource.kind, ResourceKind::Clone(_)));
         clones.flat_map(|clone| clone.with_contents().into_iter().map(move |part| (part.id.as_str(), clone))).collect()
     }
@@ -71,26 +78,6 @@ impl Cib {
         clone.last().copied().filter(|_| promotable)
     }
 
-    /// Returns `true` if the promotion score of a resource on this node is zero or more, or if no node has a score for
-    /// it: then constraints alone decide.
-    #[must_use]
-    pub fn offers_promotion(&self, resource: &ResourceId, node: &NodeId) -> bool {
-        let names: Vec<String> =
-            self.primitives(resource).iter().map(|name| format!("master-{}", self.service_name(name))).collect();
-        let offers = |node: &NodeId| {
-            let noted = self.status.nodes.get(node).map(|status| &status.attributes);
-            let lasting = self.durable.attributes.nodes.get(node);
-            let written = self.config.nodes.get(node).map(|node| &node.attributes);
-            let all = noted.into_iter().chain(lasting).chain(written).flatten();
-            let mut scores = all.filter(|(name, _)| {
-                let name = name.split_once(':').map_or(name.as_str(), |(name, _)| name);
-                names.iter().any(|known| known == name)
-            });
-            scores.next().map(|(_, score)| score_of(score).is_some_and(|score| score >= Score::ZERO))
-        };
-        offers(node).unwrap_or_else(|| self.config.nodes.keys().all(|node| offers(node).is_none()))
-    }
-
     /// Returns `true` if a start may have to wait until a lost node is fenced. It never does if the cluster file
     /// certainly requires less than fencing: the operator has accepted that the resource may run twice.
     #[must_use]
@@ -116,7 +103,7 @@ impl Cib {
     /// templates) a node is probed, because it may run the resource.
     #[must_use]
     pub fn is_probed(&self, resource: &ResourceId, node: &NodeId) -> bool {
-        if self.is_vote_only(node) {
+        if self.nodes.get(node).is_some_and(config::Node::is_vote_only) {
             return false;
         }
         let around = self.enclosing_chain(resource.base_name());
@@ -130,33 +117,13 @@ impl Cib {
             LocationPreference::Node(score) => Some(score.node == node.as_str()),
             LocationPreference::Rules(_) => None,
         };
-        let locations = &self.whole.written.constraints.locations;
+        let locations = &self.written.constraints.locations;
         let closed = |location: &Location| location.discovery == Discovery::Never && names(location) == Some(true);
         if locations.iter().any(|location| about(location) && closed(location)) {
             return false;
         }
         let mut opened = locations.iter().filter(|it| it.discovery == Discovery::Exclusive && about(it)).peekable();
         opened.peek().is_none() || opened.any(|location| names(location) != Some(false))
-    }
-
-    /// Returns `true` if a resource certainly must not run on a node: because of a constraint or `resource ban`.
-    #[must_use]
-    pub fn is_banned(&self, resource: &ResourceId, node: &NodeId) -> bool {
-        let around = self.enclosing_chain(resource.base_name());
-        let closed = |location: &Location| match &location.preference {
-            LocationPreference::Node(it) => it.node == node.as_str() && it.score.is_never(),
-            LocationPreference::Rules(_) => false,
-        };
-        let locations = &self.config.written.constraints.locations;
-        let bans = &self.durable.overrides.bans;
-        let banned = |part: &&Resource| bans.get(part.id.as_str()).is_some_and(|nodes| nodes.contains(node));
-        locations.iter().any(|it| closed(it) && certainly_applies(&it.subject, &around)) || around.iter().any(banned)
-    }
-
-    /// Returns `true` if the cluster file has a primitive, group or clone of this name.
-    #[must_use]
-    pub fn is_resource(&self, name: &ResourceId) -> bool {
-        self.config.written.chain(name.as_str()).is_some()
     }
 
     /// Returns the primitives that a name stands for: the resource itself, or the contents of a group or clone.
@@ -175,27 +142,7 @@ impl Cib {
             self.possible_values(&around, |meta| meta.managed).contains(&Some(false))
                 || self.possible_values(&around, |meta| meta.maintenance).contains(&Some(true))
         };
-        self.whole.resources.keys().filter(perhaps).cloned().collect()
-    }
-
-    /// Returns the resources that the cluster file makes unmanaged at this time, as the scheduler evaluates its rules.
-    /// Members must not change the CIB based on this, because their clocks differ.
-    pub(crate) fn unmanaged_at(&self, wall_ms: u64) -> BTreeSet<ResourceId> {
-        let mut found = self.possibly_unmanaged();
-        if !found.is_empty() {
-            let settings = settings_at(self, wall_ms);
-            let facts = scheduler::facts::read(&settings);
-            found.retain(|name| facts.resource_named(name.as_str()).is_some_and(|at| !facts[at].managed));
-        }
-        found
-    }
-
-    /// Returns `true` if the cluster may start and stop this resource on this node. A resource that is unmanaged only
-    /// at certain times (rules) counts as managed; for a known time, check `Cib::unmanaged_at` too. A resource that
-    /// is not configured is not managed.
-    #[must_use]
-    pub fn is_managed(&self, node: &NodeId, resource: &ResourceId) -> bool {
-        self.may_be_managed(resource) && !self.is_in_maintenance(node)
+        self.resources.keys().filter(perhaps).cloned().collect()
     }
 
     /// Returns `true` if the resource is configured, and the cluster file does not always make it unmanaged.
@@ -209,57 +156,9 @@ impl Cib {
                 .any(|maintenance| *maintenance != Some(true))
     }
 
-    /// Returns `true` if the resource is managed on this node, and rules do not make it unmanaged (`unmanaged`).
-    pub(super) fn is_managed_except(
-        &self,
-        node: &NodeId,
-        resource: &ResourceId,
-        unmanaged: &BTreeSet<ResourceId>,
-    ) -> bool {
-        !unmanaged.contains(resource.base_name()) && self.is_managed(node, resource)
-    }
-
-    /// Returns `true` if the node or the whole cluster is in maintenance mode.
+    /// Returns the OCF agents of the cluster file.
     #[must_use]
-    pub fn is_in_maintenance(&self, node: &NodeId) -> bool {
-        let of_node = match self.durable.overrides.nodes.get(node) {
-            Some(mode) => *mode == config::NodeMode::Maintenance,
-            None => self.config.nodes.get(node).is_some_and(|node| node.maintenance),
-        };
-        of_node || self.config.properties.maintenance_mode
-    }
-
-    /// Returns `true` if the cluster certainly stops resources on this node that are no longer configured.
-    #[must_use]
-    pub fn stops_removed(&self, node: &NodeId) -> bool {
-        let mut sets = self.config.written.properties.iter();
-        !self.is_in_maintenance(node) && sets.all(|set| set.values.stop_removed_resources != Some(false))
-    }
-
-    /// Returns `true` if `on-fail = "ignore"` is set for this operation, directly, by a template or by the operation
-    /// defaults.
-    pub(crate) fn ignores_failure(&self, resource: &ResourceId, report: &ActionReport) -> bool {
-        self.reported_options(resource, report).on_fail == Some(OnFail::Ignore)
-    }
-
-    /// Returns the options for the operation of a report, without evaluating rules.
-    pub(crate) fn reported_options(&self, resource: &ResourceId, report: &ActionReport) -> OperationOptions {
-        self.operation_options(resource, report.name, report.interval.unwrap_or_default())
-    }
-
-    /// Returns the options of an operation, without evaluating rules.
-    pub(super) fn operation_options(
-        &self,
-        resource: &ResourceId,
-        name: OperationName,
-        interval: Duration,
-    ) -> OperationOptions {
-        let chain = self.enclosing_chain(resource.base_name());
-        let mut resource = chain.last().map(|it| (*it).clone()).unwrap_or_default();
-        self.complete_monitors(&mut resource, chain.iter().any(|it| it.is_promotable()));
-        self.whole.written.operation_options(&resource.operations, name.as_str(), interval)
+    pub fn ocf_agents(&self) -> BTreeSet<&AgentRef> {
+        self.resources.values().filter(|agent| matches!(agent, AgentRef::Ocf { .. })).collect()
     }
 }
-
-#[cfg(test)]
-mod tests;

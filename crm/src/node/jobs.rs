@@ -20,6 +20,8 @@ const DIRECTORIES: [&str; 4] = ["/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 pub(super) struct Jobs {
     /// Runs of this node whose end the CIB does not show yet, by job.
     own: BTreeMap<JobId, OwnRun>,
+    /// Last run of each job whose end the CIB has shown. A later view may lack this version, and show it as running.
+    ended: BTreeMap<JobId, OwnRun>,
     last_invocation: u64,
     /// Jobs for which this node, as DC, has requested a change in this view that is not applied yet.
     requested: BTreeSet<JobId>,
@@ -31,6 +33,8 @@ pub(super) struct Jobs {
 #[derive(Debug)]
 struct OwnRun {
     number: u64,
+    /// Wall clock at the start, which tells it from a run with the same number in a version that was lost.
+    started_ms: u64,
     progress: RunProgress,
 }
 
@@ -98,6 +102,11 @@ impl Jobs {
             member.controller.synced().filter(|synced| synced.quorum.quorate && !cib.other_node_may_continue());
         let view = synced.map(|synced| synced.view.ring.number);
         let mut changes = Vec::new();
+        self.ended.retain(|name, _| cib.config.jobs.contains_key(name));
+        let is_back = |name: &JobId, own: &mut OwnRun| {
+            cib.current_run(name).is_some_and(|run| (run.number, run.started_ms) == (own.number, own.started_ms))
+        };
+        self.own.extend(self.ended.extract_if(.., is_back));
         self.own.retain(|name, own| {
             let is_current = cib.current_run(name).is_some_and(|run| is_own(run) && run.number == own.number);
             let can_continue = is_current && cib.can_continue_job(name, &member.me);
@@ -124,7 +133,10 @@ impl Jobs {
                     member.effects.push(Effect::Kill(InvocationKey::Job(*id)));
                 }
                 RunProgress::Running(..) => {}
-                RunProgress::Ended(..) if !is_current => return false,
+                RunProgress::Ended(end, _) if !is_current => {
+                    self.ended.insert(name.clone(), OwnRun { progress: RunProgress::Ended(end.clone(), None), ..*own });
+                    return false;
+                }
                 RunProgress::Ended(..) => {}
             }
             if let RunProgress::Ended(end, sent) = &mut own.progress
@@ -140,7 +152,7 @@ impl Jobs {
             cib.config.jobs.keys().filter_map(|job| Some((job, cib.current_run(job).filter(|run| is_own(run))?)));
         for (job, run) in recorded {
             let progress = RunProgress::Recorded(cib.durable.generation);
-            self.own.entry(job.clone()).or_insert(OwnRun { number: run.number, progress });
+            self.own.entry(job.clone()).or_insert(OwnRun { number: run.number, started_ms: run.started_ms, progress });
         }
         for change in changes {
             member.controller.submit_change(change);

@@ -115,6 +115,25 @@ fn with_two_nodes_a_run_waits_until_the_other_node_is_fenced() {
 }
 
 #[test]
+fn a_run_is_not_repeated_if_only_its_node_has_recorded_its_end() {
+    let mut cluster = daily(Duration::from_secs(1));
+    cluster.hanging.insert("run backup".to_owned());
+    cluster.pass(MINUTE);
+    cluster.hanging.clear();
+    while cluster.work() {}
+    while cluster.deliver_to(&|name| name.as_str() == "alpha") {}
+    assert!(cluster.nodes[&node("alpha")].cib().durable.jobs.values().all(|it| it.current_run().is_none()));
+    cluster.fencing_fails = 1_000;
+    cluster.hanging.insert("stop db".to_owned());
+    cluster.join(&[&["beta", "gamma"]]);
+    cluster.settle();
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(5));
+    assert_eq!(cluster.job_runs.len(), 1, "{}", cluster.last_events(30));
+    assert_eq!(failure(&job(&mut cluster, "beta").runs[0]), None);
+}
+
+#[test]
 fn an_interrupted_run_is_a_risk_and_is_not_repeated() {
     let mut cluster = daily(Duration::from_secs(1));
     cluster.hanging.insert("run backup".to_owned());

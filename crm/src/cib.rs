@@ -83,7 +83,7 @@ use std::str::FromStr;
 use std::sync::Arc;
 
 /// Version of the durable part of the CIB. Each quorate view starts a new one with its ring number, and each durable
-/// change increases `index`. After a merge, the version with the highest [`Rank`] wins.
+/// change increases `index`. After a merge, the highest version wins.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, schemars::JsonSchema,
 )]

@@ -147,7 +147,8 @@ pub fn many_clients() -> Result<(), String> {
 
 /// Fails if a rule in a viewer's preview can read a secret attribute, as it can for root.
 fn guess_secret_attribute(sandbox: &Sandbox) -> Result<(), String> {
-    sandbox.paceline("alpha", &["node", "attribute", "beta", "db-password=right"])?;
+    // Not NAME=VALUE, which writes the value into the file that the viewer sends.
+    sandbox.paceline("alpha", &["node", "attribute", "beta", "db-password", "right"])?;
     let rule = "[resources.guess]\nrun = \"true\"\nprefer = { gamma = 1 }\n[[location]]\nresource = \"guess\"\n\
                 rule = \"db-password eq right\"\nscore = 100\n";
     let active = sandbox.paceline("alpha", &["config", "show"])?;

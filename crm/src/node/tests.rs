@@ -8,6 +8,7 @@ mod clones;
 mod cluster;
 mod consent;
 mod debug;
+mod decisions;
 mod durable;
 mod incidents;
 mod jobs;

@@ -3,6 +3,7 @@
 #![allow(clippy::disallowed_methods, clippy::disallowed_types)]
 
 pub mod after;
+pub mod availability;
 pub mod classes;
 pub mod comparison;
 pub mod course;

@@ -81,7 +81,9 @@ fn count_instances(facts: &Facts<'_>) -> BTreeMap<String, (InstanceLimit, Instan
         let name = facts[at].id.split(':').next().unwrap_or_default().to_string();
         let (_, count) =
             counts.entry(name.clone()).or_insert_with(|| (instance_limit(facts, at), InstanceCount::default()));
-        for &node in facts[at].on.iter().filter(|&&node| is_status_reliable(facts, node)) {
+        // A resource that does not require fencing may start while it still runs on an unclean node.
+        let counts = |node: NodeIx| facts[at].meta.requires >= config::Requires::Fencing || !facts[node].unclean;
+        for &node in facts[at].on.iter().filter(|&&node| is_status_reliable(facts, node) && counts(node)) {
             let role = role_on(facts, at, node);
             let place = places.entry((name.clone(), node)).or_default();
             if role.is_running() {

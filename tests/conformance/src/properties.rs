@@ -3,7 +3,7 @@
 
 use crate::course::{self, CourseEnd, SimulatedCourse};
 use crate::element::Element;
-use crate::{placement, shrink};
+use crate::{availability, placement, shrink};
 use config::OperationName;
 use scheduler::audit::{AuditRule, audit};
 use scheduler::execute::simulate_transition;
@@ -62,6 +62,14 @@ pub fn check_situation(situation: &Situation, seed: u64) -> PropertyReport {
     found
 }
 
+/// Returns the limits of instances that are exceeded after the actions that the audit allows.
+#[must_use]
+pub fn check_audited_plan(situation: &Situation) -> Vec<String> {
+    let facts = facts::read(situation);
+    let safe = scheduler::cut::remove_violations(situation, &facts, scheduler::plan_facts(&facts));
+    placement::check_transition(situation, &simulate_transition(&facts, &safe.schedule))
+}
+
 /// Removes everything from a CIB that is not needed for a violation that contains `words`. Resources with a history
 /// stay configured, because removed resources are handled differently.
 ///
@@ -77,7 +85,21 @@ pub fn shrink_violation(xml: &str, now_ms: i64, words: &str) -> Result<String, S
     };
     let cib = Element::read(xml)?;
     let Some((removed, true)) = judge(&cib) else { return Err(format!("no violation contains {words:?}")) };
-    Ok(shrink::shrink(cib, |cib| judge(cib).is_some_and(|(now, found)| found && now <= removed)).write())
+    let whole = cib.clone();
+    let still_wrong = |cib: &Element| judge(cib).is_some_and(|(now, found)| found && now <= removed);
+    Ok(shrink::shrink(cib, |cib| is_plausible(&whole, cib) && still_wrong(cib)).write())
+}
+
+/// Returns `true` if a part of a CIB has complete histories, and configures each node that has a status. Other CIBs
+/// violate rules for other reasons.
+fn is_plausible(whole: &Element, part: &Element) -> bool {
+    let named = |cib: &Element, name: &str| -> Vec<Element> {
+        cib.paths(|it| it.name == name).iter().map(|path| cib.at(path).clone()).collect()
+    };
+    let (histories, nodes) = (named(whole, "lrm_resource"), named(part, "node"));
+    let is_configured = |state: &Element| nodes.iter().any(|node| node.get("id") == state.get("id"));
+    named(part, "lrm_resource").iter().all(|history| histories.contains(history))
+        && named(part, "node_state").iter().all(|state| is_configured(state) || state.get("remote_node") == "true")
 }
 
 /// Simulates transitions until the cluster is idle, and checks each schedule and the situation after it.
@@ -94,6 +116,7 @@ fn check_course(situation: &Situation, order: Option<u64>, found: &mut PropertyR
     wrong.extend(course_violation(&course));
     if let Some((situation, schedule)) = &course.last {
         wrong.extend(placement::check_idle(situation, schedule));
+        wrong.extend(availability::check_idle(situation));
     }
     let how = order.map_or_else(|| "in the planned order".to_string(), |order| format!("in shuffled order {order}"));
     found.wrong.extend(wrong.into_iter().map(|line| format!("{how}: {line}")));

@@ -4,6 +4,7 @@
 mod attribute;
 mod bundle;
 mod configuration;
+mod container;
 mod digest;
 mod feature;
 mod guest;
@@ -13,6 +14,7 @@ mod lock;
 mod maintenance;
 mod member;
 mod migration;
+mod parameter;
 mod remote;
 mod rule;
 mod set;
@@ -22,6 +24,7 @@ mod template;
 mod ticket;
 mod topology;
 mod utilization;
+mod variation;
 
 pub use feature::feature_names;
 

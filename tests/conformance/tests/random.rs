@@ -3,6 +3,7 @@
 
 use conformance::properties::{self, FollowUp, PropertyReport};
 use conformance::random;
+use scheduler::situation::Situation;
 use std::time::{Duration, Instant};
 
 /// Number of clusters in each test run, and with `cargo xtask test --all`.
@@ -64,6 +65,30 @@ fn check(share: u64) -> Vec<PropertyReport> {
         all.push(found);
     }
     all
+}
+
+/// Number of new clusters in each test run, and with `cargo xtask test --all`.
+const NEW_CLUSTERS: [u64; 2] = [100, 30_000];
+
+/// Limit for the share of new clusters that violate any rule, in percent. The measured share is below 0.2.
+const MAX_VIOLATING: usize = 4;
+
+/// The audit removes the actions that violate its rules. What remains must be safe for every cluster.
+#[test]
+fn new_clusters_are_safe() {
+    let first = std::env::var("PACELINE_SEED").ok().and_then(|it| it.parse().ok());
+    let first: u64 = first.unwrap_or_else(|| fastrand::u64(..1 << 40));
+    println!("to repeat this test, set PACELINE_SEED={first}");
+    let seeds = first..first + NEW_CLUSTERS[usize::from(thorough())];
+    let violating = seeds.clone().filter(|&seed| {
+        let situation = import::read(&random::cib(seed)).expect("the generator writes valid CIBs");
+        let situation = Situation { now_ms: random::NOW * 1000, ..situation };
+        assert_eq!(properties::check_audited_plan(&situation), [""; 0], "seed {seed}");
+        let wrong = properties::check_situation(&situation, seed).wrong;
+        wrong.first().inspect(|line| println!("seed {seed}: {line}")).is_some()
+    });
+    let violating = violating.count();
+    assert!(violating * 100 <= seeds.count() * MAX_VIOLATING, "{violating} clusters violate a rule");
 }
 
 #[test]

@@ -197,6 +197,10 @@ fn probe_primitive(plan: &mut Plan<'_, '_>, discoveries: &ProbeLimits, resource:
         !plan.graph[probe].possible && facts.primitives(top).into_iter().all(|part| !facts[part].role.is_running());
     let terms = if holds_up { Terms::ORDERED | Terms::THEN_WANTS_POSSIBLE } else { Terms::ORDERED };
     plan.graph.relate(RelationPoint::Action(probe), RelationPoint::Task(top, Task::Start), terms);
+    if top != resource && facts[resource].start_pending {
+        // A repeated start is no start of the whole clone.
+        plan.graph.relate(RelationPoint::Action(probe), RelationPoint::Task(resource, Task::Start), Terms::ORDERED);
+    }
     plan.graph.relate(RelationPoint::Action(probe), RelationPoint::Task(resource, Task::Reload), Terms::ORDERED);
     true
 }

@@ -271,8 +271,14 @@ impl<'a> Case<'a> {
                     NodeAccess::Connection => !self.is_reachable(it.node),
                 }
         };
+        // A resource that could not be stopped has ended with its container.
+        let has_ended = move |it: &Activity<'a>| {
+            let mut container = self.container_of(subject).into_iter().flat_map(|container| &self.known[container]);
+            self.ignores_stop(subject)
+                || container.any(|outer| outer.node == it.node && outer.last_restart > it.last_call)
+        };
         self.known[subject].iter().filter(move |it| {
-            it.doing == ActivityState::Runs && !believed_gone(it) && !(it.stop_failed && self.ignores_stop(subject))
+            it.doing == ActivityState::Runs && !believed_gone(it) && !(it.stop_failed && has_ended(it))
         })
     }
 

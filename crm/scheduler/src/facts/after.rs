@@ -4,6 +4,7 @@
 use super::Facts;
 use super::history::running::NODE_IN_MAINTENANCE;
 use super::history::{apply_target_role, complete_roles};
+use super::node::Node;
 use super::resource::Resource;
 use crate::graph::Carrier;
 use crate::index::{NodeIx, ResourceIx};
@@ -40,7 +41,7 @@ impl<'a> Facts<'a> {
             }
         }
         for resource in self.all_resources().filter(|it| changed[it.at()]) {
-            next.resources[resource.at()].settle();
+            next.resources[resource.at()].settle(&self.nodes);
             apply_target_role(&mut next, resource);
         }
         next.update_connected_nodes(&changed);
@@ -99,10 +100,11 @@ impl<'a> Facts<'a> {
                 it.stop_reason = None;
             }
             ScheduledOperation::ClearFailures => {
+                let is_released = !it.failed_on.contains(&node) && it.end_reactions(&self.nodes[node.at()].name);
                 let base = it.base.clone();
                 let resources = &self.resources;
                 self.failures.counts.retain(|(of, on), _| *on != node || resources[of.at()].base != base);
-                return false;
+                return is_released;
             }
             _ => return false,
         }
@@ -118,13 +120,10 @@ impl<'a> Facts<'a> {
         let name = it.name.clone();
         self.failures.counts.retain(|(_, on), _| *on != node);
         for (it, changed) in self.resources.iter_mut().zip(changed) {
-            let failed = |reason: &Reason| reason.failed_on() == Some(&name);
-            *changed |= it.on.contains(&node) || it.blocked.as_deref().is_some_and(failed);
+            *changed |= it.end_reactions(&name) || it.on.contains(&node);
             it.leave(node);
             it.known_on.retain(|on| *on != node);
-            it.bans.retain(|(on, reason)| *on != node && !failed(reason));
-            it.blocked = it.blocked.take().filter(|reason| !failed(reason));
-            it.stop_reason = it.stop_reason.take().filter(|reason| !failed(reason));
+            it.bans.retain(|(on, _)| *on != node);
         }
     }
 
@@ -182,6 +181,13 @@ impl Resource<'_> {
         self.on.retain(|on| *on != node);
     }
 
+    /// Ends the reactions to failures on a node. Returns `true` if they had blocked or stopped the resource.
+    fn end_reactions(&mut self, node: &str) -> bool {
+        let failed = |reason: &Reason| reason.failed_on().is_some_and(|on| on == node);
+        self.bans.retain(|(_, reason)| !failed(reason));
+        self.blocked.take_if(|it| failed(it)).is_some() | self.stop_reason.take_if(|it| failed(it)).is_some()
+    }
+
     fn forget_state(&mut self, node: NodeIx) {
         self.roles_on.retain(|(on, _)| *on != node);
         self.failed_on.retain(|on| *on != node);
@@ -191,7 +197,7 @@ impl Resource<'_> {
     }
 
     /// Completes the state after all actions: the role, and which reactions to failures remain.
-    fn settle(&mut self) {
+    fn settle(&mut self, nodes: &[Node]) {
         self.role = self.roles_on.iter().map(|(_, role)| *role).max().unwrap_or(Role::Stopped);
         self.failed = !self.failed_on.is_empty();
         if !self.failed {
@@ -205,7 +211,8 @@ impl Resource<'_> {
             self.bans.retain(|(_, reason)| *reason != Reason::SeveralActive);
             self.blocked = self.blocked.take().filter(|reason| **reason != Reason::SeveralActive);
         }
-        if self.on.is_empty() && self.meta.unmanaged_reason == Some(NODE_IN_MAINTENANCE) {
+        let is_released = self.on.iter().all(|on| !nodes[on.at()].maintenance);
+        if is_released && self.meta.unmanaged_reason == Some(NODE_IN_MAINTENANCE) {
             self.definition_mut().meta.unmanaged_reason = None;
         }
         self.managed = self.blocked.is_none() && self.meta.unmanaged_reason.is_none();

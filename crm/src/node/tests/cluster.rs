@@ -521,6 +521,7 @@ impl Cluster {
         true
     }
 
+    /// Runs an agent. The service `in-box` ends with `box`, and `many-promoted` may be promoted several times.
     fn serve(&mut self, running: Running, action: &str, name: &str) {
         self.calls.insert(format!("{action} {name}"), running.invocation.env.clone());
         let real = self.same.get(name).cloned().unwrap_or_else(|| name.to_owned());
@@ -539,14 +540,14 @@ impl Cluster {
             }
             "stop" => {
                 assert!(!self.promoted.contains(&here), "{name} is stopped while it is promoted");
-                self.running.remove(&here);
+                self.running.retain(|(node, name)| *node != here.0 || *name != real && *name != format!("in-{real}"));
                 0
             }
             "promote" => {
                 assert!(self.running.contains(&here), "{name} is promoted but does not run");
                 self.promoted.insert(here);
                 let places: Vec<_> = self.promoted.iter().filter(|(_, service)| service == name).collect();
-                assert!(places.len() == 1, "{name} is promoted twice: {places:?}");
+                assert!(places.len() == 1 || name == "many-promoted", "{name} is promoted twice: {places:?}");
                 0
             }
             "demote" => {

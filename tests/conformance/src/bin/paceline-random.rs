@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-const USAGE: &str = "usage: paceline-random print SEED | properties FIRST COUNT | rest FIRST COUNT | rest DIRECTORY | after FIRST COUNT | after DIRECTORY | compare FIRST COUNT \
+const USAGE: &str = "usage: paceline-random print SEED | check FILE | properties FIRST COUNT | rest FIRST COUNT | rest DIRECTORY | after FIRST COUNT | after DIRECTORY | compare FIRST COUNT \
                      (each with an optional last argument: FEATURE for that feature only, +FEATURE to add it to the random ones, plain for no features) | mutate DIRECTORY FIRST COUNT | mutant DIRECTORY SEED | beside FILE [TIME] | shrink FILE [TIME] \
                      | refused DIRECTORY FIRST COUNT | shrink-refused FILE [TIME] | shrink-wrong FILE WORDS | large cold-start|steady|node-failure|chain NODES RESOURCES";
 
@@ -242,6 +242,7 @@ fn print_refused(arguments: &[String]) -> Option<ExitCode> {
 /// Handles the commands that print a CIB (`mutant`, `shrink`, ...) or the differences for one (`beside`).
 fn printed_text(arguments: &[String]) -> Option<Result<String, String>> {
     match arguments {
+        [word, file] if word == "check" => Some(describe_violations(file)),
         [word, file] if word == "beside" => Some(describe_differences(file, random::NOW_TEXT)),
         [word, file, now] if word == "beside" => Some(describe_differences(file, now)),
         [word, directory, seed] if word == "mutant" => {
@@ -266,6 +267,14 @@ fn describe_differences(file: &str, now: &str) -> Result<String, String> {
     let found = comparison::compare_plans(&text, now, &temporary_cib());
     let class = found.class.map(|class| format!("{class}\n")).unwrap_or_default();
     Ok(found.lines.iter().fold(class, |text, line| text + line + "\n"))
+}
+
+/// Returns the rules that the plans for a CIB violate, one per line.
+fn describe_violations(file: &str) -> Result<String, String> {
+    let text = std::fs::read_to_string(file).map_err(|error| format!("cannot read {file}: {error}"))?;
+    let situation = Situation { now_ms: random::NOW * 1000, ..import::read(&text).map_err(|it| it.to_string())? };
+    let found = properties::check_situation(&situation, 0);
+    Ok(found.wrong.iter().chain(&found.doubts).fold(String::new(), |text, line| text + line + "\n"))
 }
 
 fn shrink_refused(file: &str, now: &str) -> Result<String, String> {

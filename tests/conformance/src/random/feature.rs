@@ -4,8 +4,8 @@
 
 use super::{Cluster, TopResource, chance, random_item};
 use super::{
-    attribute, bundle, digest, guest, health, lock, maintenance, member, migration, remote, rule, set, stop, template,
-    ticket, topology, utilization,
+    attribute, bundle, container, digest, guest, health, lock, maintenance, member, migration, parameter, remote, rule,
+    set, stop, template, ticket, topology, utilization, variation,
 };
 use crate::element::Element;
 use fastrand::Rng;
@@ -20,7 +20,7 @@ struct Feature {
     add: AddFeature,
 }
 
-const FEATURES: [Feature; 16] = [
+const FEATURES: [Feature; 20] = [
     Feature { word: "ticket", percent: 6, add: ticket::add },
     Feature { word: "set", percent: 6, add: set::add },
     Feature { word: "template", percent: 5, add: template::add },
@@ -37,6 +37,10 @@ const FEATURES: [Feature; 16] = [
     Feature { word: "bundle", percent: 3, add: bundle::add },
     Feature { word: "stop", percent: 8, add: stop::add },
     Feature { word: "member", percent: 8, add: member::add },
+    Feature { word: "container", percent: 4, add: container::add },
+    Feature { word: "parameter", percent: 6, add: parameter::add },
+    Feature { word: "variation", percent: 20, add: variation::add },
+    Feature { word: "result", percent: 6, add: variation::add_result },
 ];
 
 /// Returns the names of all features.

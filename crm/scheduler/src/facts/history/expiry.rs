@@ -4,6 +4,7 @@
 //! Valid results of probes never expire, even if another one was expected, because they show the actual state.
 
 use super::outcome::{Outcome, Verdict, code, is_probe, judge};
+use super::replay::is_successful_start_or_stop;
 use crate::facts::failure;
 use crate::facts::operation::{self, OnFail};
 use crate::facts::{Facts, digest};
@@ -24,6 +25,11 @@ pub(super) fn check_expiry(
     let failed = matches!(outcome.verdict, Verdict::Failed | Verdict::FailedHere | Verdict::FailedEverywhere);
     // A missing agent is not a temporary failure.
     let forgettable = (outcome.masked || failed) && op.status != OperationStatus::NotInstalled;
+    // Without probes, only a stop can make the state certain again.
+    let is_inside = facts[resource].container.is_some() && facts[resource].connects.is_none();
+    let is_probed = facts.options.startup_probes && !is_inside;
+    let is_over = || history.operations.iter().any(|it| it.call > op.call && is_successful_start_or_stop(it));
+    let forgettable = forgettable && (is_probed || is_over());
     let timeout = timeout_ms(facts, resource, Some(history));
     let changed = op.last_change.filter(|_| timeout > 0);
     let Some(ends) = changed.map(|changed| changed.saturating_mul(1000).saturating_add(timeout)) else { return false };

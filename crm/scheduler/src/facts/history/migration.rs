@@ -140,7 +140,7 @@ fn migration_nodes<'a>(replay: &Replay<'_, 'a>, op: &'a OperationHistory) -> Opt
 }
 
 /// Returns the history of the resource `id` on the node `node`.
-fn history_on<'a>(facts: &Facts<'a>, node: &str, id: &str) -> Option<&'a ResourceHistory> {
+pub(super) fn history_on<'a>(facts: &Facts<'a>, node: &str, id: &str) -> Option<&'a ResourceHistory> {
     let status = facts.situation.status.iter().find(|status| status.name.eq_ignore_ascii_case(node))?;
     status.resources.iter().map(AsRef::as_ref).find(|history| history.id == id)
 }

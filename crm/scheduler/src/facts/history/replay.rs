@@ -241,6 +241,14 @@ impl<'a> Replay<'_, 'a> {
             on_fail = OnFail::Block;
             self.spared = true;
         }
+        let container = self.facts[self.resource].container.filter(|_| op.name == OperationName::Stop);
+        if let Some(container) = container.filter(|_| on_fail == OnFail::RestartContainer) {
+            if self.has_restarted_since(container, op) {
+                on_fail = OnFail::Ignore;
+            } else if !self.facts[container].managed {
+                on_fail = if self.facts.options.fencing_enabled { OnFail::Fence } else { OnFail::Block };
+            }
+        }
         let containers_stop = on_fail == OnFail::RestartContainer && op.name == OperationName::Stop;
         if on_fail == OnFail::Ignore || containers_stop {
             self.handle_success(op, op.expected_exit_code.max(code::OK));
@@ -258,6 +266,13 @@ impl<'a> Replay<'_, 'a> {
             Verdict::FailedEverywhere => self.ban_everywhere(because),
             Verdict::Pending | Verdict::Fine | Verdict::Void | Verdict::Failed => {}
         }
+    }
+
+    /// Returns `true` if `container` has stopped or started on this node after `op`, which has ended its contents.
+    fn has_restarted_since(&self, container: ResourceIx, op: &OperationHistory) -> bool {
+        let history = migration::history_on(self.facts, &self.facts[self.node].name, &self.facts[container].base);
+        let mut later = history.into_iter().flat_map(|it| &it.operations).filter(|it| it.call > op.call);
+        later.any(is_successful_start_or_stop)
     }
 
     fn record_failure(&mut self, op: &'a OperationHistory, exit_code: i32, on_fail: OnFail, fail_role: Role) {
@@ -346,6 +361,11 @@ impl<'a> Replay<'_, 'a> {
             exit_code: op.exit_code,
         }
     }
+}
+
+/// Returns `true` for an operation after which the state of the resource is certain.
+pub(super) fn is_successful_start_or_stop(op: &OperationHistory) -> bool {
+    matches!(op.name, OperationName::Start | OperationName::Stop) && outcome::judge(op, true).verdict == Verdict::Fine
 }
 
 /// Returns the severity of a reaction. Only the most severe one in a history is applied.

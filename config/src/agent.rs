@@ -76,6 +76,13 @@ pub struct ServiceAddress {
     pub interface: Option<String>,
 }
 
+impl fmt::Display for ServiceAddress {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}", self.ip)?;
+        self.prefix.map_or(Ok(()), |prefix| write!(f, "/{prefix}"))
+    }
+}
+
 /// A program that runs in the foreground while the service is up.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Program {
@@ -90,7 +97,7 @@ pub struct Program {
 }
 
 /// A Podman or Docker container.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Container {
     /// `engine`: program that runs the container.
     pub engine: Engine,
@@ -108,6 +115,15 @@ pub struct Container {
     pub check: Option<String>,
     /// `engine-options`: further options of `podman run` or `docker run`.
     pub options: Vec<String>,
+    /// `address`: address on which the ports are published. It moves with the container.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address: Option<ServiceAddress>,
+    /// `agent`: provider and name of an OCF agent in the image, which runs the service inside the container.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub agent: Option<(String, String)>,
+    /// `true` with `replicas`: this is the pattern for each replica, see [`Container::replica`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_replicated: bool,
 }
 
 /// A container engine.
@@ -185,7 +201,10 @@ impl AgentRef {
     /// Returns `true` for an agent that receives the number of its instance, as globally unique clones require.
     #[must_use]
     pub fn knows_instances(&self) -> bool {
-        matches!(self, AgentRef::Ocf { .. } | AgentRef::Fencing(_))
+        match self {
+            AgentRef::Service(Service::Container(container)) => container.is_replicated,
+            other => matches!(other, AgentRef::Ocf { .. } | AgentRef::Fencing(_)),
+        }
     }
 
     /// Returns `true` for a fence agent.

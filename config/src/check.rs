@@ -6,6 +6,7 @@ mod address;
 mod colocation;
 mod duplicate;
 mod fencing;
+mod guest;
 mod heuristic;
 mod operation;
 mod order_loop;
@@ -42,6 +43,8 @@ pub(crate) fn check(config: &Config, spots: &Positions, report: &mut Report<'_>)
     let mut check = Check { config, spots, report, names, nodes: config.written.node_names() };
     check.check_references();
     check.check_rule_names();
+    check.check_similar_names();
+    check.check_guests();
     check.check_unique_services();
     check.check_group_members();
     check.check_levels();

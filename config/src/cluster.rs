@@ -105,6 +105,17 @@ impl Config {
         self.nodes.get(name).is_some_and(Node::is_remote)
     }
 
+    /// Returns the resource that runs the node `name`, if it is a guest.
+    #[must_use]
+    pub fn guest_of(&self, name: &NodeId) -> Option<&ResourceId> {
+        self.nodes.get(name)?.guest_of.as_ref()
+    }
+
+    /// Returns the guests, each with the resource that runs it.
+    pub fn guests(&self) -> impl Iterator<Item = (&NodeId, &ResourceId)> {
+        self.nodes.values().filter_map(|node| Some((&node.name, node.guest_of.as_ref()?)))
+    }
+
     /// Returns the group that contains `resource`.
     #[must_use]
     pub fn group_of(&self, resource: &ResourceId) -> Option<&Resource> {

@@ -181,6 +181,12 @@ impl ResourceId {
     pub fn base_name(&self) -> &str {
         self.0.split_once(':').map_or(&self.0, |(name, _)| name)
     }
+
+    /// Returns the number of an instance, such as 2 for `web:2`.
+    #[must_use]
+    pub fn instance_number(&self) -> Option<u32> {
+        self.as_str().split_once(':')?.1.parse().ok()
+    }
 }
 
 #[cfg(test)]

@@ -53,6 +53,8 @@ options! {
         clone_min: i64 = "clone-min",
         /// `max-unavailable`: number of instances that may be down at the same time while a change restarts the clone.
         max_unavailable: i64 = "max-unavailable",
+        /// `on-failure`: reaction if an instance fails while a change restarts the clone.
+        on_failure: RollOutFailure = "on-failure",
         /// `globally-unique`: `true` if each instance of the clone is a separate service.
         globally_unique: bool = "globally-unique",
         /// `interleave`: `true` if orders and colocations with another clone apply per node.
@@ -103,5 +105,15 @@ choice! {
         Ignore = "ignore",
         /// Restart this resource too.
         Restart = "restart",
+    }
+}
+
+choice! {
+    /// Reaction if an instance of a clone fails with a new definition.
+    RollOutFailure {
+        /// The other instances keep their old definition.
+        Pause = "pause",
+        /// All instances return to the old definition.
+        RollBack = "roll-back",
     }
 }

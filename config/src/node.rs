@@ -1,6 +1,6 @@
 //! Cluster nodes: `[nodes.NAME]`.
 
-use crate::id::NodeId;
+use crate::id::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -17,6 +17,9 @@ pub struct Node {
     /// Role of the node (default: member).
     #[serde(default)]
     pub role: NodeRole,
+    /// Resource that runs this remote node as a guest: a virtual machine or a system container.
+    #[serde(default)]
+    pub guest_of: Option<ResourceId>,
     /// Node attributes set by the operator, for use in rules.
     pub attributes: BTreeMap<String, String>,
     /// `true` if the node runs no resources (default false). `paceline node standby` has the same effect.
@@ -54,6 +57,12 @@ impl Node {
     #[must_use]
     pub fn is_vote_only(&self) -> bool {
         self.role == NodeRole::Arbiter
+    }
+
+    /// Returns `false` for a node that runs no resources, and for a guest, which is fenced through its resource.
+    #[must_use]
+    pub fn needs_fence_device(&self) -> bool {
+        !self.is_vote_only() && self.guest_of.is_none()
     }
 
     /// Returns `true` for a remote node, which is not part of the ring.

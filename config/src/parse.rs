@@ -11,6 +11,7 @@ mod clone_constraint;
 mod constraint;
 mod device;
 mod fields;
+mod guest;
 mod job;
 mod level;
 mod names;
@@ -38,6 +39,7 @@ use toml::de::DeTable;
 use value::Located;
 
 pub(crate) use value::join_choices;
+pub use written::replicas::replicated;
 pub use written::supports_property;
 
 /// Maximum size of a cluster file, in bytes.
@@ -107,8 +109,10 @@ impl ConfigDraft {
         spots.parameters = parameter::collect_parameters(root);
         spots.defined = names::resource_names(&file);
         let mut written = written::read(&file, &mut spots, report);
+        spots.defined.extend(written.resources.iter().map(|it| it.id.clone()));
         written.constraints = constraint::read(&file, &mut spots, report);
         clone_constraint::replace_parts(&mut written.constraints, &written.resources);
+        written.constraints.locations.extend(guest::bans(&nodes));
         written.fencing_levels = shared.into_iter().map(|level| level.value).collect();
         let config = Config {
             cluster,

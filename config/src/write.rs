@@ -20,7 +20,7 @@ use crate::score::Score;
 use crate::written::{AttributeSet, Configuration, FencingTarget, Node, NodeKind, Value};
 pub(crate) use constraint::set_options;
 pub use device::FencingSettings;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 pub(crate) use table::format_value;
 use table::{Table, format_array, format_score, quote};
 
@@ -50,17 +50,29 @@ pub struct DaemonSettings {
     pub access: Access,
     /// `two-node` of `[quorum]`: one of two nodes is enough for quorum.
     pub two_node: bool,
+    /// Remote nodes by name. The configuration has them as members.
+    pub remote_nodes: BTreeMap<String, RemoteNodeSettings>,
+}
+
+/// Options that only remote nodes have.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RemoteNodeSettings {
+    /// Address or host name of the node.
+    pub address: String,
+    /// Resource that runs the node, if it is a guest.
+    pub guest_of: Option<String>,
 }
 
 /// Like [`write`], with the settings that the scheduler does not read.
 #[must_use]
 pub fn write_with_settings(
     configuration: &Configuration,
-    DaemonSettings { fencing, alerts, access, two_node }: &DaemonSettings,
+    DaemonSettings { fencing, alerts, access, two_node, remote_nodes }: &DaemonSettings,
     name: &str,
 ) -> WrittenFile {
     let fences = fencing_enabled(configuration);
     let mut writer = Writer { fencing: fences, devices: fencing.clone(), ..Writer::default() };
+    writer.remote_nodes.clone_from(remote_nodes);
     writer.nodes = configuration.node_names();
     writer.names = configuration.resource_names().map(str::to_owned).collect();
     writer.write_cluster(configuration, name);
@@ -102,6 +114,7 @@ struct Writer {
     names: BTreeSet<String>,
     /// Names of nodes that a constraint can use, including nodes that resources define.
     nodes: BTreeSet<String>,
+    remote_nodes: BTreeMap<String, RemoteNodeSettings>,
 }
 
 impl Writer {
@@ -145,7 +158,12 @@ impl Writer {
     fn write_node(&mut self, node: &Node, section: &str) {
         let mut table = Table::new(&format!("[{section}.{}]", table::format_key(&node.name)));
         if section == "nodes" {
-            table.push_line("addresses", &format_array([quote(&node.name)]));
+            let remote = self.remote_nodes.get(&node.name);
+            table.push_line("addresses", &format_array([quote(remote.map_or(&node.name, |it| &it.address))]));
+            if let Some(RemoteNodeSettings { guest_of, .. }) = remote {
+                table.push_line("role", &quote("remote"));
+                guest_of.iter().for_each(|resource| table.push_line("guest-of", &quote(resource)));
+            }
             if let Some(levels) = self.devices.levels_text(&node.name) {
                 table.push_line("fencing", &levels);
             }

@@ -15,6 +15,7 @@ mod fence_request;
 mod fencing_delay;
 mod fencing_limit;
 mod fencings;
+mod guest;
 mod handover;
 mod incident;
 mod job;
@@ -38,6 +39,7 @@ mod remote;
 mod removed;
 mod restart_backoff;
 mod revocation;
+mod roll_back;
 mod service_name;
 mod settings;
 mod status;
@@ -55,7 +57,7 @@ pub use fencing_limit::{BlockedResource, FencedFor, FencingCauses};
 pub use handover::MemberChange;
 pub use incident::{IncidentId, Incidents};
 pub use job::{JobChange, JobEnd, JobRun, JobState, NextTime};
-pub(crate) use job::{JobStep, format_minute};
+pub(crate) use job::{JobStep, MAX_JOB_OUTPUT, format_minute};
 pub(crate) use manual_operation::{is_manual_order, manual_order_id};
 pub use nodes::Nodes;
 pub use number::NodeNumbers;
@@ -68,6 +70,7 @@ pub use remote::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
 pub use removed::RemovedResources;
 pub use restart_backoff::FailureSeries;
 pub use revocation::Revocation;
+pub use roll_back::{RollBack, RollOut};
 pub use service_name::ServiceNames;
 pub use status::{
     Activity, ChangeCounter, Definition, FailureCount, FencingStatus, History, NodeState, NodeStatus, OperationKey,
@@ -164,6 +167,9 @@ pub struct Durable {
     /// Next scheduled time and last runs of each job.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub jobs: BTreeMap<JobId, JobState>,
+    /// Resources that use an old definition, because that of the cluster file failed.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub roll_backs: BTreeMap<ResourceId, RollBack>,
 }
 
 fn first_protocol() -> u8 {

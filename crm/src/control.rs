@@ -615,6 +615,10 @@ pub struct Preview {
     /// Services that would be interrupted.
     #[serde(default)]
     pub interruptions: Vec<Interruption>,
+    /// Expected duration in milliseconds, if instances of a clone restart one after the other. Operations whose last
+    /// duration is unknown do not count.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub roll_out_ms: Option<u64>,
 }
 
 /// Service that stops, or loses its promoted role, and comes back.

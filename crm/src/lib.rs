@@ -12,6 +12,7 @@ mod controller;
 pub mod event;
 pub mod host_check;
 pub mod incident;
+mod job_command;
 mod message;
 pub mod node;
 pub mod planning;

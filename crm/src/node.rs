@@ -21,6 +21,7 @@ mod electorate;
 mod event_text;
 mod executor;
 mod fencer;
+mod guests;
 mod host_check;
 mod interface;
 mod interruption;
@@ -580,7 +581,10 @@ impl Node {
             ControllerOutput::Quorum => self.on_quorum(now),
             ControllerOutput::Reserve(config) => self.ring.reserve(&mut self.member, config),
             ControllerOutput::Asked | ControllerOutput::Planned => self.member.moved = true,
-            ControllerOutput::Stored => self.jobs.continue_own_runs(&mut self.member, now),
+            ControllerOutput::Stored => {
+                self.jobs.continue_own_runs(&mut self.member, now);
+                self.remote.update(&mut self.member, now);
+            }
             ControllerOutput::Restart(node, step) => {
                 self.restarts.on_step(&mut self.member, now, &mut self.returns, &node, step)
             }
@@ -606,6 +610,7 @@ impl Node {
         {
             self.jobs.allow_request(job);
         }
+        self.dc_state.iter_mut().for_each(|dc_state| dc_state.guests.on_delivered(change));
         match applied {
             Applied::Changed(news) => {
                 if let ChangeNews::Configured(renames) = &news {
@@ -615,9 +620,7 @@ impl Node {
                 self.alerts.on_change(&mut self.member, now, &news);
                 self.announcer.schedule_doubled_check(&self.member, &news);
                 self.last_known.remember_change(&mut self.member, &news);
-                if let ChangeNews::Fenced { entry, .. } = &news {
-                    self.remote.suspend_fenced(&self.member, now, &entry.target);
-                }
+                self.remote.suspend_ended(&self.member, now, change, &news);
                 if matches!(&news, ChangeNews::Forced(_)) {
                     // The operator gave up the other nodes, so nothing waits for them.
                     self.member.first_quorate = now.at.checked_sub(self.cib().config.properties.dc_deadtime);

@@ -10,6 +10,7 @@
 
 mod call;
 mod configuration;
+mod guest;
 mod hold;
 mod later;
 mod notify;
@@ -97,19 +98,32 @@ impl Situation<'_> {
 pub fn schedule(situation: &Situation<'_>) -> Result<Schedule, UnsafePlan> {
     let input = situation.for_scheduler();
     let facts = scheduler::facts::read(&input);
-    let SafeSchedule { schedule: mut answer, refused } =
-        remove_violations(&input, &facts, scheduler::plan_facts(&facts));
+    let answer = scheduler::plan_facts(&facts);
+    let Some(input) = guest::with_ending_in_standby(situation.cib, &input, &answer) else {
+        return complete_schedule(situation, &facts, answer);
+    };
+    let facts = scheduler::facts::read(&input);
+    complete_schedule(situation, &facts, scheduler::plan_facts(&facts))
+}
+
+/// Audits the scheduler's answer, and converts it for the DC.
+fn complete_schedule(
+    situation: &Situation<'_>,
+    facts: &Facts<'_>,
+    answer: answer::Schedule,
+) -> Result<Schedule, UnsafePlan> {
+    let SafeSchedule { schedule: mut answer, refused } = remove_violations(facts.situation, facts, answer);
     let refused: Vec<String> = refused.iter().take(MAX_VIOLATIONS).map(ToString::to_string).collect();
     if !refused.is_empty() && answer.is_idle() {
         return Err(UnsafePlan { violations: refused });
     }
-    let (mut graph, held) = orders::build_graph(situation, &facts, &answer);
+    let (mut graph, held) = orders::build_graph(situation, facts, &answer);
     if situation.looks_ahead && !situation.cib.durable.removed.is_empty() {
-        let (after, rest) = removed::plan_after_stops(situation, &facts, &answer);
+        let (after, rest) = removed::plan_after_stops(situation, facts, &answer);
         graph = later::append_graph(graph, rest, |it| removed::is_stop_of_removed(situation.cib, it));
         answer = after;
     } else if situation.looks_ahead {
-        graph = later::append_roll_out(situation, &facts, &answer, graph);
+        graph = later::append_roll_out(situation, facts, &answer, graph);
     }
     let ends = held.pauses.iter().map(|pause| pause.until_wall_ms);
     Ok(Schedule {
@@ -117,9 +131,9 @@ pub fn schedule(situation: &Situation<'_>) -> Result<Schedule, UnsafePlan> {
         graph,
         continues: answer.continues,
         reasons: placement_reasons(&answer),
-        intended: intended_stops(&facts, &answer),
+        intended: intended_stops(facts, &answer),
         without_partner: instances_without_partner(&answer),
-        standby: standby_nodes(&facts),
+        standby: standby_nodes(facts),
         staying: BTreeMap::new(),
         unpromoted: BTreeMap::new(),
         refused,

@@ -10,19 +10,33 @@
 //!   runs it once members with enough votes have sent it
 //!   Report ------> one member ----> a change of the CIB
 //!                <------------ Recorded ---------  the CIB contains it
+//!   Renew --------------------------------------> only with a watchdog
+//!                <------------ Renewed ----------  unless the node must be fenced
 //! ```
 
+mod jobs;
+mod lease;
 mod node;
 
 pub use crate::cib::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
 pub use node::{RemoteEffect, RemoteInput, RemoteNode, RemoteOptions};
 
 use crate::control::{ControlRequest, ControlResponse};
-use config::{NodeId, ResourceId};
+use config::{Job, NodeId, ResourceId};
+use fencing::watchdog::Watchdog;
 use resource_agents::{Operation, OrderId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::time::Duration;
+
+/// Minimum time without any data after which a connection ends.
+const MIN_SILENCE: Duration = Duration::from_secs(1);
+
+/// Returns the time without any data after which a connection ends, for this token timeout.
+#[must_use]
+pub fn silence_limit(token: Duration) -> Duration {
+    token.max(MIN_SILENCE)
+}
 
 /// Message from a member to a remote node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,6 +66,8 @@ pub enum ToRemote {
     },
     /// Part of the active cluster file that remote nodes need.
     File(String),
+    /// Reply to [`FromRemote::Renew`]: the member has quorum, and no fencing of the node is requested.
+    Renewed(u64),
 }
 
 /// State of a member's view.
@@ -69,6 +85,30 @@ pub struct ViewNotice {
     pub pending: BTreeSet<OrderId>,
     /// Number of the last report that the CIB of the member contains.
     pub recorded: u64,
+    /// Watchdog that must reset the remote node when its lease ends.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub watchdog: Option<Watchdog>,
+    /// Timeout of this watchdog, if the CIB of the member shows it as armed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub armed: Option<Duration>,
+    /// Runs of jobs on the remote node that have not ended.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub jobs: Vec<RemoteRun>,
+}
+
+/// Run of a job on a remote node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RemoteRun {
+    /// Job with its command.
+    pub job: Job,
+    /// Number of the run.
+    pub number: u64,
+    /// Wall clock of the DC at the start, which tells it from a run with the same number in a version that was lost.
+    pub started_ms: u64,
+    /// `false` if the resource of the job stops, so that the command must end.
+    pub can_continue: bool,
+    /// `true` if a quorum has stored the run, so that the command may start.
+    pub is_stored: bool,
 }
 
 /// Command of the DC for a remote node.
@@ -107,6 +147,8 @@ pub enum FromRemote {
     },
     /// This local client has disconnected.
     ClientGone(u64),
+    /// Request with this number to renew the lease.
+    Renew(u64),
 }
 
 impl ControlResponse {

@@ -68,6 +68,9 @@ pub struct NodeSummary {
     /// `true` for a remote node, which has no vote.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_remote: bool,
+    /// Resource that runs the node, if it is a guest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub guest_of: Option<ResourceId>,
     /// Release of the node's daemon, such as "0.1.0"; the last one if the node is offline.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub release: String,

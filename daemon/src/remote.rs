@@ -17,6 +17,7 @@ use crate::disk::StateDirectory;
 use crate::event_loop::{RunEnd, agents_environment, current_moment};
 use crate::local::LocalConfig;
 use crate::manager::ServiceManager;
+use crate::watchdog::WatchdogDriver;
 use anyhow::{Context, Result, bail};
 use config::Config;
 use crm::cib::Durable;
@@ -30,7 +31,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::signal::unix::{SignalKind, signal};
-use tokio::sync::mpsc;
+use tokio::sync::{Notify, mpsc};
 
 /// Time for the last messages to members and clients when the daemon ends.
 const EXIT_PAUSE: Duration = Duration::from_millis(200);
@@ -48,6 +49,7 @@ struct RemoteDaemon {
     members: BTreeMap<config::NodeId, mpsc::UnboundedSender<FromRemote>>,
     clients: Clients,
     gate: SocketPermissions,
+    watchdog: WatchdogDriver,
 }
 
 /// Runs a remote node until it has left the cluster. `config` is the stored part of the cluster file.
@@ -85,7 +87,9 @@ pub async fn run(
         runner: runner.clone(),
     };
     let session = RemoteSession { incarnation, boot: boot_id(), release: Release::current() };
+    let watchdog_news = Arc::new(Notify::new());
     let mut daemon = RemoteDaemon {
+        watchdog: WatchdogDriver::new(Arc::clone(&watchdog_news)),
         node,
         // The disk repeats failed writes. Until then, the daemon starts with the previous members.
         disk: state.into_writer(drop)?,
@@ -112,7 +116,10 @@ pub async fn run(
         if manager.is_heartbeat_due() {
             manager.send_heartbeat();
         }
-        let deadlines = daemon.node.deadline().into_iter().chain(manager.deadline());
+        if let Some(reason) = daemon.update_watchdog()? {
+            break reason;
+        }
+        let deadlines = daemon.node.deadline().into_iter().chain(manager.deadline()).chain(daemon.watchdog.deadline());
         let deadline = deadlines.min().unwrap_or_else(|| Instant::now() + Duration::from_secs(3600));
         let input = tokio::select! {
             biased;
@@ -122,6 +129,7 @@ pub async fn run(
             Some(()) = strained.recv() => Some(RemoteInput::Strained),
             Some(event) = client_events.recv() => daemon.on_client_event(event),
             () = addresses.wait_for_change() => Some(RemoteInput::Addresses(addresses.last_check().local)),
+            () = watchdog_news.notified() => None,
             _ = terminate.recv() => Some(RemoteInput::Shutdown),
             _ = interrupt.recv() => Some(RemoteInput::Shutdown),
             () = tokio::time::sleep_until(deadline.into()) => Some(RemoteInput::Wake),
@@ -143,6 +151,18 @@ impl RemoteDaemon {
         self.connections.apply_config(&self.config);
         self.gate.apply_config(&self.config);
         self.services.apply_config(&self.config);
+    }
+
+    /// Arms, feeds or disarms the watchdog. Returns the reason if the node stops.
+    fn update_watchdog(&mut self) -> Result<Option<String>> {
+        let has_lease = self.node.has_lease(Instant::now());
+        let before = self.watchdog.armed().cloned();
+        self.watchdog.apply_config(self.node.watchdog(), has_lease);
+        if self.watchdog.is_heartbeat_due() && has_lease {
+            self.watchdog.send_heartbeat();
+        }
+        let armed = self.watchdog.armed().cloned();
+        if armed == before { Ok(None) } else { self.step(RemoteInput::Watchdog(armed)) }
     }
 
     fn convert_member_event(&mut self, event: MemberEvent) -> RemoteInput {
@@ -208,6 +228,7 @@ impl RemoteDaemon {
                 }
                 RemoteEffect::Reply(client, response) => self.reply(client, response),
                 RemoteEffect::File(text) => self.store_file(text)?,
+                RemoteEffect::Disarm => self.watchdog.disarm(),
                 RemoteEffect::Stop(reason) => return Ok(Some(reason)),
             }
         }

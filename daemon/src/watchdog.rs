@@ -82,6 +82,11 @@ impl WatchdogDriver {
         before != self.keeper.promised_timeout()
     }
 
+    /// Returns the armed watchdog.
+    pub fn armed(&self) -> Option<&Watchdog> {
+        self.keeper.armed()
+    }
+
     /// Returns the timeout of the armed watchdog.
     pub fn armed_timeout(&self) -> Option<Duration> {
         self.keeper.armed_timeout()

@@ -22,7 +22,7 @@ const VIEW_CHANGE_TOKENS: u32 = 4;
 const ARBITER_VIEW_CHANGE: Duration = Duration::from_secs(12);
 
 /// Watchdog that resets a host.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Watchdog {
     /// Path of the watchdog device.
     pub device: PathBuf,

@@ -3,7 +3,7 @@
 
 use crate::attributes::retain_options;
 use crate::xml::{References, Xml};
-use crate::{ReadError, access, alert, cluster_file, fencing, ids, merge, repair, secret, unsupported};
+use crate::{ReadError, access, alert, bundle, cluster_file, fencing, ids, merge, remote, repair, secret, unsupported};
 use config::{
     Access, AgentRef, Alert, DaemonSettings, OperationOptions, PropertyOptions, WATCHDOG, WrittenFile, cluster_options,
     format_duration, write_with_settings,
@@ -37,11 +37,15 @@ pub fn convert_cib(text: &str, name: &str) -> Result<WrittenFile, ReadError> {
         limit_timeout(&mut set.values, "all operations", &mut left_out);
     }
     merge::merge_sets(&mut configuration);
+    let members = configuration.nodes.iter().filter(|node| node.kind == NodeKind::Member).count();
+    let mut remote_nodes = remote::convert_connections(&mut configuration, &mut left_out);
     let fencing = fencing::extract_fencing(&mut configuration, &mut left_out);
+    // Guests have no fence devices.
+    remote_nodes.extend(remote::convert_guests(&mut configuration, &mut left_out));
+    bundle::convert_bundles(&mut configuration, &mut left_out);
     let has_access_control = filter_properties(&mut configuration, &mut left_out);
     unsupported::remove_unsupported(&mut configuration, &mut left_out);
     remove_order_loops(&mut configuration, &mut left_out);
-    let members = configuration.nodes.iter().filter(|node| node.kind == NodeKind::Member).count();
     let watched = fencing.devices.iter().any(|device| device.agent == WATCHDOG);
     let two_node = members == 2 && !watched;
     if two_node {
@@ -52,7 +56,8 @@ pub fn convert_cib(text: &str, name: &str) -> Result<WrittenFile, ReadError> {
         left_out.push(format!("the access control, which was disabled ({ACCESS_SWITCH})"));
         access = Access::default();
     }
-    let mut written = write_with_settings(&configuration, &DaemonSettings { fencing, alerts, access, two_node }, name);
+    let mut written =
+        write_with_settings(&configuration, &DaemonSettings { fencing, alerts, access, two_node, remote_nodes }, name);
     written.left_out.extend(left_out);
     repair::remove_refused(&mut written);
     cluster_file::add_errors(&mut written);

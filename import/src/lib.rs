@@ -7,6 +7,7 @@
 mod access;
 mod alert;
 mod attributes;
+mod bundle;
 mod cluster_file;
 mod constraint;
 mod convert;
@@ -17,6 +18,7 @@ mod legacy;
 mod merge;
 mod plugin;
 mod references;
+mod remote;
 mod repair;
 mod resource;
 mod rule;

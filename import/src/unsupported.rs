@@ -19,7 +19,7 @@ pub(crate) fn remove_unsupported(configuration: &mut Configuration, left_out: &m
     crate::merge::merge(&mut configuration.properties);
     configuration.nodes.retain(|node| {
         if node.kind == NodeKind::Remote {
-            left_out.push(format!("the remote node {}: this version does not support remote nodes", node.name));
+            left_out.push(format!("the remote node {}, to which the CIB has no connection", node.name));
         }
         node.kind != NodeKind::Remote
     });
@@ -53,7 +53,7 @@ fn keep_property(value: &Value, left_out: &mut Vec<String>) -> bool {
 fn keep_resource(it: &mut Resource, gone: &mut BTreeSet<String>, left_out: &mut Vec<String>) -> bool {
     for set in &mut it.meta {
         if let Some(node) = set.values.remote_node.take() {
-            left_out.push(format!("the guest node {node} inside {}: this version does not support guest nodes", it.id));
+            left_out.push(format!("the guest node {node} inside {}: a clone or template cannot run a guest", it.id));
             set.values.others.retain(|value| !value.name.starts_with("remote-"));
         }
     }
@@ -62,7 +62,7 @@ fn keep_resource(it: &mut Resource, gone: &mut BTreeSet<String>, left_out: &mut 
     let kept = match &mut it.kind {
         ResourceKind::Primitive(None) => true,
         ResourceKind::Primitive(Some(agent)) if agent.is_connection() => {
-            left_out.push(format!("the remote node {id}: this version does not support remote nodes"));
+            left_out.push(format!("the remote node {id}, whose connection is a clone or template"));
             false
         }
         ResourceKind::Primitive(Some(agent)) => match agent {
@@ -85,7 +85,7 @@ fn keep_resource(it: &mut Resource, gone: &mut BTreeSet<String>, left_out: &mut 
         ResourceKind::Clone(child) => keep_resource(child, gone, left_out),
         ResourceKind::Bundle(bundle) => {
             left_out.push(format!(
-                "the bundle {id}: not supported; to run a container, add a [resources.NAME] with image = {:?}",
+                "the bundle {id}: its engine or agent is not supported; to run a container, add a [resources.NAME] with image = {:?}",
                 bundle.container.image
             ));
             false

@@ -80,7 +80,7 @@ fn what_a_cluster_file_refuses_is_taken_out_with_a_word() {
     let written = import::convert_cib(&cib, "t").expect("a CIB");
     let config = config::parse(&written.text).config.unwrap_or_else(|| panic!("{}", written.text));
     let constraints = &config.written.constraints;
-    assert_eq!((constraints.orders.len(), constraints.colocations.len()), (1, 1), "{}", written.text);
+    assert_eq!((constraints.orders.len(), constraints.colocations.len()), (2, 1), "{}", written.text);
     let left_out = written.left_out.join("\n");
     for lost in ["the order o2: a -> b -> a", "colocation loop", "the bundle web", "the systemd unit daemon"] {
         assert!(left_out.contains(lost), "{lost} in\n{left_out}");

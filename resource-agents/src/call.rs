@@ -37,7 +37,7 @@ pub struct NotRunnable {
 
 impl NotRunnable {
     /// Returns the error for a configuration that is invalid on every node.
-    fn not_configured(why: String) -> NotRunnable {
+    pub(crate) fn not_configured(why: String) -> NotRunnable {
         NotRunnable { outcome: Outcome::NotConfigured, why }
     }
 }

@@ -1,10 +1,16 @@
 //! Tasks for services that need no agent: systemd units, programs, containers and addresses.
 
 use crate::call::NotRunnable;
+use crate::invocation::Invocation;
+use crate::ocf;
 use crate::operation::Operation;
 use crate::outcome::Outcome;
-use config::{OperationName, ResourceId, Service};
+use config::{Container, OperationName, ResourceId, Service};
+use std::path::Path;
 use std::time::Duration;
+
+/// Directory of the OCF agents in an image.
+const OCF_ROOT_IN_IMAGE: &str = "/usr/lib/ocf";
 
 /// An action on one service. Its result is [`crate::Exit::Told`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -17,6 +23,9 @@ pub struct ServiceTask {
     pub action: ServiceAction,
     /// Time after which the task has failed.
     pub timeout: Duration,
+    /// Call of the OCF agent inside a container. With [`ServiceAction::Check`], it can be any operation that needs a
+    /// running container, such as a promotion.
+    pub agent: Option<Invocation>,
 }
 
 /// Actions on a service.
@@ -33,12 +42,22 @@ pub enum ServiceAction {
 /// Returns the task that performs `operation` on `service`.
 ///
 /// # Errors
-/// Fails for actions other than start, stop and monitor.
+/// Fails for actions other than start, stop and monitor, unless an agent in a container runs them.
 pub(crate) fn service_task(service: &Service, operation: &Operation) -> Result<ServiceTask, NotRunnable> {
+    let agent = match service {
+        Service::Container(Container { agent: Some((provider, kind)), .. }) => {
+            let call = ocf::invocation(Path::new(OCF_ROOT_IN_IMAGE), provider, kind, operation);
+            Some(call.map_err(NotRunnable::not_configured)?)
+        }
+        _ => None,
+    };
     let action = match operation.name {
         OperationName::Start => ServiceAction::Start,
         OperationName::Stop => ServiceAction::Stop,
         OperationName::Monitor => ServiceAction::Check,
+        OperationName::Promote | OperationName::Demote | OperationName::Notify if agent.is_some() => {
+            ServiceAction::Check
+        }
         other => {
             let kind = match service {
                 Service::Unit(_) => "a systemd unit",
@@ -55,5 +74,9 @@ pub(crate) fn service_task(service: &Service, operation: &Operation) -> Result<S
         }
     };
     let (resource, timeout) = (operation.resource.clone(), operation.timeout);
-    Ok(ServiceTask { resource, service: service.clone(), action, timeout })
+    let service = match (service, resource.instance_number()) {
+        (Service::Container(container), Some(number)) => Service::Container(container.replica(number)),
+        _ => service.clone(),
+    };
+    Ok(ServiceTask { resource, service, action, timeout, agent })
 }

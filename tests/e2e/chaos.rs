@@ -25,6 +25,9 @@ const REST: Duration = Duration::from_secs(60);
 
 const FIVE: [&str; 5] = ["alpha", "beta", "gamma", "delta", "epsilon"];
 
+/// Remote node, which runs the same services as the members and has the same faults.
+const REMOTE: (&str, &str) = ("far", "[nodes.far]\naddresses = [\"127.0.0.9\"]\nrole = \"remote\"\n");
+
 const AGENT: &str = include_str!("chaos-agent.sh");
 
 /// Options of `e2e chaos`.
@@ -78,7 +81,7 @@ pub fn run(words: impl Iterator<Item = String>) -> ExitCode {
 }
 
 fn services() -> String {
-    let mut text = String::new();
+    let mut text = REMOTE.1.to_owned();
     for (name, options) in [
         ("disk", ""),
         ("db", "monitor = \"2s\""),
@@ -119,11 +122,12 @@ timeout = "15s"
 
 /// Runs rounds until the time has passed. Returns a summary.
 fn run_rounds(options: ChaosOptions) -> Result<String, String> {
-    with_nodes(options.nodes, "", |sandbox| {
-        install(sandbox, options.nodes)?;
-        sandbox.apply_services(options.nodes[0], &services())?;
-        wait_for_recovery(sandbox, options.nodes)?;
-        let mut game = ChaosRun { sandbox, nodes: options.nodes, rng: Rng::with_seed(options.seed), told: Vec::new() };
+    let nodes = &[options.nodes, &[REMOTE.0]].concat();
+    with_nodes(options.nodes, REMOTE.1, |sandbox| {
+        install(sandbox, nodes)?;
+        sandbox.apply_services(nodes[0], &services())?;
+        wait_for_recovery(sandbox, nodes)?;
+        let mut game = ChaosRun { sandbox, nodes, rng: Rng::with_seed(options.seed), told: Vec::new() };
         let end = Instant::now() + Duration::from_secs(options.minutes * 60);
         let (mut rounds, mut faults, mut slowest) = (0, 0, Duration::ZERO);
         while Instant::now() < end {
@@ -135,7 +139,7 @@ fn run_rounds(options: ChaosOptions) -> Result<String, String> {
             }
             game.repair_all()?;
             let began = Instant::now();
-            wait_for_recovery(sandbox, options.nodes).map_err(|error| {
+            wait_for_recovery(sandbox, nodes).map_err(|error| {
                 format!("{error}\nround {rounds} of seed {}:\n{}", options.seed, game.told.join("\n"))
             })?;
             (rounds, faults, slowest) = (rounds + 1, faults + count, slowest.max(began.elapsed()));
@@ -160,7 +164,7 @@ fn install(sandbox: &Sandbox, nodes: &[&str]) -> Result<(), String> {
 
 struct ChaosRun<'g> {
     sandbox: &'g Sandbox,
-    nodes: &'static [&'static str],
+    nodes: &'g [&'static str],
     rng: Rng,
     /// Faults of this round, for error messages.
     told: Vec<String>,

@@ -18,6 +18,12 @@ use std::time::{Duration, Instant};
 /// Names of the hosts in every test.
 pub const NODES: [&str; 3] = ["alpha", "beta", "gamma"];
 
+/// Name of a fourth host, which exists if the cluster file has this node, with the address 10.77.0.5.
+pub const FAR: &str = "far";
+
+/// Network namespaces on the switch, in the order of their addresses.
+const PLUGGED: [&str; 5] = ["alpha", "beta", "gamma", "client", FAR];
+
 /// Power switch of the hosts for a cluster file. `@DIRECTORY@` stands for the directory of the hosts.
 const POWER_SWITCH: &str = r#"[fencing.switch]
 agent = "fence_hosts"
@@ -39,6 +45,7 @@ pub struct Hosts {
     /// State, keys and logs of the hosts.
     pub directory: PathBuf,
     prefix: String,
+    names: Vec<&'static str>,
     /// Threads that wait for the end of a host.
     supervisors: BTreeMap<String, JoinHandle<()>>,
     /// Hosts that run systemd.
@@ -126,7 +133,7 @@ impl Hosts {
     ) -> Result<Hosts, String> {
         let mut hosts = Hosts::build_network(test, &format!("{POWER_SWITCH}\n{cluster_rest}"), &[])?;
         let directory = hosts.directory.display().to_string();
-        for node in NODES {
+        for node in hosts.names.clone() {
             let network = format!("--network-namespace-path=/run/netns/{}", hosts.namespace(node));
             let mut machine = SystemdHost::new(hosts.directory.join("machines").join(node), node, &network)?;
             // The power switch, and the node's files.
@@ -139,7 +146,7 @@ impl Hosts {
             furnish(&mut machine)?;
             hosts.machines.insert(node, machine);
         }
-        for node in NODES {
+        for node in hosts.names.clone() {
             hosts.start(node)?;
         }
         Ok(hosts)
@@ -230,7 +237,9 @@ impl Hosts {
         let _ = fs::remove_dir_all(&directory);
         fs::create_dir_all(directory.join("agents")).map_err(|e| e.to_string())?;
         fs::write(directory.join("prefix"), &prefix).map_err(|e| e.to_string())?;
-        let hosts = Hosts { directory, prefix, supervisors: BTreeMap::new(), machines: BTreeMap::new() };
+        let has_far = cluster_rest.contains(&format!("[nodes.{FAR}]"));
+        let names = NODES.into_iter().chain(has_far.then_some(FAR)).collect();
+        let hosts = Hosts { directory, prefix, names, supervisors: BTreeMap::new(), machines: BTreeMap::new() };
         for (name, script) in agents {
             let agent = hosts.directory.join("agents").join(name);
             fs::write(&agent, hosts.fill_directory(script)).map_err(|e| e.to_string())?;
@@ -289,14 +298,14 @@ impl Hosts {
              chain in { type filter hook prerouting priority 0; iifname @blocked drop; }\n \
              chain out { type filter hook postrouting priority 0; oifname @blocked drop; }\n}";
         run("ip", &["netns", "exec", &switch, "nft", rules])?;
-        for (number, name) in NODES.iter().chain(&["client"]).enumerate() {
+        for name in self.names.iter().chain(&["client"]) {
             let host = self.namespace(name);
             run("ip", &["netns", "add", &host])?;
             run("ip", &["-n", &host, "link", "set", "lo", "up"])?;
             let veth = ["link", "add", &host, "type", "veth", "peer", "name", "eth0", "netns", &host];
             run("ip", &[&["-n", &switch], veth.as_slice()].concat())?;
-            run("ip", &["-n", &switch, "link", "set", &host, "master", "br0", "up"])?;
-            run("ip", &["-n", &host, "addr", "add", &format!("10.77.0.{}/24", number + 1), "dev", "eth0"])?;
+            run("ip", &["-n", &switch, "link", "set", &host, "master", "br0"])?;
+            self.connect(name)?;
             run("ip", &["-n", &host, "link", "set", "eth0", "up"])?;
         }
         Ok(())
@@ -316,8 +325,9 @@ impl Hosts {
         let bundle = self.directory.join("bundle");
         let paceline = programs::directory().join("paceline");
         output(Command::new(paceline).args(["cluster", "init"]).arg(&file).arg("--out").arg(&bundle))?;
-        for node in NODES {
-            let home = bundle.join(node);
+        let homes = fs::read_dir(&bundle).map_err(|e| e.to_string())?.flatten().map(|entry| entry.path());
+        for home in homes.filter(|home| home.join("local.toml").exists()) {
+            let node = home.file_name().unwrap_or_default().display();
             let local = format!(
                 "node = \"{node}\"\nstate-directory = \"state\"\ncontrol-socket = \"control.sock\"\n\
                  fence-agent-directories = [{:?}]\n",
@@ -481,7 +491,7 @@ impl Hosts {
     /// Connects a host that was off to the network.
     fn connect(&self, node: &str) -> Result<(), String> {
         let host = self.namespace(node);
-        let number = NODES.iter().position(|name| *name == node).map_or(0, |at| at + 1);
+        let number = PLUGGED.iter().position(|name| *name == node).map_or(0, |at| at + 1);
         run("ip", &["-n", &host, "addr", "add", &format!("10.77.0.{number}/24"), "dev", "eth0"])?;
         run("ip", &["-n", &self.namespace("sw"), "link", "set", &host, "up"])?;
         Ok(())
@@ -514,7 +524,7 @@ impl Hosts {
             |node: &&str| self.paceline(node, &["status"]).or_else(|_| self.run(node, &["paceline", "status"]));
         let status = NODES.iter().find_map(|node| status(node).ok());
         let mut all = status.unwrap_or_default();
-        for node in NODES {
+        for &node in &self.names {
             let text = if self.machines.contains_key(node) {
                 self.run(node, &["journalctl", "--no-pager", "-t", "pacelined", "-n", "25"])
                     .unwrap_or_else(|error| error)
@@ -531,7 +541,7 @@ impl Hosts {
 
 impl Drop for Hosts {
     fn drop(&mut self) {
-        for node in NODES {
+        for node in &self.names {
             // The host may be off already.
             let _ = power_off(&self.directory, node);
         }
@@ -540,7 +550,7 @@ impl Drop for Hosts {
             let _ = supervisor.join();
         }
         self.machines.clear();
-        for name in NODES.iter().chain(&["client", "sw"]) {
+        for name in self.names.iter().chain(&["client", "sw"]) {
             let _ = run("ip", &["netns", "del", &self.namespace(name)]);
         }
         if !std::thread::panicking() {

@@ -1,8 +1,9 @@
 //! End-to-end tests with the real programs: loopback sandboxes for any user, hosts in network namespaces for root.
 //!
-//! One program with eight modes. Called as `fence_hosts`, it is the fence agent of the test hosts, and as
+//! One program with several modes. Called as `fence_hosts`, it is the fence agent of the test hosts, and as
 //! `drawn/Service` the agent of random cluster files. With `host-init` it is the first process of a test host. With
-//! `chaos` it injects random faults, with `speed`, `stacks` or `status` it measures. Otherwise it runs the tests.
+//! `chaos` it injects random faults, with `remote`, `speed`, `stacks` or `status` it measures. Otherwise it runs the
+//! tests.
 
 // These tests use real clocks, sockets and processes, and print results.
 #![allow(clippy::disallowed_methods, clippy::disallowed_types, clippy::print_stdout, clippy::print_stderr)]
@@ -58,7 +59,10 @@ mod reboot;
 mod redfish;
 mod releases;
 mod remote;
+mod remote_hosts;
+mod remote_speed;
 mod renamed;
+mod replicas;
 mod replication;
 mod ring;
 mod risks;
@@ -133,6 +137,7 @@ fn main() -> ExitCode {
     match arguments.next().as_deref() {
         Some("host-init") => return init::run(arguments.collect()),
         Some("chaos") => return chaos::run(arguments),
+        Some("remote") => return remote_speed::run(arguments),
         Some("speed") => return speed::run(arguments),
         Some("stacks") => return stacks::bench::run(arguments),
         Some("status") => return status::run(arguments),
@@ -213,6 +218,13 @@ fn main() -> ExitCode {
         ),
         ("alerts: programs and webhooks", Needs::Nothing, alerts::a_program_is_told),
         ("remote nodes: their services", Needs::Nothing, remote::services),
+        ("remote nodes: failures around them", Needs::Long(remote_hosts::FILES), remote_hosts::failures),
+        ("remote nodes: ten minutes after a stop", Needs::Long(remote_hosts::FILES), remote_hosts::after_stop),
+        ("remote nodes: ten minutes without members", Needs::Long(remote_hosts::FILES), remote_hosts::without_members),
+        ("remote nodes: a lease and a watchdog", Needs::Long(remote_hosts::FILES), remote_hosts::lease),
+        ("remote nodes: a guest", Needs::Long(remote_hosts::FILES), remote_hosts::guest),
+        ("replicas: a new image, and a broken one", Needs::Long(replicas::FILES), replicas::roll_out),
+        ("replicas: an agent in the image", Needs::Long(replicas::FILES), replicas::agent),
         ("jobs: follow their resource", Needs::Nothing, jobs::follow_their_resource),
         ("disk: full on one node, then on two", Needs::Root(&[]), disk::full),
         ("disk: restart with a full disk", Needs::Root(&[]), disk::restart_on_full),

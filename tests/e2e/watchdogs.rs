@@ -51,7 +51,9 @@ impl Watchdogs {
         let (over, noted): (_, Arc<Mutex<BTreeMap<&str, Instant>>>) = (ended.clone(), Arc::clone(&resets));
         let thread = std::thread::spawn(move || {
             while !over.load(Ordering::Relaxed) {
-                for node in NODES.into_iter().filter(|node| is_silent(&devices.join(format!("{node}.dog")))) {
+                for node in
+                    NODES.into_iter().chain([hosts::FAR]).filter(|node| is_silent(&devices.join(format!("{node}.dog"))))
+                {
                     let _ = hosts::power_off(&hosts, node);
                     let _ = fs::write(devices.join(format!("{node}.dog")), "");
                     noted.lock().expect("no thread panics while it holds the lock").insert(node, Instant::now());

@@ -1,6 +1,7 @@
 //! The cluster file of a simulated cluster and the changes that operators make to it.
 
 use crate::lost_contact::IMPORTANT_RESOURCE;
+use crate::remote::RemoteFencing;
 use crate::watchdog::WatchdogUse;
 use crate::{guest, remote, store};
 use fastrand::Rng;
@@ -42,8 +43,8 @@ pub(crate) struct ClusterFile {
     definition: [u32; RESOURCE_COUNT],
     /// Use of watchdog fencing.
     pub(crate) watchdogs: WatchdogUse,
-    /// `true` in worlds with a [remote node](crate::remote).
-    pub(crate) has_remote_node: bool,
+    /// Fencing of the [remote node](crate::remote), in worlds that have one.
+    pub(crate) remote: Option<RemoteFencing>,
     /// `true` in worlds in which two nodes lose contact.
     pub(crate) duel: bool,
     /// Number of comment lines at the end of the file. With many of them, the file does not fit into one frame.
@@ -81,7 +82,7 @@ impl ClusterFile {
             stopped: [false; RESOURCE_COUNT],
             definition: [0; RESOURCE_COUNT],
             watchdogs: WatchdogUse::None,
-            has_remote_node: false,
+            remote: None,
             duel: false,
             comments: if rng.u32(0..4) == 0 { rng.usize(0..400) } else { 0 },
         };
@@ -166,7 +167,8 @@ impl ClusterFile {
         let plugs = plugs.join(", ");
         if self.watchdogs != WatchdogUse::Alone {
             text.push_str("[fencing.power]\nagent = \"fence_world\"\ntimeout = \"5s\"\n");
-            let remote = if self.has_remote_node { format!(", {:?}", remote::NAME) } else { String::new() };
+            let remote =
+                if self.remote == Some(RemoteFencing::Power) { format!(", {:?}", remote::NAME) } else { String::new() };
             append(&mut text, format_args!("nodes = [{plugs}{remote}]\n"));
         }
         text.push_str(&self.watchdogs.fence_device_config(&plugs));
@@ -185,8 +187,8 @@ impl ClusterFile {
         }
         text.push_str(&store::store_config(self.members(), self.leader));
         text.push_str(&guest::guest_config(self.host.filter(|host| self.members[*host]).map(|host| MACHINES[host])));
-        if self.has_remote_node {
-            text.push_str(&remote::remote_config(&["web", "db", "mail", "cron", "guest", "stores"]));
+        if let Some(fencing) = self.remote {
+            text.push_str(&remote::remote_config(fencing, &["web", "db", "mail", "cron", "guest", "stores"]));
         }
         text.push_str("[jobs.report]\nrun = \"report\"\nschedule = \"*/10 * * * * *\"\nwith = \"db\"\n");
         text.push_str("[groups.web]\nmembers = [\"address\", \"site\"]\n");

@@ -9,7 +9,6 @@ use crate::event::WorldEvent;
 use crate::guest::GuestAction;
 use crate::machine::{Machine, RunningInvocation};
 use crate::mutation::Mutation;
-use crate::remote::RemoteCall;
 use crate::services::{
     AgentCall, FailureRates, ServiceAction, draw_fence_result, draw_read_result, draw_service_result,
 };
@@ -540,10 +539,7 @@ impl World {
                 }
             }
             AgentCall::Watchdog(verb) => self.watchdog_result(at, verb),
-            AgentCall::Remote(RemoteCall::Service(verb)) => {
-                draw_service_result(&mut self.rng, verb, self.manners, invocation.timeout)
-            }
-            AgentCall::Remote(_) => draw_fence_result(&mut self.rng, self.device, invocation.timeout),
+            AgentCall::Remote(call) => self.draw_remote_result(at, call, invocation.timeout),
             AgentCall::Job => services::CallResult { acts: None, ends: JOB_TIME, exit: Exit::Code(0) },
             AgentCall::Metadata | AgentCall::Advice | AgentCall::Alert => {
                 draw_read_result(&mut self.rng, FailureRates::default(), invocation.timeout)
@@ -594,7 +590,7 @@ impl World {
         let wanted = self.drawn.as_ref().is_some_and(DrawnFiles::fences);
         if !wanted && meant.is_some() && meant == lives {
             let life = there.life;
-            let verdict = self.checks.failed_stops.no_needless_fencing(target, life);
+            let verdict = self.checks.failed_stops.no_needless_fencing(cluster::MACHINES[target], life);
             self.record_violation(verdict);
         }
     }
@@ -696,7 +692,7 @@ impl World {
     }
 
     /// Records failed stops and later status checks. Returns the exit code that the agent reports.
-    fn record_stop_result(&mut self, life: u64, call: AgentCall, exit: Exit) -> Exit {
+    pub(crate) fn record_stop_result(&mut self, life: u64, call: AgentCall, exit: Exit) -> Exit {
         let stops = &mut self.checks.failed_stops;
         let (what, stop) = match call {
             AgentCall::Service(verb @ (ServiceAction::Stop | ServiceAction::Check), resource) => {

@@ -1,19 +1,25 @@
 //! A remote node, with a service that prefers it. Its power, its daemon and its connections fail at random.
 //!
 //! Messages arrive in order, after a random time. When a connection breaks, those on their way are lost, and each side
-//! notices it at another moment.
+//! notices it at another moment. The node is fenced by the power switch, by its watchdog, or as a guest.
+
+mod fence;
+
+pub(crate) use fence::RemoteFencing;
 
 use crate::checks::{StopTarget, Violation};
 use crate::clock::{MS, SECOND};
 use crate::cluster::MACHINES;
 use crate::event::WorldEvent;
-use crate::services::{CallResult, EXIT_OFF, FENCE_AGENT, ServiceAction, draw_service_result, parameter};
+use crate::services::{AgentCall, CallResult, EXIT_OFF, FENCE_AGENT, ServiceAction, draw_service_result, parameter};
 use crate::trace::note;
 use crate::world::World;
 use config::NodeId;
 use crm::node::{Input, Moment, RemoteEvent};
 use crm::remote::{FromRemote, RemoteEffect, RemoteInput, RemoteNode, RemoteOptions, RemoteSession, ToRemote};
 use fastrand::Rng;
+use fence::MACHINE;
+use fencing::watchdog::{AGENT, WatchdogKeeper};
 use membership::{Incarnation, Release};
 use resource_agents::{ExecutorOptions, Exit, Invocation, InvocationId, InvocationResult};
 use std::collections::BTreeMap;
@@ -33,13 +39,13 @@ const HOST: usize = MACHINES.len();
 const SILENCE: u64 = SECOND;
 
 /// Returns the configuration of the remote node and its service. `others` are the resources that never run there.
-pub(crate) fn remote_config(others: &[&str]) -> String {
+pub(crate) fn remote_config(fencing: RemoteFencing, others: &[&str]) -> String {
     let never = |name: &&str| {
         format!("[[location]]\nresource = \"{name}\"\nnode = \"{NAME}\"\nscore = \"never\"\ndiscovery = \"never\"\n")
     };
-    let others: String = others.iter().map(never).collect();
+    let (others, fencing): (String, _) = (others.iter().map(never).collect(), fencing.config());
     format!(
-        "[nodes.{NAME}]\naddresses = [\"10.0.9.9\"]\nrole = \"remote\"\n[resources.{SERVICE}]\nstart = \"svc start \
+        "[nodes.{NAME}]\naddresses = [\"10.0.9.9\"]\nrole = \"remote\"\n{fencing}[resources.{SERVICE}]\nstart = \"svc start \
          {SERVICE}\"\nstop = \"svc stop {SERVICE}\"\ncheck = \"svc check {SERVICE}\"\nmonitor = \"2s\"\nprefer = {{ \
          {NAME} = 100 }}\n{others}"
     )
@@ -55,6 +61,10 @@ pub(crate) enum RemoteCall {
     /// Fence agent: switch the remote node on, or report whether it is on.
     On,
     Status,
+    /// Action on the resource that runs the remote node as a guest.
+    Machine(ServiceAction),
+    /// Watchdog agent: report whether the watchdog is armed, and wait for the reset if `true`.
+    Watchdog(bool),
 }
 
 impl RemoteCall {
@@ -69,10 +79,18 @@ impl RemoteCall {
                 _ => None,
             };
         }
+        if invocation.args == ["fence-agent", AGENT] {
+            let is_meant = parameter(invocation, "nodename")? == NAME;
+            let action = parameter(invocation, "action").filter(|action| is_meant && *action != "metadata")?;
+            return Some(RemoteCall::Watchdog(action == "off"));
+        }
         match invocation.args.last()?.split_whitespace().collect::<Vec<_>>()[..] {
             ["svc", "start", SERVICE] => Some(RemoteCall::Service(ServiceAction::Start)),
             ["svc", "stop", SERVICE] => Some(RemoteCall::Service(ServiceAction::Stop)),
             ["svc", "check", SERVICE] => Some(RemoteCall::Service(ServiceAction::Check)),
+            ["svc", "start", MACHINE] => Some(RemoteCall::Machine(ServiceAction::Start)),
+            ["svc", "stop", MACHINE] => Some(RemoteCall::Machine(ServiceAction::Stop)),
+            ["svc", "check", MACHINE] => Some(RemoteCall::Machine(ServiceAction::Check)),
             _ => None,
         }
     }
@@ -82,6 +100,9 @@ impl RemoteCall {
         match self {
             RemoteCall::Service(verb @ (ServiceAction::Stop | ServiceAction::Check)) => {
                 Some((StopTarget::Remote, verb == ServiceAction::Stop))
+            }
+            RemoteCall::Machine(verb @ (ServiceAction::Stop | ServiceAction::Check)) => {
+                Some((StopTarget::RemoteMachine, verb == ServiceAction::Stop))
             }
             _ => None,
         }
@@ -130,6 +151,7 @@ pub(crate) enum RemoteWorldEvent {
     Wake {
         life: u64,
     },
+    WatchdogExpires,
     Fault,
     /// All paths work again.
     Heal,
@@ -161,12 +183,20 @@ struct RemoteDaemon {
     invocations: BTreeMap<InvocationId, RunningInvocation>,
     /// Connections that the daemon considers open, by member.
     members: BTreeMap<usize, u64>,
+    watchdog: WatchdogKeeper,
+    /// Time of the earliest scheduled [`RemoteWorldEvent::Wake`].
+    wake: Option<u64>,
 }
 
 /// The remote node and its service.
 #[derive(Debug)]
 pub(crate) struct RemoteHost {
     rng: Rng,
+    pub(crate) fencing: RemoteFencing,
+    /// Time at which the armed watchdog resets the node.
+    watchdog: Option<u64>,
+    /// Member that runs the node as a guest.
+    machine: Option<usize>,
     power: bool,
     boots: u64,
     daemon: Option<RemoteDaemon>,
@@ -183,9 +213,14 @@ impl RemoteHost {
     /// Returns the remote node of a world. One in four ordinary worlds has one, or all with `always`.
     pub(crate) fn new(seed: u64, ordinary: bool, always: bool) -> Option<RemoteHost> {
         let mut rng = Rng::with_seed(seed ^ 0x7265_6d6f_7465);
-        (ordinary && rng.u32(0..4) == 0 || always).then(|| RemoteHost {
+        let exists = ordinary && rng.u32(0..4) == 0 || always;
+        let fencing = [RemoteFencing::Power, RemoteFencing::Watchdog, RemoteFencing::Guest][rng.usize(..3)];
+        exists.then(|| RemoteHost {
             rng,
-            power: true,
+            fencing,
+            watchdog: None,
+            machine: None,
+            power: fencing != RemoteFencing::Guest,
             boots: 1,
             daemon: None,
             connections: BTreeMap::new(),
@@ -254,7 +289,11 @@ impl World {
             }
             RemoteWorldEvent::InvocationActs { life, id } if runs(life) => self.apply_remote_invocation(id),
             RemoteWorldEvent::InvocationEnds { life, id } if runs(life) => self.finish_remote_invocation(id),
-            RemoteWorldEvent::Wake { life } if runs(life) => self.step_remote(RemoteInput::Wake),
+            RemoteWorldEvent::Wake { life } if runs(life) => {
+                host.daemon.iter_mut().for_each(|daemon| daemon.wake = None);
+                self.step_remote(RemoteInput::Wake);
+            }
+            RemoteWorldEvent::WatchdogExpires => self.expire_remote_watchdog(),
             RemoteWorldEvent::Fault => self.cause_remote_fault(),
             RemoteWorldEvent::Heal => host.cut = [false; MACHINES.len()],
             RemoteWorldEvent::PowerOn { .. }
@@ -282,6 +321,8 @@ impl World {
             },
             invocations: BTreeMap::new(),
             members: BTreeMap::new(),
+            watchdog: WatchdogKeeper::default(),
+            wake: None,
         });
         self.trace_remote("daemon starts");
         self.connect_remote_node(life);
@@ -351,13 +392,16 @@ impl World {
         let Some(daemon) = self.remote.as_mut().and_then(|host| host.daemon.as_mut()) else { return };
         self.steps += 1;
         let effects = daemon.node.step(now, input);
-        if let Some(deadline) = daemon.node.deadline() {
-            let life = daemon.life;
-            let event = WorldEvent::Remote(RemoteWorldEvent::Wake { life });
-            self.clock.schedule(self.clock.to_virtual(deadline), event);
-        }
         for effect in effects {
             self.apply_remote_effect(effect);
+        }
+        self.update_remote_watchdog();
+        let Some(daemon) = self.remote.as_mut().and_then(|host| host.daemon.as_mut()) else { return };
+        let deadline = daemon.node.deadline().into_iter().chain(daemon.watchdog.deadline()).min();
+        let wake = deadline.map(|deadline| self.clock.to_virtual(deadline).max(self.clock.now()));
+        if let Some(wake) = wake.filter(|wake| daemon.wake.is_none_or(|planned| planned > *wake)) {
+            daemon.wake = Some(wake);
+            self.clock.schedule(wake, WorldEvent::Remote(RemoteWorldEvent::Wake { life: daemon.life }));
         }
     }
 
@@ -402,6 +446,7 @@ impl World {
                 self.end_remote_daemon(false);
                 self.restart_remote_daemon(10 * SECOND);
             }
+            RemoteEffect::Disarm => host.watchdog = None,
             // No resource of these worlds is without an agent, and no client is on the remote node.
             RemoteEffect::Do(..) | RemoteEffect::Reply(..) | RemoteEffect::File(_) => {}
         }
@@ -423,6 +468,8 @@ impl World {
         if exit == Exit::Code(0) && verb == ServiceAction::Check && !host.running[HOST] {
             exit = Exit::Code(7);
         }
+        let life = host.daemon.as_ref().map_or(0, |daemon| daemon.life);
+        let exit = self.record_stop_result(life, AgentCall::Remote(RemoteCall::Service(verb)), exit);
         self.trace_remote(&format!("{verb:?} ends: {exit:?}"));
         let elapsed = Duration::from_micros(now - since);
         let finished = InvocationResult { exit, stdout: String::new(), stderr: String::new(), elapsed };
@@ -446,11 +493,12 @@ impl World {
         }
     }
 
-    /// Stops the service on a member that lost its power, and breaks the connections of a member whose daemon ended.
+    /// Stops the service and the guest on a member that lost its power.
     pub(crate) fn lose_remote_service(&mut self, at: usize) {
         if let Some(host) = &mut self.remote {
             host.running[at] = false;
         }
+        self.change_remote_machine(at, ServiceAction::Stop);
     }
 
     /// Applies the effect of a member's call that concerns the remote node or its service.
@@ -465,7 +513,8 @@ impl World {
                 self.power_on_remote_node(if is_reboot { 4 * SECOND } else { 20 * SECOND });
             }
             RemoteCall::On => self.power_on_remote_node(4 * SECOND),
-            RemoteCall::Service(_) | RemoteCall::Status => {}
+            RemoteCall::Machine(verb) if self.machines[at].power => self.change_remote_machine(at, verb),
+            RemoteCall::Service(_) | RemoteCall::Status | RemoteCall::Machine(_) | RemoteCall::Watchdog(_) => {}
         }
     }
 
@@ -474,6 +523,7 @@ impl World {
         let host = self.remote.as_ref();
         Exit::Code(match call {
             RemoteCall::Service(ServiceAction::Check) if !host.is_some_and(|host| host.running[at]) => 7,
+            RemoteCall::Machine(ServiceAction::Check) if host.is_none_or(|host| host.machine != Some(at)) => 7,
             RemoteCall::Status if !host.is_some_and(|host| host.power) => EXIT_OFF,
             _ => 0,
         })
@@ -482,15 +532,18 @@ impl World {
     fn power_off_remote_node(&mut self) {
         self.end_remote_daemon(true);
         if let Some(host) = &mut self.remote {
-            host.power = false;
+            (host.power, host.watchdog, host.machine) = (false, None, None);
             host.boots += 1;
             host.running[HOST] = false;
         }
     }
 
-    /// Switches the remote node on within this time.
+    /// Switches the remote node on within this time, unless it is a guest that no member runs.
     fn power_on_remote_node(&mut self, within: u64) {
-        let Some(host) = &mut self.remote else { return };
+        let Some(host) = self.remote.as_mut().filter(|it| it.fencing != RemoteFencing::Guest || it.machine.is_some())
+        else {
+            return;
+        };
         let (boots, later) = (host.boots, host.rng.u64(within / 8..within));
         self.schedule_remote(later, RemoteWorldEvent::PowerOn { boots });
     }

@@ -16,7 +16,7 @@ use resource_agents::{Exit, Invocation};
 use std::time::Duration;
 
 /// Timeout of the watchdogs in the cluster file, in seconds.
-const TIMEOUT: u64 = 5;
+pub(crate) const TIMEOUT: u64 = 5;
 
 /// Action of the watchdog agent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -205,6 +205,6 @@ impl World {
     }
 }
 
-fn micros(duration: Duration) -> u64 {
+pub(crate) fn micros(duration: Duration) -> u64 {
     u64::try_from(duration.as_micros()).unwrap_or(u64::MAX / 2)
 }

@@ -138,10 +138,9 @@ impl World {
         let watchdogs = if options.files { WatchdogUse::None } else { WatchdogUse::new(seed, first, options.mutation) };
         file.watchdogs = watchdogs;
         let is_ordinary = !options.files && !options.duel && options.mutation.is_none();
-        // A remote node needs a power fence device.
         let may_be_remote = is_ordinary && watchdogs == WatchdogUse::None;
         let remote = RemoteHost::new(seed, may_be_remote, options.remote && may_be_remote);
-        file.has_remote_node = remote.is_some();
+        file.remote = remote.as_ref().map(|host| host.fencing);
         let wants = |what| options.mutation == Some(what);
         // With `ForgetsRoll`, neither new nodes nor forced quorum may change the voting nodes.
         let plain = first < 3 || options.files || wants(Mutation::ForgetsRoll);

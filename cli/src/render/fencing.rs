@@ -65,6 +65,9 @@ pub(crate) fn format_history(open: &[FencingRequest], history: &[HistoryEntry], 
             Err(_) => paint.text(Style::Bad, "FAILED"),
         };
         let by = match &entry.by {
+            Some(_) if entry.devices.is_empty() => {
+                format!("by a stop of its resource in {}", format_span(entry.elapsed))
+            }
             Some(node) => {
                 let devices: Vec<&str> = entry.devices.iter().map(|device| device.as_str()).collect();
                 format!("by {node} with {} in {}", devices.join(", "), format_span(entry.elapsed))

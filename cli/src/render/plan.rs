@@ -37,7 +37,7 @@ pub(crate) fn format_plan(
 }
 
 /// Formats actions with their reasons, and the expected outages.
-pub(crate) fn format_preview(Preview { actions, interruptions, .. }: &Preview, paint: Paint) -> String {
+pub(crate) fn format_preview(Preview { actions, interruptions, roll_out_ms, .. }: &Preview, paint: Paint) -> String {
     if actions.is_empty() {
         return "Nothing would be started, stopped or moved.\n".to_owned();
     }
@@ -46,6 +46,10 @@ pub(crate) fn format_preview(Preview { actions, interruptions, .. }: &Preview, p
         let when = action.after.as_ref().map(|after| format!(", {}", describe_start(after))).unwrap_or_default();
         out.push_str(&wrap(&format!("  {:>2}. ", number + 1), &format!("{}{when}", action.what)));
         out.push_str(&wrap("      because ", &action.why));
+    }
+    if let Some(time) = roll_out_ms.map(Duration::from_millis) {
+        let time = format_span(time);
+        out.push_str(&format!("\nThe roll-out takes at least {time}, if each step takes as long as the last time.\n"));
     }
     if !interruptions.is_empty() {
         let head = "Expected outages, if each step takes as long as the last time";

@@ -162,8 +162,9 @@ fn node_line(node: &NodeSummary, names: usize, summary: &Summary, paint: Paint) 
     if summary.dc.as_ref() == Some(&node.name) {
         marks.push("DC");
     }
+    let guest = node.guest_of.as_ref().map(|resource| format!("guest of {resource}"));
     if node.is_remote {
-        marks.push("remote");
+        marks.push(guest.as_deref().unwrap_or("remote"));
     }
     if summary.node == node.name {
         marks.push("this node");

@@ -66,6 +66,7 @@ fn healthy() -> Summary {
         name: node(name),
         state: NodeCondition::Online,
         is_remote: false,
+        guest_of: None,
         release: "0.1.0".to_owned(),
         note: None,
     };
@@ -301,7 +302,7 @@ fn plans() {
         at_least,
     };
     let interruptions = vec![interruption("site", 1420, false), interruption("mail", 300, true)];
-    let preview = Preview { actions, outages: Vec::new(), interruptions };
+    let preview = Preview { actions, outages: Vec::new(), interruptions, roll_out_ms: None };
     golden("plan.txt", &plan::format_plan(&differences, &preview, &stopped, Paint(false)));
 }
 

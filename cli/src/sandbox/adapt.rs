@@ -78,6 +78,7 @@ impl ClusterText {
                 self.shown
             )));
         }
+        let mut fenced = Array::new();
         let nodes = self.document.get_mut("nodes").and_then(Item::as_table_like_mut);
         for (name, node) in nodes.into_iter().flat_map(TableLike::iter_mut) {
             let Some(seat) = seats.iter().find(|seat| seat.name.as_str() == name.get()) else { continue };
@@ -86,6 +87,7 @@ impl ClusterText {
             };
             node.insert("addresses", Item::Value(Value::Array(Array::from_iter([seat.public.to_string()]))));
             node.remove("fencing");
+            fenced.extend((!node.contains_key("guest-of")).then_some(seat.name.as_str()));
         }
         self.document.remove("fencing-level");
         let removed = self.document.remove("fencing");
@@ -100,18 +102,18 @@ impl ClusterText {
         if !devices.is_empty() {
             notes.push(format!("the sandbox has its own fence device; not used: {}", devices.join(", ")));
         }
-        self.document.insert("fencing", fencing_table(layout, seats));
+        self.document.insert("fencing", fencing_table(layout, fenced));
         Ok((self.document.to_string(), notes))
     }
 }
 
-fn fencing_table(layout: &Layout, seats: &[SandboxNode]) -> Item {
+fn fencing_table(layout: &Layout, nodes: Array) -> Item {
     let mut params = toml_edit::InlineTable::new();
     params.insert("socket-dir", layout.dir().to_string_lossy().into_owned().into());
     let mut power = Table::new();
     power.insert("agent", toml_edit::value(fence::AGENT_NAME));
     power.insert("params", toml_edit::value(params));
-    power.insert("nodes", toml_edit::value(seats.iter().map(|seat| seat.name.as_str()).collect::<Array>()));
+    power.insert("nodes", toml_edit::value(nodes));
     let mut fencing = Table::new();
     fencing.set_implicit(true);
     fencing.insert(DEVICE_NAME, Item::Table(power));

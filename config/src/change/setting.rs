@@ -55,7 +55,8 @@ pub(super) fn quorum(of: &QuorumOptions) -> Fields {
 
 /// Returns the addresses, votes, role and fencing levels of a node.
 pub(super) fn node(of: &Node, levels: Option<&Vec<Level>>) -> Fields {
-    let Node { name: _, addresses, votes, role, attributes: _, standby: _, maintenance: _ } = of;
+    // `guest-of` is also an attribute.
+    let Node { name: _, addresses, votes, role, guest_of: _, attributes: _, standby: _, maintenance: _ } = of;
     let mut fields = Fields::default();
     fields.set("addresses", addresses.join(", "));
     fields.set("votes", votes);
@@ -177,9 +178,26 @@ pub(super) fn service(of: &AgentRef) -> Fields {
             env(variables, &mut fields);
         }
         AgentRef::Service(Service::Container(container)) => {
-            let Container { engine, image, run, ports, mounts, env: variables, check, options } = container;
+            let Container {
+                engine,
+                image,
+                run,
+                ports,
+                mounts,
+                env: variables,
+                check,
+                options,
+                address,
+                agent,
+                is_replicated: _,
+            } = container;
             fields.set("engine", engine.as_str());
             fields.set("image", image);
+            fields.set_some("address", address.as_ref());
+            fields.set_some(
+                "agent in the image",
+                agent.as_ref().map(|(provider, kind)| format!("ocf:{provider}:{kind}")),
+            );
             fields.set_some("run", run.as_ref());
             fields.set_some("check", check.as_ref());
             for (name, texts) in [("ports", ports), ("mounts", mounts), ("engine-options", options)] {

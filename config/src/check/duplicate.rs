@@ -8,6 +8,20 @@ use crate::position::ConfigPart;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Check<'_, '_, '_> {
+    /// Reports nodes or resources whose names differ only in case. Host names and some agents ignore case.
+    pub(super) fn check_similar_names(&mut self) {
+        let nodes = self.config.nodes.keys().map(|it| ("nodes", it.as_str(), ConfigPart::Node(it.clone())));
+        let resources = self.config.resources.keys();
+        let resources = resources.map(|it| ("resources", it.as_str(), ConfigPart::Resource(it.clone())));
+        let mut seen = BTreeMap::new();
+        for (kind, name, part) in nodes.chain(resources) {
+            if let Some(other) = seen.insert((kind, name.to_ascii_lowercase()), name) {
+                let message = format!("the {kind} `{other}` and `{name}` differ only in upper and lower case");
+                self.report.reject_new(self.spots.position(&part), message, Some("rename one of them".to_owned()));
+            }
+        }
+    }
+
     /// Reports two resources that manage the same systemd unit or address: one would stop what the other starts.
     pub(super) fn check_unique_services(&mut self) {
         let mut users: BTreeMap<String, &ResourceId> = BTreeMap::new();

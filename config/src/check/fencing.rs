@@ -45,7 +45,7 @@ impl Check<'_, '_, '_> {
             return self.report.warning(span, message, Some(hint));
         }
         let covered = |node: &NodeId| self.config.levels.contains_key(node);
-        let runs = self.config.nodes.iter().filter(|(_, node)| !node.is_vote_only()).map(|(name, _)| name);
+        let runs = self.config.nodes.iter().filter(|(_, node)| node.needs_fence_device()).map(|(name, _)| name);
         for node in runs.filter(|node| !covered(node)) {
             let message =
                 format!("no fence device covers the node `{node}`: a node that cannot be fenced blocks recovery");
@@ -70,9 +70,10 @@ impl Check<'_, '_, '_> {
         let mut resets: BTreeMap<&NodeId, &Device> = BTreeMap::new();
         for device in self.config.devices.values().filter(|device| device.needs_watchdog()) {
             for node in device.plugs.keys() {
-                if self.config.is_remote(node) {
-                    let message = format!("the remote node `{node}` cannot reset itself: agent = \"{}\"", device.agent);
-                    let hint = Some("use a power fence device for remote nodes".to_owned());
+                if self.config.is_remote(node) && !is_watchdog(&device) {
+                    let message =
+                        format!("the remote node `{node}` cannot read the disks of [fencing.{}]", device.name);
+                    let hint = Some("use a power fence device, or agent = \"watchdog\"".to_owned());
                     self.report.error(self.spots.position(&ConfigPart::Device(device.name.clone())), message, hint);
                 }
                 let Some(first) = resets.insert(node, device) else { continue };

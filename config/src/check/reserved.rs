@@ -3,9 +3,10 @@
 
 use super::Check;
 use crate::address::Address;
-use crate::agent::{AgentRef, Service};
+use crate::agent::{AgentRef, Container, Service};
 use crate::cluster::Config;
 use crate::id::ResourceId;
+use crate::replica::later_address;
 use crate::written::{Configuration, Resource};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -51,6 +52,13 @@ impl Config {
                 continue;
             }
             let chain = self.written.chain(name.as_str()).unwrap_or_default();
+            if let AgentRef::Service(Service::Container(Container { address: Some(first), .. })) = agent {
+                let replicas = chain.iter().flat_map(|part| &part.meta).find_map(|set| set.values.clone_max);
+                let numbers =
+                    0..replicas.and_then(|it| u32::try_from(it).ok()).filter(|_| agent.knows_instances()).unwrap_or(1);
+                addresses.extend(numbers.map(|number| (later_address(first.ip, number).to_canonical(), name)));
+                continue;
+            }
             let values = chain.into_iter().flat_map(|part| &part.params).flat_map(|set| &set.values);
             let values = values.filter(|it| ADDRESS_PARAMETERS.contains(&it.name.as_str()));
             addresses.extend(values.filter_map(|it| Some((canonical_host(it.value.as_ref()?)?.parse().ok()?, name))));
@@ -129,7 +137,7 @@ impl Check<'_, '_, '_> {
 fn moves_address(agent: &AgentRef) -> bool {
     match agent {
         AgentRef::Ocf { kind, .. } => ADDRESS_AGENTS.contains(&kind.as_str()),
-        AgentRef::Service(Service::Address(_)) => true,
+        AgentRef::Service(Service::Address(_) | Service::Container(Container { address: Some(_), .. })) => true,
         _ => false,
     }
 }

@@ -2,7 +2,7 @@
 
 use super::table::{DAY, YEAR, duration_between};
 use super::{Opt, OptionDefault, ReferenceKind, Section, ValueKind};
-use crate::meta::{MultipleActive, Requires, RestartType};
+use crate::meta::{MultipleActive, Requires, RestartType, RollOutFailure};
 use crate::operation::OnFail;
 use crate::role::Role;
 use crate::score::Score;
@@ -193,6 +193,47 @@ const INSTANCES: &[Opt] = &[
     ),
 ];
 
+const ON_FAILURE: Opt = Opt::new(
+    "on-failure",
+    ValueKind::Choice(RollOutFailure::WORDS),
+    OptionDefault::Choice("pause"),
+    "Reaction if an instance fails while a change restarts one after the other. `pause`: the other instances keep the \
+     old definition. `roll-back`: all return to it, until the definition changes again or `resource cleanup` is run.",
+);
+
+/// Options of a container with replicas.
+const REPLICAS: [Opt; 4] = [
+    Opt::new(
+        "replicas",
+        ValueKind::Integer { min: 1, max: 1_000 },
+        OptionDefault::Unset("a single container"),
+        "Number of containers of `image`. They are the instances of the clone `NAME-replicas`. In `mounts`, `env`, `run`, \
+         `check` and `engine-options`, `{replica}` stands for the number of the replica, from 0. Of a range of ports, \
+         `\"8080-8089:80\"`, each replica has one.",
+    ),
+    Opt::new(
+        "replicas-per-node",
+        ValueKind::Integer { min: 1, max: 1_000 },
+        OptionDefault::Integer(1),
+        "Maximum number of replicas on one node.",
+    )
+    .also_tried(&["replicas-per-host"]),
+    Opt::new(
+        "promoted-max",
+        ValueKind::Integer { min: 0, max: 1_000 },
+        OptionDefault::Integer(0),
+        "Number of replicas that the agent in the image promotes.",
+    ),
+    Opt::new(
+        "address",
+        ValueKind::Text,
+        OptionDefault::Unset("the addresses of the node"),
+        "Virtual IP address of the container, `\"10.0.0.60/24\"`, on which its ports are published. Further replicas \
+         have the addresses that follow.",
+    )
+    .also_tried(&["ip-range-start"]),
+];
+
 const UTILIZATION: Opt = Opt::new(
     "utilization",
     ValueKind::Values,
@@ -266,7 +307,8 @@ const AGENT: Opt = Opt::new(
     OptionDefault::Unset("none; alternatives are `run`, `image`, or `start` with `stop` and `check`"),
     "Agent of the resource: `\"ocf:PROVIDER:TYPE\"`, such as `\"ocf:heartbeat:pgsql\"`; a systemd unit, \
      `\"systemd:UNIT\"`, such as `\"systemd:nginx\"` or `\"systemd:backup.timer\"`; or `\"address\"`, a virtual IP \
-     address (`params = { ip = \"10.0.0.50\" }`).",
+     address (`params = { ip = \"10.0.0.50\" }`). With `image`: an OCF agent in the image, which runs inside the \
+     container.",
 )
 .peer("class, provider, type")
 .also_tried(&["type", "class", "provider"]);
@@ -402,6 +444,12 @@ pub(crate) static RESOURCE: Section = Section {
         CONTAINER[2],
         CONTAINER[3],
         CONTAINER[4],
+        REPLICAS[0],
+        REPLICAS[1],
+        REPLICAS[2],
+        REPLICAS[3],
+        INSTANCES[6],
+        ON_FAILURE,
         MONITOR,
         OPERATIONS,
         Opt::new(
@@ -459,6 +507,7 @@ pub(crate) static CLONE: Section = Section {
         INSTANCES[4],
         INSTANCES[5],
         INSTANCES[6],
+        ON_FAILURE,
         INSTANCES[7],
         INSTANCES[8],
         INSTANCES[9],

@@ -309,6 +309,13 @@ pub(crate) static NODE: Section = Section {
              runs resources but does not vote. It connects to every member, and a cluster can have hundreds of them.",
         ),
         Opt::new(
+            "guest-of",
+            ValueKind::Name(ReferenceKind::Resource),
+            OptionDefault::Unset("none"),
+            "For a remote node: the resource that runs it, a virtual machine or a system container. The services of \
+             the node stop before this resource does. To fence the node, the cluster stops this resource.",
+        ),
+        Opt::new(
             "attributes",
             ValueKind::Values,
             OptionDefault::Unset("none"),

@@ -14,13 +14,19 @@ use std::net::{IpAddr, Ipv4Addr};
 const COMMAND_LINES: [&str; 3] = ["start", "stop", "check"];
 
 /// Options that are valid only together with one of the options listed for them.
-const DEPENDENT_OPTIONS: [(&str, &[&str]); 6] = [
+const DEPENDENT_OPTIONS: [(&str, &[&str]); 12] = [
     ("user", &["run"]),
     ("env", &["run", "image"]),
     ("ports", &["image"]),
     ("mounts", &["image"]),
     ("engine", &["image"]),
     ("engine-options", &["image"]),
+    ("address", &["image"]),
+    ("replicas", &["image"]),
+    ("replicas-per-node", &["replicas"]),
+    ("promoted-max", &["replicas"]),
+    ("max-unavailable", &["replicas"]),
+    ("on-failure", &["replicas"]),
 ];
 
 /// Options of `podman run` and `docker run` that the cluster sets itself, with the reason.
@@ -131,7 +137,9 @@ fn texts(fields: &Fields<'_>, name: &str) -> Vec<String> {
 /// Reports options that cannot be combined with `run` or `image`.
 fn check_exclusive(fields: &Fields<'_>, report: &mut Report<'_>) {
     let Some(way) = ["image", "run"].into_iter().find(|way| fields.has(way)) else { return };
-    for other in ["agent", "start", "stop", "params"].into_iter().filter(|other| fields.has(other)) {
+    let has_content = way == "image" && fields.text("agent").is_some_and(|agent| agent.value.starts_with("ocf:"));
+    let others = if has_content { &["start", "stop"][..] } else { &["agent", "start", "stop", "params"] };
+    for &other in others.iter().filter(|other| fields.has(other)) {
         let message = format!("{} has both `{way}` and `{other}`", fields.subject);
         let hint = match other {
             "params" => format!("`{way}` has no parameters; set environment variables with `env`"),
@@ -150,7 +158,9 @@ fn check_dependent(fields: &Fields<'_>, report: &mut Report<'_>) {
         } else if !ways.iter().any(|way| fields.has(way)) {
             let ways = ways.iter().map(|way| format!("`{way}`")).collect::<Vec<_>>().join(" or ");
             let message = format!("{} has `{option}`, which requires {ways}", fields.subject);
-            report.error(fields.span_of(option), message, None);
+            let hint = "other services than containers need a [clones.NAME] with resource = \"...\"";
+            let is_about_instances = option == "replicas" || ways == "`replicas`";
+            report.error(fields.span_of(option), message, is_about_instances.then(|| hint.to_owned()));
         }
     }
 }
@@ -171,7 +181,19 @@ fn read_container(fields: &Fields<'_>, report: &mut Report<'_>) -> Container {
             report.error(option.span.clone(), format!("`{name}` cannot be used here: {why}"), None);
         }
     }
+    let address = fields.text("address").map(|text| {
+        let ip = (Located::new("ip", text.span.clone()), Located::new(text.value.to_owned(), text.span));
+        read_address(fields, &[ip], report)
+    });
+    let agent = fields.text("agent").filter(|text| text.value.starts_with("ocf:"));
+    let agent = agent.and_then(|text| match parse_agent(&text, report) {
+        AgentRef::Ocf { provider, kind } => Some((provider, kind)),
+        _ => None,
+    });
     Container {
+        address,
+        agent,
+        is_replicated: fields.has("replicas"),
         engine: if fields.choice("engine") == "docker" { Engine::Docker } else { Engine::Podman },
         image: text(fields, "image").unwrap_or_default(),
         run: text(fields, "run"),

@@ -126,7 +126,7 @@ fn read_plugs(
 ) -> BTreeMap<NodeId, String> {
     if fields.text("nodes").is_some() {
         // `nodes = "all"`
-        let nodes = nodes.values().filter(|node| !node.is_vote_only());
+        let nodes = nodes.values().filter(|node| node.needs_fence_device());
         return nodes.map(|node| (node.name.clone(), node.name.to_string())).collect();
     }
     let mut plugs = BTreeMap::new();

@@ -3,7 +3,7 @@
 use super::fields::Fields;
 use super::value::Located;
 use crate::address::Address;
-use crate::id::{DeviceId, NodeId};
+use crate::id::{DeviceId, NodeId, ResourceId};
 use crate::node::{Node, NodeRole};
 use crate::option::NODE;
 use crate::pacemaker_value::parse_boolean;
@@ -68,6 +68,7 @@ pub(super) fn read(
             addresses: read_addresses(&id, &fields, spots, report),
             votes,
             role,
+            guest_of: fields.text("guest-of").and_then(|name| ResourceId::new(name.value).ok()),
             standby: fields.bool("standby") || has_attribute("standby"),
             maintenance: fields.bool("maintenance") || has_attribute("maintenance"),
             attributes,

@@ -4,10 +4,12 @@
 //! The other parsers produce typed values for the daemon. Settings that only the scheduler supports are reported as
 //! unsupported ([`Report::beyond`]).
 
+pub(super) mod replicas;
 mod resource;
 mod values;
 
 use super::fields::Fields;
+use super::guest::GUEST_OF;
 use super::setting;
 use super::value::Located;
 use crate::meta::MetaAttributes;
@@ -138,7 +140,10 @@ fn read_nodes(file: &Fields<'_>, report: &mut Report<'_>) -> Vec<Node> {
     {
         for (name, table) in file.named_tables(table) {
             if kind == NodeKind::Remote {
-                report.unsupported(name.span.clone(), "remote nodes");
+                report.unsupported(
+                    name.span.clone(),
+                    "remote nodes with a connection resource (use `role = \"remote\"`)",
+                );
             }
             let fields = Fields::read(section, name.value, name.span.clone(), table, report);
             let votes_only = kind == NodeKind::Member && fields.choice("role") == "arbiter";
@@ -154,6 +159,9 @@ fn read_node(name: &Located<&str>, fields: &Fields<'_>, kind: NodeKind, report: 
     values::read_pairs(fields.pairs("attributes"), &mut own.values, report);
     for flag in ["standby", "maintenance"].into_iter().filter(|flag| fields.bool(flag)) {
         own.values.push(Value::new(flag, "true"));
+    }
+    if let Some(resource) = fields.supports(GUEST_OF).then(|| fields.text(GUEST_OF)).flatten() {
+        own.values.insert(0, Value::new(GUEST_OF, resource.value));
     }
     let attributes = std::iter::once(own).chain(values::read_sets(fields, "attributes", report)).collect();
     let mut capacity = AttributeSet { id: format!("{}.utilization", name.value), ..AttributeSet::default() };

@@ -2,7 +2,7 @@
 
 use super::table::{Table, format_array, format_key, format_value, format_values, quote};
 use super::{Writer, split_sets};
-use crate::agent::AgentRef;
+use crate::agent::{AgentRef, Container, Service};
 use crate::duration::format_duration;
 use crate::id::ResourceId;
 use crate::operation::{OnFail, Operation};
@@ -26,6 +26,11 @@ impl Writer {
         match &resource.kind {
             ResourceKind::Primitive(agent) => self.write_primitive(resource, agent.as_ref(), "resources"),
             ResourceKind::Group(members) => self.write_group(resource, members),
+            ResourceKind::Clone(child)
+                if let Some(AgentRef::Service(Service::Container(container))) = child.agent() =>
+            {
+                self.write_replicas(resource, child, container)
+            }
             ResourceKind::Clone(child) => self.write_clone(resource, child),
             ResourceKind::Bundle(bundle) => self.write_bundle(resource, bundle),
         }
@@ -49,6 +54,36 @@ impl Writer {
         if let Some(template) = &resource.template {
             table.push_line("template", &quote(template));
         }
+        self.finish_primitive(table, resource);
+    }
+
+    fn write_replicas(&mut self, clone: &Resource, resource: &Resource, container: &Container) {
+        let mut table = Table::new(&format!("[resources.{}]", format_key(&resource.id)));
+        let Container { engine, image, run, ports, mounts, options, address, agent, .. } = container;
+        let agent = agent.as_ref().map(|(provider, kind)| format!("ocf:{provider}:{kind}"));
+        let address = address.as_ref().map(ToString::to_string);
+        table.push_line("image", &quote(image));
+        table.push_line("engine", &quote(engine.as_str()));
+        for values in clone.meta.iter().map(|set| &set.values) {
+            let names = ["replicas", "replicas-per-node", "promoted-max"];
+            for (name, number) in names.into_iter().zip([values.clone_max, values.clone_node_max, values.promoted_max])
+            {
+                number.iter().for_each(|number| table.push_line(name, &number.to_string()));
+            }
+        }
+        for (name, text) in [("run", run), ("address", &address), ("agent", &agent)] {
+            text.iter().for_each(|text| table.push_line(name, &quote(text)));
+        }
+        for (name, texts) in [("ports", ports), ("mounts", mounts), ("engine-options", options)] {
+            if !texts.is_empty() {
+                table.push_line(name, &format_array(texts.iter().map(|text| quote(text))));
+            }
+        }
+        self.finish_primitive(table, resource);
+    }
+
+    /// Writes the options that primitives of all classes have.
+    fn finish_primitive(&mut self, mut table: Table, resource: &Resource) {
         self.push_params(&mut table, resource);
         let (own, more) = split_sets(&resource.utilization);
         table.push_numbers("utilization", &own, &mut self.left_out);

@@ -200,6 +200,7 @@ impl Cib {
                 self.drop_old_failures(&reactions);
                 self.drop_maintenance_watchdogs();
                 self.end_stopped(context);
+                self.follow_roll_outs(&news, context);
                 let is_ignored = matches!(&news, ChangeNews::Recorded { report, .. }
                     if is_failure(report) && self.ignores_failure(&report.resource, report));
                 self.status.incidents.record_failure(&self.status.nodes, change, &news, is_ignored, context);
@@ -278,7 +279,7 @@ impl Cib {
                 self.record_device_check(check, *wall_ms);
                 Ok(None)
             }
-            CibChange::Remote { node, change } => Ok(self.change_remote_node(node, change, context.quorate)),
+            CibChange::Remote { node, change } => Ok(self.change_remote_node(node, change, context)),
         }
     }
 

@@ -99,11 +99,14 @@ impl Definitions {
     }
 
     /// Returns `true` if `node` is probed for a resource. Vote-only nodes are not probed, nor are clones with
-    /// `clone-max = 0`, nor nodes where a constraint certainly disables resource discovery. In doubt (rules, tags,
-    /// templates) a node is probed, because it may run the resource.
+    /// `clone-max = 0`, nor guests for the resources of guests, nor nodes where a constraint certainly disables
+    /// resource discovery. In doubt (rules, tags, templates) a node is probed, because it may run the resource.
     #[must_use]
     pub fn is_probed(&self, resource: &ResourceId, node: &NodeId) -> bool {
         if self.nodes.get(node).is_some_and(config::Node::is_vote_only) {
+            return false;
+        }
+        if self.guest_of(node).is_some() && self.guests().any(|(_, runs_guest)| runs_guest == resource) {
             return false;
         }
         let around = self.enclosing_chain(resource.base_name());

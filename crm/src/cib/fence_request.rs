@@ -20,7 +20,7 @@ impl Cib {
         if !self.config.properties.fencing_enabled {
             return refuse("fencing is disabled", Some("to enable it: paceline property set fencing-enabled=true"));
         }
-        if self.config.levels.get(target).is_none_or(Vec::is_empty) {
+        if self.config.levels.get(target).is_none_or(Vec::is_empty) && self.config.guest_of(target).is_none() {
             let hint = format!(
                 "to add a device: paceline fencing create NAME AGENT nodes={target}; until then, switch it off by hand"
             );

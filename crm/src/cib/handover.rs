@@ -20,6 +20,8 @@ pub enum MemberChange {
     Left(NodeId),
     /// A vote-only node was lost. It does not have to be fenced.
     Away(NodeId),
+    /// The resource that runs a guest has stopped.
+    Ended(NodeId),
     /// The node returned before it was fenced; the request is closed.
     NoLongerFenced(NodeId),
 }

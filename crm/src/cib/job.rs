@@ -21,6 +21,9 @@ use serde::{Deserialize, Serialize};
 /// Maximum number of runs to keep for each job.
 const MAX_RUNS: usize = 5;
 
+/// Maximum length of the output that is kept of a run, in characters.
+pub(crate) const MAX_JOB_OUTPUT: usize = 2_000;
+
 /// Maximum difference between the clocks of two DCs, in milliseconds. A next time that was determined later than this
 /// in the future was determined with a wrong clock.
 const MAX_CLOCK_ERROR_MS: u64 = 24 * 3_600_000;
@@ -186,8 +189,7 @@ impl Cib {
             self.status.nodes.get(*node).is_some_and(|status| !status.leaving)
                 && self.serves(&job.with, node, |activity| activity == Activity::Active)
         };
-        // Remote nodes run no jobs.
-        let node = self.config.ring_nodes().map(|node| &node.name).find(can_run)?;
+        let node = self.config.nodes.keys().filter(|node| self.takes_orders(node)).find(can_run)?;
         let incarnation = self.online_incarnation(node)?;
         let node = node.clone();
         Some(JobRun { number, due_ms: None, author: None, node, incarnation, started_ms: wall_ms, end: None })

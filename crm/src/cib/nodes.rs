@@ -51,7 +51,7 @@ impl Nodes {
     }
 
     /// Returns the incarnation of a node, if it is online or lost.
-    pub(super) fn last_incarnation(&self, node: &NodeId) -> Option<membership::Incarnation> {
+    pub(crate) fn last_incarnation(&self, node: &NodeId) -> Option<membership::Incarnation> {
         match self.0.get(node)?.state {
             NodeState::Online { incarnation } | NodeState::Lost { incarnation } => Some(incarnation),
             NodeState::Unseen | NodeState::Offline => None,
@@ -59,7 +59,7 @@ impl Nodes {
     }
 
     /// Returns `true` if a node is known to be off or to run nothing ([`NodeState::Offline`]).
-    pub(super) fn is_off(&self, node: &NodeId) -> bool {
+    pub(crate) fn is_off(&self, node: &NodeId) -> bool {
         self.0.get(node).is_some_and(|node| node.state == NodeState::Offline)
     }
 

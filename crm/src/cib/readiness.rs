@@ -44,10 +44,10 @@ pub struct DeviceReadiness {
 }
 
 impl Cib {
-    /// Returns for each node that can run resources whether it could be fenced now.
+    /// Returns for each node that needs a fence device whether it could be fenced now.
     #[must_use]
     pub fn readiness(&self) -> Vec<Readiness> {
-        let nodes = self.config.nodes.keys().filter(|node| !self.is_vote_only(node));
+        let nodes = self.config.nodes.values().filter(|node| node.needs_fence_device()).map(|node| &node.name);
         let readiness = nodes.map(|node| {
             let levels = self.config.levels.get(node).into_iter().flatten();
             let device = |device: &DeviceId| DeviceReadiness {

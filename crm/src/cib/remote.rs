@@ -14,8 +14,11 @@
 //! The node numbers its reports. The CIB takes them in this order and each of them once, whichever member passes it on.
 
 use super::handover::MemberChange;
-use super::{ChangeNews, Cib, NodeState, NodeStatus, OperationKey, OperationRecord};
-use config::NodeId;
+use super::{
+    ChangeNews, Cib, JobChange, JobEnd, MAX_JOB_OUTPUT, NodeState, NodeStatus, OperationKey, OperationRecord,
+    ViewContext,
+};
+use config::{JobId, NodeId};
 use membership::{Incarnation, Release};
 use resource_agents::{ActionReport, OrderId, Outcome, single_line};
 use serde::{Deserialize, Serialize};
@@ -64,6 +67,15 @@ pub enum RemoteChange {
         /// Content of the report.
         report: NumberedReport,
     },
+    /// The resource that runs this guest has stopped.
+    Ended {
+        /// Last incarnation of the guest; `None` if it was never seen.
+        incarnation: Option<Incarnation>,
+        /// DC that noticed it.
+        by: NodeId,
+        /// Wall clock of the DC, milliseconds since 1970.
+        wall_ms: u64,
+    },
 }
 
 /// Report of a remote node, with its place among the reports of this incarnation.
@@ -92,15 +104,34 @@ pub enum RemoteReport {
     Dropped(BTreeSet<OrderId>),
     /// The remote node wants to leave the cluster: its resources must move away first.
     Leaving,
+    /// Timeout of the node's watchdog; `None` if the members must not rely on it.
+    Armed(Option<Duration>),
+    /// End of a job's run.
+    JobEnded {
+        /// Name of the job.
+        job: JobId,
+        /// Number of the run.
+        number: u64,
+        /// Result of the command.
+        end: JobEnd,
+    },
 }
 
 impl RemoteReport {
     /// Limits the texts and numbers that a remote node has sent, before they reach the other members.
     pub(crate) fn limit_values(&mut self) {
-        if let RemoteReport::Result { report, wall_ms } = self {
-            report.reason = report.reason.as_deref().map(single_line);
-            report.elapsed = report.elapsed.min(MAX_ELAPSED);
-            *wall_ms = MAX_WALL_MS.min(*wall_ms);
+        match self {
+            RemoteReport::Result { report, wall_ms } => {
+                report.reason = report.reason.as_deref().map(single_line);
+                report.elapsed = report.elapsed.min(MAX_ELAPSED);
+                *wall_ms = MAX_WALL_MS.min(*wall_ms);
+            }
+            RemoteReport::JobEnded { end, .. } => {
+                end.failure = end.failure.as_deref().map(single_line);
+                end.output = end.output.chars().take(MAX_JOB_OUTPUT).collect();
+                end.wall_ms = MAX_WALL_MS.min(end.wall_ms);
+            }
+            RemoteReport::Dropped(_) | RemoteReport::Leaving | RemoteReport::Armed(_) => {}
         }
     }
 
@@ -109,7 +140,7 @@ impl RemoteReport {
         match self {
             RemoteReport::Result { report, .. } => report.order == Some(order),
             RemoteReport::Dropped(orders) => orders.contains(&order),
-            RemoteReport::Leaving => false,
+            RemoteReport::Leaving | RemoteReport::Armed(_) | RemoteReport::JobEnded { .. } => false,
         }
     }
 }
@@ -151,7 +182,7 @@ impl Cib {
         &mut self,
         node: &NodeId,
         change: &RemoteChange,
-        quorate: bool,
+        context: ViewContext,
     ) -> Option<ChangeNews> {
         if !self.config.is_remote(node) {
             return None;
@@ -160,7 +191,7 @@ impl Cib {
         let mut turns = Vec::new();
         match change {
             RemoteChange::Connected { member, session } => {
-                self.online_incarnation(member)?;
+                self.online_incarnation(member).filter(|_| !self.is_stopped_guest(node))?;
                 self.connect_remote_node(node, member, session, &mut turns);
             }
             RemoteChange::Disconnected { member, incarnation } => {
@@ -169,12 +200,17 @@ impl Cib {
                 }
                 let status = self.status.nodes.get_mut(node)?;
                 status.connected_to.remove(member);
-                if status.connected_to.is_empty() {
+                if status.connected_to.is_empty() && !self.end_emptied_guest(node, &mut turns) {
                     self.remove_member(node, &mut turns);
                 }
             }
             RemoteChange::Report { incarnation, report } => {
-                return self.take_remote_report(node, *incarnation, report, quorate);
+                return self.take_remote_report(node, *incarnation, report, context);
+            }
+            RemoteChange::Ended { incarnation, by, wall_ms } => {
+                let news = context.quorate.then(|| self.end_guest(node, *incarnation, by, *wall_ms))?;
+                self.store_fencings(context);
+                return news;
             }
         }
         let is_news = !turns.is_empty() || self.takes_orders(node) != took_orders;
@@ -187,7 +223,7 @@ impl Cib {
         node: &NodeId,
         incarnation: Incarnation,
         report: &NumberedReport,
-        quorate: bool,
+        context: ViewContext,
     ) -> Option<ChangeNews> {
         let last = self.last_remote_report(node, incarnation).max(report.deleted);
         if self.online_incarnation(node) != Some(incarnation) || Some(report.number) != last.checked_add(1) {
@@ -197,13 +233,23 @@ impl Cib {
         match &report.report {
             RemoteReport::Result { report, wall_ms } => {
                 let report = ActionReport { expect: self.expected_outcome(node, report)?, ..report.clone() };
-                self.record_result(node, incarnation, &report, *wall_ms, quorate)
+                self.record_result(node, incarnation, &report, *wall_ms, context.quorate)
             }
             RemoteReport::Dropped(orders) => {
                 let news = ChangeNews::Remote { node: node.clone(), turns: Vec::new() };
                 self.drop_orders(node, orders).then_some(news)
             }
             RemoteReport::Leaving => self.mark_leaving(node),
+            RemoteReport::Armed(timeout) => {
+                // The members wait for twice this time, so the node must not choose it.
+                let configured = fencing::watchdog::watchdog_of(&self.config, node).map(|watchdog| watchdog.timeout);
+                self.record_watchdog(node, incarnation, timeout.filter(|_| *timeout == configured))
+            }
+            RemoteReport::JobEnded { job, number, end } => {
+                self.current_run(job).filter(|run| run.node == *node)?;
+                // After a refusal, the node reports it again.
+                self.change_job(job, &JobChange::End { number: *number, end: end.clone() }, context).ok()?
+            }
         }
     }
 

@@ -34,6 +34,7 @@ impl Cib {
         let renames = self.renamed_by(&config);
         self.durable.removed = self.removed_by(&config, &renames);
         self.rename_resources(&renames, &config);
+        self.begin_roll_outs(&config);
         self.durable.text = text;
         self.config = config;
         let before = self.definitions.with_names(&renames);
@@ -60,7 +61,7 @@ impl Cib {
 
     /// Updates `definitions` after a change of the cluster file or of the removed resources.
     pub(super) fn update_definitions(&mut self) {
-        self.definitions = Definitions(Arc::clone(&self.config));
+        self.definitions = Definitions(self.config_with_roll_backs());
         let mut stop = self.config.written.properties.iter();
         if !stop.all(|set| set.values.stop_removed_resources != Some(false)) {
             return;

@@ -55,7 +55,10 @@ impl Alerts {
         for turn in turns {
             let (node, state) = match turn {
                 MemberChange::Joined(node) => (node, "member"),
-                MemberChange::Lost(node) | MemberChange::Left(node) | MemberChange::Away(node) => (node, "lost"),
+                MemberChange::Lost(node)
+                | MemberChange::Left(node)
+                | MemberChange::Away(node)
+                | MemberChange::Ended(node) => (node, "lost"),
                 MemberChange::NoLongerFenced(_) => continue,
             };
             let id = node_number(member, node);

@@ -176,6 +176,9 @@ fn announce_member_changes(member: &mut Member, now: Moment, returns: &ExpectedR
             MemberChange::Away(node) => {
                 (EventKind::View, node, format!("{node} is offline; it only votes, so it is not fenced"))
             }
+            MemberChange::Ended(node) => {
+                (EventKind::View, node, format!("{node} is offline: its resource was stopped"))
+            }
             MemberChange::NoLongerFenced(node) => {
                 (EventKind::Fenced, node, format!("{node} is online again; its fencing request was closed"))
             }

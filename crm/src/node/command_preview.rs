@@ -1,6 +1,6 @@
 //! Preview of what an operator's command would do.
 
-use super::interruption::interruptions;
+use super::interruption::{interruptions, roll_out_ms};
 use super::scheduler_request::run_scheduler;
 use super::what_if::ordered_actions;
 use crate::cib::{Activity, Cib, RefusedChange};
@@ -75,7 +75,8 @@ pub(super) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
         let anyway: BTreeSet<String> = anyway.into_iter().map(|action| action.what).collect();
         actions.iter_mut().filter(|it| anyway.contains(&it.what)).for_each(|it| it.interrupts = None);
     }
-    Preview { actions, outages: outages(now.cib, after, schedule), interruptions: interruptions(now.cib, schedule) }
+    let (interruptions, roll_out_ms) = (interruptions(now.cib, schedule), roll_out_ms(now.cib, schedule));
+    Preview { actions, outages: outages(now.cib, after, schedule), interruptions, roll_out_ms }
 }
 
 /// Returns the resources that run now and would run nowhere after this plan, with reasons. Resources that are disabled

@@ -2,6 +2,7 @@
 
 use super::daemon_grace::ExpectedReturns;
 use super::electorate::ElectorateProposals;
+use super::guests::Guests;
 use super::scheduler_request::{RequestSubject, Requester};
 use super::{Effect, Member, Moment, SchedulerRequest, event_text};
 use crate::cib::{ChangeNews, Cib, CibChange, RefusedChange};
@@ -56,6 +57,7 @@ pub(super) struct DcState {
     /// Time at which the plan may change without an event: a failure expires, or the wait for nodes never seen ends.
     recheck: Option<Instant>,
     counting: ElectorateProposals,
+    pub(super) guests: Guests,
     view: u64,
     orders: u32,
 }
@@ -82,6 +84,7 @@ impl DcState {
             idle: false,
             recheck: None,
             counting: ElectorateProposals::new(now),
+            guests: Guests::default(),
             view,
             orders: 0,
         }
@@ -122,6 +125,7 @@ impl DcState {
             member.controller.submit_change(change);
         }
         self.counting.propose(member, now);
+        self.guests.proceed(member, now, || DcState::next_order_id(self.view, &mut self.orders));
         // Must precede the checks that only wait: a time that has passed would wake this node again and again.
         if self.recheck.is_some_and(|recheck| recheck <= now.at) {
             self.recheck = None;
@@ -141,7 +145,7 @@ impl DcState {
         }
         let present = &member.cib().definitions;
         if self.stale.is_none() && self.planned_for.as_ref().is_some_and(|known| !Arc::ptr_eq(known, present)) {
-            // Resources that depended on a removed one can start again.
+            // Resources that depended on a removed one can start again. A roll-back follows a failure, which is news.
             self.handle_progress(member, now, Progress::Unforeseen("removed resources have stopped".to_owned()), false);
         }
         if self.engine.is_done() {
@@ -212,6 +216,7 @@ impl DcState {
         operation: &Operation,
         taken: &Result<(), String>,
     ) {
+        self.guests.on_order(id);
         if taken.is_ok() {
             self.overdue.start_deadline(id, operation, now.at);
         }

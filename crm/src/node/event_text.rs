@@ -178,6 +178,13 @@ pub(super) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
         }
         ChangeNews::Fenced { entry, .. } => {
             let text = match &entry.by {
+                Some(_) if entry.devices.is_empty() => {
+                    format!(
+                        "{} is confirmed off (its resource has stopped, {})",
+                        entry.target,
+                        format_elapsed(entry.elapsed)
+                    )
+                }
                 Some(by) => {
                     let devices = join_names(&entry.devices);
                     format!(

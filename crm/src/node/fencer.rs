@@ -46,7 +46,8 @@ impl LocalFencer {
         });
         // Requests stay open when quorum is lost. Otherwise the fencer would switch power outlets that it has switched
         // off back on, while another partition continues to fence the node.
-        let situation = (cib.status.fencing.open.values().cloned().collect(), candidates, cib.next_unfencings());
+        let open = cib.status.fencing.open.values().filter(|request| cib.config.guest_of(&request.target).is_none());
+        let situation = (open.cloned().collect(), candidates, cib.next_unfencings());
         if self.situation.as_ref() != Some(&situation) {
             let (open, candidates, entries) = situation.clone();
             self.situation = Some(situation);

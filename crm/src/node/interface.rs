@@ -72,6 +72,7 @@ impl NodeOptions {
             revoked: BTreeMap::new(),
             fencings: fencing::History::default(),
             removed: Vec::new(),
+            roll_backs: BTreeMap::new(),
             service_names: ServiceNames::default(),
             reboots: Reboots::default(),
             jobs: BTreeMap::new(),

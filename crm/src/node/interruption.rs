@@ -56,6 +56,12 @@ pub(super) fn interruptions(now: &Cib, schedule: &Schedule) -> Vec<Interruption>
     now.config.resource_order.iter().filter_map(interruption).collect()
 }
 
+/// Returns the duration of a plan that restarts instances one after the other, in milliseconds.
+pub(super) fn roll_out_ms(now: &Cib, schedule: &Schedule) -> Option<u64> {
+    let ends = timeline(now, &schedule.graph.actions).into_iter().map(|(.., end)| end.time);
+    u64::try_from(ends.max().filter(|_| schedule.continues)?.as_millis()).ok()
+}
+
 /// Returns the actions with their start and end, each after those that it waits for.
 fn timeline<'a>(now: &Cib, actions: &'a [Action]) -> Vec<(&'a Action, PlanTime, PlanTime)> {
     let mut ends = vec![PlanTime::default(); actions.len()];

@@ -3,17 +3,11 @@
 use super::member::Answer;
 use super::{ClientId, Effect, InvocationKey, Member, Moment};
 use crate::cib::{CibChange, Generation, JobChange, JobEnd, JobRun, JobStep};
-use config::{Job, JobId, NodeId, mask_line, secrets_in_line};
-use resource_agents::{Exit, Invocation, InvocationId, InvocationResult, LeftoverPolicy, reason_of, redact_values};
+use crate::job_command::{job_end, job_invocation, not_started};
+use config::JobId;
+use resource_agents::{InvocationId, InvocationResult};
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
-
-/// Maximum length of the output that the CIB keeps of a run, in characters.
-const MAX_OUTPUT: usize = 2_000;
-
-/// Directories of `runuser`.
-const DIRECTORIES: [&str; 4] = ["/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
 /// Runs of jobs that are not part of the CIB.
 #[derive(Debug, Default)]
@@ -114,9 +108,7 @@ impl Jobs {
             match &mut own.progress {
                 RunProgress::Recorded(_) if !is_current => return false,
                 RunProgress::Recorded(_) if !can_continue => {
-                    let failure = Some("its resource stopped before the start".to_owned());
-                    own.progress =
-                        RunProgress::Ended(JobEnd { wall_ms: now.wall_ms, failure, output: String::new() }, None);
+                    own.progress = RunProgress::Ended(not_started(now.wall_ms), None);
                 }
                 RunProgress::Recorded(generation) => {
                     if let Some(job) = job.filter(|_| member.controller.is_secured(*generation)) {
@@ -164,18 +156,9 @@ impl Jobs {
         member.moved = true;
         let is_it = |own: &OwnRun| matches!(own.progress, RunProgress::Running(running, _) if running == id);
         let Some((job, own)) = self.own.iter_mut().find(|(_, own)| is_it(own)) else { return };
-        let run = member.controller.cib().config.jobs.get(job).map_or("", |job| &job.run);
-        let [stdout, stderr] = [&finished.stdout, &finished.stderr].map(|it| redact_values(it, secrets_in_line(run)));
-        let finished = &InvocationResult { stdout, stderr, ..finished.clone() };
         let RunProgress::Running(_, killed) = &mut own.progress else { return };
-        let failure = killed.take().or_else(|| match &finished.exit {
-            Exit::Code(0) => None,
-            exit => {
-                let said = reason_of(&finished.stderr).map(|said| format!(": {}", mask_line(&said)));
-                Some(format!("{exit}{}", said.unwrap_or_default()))
-            }
-        });
-        let end = JobEnd { wall_ms: now.wall_ms, failure, output: last_output(finished) };
+        let run = member.controller.cib().config.jobs.get(job).map_or("", |job| &job.run);
+        let end = job_end(run, finished, killed.take(), now.wall_ms);
         own.progress = RunProgress::Ended(end, None);
     }
 }
@@ -186,35 +169,4 @@ pub(super) fn request_run(member: &mut Member, now: Moment, client: ClientId, jo
     let run = member.cib().requested_run(&job, member.author(now, client))?;
     let change = JobChange::Begin { run: Box::new(run), next: None };
     member.submit(now, client, CibChange::Job { job, change })
-}
-
-/// Returns the end of the output, without passwords: standard output, then standard error.
-fn last_output(finished: &InvocationResult) -> String {
-    let text = format!("{}{}", finished.stdout, finished.stderr);
-    let lines: Vec<_> = text.lines().map(mask_line).collect();
-    let text = lines.join("\n");
-    let skipped = text.chars().count().saturating_sub(MAX_OUTPUT);
-    text.chars().skip(skipped).collect()
-}
-
-/// Returns the invocation that runs the command of a job.
-fn job_invocation(job: &Job, node: &NodeId) -> Invocation {
-    let (program, args) = match &job.user {
-        None => ("/bin/sh", vec!["-c".to_owned(), job.run.clone()]),
-        // Unlike `-c`, this option creates no session, so the command can be killed with its process group.
-        Some(user) => {
-            ("runuser", vec!["--shell=/bin/sh".to_owned(), format!("--session-command={}", job.run), user.clone()])
-        }
-    };
-    Invocation {
-        program: program.into(),
-        search: DIRECTORIES.map(PathBuf::from).into(),
-        args,
-        env: [("PACELINE_JOB", job.name.as_str()), ("PACELINE_NODE", node.as_str())]
-            .map(|(name, value)| (name.to_owned(), value.to_owned()))
-            .into(),
-        stdin: None,
-        timeout: job.timeout,
-        lasting: LeftoverPolicy::Free,
-    }
 }

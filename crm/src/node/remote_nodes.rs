@@ -2,10 +2,11 @@
 //! the state of their connections. `remote/node.rs` is the other side.
 
 use super::{ClientId, Effect, Input, Member, Moment};
-use crate::cib::{Attribute, AttributeTarget, CibChange, RemoteChange, RemoteSession};
+use crate::cib::{Attribute, AttributeTarget, ChangeNews, CibChange, RemoteChange, RemoteSession};
 use crate::control::{ControlRequest, ControlResponse, Refusal};
-use crate::remote::{FromRemote, RemoteCommand, ToRemote, ViewNotice};
-use config::{Config, NodeId};
+use crate::remote::{FromRemote, RemoteCommand, RemoteRun, ToRemote, ViewNotice, silence_limit};
+use config::{Config, Job, NodeId};
+use fencing::watchdog::watchdog_of;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Instant;
@@ -64,6 +65,36 @@ struct RemoteLink {
     may_leave: bool,
 }
 
+impl RemoteLink {
+    /// Returns `true` if this member may renew the lease of the node.
+    fn may_keep_running(&self, member: &Member, node: &NodeId) -> bool {
+        let cib = member.cib();
+        member.is_quorate()
+            && cib.online_incarnation(node) == Some(self.session.incarnation)
+            && cib.status.fencing.open.values().all(|request| request.target != *node)
+    }
+
+    /// Returns the runs of jobs on the node that have not ended.
+    fn job_runs(&self, member: &Member, node: &NodeId) -> Vec<RemoteRun> {
+        let cib = member.cib();
+        let listed = |job: &Job| {
+            let run = cib
+                .current_run(&job.name)
+                .filter(|run| run.node == *node && run.incarnation == self.session.incarnation)?;
+            let can_continue = cib.can_continue_job(&job.name, node);
+            let is_stored = member.controller.is_secured(cib.durable.generation);
+            Some(RemoteRun {
+                job: job.clone(),
+                number: run.number,
+                started_ms: run.started_ms,
+                can_continue,
+                is_stored,
+            })
+        };
+        cib.config.jobs.values().filter_map(listed).collect()
+    }
+}
+
 impl RemoteNodes {
     /// Addresses the replies to clients of remote nodes to these nodes.
     pub(super) fn address_replies(&self, effects: Vec<Effect>) -> Vec<Effect> {
@@ -92,7 +123,8 @@ impl RemoteNodes {
         node: NodeId,
         event: RemoteEvent,
     ) -> Vec<Input> {
-        member.moved = true;
+        // A lease changes nothing in the cluster, and hundreds of nodes renew theirs every second.
+        member.moved |= !matches!(&event, RemoteEvent::Received(message) if matches!(**message, FromRemote::Renew(_)));
         match event {
             RemoteEvent::Connected(session) => {
                 let link = RemoteLink {
@@ -127,6 +159,12 @@ impl RemoteNodes {
                 }
                 FromRemote::Request { client, request } => {
                     self.on_request(member, node, client, *request).into_iter().collect()
+                }
+                FromRemote::Renew(number) => {
+                    if self.links.get(&node).is_some_and(|link| link.may_keep_running(member, &node)) {
+                        self.send(member, &node, ToRemote::Renewed(number));
+                    }
+                    Vec::new()
                 }
                 FromRemote::ClientGone(number) => self.remove_clients(|(of, its)| *of == node && *its == number),
             },
@@ -197,11 +235,16 @@ impl RemoteNodes {
         }
     }
 
-    /// Does not report the connections of a fenced node for a moment: they end when the node is off.
-    pub(super) fn suspend_fenced(&mut self, member: &Member, now: Moment, node: &NodeId) {
-        let token = member.cib().config.cluster.token;
+    /// Does not report the connection of a node that was just found to be off, until its silence has ended it.
+    pub(super) fn suspend_ended(&mut self, member: &Member, now: Moment, change: &CibChange, news: &ChangeNews) {
+        let node = match (change, news) {
+            (_, ChangeNews::Fenced { entry, .. }) => &entry.target,
+            (CibChange::Remote { node, change: RemoteChange::Ended { .. } }, _) => node,
+            _ => return,
+        };
+        let silence = silence_limit(member.cib().config.cluster.token);
         if let Some(link) = self.links.get_mut(node) {
-            (link.reported, link.silent_until) = (None, Some(now.at + 2 * token));
+            (link.reported, link.silent_until) = (None, Some(now.at + 2 * silence));
         }
     }
 
@@ -241,13 +284,19 @@ impl RemoteNodes {
             link.silent_until = link.silent_until.filter(|until| *until > now.at);
             // Another member may have a newer connection already: then this one is about to end.
             let is_outdated = link.reported.is_some() && present.is_some_and(|present| present != incarnation);
-            if !is_known && !is_outdated && link.silent_until.is_none() && link.reported != Some(view) {
+            if !is_known && cib.is_stopped_guest(node) {
+                link.reported = None;
+            } else if !is_known && !is_outdated && link.silent_until.is_none() && link.reported != Some(view) {
                 link.reported = Some(view);
                 change(RemoteChange::Connected { member: me.clone(), session: link.session.clone() });
             }
             let mut send = |message| messages.push((node.clone(), message));
             let recorded = cib.last_remote_report(node, incarnation);
-            let notice = ViewNotice { view, quorate, votes, needed, pending: Default::default(), recorded: 0 };
+            let watchdog =
+                watchdog_of(&cib.config, node).filter(|_| cib.quorum_decides() && !cib.is_in_maintenance(node));
+            let armed = cib.status.fencing.armed.get(node).filter(|(by, _)| *by == incarnation).map(|(_, it)| *it);
+            let (jobs, pending) = (link.job_runs(member, node), Default::default());
+            let notice = ViewNotice { view, quorate, votes, needed, pending, recorded: 0, watchdog, armed, jobs };
             if !is_known {
                 // Until then, the CIB takes no reports.
                 link.notice = None;

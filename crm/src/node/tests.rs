@@ -10,6 +10,7 @@ mod consent;
 mod debug;
 mod decisions;
 mod durable;
+mod guests;
 mod incidents;
 mod jobs;
 mod leaving;

@@ -3,7 +3,8 @@
 //! - it is the first probe of a new resource, while a removed one is being stopped ([`super::removed`]).
 //! - it starts or probes a service that another resource is stopping ([`super::takeover`]).
 //! - an order for the same or a related resource is in progress ([`scheduler::pending`]); its result triggers a plan.
-//! - nodes not yet seen may still join (`dc-deadtime`): they are not fenced, and no resources are started.
+//! - nodes not yet seen may still join (`dc-deadtime`): they are not fenced, and no resources are started. A remote
+//!   node delays only the resources that are probed there.
 //! - it promotes an instance while a node is still being probed for the same service, which may be promoted there, for
 //!   example since boot. Pacemaker promotes without waiting for such a probe.
 //! - it stops, demotes or moves a service of which only the last known state is known. A probe confirms it first.
@@ -168,10 +169,17 @@ fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<Str
         return None;
     }
     let unseen = situation.cib.status.nodes.iter().filter(|(_, status)| status.state == NodeState::Unseen);
-    let unseen: Vec<&str> = unseen.map(|(node, _)| node.as_str()).collect();
+    let definitions = &situation.cib.definitions;
+    let concerns = |node: &&NodeId| match kind {
+        ActionKind::Perform { operation, .. } if definitions.is_remote(node) => {
+            definitions.is_probed(&operation.resource, node)
+        }
+        _ => true,
+    };
+    let unseen: Vec<&str> = unseen.map(|(node, _)| node).filter(concerns).map(NodeId::as_str).collect();
     let waits = match kind {
         ActionKind::Fence { node, .. } => unseen.contains(&node.as_str()),
-        _ => brings_up,
+        _ => brings_up && !unseen.is_empty(),
     };
     waits.then(|| format!("{} may still join", unseen.join(" and ")))
 }

@@ -40,6 +40,7 @@ pub(super) fn build_graph(
     if !situation.cib.durable.removed.is_empty() {
         removed::delay_first_probes(situation.cib, &kinds, &mut schedule.to_mut().actions);
     }
+    super::guest::add_orders(situation.cib, &mut schedule);
     let takeovers = Takeovers::find(situation.cib, facts, &kinds);
     takeovers.add_orders(&kinds, &mut schedule);
     let held = hold::find_held_actions(situation, facts, &schedule, &kinds, &takeovers);

@@ -48,6 +48,10 @@ fn node_status(
         ..blank.clone()
     };
     match status.state {
+        // Only the resources that may run there wait for it, see `hold.rs`.
+        NodeState::Unseen if situation.waiting_for_nodes && situation.cib.config.is_remote(name) => {
+            Some(there(false, Some("down")))
+        }
         NodeState::Unseen if !member => None,
         // The node is a member, but its state in this view is not synchronised yet.
         NodeState::Unseen => Some(there(false, None)),
@@ -104,7 +108,7 @@ fn transient_attributes(
     if refused || situation.cib.is_unfenced(name) {
         values.push(attribute_value("#node-unfenced", "1"));
     }
-    if refused || situation.cib.durable.reboots.empties(name) {
+    if refused || situation.cib.durable.reboots.empties(name) || situation.cib.is_stopping_guest(name) {
         values.push(attribute_value("standby", "true"));
     }
     let names = &situation.cib.durable.service_names;

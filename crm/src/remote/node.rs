@@ -1,10 +1,13 @@
 //! State machine of a remote node: runs the commands of its members, and reports the results.
 
+use super::jobs::RemoteJobs;
+use super::lease::Lease;
 use super::{FromRemote, NumberedReport, RemoteCommand, RemoteReport, ToRemote, ViewNotice};
 use crate::cib::Generation;
 use crate::control::{ControlRequest, ControlResponse, Refusal};
 use crate::node::{ClientId, Moment};
 use config::{NodeId, ResourceId};
+use fencing::watchdog::Watchdog;
 use resource_agents::{
     Executor, ExecutorOptions, Invocation, InvocationId, InvocationResult, OrderId, Output, ServiceTask,
 };
@@ -47,6 +50,8 @@ pub enum RemoteInput {
     Strained,
     /// The addresses of this host. No agent may remove them.
     Addresses(BTreeSet<IpAddr>),
+    /// This watchdog was armed; `None` if it was disarmed.
+    Watchdog(Option<Watchdog>),
     /// A local client sent a request.
     Request(ClientId, ControlRequest),
     /// A local client disconnected.
@@ -74,6 +79,8 @@ pub enum RemoteEffect {
     File(String),
     /// Stop the daemon, for this reason.
     Stop(String),
+    /// Disarm the watchdog before the daemon stops: nothing runs here any more.
+    Disarm,
 }
 
 /// Command, and the members that have sent it.
@@ -117,6 +124,12 @@ pub struct RemoteNode {
     waiting: Vec<ClientId>,
     /// Time at which this node leaves even if services still run.
     leave_by: Option<Instant>,
+    /// Watchdog that the members last required.
+    watchdog: Option<Watchdog>,
+    /// Watchdog that is armed. It stays so for a while after the members no longer require it.
+    armed: Option<Watchdog>,
+    lease: Lease,
+    jobs: RemoteJobs,
     is_stopped: bool,
     effects: Vec<RemoteEffect>,
 }
@@ -138,6 +151,10 @@ impl RemoteNode {
             clients: BTreeMap::new(),
             waiting: Vec::new(),
             leave_by: None,
+            watchdog: None,
+            armed: None,
+            lease: Lease::default(),
+            jobs: RemoteJobs::default(),
             is_stopped: false,
             effects: Vec::new(),
         }
@@ -153,13 +170,16 @@ impl RemoteNode {
             RemoteInput::Disconnected(member) => self.remove_member(&member),
             RemoteInput::Received(member, message) => self.receive(now, member, message),
             RemoteInput::InvocationDone(invocation, finished) => {
-                self.step_executor(now, resource_agents::Input::InvocationDone { invocation, finished });
+                if !self.jobs.on_done(invocation, &finished, now.wall_ms) {
+                    self.step_executor(now, resource_agents::Input::InvocationDone { invocation, finished });
+                }
             }
             RemoteInput::ServiceChanged(resource) => {
                 self.step_executor(now, resource_agents::Input::ServiceChanged(resource));
             }
             RemoteInput::Strained => self.step_executor(now, resource_agents::Input::Strained),
             RemoteInput::Addresses(own) => self.executor.protect_addresses(own),
+            RemoteInput::Watchdog(armed) => self.armed = armed,
             RemoteInput::Request(client, request) => self.forward_request(now, client, request),
             RemoteInput::ClientGone(client) => {
                 self.waiting.retain(|waiting| *waiting != client);
@@ -170,6 +190,8 @@ impl RemoteNode {
             RemoteInput::Shutdown => self.begin_leaving(now),
             RemoteInput::Wake => self.step_executor(now, resource_agents::Input::Wake),
         }
+        self.follow_receiver(now);
+        self.request_lease(now);
         if self.leave_by.is_some_and(|by| by <= now.at) {
             self.stop("left the cluster, but not all resources stopped in time");
         }
@@ -179,7 +201,20 @@ impl RemoteNode {
     /// Returns the time by which [`RemoteNode::step`] must be called with [`RemoteInput::Wake`].
     #[must_use]
     pub fn deadline(&self) -> Option<Instant> {
-        self.executor.deadline().into_iter().chain(self.leave_by).min()
+        let lease = self.lease_timeout().and_then(|timeout| self.lease.next_request(timeout));
+        self.executor.deadline().into_iter().chain(self.leave_by).chain(lease).min()
+    }
+
+    /// Returns the watchdog that must reset this node, if the cluster file has one.
+    #[must_use]
+    pub fn watchdog(&self) -> Option<&Watchdog> {
+        self.watchdog.as_ref()
+    }
+
+    /// Returns `true` if the watchdog may get a heartbeat now.
+    #[must_use]
+    pub fn has_lease(&self, now: Instant) -> bool {
+        self.lease_timeout().is_some_and(|timeout| self.lease.is_valid(now, timeout))
     }
 
     /// Returns `true` while this node is leaving the cluster.
@@ -195,7 +230,37 @@ impl RemoteNode {
             Some((member, _)) => {
                 format!("remote node, connected to {} members, reports to {member}", self.members.len())
             }
-            None => "remote node without a connection to members with quorum; its services continue to run".to_owned(),
+            None => {
+                let result =
+                    if self.armed.is_some() { "its watchdog resets it" } else { "its services continue to run" };
+                format!("remote node without a connection to members with quorum; {result}")
+            }
+        }
+    }
+
+    /// Takes the watchdog and the runs of jobs from the member that gets the reports, and reports what it lacks.
+    fn follow_receiver(&mut self, now: Moment) {
+        let Some(notice) = self.receiver.as_ref().and_then(|(member, _)| self.members.get(member)?.as_ref()) else {
+            return;
+        };
+        self.watchdog.clone_from(&notice.watchdog);
+        let mut missing = self.jobs.follow(&notice.jobs, &self.options.me, now.wall_ms, &mut self.effects);
+        let armed = self.lease_timeout().filter(|_| self.armed == self.watchdog);
+        missing.extend((notice.armed != armed).then_some(RemoteReport::Armed(armed)));
+        // Until the member has recorded all reports, it may lack only those that are on their way.
+        if notice.recorded == self.last_report() {
+            missing.into_iter().for_each(|report| self.report(report));
+        }
+    }
+
+    fn lease_timeout(&self) -> Option<Duration> {
+        self.armed.as_ref().or(self.watchdog.as_ref()).map(|watchdog| watchdog.timeout)
+    }
+
+    fn request_lease(&mut self, now: Moment) {
+        if let Some(number) = self.lease_timeout().and_then(|timeout| self.lease.request(now.at, timeout)) {
+            let members = self.members.keys().cloned();
+            self.effects.extend(members.map(|member| RemoteEffect::Send(member, FromRemote::Renew(number))));
         }
     }
 
@@ -220,7 +285,16 @@ impl RemoteNode {
                 }
                 self.delete_recorded_reports();
             }
-            ToRemote::MayLeave if self.leave_by.is_some() => self.stop("left the cluster"),
+            ToRemote::Renewed(number) => {
+                self.lease.record_grant(member, number);
+                if self.have_enough_votes(self.view, |name, _| self.lease.is_granted_by(name, number)) {
+                    self.lease.renew(number);
+                }
+            }
+            ToRemote::MayLeave if self.leave_by.is_some() => {
+                self.effects.push(RemoteEffect::Disarm);
+                self.stop("left the cluster");
+            }
             ToRemote::MayLeave => {}
             ToRemote::Reply { client, response } => {
                 let client = ClientId(client);

@@ -191,6 +191,7 @@ fn summarize_node(cib: &Cib, now: &Facts<'_>, name: &NodeId, schedule: Option<&S
         name: name.clone(),
         state,
         is_remote: cib.config.is_remote(name),
+        guest_of: cib.config.guest_of(name).cloned(),
         release: status.map(|status| status.release.name.clone()).unwrap_or_default(),
         note: note.map(str::to_owned),
     };

@@ -54,6 +54,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     }
     risks.extend(cib.durable.reboots.risk(wall_ms));
     risks.extend(cib.job_risks(wall_ms));
+    risks.extend(cib.roll_back_risks());
     add_reminders(cib, wall_ms, &mut risks);
     risks
 }
@@ -154,11 +155,17 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         risks.push(Risk::new(RiskKind::Fencing, "", text));
         return;
     }
-    let runs = cib.config.nodes.keys().filter(|node| !cib.is_vote_only(node));
+    let runs = cib.config.nodes.values().filter(|node| node.needs_fence_device()).map(|node| &node.name);
     let without = join_names(runs.filter(|node| cib.config.levels.get(*node).is_none_or(Vec::is_empty)));
     if !without.is_empty() {
         let text = format!("no fence device for {without}: without fencing, resources do not fail over");
         risks.push(Risk::new(RiskKind::Fencing, "", text));
+    }
+    for (guest, resource) in cib.config.guests() {
+        if cib.active_nodes(resource).iter().any(|node| !cib.is_managed(node, resource)) {
+            let text = format!("{guest} cannot be fenced now: {resource}, which runs this guest, is unmanaged");
+            risks.push(Risk::new(RiskKind::Fencing, guest, text));
+        }
     }
     for node in cib.config.levels.keys().filter(|node| cib.online_incarnation(node).is_some()) {
         if let Some(missing) = cib.missing_to_fence(node) {

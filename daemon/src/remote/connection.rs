@@ -25,9 +25,6 @@ pub const MAX_FROM_REMOTE: usize = 256 * 1024;
 /// Maximum length of the first message in each direction, in bytes. The CIB stores that of the remote node.
 pub const MAX_GREETING: usize = 1024;
 
-/// Minimum time without any data after which a connection ends.
-const MIN_SILENCE: Duration = Duration::from_secs(1);
-
 /// End of a connection.
 #[derive(Debug, PartialEq, Eq)]
 pub enum ConnectionEnd {
@@ -44,11 +41,6 @@ impl From<io::Error> for ConnectionEnd {
             _ => ConnectionEnd::Closed(error.to_string()),
         }
     }
-}
-
-/// Returns the time without any data after which a connection ends, for this token timeout.
-pub fn silence_limit(token: Duration) -> Duration {
-    token.max(MIN_SILENCE)
 }
 
 /// Sends a message.
@@ -149,7 +141,7 @@ mod tests {
         let (one, mut other) = tokio::io::duplex(64);
         let (outbox, mut queue) = mpsc::unbounded_channel();
         outbox.send("x".repeat(1000)).unwrap();
-        let limit = MIN_SILENCE;
+        let limit = Duration::from_secs(1);
         let mut received: Vec<u32> = Vec::new();
         let talk = async {
             let text: String = receive(&mut other, limit, MAX_GREETING).await.unwrap();

@@ -1,12 +1,12 @@
 //! Remote nodes that connect to this member. It listens at its own addresses while the cluster file has remote nodes.
 
-use super::connection::{self, ConnectionEnd, MAX_FROM_REMOTE, MAX_GREETING, PORT_OFFSET, PROTOCOL, silence_limit};
+use super::connection::{self, ConnectionEnd, MAX_FROM_REMOTE, MAX_GREETING, PORT_OFFSET, PROTOCOL};
 use super::handshakes::{Handshakes, Place};
 use crate::keys;
 use crate::local::LocalConfig;
 use config::{Address, Config, NodeId};
 use crm::node::{Input, Node, RemoteEvent};
-use crm::remote::{FromRemote, RemoteSession, ToRemote};
+use crm::remote::{FromRemote, RemoteSession, ToRemote, silence_limit};
 use membership_io::{Identity, node_named_in, tls};
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;

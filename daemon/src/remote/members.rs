@@ -1,10 +1,10 @@
 //! Connections of a remote node to the members of its cluster. It connects to each of them, so that no member has to
 //! know its address, and tries again until it succeeds.
 
-use super::connection::{self, ConnectionEnd, PROTOCOL, silence_limit};
+use super::connection::{self, ConnectionEnd, PROTOCOL};
 use super::listener::remote_address;
 use config::{Address, Config, NodeId};
-use crm::remote::{FromRemote, RemoteSession, ToRemote};
+use crm::remote::{FromRemote, RemoteSession, ToRemote, silence_limit};
 use membership_io::{Identity, tls};
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -75,12 +75,15 @@ impl Checks {
 }
 
 impl Fencer {
-    /// Updates the list of checks: every other member, with each device of its levels.
+    /// Updates the list of checks: every other member, with each device of its levels. The DC also checks the
+    /// remote nodes.
     pub(super) fn update_checks(&mut self, now: Instant, out: &mut Vec<Output>) {
         let others: Vec<&NodeId> = self.candidates.iter().filter(|node| **node != self.options.me).collect();
         let is_member = others.len() < self.candidates.len();
+        let is_dc = self.candidates.first() == Some(&self.options.me);
         let wanted = |config: &Config| {
-            let levels = others.iter().filter_map(|node| Some((*node, config.levels.get(*node)?)));
+            let remote = config.levels.keys().filter(|node| is_dc && config.is_remote(node));
+            let levels = others.iter().copied().chain(remote).filter_map(|node| Some((node, config.levels.get(node)?)));
             let devices = levels.flat_map(|(node, levels)| levels.iter().map(move |level| (node, &level.devices)));
             devices.flat_map(|(node, devices)| devices.iter().map(|name| (node.clone(), name.clone()))).collect()
         };
@@ -92,9 +95,11 @@ impl Fencer {
             out.extend(path.asking.filter(|_| !keep).map(|asking| Output::Kill(asking.invocation)));
             keep
         });
+        let mut remote_nodes = 0;
         for key in wanted {
+            remote_nodes += u32::from(!self.candidates.contains(&key.0));
             let path = || DeviceStatus {
-                due: now + FIRST_CHECK_DELAY + MEMBER_DELAY * turn,
+                due: now + FIRST_CHECK_DELAY + MEMBER_DELAY * (turn + remote_nodes),
                 asking: None,
                 failures: 0,
                 told: None,
@@ -188,6 +193,14 @@ impl Fencer {
         path.due = now
             + match &path.told {
                 _ if is_doubtful => RETRY_PAUSE,
+                // A cluster can have hundreds of remote nodes.
+                _ if !self.candidates.contains(&key.0) => {
+                    if result.is_ok() {
+                        REPORT_INTERVAL
+                    } else {
+                        CHECK_INTERVAL
+                    }
+                }
                 // From the second check on, the members take turns.
                 None => CHECK_INTERVAL * (1 + turn % others),
                 Some(_) => CHECK_INTERVAL * others,

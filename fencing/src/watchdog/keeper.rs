@@ -70,6 +70,12 @@ impl WatchdogKeeper {
         self.next = Some(now + RETRY_PAUSE);
     }
 
+    /// Returns the armed watchdog.
+    #[must_use]
+    pub fn armed(&self) -> Option<&Watchdog> {
+        self.armed.as_ref()
+    }
+
     /// Returns the timeout of the armed watchdog.
     #[must_use]
     pub fn armed_timeout(&self) -> Option<Duration> {

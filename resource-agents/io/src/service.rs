@@ -7,6 +7,8 @@
 mod address;
 pub(crate) mod cgroup;
 mod container;
+mod container_agent;
+mod container_parts;
 mod neighbours;
 mod package_manager;
 mod process_identity;
@@ -154,10 +156,12 @@ impl SharedState {
         match (&task.service, task.action) {
             (Service::Unit(unit), action) => self.units.run_action(action, &task.resource, unit).await,
             (Service::Address(address), action) => self.addresses.run_action(action, &task.resource, address).await,
-            (Service::Program(_) | Service::Container(_), ServiceAction::Start) => self.start_until_ready(task).await,
+            (Service::Container(container), ServiceAction::Start) => self.start_parts(task, container).await,
+            (Service::Container(container), ServiceAction::Stop) => self.stop_parts(task, container).await,
+            (Service::Container(container), ServiceAction::Check) => self.check_parts(task, container).await,
+            (Service::Program(_), ServiceAction::Start) => self.start_until_ready(task).await,
             (Service::Program(_), ServiceAction::Stop) => self.stop_program(&task.resource, task.timeout).await,
-            (Service::Container(container), ServiceAction::Stop) => self.stop_container(task, container).await,
-            (Service::Program(_) | Service::Container(_), ServiceAction::Check) => self.check_process(task).await,
+            (Service::Program(_), ServiceAction::Check) => self.check_process(task).await,
         }
     }
 
@@ -192,7 +196,7 @@ impl SharedState {
                     return (Outcome::Error, format!("ended before its check succeeded: {why}"));
                 }
                 _ if Instant::now() + pause >= deadline => {
-                    return (Outcome::TimedOut, format!("not ready within {:?}: {why}", task.timeout));
+                    return (Outcome::TimedOut, format!("not ready within {:.0?}: {why}", task.timeout));
                 }
                 _ => sleep(pause).await,
             }

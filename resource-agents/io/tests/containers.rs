@@ -119,6 +119,7 @@ impl World {
                 .into(),
             check: Some("test ! -e /data/ill && test \"$MODE $API_TOKEN $PATH\" = 'live hunter2 /bin'".to_owned()),
             options: vec!["--network=none".to_owned()],
+            ..Container::default()
         }
     }
 

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use toml::{Table, Value};
 
 /// Options that the generator never writes, with the reason. `*` stands for all options of a table.
-const NEVER_WRITTEN: [(&str, &str, &str); 37] = [
+const NEVER_WRITTEN: [(&str, &str, &str); 45] = [
     ("[cluster]", "*", ENVIRONMENT),
     ("[quorum]", "*", ENVIRONMENT),
     ("[quorum.arbiter]", "*", ENVIRONMENT),
@@ -14,6 +14,14 @@ const NEVER_WRITTEN: [(&str, &str, &str); 37] = [
     ("actions = [{ ... }]", "*", ENVIRONMENT),
     ("[[fencing-level]]", "*", ENVIRONMENT),
     ("[nodes.NAME]", "fencing", ENVIRONMENT),
+    ("[nodes.NAME]", "guest-of", ENVIRONMENT),
+    ("[resources.NAME]", "replicas", IMAGE),
+    ("[resources.NAME]", "replicas-per-node", IMAGE),
+    ("[resources.NAME]", "address", IMAGE),
+    ("[resources.NAME]", "promoted-max", IMAGE),
+    ("[resources.NAME]", "max-unavailable", IMAGE),
+    ("[resources.NAME]", "on-failure", IMAGE),
+    ("[clones.NAME]", "on-failure", "after a roll-back, the services do not follow the file, which the laws require"),
     ("[properties]", "dc-deadtime", ENVIRONMENT),
     ("[jobs.NAME]", "*", "jobs do not affect resources"),
     ("[[colocation]]", "influence", "its effect depends on `critical`"),
@@ -49,6 +57,7 @@ const NEVER_WRITTEN: [(&str, &str, &str); 37] = [
 /// Reasons that apply to several options.
 const ENVIRONMENT: &str = "the environment sets it, and other simulated worlds vary it";
 const REFUSED: &str = "a running cluster refuses it";
+const IMAGE: &str = "needs a container engine and an image";
 const SCORES: &str = "the generator writes scores as numbers";
 
 /// Tables of a cluster file that contain tables by name, and the header of these in the reference.

@@ -8,7 +8,7 @@ mod instance;
 mod migration;
 mod order;
 
-use crate::peer::FAILED_ASSERTION;
+use crate::peer::{FAILED_ASSERTION, NO_ANSWER};
 use config::{OperationName, Score};
 use scheduler::constraint::{self, Colocation, Constraints, Order};
 use scheduler::facts::Facts;
@@ -117,7 +117,7 @@ pub fn find_class(facts: &Facts<'_>, schedule: &Schedule, differences: &[String]
 /// Returns the class of clusters for which Pacemaker returns this error instead of a plan, if known.
 #[must_use]
 pub fn class_of_error(problem: &str) -> Option<&'static str> {
-    problem.contains("assertion").then_some(FAILED_ASSERTION)
+    problem.contains("assertion").then_some(FAILED_ASSERTION).or((problem == NO_ANSWER).then_some(NO_ANSWER))
 }
 
 /// Parses a difference such as `+ start db on n1`.
@@ -619,7 +619,7 @@ mod tests {
             .iter()
             .map(|class| class.name)
             .chain(orders)
-            .chain([FAILED_ASSERTION, ENDLESS_PLAN, AVOIDED_TRANSITION])
+            .chain([FAILED_ASSERTION, NO_ANSWER, ENDLESS_PLAN, AVOIDED_TRANSITION])
             .collect();
         written.sort_unstable();
         known.sort_unstable();

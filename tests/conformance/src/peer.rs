@@ -16,6 +16,12 @@ pub type ActionCounts = BTreeMap<String, u32>;
 /// Class of clusters for which Pacemaker fails with an assertion.
 pub const FAILED_ASSERTION: &str = "failed assertion in Pacemaker";
 
+/// Class of clusters for which Pacemaker does not finish in time.
+pub const NO_ANSWER: &str = "no answer from Pacemaker";
+
+/// Timeout of `crm_simulate`, which normally takes a fraction of a second, and the exit code of `timeout` after it.
+const TIMEOUT: (&str, i32) = ("20s", 124);
+
 /// Class of clusters for which Pacemaker's plan never ends, because its actions wait for each other.
 pub const ENDLESS_PLAN: &str = "cycle in Pacemaker's plan";
 
@@ -25,8 +31,8 @@ pub const ENDLESS_PLAN: &str = "cycle in Pacemaker's plan";
 /// Returns an error if `crm_simulate` cannot be run or rejects the file.
 pub fn pacemaker_plan(file: &Path, now: &str) -> Result<Vec<PlanStep>, String> {
     let graph = file.with_extension("graph");
-    let output = Command::new("crm_simulate")
-        .args(["-Q", "-R", "-t", now, "-x"])
+    let output = Command::new("timeout")
+        .args([TIMEOUT.0, "crm_simulate", "-Q", "-R", "-t", now, "-x"])
         .arg(file)
         .arg("-G")
         .arg(&graph)
@@ -34,6 +40,9 @@ pub fn pacemaker_plan(file: &Path, now: &str) -> Result<Vec<PlanStep>, String> {
         .env("LC_ALL", "C")
         .output()
         .map_err(|error| format!("cannot run crm_simulate (Debian package pacemaker-cli-utils): {error}"))?;
+    if output.status.code() == Some(TIMEOUT.1) {
+        return Err(NO_ANSWER.to_owned());
+    }
     if !output.status.success() {
         let said = String::from_utf8_lossy(&output.stderr);
         return Err(format!("crm_simulate rejected {}: {}", file.display(), said.trim()));

@@ -73,7 +73,7 @@ const NEW_CLUSTERS: [u64; 2] = [100, 30_000];
 /// Limit for the share of new clusters that violate any rule, in percent. The measured share is below 0.2.
 const MAX_VIOLATING: usize = 4;
 
-/// The audit removes the actions that violate its rules. What remains must be safe for every cluster.
+/// Checks the actions that remain after the audit. They must be safe for every cluster.
 #[test]
 fn new_clusters_are_safe() {
     let first = std::env::var("PACELINE_SEED").ok().and_then(|it| it.parse().ok());

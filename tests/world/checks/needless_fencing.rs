@@ -2,7 +2,6 @@
 //! its agent does not report whether it does.
 
 use super::{Verdict, Violation};
-use crate::cluster::MACHINES;
 use resource_agents::Exit;
 use std::collections::BTreeSet;
 
@@ -15,6 +14,8 @@ pub(crate) enum StopTarget {
     Guest,
     /// Service that prefers the remote node.
     Remote,
+    /// Resource that runs the remote node as a guest.
+    RemoteMachine,
 }
 
 /// Failed stops, by the id of the daemon process that tried them.
@@ -45,12 +46,12 @@ impl FailedStops {
         after_stop
     }
 
-    /// Checks that fencing of a member is justified. `life` is the id of its daemon process.
-    pub(crate) fn no_needless_fencing(&self, target: usize, life: u64) -> Verdict {
+    /// Checks that fencing of a node is justified. `life` is the id of its daemon process.
+    pub(crate) fn no_needless_fencing(&self, target: &str, life: u64) -> Verdict {
         if self.called_for.contains(&life) {
             return Ok(());
         }
-        let text = format!("{} is fenced although it is online and can stop all its services", MACHINES[target]);
+        let text = format!("{target} is fenced although it is online and can stop all its services");
         Err(Violation::new("no_needless_fencing", text))
     }
 }

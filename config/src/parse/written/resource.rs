@@ -3,7 +3,7 @@
 use super::super::agent;
 use super::super::fields::Fields;
 use super::super::value::Located;
-use super::values;
+use super::{replicas, values};
 use crate::agent::AgentRef;
 use crate::meta::MetaAttributes;
 use crate::operation::{Operation, OperationOptions};
@@ -30,6 +30,8 @@ enum DraftKind {
     Group,
     Clone,
     Bundle,
+    /// Clone of a container with `replicas`, which already has its part.
+    Replicas,
 }
 
 /// Returns the resources in the order of the file, each inside the one that contains it, and the templates.
@@ -42,8 +44,20 @@ pub(super) fn read(
     for (name, table) in file.named_tables("resources") {
         let fields = Fields::read(&RESOURCE, name.value, name.span.clone(), table, report);
         let resource = read_primitive(name.value, &fields, file, &RESOURCE, spots, report);
-        let draft = ResourceDraft { place: name.span.start, resource, parts: Vec::new(), shape: DraftKind::Primitive };
-        drafts.insert(name.value.to_owned(), draft);
+        if fields.has("replicas") && fields.has("image") {
+            let clone = replicas::replicated(resource, replicas::read(&fields, report));
+            let id = clone.id.clone();
+            add_draft(
+                &mut drafts,
+                &Located::new(&id, name.span.clone()),
+                clone,
+                Vec::new(),
+                DraftKind::Replicas,
+                report,
+            );
+        } else {
+            add_draft(&mut drafts, name, resource, Vec::new(), DraftKind::Primitive, report);
+        }
     }
     for (name, table) in file.named_tables("groups") {
         let fields = Fields::read(&GROUP, name.value, name.span.clone(), table, report);
@@ -61,13 +75,18 @@ pub(super) fn read(
         add_draft(&mut drafts, name, resource, parts, DraftKind::Clone, report);
     }
     for (name, table) in file.named_tables("bundles") {
-        report.unsupported(name.span.clone(), "bundles");
+        report.unsupported(name.span.clone(), "bundles (use `replicas`)");
         let fields = Fields::read(&BUNDLE, name.value, name.span.clone(), table, report);
         let mut resource = read_collective(name.value, &fields, report);
         resource.kind = ResourceKind::Bundle(Box::new(read_bundle(&fields, report)));
         let parts = fields.text("primitive").map(|text| text.value.to_owned()).into_iter().collect();
         add_draft(&mut drafts, name, resource, parts, DraftKind::Bundle, report);
     }
+    let is_replicated =
+        |name: &str| drafts.get(&replicas::clone_name(name)).is_some_and(|it| it.shape == DraftKind::Replicas);
+    let collectives = ["groups", "clones", "bundles"].into_iter().flat_map(|table| file.named_tables(table));
+    let names = collectives.map(|(name, _)| name).chain(file.lists("tags").iter().map(|(name, _)| name));
+    names.filter(|name| is_replicated(name.value)).for_each(|name| report_second_name(name, report));
     for (name, _) in file.lists("tags").iter().filter(|(name, _)| drafts.contains_key(name.value)) {
         report_second_name(name, report);
     }
@@ -104,7 +123,7 @@ fn assemble(mut drafts: BTreeMap<String, ResourceDraft>, file: &Fields<'_>, repo
     // Inner resources first: a group before the clone that contains it.
     shapes.sort_by_key(|(_, shape)| matches!(shape, DraftKind::Clone | DraftKind::Bundle));
     for (name, shape) in shapes {
-        if shape == DraftKind::Primitive {
+        if matches!(shape, DraftKind::Primitive | DraftKind::Replicas) {
             continue;
         }
         let Some(mut whole) = drafts.remove(&name) else { continue };
@@ -118,6 +137,12 @@ fn assemble(mut drafts: BTreeMap<String, ResourceDraft>, file: &Fields<'_>, repo
                 Some(found) if fits => parts.push(found.resource),
                 Some(found) => {
                     drafts.insert(part, found);
+                }
+                None if drafts.get(&replicas::clone_name(&part)).is_some_and(|it| it.shape == DraftKind::Replicas) => {
+                    unknown = true;
+                    let message = format!("`{name}` cannot contain `{part}`, which has replicas");
+                    let hint = "relate them with `after` and `with`".to_owned();
+                    report.error(whole.place..whole.place + name.len(), message, Some(hint));
                 }
                 // The checks report unknown names.
                 None if shape == DraftKind::Clone && !has_resource(file, &part) => unknown = true,
@@ -140,7 +165,7 @@ fn assemble(mut drafts: BTreeMap<String, ResourceDraft>, file: &Fields<'_>, repo
                     bundle.primitive = parts.pop();
                 }
             }
-            DraftKind::Primitive => {}
+            DraftKind::Primitive | DraftKind::Replicas => {}
         }
         drafts.insert(name, whole);
     }
@@ -185,10 +210,10 @@ const GUEST_NODE: &str = "remote-node";
 
 pub(super) fn report_unsupported_meta(fields: &Fields<'_>, report: &mut Report<'_>) {
     if fields.given_options().any(|(option, _)| option.name == GUEST_NODE) {
-        report.unsupported(fields.span_of(GUEST_NODE), "guest nodes");
+        report.unsupported(fields.span_of(GUEST_NODE), "guest nodes with `remote-node` (use `guest-of`)");
     }
     if fields.supports("meta") && fields.pairs("meta").iter().any(|(name, _)| name.value == GUEST_NODE) {
-        report.unsupported(fields.span_of("meta"), "guest nodes");
+        report.unsupported(fields.span_of("meta"), "guest nodes with `remote-node` (use `guest-of`)");
     }
 }
 

@@ -32,7 +32,10 @@ pub fn delayed_restarts(plan: &Plan<'_, '_>) -> BTreeSet<ResourceIx> {
         let restarts = |it: &ResourceIx| plan.facts.primitives(*it).iter().any(|part| plan.restart.contains(part));
         let mut restarting: Vec<ResourceIx> = available.into_iter().filter(restarts).collect();
         restarting.sort_by_key(|&instance| rank(plan, instance));
-        let down = nodes_without_instance(plan, clone, &away).min(missing);
+        let down = match plan.facts[clone].meta.globally_unique {
+            true => instances.iter().filter(|&&it| is_numbered_down(plan, it)).count(),
+            false => nodes_without_instance(plan, clone, &away).min(missing),
+        };
         let later = restarting.into_iter().skip(most.saturating_sub(down));
         delayed.extend(later.flat_map(|instance| plan.facts.primitives(instance)));
     }
@@ -67,6 +70,18 @@ fn nodes_without_instance(plan: &Plan<'_, '_>, clone: ResourceIx, away: &[Resour
     let away = away.filter(|&part| !plan.facts.rolls_on || !plan.facts[part].on.is_empty());
     let awaited = away.filter_map(|part| plan.assignment.node(part));
     awaited.chain(failed).collect::<BTreeSet<NodeIx>>().len()
+}
+
+/// Returns `true` if an instance of a globally unique clone does not run but should: it starts or stops, or it failed.
+/// Another instance on the same node does not replace it.
+fn is_numbered_down(plan: &Plan<'_, '_>, instance: ResourceIx) -> bool {
+    let (facts, parts) = (plan.facts, plan.facts.primitives(instance));
+    let is_counted =
+        |part: ResourceIx, node| facts.failures.get(part, node).is_some_and(|it| it.count > 0 && it.clear.is_none());
+    let has_failed =
+        |&part: &ResourceIx| facts.all_nodes().any(|node| facts[node].is_usable() && is_counted(part, node));
+    let is_awaited = is_placed(plan, instance) && (!facts.rolls_on || parts.iter().any(|&it| !facts[it].on.is_empty()));
+    !is_available(plan, instance) && (is_awaited || parts.iter().any(has_failed))
 }
 
 /// Warns of instances that keep their old definition because another one failed.

@@ -2,6 +2,7 @@
 //! of the order, power failures, restarts, slow disks, and the results of agents and of a fence device. Remote nodes
 //! are in [`super::remote`].
 
+use super::guests::GUEST_RESOURCE;
 use super::remote::RemoteHosts;
 use crate::cib::{Durable, Generation, JobRun, NodeStatus};
 use crate::control::{ControlRequest, ControlResponse};
@@ -259,6 +260,7 @@ impl Cluster {
         self.promoted.retain(|(place, _)| place.as_str() != name);
         self.remembered.remove(&node(name));
         *self.boots.entry(node(name)).or_default() += 1;
+        self.follow_guest_resource(GUEST_RESOURCE);
     }
 
     /// Kills the daemon and its invocations; its services continue to run.
@@ -521,13 +523,15 @@ impl Cluster {
         true
     }
 
-    /// Runs an agent. The service `in-box` ends with `box`, and `many-promoted` may be promoted several times.
+    /// Runs an agent. The service `in-box` ends with `box`, and `many-promoted` may be promoted several times. A
+    /// start with the parameter `ip = 0` fails.
     fn serve(&mut self, running: Running, action: &str, name: &str) {
         self.calls.insert(format!("{action} {name}"), running.invocation.env.clone());
         let real = self.same.get(name).cloned().unwrap_or_else(|| name.to_owned());
         let here = (running.node.clone(), real.clone());
         let whats = [format!("{action} {name}"), format!("{action} {name} on {}", running.node)];
-        let fails = whats.iter().any(|what| self.failing.contains(what));
+        let fails = whats.iter().any(|what| self.failing.contains(what))
+            || action == "start" && running.invocation.env.get("OCF_RESKEY_ip").is_some_and(|ip| ip == "0");
         let code = match action {
             _ if fails => 1,
             _ if self.answers.contains_key(&format!("{action} {name}")) => self.answers[&format!("{action} {name}")],
@@ -576,6 +580,7 @@ impl Cluster {
             "check" => 7,
             other => panic!("unknown action {other}"),
         };
+        self.follow_guest_resource(name);
         self.finish(running, Exit::Code(code), "");
     }
 

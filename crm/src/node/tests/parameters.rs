@@ -159,3 +159,38 @@ fn a_new_resource_takes_the_name_of_a_renamed_one_in_the_same_change() {
     assert_eq!((ordered(&cluster, "stop"), cluster.running.len()), (0, 2), "{}", cluster.last_events(40));
     assert_eq!((last_ip(&cluster, "start db"), last_ip(&cluster, "start db-2")), ("1", "2"));
 }
+
+#[test]
+fn a_definition_that_fails_is_rolled_back_until_it_changes() {
+    let options = "max-unavailable = 1\non-failure = \"roll-back\"\n";
+    let mut cluster = started(&clone(1, options));
+    let is_rolled_back = |cluster: &mut Cluster| {
+        cluster.summary("gamma").risks.iter().any(|it| it.text.contains("many was rolled back"))
+    };
+    apply(&mut cluster, &clone(2, options));
+    cluster.events.clear();
+    apply(&mut cluster, &clone(0, options));
+    assert_eq!((cluster.running.len(), last_ip(&cluster, "start many")), (3, "2"), "{}", cluster.last_events(90));
+    assert_eq!(ordered(&cluster, "start many"), 2, "{}", cluster.last_events(90));
+    assert!(is_rolled_back(&mut cluster));
+
+    // It outlasts other changes, and a restart of all nodes.
+    apply(&mut cluster, &(clone(0, options) + "[properties]\nbatch-limit = 9\n"));
+    THREE.iter().for_each(|name| cluster.power_off(name));
+    THREE.iter().for_each(|name| cluster.boot(name));
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(5));
+    assert_eq!((cluster.running.len(), last_ip(&cluster, "start many")), (3, "2"), "{}", cluster.last_events(90));
+
+    cluster.events.clear();
+    change(&mut cluster, ControlRequest::Cleanup { resource: Some(resource("all")), node: None });
+    assert_eq!((cluster.running.len(), ordered(&cluster, "start many")), (3, 2), "{}", cluster.last_events(90));
+    apply(&mut cluster, &clone(3, options));
+    assert_eq!((cluster.running.len(), last_ip(&cluster, "start many")), (3, "3"), "{}", cluster.last_events(90));
+    assert!(!is_rolled_back(&mut cluster));
+
+    // A failure after the roll-out is an ordinary one.
+    cluster.running.pop_first();
+    cluster.pass(Duration::from_secs(30));
+    assert!(!is_rolled_back(&mut cluster));
+}

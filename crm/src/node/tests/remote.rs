@@ -38,6 +38,8 @@ pub(super) struct RemoteHosts {
     /// Pairs of a remote node and a member that cannot reach each other.
     cut: BTreeSet<(NodeId, NodeId)>,
     starts: u64,
+    /// `true` while the resource of the [guest](super::guests) runs.
+    pub(super) is_guest_on: bool,
 }
 
 impl RemoteHosts {
@@ -190,7 +192,7 @@ impl Cluster {
                     }
                 }
                 RemoteEffect::Reply(client, response) => self.replies.push((name.clone(), client, response)),
-                RemoteEffect::File(_) => {}
+                RemoteEffect::File(_) | RemoteEffect::Disarm => {}
                 RemoteEffect::Stop(reason) => {
                     self.stops.insert(name.clone(), reason);
                     self.kill_remote(name.as_str(), false);
@@ -209,8 +211,13 @@ pub(super) fn far() -> String {
 
 /// Returns a cluster in which the remote node `far` runs `web`.
 fn with_far() -> Cluster {
+    with_tables(&far())
+}
+
+/// Like [`with_far`], with these tables instead of [`far`].
+fn with_tables(tables: &str) -> Cluster {
     let web = service("web") + "prefer = { far = 100 }\n";
-    let mut cluster = Cluster::new(THREE, &file(THREE, &(far() + &web + &service("db"))));
+    let mut cluster = Cluster::new(THREE, &file(THREE, &format!("{tables}{web}{}", service("db"))));
     cluster.boot_remote("far");
     cluster.join(&[THREE]);
     cluster.pass(Duration::from_secs(30));
@@ -385,4 +392,64 @@ fn programs_on_a_remote_node_see_the_status_and_change_only_their_own_node() {
     assert!(matches!(refused, ControlResponse::Refused { .. }), "{refused:?}");
     assert!(matches!(ask(ControlRequest::Config), ControlResponse::Refused { .. }));
     assert!(cluster.told("alpha", EventKind::FencingRequested).is_empty());
+}
+
+#[test]
+fn the_lease_needs_members_with_quorum_and_ends_with_a_fencing_request() {
+    let timeout = Duration::from_secs(10);
+    let mut cluster = with_tables(&far().replace("\"fence_pdu\"", "\"watchdog\"\nparams.timeout = 10"));
+    let has_lease = |cluster: &mut Cluster| {
+        cluster.pass(timeout / 2);
+        cluster.remote.hosts[&node("far")].machine.has_lease(cluster.now.at)
+    };
+    cluster.set_path("far", "alpha", false);
+    assert!(has_lease(&mut cluster));
+    cluster.set_path("far", "beta", false);
+    assert!(!has_lease(&mut cluster));
+    cluster.set_path("far", "alpha", true);
+    assert!(has_lease(&mut cluster));
+    cluster.fencing_fails = 1_000;
+    cluster.request("alpha", ControlRequest::Fence { node: node("far") });
+    assert!(!has_lease(&mut cluster), "{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_job_runs_once_on_a_remote_node_although_a_member_fails() {
+    let mut cluster = with_tables(&(far() + "[jobs.backup]\nrun = \"save\"\nschedule = \"00:20\"\nwith = \"web\"\n"));
+    let runs = |cluster: &Cluster| {
+        cluster.invocations.iter().filter(|it| it.invocation.env.contains_key("PACELINE_JOB")).count()
+    };
+    cluster.hanging.insert("run backup".to_owned());
+    cluster.pass(Duration::from_secs(200));
+    assert_eq!(runs(&cluster), 1, "{}", cluster.last_events(40));
+    cluster.power_off("alpha");
+    cluster.join(&[&["beta", "gamma"]]);
+    cluster.pass(Duration::from_secs(10));
+    assert_eq!(runs(&cluster), 1, "{}", cluster.last_events(40));
+    cluster.hanging.clear();
+    cluster.pass(Duration::from_secs(10));
+    let job = cluster.summary("beta").jobs.remove(0);
+    let [run] = &job.runs[..] else { panic!("{job:?}") };
+    assert_eq!((run.node.as_str(), run.end.as_ref().map(|end| &end.failure)), ("far", Some(&None)));
+
+    // A run ends before its resource stops.
+    cluster.hanging.insert("run backup".to_owned());
+    cluster.ask("beta", ControlRequest::RunJob { job: job.name });
+    assert_eq!(runs(&cluster), 1);
+    cluster.ask("beta", ControlRequest::Restart { resource: resource("web") });
+    cluster.run();
+    assert_eq!(runs(&cluster), 0, "{}", cluster.last_events(40));
+    let told = cluster.last_events(40);
+    assert!(told.contains("killed because web stopped on far"), "{told}");
+}
+
+#[test]
+fn a_remote_node_that_is_off_at_a_cold_start_delays_only_what_may_run_there() {
+    let hidden = "[[location]]\nresource = \"db\"\nnode = \"far\"\nscore = \"never\"\ndiscovery = \"never\"\n";
+    let mut cluster = Cluster::new(THREE, &file(THREE, &(far() + hidden + &service("db") + &service("web"))));
+    cluster.join(&[THREE]);
+    cluster.settle();
+    assert!(cluster.place("db").is_some() && cluster.place("web").is_none(), "{}", cluster.last_events(40));
+    cluster.pass(Duration::from_secs(4));
+    assert!(cluster.place("web").is_some() && cluster.fenced == [node("far")], "{}", cluster.last_events(40));
 }

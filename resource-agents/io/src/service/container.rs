@@ -2,6 +2,7 @@
 //! ever if its monitor process was killed. So its main process is checked and watched directly.
 
 use super::cgroup::is_frozen;
+use super::container_agent::IDLE_COMMAND;
 use super::process_identity::ProcessIdentity;
 use super::record::ServiceRecord;
 use super::{SharedState, Verdict, ok};
@@ -56,7 +57,7 @@ struct ContainerState {
 
 impl SharedState {
     /// Runs a command of the container engine.
-    async fn run_engine(
+    pub(super) async fn run_engine(
         &self,
         container: &Container,
         env: &BTreeMap<String, String>,
@@ -79,7 +80,7 @@ impl SharedState {
         .await
     }
 
-    fn container_name(&self, resource: &ResourceId) -> String {
+    pub(super) fn container_name(&self, resource: &ResourceId) -> String {
         // A colon precedes the number of an instance, but is not allowed in the name of a container.
         format!("{}{}", self.options.prefix, resource.as_str().replace(':', "."))
     }
@@ -96,8 +97,17 @@ impl SharedState {
         }
         let words = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect::<Vec<String>>();
         let mut args = words(&["run", "--detach", "--pull=never", "--restart=no", "--name", &name]);
-        args.extend(container.ports.iter().map(|port| format!("--publish={port}")));
+        args.extend(container.published_ports().map(|port| format!("--publish={port}")));
         args.extend(container.mounts.iter().map(|mount| format!("--volume={mount}")));
+        if container.is_replicated {
+            create_directories(&container.mounts);
+        }
+        if container.agent.is_some() {
+            match self.prepare_agent(resource) {
+                Ok(mounts) => args.extend(mounts),
+                Err(error) => return (Outcome::Error, format!("cannot write the files for the agent: {error}")),
+            }
+        }
         // Secrets are passed in the engine's environment, because all users can read its command line. The other
         // variables are arguments, because the engine must not use them itself, for example another `PATH`.
         let (secrets, plain): (BTreeMap<_, _>, BTreeMap<_, _>) =
@@ -110,7 +120,7 @@ impl SharedState {
         args.extend(plain.iter().map(|(name, value)| format!("--env={name}={value}")));
         args.extend(container.options.iter().cloned());
         args.push(container.image.clone());
-        if let Some(run) = &container.run {
+        if let Some(run) = container.run.as_deref().or(container.agent.is_some().then_some(IDLE_COMMAND)) {
             args.extend(words(&["/bin/sh", "-c", run]));
         }
         let finished = self.run_engine(container, &secrets, args, task.timeout).await;
@@ -301,6 +311,14 @@ impl SharedState {
             return (Outcome::NotInstalled, why);
         }
         (Outcome::Error, format!("{engine}: {said}"))
+    }
+}
+
+/// Creates the missing directories of a replica. Their parents must exist: they may be on a disk that is not mounted.
+fn create_directories(mounts: &[String]) {
+    for source in mounts.iter().filter_map(|mount| mount.split(':').next()).filter(|it| it.starts_with('/')) {
+        // The directory may exist. Otherwise the engine reports that it is missing.
+        let _ = fs::create_dir(source);
     }
 }
 

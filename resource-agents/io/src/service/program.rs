@@ -164,7 +164,9 @@ impl SharedState {
         match finished.exit {
             Exit::Code(0) => ok(),
             Exit::Code(code) => (Outcome::Error, format!("running, but its check failed (exit code {code}){said}")),
-            Exit::TimedOut => (Outcome::TimedOut, format!("running, but its check timed out after {:?}", task.timeout)),
+            Exit::TimedOut => {
+                (Outcome::TimedOut, format!("running, but its check timed out after {:.0?}", task.timeout))
+            }
             other => (Outcome::Error, format!("cannot run the check of the service: {other:?}{said}")),
         }
     }

@@ -39,8 +39,10 @@ impl Node {
         timeout: Duration,
     ) -> (Outcome, String) {
         self.last += 1;
-        self.services
-            .start_task(self.last, ServiceTask { resource: name(), service: service.clone(), action, timeout });
+        self.services.start_task(
+            self.last,
+            ServiceTask { resource: name(), service: service.clone(), action, timeout, agent: None },
+        );
         let (key, finished) = self.done.recv().await.unwrap();
         assert_eq!(key, self.last);
         match finished.exit {

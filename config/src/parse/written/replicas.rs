@@ -1,0 +1,59 @@
+//! `replicas` of a container: a clone around it, whose instances have numbers.
+
+use super::super::fields::Fields;
+use crate::meta::{MetaAttributes, RollOutFailure};
+use crate::replica::port_range;
+use crate::report::Report;
+use crate::written::{AttributeSet, Resource, ResourceKind};
+
+/// Returns the name of the clone that contains the replicas of a container.
+pub(in crate::parse) fn clone_name(container: &str) -> String {
+    format!("{container}-replicas")
+}
+
+/// Returns the clone of a container's replicas. `instances` are its options, such as their number.
+#[must_use]
+pub fn replicated(container: Resource, instances: MetaAttributes) -> Resource {
+    let mut values = MetaAttributes { globally_unique: Some(true), ..instances };
+    values.promotable = values.promoted_max.map(|most| most > 0);
+    // These are written under `meta` of the container, but the scheduler reads them from the clone.
+    for own in container.meta.iter().filter(|set| set.rule.is_none()).map(|set| &set.values) {
+        values.notify = values.notify.or(own.notify);
+        values.ordered = values.ordered.or(own.ordered);
+        values.interleave = values.interleave.or(own.interleave);
+    }
+    let id = clone_name(&container.id);
+    let meta = vec![AttributeSet { id: format!("{id}.meta"), values, ..AttributeSet::default() }];
+    Resource { id, kind: ResourceKind::Clone(Box::new(container)), meta, ..Resource::default() }
+}
+
+/// Reads the options of the replicas, and reports those that cannot work.
+pub(super) fn read(fields: &Fields<'_>, report: &mut Report<'_>) -> MetaAttributes {
+    let (replicas, per_node): (u32, u32) = (fields.integer("replicas"), fields.integer("replicas-per-node"));
+    let promoted: u32 = fields.integer("promoted-max");
+    for port in fields.texts("ports") {
+        let (message, hint) = match port_range(port.value) {
+            Some((_, range, _)) if range.clone().count() < replicas as usize => {
+                (format!("{:?} has too few ports for {replicas} replicas", port.value), "make the range larger")
+            }
+            None if per_node > 1 && port.value.contains(':') && !fields.has("address") => (
+                format!("replicas on the same node cannot share the port {:?}", port.value),
+                "write a range such as \"8080-8089:80\", or set `address`",
+            ),
+            _ => continue,
+        };
+        report.error(port.span.clone(), message, Some(hint.to_owned()));
+    }
+    if promoted > 0 && !fields.has("agent") {
+        let hint = "name an OCF agent in the image: agent = \"ocf:PROVIDER:TYPE\"".to_owned();
+        report.error(fields.span_of("promoted-max"), format!("nothing can promote {}", fields.subject), Some(hint));
+    }
+    MetaAttributes {
+        clone_max: Some(replicas.into()),
+        clone_node_max: Some(per_node.into()),
+        promoted_max: (promoted > 0).then_some(promoted.into()),
+        max_unavailable: Some(fields.given_integer("max-unavailable").unwrap_or(1)),
+        on_failure: fields.given_choice("on-failure").and_then(RollOutFailure::parse),
+        ..MetaAttributes::default()
+    }
+}

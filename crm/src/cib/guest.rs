@@ -1,0 +1,100 @@
+//! Guests: remote nodes that a resource runs, such as a virtual machine. The state of the resource proves that its
+//! guest is off, so a guest needs no fence device.
+
+use super::handover::MemberChange;
+use super::{Activity, ChangeNews, Cib, History, NodeState, NodeStatus};
+use config::{FencingAction, NodeId, OperationName, ResourceId};
+use fencing::FencingAttempt;
+use membership::Incarnation;
+use std::time::Duration;
+
+impl Cib {
+    /// Returns `true` if `node` is a guest whose resource is known to be stopped on all nodes.
+    pub(crate) fn is_stopped_guest(&self, node: &NodeId) -> bool {
+        let Some(resource) = self.config.guest_of(node) else { return false };
+        let properties = &self.config.properties;
+        let is_stopped = |history: &History| history.activity() == Activity::Inactive && history.pending.is_empty();
+        let is_stopped_on =
+            |(name, status): (&NodeId, &NodeStatus)| match (status.state, status.resources.get(resource)) {
+                (NodeState::Offline, _) => true,
+                (_, None) if !self.definitions.is_probed(resource, name) => true,
+                (NodeState::Online { .. }, history) => history.is_some_and(is_stopped),
+                // A node that has left keeps the histories of the unmanaged resources that still run.
+                (NodeState::Lost { .. }, history) => !properties.fencing_enabled || status.leaving && history.is_none(),
+                (NodeState::Unseen, _) => !properties.fencing_enabled || !properties.startup_fencing,
+            };
+        self.status.nodes.iter().all(is_stopped_on) && !self.status.nodes.is_on_its_way(resource)
+    }
+
+    /// Returns the histories of a guest's resource on the nodes that are online.
+    fn guest_histories(&self, guest: &NodeId) -> impl Iterator<Item = (&NodeId, &ResourceId, &History)> {
+        self.config.guest_of(guest).into_iter().flat_map(move |resource| {
+            let online = self.status.nodes.keys().filter(|node| self.online_incarnation(node).is_some());
+            online.filter_map(move |node| Some((node, resource, self.history(node, resource)?)))
+        })
+    }
+
+    /// Returns `true` if `node` is a guest whose resource is being stopped, and has not migrated to another node.
+    pub(crate) fn is_stopping_guest(&self, node: &NodeId) -> bool {
+        self.guest_histories(node).any(|(.., history)| {
+            history.activity() != Activity::Inactive
+                && history.pending.values().any(|it| it.key.name == OperationName::Stop)
+        })
+    }
+
+    /// Returns a node on which the resource of a guest must be stopped to fence the guest. After a failed stop, the
+    /// scheduler decides whether that node is fenced too.
+    pub(crate) fn next_guest_stop(&self, guest: &NodeId) -> Option<(&NodeId, &ResourceId)> {
+        let (node, resource, _) = self.guest_histories(guest).find(|(node, resource, history)| {
+            let last = history.records.iter().max_by_key(|record| record.call);
+            matches!(history.activity(), Activity::Active | Activity::Doubtful)
+                && last.is_none_or(|record| record.report.name != OperationName::Stop)
+                && history.pending.is_empty()
+                && self.is_managed(node, resource)
+                && self.takes_orders(node)
+        })?;
+        Some((node, resource))
+    }
+
+    /// Marks a guest without connections as offline if its resource is being stopped after its services. Returns
+    /// `false` if the node is lost instead.
+    pub(super) fn end_emptied_guest(&mut self, node: &NodeId, turns: &mut Vec<MemberChange>) -> bool {
+        let is_fenced = self.status.fencing.open.values().any(|request| request.target == *node);
+        let mut histories = self.status.nodes.get(node).into_iter().flat_map(|status| status.resources.values());
+        let is_empty = histories.all(|history| history.activity() == Activity::Inactive && history.pending.is_empty());
+        let is_expected = is_empty && !is_fenced && self.is_stopping_guest(node) && self.runs_nothing(node);
+        if let Some(status) = self.status.nodes.get_mut(node).filter(|_| is_expected) {
+            status.mark_offline();
+            turns.push(MemberChange::Ended(node.clone()));
+        }
+        is_expected
+    }
+
+    /// Marks a guest as offline because its resource has stopped, and confirms its fencing if that was requested.
+    pub(super) fn end_guest(
+        &mut self,
+        guest: &NodeId,
+        incarnation: Option<Incarnation>,
+        by: &NodeId,
+        wall_ms: u64,
+    ) -> Option<ChangeNews> {
+        let is_meant = self.status.nodes.last_incarnation(guest) == incarnation && !self.status.nodes.is_off(guest);
+        if !is_meant || !self.is_stopped_guest(guest) {
+            return None;
+        }
+        let Some(request) = self.status.fencing.open.values().find(|request| request.target == *guest) else {
+            self.status.nodes.get_mut(guest)?.mark_offline();
+            return Some(ChangeNews::Remote { node: guest.clone(), turns: vec![MemberChange::Ended(guest.clone())] });
+        };
+        let attempt = FencingAttempt {
+            request: request.id,
+            number: request.failed_attempts,
+            by: by.clone(),
+            devices: Vec::new(),
+            action: FencingAction::Off,
+            result: Ok(()),
+            elapsed: Duration::from_millis(wall_ms.saturating_sub(request.wall_ms)),
+        };
+        self.record_fencing_attempt(&attempt, wall_ms)
+    }
+}

@@ -1,0 +1,65 @@
+//! A container with its optional parts, as one service: the address starts first, and the agent inside last.
+
+use super::{SharedState, Verdict, ok};
+use config::Container;
+use resource_agents::{Outcome, ServiceAction, ServiceTask};
+use std::sync::Arc;
+use tokio::time::Instant;
+
+impl SharedState {
+    pub(super) async fn start_parts(self: &Arc<SharedState>, task: &ServiceTask, container: &Container) -> Verdict {
+        let began = Instant::now();
+        let rest = || ServiceTask { timeout: task.timeout.saturating_sub(began.elapsed()), ..task.clone() };
+        let mut verdict = self.change_address(ServiceAction::Start, task, container).await;
+        if let (Outcome::Ok, Some(agent)) = (verdict.0, &task.agent) {
+            verdict = self.start_container(task, container).await;
+            if verdict.0 == Outcome::Ok {
+                verdict = self.call_agent(&rest(), container, agent).await;
+            }
+        }
+        if verdict.0 == Outcome::Ok { self.start_until_ready(&rest()).await } else { verdict }
+    }
+
+    pub(super) async fn stop_parts(self: &Arc<SharedState>, task: &ServiceTask, container: &Container) -> Verdict {
+        let mut task = task.clone();
+        if let Some(agent) = task.agent.take() {
+            task.timeout /= 2;
+            // The result does not matter: the service ends with its container.
+            self.call_agent(&task, container, &agent).await;
+            self.withdraw_score(&task, &agent).await;
+        }
+        match self.stop_container(&task, container).await {
+            (Outcome::Ok, _) => self.change_address(ServiceAction::Stop, &task, container).await,
+            failed => failed,
+        }
+    }
+
+    /// Checks all parts. If only some of them run, this is a failure, so that a stop ends them.
+    pub(super) async fn check_parts(self: &Arc<SharedState>, task: &ServiceTask, container: &Container) -> Verdict {
+        let verdict = self.check_container(task, container).await;
+        let is_stopped = matches!(verdict.0, Outcome::NotRunning | Outcome::NotInstalled);
+        if let Some(address) = &container.address {
+            match self.addresses.run_action(ServiceAction::Check, &task.resource, address).await {
+                (Outcome::Ok, _) if is_stopped => {
+                    return (Outcome::Error, format!("the container does not run, but this node has {}", address.ip));
+                }
+                (outcome, why) if outcome != Outcome::Ok && !is_stopped => {
+                    return (Outcome::Error, format!("the container runs without {}. {why}", address.ip));
+                }
+                _ => {}
+            }
+        }
+        let (Outcome::Ok, Some(agent)) = (verdict.0, &task.agent) else { return verdict };
+        match self.call_agent(task, container, agent).await {
+            (Outcome::NotRunning | Outcome::NotInstalled, why) => {
+                (Outcome::Error, format!("the container runs, but not its service. {why}"))
+            }
+            verdict => verdict,
+        }
+    }
+
+    async fn change_address(&self, action: ServiceAction, task: &ServiceTask, container: &Container) -> Verdict {
+        let Some(address) = &container.address else { return ok() };
+        self.addresses.run_action(action, &task.resource, address).await
+    }
+}

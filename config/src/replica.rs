@@ -1,6 +1,8 @@
 //! Replicas of a container: each has its own address, ports and directories.
 
 use crate::agent::{Container, ServiceAddress};
+use crate::cluster::Config;
+use crate::id::ResourceId;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::ops::RangeInclusive;
 
@@ -41,6 +43,26 @@ impl Container {
     }
 }
 
+impl Config {
+    /// Returns the number of replicas of a container that has `replicas`.
+    pub(crate) fn replicas_of(&self, name: &ResourceId) -> u32 {
+        let chain = self.written.chain(name.as_str()).unwrap_or_default();
+        let replicas = chain.iter().flat_map(|part| &part.meta).find_map(|set| set.values.clone_max);
+        replicas.and_then(|it| u32::try_from(it).ok()).unwrap_or(1)
+    }
+
+    /// Returns the addresses of a container, or of all its replicas.
+    pub(crate) fn container_addresses(
+        &self,
+        name: &ResourceId,
+        it: &Container,
+    ) -> impl Iterator<Item = IpAddr> + use<> {
+        let count = if it.is_replicated { self.replicas_of(name) } else { 1 };
+        let first = it.address.as_ref().map(|first| first.ip);
+        (0..count).filter_map(move |number| Some(later_address(first?, number)))
+    }
+}
+
 /// Splits `[ADDRESS:]FIRST-LAST:PORT`, in which each replica has one port of the range, into its three parts.
 pub(crate) fn port_range(text: &str) -> Option<(&str, RangeInclusive<u32>, &str)> {
     let (outer, inner) = text.rsplit_once(':').filter(|(_, inner)| !inner.contains('-'))?;
@@ -50,7 +72,7 @@ pub(crate) fn port_range(text: &str) -> Option<(&str, RangeInclusive<u32>, &str)
 }
 
 /// Returns the address that is `steps` after `first`.
-pub(crate) fn later_address(first: IpAddr, steps: u32) -> IpAddr {
+fn later_address(first: IpAddr, steps: u32) -> IpAddr {
     match first {
         IpAddr::V4(ip) => Ipv4Addr::from_bits(ip.to_bits().saturating_add(steps)).into(),
         IpAddr::V6(ip) => Ipv6Addr::from_bits(ip.to_bits().saturating_add(steps.into())).into(),

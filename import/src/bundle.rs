@@ -84,6 +84,9 @@ fn differences(bundle: &Bundle) -> impl Iterator<Item = String> {
     });
     let interface = network.host_interface.map(|name| format!("its addresses select the interface, not {name}"));
     let names = network.ip_range_start.map(|_| "the replicas are not in each other's /etc/hosts".to_owned());
+    let is_quoted = bundle.container.options.as_ref().is_some_and(|text| text.contains(['"', '\'', '\\', '$']));
+    let options =
+        is_quoted.then(|| "no shell reads `engine-options`, so correct the quotes and variables there".to_owned());
     let always = "its containers have other names, so Pacemaker must stop them first; pull the image on each node";
-    [Some(always.to_owned()), inner, interface, names].into_iter().flatten()
+    [Some(always.to_owned()), inner, interface, names, options].into_iter().flatten()
 }

@@ -211,10 +211,12 @@ pub(crate) struct RemoteHost {
 
 impl RemoteHost {
     /// Returns the remote node of a world. One in four ordinary worlds has one, or all with `always`.
-    pub(crate) fn new(seed: u64, ordinary: bool, always: bool) -> Option<RemoteHost> {
+    pub(crate) fn new(seed: u64, members: usize, ordinary: bool, always: bool) -> Option<RemoteHost> {
         let mut rng = Rng::with_seed(seed ^ 0x7265_6d6f_7465);
         let exists = ordinary && rng.u32(0..4) == 0 || always;
-        let fencing = [RemoteFencing::Power, RemoteFencing::Watchdog, RemoteFencing::Guest][rng.usize(..3)];
+        // With `two-node`, a watchdog cannot fence.
+        let methods = [RemoteFencing::Power, RemoteFencing::Guest, RemoteFencing::Watchdog];
+        let fencing = methods[rng.usize(..members.min(methods.len()))];
         exists.then(|| RemoteHost {
             rng,
             fencing,

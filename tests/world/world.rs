@@ -139,7 +139,7 @@ impl World {
         file.watchdogs = watchdogs;
         let is_ordinary = !options.files && !options.duel && options.mutation.is_none();
         let may_be_remote = is_ordinary && watchdogs == WatchdogUse::None;
-        let remote = RemoteHost::new(seed, may_be_remote, options.remote && may_be_remote);
+        let remote = RemoteHost::new(seed, first, may_be_remote, options.remote && may_be_remote);
         file.remote = remote.as_ref().map(|host| host.fencing);
         let wants = |what| options.mutation == Some(what);
         // With `ForgetsRoll`, neither new nodes nor forced quorum may change the voting nodes.

@@ -13,8 +13,8 @@ use crate::written::{Configuration, Resource, ResourceKind};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-/// Set of nodes; bit n is the n-th node by name.
-type NodeSet = u64;
+/// Names of nodes.
+type NodeSet<'c> = BTreeSet<&'c str>;
 
 /// Outermost group, clone or bundle that contains a resource, by the name of the resource.
 type OutermostResources<'c> = BTreeMap<&'c str, &'c Resource>;
@@ -175,9 +175,8 @@ impl<'c> Check<'c, '_, '_> {
         let pairs = self.pairs();
         let together = Together::build(self.config, self.spots, &pairs);
         let allowed = self.allowed_nodes();
-        let all = all_nodes(self.config.nodes.len());
         for name in &together.names {
-            if allowed.get(*name) == Some(&0) {
+            if allowed.get(*name).is_some_and(NodeSet::is_empty) {
                 let spot = self.spots.find_position(&ConfigPart::Resource((*name).clone()));
                 let span = spot.unwrap_or_else(|| self.spots.position(&ConfigPart::Group((*name).clone())));
                 let message = format!("no node is allowed to run `{name}`");
@@ -186,18 +185,18 @@ impl<'c> Check<'c, '_, '_> {
             }
         }
         for set in together.sets() {
-            let each: Vec<NodeSet> = set.iter().map(|name| allowed.get(*name).copied().unwrap_or(all)).collect();
-            if each.iter().all(|nodes| *nodes != 0) && each.iter().fold(all, |left, nodes| left & nodes) == 0 {
-                self.report_no_common_node(&set, &each, all, &pairs);
+            let each: Vec<_> = set.iter().filter_map(|name| Some((*name, allowed.get(*name)?))).collect();
+            let is_common = |node: &&str| each.iter().all(|(_, nodes)| nodes.contains(node));
+            let has_common = each.first().is_none_or(|(_, nodes)| nodes.iter().any(is_common));
+            if !has_common && each.iter().all(|(_, nodes)| !nodes.is_empty()) {
+                self.report_no_common_node(&set, &each, &pairs);
             }
         }
     }
 
     /// Returns the allowed nodes of each resource, as far as they are known. Unrestricted resources can be absent.
-    fn allowed_nodes(&self) -> BTreeMap<&'c ResourceId, NodeSet> {
+    fn allowed_nodes(&self) -> BTreeMap<&'c ResourceId, NodeSet<'c>> {
         let config = self.config;
-        let bit: BTreeMap<&str, NodeSet> =
-            config.nodes.keys().enumerate().map(|(at, node)| (node.as_str(), 1 << at)).collect();
         let members: BTreeSet<&ResourceId> = self.spots.groups.values().flatten().collect();
         let mut sums: BTreeMap<&str, BTreeMap<&str, Score>> = BTreeMap::new();
         let mut unknown: BTreeSet<&str> = BTreeSet::new();
@@ -207,7 +206,7 @@ impl<'c> Check<'c, '_, '_> {
         for (resource, on) in
             config.written.constraints.locations.iter().filter_map(|location| location.unconditional_score())
         {
-            if bit.contains_key(on.node.as_str()) {
+            if config.nodes.contains_key(on.node.as_str()) {
                 *sums.entry(resource).or_default().entry(&on.node).or_default() += on.score;
             } else {
                 unknown.insert(resource);
@@ -224,32 +223,25 @@ impl<'c> Check<'c, '_, '_> {
         {
             let nodes = match sums.get(name.as_str()) {
                 Some(sums) if config.properties.symmetric_cluster => {
-                    let never = sums.iter().filter(|(_, score)| score.is_never()).map(|(node, _)| bit[node]);
-                    all_nodes(config.nodes.len()) & !never.fold(0, |set, node| set | node)
+                    if !sums.values().any(|score| score.is_never()) {
+                        continue;
+                    }
+                    let is_allowed = |node: &&str| sums.get(node).is_none_or(|score| !score.is_never());
+                    config.nodes.keys().map(NodeId::as_str).filter(is_allowed).collect()
                 }
-                Some(sums) => {
-                    let wanted = sums.iter().filter(|(_, score)| **score >= Score::ZERO).map(|(node, _)| bit[node]);
-                    wanted.fold(0, |set, node| set | node)
-                }
+                Some(sums) => sums.iter().filter(|(_, score)| **score >= Score::ZERO).map(|(node, _)| *node).collect(),
                 None if config.properties.symmetric_cluster || elsewhere(name) => continue,
-                None => 0,
+                None => NodeSet::new(),
             };
             allowed.insert(name, nodes);
         }
         allowed
     }
 
-    fn report_no_common_node(&mut self, set: &[&ResourceId], each: &[NodeSet], all: NodeSet, pairs: &[Pair<'_>]) {
-        let nodes: Vec<&NodeId> = self.config.nodes.keys().collect();
-        let shown = set.iter().zip(each).filter(|(_, allowed)| **allowed != all).take(6).map(|(name, allowed)| {
-            let names: Vec<&str> = nodes
-                .iter()
-                .enumerate()
-                .filter(|(at, _)| allowed >> at & 1 == 1)
-                .map(|(_, node)| node.as_str())
-                .collect();
-            format!("`{name}` only on {}", names.join(", "))
-        });
+    fn report_no_common_node(&mut self, set: &[&ResourceId], each: &[(&ResourceId, &NodeSet<'_>)], pairs: &[Pair<'_>]) {
+        let limited = each.iter().filter(|(_, allowed)| allowed.len() < self.config.nodes.len()).take(6);
+        let shown = limited
+            .map(|(name, allowed)| format!("`{name}` only on {}", Vec::from_iter(allowed.iter().copied()).join(", ")));
         let message =
             format!("no node can run all of these colocated resources: {}", shown.collect::<Vec<_>>().join("; "));
         let names: BTreeSet<&str> = set.iter().map(|name| name.as_str()).collect();
@@ -298,6 +290,18 @@ fn indirectly_allowed(written: &Configuration) -> BTreeSet<&str> {
     opened
 }
 
-fn all_nodes(nodes: usize) -> NodeSet {
-    if nodes >= 64 { NodeSet::MAX } else { (1 << nodes) - 1 }
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn the_nodes_of_a_large_cluster_are_told_apart() {
+        let node = |at| format!("[nodes.r{at:03}]\naddresses = [\"10.0.1.{at}\"]\nrole = \"remote\"\n");
+        let nodes: String = (1..=100).map(node).collect();
+        let text = format!(
+            "[cluster]\nname = \"c\"\n[nodes.s]\naddresses = [\"10.0.0.1\"]\n{nodes}[properties]\nsymmetric-cluster = \
+             false\n[resources.a]\nrun = \"a\"\nprefer.r001 = 1\n[resources.b]\nrun = \"b\"\nprefer.r065 = 1\n\
+             [[colocation]]\ndependent = \"a\"\nprimary = \"b\"\n"
+        );
+        let problems = format!("{:?}", crate::parse(&text).problems);
+        assert!(problems.contains("`a` only on r001; `b` only on r065"), "{problems}");
+    }
 }

@@ -1,10 +1,12 @@
 //! Checks for duplicates: names, group members, devices of a level, constraints.
 
 use super::Check;
-use crate::agent::{AgentRef, Service};
+use crate::agent::{AgentRef, Container, Service};
 use crate::constraint::{LocationScore, OrderAction, OrderKind};
 use crate::id::ResourceId;
 use crate::position::ConfigPart;
+use crate::replica::REPLICA;
+use crate::written::ResourceKind;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Check<'_, '_, '_> {
@@ -22,28 +24,56 @@ impl Check<'_, '_, '_> {
         }
     }
 
-    /// Reports two resources that manage the same systemd unit or address: one would stop what the other starts.
+    /// Reports two resources that manage the same unit, container or address: one would stop what the other starts.
     pub(super) fn check_unique_services(&mut self) {
         let mut users: BTreeMap<String, &ResourceId> = BTreeMap::new();
         for (name, agent) in &self.config.resources {
-            let what = match agent {
-                AgentRef::Service(Service::Unit(unit)) => format!("the same unit, {unit}"),
+            let services = match agent {
+                AgentRef::Service(Service::Unit(unit)) => vec![format!("the same unit, {unit}")],
                 // An invalid address is reported by the parser.
                 AgentRef::Service(Service::Address(address)) if !address.ip.is_unspecified() => {
-                    format!("the same address, {}", address.ip)
+                    vec![format!("the same address, {}", address.ip)]
                 }
+                AgentRef::Service(Service::Container(container)) => self.container_services(name, container),
                 _ => continue,
             };
-            if let Some(other) = users.get(&what) {
+            let mut shared = services.into_iter().filter_map(|what| Some((users.insert(what.clone(), name)?, what)));
+            if let Some((other, what)) = shared.next() {
                 let (message, hint) = (format!("`{name}` and `{other}` manage {what}"), "remove one of the two");
-                self.report.error(
-                    self.spots.position(&ConfigPart::Resource(name.clone())),
-                    message,
-                    Some(hint.to_owned()),
-                );
+                let span = self.spots.position(&ConfigPart::Resource(name.clone()));
+                self.report.error(span, message, Some(hint.to_owned()));
             }
-            users.insert(what, name);
         }
+    }
+
+    /// Returns the names and addresses of a resource's containers. Reports those that its instances would share.
+    fn container_services(&mut self, name: &ResourceId, container: &Container) -> Vec<String> {
+        let addresses = self.config.container_addresses(name, container).filter(|ip| !ip.is_unspecified());
+        let mut services: Vec<String> = addresses.map(|ip| format!("the same address, {ip}")).collect();
+        if container.is_replicated {
+            let numbers = 0..self.config.replicas_of(name);
+            services.extend(numbers.map(|number| format!("containers with the same name, {name}.{number}")));
+            return services;
+        }
+        let is_cloned = || {
+            let chain = self.config.written.chain(name.as_str()).unwrap_or_default();
+            chain.iter().any(|part| matches!(part.kind, ResourceKind::Clone(_)))
+        };
+        let error = if container.address.is_some() && is_cloned() {
+            Some(format!("all instances of `{name}` would have the same address"))
+        } else {
+            container
+                .mounts
+                .iter()
+                .any(|it| it.contains(REPLICA))
+                .then(|| format!("`{name}` has `{REPLICA}`, but no replicas"))
+        };
+        if let Some(message) = error {
+            let span = self.spots.position(&ConfigPart::Resource(name.clone()));
+            self.report.error(span, message, Some("set `replicas`, without a clone".to_owned()));
+        }
+        services.push(format!("containers with the same name, {name}"));
+        services
     }
 
     /// Reports resources that are listed twice in a group or belong to two groups.

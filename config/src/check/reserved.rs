@@ -6,7 +6,6 @@ use crate::address::Address;
 use crate::agent::{AgentRef, Container, Service};
 use crate::cluster::Config;
 use crate::id::ResourceId;
-use crate::replica::later_address;
 use crate::written::{Configuration, Resource};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -51,14 +50,11 @@ impl Config {
                 addresses.push((address.ip.to_canonical(), name));
                 continue;
             }
-            let chain = self.written.chain(name.as_str()).unwrap_or_default();
-            if let AgentRef::Service(Service::Container(Container { address: Some(first), .. })) = agent {
-                let replicas = chain.iter().flat_map(|part| &part.meta).find_map(|set| set.values.clone_max);
-                let numbers =
-                    0..replicas.and_then(|it| u32::try_from(it).ok()).filter(|_| agent.knows_instances()).unwrap_or(1);
-                addresses.extend(numbers.map(|number| (later_address(first.ip, number).to_canonical(), name)));
+            if let AgentRef::Service(Service::Container(container)) = agent {
+                addresses.extend(self.container_addresses(name, container).map(|ip| (ip.to_canonical(), name)));
                 continue;
             }
+            let chain = self.written.chain(name.as_str()).unwrap_or_default();
             let values = chain.into_iter().flat_map(|part| &part.params).flat_map(|set| &set.values);
             let values = values.filter(|it| ADDRESS_PARAMETERS.contains(&it.name.as_str()));
             addresses.extend(values.filter_map(|it| Some((canonical_host(it.value.as_ref()?)?.parse().ok()?, name))));

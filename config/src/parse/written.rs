@@ -163,6 +163,9 @@ fn read_node(name: &Located<&str>, fields: &Fields<'_>, kind: NodeKind, report: 
     if let Some(resource) = fields.supports(GUEST_OF).then(|| fields.text(GUEST_OF)).flatten() {
         own.values.insert(0, Value::new(GUEST_OF, resource.value));
     }
+    if kind == NodeKind::Member && fields.choice("role") == "remote" {
+        own.values.insert(0, Value::new("#kind", if fields.has(GUEST_OF) { "container" } else { "remote" }));
+    }
     let attributes = std::iter::once(own).chain(values::read_sets(fields, "attributes", report)).collect();
     let mut capacity = AttributeSet { id: format!("{}.utilization", name.value), ..AttributeSet::default() };
     values::read_pairs(fields.pairs("utilization"), &mut capacity.values, report);

@@ -8,16 +8,24 @@ use fencing::FencingAttempt;
 use membership::Incarnation;
 use std::time::Duration;
 
+/// Returns `true` if a probe or a stop has shown that a resource does not run. A failed monitor does not suffice: the
+/// agent may be wrong, or an operator may have moved the machine.
+fn is_stopped(history: &History) -> bool {
+    let last = history.records.iter().max_by_key(|record| record.call);
+    history.activity() == Activity::Inactive
+        && history.pending.is_empty()
+        && last.is_none_or(|record| record.report.interval.is_none())
+}
+
 impl Cib {
     /// Returns `true` if `node` is a guest whose resource is known to be stopped on all nodes.
     pub(crate) fn is_stopped_guest(&self, node: &NodeId) -> bool {
         let Some(resource) = self.config.guest_of(node) else { return false };
         let properties = &self.config.properties;
-        let is_stopped = |history: &History| history.activity() == Activity::Inactive && history.pending.is_empty();
         let is_stopped_on =
             |(name, status): (&NodeId, &NodeStatus)| match (status.state, status.resources.get(resource)) {
                 (NodeState::Offline, _) => true,
-                (_, None) if !self.definitions.is_probed(resource, name) => true,
+                (_, history) if !self.definitions.is_probed(resource, name) => history.is_none_or(is_stopped),
                 (NodeState::Online { .. }, history) => history.is_some_and(is_stopped),
                 // A node that has left keeps the histories of the unmanaged resources that still run.
                 (NodeState::Lost { .. }, history) => !properties.fencing_enabled || status.leaving && history.is_none(),
@@ -47,7 +55,8 @@ impl Cib {
     pub(crate) fn next_guest_stop(&self, guest: &NodeId) -> Option<(&NodeId, &ResourceId)> {
         let (node, resource, _) = self.guest_histories(guest).find(|(node, resource, history)| {
             let last = history.records.iter().max_by_key(|record| record.call);
-            matches!(history.activity(), Activity::Active | Activity::Doubtful)
+            history.activity() != Activity::Unknown
+                && !is_stopped(history)
                 && last.is_none_or(|record| record.report.name != OperationName::Stop)
                 && history.pending.is_empty()
                 && self.is_managed(node, resource)

@@ -34,7 +34,7 @@ impl Cib {
         let renames = self.renamed_by(&config);
         self.durable.removed = self.removed_by(&config, &renames);
         self.rename_resources(&renames, &config);
-        self.begin_roll_outs(&config);
+        self.begin_roll_outs(&config, &renames);
         self.durable.text = text;
         self.config = config;
         let before = self.definitions.with_names(&renames);

@@ -9,11 +9,11 @@
 //! scheduler reads get the old agent and parameters, so the usual roll-out brings the instances back.
 
 use super::record::is_failure;
-use super::{Activity, ChangeNews, Cib, History, NodeStatus, ViewContext};
+use super::{Activity, ChangeNews, Cib, NodeStatus, ViewContext};
 use crate::risk::{Risk, RiskKind};
 use config::written::{AttributeSet, Resource, ResourceKind};
-use config::{AgentRef, Config, NodeId, OperationName, ResourceId, RollOutFailure};
-use resource_agents::ActionReport;
+use config::{AgentRef, Config, NodeId, OperationName, Renames, ResourceId, RollOutFailure};
+use resource_agents::{ActionReport, OrderId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -30,10 +30,10 @@ pub struct ServiceDefinition {
 pub struct RollOut {
     /// Last definition with which all instances ran.
     old: ServiceDefinition,
-    /// Call number of the last result before the change.
-    since: u64,
-    /// Instances that took the new definition without a restart.
-    reloaded: BTreeSet<(NodeId, ResourceId)>,
+    /// Orders that were running at the change, and so have the old definition.
+    earlier: BTreeSet<OrderId>,
+    /// Instances that were started or reloaded with the new definition.
+    reached: BTreeSet<(NodeId, ResourceId)>,
 }
 
 /// Return to an old definition.
@@ -61,17 +61,6 @@ impl ServiceDefinition {
     }
 }
 
-impl RollOut {
-    fn new(old: ServiceDefinition, since: u64) -> RollOut {
-        RollOut { old, since, reloaded: BTreeSet::new() }
-    }
-
-    /// Returns `true` if the instance was started or reloaded after the change.
-    fn has_reached(&self, node: &NodeId, instance: &ResourceId, history: &History) -> bool {
-        history.runs_since > self.since || self.reloaded.contains(&(node.clone(), instance.clone()))
-    }
-}
-
 /// Returns the primitives in clones that roll back.
 fn protected_primitives(config: &Config) -> impl Iterator<Item = ResourceId> {
     let rolls_back = |it: &&Resource| it.meta.iter().any(|set| set.values.on_failure == Some(RollOutFailure::RollBack));
@@ -81,12 +70,13 @@ fn protected_primitives(config: &Config) -> impl Iterator<Item = ResourceId> {
 
 impl Cib {
     /// Begins the roll-outs of a cluster file that is about to replace the active one.
-    pub(super) fn begin_roll_outs(&mut self, next: &Config) {
+    pub(super) fn begin_roll_outs(&mut self, next: &Config, renames: &Renames) {
         let mut roll_outs = std::mem::take(&mut self.status.roll_outs);
         let mut roll_backs = std::mem::take(&mut self.durable.roll_backs);
         for name in protected_primitives(next) {
-            let (roll_out, roll_back) = (roll_outs.remove(&name), roll_backs.remove(&name));
-            let (written, new) = (ServiceDefinition::of(&self.config, &name), ServiceDefinition::of(next, &name));
+            let former = renames.iter().find(|(_, new)| **new == name).map_or(&name, |(former, _)| former);
+            let (roll_out, roll_back) = (roll_outs.remove(former), roll_backs.remove(former));
+            let (written, new) = (ServiceDefinition::of(&self.config, former), ServiceDefinition::of(next, &name));
             if written == new {
                 self.status.roll_outs.extend(roll_out.map(|it| (name.clone(), it)));
                 self.durable.roll_backs.extend(roll_back.map(|it| (name, it)));
@@ -97,9 +87,16 @@ impl Cib {
             let differs =
                 |old: &ServiceDefinition| new.as_ref().is_some_and(|it| it != old && it.agent.is_same(&old.agent));
             if let Some(old) = old.filter(|old| differs(old) && !self.active_nodes(&name).is_empty()) {
-                self.status.roll_outs.insert(name, RollOut::new(old, self.status.calls));
+                self.begin_roll_out(name, old);
             }
         }
+    }
+
+    fn begin_roll_out(&mut self, name: ResourceId, old: ServiceDefinition) {
+        let histories = self.status.nodes.values().flat_map(|status| &status.resources);
+        let instances = histories.filter(|(id, _)| id.base_name() == name.as_str());
+        let earlier = instances.flat_map(|(_, history)| history.pending.keys().copied()).collect();
+        self.status.roll_outs.insert(name, RollOut { old, earlier, reached: BTreeSet::new() });
     }
 
     /// Ends a roll-out, rolls it back or repeats it, if this news calls for that.
@@ -120,12 +117,12 @@ impl Cib {
     /// Returns `true` if this result rolls its resource back.
     fn check_roll_out(&mut self, node: &NodeId, report: &ActionReport, quorate: bool) -> bool {
         let Ok(name) = ResourceId::new(report.resource.base_name()) else { return false };
-        if let Some(roll_out) = self.status.roll_outs.get_mut(&name).filter(|_| report.name == OperationName::Reload) {
-            roll_out.reloaded.insert((node.clone(), report.resource.clone()));
-        }
-        let Some(roll_out) = self.status.roll_outs.get(&name) else { return false };
-        let is_new = report.name == OperationName::Start
-            || self.history(node, &report.resource).is_some_and(|it| roll_out.has_reached(node, &report.resource, it));
+        let Some(roll_out) = self.status.roll_outs.get_mut(&name) else { return false };
+        let instance = (node.clone(), report.resource.clone());
+        let applies = matches!(report.name, OperationName::Start | OperationName::Reload)
+            && report.order.is_some_and(|order| !roll_out.earlier.contains(&order));
+        roll_out.reached.extend(applies.then(|| instance.clone()));
+        let is_new = roll_out.reached.contains(&instance);
         if is_failure(report) && is_new && report.name != OperationName::Stop {
             let reason = report.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
             let failure = format!("{} on {node}: {}{reason}", report.name.as_str(), report.outcome);
@@ -138,11 +135,11 @@ impl Cib {
         }
         let has_old = |(node, status): (&NodeId, &NodeStatus)| {
             status.resources.iter().filter(|(id, _)| id.base_name() == name.as_str()).any(|(id, it)| {
-                it.is_starting() || it.activity() == Activity::Active && !roll_out.has_reached(node, id, it)
+                it.is_starting()
+                    || it.activity() == Activity::Active && !roll_out.reached.contains(&(node.clone(), id.clone()))
             })
         };
-        let succeeds = matches!(report.name, OperationName::Start | OperationName::Reload) && !is_failure(report);
-        if succeeds && !self.status.nodes.iter().any(has_old) {
+        if applies && !self.status.nodes.iter().any(has_old) {
             self.status.roll_outs.remove(&name);
         }
         false
@@ -150,10 +147,10 @@ impl Cib {
 
     /// Tries the definitions of the cluster file again. Returns `true` if the resource was rolled back.
     fn repeat_roll_outs(&mut self, resource: &ResourceId) -> bool {
-        let (names, since) = (self.definitions.primitives(resource), self.status.calls);
+        let names = self.definitions.primitives(resource);
         let ended: Vec<_> = self.durable.roll_backs.extract_if(.., |name, _| names.contains(name)).collect();
         let has_ended = !ended.is_empty();
-        self.status.roll_outs.extend(ended.into_iter().map(|(name, it)| (name, RollOut::new(it.old, since))));
+        ended.into_iter().for_each(|(name, it)| self.begin_roll_out(name, it.old));
         has_ended
     }
 

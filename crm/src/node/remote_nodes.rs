@@ -292,8 +292,7 @@ impl RemoteNodes {
             }
             let mut send = |message| messages.push((node.clone(), message));
             let recorded = cib.last_remote_report(node, incarnation);
-            let watchdog =
-                watchdog_of(&cib.config, node).filter(|_| cib.quorum_decides() && !cib.is_in_maintenance(node));
+            let watchdog = watchdog_of(&cib.config, node).filter(|_| !cib.is_in_maintenance(node));
             let armed = cib.status.fencing.armed.get(node).filter(|(by, _)| *by == incarnation).map(|(_, it)| *it);
             let (jobs, pending) = (link.job_runs(member, node), Default::default());
             let notice = ViewNotice { view, quorate, votes, needed, pending, recorded: 0, watchdog, armed, jobs };

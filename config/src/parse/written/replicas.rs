@@ -5,6 +5,7 @@ use crate::meta::{MetaAttributes, RollOutFailure};
 use crate::replica::port_range;
 use crate::report::Report;
 use crate::written::{AttributeSet, Resource, ResourceKind};
+use std::net::Ipv4Addr;
 
 /// Returns the name of the clone that contains the replicas of a container.
 pub(in crate::parse) fn clone_name(container: &str) -> String {
@@ -36,13 +37,18 @@ pub(super) fn read(fields: &Fields<'_>, report: &mut Report<'_>) -> MetaAttribut
             Some((_, range, _)) if range.clone().count() < replicas as usize => {
                 (format!("{:?} has too few ports for {replicas} replicas", port.value), "make the range larger")
             }
-            None if per_node > 1 && port.value.contains(':') && !fields.has("address") => (
+            None if per_node > 1 && port.value.matches(':').count() > usize::from(fields.has("address")) => (
                 format!("replicas on the same node cannot share the port {:?}", port.value),
                 "write a range such as \"8080-8089:80\", or set `address`",
             ),
             _ => continue,
         };
         report.error(port.span.clone(), message, Some(hint.to_owned()));
+    }
+    if let Some(address) = fields.text("address").filter(|it| leaves_network(it.value, replicas) == Some(true)) {
+        let message =
+            format!("the network of {} has too few addresses after it for {replicas} replicas", address.value);
+        report.error(address.span, message, Some("begin with a lower address".to_owned()));
     }
     if promoted > 0 && !fields.has("agent") {
         let hint = "name an OCF agent in the image: agent = \"ocf:PROVIDER:TYPE\"".to_owned();
@@ -56,4 +62,11 @@ pub(super) fn read(fields: &Fields<'_>, report: &mut Report<'_>) -> MetaAttribut
         on_failure: fields.given_choice("on-failure").and_then(RollOutFailure::parse),
         ..MetaAttributes::default()
     }
+}
+
+/// Returns `true` if addresses that begin with an IPv4 `ADDRESS/PREFIX` reach the broadcast address.
+fn leaves_network(first: &str, count: u32) -> Option<bool> {
+    let (ip, prefix) = first.split_once('/')?;
+    let hosts = u32::MAX >> prefix.parse::<u32>().ok().filter(|prefix| *prefix < 31)?;
+    Some(count > hosts - (ip.parse::<Ipv4Addr>().ok()?.to_bits() & hosts))
 }

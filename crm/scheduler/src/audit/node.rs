@@ -85,12 +85,14 @@ impl<'a> Node<'a> {
         let reported =
             self.status.into_iter().flat_map(|status| setting::effective_values(&status.attributes, &context));
         let written = self.written.into_iter().flat_map(|node| setting::effective_values(&node.attributes, &context));
+        let written: Vec<_> = written.collect();
+        let kind = written.iter().find(|(name, _)| *name == "#kind").map_or("cluster", |(_, kind)| kind);
         let mut all = BTreeMap::new();
-        for (name, value) in reported.chain(written) {
+        for (name, value) in reported.chain(written.iter().copied()) {
             all.entry(name.to_owned()).or_insert_with(|| value.to_owned());
         }
         let id = self.written.map_or(self.name, |node| &node.id);
-        let kind = if self.reach == NodeAccess::Member { "cluster" } else { "remote" };
+        let kind = if self.reach == NodeAccess::Member { kind } else { "remote" };
         let dc = situation.dc.as_deref().is_some_and(|dc| dc == id || dc == self.name);
         for (name, value) in
             [("#uname", self.name), ("#id", id), ("#kind", kind), ("#is_dc", if dc { "true" } else { "false" })]

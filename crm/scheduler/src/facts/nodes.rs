@@ -158,7 +158,9 @@ fn add_built_in_attributes(node: &mut Node, situation: &Situation, options: &Clu
     node.health = health_score(node, options);
     let cluster_name = Some(options.cluster_name.clone()).filter(|name| !name.is_empty());
     let site = node.attributes.get("site-name").cloned().or_else(|| cluster_name.clone());
-    let kind = if node.is_remote() { "remote" } else { "cluster" };
+    // Nodes with `role = "remote"` differ from members only in this attribute.
+    let kind = if node.is_remote() { "remote" } else { node.permanent.get("#kind").map_or("cluster", String::as_str) };
+    let kind = kind.to_owned();
     let mut built_in = |name: &str, value: Option<String>| {
         if let Some(value) = value {
             node.attributes.insert(name.to_string(), value);
@@ -166,7 +168,7 @@ fn add_built_in_attributes(node: &mut Node, situation: &Situation, options: &Clu
     };
     built_in("#cluster-name", cluster_name.clone());
     built_in("#site-name", site);
-    built_in("#kind", Some(kind.to_string()));
+    built_in("#kind", Some(kind));
     built_in("#is_dc", Some(dc.to_string()));
     let (id, name) = (node.id.clone(), node.name.clone());
     node.attributes.insert("#id".to_string(), id);

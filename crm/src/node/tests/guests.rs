@@ -122,3 +122,28 @@ fn a_live_migration_of_the_guest_interrupts_no_service() {
     assert!(!cluster.calls.contains_key("stop web") && !cluster.calls.contains_key("start web"));
     assert_eq!(cluster.place("web").as_deref(), Some(GUEST));
 }
+
+#[test]
+fn a_guest_that_was_moved_by_hand_keeps_its_services() {
+    let mut cluster = with_guest(&service(GUEST_RESOURCE));
+    let text = cluster.disks[&node("alpha")].text.replace("prefer = { beta", "managed = false\nprefer = { beta");
+    cluster.ask("alpha", ControlRequest::Apply { text, base: None });
+    cluster.running.remove(&(node("beta"), GUEST_RESOURCE.to_owned()));
+    cluster.running.insert((node("gamma"), GUEST_RESOURCE.to_owned()));
+    cluster.pass(SETTLING);
+    expect_places(&cluster, "gamma", GUEST);
+}
+
+#[test]
+fn a_remote_node_that_became_a_guest_can_be_fenced() {
+    let mut cluster = with_guest(&service(GUEST_RESOURCE));
+    let as_guest = cluster.disks[&node("alpha")].text.clone();
+    for text in [as_guest.replace("guest-of = \"machine\"\n", ""), as_guest] {
+        cluster.ask("alpha", ControlRequest::Apply { text, base: None });
+        cluster.run();
+    }
+    cluster.kill_remote(GUEST, true);
+    cluster.pass(SETTLING);
+    expect_places(&cluster, "beta", GUEST);
+    assert!(cluster.calls.contains_key("start web"), "{}", cluster.last_events(60));
+}

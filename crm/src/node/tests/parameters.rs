@@ -194,3 +194,15 @@ fn a_definition_that_fails_is_rolled_back_until_it_changes() {
     cluster.pass(Duration::from_secs(30));
     assert!(!is_rolled_back(&mut cluster));
 }
+
+#[test]
+fn a_correction_is_not_rolled_back_for_a_start_that_was_running() {
+    let options = "max-unavailable = 1\non-failure = \"roll-back\"\n";
+    let mut cluster = started(&clone(1, options));
+    cluster.hanging.insert("start many".to_owned());
+    apply(&mut cluster, &clone(0, options));
+    apply(&mut cluster, &clone(2, options));
+    cluster.hanging.clear();
+    cluster.pass(Duration::from_secs(30));
+    assert_eq!((cluster.running.len(), last_ip(&cluster, "start many")), (3, "2"), "{}", cluster.last_events(90));
+}

@@ -453,3 +453,9 @@ fn a_remote_node_that_is_off_at_a_cold_start_delays_only_what_may_run_there() {
     cluster.pass(Duration::from_secs(4));
     assert!(cluster.place("web").is_some() && cluster.fenced == [node("far")], "{}", cluster.last_events(40));
 }
+
+#[test]
+fn rules_can_tell_remote_nodes_from_members() {
+    let rule = "[[location]]\nresource = \"db\"\nrule = \"#kind ne remote\"\nscore = \"never\"\n";
+    assert_eq!(with_tables(&(far() + rule)).place("db").as_deref(), Some("far"));
+}

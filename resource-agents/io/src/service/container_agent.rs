@@ -1,49 +1,37 @@
 //! OCF agents inside containers. The engine runs each call, so the image needs no daemon, port or key.
 //!
 //! The container cannot reach the cluster. Its `crm_master` and `crm_attribute` are a script that writes the promotion
-//! score to a file, and this node passes on the number after each call.
+//! score to a file in the container, and this node passes on the number after each call. The container cannot write to
+//! any file of the node.
 
 use super::{SharedState, Verdict};
 use crate::process::run;
 use config::{Container, ResourceId};
 use resource_agents::{Exit, Invocation, LeftoverPolicy, Outcome, ServiceTask, reason_of, redact_env};
-use std::fs::{self, File};
-use std::io::{self, Read};
+use std::fs;
+use std::io;
 use std::os::unix::fs::PermissionsExt;
-use std::path::PathBuf;
 
 const SCORE_TOOL: &str = include_str!("promotion-score.sh");
 
-/// Maximum number of bytes that are read of the file with the score.
-const MAX_SCORE: u64 = 32;
+/// Script that runs its arguments, and then prints only the promotion score.
+const CALL: &str = r#""$@" >/dev/null; code=$?; read -r score 2>/dev/null <"/dev/shm/score-$OCF_RESOURCE_INSTANCE"; echo "$score"; exit $code"#;
 
 /// Command of a container that has none of its own. The shell collects the processes that agents leave behind, and
 /// ends with the first signal.
 pub(super) const IDLE_COMMAND: &str = "trap 'exit 0' TERM INT; while :; do sleep 86400 & wait $!; done";
 
 impl SharedState {
-    fn agent_file(&self, resource: &ResourceId, kind: &str) -> PathBuf {
-        self.options
-            .directory
-            .with_file_name("container-agents")
-            .join(format!("{}.{kind}", self.container_name(resource)))
-    }
-
-    /// Writes the files for a new container, and returns the options that mount them. The container gets single files,
-    /// because in a directory it could replace them by links.
-    pub(super) fn prepare_agent(&self, resource: &ResourceId) -> io::Result<Vec<String>> {
-        let [tool, score] = ["tool", "score"].map(|kind| self.agent_file(resource, kind));
-        if let Some(directory) = tool.parent() {
-            fs::create_dir_all(directory)?;
-            fs::set_permissions(directory, fs::Permissions::from_mode(0o700))?;
-        }
-        for (path, text, mode) in [(&tool, SCORE_TOOL, 0o755), (&score, "", 0o666)] {
-            fs::write(path, text)?;
-            fs::set_permissions(path, fs::Permissions::from_mode(mode))?;
-        }
-        let tools = ["crm_master", "crm_attribute"].map(|name| format!("{}:/usr/sbin/{name}:ro", tool.display()));
-        let mounts = tools.into_iter().chain([format!("{}:/run/promotion-score", score.display())]);
-        Ok(mounts.map(|mount| format!("--volume={mount}")).collect())
+    /// Writes the script for a new container, and returns the options that mount it.
+    pub(super) fn prepare_agent(&self, resource: &ResourceId) -> io::Result<[String; 2]> {
+        let directory = self.options.directory.with_file_name("container-agents");
+        let tool = directory.join(self.container_name(resource));
+        fs::create_dir_all(&directory)?;
+        // A process of an old container could block the old file. It may not exist.
+        let _ = fs::remove_file(&tool);
+        fs::write(&tool, SCORE_TOOL)?;
+        fs::set_permissions(&tool, fs::Permissions::from_mode(0o755))?;
+        Ok(["crm_master", "crm_attribute"].map(|name| format!("--volume={}:/usr/sbin/{name}:ro", tool.display())))
     }
 
     /// Calls the agent inside the running container.
@@ -51,20 +39,18 @@ impl SharedState {
         // The values are in the engine's environment, because all users can read its command line.
         let mut args = vec!["exec".to_owned()];
         args.extend(agent.env.keys().map(|name| format!("--env={name}")));
-        args.extend([self.container_name(&task.resource), agent.program.display().to_string()]);
+        args.push(self.container_name(&task.resource));
+        args.extend(["/bin/sh", "-c", CALL, "sh", &agent.program.to_string_lossy()].map(str::to_owned));
         args.extend(agent.args.iter().cloned());
         let finished = self.run_engine(container, &agent.env, args, task.timeout).await;
-        let mut score = String::new();
-        let file = File::open(self.agent_file(&task.resource, "score"));
-        if file.and_then(|file| file.take(MAX_SCORE).read_to_string(&mut score)).is_ok_and(|length| length > 0) {
-            match config::pacemaker_value::parse_score(score.trim()) {
-                Some(score) => self.run_score_tool(task, agent, &format!("-v {}", score.value())).await,
-                None => self.withdraw_score(task, agent).await,
-            }
+        match (finished.stdout.trim(), config::pacemaker_value::parse_score(finished.stdout.trim())) {
+            ("", _) => {}
+            (_, Some(score)) => self.run_score_tool(task, agent, &format!("-v {}", score.value())).await,
+            (_, None) => self.withdraw_score(task, agent).await,
         }
         let why = reason_of(&redact_env(&finished.stderr, &agent.env)).unwrap_or_default();
         match finished.exit {
-            // These are exit codes of the engine.
+            // These are exit codes of the engine and the shell.
             Exit::Code(125..=127) => {
                 (Outcome::Error, format!("cannot run {} in the container: {why}", agent.program.display()))
             }

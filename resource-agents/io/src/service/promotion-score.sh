@@ -1,6 +1,6 @@
 #!/bin/sh
 # crm_master and crm_attribute for an agent in a container. They support only the agent's own promotion score.
-file=/run/promotion-score
+file=/dev/shm/score-$OCF_RESOURCE_INSTANCE
 [ "${0##*/}" = crm_master ] && promotion=yes
 while [ $# -gt 0 ]; do
     case $1 in
@@ -18,7 +18,7 @@ if [ -z "$promotion" ] || [ -n "$other" ]; then
     exit 1
 fi
 if [ -n "$score" ]; then
-    echo "$score" > $file
+    echo "$score" > "$file"
 else
-    read -r score < $file && [ "$score" != none ] && echo "$score"
+    read -r score < "$file" && [ "$score" != none ] && echo "$score"
 fi

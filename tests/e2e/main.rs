@@ -221,6 +221,7 @@ fn main() -> ExitCode {
         ("remote nodes: failures around them", Needs::Long(remote_hosts::FILES), remote_hosts::failures),
         ("remote nodes: ten minutes after a stop", Needs::Long(remote_hosts::FILES), remote_hosts::after_stop),
         ("remote nodes: ten minutes without members", Needs::Long(remote_hosts::FILES), remote_hosts::without_members),
+        ("remote nodes: wrong certificates", Needs::Long(remote_hosts::FILES), remote_hosts::certificates),
         ("remote nodes: a lease and a watchdog", Needs::Long(remote_hosts::FILES), remote_hosts::lease),
         ("remote nodes: a guest", Needs::Long(remote_hosts::FILES), remote_hosts::guest),
         ("replicas: a new image, and a broken one", Needs::Long(replicas::FILES), replicas::roll_out),

@@ -8,7 +8,7 @@ use std::fs;
 use std::time::{Duration, Instant};
 
 /// Files that the tests require.
-pub const FILES: &[&str] = &[systemd_host::NSPAWN, "/usr/sbin/nft"];
+pub const FILES: &[&str] = &[systemd_host::NSPAWN, "/usr/sbin/nft", "/usr/bin/openssl"];
 
 const TEN_MINUTES: Duration = Duration::from_secs(600);
 
@@ -126,7 +126,7 @@ pub fn failures() -> Result<(), String> {
     site.expect(without < all + Duration::from_secs(1), "a remote node that is off delays the cold start")
 }
 
-/// Stops the daemon of the remote node. Neither failures of members nor a revoked certificate may get it fenced.
+/// Stops the daemon of the remote node. Failures of members must not get it fenced.
 pub fn after_stop() -> Result<(), String> {
     let mut site = Site::start("remote-stop", &format!("{NODE}{POWER}"), FAR)?;
     let began = Instant::now();
@@ -136,12 +136,30 @@ pub fn after_stop() -> Result<(), String> {
         site.expect(site.0.is_on(FAR), "far was fenced although it had left")?;
         std::thread::sleep(Duration::from_secs(30));
     }
-    site.0.paceline("alpha", &["cluster", "keys", "revoke", FAR])?;
-    site.0.run(FAR, &["systemctl", "start", "--no-block", "pacelined"])?;
-    site.wait_for("an error about the certificate", || site.has_logged(FAR, "revoked"))?;
-    std::thread::sleep(Duration::from_secs(5));
-    site.0.wait_until_idle("alpha", 3)?;
-    site.expect(site.0.is_on(FAR), "far was fenced for its certificate")
+    Ok(())
+}
+
+/// Starts the daemon of a remote node that has left with the keys of another cluster, and then with revoked ones.
+pub fn certificates() -> Result<(), String> {
+    let site = Site::start("remote-keys", &format!("{NODE}{POWER}"), FAR)?;
+    let on_far = |line: &str| site.0.run(FAR, &["sh", "-ec", &format!("cd {}; {line}", site.0.directory.display())]);
+    let expect_refusal = |keys: &str, words: &str| {
+        on_far(&format!("cp {keys}/* bundle/far/keys; systemctl start --no-block pacelined"))?;
+        site.wait_for(words, || site.has_logged(FAR, words))?;
+        std::thread::sleep(Duration::from_secs(4));
+        site.0.wait_until_idle("alpha", 3)?;
+        site.expect(site.0.is_on(FAR), "far was fenced for its certificate")?;
+        println!("{}", on_far("journalctl -t pacelined -o cat -n 1; systemctl stop pacelined")?.trim());
+        Ok::<(), String>(())
+    };
+    on_far("systemctl stop pacelined; cp -r bundle/far/keys own; paceline cluster init cluster.toml --out other")?;
+    expect_refusal("other/far/keys", "certificate")?;
+    let digest = on_far("openssl x509 -in own/node.pem -outform der | sha256sum | cut -c-64")?;
+    site.0.paceline(
+        "alpha",
+        &["cluster", "keys", "revoke", FAR, "--certificate", &format!("sha256:{}", digest.trim())],
+    )?;
+    expect_refusal("own", "revoked")
 }
 
 /// Switches all members off for ten minutes.

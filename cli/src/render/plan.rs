@@ -49,7 +49,7 @@ pub(crate) fn format_preview(Preview { actions, interruptions, roll_out_ms, .. }
     }
     if let Some(time) = roll_out_ms.map(Duration::from_millis) {
         let time = format_span(time);
-        out.push_str(&format!("\nThe roll-out takes at least {time}, if each step takes as long as the last time.\n"));
+        out.push_str(&format!("\nThe roll-out takes about {time}, if each step takes as long as the last time.\n"));
     }
     if !interruptions.is_empty() {
         let head = "Expected outages, if each step takes as long as the last time";

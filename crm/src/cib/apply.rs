@@ -235,6 +235,9 @@ impl Cib {
             CibChange::Restart(resource) => self.request_restart(resource, context),
             // A request from an earlier view is ignored: the node may be back, and this view makes its own plan.
             CibChange::RequestFencing { view, .. } if *view != context.view => Ok(None),
+            CibChange::RequestFencing { target, is_lost: true, .. } if self.online_incarnation(target).is_some() => {
+                Ok(None)
+            }
             CibChange::RequestFencing { target, incarnation, failed, reason, wall_ms, .. } => {
                 let request = self.request_fencing(target, *incarnation, failed, reason, *wall_ms, context.quorate);
                 if request.is_some() {

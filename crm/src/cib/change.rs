@@ -65,6 +65,9 @@ pub enum CibChange {
         target: NodeId,
         /// Incarnation of the node; `None` if it was never seen.
         incarnation: Option<Incarnation>,
+        /// `true` if the node is a lost remote node. Ignored if it is back: it returns without a new view.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        is_lost: bool,
         /// Resources whose failures are the only reason; empty if the node itself is a reason.
         failed: BTreeSet<ResourceId>,
         /// Reason, as a sentence.

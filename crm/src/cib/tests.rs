@@ -186,7 +186,7 @@ pub(crate) fn request(life: u64) -> CibChange {
     let incarnation = Some(Incarnation(life));
     let view = QUORATE.view;
     let (failed, reason) = (BTreeSet::new(), "lost".to_owned());
-    CibChange::RequestFencing { view, target: node("alpha"), incarnation, failed, reason, wall_ms: 0 }
+    CibChange::RequestFencing { view, target: node("alpha"), incarnation, is_lost: false, failed, reason, wall_ms: 0 }
 }
 
 pub(crate) fn attempt(number: u32, result: Result<(), String>) -> CibChange {

@@ -178,7 +178,11 @@ pub(super) fn fence(member: &mut Member, now: Moment, client: ClientId, target: 
     };
     let reason = format!("requested by an operator on {}", member.me);
     let (failed, wall_ms) = (BTreeSet::new(), now.wall_ms);
-    member.submit(now, client, CibChange::RequestFencing { view, target, incarnation, failed, reason, wall_ms })
+    member.submit(
+        now,
+        client,
+        CibChange::RequestFencing { view, target, incarnation, is_lost: false, failed, reason, wall_ms },
+    )
 }
 
 pub(super) fn confirm_fenced(member: &mut Member, now: Moment, client: ClientId, node: NodeId) -> Answer {

@@ -357,7 +357,10 @@ impl DcState {
                 }
                 TransitionCommand::Fence(target, incarnation, failed, reason) => {
                     let wall_ms = now.wall_ms;
-                    let change = CibChange::RequestFencing { view, target, incarnation, failed, reason, wall_ms };
+                    let is_lost =
+                        member.cib().config.is_remote(&target) && member.cib().online_incarnation(&target).is_none();
+                    let change =
+                        CibChange::RequestFencing { view, target, incarnation, is_lost, failed, reason, wall_ms };
                     member.controller.submit_change(change);
                 }
                 TransitionCommand::Unfence(node, incarnation) => {

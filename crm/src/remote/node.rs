@@ -291,7 +291,8 @@ impl RemoteNode {
                     self.lease.renew(number);
                 }
             }
-            ToRemote::MayLeave if self.leave_by.is_some() => {
+            // A member in an earlier view may not know of services that have started since.
+            ToRemote::MayLeave if matches!(self.members.get(&member), Some(Some(it)) if it.view >= self.view) => {
                 self.effects.push(RemoteEffect::Disarm);
                 self.stop("left the cluster");
             }

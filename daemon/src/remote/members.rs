@@ -7,6 +7,7 @@ use config::{Address, Config, NodeId};
 use crm::remote::{FromRemote, RemoteSession, ToRemote, silence_limit};
 use membership_io::{Identity, tls};
 use std::collections::BTreeMap;
+use std::io::ErrorKind;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -125,7 +126,12 @@ impl MemberTask {
             stream.set_nodelay(true).map_err(|error| error.to_string())?;
             let connector = TlsConnector::from(Arc::new(tls::client_config(&identity, PROTOCOL)?));
             let stream = connector.connect(tls::server_name(&self.member), stream).await;
-            let mut stream = stream.map_err(|error| error.to_string())?;
+            let mut stream = stream.map_err(|error| match error.kind() {
+                ErrorKind::InvalidData => {
+                    format!("{error}; this node may have keys of another cluster, or a wrong clock")
+                }
+                _ => error.to_string(),
+            })?;
             connection::send(&mut stream, &self.session).await.map_err(|error| error.to_string())?;
             let answer: Result<(), String> =
                 connection::receive(&mut stream, CONNECT_TIMEOUT, connection::MAX_GREETING)

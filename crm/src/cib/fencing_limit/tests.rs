@@ -63,7 +63,15 @@ impl Story {
     fn fence(&mut self, at: usize, failed: &[ResourceId], wall_ms: u64) -> bool {
         let (target, incarnation) = (node(NODES[at]), Some(Incarnation(at as u64 + 1)));
         let (failed, reason) = (failed.iter().cloned().collect(), "stop of web failed".to_owned());
-        self.apply(&CibChange::RequestFencing { view: QUORATE.view, target, incarnation, failed, reason, wall_ms })
+        self.apply(&CibChange::RequestFencing {
+            view: QUORATE.view,
+            target,
+            incarnation,
+            is_lost: false,
+            failed,
+            reason,
+            wall_ms,
+        })
     }
 }
 

@@ -459,3 +459,28 @@ fn rules_can_tell_remote_nodes_from_members() {
     let rule = "[[location]]\nresource = \"db\"\nrule = \"#kind ne remote\"\nscore = \"never\"\n";
     assert_eq!(with_tables(&(far() + rule)).place("db").as_deref(), Some("far"));
 }
+
+#[test]
+fn a_remote_node_that_returns_before_the_request_to_fence_it_is_not_fenced() {
+    let mut cluster = with_far();
+    THREE.iter().for_each(|member| cluster.set_path("far", member, false));
+    // The reports of the new connections follow those of the loss, and precede the request of the DC.
+    THREE.iter().for_each(|member| cluster.set_path("far", member, true));
+    cluster.pass(Duration::from_secs(30));
+    assert_eq!(cluster.told("alpha", EventKind::Lost).len(), 1, "{}", cluster.last_events(40));
+    assert!(cluster.fenced.is_empty(), "{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_remote_node_ends_with_the_whole_cluster() {
+    let mut cluster = with_far();
+    cluster.request("alpha", ControlRequest::Leave { nodes: ["alpha", "beta", "gamma", "far"].map(node).into() });
+    cluster.pass(Duration::from_secs(5));
+    assert_eq!(
+        cluster.stops.get(&node("far")).map(String::as_str),
+        Some("left the cluster"),
+        "{}",
+        cluster.last_events(40)
+    );
+    assert!(cluster.running.is_empty());
+}

@@ -17,7 +17,9 @@ pub(super) fn request_leave(member: &mut Member, now: Moment, client: ClientId, 
     if member.controller.synced().is_none() {
         return Err(unsynced_refusal(&member.controller.awaited_members()));
     }
-    let mut leaving = nodes.into_iter().map(|node| CibChange::Leaving { node });
+    // Members stay for remote nodes, so they must know of these first.
+    let (remote, members): (Vec<_>, Vec<_>) = nodes.into_iter().partition(|node| member.cib().config.is_remote(node));
+    let mut leaving = remote.into_iter().chain(members).map(|node| CibChange::Leaving { node });
     let Some(last) = leaving.next_back() else {
         return Err(RefusedChange::new(Refusal::Invalid, "no node to leave was given".to_owned(), None));
     };

@@ -95,7 +95,8 @@ impl LeaveProgress {
                     *deadline = (*deadline).max(now.at + STOP_GRACE);
                 }
                 let late = *deadline <= now.at;
-                if !(apart || empty || late) {
+                let is_needed = empty && member.is_quorate() && cib.needs_leaving_members();
+                if !(apart || empty && !is_needed || late) {
                     return;
                 }
                 let clients = std::mem::take(clients);

@@ -93,6 +93,7 @@ fn the_services_of_a_guest_wait_until_its_host_is_fenced() {
     cluster.join(&[&["alpha", "gamma"]]);
     cluster.pass(Duration::from_secs(5));
     expect_places(&cluster, "beta", GUEST);
+    assert!(!cluster.nodes[&node("alpha")].cib().status.nodes.is_off(&node(GUEST)), "{}", cluster.last_events(40));
     cluster.fencing_fails = 0;
     cluster.pass(2 * SETTLING);
     assert_eq!(cluster.fenced, [node("beta")]);

@@ -52,7 +52,9 @@ impl Terminal<'_> {
 
 /// Test: a lost node, and a restart that the user requests on the screen.
 pub fn monitor() -> Result<(), String> {
-    let services = service("db", "prefer = { beta = 100 }") + &service("site", "prefer = { alpha = 100 }");
+    // Without the pause, the outage could end between two looks at the screen.
+    let db = service("db", "prefer = { beta = 100 }").replace("set -e", "set -e; [ $PACELINE_NODE = beta ] || sleep 1");
+    let services = db + &service("site", "prefer = { alpha = 100 }");
     sandbox::with(&services, |cluster| {
         let terminal = Terminal(cluster);
         let (program, socket) = (programs::directory().join("paceline"), cluster.node_file("alpha", "control.sock"));

@@ -99,7 +99,10 @@ fn random_clusters_have_every_part_of_the_schema() {
     let mut written = BTreeSet::from([String::new(), "status".to_owned()]);
     let seeds = (0..400).flat_map(|seed| ["+rule", "+set", "+bundle", "+parameter"].map(|feature| (seed, feature)));
     for (seed, feature) in seeds.chain((400..4_000).map(|seed| (seed, "+variation"))) {
-        add_parts(&Element::read(&random::cib_with_features(seed, Some(feature))).unwrap(), &mut written);
+        add_parts(
+            &Element::read(&random::cib_with_features(seed, Some(feature))).expect("the generator writes XML"),
+            &mut written,
+        );
     }
     let patterns = || NEVER_WRITTEN.iter().flat_map(|(_, patterns)| patterns.split_whitespace());
     let missing = || schema.parts.difference(&written);

@@ -48,7 +48,7 @@ fn a_group_fails_over_with_what_a_member_needs() {
     let group = "[groups.front]\nmembers = [\"volume\", \"shop\"]\n";
     let rest = format!("{address}{volume}migration-threshold = 1\n{shop}with = [\"address\"]\n{group}");
     let mut cluster = Cluster::started(THREE, &rest);
-    let first = cluster.place("volume").unwrap();
+    let first = cluster.place("volume").expect("the volume runs");
     cluster.failing.insert(format!("check volume on {first}"));
     come_to_rest(&mut cluster);
     let second = cluster.place("shop").filter(|it| *it != first);

@@ -2,7 +2,7 @@
 
 use super::THREE;
 use super::cluster::{Cluster, Running, file, node, resource, service};
-use crate::cib::{Attribute, AttributeTarget, OverrideEdit, RemoteSession};
+use crate::cib::{Attribute, AttributeTarget, CibChange, OverrideEdit, RemoteSession};
 use crate::control::{ControlRequest, ControlResponse};
 use crate::event::EventKind;
 use crate::message::Message;
@@ -464,11 +464,21 @@ fn rules_can_tell_remote_nodes_from_members() {
 fn a_remote_node_that_returns_before_the_request_to_fence_it_is_not_fenced() {
     let mut cluster = with_far();
     THREE.iter().for_each(|member| cluster.set_path("far", member, false));
-    // The reports of the new connections follow those of the loss, and precede the request of the DC.
-    THREE.iter().for_each(|member| cluster.set_path("far", member, true));
+    let is_request = |bytes: Bytes| {
+        matches!(Message::decode(&bytes), Ok(Message::Change { change: CibChange::RequestFencing { .. }, .. }))
+    };
+    while !cluster.next_message().is_some_and(is_request) {
+        assert!(cluster.deliver(), "the DC requests fencing");
+    }
+    // The reports of two new connections overtake the request.
+    let request = cluster.next_message().expect("the request is next");
+    cluster.hold_back("alpha");
+    ["beta", "gamma"].iter().for_each(|member| cluster.set_path("far", member, true));
+    cluster.connect_remote_nodes();
+    cluster.say("alpha", &request);
     cluster.pass(Duration::from_secs(30));
-    assert_eq!(cluster.told("alpha", EventKind::Lost).len(), 1, "{}", cluster.last_events(40));
-    assert!(cluster.fenced.is_empty(), "{}", cluster.last_events(40));
+    assert!(cluster.told("beta", EventKind::FencingRequested).is_empty(), "{}", cluster.last_events(40));
+    assert_eq!(cluster.place("web").as_deref(), Some("far"));
 }
 
 #[test]

@@ -7,12 +7,16 @@
 mod instance;
 mod migration;
 mod order;
+mod prediction;
+
+pub use prediction::as_pacemaker_reads;
 
 use crate::peer::{FAILED_ASSERTION, NO_ANSWER};
 use config::{OperationName, Score};
 use scheduler::constraint::{self, Colocation, Constraints, Order};
 use scheduler::facts::Facts;
 use scheduler::facts::meta::MultipleActive;
+use scheduler::facts::node::Node;
 use scheduler::facts::options::PlacementStrategy;
 use scheduler::graph::Carrier;
 use scheduler::index::ResourceIx;
@@ -47,17 +51,14 @@ pub struct DifferenceClass {
 }
 
 /// Classes of differences in actions, the most specific first.
-pub const CLASSES: [DifferenceClass; 50] = [
+pub const CLASSES: [DifferenceClass; 47] = [
     DifferenceClass { name: "last fence device removed", holds: last_device_removed },
-    DifferenceClass { name: "node-pending-timeout", holds: has_pending_timeout },
     DifferenceClass { name: "resource in a guest that waits for it", holds: in_waiting_guest },
     DifferenceClass { name: "guest lost with the node under its host", holds: guest_lost_with_node },
     DifferenceClass { name: "fencing of a remote node without quorum", holds: remote_without_quorum },
-    DifferenceClass { name: "default of globally-unique", holds: instance::default_of_unique },
     DifferenceClass { name: "monitor on the node that a resource leaves", holds: monitor_on_old_node },
     DifferenceClass { name: "failed probe on another node", holds: probe_failed_elsewhere },
     DifferenceClass { name: "monitor without a start", holds: monitor_without_start },
-    DifferenceClass { name: "monitor cancelled before a restart", holds: monitor_cancelled_before_stop },
     DifferenceClass { name: "pending start on one of several nodes", holds: ambiguous_pending_start },
     DifferenceClass { name: "notifications in an incomplete clone", holds: notifications_in_incomplete_clone },
     DifferenceClass { name: "new node with stop_unexpected", holds: new_node_with_stop_unexpected },
@@ -75,7 +76,6 @@ pub const CLASSES: [DifferenceClass; 50] = [
     },
     DifferenceClass { name: "unmanaged instance on two nodes", holds: instance::unmanaged_on_two_nodes },
     DifferenceClass { name: "choice of the instance that moves", holds: instance::different_instance_moves },
-    DifferenceClass { name: "other fence devices during unfencing", holds: devices_restarted_by_unfencing },
     DifferenceClass { name: "colocation of a cloned group by node attribute", holds: cloned_group_by_attribute },
     DifferenceClass { name: "promotion with an unmanaged, stopped resource", holds: promoted_with_unmanaged },
     DifferenceClass { name: "constraint on a template or tag in a clone", holds: template_in_clone },
@@ -83,7 +83,6 @@ pub const CLASSES: [DifferenceClass; 50] = [
     DifferenceClass { name: "migration after an unfinished one", holds: migration::after_unfinished_migration },
     DifferenceClass { name: "failed migration", holds: migration::after_failed_migration },
     DifferenceClass { name: "migration during unfencing", holds: migration::during_unfencing },
-    DifferenceClass { name: "unfencing of a joining node", holds: unfencing_of_joining_node },
     DifferenceClass { name: "dependent of a frozen resource", holds: dependent_of_frozen },
     DifferenceClass { name: "group in a set with require-all=false", holds: group_in_partial_set },
     DifferenceClass { name: "two instances of a cloned group on one node", holds: instance::two_instances_on_node },
@@ -101,15 +100,41 @@ pub const CLASSES: [DifferenceClass; 50] = [
     DifferenceClass { name: "colocation preferences of clones", holds: instance::preferences_of_clones },
     DifferenceClass { name: "optional before mandatory colocations", holds: mandatory_and_optional },
     DifferenceClass { name: "unmanaged resource that failed on one node", holds: unmanaged_failed_on_one_node },
+    DifferenceClass { name: "failure outside the container", holds: failure_outside_container },
+    DifferenceClass { name: "group that does not fit", holds: group_without_room },
+];
+
+/// Known difference of one action, which has no effect on the others.
+struct ActionClass {
+    /// Name, as in `peer-differences.md`.
+    name: &'static str,
+    holds: fn(&DifferingCluster<'_, '_>, &ActionDifference<'_>) -> bool,
+}
+
+const ACTION_CLASSES: [ActionClass; 4] = [
+    ActionClass { name: "monitor cancelled before a restart", holds: monitor_cancelled_before_stop },
+    ActionClass { name: "other fence devices during unfencing", holds: device_restarted_by_unfencing },
+    ActionClass { name: "unfencing of a joining node", holds: unfencing_of_joining_node },
+    ActionClass { name: "history deleted for each instance", holds: instance::repeated_deletion },
 ];
 
 /// Returns the class of the differences for one cluster, or `None` if it is unknown.
 #[must_use]
 pub fn find_class(facts: &Facts<'_>, schedule: &Schedule, differences: &[String]) -> Option<&'static str> {
     let lines: Vec<ActionDifference<'_>> = differences.iter().filter_map(|line| parse_difference(line)).collect();
-    let case = DifferingCluster { facts, constraints: constraint::resolve(facts), schedule, lines };
+    let mut case = DifferingCluster { facts, constraints: constraint::resolve(facts), schedule, lines };
     if differences.iter().any(|line| line.contains(" after ")) {
         return order::find_order_class(&case, differences);
+    }
+    let mut explained = None;
+    for line in std::mem::take(&mut case.lines) {
+        match ACTION_CLASSES.iter().find(|class| (class.holds)(&case, &line)) {
+            Some(class) => explained = explained.or(Some(class.name)),
+            None => case.lines.push(line),
+        }
+    }
+    if case.lines.is_empty() {
+        return explained;
     }
     CLASSES.iter().find(|class| (class.holds)(&case)).map(|class| class.name)
 }
@@ -248,10 +273,6 @@ fn last_device_removed(case: &DifferingCluster<'_, '_>) -> bool {
     options.fencing_enabled && !options.fencing_possible && removed
 }
 
-fn has_pending_timeout(case: &DifferingCluster<'_, '_>) -> bool {
-    !case.facts.options.node_pending_timeout.is_zero()
-}
-
 /// Returns `true` if a difference is on a guest node whose VM starts after another resource.
 fn in_waiting_guest(case: &DifferingCluster<'_, '_>) -> bool {
     let waits = |host: ResourceIx| {
@@ -310,8 +331,8 @@ fn monitor_without_start(case: &DifferingCluster<'_, '_>) -> bool {
     case.all_differ_by(false, "monitor=") && case.lines.iter().all(idle)
 }
 
-fn monitor_cancelled_before_stop(case: &DifferingCluster<'_, '_>) -> bool {
-    case.all_differ_by(false, "cancel=") && case.lines.iter().all(|line| case.is_stopped_on(line))
+fn monitor_cancelled_before_stop(case: &DifferingCluster<'_, '_>, line: &ActionDifference<'_>) -> bool {
+    !line.ours && line.task.starts_with("cancel=") && case.is_stopped_on(line)
 }
 
 /// Returns `true` if Pacemaker repeats the pending start of a resource that may be active on several nodes.
@@ -366,7 +387,41 @@ fn unmanaged_failed_on_one_node(case: &DifferingCluster<'_, '_>) -> bool {
             case.contains_resource(of.dependent, line) && case.facts.primitives(of.primary).iter().any(unclear)
         })
     };
+    // The resource counts for the load of its current node, which decides between nodes with equal scores.
+    let is_balanced = case.facts.options.placement_strategy != PlacementStrategy::Default;
+    let changes_load = |line: &ActionDifference<'_>| {
+        let nodes = case.facts.all_resources().filter(unclear).flat_map(|at| &case.facts[at].on);
+        is_balanced && nodes.into_iter().any(|&on| case.facts[on].name == line.node)
+    };
     case.lines.iter().any(|line| case.primitives_named(line.resource).iter().any(unclear) || follows(line))
+        || case.lines.iter().all(changes_load)
+}
+
+/// Returns `true` if only Pacemaker restarts a container whose content failed on a node where the container does not run.
+fn failure_outside_container(case: &DifferingCluster<'_, '_>) -> bool {
+    let is_elsewhere = |&container: &ResourceIx| {
+        let it = &case.facts[container];
+        it.must_stop_on.iter().any(|(node, because)| *because == Reason::ContentFailed && !it.on.contains(node))
+    };
+    case.lines.iter().all(|line| !line.ours && case.primitives_named(line.resource).iter().any(is_elsewhere))
+}
+
+/// Returns `true` if Pacemaker starts a member of a group that needs more capacity than any node has.
+fn group_without_room(case: &DifferingCluster<'_, '_>) -> bool {
+    let is_too_large = |group: ResourceIx| {
+        let members = || case.facts[group].children.iter().map(|&member| &case.facts[member].utilization);
+        let need = |name: &String| members().filter_map(|it| it.get(name)).sum::<i64>();
+        let fits = |node: &Node| {
+            members()
+                .flat_map(|it| it.keys())
+                .all(|name| need(name) <= node.utilization.get(name).copied().unwrap_or(0))
+        };
+        case.facts[group].is_group() && !case.facts.nodes.iter().any(fits)
+    };
+    let mut starts = case.lines.iter().filter(|line| !line.ours && line.task == "start");
+    case.facts.options.placement_strategy != PlacementStrategy::Default
+        && starts
+            .any(|line| case.primitives_named(line.resource).iter().any(|&at| is_too_large(case.facts.top_level(at))))
 }
 
 /// Returns `true` if only paceline monitors a migrated resource on its source node.
@@ -405,14 +460,11 @@ fn start_before_stuck_member(case: &DifferingCluster<'_, '_>) -> bool {
     case.lines.iter().all(|line| comes(line) && before(line))
 }
 
-/// Returns `true` if Pacemaker restarts fence devices that do not unfence nodes while it unfences their node.
-fn devices_restarted_by_unfencing(case: &DifferingCluster<'_, '_>) -> bool {
-    let device = |line: &ActionDifference<'_>| {
-        let named = case.primitives_named(line.resource);
-        let plain = named.first().is_some_and(|&at| case.facts[at].fence_device && !case.facts[at].unfences);
-        !line.ours && plain && case.is_unfenced(line.node)
-    };
-    case.lines.iter().all(device)
+/// Returns `true` if Pacemaker restarts a fence device that does not unfence nodes while it unfences its node.
+fn device_restarted_by_unfencing(case: &DifferingCluster<'_, '_>, line: &ActionDifference<'_>) -> bool {
+    let named = case.primitives_named(line.resource);
+    let plain = named.first().is_some_and(|&at| case.facts[at].fence_device && !case.facts[at].unfences);
+    !line.ours && plain && case.is_unfenced(line.node)
 }
 
 /// Returns `true` if all differences are about cloned groups with a colocation by node attribute.
@@ -525,10 +577,9 @@ fn mandatory_and_optional(case: &DifferingCluster<'_, '_>) -> bool {
     })
 }
 
-/// Returns `true` if Pacemaker unfences nodes that are still joining.
-fn unfencing_of_joining_node(case: &DifferingCluster<'_, '_>) -> bool {
-    let joining = |name: &str| case.facts.nodes.iter().any(|node| node.name == name && node.pending);
-    case.all_differ_by(false, "fence") && case.lines.iter().all(|line| joining(line.resource))
+/// Returns `true` if Pacemaker unfences a node that is still joining.
+fn unfencing_of_joining_node(case: &DifferingCluster<'_, '_>, line: &ActionDifference<'_>) -> bool {
+    !line.ours && line.task == "fence" && case.facts.nodes.iter().any(|node| node.name == line.resource && node.pending)
 }
 
 /// Returns `true` if Pacemaker stops a resource that starts after one that is frozen by a lost ticket.
@@ -619,6 +670,8 @@ mod tests {
             .iter()
             .map(|class| class.name)
             .chain(orders)
+            .chain(ACTION_CLASSES.iter().map(|class| class.name))
+            .chain(prediction::PREDICTIONS.iter().map(|class| class.name))
             .chain([FAILED_ASSERTION, NO_ANSWER, ENDLESS_PLAN, AVOIDED_TRANSITION])
             .collect();
         written.sort_unstable();

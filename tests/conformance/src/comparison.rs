@@ -3,6 +3,7 @@
 use crate::sequence::PlanStep;
 use crate::{classes, peer, sequence};
 use scheduler::audit::{AuditRule, audit};
+use scheduler::facts::Facts;
 use scheduler::rule::date;
 use scheduler::schedule::Schedule;
 use scheduler::situation::Situation;
@@ -53,13 +54,11 @@ pub fn compare_plans(xml: &str, now: &str, file: &Path) -> Difference {
                 if sequence::has_cycle(&theirs) {
                     return peer::ENDLESS_PLAN;
                 }
-                // Pacemaker does not look ahead, so its plan is compared with the one that paceline makes without
-                // looking ahead.
-                let alone = scheduler::plan_without_lookahead(&facts);
-                match &plan_differences(&theirs, &alone).0[..] {
-                    [] => AVOIDED_TRANSITION,
-                    lines => classes::find_class(&facts, &alone, lines).unwrap_or(UNKNOWN),
-                }
+                let predicted = || {
+                    let (read, name) = classes::as_pacemaker_reads(&facts)?;
+                    find_class(&theirs, &scheduler::facts::read(&read), name)
+                };
+                find_class(&theirs, &facts, AVOIDED_TRANSITION).or_else(predicted).unwrap_or(UNKNOWN)
             });
             Difference { class, lines, same_actions }
         }
@@ -67,6 +66,16 @@ pub fn compare_plans(xml: &str, now: &str, file: &Path) -> Difference {
             let class = classes::class_of_error(&problem).unwrap_or(UNKNOWN);
             Difference { class: Some(class), lines: vec![problem], same_actions: false }
         }
+    }
+}
+
+/// Returns the class of the differences from paceline's plan for `facts`, or `if_equal`. Pacemaker does not look ahead,
+/// so paceline does not either.
+fn find_class(theirs: &[PlanStep], facts: &Facts<'_>, if_equal: &'static str) -> Option<&'static str> {
+    let alone = scheduler::plan_without_lookahead(facts);
+    match &plan_differences(theirs, &alone).0[..] {
+        [] => Some(if_equal),
+        lines => classes::find_class(facts, &alone, lines),
     }
 }
 

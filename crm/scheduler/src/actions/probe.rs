@@ -343,7 +343,8 @@ impl<'d> Dependents<'d> {
 fn list_dependents(facts: &Facts<'_>, constraints: &Constraints, to: &[Option<NodeIx>]) -> Vec<Vec<Dependent>> {
     let mut then: Vec<Vec<Dependent>> = vec![Vec::new(); facts.resources.len()];
     for order in &constraints.orders {
-        if order.kind == OrderKind::Mandatory
+        let restarts = order.kind == OrderKind::Optional && facts[order.then].meta.restart_type_restart;
+        if (order.kind == OrderKind::Mandatory || restarts)
             && order.symmetry == OrderSymmetry::Symmetric
             && order.enough.is_none()
             && order.first_task == Task::Start

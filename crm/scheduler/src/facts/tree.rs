@@ -122,9 +122,8 @@ fn add_clone<'a>(
 }
 
 /// Adds the instances of a clone. A clone without instances still gets one, for constraints and histories that refer to
-/// it. By default, instances have a small stickiness.
+/// it.
 pub(crate) fn add_instances<'a>(facts: &mut Facts<'a>, clone: ResourceIx, body: &'a situation::Resource) {
-    facts.resources[clone.at()].definition_mut().meta_attributes.stickiness.get_or_insert(Score::DEFAULT_STICKINESS);
     let instances = facts[clone].meta.clone_max.clamp(1, MAX_INSTANCES);
     let first = add_instance_of(facts, clone, body, 0);
     for number in 1..instances {
@@ -237,6 +236,10 @@ pub(crate) fn new_resource<'a>(
     };
     let mut meta = meta::read(&attributes, nature, &facts.options);
     meta.requires = meta::requires(&attributes, agent.as_deref(), &facts.options, facts.unfencing);
+    if place.instance.is_some() {
+        // Instances are sticky by default. Members do not inherit this value, so that defaults for their agents apply.
+        meta.stickiness = attributes.stickiness.or(Some(Score::DEFAULT_STICKINESS));
+    }
     let fence_device = agent.as_deref().is_some_and(AgentRef::is_fencing);
     let definition = ResourceDefinition {
         written: None,

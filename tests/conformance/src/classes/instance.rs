@@ -6,12 +6,12 @@ use scheduler::index::ResourceIx;
 use scheduler::role::Role;
 use scheduler::situation::OrderKind;
 
-/// Returns `true` if a differing clone has `clone-node-max` above 1, but `globally-unique` is not set.
-pub(super) fn default_of_unique(case: &DifferingCluster<'_, '_>) -> bool {
-    case.lines.iter().filter_map(|line| case.clone_of(line.resource)).any(|clone| {
-        let clone = &case.facts[clone];
-        clone.meta.clone_node_max > 1 && clone.meta_attributes.globally_unique.is_none()
-    })
+/// Returns `true` if both delete the history of an instance on a node, and Pacemaker does so more than once.
+pub(super) fn repeated_deletion(case: &DifferingCluster<'_, '_>, line: &ActionDifference<'_>) -> bool {
+    let is_stale = |&at: &ResourceIx| case.facts[at].forget.iter().any(|(node, _)| case.facts[*node].name == line.node);
+    let instances = case.primitives_named(line.resource);
+    let is_repeated = !line.ours && line.task == "delete" && case.plans_operation("delete", line.resource);
+    is_repeated && instances.len() > 1 && instances.iter().any(is_stale)
 }
 
 /// Returns `true` if Pacemaker starts an instance on a node where another one cannot stop.

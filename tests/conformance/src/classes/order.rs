@@ -1,7 +1,9 @@
 //! Known classes of differences in the order of identical actions.
 
 use super::{ActionDifference, DifferingCluster};
+use config::OperationName;
 use scheduler::constraint::{Order, OrderSymmetry};
+use scheduler::facts::meta::Requires;
 use scheduler::graph::Task;
 use scheduler::index::ResourceIx;
 use scheduler::situation::OrderKind;
@@ -21,7 +23,7 @@ pub(super) struct OrderClass {
     holds: fn(&DifferingCluster<'_, '_>, &OrderDifference<'_>) -> bool,
 }
 
-pub(super) const ORDER_CLASSES: [OrderClass; 18] = [
+pub(super) const ORDER_CLASSES: [OrderClass; 22] = [
     OrderClass { name: "other fence devices during unfencing", holds: unfencing_before_devices },
     OrderClass { name: "duplicate order constraints", holds: duplicate_orders },
     OrderClass { name: "optional order after a clone with clone-min", holds: optional_after_clone_min },
@@ -36,6 +38,10 @@ pub(super) const ORDER_CLASSES: [OrderClass; 18] = [
     OrderClass { name: "probe of the host of a guest", holds: stop_after_host_probe },
     OrderClass { name: "migration into a starting guest", holds: migration_into_new_guest },
     OrderClass { name: "migration of a promoted instance", holds: migration_of_promotable },
+    OrderClass { name: "migration in a serialize order", holds: serialized_migration },
+    OrderClass { name: "migration in a group or clone", holds: migration_of_member },
+    OrderClass { name: "pending start of an instance", holds: pending_start_of_instance },
+    OrderClass { name: "cloned group that requires only quorum", holds: known_state_in_cloned_group },
     OrderClass { name: "changed connection to a remote node", holds: connection_changes },
     OrderClass { name: "order of stops with a clone", holds: after_stop_with_clone },
     OrderClass { name: "surplus instance of a unique clone", holds: start_after_surplus },
@@ -115,9 +121,21 @@ fn group_in_partial_set(case: &DifferingCluster<'_, '_>, wait: &OrderDifference<
 /// Returns `true` if only Pacemaker makes a stop wait for a probe, although the resource does not start again.
 fn stop_after_probe(case: &DifferingCluster<'_, '_>, wait: &OrderDifference<'_>) -> bool {
     let parts = case.primitives_named(wait.then.resource);
-    let spoken_of = case.constraints.orders.iter().any(|order| parts.contains(&order.first));
+    let mut orders = case.constraints.orders.iter();
+    let follows =
+        |it: &Order| case.contains_resource(it.first, &wait.first) && case.contains_resource(it.then, &wait.then);
+    let spoken_of = orders.any(|order| parts.contains(&order.first) || follows(order));
+    let clone = case.clone_of(wait.then.resource);
+    let is_ordered = parts.iter().filter_map(|&at| case.facts[at].parent).any(|whole| case.facts[whole].meta.ordered);
+    let is_independent = wait.first.node != wait.then.node || !is_ordered;
+    let other_instance = clone.is_some() && clone == case.clone_of(wait.first.resource) && is_independent;
     let probe = wait.first.task == "monitor" && wait.then.task == "stop";
-    !wait.then.ours && probe && spoken_of && !case.plans_operation("start", wait.then.resource)
+    let starts_there = case.schedule.actions.iter().any(|it| {
+        let named = it.resource.as_deref().map(super::base_name) == Some(wait.then.resource);
+        let is_instance_elsewhere = clone.is_some() && it.node.as_deref() != Some(wait.then.node);
+        named && it.is_operation(OperationName::Start) && !is_instance_elsewhere
+    });
+    !wait.then.ours && probe && (spoken_of || other_instance) && !starts_there
 }
 
 /// Returns `true` if only paceline waits for the probes of a blocked resource.
@@ -179,6 +197,52 @@ fn migration_of_promotable(case: &DifferingCluster<'_, '_>, wait: &OrderDifferen
     let promotable = case.clone_of(wait.then.resource).is_some_and(|clone| case.facts[clone].is_promotable());
     let watched = wait.then.ours && wait.then.task.starts_with("monitor=");
     watched && promotable && case.plans_operation("migrate_from", wait.then.resource)
+}
+
+/// Returns `true` if only paceline waits for an action in a `serialize` order whose second resource migrates.
+fn serialized_migration(case: &DifferingCluster<'_, '_>, wait: &OrderDifference<'_>) -> bool {
+    let mut orders = case.constraints.orders.iter().filter(|it| it.kind == OrderKind::Serialize);
+    wait.then.ours
+        && orders.any(|it| {
+            let is_first =
+                case.contains_resource(it.first, &wait.first) || case.contains_resource(it.then, &wait.first);
+            is_first && case.plans_operation("migrate_to", &case.facts[it.then].base)
+        })
+}
+
+/// Returns `true` if only paceline applies a constraint on a group or clone to the migration of a member.
+fn migration_of_member(case: &DifferingCluster<'_, '_>, wait: &OrderDifference<'_>) -> bool {
+    let links = |whole: ResourceIx, other: ResourceIx| {
+        let is_whole = !case.facts[whole].is_primitive() && case.contains_resource(whole, &wait.then);
+        is_whole && case.contains_resource(other, &wait.first)
+    };
+    let mut apart = case.constraints.colocations.iter().filter(|of| of.score.is_never());
+    let is_constrained = case.constraints.orders.iter().any(|it| links(it.then, it.first))
+        || apart.any(|of| links(of.dependent, of.primary) || links(of.primary, of.dependent));
+    wait.then.ours && wait.then.task == "migrate_to" && is_constrained
+}
+
+/// Returns `true` if only paceline orders the repeated start of an instance like any other start in its clone.
+fn pending_start_of_instance(case: &DifferingCluster<'_, '_>, wait: &OrderDifference<'_>) -> bool {
+    let is_repeated = |line: &ActionDifference<'_>| {
+        let is_pending = |&at: &ResourceIx| {
+            let it = &case.facts[at];
+            it.instance.is_some() && it.start_pending && it.on.iter().any(|&on| case.facts[on].name == line.node)
+        };
+        line.task == "start" && case.primitives_named(line.resource).iter().any(is_pending)
+    };
+    wait.then.ours && (is_repeated(&wait.first) || is_repeated(&wait.then))
+}
+
+/// Returns `true` if only Pacemaker starts a member of a cloned group that requires only quorum after a fencing.
+fn known_state_in_cloned_group(case: &DifferingCluster<'_, '_>, wait: &OrderDifference<'_>) -> bool {
+    let clone = case.clone_of(wait.then.resource).filter(|&clone| case.is_cloned_group(clone));
+    let is_known = |&at: &ResourceIx| {
+        let it = &case.facts[at];
+        it.meta.requires == Requires::Quorum && it.known_on.iter().any(|&on| case.facts[on].name == wait.first.resource)
+    };
+    let tasks = (wait.first.task, wait.then.task) == ("fence", "start");
+    !wait.then.ours && tasks && clone.is_some() && case.primitives_named(wait.then.resource).iter().any(is_known)
 }
 
 /// Returns the orders that name a stop or demotion first and concern a clone.

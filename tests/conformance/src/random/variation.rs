@@ -61,8 +61,9 @@ const OPERATIONS: &[Variation] = &[
     attribute(|it| it.name == "op" && it.get("name") == "start", "on-fail", &["ignore", "block", "stop", "standby"]),
     attribute(|it| is_monitor(it) && it.get("role").is_empty(), "role", &["Started", "Unpromoted", "Stopped"]),
     attribute(is_monitor, "record-pending", &["true", "false"]),
-    attribute(is_monitor, "start-delay", &["5s"]),
-    attribute(is_monitor, "interval-origin", &["2025-01-01 00:00:03"]),
+    // The schema allows only one of these two.
+    attribute(|it| is_monitor(it) && it.get("interval-origin").is_empty(), "start-delay", &["5s"]),
+    attribute(|it| is_monitor(it) && it.get("start-delay").is_empty(), "interval-origin", &["2025-01-01 00:00:03"]),
     child(
         has_promoted_monitor,
         &[

@@ -397,7 +397,7 @@ fn unmanaged_failed_on_one_node(case: &DifferingCluster<'_, '_>) -> bool {
         || case.lines.iter().all(changes_load)
 }
 
-/// Returns `true` if only Pacemaker restarts a container whose content failed on a node where the container does not run.
+/// Returns `true` if only Pacemaker restarts a container whose content failed on another node.
 fn failure_outside_container(case: &DifferingCluster<'_, '_>) -> bool {
     let is_elsewhere = |&container: &ResourceIx| {
         let it = &case.facts[container];

@@ -15,7 +15,7 @@ pub fn plan(plan: &mut Plan<'_, '_>) {
             let node = *node;
             // The node of an ended lock may be offline, so the cluster deletes its own copy of the history.
             let by_cluster = matches!(because, Reason::LockExpired | Reason::LockVoid);
-            // Without its history, nobody would stop an unmanaged resource when it is managed again.
+            // Without its history, the cluster would not stop an unmanaged resource when it is managed again.
             let left_alone = !plan.is_managed(resource) && !facts[resource].on.is_empty();
             let usable = facts[node].online && !facts[node].unclean && !left_alone;
             if !usable && !by_cluster {

@@ -92,7 +92,14 @@ impl Draft<'_> {
                 self.merge_scores(row, other, Some(next), merge);
             }
             if more && merge.end == ColocationSide::Primary {
-                self.merge_primaries(row, source, merge);
+                let mut followed = self.scores.spare_row();
+                followed.copy_from_slice(row);
+                self.merge_primaries(&mut followed, source, merge);
+                // If `source` cannot run anywhere, the target need not stop with it.
+                if self.placed.has_usable_node(&followed) {
+                    row.copy_from_slice(&followed);
+                }
+                self.scores.return_row(followed);
             }
         } else if merge.keep_usable {
             return false;

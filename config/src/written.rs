@@ -187,7 +187,9 @@ impl Resource {
         self.with_contents().into_iter().filter_map(Resource::agent).all(AgentRef::knows_instances)
     }
 
-    fn chain(&self, name: &str) -> Option<Vec<&Resource>> {
+    /// Returns the resources from this one down to `name`; `None` if it does not contain that.
+    #[must_use]
+    pub fn chain(&self, name: &str) -> Option<Vec<&Resource>> {
         if self.id == name {
             return Some(vec![self]);
         }

@@ -228,7 +228,7 @@ impl Cib {
         durable.numbers.assign(config.nodes.keys());
         let config = Arc::new(config);
         let status = Status { nodes, ..Status::default() };
-        let mut cib = Cib { durable, definitions: Definitions(Arc::clone(&config)), config, status };
+        let mut cib = Cib { durable, definitions: Definitions::new(Arc::clone(&config)), config, status };
         cib.update_definitions();
         Ok(cib)
     }

@@ -239,7 +239,7 @@ pub enum ControlRequest {
         /// Members that must leave, at least one.
         nodes: BTreeSet<NodeId>,
     },
-    /// Restarts the daemon of a member with the installed program. Its services continue to run. The response comes
+    /// Restarts the daemon of a node with the installed program. Its services continue to run. The response comes
     /// when it has returned; for the connected node, when it is about to end.
     RestartDaemon {
         /// Name of the member.

@@ -16,6 +16,7 @@ mod job_command;
 mod message;
 pub mod node;
 pub mod planning;
+mod reboot_command;
 pub mod remote;
 pub mod risk;
 pub mod schedule;

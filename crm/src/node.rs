@@ -56,6 +56,7 @@ use crate::cib::{Applied, ArbiterReply, ChangeNews, ChangeOrigin, Cib, CibChange
 use crate::controller::{Controller, ControllerOutput};
 use crate::event::EventKind;
 use crate::host_check::{CheckStep, OpenChecks};
+use crate::remote::FromRemote;
 use crate::risk::Risk;
 use crate::transition::OwedNotifications;
 use alerts::Alerts;
@@ -92,10 +93,15 @@ use what_if::refusal_response;
 /// Maximum number of outputs of all parts in one step. More mean an endless loop.
 const MAX_OUTPUTS: u32 = 100_000;
 
+/// Maximum number of inputs from a backlog after which the node checks its state as a whole.
+const MAX_DEFERRED: u32 = 64;
+
 /// State machine of a node.
 #[derive(Debug)]
 pub struct Node {
     member: Member,
+    /// Number of inputs from a backlog since the last complete step.
+    deferred: u32,
     executor: LocalExecutor,
     fencer: LocalFencer,
     /// State of the DC; present while this node is DC of a synchronised view.
@@ -144,6 +150,7 @@ impl Node {
         let controller = Controller::new(options.me.clone(), options.incarnation, options.release, cib);
         Ok(Node {
             member: Member::new(options.me, controller, options.events),
+            deferred: 0,
             executor,
             alerts: Alerts::new(options.fencer.agent_directories.clone()),
             fencer: LocalFencer::new(Fencer::new(options.fencer, options.seed)),
@@ -171,6 +178,11 @@ impl Node {
 
     /// Processes an input and returns the resulting effects.
     pub fn step(&mut self, now: Moment, input: Input) -> Vec<Effect> {
+        self.member.has_backlog = false;
+        self.run_whole_step(now, input)
+    }
+
+    fn run_whole_step(&mut self, now: Moment, input: Input) -> Vec<Effect> {
         if self.member.stopped {
             return Vec::new();
         }
@@ -179,22 +191,55 @@ impl Node {
             self.member.record_event(now, EventKind::DaemonStarted, Some(me), text);
         }
         self.handle_input(now, input);
+        self.finish_step(now)
+    }
+
+    /// Processes an input like [`Node::step`] while further inputs are queued. The caller must pass these next.
+    ///
+    /// The check of the whole state takes longer with each node and resource. So after a delivery or report that
+    /// changes only the status, a later step does it for several of them at once.
+    pub fn step_with_backlog(&mut self, now: Moment, input: Input) -> Vec<Effect> {
+        self.member.has_backlog = true;
+        let is_frequent = match &input {
+            Input::Remote { event: RemoteEvent::Received(message), .. } => matches!(**message, FromRemote::Report(_)),
+            other => matches!(other, Input::Delivered(_)),
+        };
+        if !is_frequent || !self.is_synced() || self.member.stopped || self.deferred >= MAX_DEFERRED {
+            return self.run_whole_step(now, input);
+        }
+        let state = |node: &Node| (node.generation(), node.is_synced(), node.is_quorate());
+        let (before, mut budget) = (state(self), MAX_OUTPUTS);
+        self.handle_input(now, input);
+        self.handle_outputs(now, &mut budget);
+        if state(self) != before {
+            return self.finish_step(now);
+        }
+        self.deferred += 1;
+        self.remote.address_replies(std::mem::take(&mut self.member.effects))
+    }
+
+    /// Handles deadlines, outputs and their consequences, until nothing changes.
+    fn finish_step(&mut self, now: Moment) -> Vec<Effect> {
+        self.deferred = 0;
         self.wake(now);
         let mut budget = MAX_OUTPUTS;
+        self.handle_outputs(now, &mut budget);
+        while self.member.moved && !self.member.stopped {
+            self.member.moved = false;
+            self.follow_up(now);
+            self.handle_outputs(now, &mut budget);
+        }
+        self.remote.address_replies(std::mem::take(&mut self.member.effects))
+    }
+
+    fn handle_outputs(&mut self, now: Moment, budget: &mut u32) {
         loop {
             let outputs = self.member.controller.take_outputs();
             self.member.outputs.extend(outputs.into_iter().map(PartOutput::Controller));
-            if let Some(output) = self.member.outputs.pop_front() {
-                budget = budget.checked_sub(1).expect("the parts of a node do not trigger each other endlessly");
-                self.handle_output(now, output);
-            } else if self.member.moved && !self.member.stopped {
-                self.member.moved = false;
-                self.follow_up(now);
-            } else {
-                break;
-            }
+            let Some(output) = self.member.outputs.pop_front() else { return };
+            *budget = budget.checked_sub(1).expect("the parts of a node do not trigger each other endlessly");
+            self.handle_output(now, output);
         }
-        self.remote.address_replies(std::mem::take(&mut self.member.effects))
     }
 
     /// Returns the time by which [`Node::step`] must be called with [`Input::Wake`].
@@ -378,7 +423,7 @@ impl Node {
             Input::Answered(answered) => self.on_scheduler_result(now, *answered),
             Input::Left => self.leave.on_left(&mut self.member),
             Input::Remote { node, event } => {
-                for input in self.remote.on_event(&mut self.member, now, node, event) {
+                for input in self.remote.on_event(&mut self.member, now, node, event, &mut self.restarts) {
                     self.handle_input(now, input);
                 }
             }
@@ -487,7 +532,7 @@ impl Node {
         }
     }
 
-    /// Wakes every part whose deadline has passed. Runs in each step, whatever its input.
+    /// Wakes every part whose deadline has passed. Runs in each complete step, whatever its input.
     fn wake(&mut self, now: Moment) {
         self.member.controller.wake(now.at);
         if self.executor.deadline().is_some_and(|deadline| deadline <= now.at) {
@@ -693,6 +738,7 @@ impl Node {
     fn follow_up(&mut self, now: Moment) {
         self.ring.update(&mut self.member);
         self.remote.update(&mut self.member, now);
+        self.restarts.reply_for_remote_nodes(&mut self.member);
         self.executor.end_removed_monitors(&mut self.member, now);
         self.fencer.update(&mut self.member, now, &self.returns);
         self.watchdog.report(&mut self.member);

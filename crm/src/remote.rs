@@ -17,9 +17,11 @@
 mod jobs;
 mod lease;
 mod node;
+mod reboot;
 
 pub use crate::cib::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
-pub use node::{RemoteEffect, RemoteInput, RemoteNode, RemoteOptions};
+pub use node::{LEAVE_TIMEOUT, RemoteEffect, RemoteInput, RemoteNode, RemoteOptions};
+pub use reboot::{RebootStep, RemoteReboot};
 
 use crate::control::{ControlRequest, ControlResponse};
 use config::{Job, NodeId, ResourceId};
@@ -68,6 +70,8 @@ pub enum ToRemote {
     File(String),
     /// Reply to [`FromRemote::Renew`]: the member has quorum, and no fencing of the node is requested.
     Renewed(u64),
+    /// Request to restart the daemon with the installed program.
+    Restart,
 }
 
 /// State of a member's view.
@@ -94,6 +98,9 @@ pub struct ViewNotice {
     /// Runs of jobs on the remote node that have not ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub jobs: Vec<RemoteRun>,
+    /// Step of its reboot that the remote node must run now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reboot: Option<RemoteReboot>,
 }
 
 /// Run of a job on a remote node.
@@ -149,6 +156,9 @@ pub enum FromRemote {
     ClientGone(u64),
     /// Request with this number to renew the lease.
     Renew(u64),
+    /// Reply to [`ToRemote::Restart`], sent to all members: the daemon ends now and returns, or continues for this
+    /// reason.
+    Restart(Result<(), String>),
 }
 
 impl ControlResponse {

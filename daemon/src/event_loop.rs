@@ -10,6 +10,7 @@ use crate::crash_backoff::FailureRecord;
 use crate::disk::{StateDirectory, WriteMonitor};
 use crate::events::EventStore;
 use crate::groups;
+use crate::guest_credential::GuestCredentials;
 use crate::host_checks::HostChecks;
 use crate::inbox::{Inbox, NextEvent};
 use crate::incidents::MissedIncidents;
@@ -90,6 +91,8 @@ struct EventLoop {
     steps: StepMonitor,
     /// Messages that the ring had no room for yet, oldest first.
     unsent: VecDeque<Bytes>,
+    /// `true` if further events were queued at the last step.
+    has_backlog: bool,
     /// Directory of this node's keys.
     keys_directory: PathBuf,
     /// Time of the next certificate expiry check.
@@ -110,6 +113,7 @@ struct EventLoop {
     /// SBD disks with messages for this node.
     disks: SbdDisks,
     remote: RemoteConnections,
+    guests: GuestCredentials,
     /// Channel for heartbeats from the ring thread.
     pulse: mpsc::UnboundedSender<Option<RingId>>,
     /// Set if the status line for the service manager may have changed.
@@ -131,6 +135,17 @@ pub enum RunEnd {
     Restart,
     /// The sandbox must reboot this node.
     Reboot,
+}
+
+impl RunEnd {
+    /// Returns the end of a node that has stopped in order.
+    pub(crate) fn after_stop(kind: StopKind, is_rebooting: bool) -> RunEnd {
+        match kind {
+            StopKind::Restart => RunEnd::Restart,
+            _ if is_rebooting && is_in_sandbox() => RunEnd::Reboot,
+            StopKind::Left | StopKind::Failed => RunEnd::Stopped,
+        }
+    }
 }
 
 /// Runs the node until it has left the cluster or an error stops it.
@@ -246,6 +261,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
     let incidents = MissedIncidents::start(events.reader(), local.node.clone(), door.own, door.path)?;
     let mut pump = EventLoop {
         remote: RemoteConnections::new(local, &node, remote_sender),
+        guests: GuestCredentials::new(local),
         node,
         ring,
         invocations,
@@ -263,6 +279,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         onlookers: SummaryQueue::new(Instant::now()),
         steps: StepMonitor::default(),
         unsent: VecDeque::new(),
+        has_backlog: false,
         keys_directory,
         next_look: Instant::now(),
         ring_status: ring_status_sender,
@@ -336,7 +353,9 @@ impl EventLoop {
             self.services.apply_config(&self.node.cib().config);
             self.remote.apply_config(&self.node);
             self.notify_manager();
-            let input = match inbox.next_event(self.deadline(), &mut self.reserving).await {
+            // With a backlog, the next event is ready, and the search for the next deadline would only take time.
+            let deadline = if inbox.has_backlog() { Instant::now() } else { self.deadline() };
+            let input = match inbox.next_event(deadline, &mut self.reserving).await {
                 NextEvent::Input(input) => Some(input),
                 NextEvent::Ring(event) => {
                     if inbox.backlog.fetch_sub(1, Ordering::Relaxed) > RING_BACKLOG {
@@ -359,7 +378,9 @@ impl EventLoop {
                 }
                 NextEvent::Addresses => Some(self.on_address_change(inbox.addresses.last_check())),
                 NextEvent::RingStatus(status) => {
-                    let risks = find_risks(self.node.name(), *status, &mut self.links_before, SystemTime::now());
+                    let remote = &self.remote.certificates;
+                    let risks =
+                        find_risks(self.node.name(), *status, remote, &mut self.links_before, SystemTime::now());
                     Some(Input::RingRisks(risks))
                 }
                 NextEvent::Pulse(ring) => {
@@ -385,6 +406,9 @@ impl EventLoop {
                 self.writes.finish_write();
             }
             let stalled = self.writes.check_write(Instant::now()).map(Input::from);
+            // Some events are no input for the node, so a deferred step may still have to be completed.
+            let input = input.or(self.has_backlog.then_some(Input::Wake));
+            self.has_backlog = inbox.has_backlog();
             for input in input.into_iter().chain(look).chain(stalled).chain(self.update_watchdog()) {
                 if let Some(end) = self.step(input)? {
                     return Ok(end);
@@ -396,7 +420,10 @@ impl EventLoop {
     /// Runs one step of the node and the requested actions. Returns `Some` if the node stops.
     fn step(&mut self, input: Input) -> Result<Option<RunEnd>> {
         let (what, start) = (StepMonitor::describe_cause(&input), Instant::now());
-        let effects = self.node.step(current_moment(), input);
+        let effects = match self.has_backlog {
+            true => self.node.step_with_backlog(current_moment(), input),
+            false => self.node.step(current_moment(), input),
+        };
         let token = self.node.cib().config.cluster.token;
         if let Some(text) = self.steps.check_duration(what, start, Instant::now(), token) {
             tracing::warn!("{text}");
@@ -484,10 +511,11 @@ impl EventLoop {
             ClientEvent::Request(client, ControlRequest::Ring) => {
                 if let Some(answers) = self.reply_queue(client) {
                     let missing = self.missing_addresses.iter().map(ToString::to_string).collect();
+                    let remote = self.remote.certificates.clone();
                     self.ring.request_status(move |status| {
+                        let report = Box::new(report::ring_report(status, missing, &remote));
                         // The reply is dropped if the client's queue is full.
-                        let _ = answers
-                            .try_send(ControlResponse::Ring(Box::new(report::ring_report(status, missing))).into());
+                        let _ = answers.try_send(ControlResponse::Ring(report).into());
                     });
                 }
                 None
@@ -682,6 +710,11 @@ impl EventLoop {
                 self.leave_by = Some(Instant::now() + GOODBYE_TIMEOUT);
             }
             Effect::ToRemote { node, message } => self.remote.send(&node, *message),
+            Effect::GuestCredential(guest) => {
+                if let Err(error) = self.guests.write(&guest, &self.node.cib().durable.text) {
+                    tracing::error!("cannot write the credential of the guest {guest}: {error:#}");
+                }
+            }
             Effect::CheckProgram => {
                 let (results, is_managed) = (self.task_results.clone(), self.manager.is_present());
                 tokio::spawn(async move {
@@ -724,16 +757,11 @@ impl EventLoop {
                 self.journal.write_event(&event);
                 self.events.keep(event);
             }
+            // The exit status shows the service manager that services on this host are no longer managed.
+            Effect::Stop { reason, kind: StopKind::Failed } => bail!("{reason}"),
             Effect::Stop { reason, kind } => {
-                let end = match kind {
-                    StopKind::Left if is_in_sandbox() && self.node.is_rebooting() => RunEnd::Reboot,
-                    StopKind::Left => RunEnd::Stopped,
-                    StopKind::Restart => RunEnd::Restart,
-                    // The exit status shows the service manager that services on this host are no longer managed.
-                    StopKind::Failed => bail!("{reason}"),
-                };
                 tracing::info!("pacelined ends: {reason}");
-                return Ok(Some(end));
+                return Ok(Some(RunEnd::after_stop(kind, self.node.is_rebooting())));
             }
             Effect::Reset { reason } => {
                 let why = power::stop_host(MessageType::Reset);

@@ -80,6 +80,11 @@ pub(crate) enum NextEvent {
 }
 
 impl Inbox {
+    /// Returns `true` if events of the ring or of remote nodes are queued.
+    pub(crate) fn has_backlog(&self) -> bool {
+        !self.ring.is_empty() || !self.remote.is_empty()
+    }
+
     /// Waits for the next event. At `deadline`, returns [`Input::Wake`].
     pub(crate) async fn next_event(
         &mut self,

@@ -17,6 +17,7 @@ mod disk;
 mod event_loop;
 mod events;
 mod groups;
+mod guest_credential;
 mod host_checks;
 mod inbox;
 mod incidents;
@@ -67,12 +68,21 @@ struct Arguments {
     /// Path of the local file, created by `paceline cluster init`
     #[arg(long, default_value = "/etc/paceline/local.toml")]
     config: PathBuf,
+    /// Run as a guest, with this file from the member that has started it
+    #[arg(long, value_name = "FILE")]
+    credential: Option<PathBuf>,
     /// Only check that this program can run the node with its present state
     #[arg(long)]
     check: bool,
     /// Only process a request to the scheduler: the daemon uses this for clients
     #[arg(long, hide = true)]
     scheduler: bool,
+}
+
+impl Arguments {
+    fn load_local_file(&self) -> Result<LocalConfig> {
+        LocalConfig::load(&guest_credential::find_local_file(&self.config, self.credential.as_deref())?)
+    }
 }
 
 fn main() -> ExitCode {
@@ -158,10 +168,13 @@ fn run(arguments: &Arguments) -> Result<RunEnd> {
 /// Checks that this program can replace the daemon that runs on this node: it can read the node's configuration and
 /// state, and supports the protocol of the cluster. Changes nothing.
 fn check(arguments: &Arguments) -> Result<()> {
-    let local = LocalConfig::load(&arguments.config)?;
+    let local = arguments.load_local_file()?;
     let durable = read_durable(&local, disk::read_state(&local.state_directory)?)?;
     disk::check_room(&local.state_directory)?;
     keys::load(&local.keys_directory, &durable)?;
+    if config::parse_stored(&durable.text).config.is_some_and(|config| config.is_remote(&local.node)) {
+        return Ok(());
+    }
     create_node(&local, durable, Incarnation(0)).map(drop)
 }
 
@@ -180,7 +193,7 @@ fn read_durable(local: &LocalConfig, stored: Option<Durable>) -> Result<Durable>
 }
 
 fn run_node(arguments: &Arguments) -> Result<RunEnd> {
-    let local = LocalConfig::load(&arguments.config)?;
+    let local = arguments.load_local_file()?;
     let state = disk::StateDirectory::open(&local.state_directory)?;
     let durable = read_durable(&local, state.load()?)?;
     let incarnation = Incarnation(fastrand::u64(..));
@@ -208,7 +221,6 @@ fn run_remote_node(
     config: config::Config,
     incarnation: Incarnation,
 ) -> Result<RunEnd> {
-    keys::load(&local.keys_directory, &durable)?;
     tracing::info!(node = %local.node, %incarnation, version = env!("CARGO_PKG_VERSION"), "pacelined starts as a remote node");
     let options = RemoteOptions { me: local.node.clone(), executor: executor_options(local), seed: fastrand::u64(..) };
     let node = RemoteNode::new(options);

@@ -5,6 +5,7 @@ mod connection;
 mod handshakes;
 mod listener;
 mod members;
+mod thread;
 
 pub use listener::{ConnectionEvent, RemoteConnections};
 
@@ -15,26 +16,33 @@ use crate::boot::boot_id;
 use crate::control::{self, ClientEvent};
 use crate::disk::StateDirectory;
 use crate::event_loop::{RunEnd, agents_environment, current_moment};
+use crate::installed_program::check_installed_program;
 use crate::local::LocalConfig;
 use crate::manager::ServiceManager;
 use crate::watchdog::WatchdogDriver;
+use crate::{Misconfigured, keys, power};
 use anyhow::{Context, Result, bail};
 use config::Config;
 use crm::cib::Durable;
 use crm::control::{ControlRequest, ControlResponse, Refusal};
-use crm::remote::{FromRemote, RemoteEffect, RemoteInput, RemoteNode, RemoteSession};
+use crm::node::StopKind;
+use crm::remote::{FromRemote, LEAVE_TIMEOUT, RemoteEffect, RemoteInput, RemoteNode, RemoteSession};
 use members::{MemberConnections, MemberEvent};
 use membership::{Incarnation, Release};
 use resource_agents::{InvocationId, InvocationResult};
 use resource_agents_io::{InvocationRecords, Runner, RunnerOptions, ServiceOptions, Services, watch_pressure};
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{Notify, mpsc};
 
 /// Time for the last messages to members and clients when the daemon ends.
 const EXIT_PAUSE: Duration = Duration::from_millis(200);
+
+/// Reason and kind of the end of the daemon.
+type Stop = (String, StopKind);
 
 /// Parts that run the actions of a remote node.
 struct RemoteDaemon {
@@ -50,6 +58,12 @@ struct RemoteDaemon {
     clients: Clients,
     gate: SocketPermissions,
     watchdog: WatchdogDriver,
+    has_service_manager: bool,
+    /// Channel for the results of [`RemoteEffect::CheckProgram`] and [`RemoteEffect::Reboot`].
+    task_results: mpsc::UnboundedSender<RemoteInput>,
+    keys_directory: PathBuf,
+    /// End of the validity of the certificate in use.
+    expires: SystemTime,
 }
 
 /// Runs a remote node until it has left the cluster. `config` is the stored part of the cluster file.
@@ -64,6 +78,7 @@ pub async fn run(
     config: Arc<Config>,
     incarnation: Incarnation,
 ) -> Result<RunEnd> {
+    let expires = keys::load(&local.keys_directory, &durable)?.certificate_details().expires;
     let listener = control::listen(&local.control_socket).await?;
     // Invocations of the previous incarnation must end first, or they could change services unnoticed.
     let (notes, leftovers) = InvocationRecords::open(&local.control_socket.with_file_name("invocations"))?;
@@ -75,6 +90,8 @@ pub async fn run(
     tokio::spawn(control::serve_clients(listener, client_sender, gate.access()));
     let mut terminate = signal(SignalKind::terminate()).context("cannot listen for SIGTERM")?;
     let mut interrupt = signal(SignalKind::interrupt()).context("cannot listen for SIGINT")?;
+    let mut hangup = signal(SignalKind::hangup()).context("cannot listen for SIGHUP")?;
+    let (task_sender, mut task_results) = mpsc::unbounded_channel();
     let (result_sender, mut results) = mpsc::unbounded_channel::<(InvocationId, InvocationResult)>();
     let (changed_sender, mut changed) = mpsc::unbounded_channel();
     let (strained_sender, mut strained) = mpsc::unbounded_channel();
@@ -88,14 +105,20 @@ pub async fn run(
     };
     let session = RemoteSession { incarnation, boot: boot_id(), release: Release::current() };
     let watchdog_news = Arc::new(Notify::new());
+    let mut manager = ServiceManager::detect();
     let mut daemon = RemoteDaemon {
+        has_service_manager: manager.is_present(),
+        task_results: task_sender,
+        keys_directory: local.keys_directory.clone(),
+        expires,
         watchdog: WatchdogDriver::new(Arc::clone(&watchdog_news)),
         node,
         // The disk repeats failed writes. Until then, the daemon starts with the previous members.
         disk: state.into_writer(drop)?,
         invocations: Runner::new(runner, result_sender.clone()),
         services: Services::new(services, result_sender, changed_sender),
-        connections: MemberConnections::new(local.keys_directory.clone(), session, member_sender),
+        connections: MemberConnections::new(local.keys_directory.clone(), session, member_sender)
+            .context("cannot start the thread of the connections")?,
         members: BTreeMap::new(),
         clients: Clients::new(),
         gate,
@@ -104,9 +127,8 @@ pub async fn run(
     };
     let mut addresses = Addresses::new(local, &daemon.config)?;
     daemon.apply_config();
-    let mut manager = ServiceManager::detect();
     manager.report_ready();
-    let end = loop {
+    let (reason, kind) = loop {
         addresses.apply_config(&daemon.config);
         manager.report_status(daemon.node.status_line());
         if daemon.node.is_leaving() {
@@ -116,11 +138,15 @@ pub async fn run(
         if manager.is_heartbeat_due() {
             manager.send_heartbeat();
         }
-        if let Some(reason) = daemon.update_watchdog()? {
-            break reason;
+        if let Some(end) = daemon.update_watchdog()? {
+            break end;
+        }
+        if let Some(end) = daemon.check_certificate()? {
+            break end;
         }
         let deadlines = daemon.node.deadline().into_iter().chain(manager.deadline()).chain(daemon.watchdog.deadline());
-        let deadline = deadlines.min().unwrap_or_else(|| Instant::now() + Duration::from_secs(3600));
+        let look = daemon.time_until_leaving().unwrap_or(Duration::MAX).min(Duration::from_secs(3600));
+        let deadline = deadlines.fold(Instant::now() + look, Instant::min);
         let input = tokio::select! {
             biased;
             Some(event) = member_events.recv() => Some(daemon.convert_member_event(event)),
@@ -130,22 +156,69 @@ pub async fn run(
             Some(event) = client_events.recv() => daemon.on_client_event(event),
             () = addresses.wait_for_change() => Some(RemoteInput::Addresses(addresses.last_check().local)),
             () = watchdog_news.notified() => None,
+            Some(result) = task_results.recv() => Some(result),
+            _ = hangup.recv() => {
+                // The log has the error.
+                let _ = daemon.reload_keys();
+                None
+            }
             _ = terminate.recv() => Some(RemoteInput::Shutdown),
             _ = interrupt.recv() => Some(RemoteInput::Shutdown),
             () = tokio::time::sleep_until(deadline.into()) => Some(RemoteInput::Wake),
         };
         let Some(input) = input else { continue };
-        if let Some(reason) = daemon.step(input)? {
-            break reason;
+        if let Some(end) = daemon.step(input)? {
+            break end;
         }
     };
-    tracing::info!("pacelined ends: {end}");
+    tracing::info!("pacelined ends: {reason}");
     daemon.invocations.kill_all();
     tokio::time::sleep(EXIT_PAUSE).await;
-    Ok(RunEnd::Stopped)
+    if daemon.time_until_leaving().is_none() {
+        bail!(Misconfigured(expiry_error(&local.node)));
+    }
+    Ok(RunEnd::after_stop(kind, daemon.node.is_rebooting()))
+}
+
+fn expiry_error(me: &config::NodeId) -> String {
+    format!(
+        "the certificate of {me} expires within minutes, so the node leaves the cluster. To replace it, run on the host \
+         with the cluster's certificate authority: paceline cluster keys issue {me}"
+    )
 }
 
 impl RemoteDaemon {
+    /// Returns the time until this node must leave, to be empty when its certificate expires; `None` if it must now.
+    fn time_until_leaving(&self) -> Option<Duration> {
+        self.expires.duration_since(SystemTime::now() + LEAVE_TIMEOUT).ok()
+    }
+
+    /// Leaves the cluster before the certificate expires, unless there is a new one. Later, the node could not connect
+    /// again, and would be fenced. Returns `Some` if the node stops.
+    fn check_certificate(&mut self) -> Result<Option<Stop>> {
+        if self.time_until_leaving().is_some() || self.node.is_leaving() {
+            return Ok(None);
+        }
+        if keys::load(&self.keys_directory, &self.durable)
+            .is_ok_and(|it| it.certificate_details().expires > self.expires)
+            && self.reload_keys().is_ok()
+        {
+            return Ok(None);
+        }
+        tracing::error!("{}", expiry_error(self.node.name()));
+        self.step(RemoteInput::Shutdown)
+    }
+
+    /// Connects to the members again, with the keys in the key directory.
+    fn reload_keys(&mut self) -> Result<()> {
+        let identity = keys::load(&self.keys_directory, &self.durable)
+            .inspect_err(|error| tracing::error!("key reload failed, the current connections stay open: {error:#}"))?;
+        tracing::info!("reloaded the keys of this node; new connections replace the current ones");
+        self.expires = identity.certificate_details().expires;
+        self.connections.reconnect(&self.config);
+        Ok(())
+    }
+
     /// Follows the present part of the cluster file.
     fn apply_config(&mut self) {
         self.connections.apply_config(&self.config);
@@ -153,8 +226,8 @@ impl RemoteDaemon {
         self.services.apply_config(&self.config);
     }
 
-    /// Arms, feeds or disarms the watchdog. Returns the reason if the node stops.
-    fn update_watchdog(&mut self) -> Result<Option<String>> {
+    /// Arms, feeds or disarms the watchdog. Returns `Some` if the node stops.
+    fn update_watchdog(&mut self) -> Result<Option<Stop>> {
         let has_lease = self.node.has_lease(Instant::now());
         let before = self.watchdog.armed().cloned();
         self.watchdog.apply_config(self.node.watchdog(), has_lease);
@@ -193,6 +266,17 @@ impl RemoteDaemon {
                 }
                 None
             }
+            ClientEvent::Request(client, ControlRequest::ReloadKeys) => {
+                let response = match self.reload_keys() {
+                    Ok(()) => ControlResponse::Done { generation: self.durable.generation, changed: true },
+                    Err(error) => {
+                        let hint = Some("correct the keys now: the next connection to a member uses them".to_owned());
+                        ControlResponse::Refused { kind: Refusal::Invalid, message: format!("{error:#}"), hint }
+                    }
+                };
+                self.reply(client, response);
+                None
+            }
             ClientEvent::Request(client, request) => Some(RemoteInput::Request(client, request)),
             ClientEvent::Gone(client) => {
                 self.clients.remove(&client);
@@ -210,8 +294,8 @@ impl RemoteDaemon {
         }
     }
 
-    /// Runs one step of the node and the requested actions. Returns the reason if the node stops.
-    fn step(&mut self, input: RemoteInput) -> Result<Option<String>> {
+    /// Runs one step of the node and the requested actions. Returns `Some` if the node stops.
+    fn step(&mut self, input: RemoteInput) -> Result<Option<Stop>> {
         for effect in self.node.step(current_moment(), input) {
             match effect {
                 RemoteEffect::Send(member, message) => {
@@ -229,7 +313,22 @@ impl RemoteDaemon {
                 RemoteEffect::Reply(client, response) => self.reply(client, response),
                 RemoteEffect::File(text) => self.store_file(text)?,
                 RemoteEffect::Disarm => self.watchdog.disarm(),
-                RemoteEffect::Stop(reason) => return Ok(Some(reason)),
+                RemoteEffect::CheckProgram => {
+                    let check = check_installed_program(self.has_service_manager);
+                    let results = self.task_results.clone();
+                    // Sending fails only when the daemon ends.
+                    tokio::spawn(async move { drop(results.send(RemoteInput::ProgramChecked(check.await))) });
+                }
+                RemoteEffect::Reboot => {
+                    let (reboot, results) = (power::reboot_host(self.has_service_manager), self.task_results.clone());
+                    tokio::spawn(async move {
+                        drop(
+                            results
+                                .send(reboot.await.map_or_else(RemoteInput::RebootFailed, |()| RemoteInput::Shutdown)),
+                        );
+                    });
+                }
+                RemoteEffect::Stop(reason, kind) => return Ok(Some((reason, kind))),
             }
         }
         Ok(None)

@@ -1,8 +1,10 @@
 //! Converts data of the ring thread to types of the control interface.
 
+use config::NodeId;
 use crm::control::{CertificateReport, ControlResponse, LinkReport, PeerLinks, Refusal, RingReport, TimeReport};
 use membership::DerivedTime;
 use membership_io::{Certificate, LinkStatus, PeerStatus, RingThreadStatus};
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
 
@@ -23,7 +25,12 @@ pub fn recording_reply(stored: Result<PathBuf, String>) -> ControlResponse {
 }
 
 /// Returns the report about this node's ring. `missing`: configured addresses that the host does not have.
-pub fn ring_report(status: RingThreadStatus, missing: Vec<String>) -> RingReport {
+/// `remote`: certificates of remote nodes.
+pub fn ring_report(
+    status: RingThreadStatus,
+    missing: Vec<String>,
+    remote: &BTreeMap<NodeId, Certificate>,
+) -> RingReport {
     let view = status.view.as_ref();
     let warning = status.times.iter().find(|time| time.name == "warning");
     RingReport {
@@ -44,6 +51,7 @@ pub fn ring_report(status: RingThreadStatus, missing: Vec<String>) -> RingReport
         certificate: status.certificate.as_ref().map(certificate_report),
         authority: status.authority.as_ref().map(certificate_report),
         peers: status.peers.into_iter().map(|(name, peer)| (name, peer_links(&peer))).collect(),
+        remote_nodes: remote.iter().map(|(node, it)| (node.clone(), certificate_report(it))).collect(),
         frames_dropped: status.counters.frames_dropped,
         ignored: status.counters.ignored,
         refused: status.counters.refused,

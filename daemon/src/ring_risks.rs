@@ -4,19 +4,26 @@
 use crate::keys::KnownCertificates;
 use config::NodeId;
 use crm::risk::{Risk, RiskKind};
-use membership_io::{PeerStatus, RingThreadStatus};
+use membership_io::{Certificate, PeerStatus, RingThreadStatus};
 use std::collections::BTreeMap;
 use std::time::SystemTime;
 
 /// Returns the present risks. `before` are the risks of links at the last check. Only those that last are reported: the
-/// links to a node that has just started are not all up at once.
-pub fn find_risks(me: &NodeId, status: RingThreadStatus, before: &mut Vec<Risk>, now: SystemTime) -> Vec<Risk> {
+/// links to a node that has just started are not all up at once. `remote` are the certificates of remote nodes.
+pub fn find_risks(
+    me: &NodeId,
+    status: RingThreadStatus,
+    remote: &BTreeMap<NodeId, Certificate>,
+    before: &mut Vec<Risk>,
+    now: SystemTime,
+) -> Vec<Risk> {
     let links = status.view.as_ref().map(|view| link_risks(me, &status.peers, |node| view.contains(node)));
     let links = links.unwrap_or_default();
     let lasting = links.iter().filter(|risk| before.contains(risk)).cloned().collect::<Vec<_>>();
     *before = links;
-    let expiring = KnownCertificates::from_status(me.clone(), status).expiry_risks(now);
-    lasting.into_iter().chain(expiring).collect()
+    let mut certificates = KnownCertificates::from_status(me.clone(), status);
+    certificates.nodes.extend(remote.clone());
+    lasting.into_iter().chain(certificates.expiry_risks(now)).collect()
 }
 
 fn link_risks(me: &NodeId, peers: &BTreeMap<NodeId, PeerStatus>, is_member: impl Fn(&NodeId) -> bool) -> Vec<Risk> {

@@ -9,6 +9,7 @@
 //! With `--files`, runs [random cluster files](crate::drawn) instead.
 
 use crate::drawn;
+use crate::programs;
 use crate::sandbox::{NODES, Sandbox, with_nodes};
 use crate::watch;
 use fastrand::Rng;
@@ -27,6 +28,33 @@ const FIVE: [&str; 5] = ["alpha", "beta", "gamma", "delta", "epsilon"];
 
 /// Remote node, which runs the same services as the members and has the same faults.
 const REMOTE: (&str, &str) = ("far", "[nodes.far]\naddresses = [\"127.0.0.9\"]\nrole = \"remote\"\n");
+
+/// Name of a guest, which runs the same services too.
+const GUEST: &str = "inner";
+
+/// Tables of the guest. It is a mount namespace, and its stop kills all processes in there.
+const GUEST_TABLES: &str = r#"
+[nodes.inner]
+addresses = ["127.0.0.10"]
+role      = "remote"
+guest-of  = "box"
+[resources.box]
+start = """cd @DIRECTORY@; rm -rf inner/run; mkdir -p inner/run
+setsid unshare --map-root-user --mount sh -ec 'mount -t tmpfs none /run; mount --bind @OCF@ /usr/lib/ocf
+readlink /proc/self/ns/mnt >$PACELINE_NODE/run/box; echo $$ >inner/pid
+exec @DAEMON@ --credential $PACELINE_NODE/guests/inner' </dev/null >>inner/log 2>&1 &
+until [ -s $PACELINE_NODE/run/box ]; do sleep 0.01; done"""
+stop = """cd @DIRECTORY@/$PACELINE_NODE/run; [ -e box ] || exit 0
+while pids=$(find /proc/[0-9]*/ns/mnt -lname "mnt:?$(tr -cd 0-9 <box)?" 2>/dev/null | cut -d / -f 3); [ -n "$pids" ]
+do kill -KILL $pids; done 2>/dev/null; rm box"""
+check = "cd @DIRECTORY@; test -e $PACELINE_NODE/run/box && kill -0 $(cat inner/pid)"
+monitor = "2s"
+[[location]]
+resource  = "box"
+node      = "far"
+score     = "never"
+discovery = "never"
+"#;
 
 const AGENT: &str = include_str!("chaos-agent.sh");
 
@@ -80,8 +108,10 @@ pub fn run(words: impl Iterator<Item = String>) -> ExitCode {
     }
 }
 
-fn services() -> String {
-    let mut text = REMOTE.1.to_owned();
+fn services(sandbox: &Sandbox) -> String {
+    let [ocf, daemon] = [sandbox.base.join("ocf"), programs::directory().join("pacelined")];
+    let guest = GUEST_TABLES.replace("@OCF@", &ocf.to_string_lossy()).replace("@DAEMON@", &daemon.to_string_lossy());
+    let mut text = format!("{}{guest}", REMOTE.1);
     for (name, options) in [
         ("disk", ""),
         ("db", "monitor = \"2s\""),
@@ -125,7 +155,7 @@ fn run_rounds(options: ChaosOptions) -> Result<String, String> {
     let nodes = &[options.nodes, &[REMOTE.0]].concat();
     with_nodes(options.nodes, REMOTE.1, |sandbox| {
         install(sandbox, nodes)?;
-        sandbox.apply_services(nodes[0], &services())?;
+        sandbox.apply_services(nodes[0], &services(sandbox))?;
         wait_for_recovery(sandbox, nodes)?;
         let mut game = ChaosRun { sandbox, nodes, rng: Rng::with_seed(options.seed), told: Vec::new() };
         let end = Instant::now() + Duration::from_secs(options.minutes * 60);
@@ -178,7 +208,7 @@ impl ChaosRun<'_> {
     /// Injects one fault. This may fail, as it may for an operator: the node may be off already.
     fn inject_fault(&mut self) {
         let node = self.random_node();
-        let what = match self.rng.u32(0..16) {
+        let what = match self.rng.u32(0..18) {
             0..=2 => self.machine("kill", node),
             3 => self.machine("cut", node),
             4 => self.machine("heal", node),
@@ -187,6 +217,7 @@ impl ChaosRun<'_> {
             8 => self.signal(node, Signal::SIGKILL),
             9 => self.signal(node, Signal::SIGSTOP),
             10 => self.service_dies(node),
+            11 | 12 => self.guest_fault(node),
             _ => self.operator(node),
         };
         let now = watch::now_ms();
@@ -201,6 +232,21 @@ impl ChaosRun<'_> {
     fn signal(&self, node: &str, signal: Signal) -> String {
         let sent = self.sandbox.daemon_pid(node).is_ok_and(|pid| kill(Pid::from_raw(pid), signal).is_ok());
         format!("{signal} to the daemon of {node}{}", if sent { "" } else { " (failed)" })
+    }
+
+    fn guest_fault(&mut self, node: &'static str) -> String {
+        let Some(signal) = [Signal::SIGTERM, Signal::SIGKILL, Signal::SIGSTOP].get(self.rng.usize(..6)) else {
+            let words: &[&str] = match self.rng.u32(0..3) {
+                0 => &["resource", "restart", "box"],
+                1 => &["resource", "move", "vm", GUEST],
+                _ => &["resource", "move", "box", node],
+            };
+            let code = self.sandbox.run_on(self.nodes[0], words).map_or(-1, |ended| ended.code);
+            return format!("paceline {} ({code})", words.join(" "));
+        };
+        let pid = fs::read_to_string(self.sandbox.node_file(GUEST, "pid")).unwrap_or_default();
+        let sent = pid.trim().parse().is_ok_and(|pid| kill(Pid::from_raw(pid), *signal).is_ok());
+        format!("{signal} to the daemon of {GUEST}{}", if sent { "" } else { " (failed)" })
     }
 
     fn service_dies(&mut self, node: &str) -> String {
@@ -255,6 +301,7 @@ impl ChaosRun<'_> {
             self.retry_command(&["resource", "enable", name], deadline)?;
         }
         self.retry_command(&["resource", "clear", "vm"], deadline)?;
+        self.retry_command(&["resource", "clear", "box"], deadline)?;
         self.retry_command(&["resource", "cleanup"], deadline)
     }
 
@@ -286,7 +333,7 @@ fn wait_for_recovery(sandbox: &Sandbox, nodes: &[&str]) -> Result<(), String> {
             return Err(format!("invariant violated: {broken}"));
         }
         nodes.iter().try_for_each(|node| sandbox.check_daemon(node))?;
-        let wrong = misplaced_services(sandbox, nodes);
+        let wrong = misplaced_services(sandbox, &[nodes, &[GUEST]].concat());
         if idle.code == 0 && wrong.is_empty() {
             return Ok(());
         }

@@ -1,4 +1,4 @@
-//! Remote nodes: a killed daemon, a power failure, and an orderly shutdown.
+//! Remote nodes: a killed daemon, a restart and a reboot on request, a power failure, and an orderly shutdown.
 
 use crate::daemon_restart::restart_daemon;
 use crate::sandbox::{self, Sandbox, service};
@@ -33,6 +33,20 @@ pub fn services() -> Result<(), String> {
         if watch::service_processes(&sandbox.dir, "shop") != process {
             return Err("the service was restarted with the DC".to_owned());
         }
+
+        sandbox.run_on("beta", &["cluster", "restart", "web1"])?.expect_output(0, &["web1: daemon restarted"])?;
+        let revoke = sandbox.run_on("beta", &["cluster", "keys", "revoke", "web1"])?;
+        revoke.expect_output(1, &["web1 uses this certificate"])?;
+        sandbox.paceline("web1", &["cluster", "keys", "reload"])?;
+        wait_for_place(sandbox, "web1")?;
+        if watch::service_processes(&sandbox.dir, "shop") != process {
+            return Err("the service was restarted on request of a new daemon or new keys".to_owned());
+        }
+        let reboot = |command| sandbox.run_on("beta", &["cluster", "reboot", "web1", "--yes", "--run", command]);
+        reboot("echo no mirror; false")?.expect_output(1, &["failed on web1", "no mirror"])?;
+        sandbox.paceline("beta", &["cluster", "reboot", "--cancel"])?;
+        reboot("true")?.expect_output(0, &["all reboots are complete"])?;
+        wait_for_place(sandbox, "web1")?;
 
         let began = Instant::now();
         sandbox.sandbox("kill", "web1")?;

@@ -4,6 +4,7 @@ use crate::hosts::{FAR, Hosts, NODES};
 use crate::programs::run;
 use crate::systemd_host;
 use crate::watchdogs::{POLL_INTERVAL, Watchdogs};
+use membership_io::Authority;
 use std::fs;
 use std::time::{Duration, Instant};
 
@@ -139,7 +140,8 @@ pub fn after_stop() -> Result<(), String> {
     Ok(())
 }
 
-/// Starts the daemon of a remote node that has left with the keys of another cluster, and then with revoked ones.
+/// Lets the certificate of a remote node expire. Then starts its daemon with the keys of another cluster, and with
+/// revoked ones.
 pub fn certificates() -> Result<(), String> {
     let site = Site::start("remote-keys", &format!("{NODE}{POWER}"), FAR)?;
     let on_far = |line: &str| site.0.run(FAR, &["sh", "-ec", &format!("cd {}; {line}", site.0.directory.display())]);
@@ -152,7 +154,23 @@ pub fn certificates() -> Result<(), String> {
         println!("{}", on_far("journalctl -t pacelined -o cat -n 1; systemctl stop pacelined")?.trim());
         Ok::<(), String>(())
     };
-    on_far("systemctl stop pacelined; cp -r bundle/far/keys own; paceline cluster init cluster.toml --out other")?;
+    on_far("cp -r bundle/far/keys own; paceline cluster init cluster.toml --out other")?;
+    let bundle = site.0.directory.join("bundle");
+    let file = fs::read_to_string(bundle.join("far/cluster.toml")).map_err(|error| error.to_string())?;
+    site.expect(!file.contains("fence_hosts"), "the remote node has received the whole cluster file")?;
+    let (name, life) = (FAR.parse().map_err(|_| "invalid name")?, TEN_MINUTES + Duration::from_secs(25));
+    let keys = Authority::load(&bundle.join("ca")).and_then(|authority| authority.issue_valid_for(&name, life));
+    keys.and_then(|keys| keys.save(&bundle.join("far/keys"))).map_err(|error| error.to_string())?;
+    let starts = site.starts();
+    site.0.paceline(FAR, &["cluster", "keys", "reload"])?;
+    let is_shown = || site.0.paceline("alpha", &["status"]).is_ok_and(|it| it.contains("certificate of far"));
+    site.wait_for("the warning", is_shown)?;
+    site.expect_undisturbed(&starts, "new keys")?;
+    site.wait_for("shop on a member", || site.starts() != starts)?;
+    site.0.wait_until_idle("alpha", 3)?;
+    site.expect(site.0.is_on(FAR) && site.has_logged(FAR, "expires within minutes"), "far did not leave in order")?;
+    site.wait_for("the end of the daemon", || on_far("systemctl is-failed pacelined").is_ok())?;
+
     expect_refusal("other/far/keys", "certificate")?;
     let digest = on_far("openssl x509 -in own/node.pem -outform der | sha256sum | cut -c-64")?;
     site.0.paceline(
@@ -203,7 +221,8 @@ pub fn lease() -> Result<(), String> {
     site.expect(dogs.reset(FAR).is_none(), "a node that had left was reset")
 }
 
-/// A guest in process and mount namespaces of its own: it hangs, it loses its host, and its resource is disabled.
+/// A guest in process and mount namespaces, with a credential from its host.
+/// It hangs, it loses its host, and its resource is disabled.
 pub fn guest() -> Result<(), String> {
     let tables = r#"
 [nodes.inner]
@@ -211,7 +230,7 @@ addresses = ["10.77.0.6"]
 role      = "remote"
 guest-of  = "box"
 [resources.box]
-run    = "exec unshare --pid --mount-proc --kill-child sh -c 'mount -t tmpfs none /run; /usr/sbin/pacelined --config @DIRECTORY@/bundle/inner/local.toml & wait'"
+run    = "exec unshare --pid --mount-proc --kill-child sh -c 'mount -t tmpfs none /run; /usr/sbin/pacelined --credential @DIRECTORY@/bundle/$PACELINE_NODE/guests/inner & wait'"
 prefer = { gamma = 100 }
 "#;
     let site = Site::start("guest", tables, "inner")?;

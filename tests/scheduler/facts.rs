@@ -53,7 +53,7 @@ impl ClusterState {
         let durable = crm::node::NodeOptions::first_durable(text.to_owned());
         let config = Arc::new(config);
         ClusterState {
-            cib: Cib { durable, definitions: crm::cib::Definitions(Arc::clone(&config)), config, status },
+            cib: Cib { durable, definitions: crm::cib::Definitions::new(Arc::clone(&config)), config, status },
             members: BTreeSet::new(),
             quorum: Quorum { quorate: true, votes: 1, expected: 1, needed: 1, ..Quorum::default() },
             wall_ms: 1_000_000,

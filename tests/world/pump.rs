@@ -278,7 +278,11 @@ impl World {
             }
             _ => None,
         };
-        let effects = daemon.node.step(moment, input);
+        // The daemon has no timers during a backlog. Here they fire, so they must complete their step.
+        let effects = match daemon.seam_to_node > self.clock.now() && !matches!(input, Input::Wake) {
+            true => daemon.node.step_with_backlog(moment, input),
+            false => daemon.node.step(moment, input),
+        };
         for effect in &effects {
             if let Effect::Store(durable) = effect {
                 self.record_version(at, durable.generation, Some(durable));
@@ -420,6 +424,8 @@ impl World {
                 self.schedule_power_on(at);
             }
             Effect::CheckHost(id, _) => self.step_node(at, Input::HostChecked(id, HostReport::default())),
+            // Simulated connections have no certificates.
+            Effect::GuestCredential(_) => {}
             Effect::CheckProgram => self.step_node(at, Input::ProgramChecked(Ok(()))),
             // The node runs nothing. If the others fence it before its goodbye arrives, that does no harm.
             Effect::Reboot => {

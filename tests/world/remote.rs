@@ -443,11 +443,13 @@ impl World {
                     self.schedule_remote(soon, RemoteWorldEvent::InvocationEnds { life, id });
                 }
             }
-            RemoteEffect::Stop(reason) => {
+            RemoteEffect::Stop(reason, _) => {
                 self.trace_remote(&format!("stops: {reason}"));
                 self.end_remote_daemon(false);
                 self.restart_remote_daemon(10 * SECOND);
             }
+            RemoteEffect::CheckProgram => self.step_remote(RemoteInput::ProgramChecked(Ok(()))),
+            RemoteEffect::Reboot => self.step_remote(RemoteInput::RebootFailed("not simulated".to_owned())),
             RemoteEffect::Disarm => host.watchdog = None,
             // No resource of these worlds is without an agent, and no client is on the remote node.
             RemoteEffect::Do(..) | RemoteEffect::Reply(..) | RemoteEffect::File(_) => {}

@@ -167,11 +167,12 @@ fn make_bundle(file: &Path, out: PathBuf, context: &Context<'_>) -> Result<(), F
     create_private_dir(&home)?;
     authority.save(&home).map_err(keys)?;
     write_private_file(&home.join("README"), AUTHORITY_README)?;
+    let for_remote = config::file_for_remote_nodes(&file.text);
     for node in config.nodes.keys() {
         let home = out.join(node.as_str());
         create_private_dir(&home)?;
         authority.issue(node).and_then(|issued| issued.save(&home.join("keys"))).map_err(keys)?;
-        write_private_file(&home.join("cluster.toml"), &file.text)?;
+        write_private_file(&home.join("cluster.toml"), if config.is_remote(node) { &for_remote } else { &file.text })?;
         write_private_file(&home.join("local.toml"), &local_file(node.as_str()))?;
     }
     let shown = out.display();

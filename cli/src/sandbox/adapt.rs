@@ -37,12 +37,13 @@ impl ClusterText {
         name.unwrap_or("sandbox").to_owned()
     }
 
-    /// Returns the nodes, in the order of the file.
+    /// Returns the nodes that need a machine, in the order of the file. Guests are started by their resources.
     pub(crate) fn nodes(&self) -> Result<Vec<NodeId>, Failure> {
         let nodes = self.document.get("nodes").and_then(Item::as_table_like);
         let names: Result<Vec<NodeId>, _> = nodes
             .into_iter()
             .flat_map(TableLike::iter)
+            .filter(|(_, node)| node.get("guest-of").is_none())
             .map(|(name, _)| {
                 NodeId::new(name).map_err(|error| {
                     Failure::refused(format!("{}: invalid node name {name:?}", self.shown)).because(error)
@@ -87,7 +88,7 @@ impl ClusterText {
             };
             node.insert("addresses", Item::Value(Value::Array(Array::from_iter([seat.public.to_string()]))));
             node.remove("fencing");
-            fenced.extend((!node.contains_key("guest-of")).then_some(seat.name.as_str()));
+            fenced.push(seat.name.as_str());
         }
         self.document.remove("fencing-level");
         let removed = self.document.remove("fencing");

@@ -1,7 +1,10 @@
 //! Structure and options of resources according to the cluster file: the group and the clone around a primitive.
 
 use config::written::{Resource, ResourceKind};
-use config::{AgentRef, Config, Discovery, Location, LocationPreference, MetaAttributes, NodeId, Requires, ResourceId};
+use config::{
+    AgentRef, Config, Discovery, Location, LocationPreference, LocationSubject, MetaAttributes, NodeId, Requires,
+    ResourceId,
+};
 use scheduler::facts::possible_values::{certainly_applies, possible_values};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
@@ -10,17 +13,44 @@ use std::time::Duration;
 
 /// Cluster file together with the removed resources that may still run, which are disabled.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Definitions(pub Arc<Config>);
+pub struct Definitions {
+    config: Arc<Config>,
+    /// Position of the outermost resource around each resource.
+    tops: Arc<BTreeMap<String, usize>>,
+    /// Positions of the location constraints that limit probes, by the resource that they name, if they name only one.
+    discoveries: Arc<BTreeMap<Option<String>, Vec<usize>>>,
+    /// Result of [`Definitions::possibly_unmanaged`].
+    unmanaged: BTreeSet<ResourceId>,
+}
 
 impl Deref for Definitions {
     type Target = Arc<Config>;
 
     fn deref(&self) -> &Arc<Config> {
-        &self.0
+        &self.config
     }
 }
 
 impl Definitions {
+    /// Creates the definitions of a cluster file.
+    #[must_use]
+    pub fn new(config: Arc<Config>) -> Definitions {
+        let tops = config.written.resources.iter().enumerate().rev();
+        let tops = tops.flat_map(|(at, top)| top.with_contents().into_iter().map(move |part| (part.id.clone(), at)));
+        let tops = Arc::new(tops.collect());
+        let mut discoveries: BTreeMap<Option<String>, Vec<usize>> = BTreeMap::new();
+        let locations = config.written.constraints.locations.iter().enumerate();
+        for (at, location) in locations.filter(|(_, location)| location.discovery != Discovery::Always) {
+            let name = match &location.subject {
+                LocationSubject::Resource(name) => Some(name.clone()),
+                LocationSubject::Sets(_) | LocationSubject::Pattern { .. } => None,
+            };
+            discoveries.entry(name).or_default().push(at);
+        }
+        let indexed = Definitions { config, tops, discoveries: Arc::new(discoveries), unmanaged: BTreeSet::new() };
+        Definitions { unmanaged: indexed.find_unmanaged(), ..indexed }
+    }
+
     /// Returns the possible values of a meta attribute of the last resource in `around`, read as the scheduler reads
     /// it. There are several if a rule decides; `None` means not set.
     pub(super) fn possible_values<T>(
@@ -40,7 +70,7 @@ impl Definitions {
     }
 
     pub(super) fn enclosing_chain(&self, name: &str) -> Vec<&Resource> {
-        self.written.chain(name).unwrap_or_default()
+        self.tops.get(name).and_then(|&at| self.written.resources[at].chain(name)).unwrap_or_default()
     }
 
     /// Returns the names of all clones and of the groups and primitives in them, each with its clone.
@@ -115,17 +145,19 @@ impl Definitions {
         if !clone.is_empty() && most.into_iter().all(|most| most.is_some_and(|most| most <= 0)) {
             return false;
         }
-        let about = |location: &Location| certainly_applies(&location.subject, &around);
         let names = |location: &Location| match &location.preference {
             LocationPreference::Node(score) => Some(score.node == node.as_str()),
             LocationPreference::Rules(_) => None,
         };
-        let locations = &self.written.constraints.locations;
+        let keys = around.iter().map(|part| Some(part.id.clone())).chain([None]);
+        let candidates = keys.filter_map(|key| self.discoveries.get(&key)).flatten();
+        let locations = candidates.map(|&at| &self.written.constraints.locations[at]);
+        let locations: Vec<&Location> = locations.filter(|it| certainly_applies(&it.subject, &around)).collect();
         let closed = |location: &Location| location.discovery == Discovery::Never && names(location) == Some(true);
-        if locations.iter().any(|location| about(location) && closed(location)) {
+        if locations.iter().any(|location| closed(location)) {
             return false;
         }
-        let mut opened = locations.iter().filter(|it| it.discovery == Discovery::Exclusive && about(it)).peekable();
+        let mut opened = locations.iter().filter(|it| it.discovery == Discovery::Exclusive).peekable();
         opened.peek().is_none() || opened.any(|location| names(location) != Some(false))
     }
 
@@ -140,6 +172,10 @@ impl Definitions {
 
     /// Returns the resources that the cluster file makes unmanaged, always or at certain times (rules).
     pub(super) fn possibly_unmanaged(&self) -> BTreeSet<ResourceId> {
+        self.unmanaged.clone()
+    }
+
+    fn find_unmanaged(&self) -> BTreeSet<ResourceId> {
         let perhaps = |resource: &&ResourceId| {
             let around = self.enclosing_chain(resource.base_name());
             self.possible_values(&around, |meta| meta.managed).contains(&Some(false))

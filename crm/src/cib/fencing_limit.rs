@@ -190,9 +190,9 @@ impl Cib {
 
     /// Returns `true` if this result is a failure for which the node must be fenced.
     fn requires_fencing(&self, resource: &ResourceId, record: &OperationRecord) -> bool {
-        let on_fail = self.reported_options(resource, &record.report).on_fail;
+        let on_fail = || self.reported_options(resource, &record.report).on_fail;
         let by_default = record.report.name == OperationName::Stop && self.config.properties.fencing_enabled;
-        record.is_failure() && on_fail.map_or(by_default, |on_fail| on_fail == OnFail::Fence)
+        record.is_failure() && on_fail().map_or(by_default, |on_fail| on_fail == OnFail::Fence)
     }
 
     /// Returns `true` if a node may be fenced for failures of these resources. An empty set means that the node itself

@@ -146,19 +146,20 @@ impl Cib {
     }
 
     pub(super) fn remove_member(&mut self, name: &NodeId, turns: &mut Vec<MemberChange>) {
+        let Some(incarnation) = self.online_incarnation(name) else { return };
         // Resources that a rule may make unmanaged may have been left running. Only the scheduler knows if the rule
         // applied at that time. If it did not, the scheduler has the node fenced.
-        let clean = self.runs_nothing_except(name, &self.definitions.possibly_unmanaged());
+        let has_left =
+            self.status.nodes[name].leaving && self.runs_nothing_except(name, &self.definitions.possibly_unmanaged());
         // Resources that were started before the node became vote-only may still run there.
         let left = self.possibly_running(name);
         let idle = left.is_empty();
         let only_votes = self.is_vote_only(name) && idle;
         let node = self.status.nodes.get_mut(name).expect("taken from its keys");
-        let NodeState::Online { incarnation } = node.state else { return };
         if only_votes && !node.leaving {
             node.mark_offline();
             turns.push(MemberChange::Away(name.clone()));
-        } else if node.leaving && clean {
+        } else if has_left {
             if idle {
                 node.mark_offline();
             } else {

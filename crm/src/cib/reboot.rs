@@ -14,6 +14,7 @@
 use super::apply::{ChangeNews, ViewContext, require_quorum};
 use super::{Author, Cib, RefusedChange};
 use crate::control::Refusal;
+use crate::remote::{RebootStep, RemoteReboot};
 use crate::risk::{Risk, RiskKind};
 use config::{NodeId, mask_line};
 use membership::Incarnation;
@@ -224,6 +225,38 @@ impl Cib {
         self.durable.reboots = after.clone();
         self.durable.generation = self.next_generation(context);
         Ok(Some(ChangeNews::Reboots))
+    }
+
+    /// Returns the step of its reboot that a remote node must run now.
+    pub(crate) fn remote_reboot(&self, node: &NodeId) -> Option<RemoteReboot> {
+        let Reboots { turn, command, problem, .. } = &self.durable.reboots;
+        let turn = turn.as_ref().filter(|turn| turn.node == *node && problem.is_none())?;
+        let step = match &turn.stage {
+            RebootStage::Preparing { incarnation } if self.online_incarnation(node) == Some(*incarnation) => {
+                RebootStep::Prepare(command.clone())
+            }
+            RebootStage::Rebooting { boot } if self.status.nodes.get(node)?.boot == *boot => RebootStep::Reboot,
+            _ => return None,
+        };
+        Some(RemoteReboot { turn_ms: turn.wall_ms, step })
+    }
+
+    /// Takes the result of the step that a remote node had to run.
+    pub(super) fn end_reboot_step(
+        &mut self,
+        node: &NodeId,
+        turn_ms: u64,
+        result: &Result<(), String>,
+        context: ViewContext,
+    ) -> Option<ChangeNews> {
+        self.remote_reboot(node).filter(|step| step.turn_ms == turn_ms)?;
+        let before = self.durable.reboots.clone();
+        let after = match result.clone().and_then(|()| self.may_reboot(node).map_err(|refused| refused.message)) {
+            Ok(()) => before.with_stage(RebootStage::Rebooting { boot: self.status.nodes.get(node)?.boot.clone() }),
+            Err(problem) => before.with_problem(problem),
+        };
+        // Without quorum, the node reports it again later.
+        self.update_reboots(&before, &after, context).ok()?
     }
 
     /// Checks that the cluster keeps its quorum while a node reboots.

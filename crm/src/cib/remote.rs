@@ -115,6 +115,13 @@ pub enum RemoteReport {
         /// Result of the command.
         end: JobEnd,
     },
+    /// Result of a step of the node's reboot.
+    Reboot {
+        /// Wall clock at the start of the node's turn.
+        turn_ms: u64,
+        /// Success of the preparation, or the problem that stops the reboots.
+        result: Result<(), String>,
+    },
 }
 
 impl RemoteReport {
@@ -131,7 +138,9 @@ impl RemoteReport {
                 end.output = end.output.chars().take(MAX_JOB_OUTPUT).collect();
                 end.wall_ms = MAX_WALL_MS.min(end.wall_ms);
             }
-            RemoteReport::Dropped(_) | RemoteReport::Leaving | RemoteReport::Armed(_) => {}
+            RemoteReport::Reboot { result: Err(problem), .. } => *problem = single_line(problem),
+            RemoteReport::Dropped(_) | RemoteReport::Leaving | RemoteReport::Armed(_) | RemoteReport::Reboot { .. } => {
+            }
         }
     }
 
@@ -140,7 +149,10 @@ impl RemoteReport {
         match self {
             RemoteReport::Result { report, .. } => report.order == Some(order),
             RemoteReport::Dropped(orders) => orders.contains(&order),
-            RemoteReport::Leaving | RemoteReport::Armed(_) | RemoteReport::JobEnded { .. } => false,
+            RemoteReport::Leaving
+            | RemoteReport::Armed(_)
+            | RemoteReport::JobEnded { .. }
+            | RemoteReport::Reboot { .. } => false,
         }
     }
 }
@@ -257,6 +269,7 @@ impl Cib {
                 // After a refusal, the node reports it again.
                 self.change_job(job, &JobChange::End { number: *number, end: end.clone() }, context).ok()?
             }
+            RemoteReport::Reboot { turn_ms, result } => self.end_reboot_step(node, *turn_ms, result, context),
         }
     }
 

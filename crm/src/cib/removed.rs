@@ -61,7 +61,7 @@ impl Cib {
 
     /// Updates `definitions` after a change of the cluster file or of the removed resources.
     pub(super) fn update_definitions(&mut self) {
-        self.definitions = Definitions(self.config_with_roll_backs());
+        self.definitions = Definitions::new(self.config_with_roll_backs());
         let mut stop = self.config.written.properties.iter();
         if !stop.all(|set| set.values.stop_removed_resources != Some(false)) {
             return;
@@ -72,7 +72,7 @@ impl Cib {
             if !names.is_empty()
                 && let Some(config) = config::parse_stored(&old.text).config
             {
-                self.definitions = Definitions(Arc::new(self.definitions.with_removed(&config, &names)));
+                self.definitions = Definitions::new(Arc::new(self.definitions.with_removed(&config, &names)));
             }
         }
     }

@@ -47,6 +47,9 @@ pub struct RingReport {
     pub authority: Option<CertificateReport>,
     /// Links to each peer.
     pub peers: BTreeMap<NodeId, PeerLinks>,
+    /// Last certificate that each remote node has presented.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub remote_nodes: BTreeMap<NodeId, CertificateReport>,
     /// Number of frames not sent: no link, too long, or a full queue.
     pub frames_dropped: u64,
     /// Number of received packets that neither belong to a connection nor start one.
@@ -56,6 +59,14 @@ pub struct RingReport {
     /// Configured addresses of this node that its host does not have.
     #[serde(default)]
     pub missing_addresses: Vec<String>,
+}
+
+impl RingReport {
+    /// Returns the peers and the remote nodes, each with the last certificate that it has presented, if any.
+    pub fn certificates(&self) -> impl Iterator<Item = (&NodeId, Option<&CertificateReport>)> {
+        let peers = self.peers.iter().map(|(node, peer)| (node, peer.certificate.as_ref()));
+        peers.chain(self.remote_nodes.iter().map(|(node, certificate)| (node, Some(certificate))))
+    }
 }
 
 /// Timeout that cannot be configured, because it is derived from the token timeout.

@@ -8,19 +8,23 @@
 //! ```
 //!
 //! The service manager starts the installed program again. A request that a new view interrupts is void.
+//!
+//! A remote node gets the request from the requesting node, and tells each member itself that its daemon ends.
 
 use super::daemon_grace::ExpectedReturns;
 use super::member::Answer;
+use super::remote_nodes::RemoteNodes;
 use super::{ClientId, Effect, EventKind, Member, Moment, StopKind};
 use crate::cib::RefusedChange;
 use crate::control::{ControlResponse, Refusal};
 use crate::message::RestartStep;
+use crate::remote::ToRemote;
 use config::NodeId;
 use membership::Incarnation;
 use std::time::{Duration, Instant};
 
 /// Time for a restarted daemon to return before its node counts as lost.
-const RETURN_TIMEOUT: Duration = Duration::from_secs(15);
+pub(super) const RETURN_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Time for the check of the installed program.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(10);
@@ -50,15 +54,30 @@ impl DaemonRestarts {
         self.waiters.retain(|waiter| waiter.client != client);
     }
 
-    /// Requests the restart of a member's daemon. The client gets its reply when the member has returned.
-    pub(super) fn request(&mut self, member: &mut Member, now: Moment, client: ClientId, node: NodeId) -> Answer {
+    /// Requests the restart of a node's daemon. The client gets its reply when the node has returned.
+    pub(super) fn request(
+        &mut self,
+        member: &mut Member,
+        now: Moment,
+        client: ClientId,
+        node: NodeId,
+        remote: &RemoteNodes,
+    ) -> Answer {
         member.cib().check_node(&node)?;
         member.check_change_allowed()?;
         let Some(incarnation) = member.cib().online_incarnation(&node) else {
             let why = format!("the daemon of {node} was not restarted: {node} is offline");
             return Err(RefusedChange::new(Refusal::Unavailable, why, Some("see: paceline status")));
         };
-        member.controller.send_restart(node.clone(), RestartStep::Requested);
+        if !member.cib().config.is_remote(&node) {
+            member.controller.send_restart(node.clone(), RestartStep::Requested);
+        } else if remote.is_connected(&node) {
+            member.check_quorate_change(&format!("the daemon of {node} was not restarted"))?;
+            remote.send(member, &node, ToRemote::Restart);
+        } else {
+            let why = format!("the daemon of {node} was not restarted: it is not connected to {}", member.me);
+            return Err(RefusedChange::new(Refusal::Unavailable, why, Some("run the command on another member")));
+        }
         let deadline = now.at + CHECK_TIMEOUT + RETURN_TIMEOUT;
         self.waiters.push(RestartWaiter { client, node, incarnation, deadline });
         Ok(None)
@@ -79,10 +98,7 @@ impl DaemonRestarts {
                 None => member.effects.push(Effect::CheckProgram),
             },
             RestartStep::Requested => {}
-            RestartStep::Refused(why) => {
-                let message = format!("the daemon of {node} was not restarted: {why}");
-                self.end_restarts(member, node, |_| Some(refusal(message.clone())));
-            }
+            RestartStep::Refused(why) => self.on_refused(member, node, &why),
             RestartStep::Confirmed => {
                 returns.expect_restart(node.clone(), now.at + RETURN_TIMEOUT);
                 member.record_event(
@@ -100,10 +116,29 @@ impl DaemonRestarts {
         }
     }
 
-    /// Replies to clients after a view was synchronised: their node has returned, or their request is void.
+    /// Replies to the clients that wait for a node whose daemon continues.
+    pub(super) fn on_refused(&mut self, member: &mut Member, node: &NodeId, why: &str) {
+        let message = format!("the daemon of {node} was not restarted: {why}");
+        self.end_restarts(member, node, |_| Some(refusal(message.clone())));
+    }
+
+    /// Replies to clients whose remote node has returned.
+    pub(super) fn reply_for_remote_nodes(&mut self, member: &mut Member) {
+        let (cib, generation) = (member.cib(), member.generation());
+        let is_back = |waiter: &mut RestartWaiter| {
+            let is_new = cib.online_incarnation(&waiter.node).is_some_and(|present| present != waiter.incarnation);
+            is_new && cib.config.is_remote(&waiter.node) && cib.takes_orders(&waiter.node)
+        };
+        for waiter in self.waiters.extract_if(.., is_back).collect::<Vec<_>>() {
+            member.reply(waiter.client, ControlResponse::Done { generation, changed: true });
+        }
+    }
+
+    /// Replies to clients after a view was synchronised: their member has returned, or their request is void.
     pub(super) fn on_synced(&mut self, member: &mut Member) {
         let generation = member.generation();
-        let nodes: Vec<NodeId> = self.waiters.iter().map(|waiter| waiter.node.clone()).collect();
+        let nodes = self.waiters.iter().map(|waiter| waiter.node.clone());
+        let nodes: Vec<NodeId> = nodes.filter(|node| !member.cib().config.is_remote(node)).collect();
         for node in nodes {
             let Some(incarnation) = member.cib().online_incarnation(&node) else { continue };
             self.end_restarts(member, &node, |waiter| {

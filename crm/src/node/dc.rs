@@ -121,8 +121,11 @@ impl DcState {
         now: Moment,
         returns: &ExpectedReturns,
     ) -> Option<SchedulerRequest> {
-        for change in self.overdue.expire(member.controller.cib(), now.at, now.wall_ms) {
-            member.controller.submit_change(change);
+        // The missing results may be in the backlog. A timeout would blame their nodes for the load of this one.
+        if !member.has_backlog {
+            for change in self.overdue.expire(member.controller.cib(), now.at, now.wall_ms) {
+                member.controller.submit_change(change);
+            }
         }
         self.counting.propose(member, now);
         self.guests.proceed(member, now, || DcState::next_order_id(self.view, &mut self.orders));

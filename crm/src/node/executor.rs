@@ -1,8 +1,8 @@
 //! Connects the executor to the cluster: protects the addresses of this node, and ends monitors that nothing needs.
 
-use super::{Member, Moment, PartOutput};
+use super::{Effect, Member, Moment, PartOutput};
 use crate::cib::{Cib, ServiceNames};
-use config::{Address, Config, ResourceId};
+use config::{Address, Config, OperationName, ResourceId};
 use resource_agents::{Executor, InvocationId, Operation, OrderId};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -37,6 +37,12 @@ impl LocalExecutor {
     /// Runs an operation, which must not remove an address of this node from its host.
     pub(super) fn perform(&mut self, member: &mut Member, now: Moment, order: OrderId, operation: Operation) {
         self.executor.protect_addresses(self.own_addresses(member));
+        // The target of a live migration needs the file too, and has only probed the resource before.
+        if operation.interval.is_none() && matches!(operation.name, OperationName::Start | OperationName::Monitor) {
+            let resource = member.cib().named_by_service(&operation.resource);
+            let guest = member.cib().config.guests().find(|(_, runs_guest)| **runs_guest == resource);
+            member.effects.extend(guest.map(|(guest, _)| Effect::GuestCredential(guest.clone())));
+        }
         self.step(member, now, resource_agents::Input::Perform { order, operation });
     }
 

@@ -239,6 +239,8 @@ pub enum Effect {
     },
     /// Check that the installed program can read the state of this node, and reply with [`Input::ProgramChecked`].
     CheckProgram,
+    /// Write a new credential for this guest, whose resource may start here next.
+    GuestCredential(NodeId),
     /// Check whether this host meets these needs, and reply with [`Input::HostChecked`].
     CheckHost(CheckId, Box<HostNeeds>),
     /// Reboot the host, which first stops the daemon in order.

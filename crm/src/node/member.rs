@@ -13,11 +13,15 @@ use crate::event::{Event, EventKind, ServiceChange};
 use crate::planning::Situation;
 use config::NodeId;
 use membership::{Quorum, View};
+use std::cell::LazyCell;
 use std::collections::{BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
 /// Time in which running remote nodes connect to a cluster that has just started.
 const REMOTE_RETURN_TIME: Duration = Duration::from_secs(3);
+
+/// Additional time for each remote node that has connected: they all connect at once, and delay each other.
+const TIME_PER_REMOTE_NODE: Duration = Duration::from_millis(75);
 
 /// Result of a client's request: the response, or `None` if it follows later.
 pub(super) type Answer = Result<Option<ControlResponse>, RefusedChange>;
@@ -37,6 +41,8 @@ pub(super) struct Member {
     pub(super) is_leaving: bool,
     /// Set when the state of the node has changed, so that the consequences must be checked.
     pub(super) moved: bool,
+    /// `true` while further inputs are queued for this node.
+    pub(super) has_backlog: bool,
     pub(super) stopped: bool,
     /// Effects of the present step.
     pub(super) effects: Vec<Effect>,
@@ -56,6 +62,7 @@ impl Member {
             first_quorate: None,
             is_leaving: false,
             moved: true,
+            has_backlog: false,
             stopped: false,
             effects: Vec::new(),
             outputs: VecDeque::new(),
@@ -126,10 +133,15 @@ impl Member {
     /// Returns the time until which a newly started cluster waits for nodes not yet seen; `None` if it does not wait.
     pub(super) fn unseen_wait_end(&self, now: Moment) -> Option<Instant> {
         let cib = self.cib();
+        let connected = LazyCell::new(|| u32::try_from(cib.online_remote_nodes().count()).unwrap_or(u32::MAX));
         let unseen = cib.status.nodes.iter().filter(|(_, node)| node.state == NodeState::Unseen);
         let waits = unseen.filter(|(name, _)| !cib.is_vote_only(name)).map(|(name, _)| {
             let most = cib.config.properties.dc_deadtime;
-            if cib.config.is_remote(name) { most.min(REMOTE_RETURN_TIME) } else { most }
+            if cib.config.is_remote(name) {
+                most.min(REMOTE_RETURN_TIME + TIME_PER_REMOTE_NODE * *connected)
+            } else {
+                most
+            }
         });
         let until = self.first_quorate.unwrap_or(now.at) + waits.max()?;
         (until > now.at).then_some(until)

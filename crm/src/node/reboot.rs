@@ -8,13 +8,10 @@ use super::{ClientId, Effect, InvocationKey, Member, Moment};
 use crate::cib::{CibChange, RebootStage, RebootTurn, Reboots, RefusedChange};
 use crate::control::{PreviewCommand, RebootAction, Refusal};
 use crate::planning::Situation;
+use crate::reboot_command::{COMMAND_TIMEOUT, preparation_invocation, preparation_problem};
 use config::{ResourceId, format_duration};
-use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy};
-use std::collections::BTreeMap;
+use resource_agents::InvocationResult;
 use std::time::{Duration, Instant};
-
-/// Timeout for the command that prepares a reboot. The upgrade of a distribution can take long.
-const COMMAND_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
 
 /// Timeout for a host to reboot. Large servers test their memory for many minutes.
 const REBOOT_TIMEOUT: Duration = Duration::from_secs(30 * 60);
@@ -172,14 +169,13 @@ impl RebootProgress {
         if !reboots.turn.as_ref().is_some_and(is_own) {
             return;
         }
-        if finished.exit == Exit::Code(0) {
-            let boot = self.boot.clone();
-            return change_reboots(member, &reboots, reboots.with_stage(RebootStage::Rebooting { boot }));
+        match preparation_problem(reboots.command.as_deref().unwrap_or_default(), &member.me, finished) {
+            Some(problem) => stop_reboots(member, problem),
+            None => {
+                let boot = self.boot.clone();
+                change_reboots(member, &reboots, reboots.with_stage(RebootStage::Rebooting { boot }));
+            }
         }
-        let last = [&finished.stderr, &finished.stdout].into_iter().find_map(|text| text.trim().lines().next_back());
-        let last = last.map(|line| format!(": {}", config::mask_line(line))).unwrap_or_default();
-        let command = config::mask_line(reboots.command.as_deref().unwrap_or_default());
-        stop_reboots(member, format!("`{command}` failed on {}, {}{last}", member.me, finished.exit));
     }
 
     /// Handles the refusal of a change that this node has requested. The turn then has a problem.
@@ -245,6 +241,12 @@ fn next_reboot_state(member: &Member, reboots: &Reboots, turn: &RebootTurn, is_i
         (RebootStage::Preparing { incarnation }, online) if online != Some(*incarnation) => {
             Some(reboots.with_problem(format!("the daemon of {node} ended before the reboot")))
         }
+        // A member reports its return itself.
+        (RebootStage::Rebooting { boot }, Some(_))
+            if cib.config.is_remote(node) && cib.status.nodes.get(node).is_some_and(|status| status.boot != *boot) =>
+        {
+            Some(reboots.with_stage(RebootStage::Returned))
+        }
         (RebootStage::Returned, Some(_)) if is_idle && cib.problem_after_reboot(turn).is_none() => {
             Some(reboots.without_turn())
         }
@@ -263,17 +265,4 @@ pub(super) fn stop_reboots(member: &mut Member, problem: String) {
 fn change_reboots(member: &mut Member, before: &Reboots, after: Reboots) {
     let before = Box::new(before.clone());
     member.controller.submit_change(CibChange::Reboots { before, after: Box::new(after) });
-}
-
-/// Returns the invocation for the command that prepares a reboot.
-fn preparation_invocation(command: &str) -> Invocation {
-    Invocation {
-        program: "/bin/sh".into(),
-        search: Vec::new(),
-        args: vec!["-c".to_owned(), command.to_owned()],
-        env: BTreeMap::new(),
-        stdin: None,
-        timeout: COMMAND_TIMEOUT,
-        lasting: LeftoverPolicy::Free,
-    }
 }

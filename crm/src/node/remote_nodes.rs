@@ -1,6 +1,7 @@
 //! Remote nodes that are connected to this member: passes on the DC's commands, and sends the cluster their results and
 //! the state of their connections. `remote/node.rs` is the other side.
 
+use super::daemon_restart::{DaemonRestarts, RETURN_TIMEOUT};
 use super::{ClientId, Effect, Input, Member, Moment};
 use crate::cib::{Attribute, AttributeTarget, ChangeNews, CibChange, RemoteChange, RemoteSession};
 use crate::control::{ControlRequest, ControlResponse, Refusal};
@@ -9,7 +10,7 @@ use config::{Config, Job, NodeId};
 use fencing::watchdog::watchdog_of;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 /// Lowest number of the clients of remote nodes. Local clients have lower ones.
 const FIRST_CLIENT: u64 = 1 << 63;
@@ -63,6 +64,8 @@ struct RemoteLink {
     /// Cluster file that the node has.
     file: Option<Arc<Config>>,
     may_leave: bool,
+    /// `true` if the daemon has announced its restart.
+    is_restarting: bool,
 }
 
 impl RemoteLink {
@@ -122,9 +125,11 @@ impl RemoteNodes {
         now: Moment,
         node: NodeId,
         event: RemoteEvent,
+        restarts: &mut DaemonRestarts,
     ) -> Vec<Input> {
-        // A lease changes nothing in the cluster, and hundreds of nodes renew theirs every second.
-        member.moved |= !matches!(&event, RemoteEvent::Received(message) if matches!(**message, FromRemote::Renew(_)));
+        // These are frequent. A lease changes nothing, and a report nothing until the ring delivers it.
+        let is_routine = |message: &FromRemote| matches!(message, FromRemote::Renew(_) | FromRemote::Report(_));
+        member.moved |= !matches!(&event, RemoteEvent::Received(message) if is_routine(message));
         match event {
             RemoteEvent::Connected(session) => {
                 let link = RemoteLink {
@@ -136,6 +141,7 @@ impl RemoteNodes {
                     recorded: 0,
                     file: None,
                     may_leave: false,
+                    is_restarting: false,
                 };
                 self.links.insert(node, link);
                 Vec::new()
@@ -144,7 +150,8 @@ impl RemoteNodes {
                 let token = member.cib().config.cluster.token;
                 if let Some(link) = self.links.get_mut(&node) {
                     // Only the daemon may have ended: its service manager starts it again at once.
-                    link.lost_at = Some(if is_silent { now.at } else { now.at + token });
+                    let grace = if is_silent { Duration::ZERO } else { token };
+                    link.lost_at = Some(now.at + if link.is_restarting { RETURN_TIMEOUT } else { grace });
                 }
                 self.remove_clients(|(of, _)| *of == node)
             }
@@ -164,6 +171,14 @@ impl RemoteNodes {
                     if self.links.get(&node).is_some_and(|link| link.may_keep_running(member, &node)) {
                         self.send(member, &node, ToRemote::Renewed(number));
                     }
+                    Vec::new()
+                }
+                FromRemote::Restart(Ok(())) => {
+                    self.links.entry(node).and_modify(|link| link.is_restarting = true);
+                    Vec::new()
+                }
+                FromRemote::Restart(Err(why)) => {
+                    restarts.on_refused(member, &node, &resource_agents::single_line(&why));
                     Vec::new()
                 }
                 FromRemote::ClientGone(number) => self.remove_clients(|(of, its)| *of == node && *its == number),
@@ -229,8 +244,14 @@ impl RemoteNodes {
         self.send(member, node, ToRemote::Command { view, position, command });
     }
 
-    fn send(&self, member: &mut Member, node: &NodeId, message: ToRemote) {
-        if self.links.get(node).is_some_and(|link| link.lost_at.is_none()) {
+    /// Returns `true` if a remote node is connected to this member.
+    pub(super) fn is_connected(&self, node: &NodeId) -> bool {
+        self.links.get(node).is_some_and(|link| link.lost_at.is_none())
+    }
+
+    /// Sends a message to a remote node, if it is connected.
+    pub(super) fn send(&self, member: &mut Member, node: &NodeId, message: ToRemote) {
+        if self.is_connected(node) {
             member.effects.push(Effect::ToRemote { node: node.clone(), message: Box::new(message) });
         }
     }
@@ -294,8 +315,9 @@ impl RemoteNodes {
             let recorded = cib.last_remote_report(node, incarnation);
             let watchdog = watchdog_of(&cib.config, node).filter(|_| !cib.is_in_maintenance(node));
             let armed = cib.status.fencing.armed.get(node).filter(|(by, _)| *by == incarnation).map(|(_, it)| *it);
-            let (jobs, pending) = (link.job_runs(member, node), Default::default());
-            let notice = ViewNotice { view, quorate, votes, needed, pending, recorded: 0, watchdog, armed, jobs };
+            let (jobs, reboot, pending) = (link.job_runs(member, node), cib.remote_reboot(node), Default::default());
+            let notice =
+                ViewNotice { view, quorate, votes, needed, pending, recorded: 0, watchdog, armed, jobs, reboot };
             if !is_known {
                 // Until then, the CIB takes no reports.
                 link.notice = None;

@@ -77,7 +77,7 @@ impl Node {
             ControlRequest::WaitIdle { timeout_ms } => clients::wait_idle(member, now, client, timeout_ms),
             ControlRequest::Events(query) => member.journal.add_follower(client, query, &mut member.effects),
             ControlRequest::Leave { nodes } => changes::request_leave(member, now, client, nodes),
-            ControlRequest::RestartDaemon { node } => self.restarts.request(member, now, client, node),
+            ControlRequest::RestartDaemon { node } => self.restarts.request(member, now, client, node, &self.remote),
             ControlRequest::Upgrade { dry_run } => changes::upgrade(member, now, client, dry_run),
             ControlRequest::Reboot { action } => self.reboots.request(member, now, client, action),
             ControlRequest::RunJob { job } => jobs::request_run(member, now, client, job),

@@ -2,10 +2,11 @@
 
 use super::jobs::RemoteJobs;
 use super::lease::Lease;
+use super::reboot::{OwnReboot, PREPARATION};
 use super::{FromRemote, NumberedReport, RemoteCommand, RemoteReport, ToRemote, ViewNotice};
 use crate::cib::Generation;
 use crate::control::{ControlRequest, ControlResponse, Refusal};
-use crate::node::{ClientId, Moment};
+use crate::node::{ClientId, Moment, StopKind};
 use config::{NodeId, ResourceId};
 use fencing::watchdog::Watchdog;
 use resource_agents::{
@@ -16,7 +17,7 @@ use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
 /// Maximum time to wait until the cluster has stopped the services of a leaving node.
-const LEAVE_TIMEOUT: Duration = Duration::from_secs(600);
+pub const LEAVE_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// Maximum number of reports to keep while no member records them. After that, the oldest are lost: the cluster repeats
 /// the orders that they answer.
@@ -56,6 +57,10 @@ pub enum RemoteInput {
     Request(ClientId, ControlRequest),
     /// A local client disconnected.
     ClientGone(ClientId),
+    /// The installed program can replace this daemon, or cannot for this reason.
+    ProgramChecked(Result<(), String>),
+    /// The host cannot reboot, for this reason.
+    RebootFailed(String),
     /// The daemon must stop: the cluster moves the services away first.
     Shutdown,
     /// A deadline passed.
@@ -77,8 +82,12 @@ pub enum RemoteEffect {
     Reply(ClientId, ControlResponse),
     /// Store and apply this part of the cluster file.
     File(String),
+    /// Check the installed program, and reply with [`RemoteInput::ProgramChecked`].
+    CheckProgram,
+    /// Reboot the host in order, or reply with [`RemoteInput::RebootFailed`].
+    Reboot,
     /// Stop the daemon, for this reason.
-    Stop(String),
+    Stop(String, StopKind),
     /// Disarm the watchdog before the daemon stops: nothing runs here any more.
     Disarm,
 }
@@ -130,6 +139,7 @@ pub struct RemoteNode {
     armed: Option<Watchdog>,
     lease: Lease,
     jobs: RemoteJobs,
+    reboot: OwnReboot,
     is_stopped: bool,
     effects: Vec<RemoteEffect>,
 }
@@ -155,6 +165,7 @@ impl RemoteNode {
             armed: None,
             lease: Lease::default(),
             jobs: RemoteJobs::default(),
+            reboot: OwnReboot::default(),
             is_stopped: false,
             effects: Vec::new(),
         }
@@ -169,6 +180,7 @@ impl RemoteNode {
             RemoteInput::Connected(member) => drop(self.members.insert(member, None)),
             RemoteInput::Disconnected(member) => self.remove_member(&member),
             RemoteInput::Received(member, message) => self.receive(now, member, message),
+            RemoteInput::InvocationDone(PREPARATION, finished) => self.reboot.on_prepared(&self.options.me, &finished),
             RemoteInput::InvocationDone(invocation, finished) => {
                 if !self.jobs.on_done(invocation, &finished, now.wall_ms) {
                     self.step_executor(now, resource_agents::Input::InvocationDone { invocation, finished });
@@ -187,6 +199,8 @@ impl RemoteNode {
                     self.effects.push(RemoteEffect::Send(member, FromRemote::ClientGone(client.0)));
                 }
             }
+            RemoteInput::ProgramChecked(checked) => self.restart_daemon(checked),
+            RemoteInput::RebootFailed(why) => self.reboot.on_failure(&self.options.me, &why),
             RemoteInput::Shutdown => self.begin_leaving(now),
             RemoteInput::Wake => self.step_executor(now, resource_agents::Input::Wake),
         }
@@ -203,6 +217,12 @@ impl RemoteNode {
     pub fn deadline(&self) -> Option<Instant> {
         let lease = self.lease_timeout().and_then(|timeout| self.lease.next_request(timeout));
         self.executor.deadline().into_iter().chain(self.leave_by).chain(lease).min()
+    }
+
+    /// Returns the name of this node.
+    #[must_use]
+    pub fn name(&self) -> &NodeId {
+        &self.options.me
     }
 
     /// Returns the watchdog that must reset this node, if the cluster file has one.
@@ -223,6 +243,12 @@ impl RemoteNode {
         self.leave_by.is_some()
     }
 
+    /// Returns `true` if the cluster reboots this host now.
+    #[must_use]
+    pub fn is_rebooting(&self) -> bool {
+        self.reboot.is_rebooting()
+    }
+
     /// Returns the state of this node in one line.
     #[must_use]
     pub fn status_line(&self) -> String {
@@ -238,13 +264,14 @@ impl RemoteNode {
         }
     }
 
-    /// Takes the watchdog and the runs of jobs from the member that gets the reports, and reports what it lacks.
+    /// Takes the watchdog, jobs and reboots from the member that gets the reports, and reports what it lacks.
     fn follow_receiver(&mut self, now: Moment) {
         let Some(notice) = self.receiver.as_ref().and_then(|(member, _)| self.members.get(member)?.as_ref()) else {
             return;
         };
         self.watchdog.clone_from(&notice.watchdog);
         let mut missing = self.jobs.follow(&notice.jobs, &self.options.me, now.wall_ms, &mut self.effects);
+        missing.extend(notice.reboot.as_ref().and_then(|step| self.reboot.follow(step, &mut self.effects)));
         let armed = self.lease_timeout().filter(|_| self.armed == self.watchdog);
         missing.extend((notice.armed != armed).then_some(RemoteReport::Armed(armed)));
         // Until the member has recorded all reports, it may lack only those that are on their way.
@@ -296,7 +323,11 @@ impl RemoteNode {
                 self.effects.push(RemoteEffect::Disarm);
                 self.stop("left the cluster");
             }
-            ToRemote::MayLeave => {}
+            ToRemote::Restart if matches!(self.members.get(&member), Some(Some(it)) if it.quorate && it.view >= self.view) =>
+            {
+                self.effects.push(RemoteEffect::CheckProgram);
+            }
+            ToRemote::MayLeave | ToRemote::Restart => {}
             ToRemote::Reply { client, response } => {
                 let client = ClientId(client);
                 if self.clients.get(&client) == Some(&member) {
@@ -492,12 +523,23 @@ impl RemoteNode {
         }
     }
 
+    /// Tells all members the result of the check, and ends the daemon if it was successful.
+    fn restart_daemon(&mut self, checked: Result<(), String>) {
+        let checked = if self.is_leaving() { Err("it is leaving the cluster".to_owned()) } else { checked };
+        let tell = |member: &NodeId| RemoteEffect::Send(member.clone(), FromRemote::Restart(checked.clone()));
+        self.effects.extend(self.members.keys().map(tell));
+        if checked.is_ok() {
+            self.effects.push(RemoteEffect::Stop("an operator has requested a restart".to_owned(), StopKind::Restart));
+            self.is_stopped = true;
+        }
+    }
+
     fn stop(&mut self, reason: &str) {
         for client in std::mem::take(&mut self.waiting) {
             let response = ControlResponse::Done { generation: Generation::default(), changed: true };
             self.effects.push(RemoteEffect::Reply(client, response));
         }
-        self.effects.push(RemoteEffect::Stop(reason.to_owned()));
+        self.effects.push(RemoteEffect::Stop(reason.to_owned(), StopKind::Left));
         self.is_stopped = true;
     }
 }

@@ -2,12 +2,13 @@
 
 use super::connection::{self, ConnectionEnd, MAX_FROM_REMOTE, MAX_GREETING, PORT_OFFSET, PROTOCOL};
 use super::handshakes::{Handshakes, Place};
+use super::thread::ConnectionThread;
 use crate::keys;
 use crate::local::LocalConfig;
 use config::{Address, Config, NodeId};
 use crm::node::{Input, Node, RemoteEvent};
 use crm::remote::{FromRemote, RemoteSession, ToRemote, silence_limit};
-use membership_io::{Identity, node_named_in, tls};
+use membership_io::{Certificate, Identity, tls};
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::io;
@@ -17,9 +18,10 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream, lookup_host};
 use tokio::sync::{mpsc, oneshot, watch};
-use tokio::task::{AbortHandle, JoinSet};
+use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 use tokio_rustls::TlsAcceptor;
+use tokio_rustls::rustls::pki_types::CertificateDer;
 
 /// Timeout for the handshake of a new connection.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -42,7 +44,7 @@ pub struct ConnectionEvent(NodeId, u64, Change);
 
 #[derive(Debug)]
 enum Change {
-    Opened(RemoteSession, mpsc::UnboundedSender<ToRemote>),
+    Opened(RemoteSession, Certificate, mpsc::UnboundedSender<ToRemote>),
     /// A message arrived. The connection reads the next one when the sender is dropped.
     Received(Box<FromRemote>, oneshot::Sender<Infallible>),
     Ended {
@@ -65,8 +67,12 @@ pub struct RemoteConnections {
     bind: Option<SocketAddr>,
     settings: watch::Sender<Settings>,
     events: mpsc::UnboundedSender<ConnectionEvent>,
-    /// Addresses in the cluster file at which this member listens, and the tasks that do.
-    listening: (Vec<String>, Vec<AbortHandle>),
+    /// Addresses in the cluster file at which this member listens.
+    listening: Vec<String>,
+    /// Thread that listens there.
+    thread: Option<ConnectionThread>,
+    /// Last certificate of each remote node.
+    pub certificates: BTreeMap<NodeId, Certificate>,
     /// Current connection of each remote node.
     open: BTreeMap<NodeId, (u64, mpsc::UnboundedSender<ToRemote>)>,
 }
@@ -82,7 +88,9 @@ impl RemoteConnections {
             bind: local.bind,
             settings: watch::channel(settings).0,
             events,
-            listening: (Vec::new(), Vec::new()),
+            listening: Vec::new(),
+            thread: None,
+            certificates: BTreeMap::new(),
             open: BTreeMap::new(),
         };
         connections.listen(connections.addresses(config));
@@ -97,6 +105,7 @@ impl RemoteConnections {
         if !is_same {
             let revoked = keys::decode_fingerprints(durable.revoked.keys());
             self.settings.send_replace(Settings { config: Arc::clone(config), revoked });
+            self.certificates.retain(|node, _| config.is_remote(node));
             self.listen(self.addresses(config));
         }
     }
@@ -110,25 +119,34 @@ impl RemoteConnections {
     }
 
     fn listen(&mut self, addresses: Vec<String>) {
-        if addresses == self.listening.0 {
+        if addresses == self.listening {
             return;
         }
-        self.listening.1.drain(..).for_each(|task| task.abort());
+        (self.listening, self.thread) = (addresses.clone(), None);
+        if addresses.is_empty() {
+            return;
+        }
         let shared = Arc::new(Shared {
             keys: self.keys.clone(),
             settings: self.settings.subscribe(),
             events: self.events.clone(),
         });
         let bind = self.bind.map(|bind| SocketAddr::new(bind.ip(), bind.port().saturating_add(PORT_OFFSET)));
-        let start = |address: &String| tokio::spawn(accept(address.clone(), bind, Arc::clone(&shared))).abort_handle();
-        self.listening = (addresses.clone(), addresses.iter().map(start).collect());
+        let thread = match ConnectionThread::start() {
+            Ok(thread) => self.thread.insert(thread),
+            Err(error) => return tracing::error!("cannot listen for remote nodes: {error}"),
+        };
+        for address in addresses {
+            thread.spawn(accept(address, bind, Arc::clone(&shared)));
+        }
     }
 
     /// Converts an event to an input for the node. Ignores those of connections that were replaced.
     pub fn convert_event(&mut self, ConnectionEvent(node, number, change): ConnectionEvent) -> Option<Input> {
         let is_current = self.open.get(&node).is_some_and(|(current, _)| *current == number);
         let event = match change {
-            Change::Opened(session, sender) => {
+            Change::Opened(session, certificate, sender) => {
+                self.certificates.insert(node.clone(), certificate);
                 tracing::info!("{node} is connected to this member");
                 self.open.insert(node.clone(), (number, sender));
                 RemoteEvent::Connected(session)
@@ -164,7 +182,7 @@ struct Shared {
     events: mpsc::UnboundedSender<ConnectionEvent>,
 }
 
-/// Accepts connections at an address, or at `bind` if the host does not have the address, until the task is aborted.
+/// Accepts connections at an address, or at `bind` if the host does not have the address, until its thread ends.
 async fn accept(address: String, bind: Option<SocketAddr>, shared: Arc<Shared>) {
     let mut told = String::new();
     let listener = loop {
@@ -215,6 +233,26 @@ async fn listen_at(address: &str, bind: Option<SocketAddr>) -> io::Result<TcpLis
     }
 }
 
+/// Checks the certificates that TLS has accepted from `node`. Only a member can vouch for a node, and only for a guest.
+fn check_certificates(
+    node: &NodeId,
+    chain: &[CertificateDer<'_>],
+    config: &Config,
+    identity: &Identity,
+) -> Result<(), String> {
+    match chain {
+        [certificate] => identity.rejection_reason(certificate).map_or(Ok(()), Err)?,
+        [certificate, issuer] if config.guest_of(node).is_some() => {
+            let issuer = identity.check_guest(certificate, issuer)?;
+            if !config.ring_nodes().any(|member| member.name == issuer) {
+                return Err(format!("{issuer} has signed its certificate, but is not a member"));
+            }
+        }
+        _ => return Err("it is not a guest, so the cluster's authority must sign its certificate".to_owned()),
+    }
+    config.is_remote(node).then_some(()).ok_or_else(|| format!("{node} is not a remote node in the cluster file"))
+}
+
 /// Checks the host on the other side, and runs the connection.
 async fn serve(stream: TcpStream, shared: &Shared, place: Place) -> Result<(), String> {
     let mut settings = shared.settings.clone();
@@ -228,7 +266,7 @@ async fn serve(stream: TcpStream, shared: &Shared, place: Place) -> Result<(), S
         let identity = tokio::task::spawn_blocking(move || Identity::load(&directory)).await;
         let identity = identity.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
         let identity = identity.with_revoked(revoked);
-        let acceptor = TlsAcceptor::from(Arc::new(tls::server_config(&identity, PROTOCOL)?));
+        let acceptor = TlsAcceptor::from(Arc::new(tls::server_config_with_guests(&identity, PROTOCOL)?));
         let mut stream = acceptor.accept(stream).await.map_err(|error| error.to_string())?;
         let session: RemoteSession = connection::receive(&mut stream, HANDSHAKE_TIMEOUT, MAX_GREETING)
             .await
@@ -239,14 +277,10 @@ async fn serve(stream: TcpStream, shared: &Shared, place: Place) -> Result<(), S
         done = timeout(HANDSHAKE_TIMEOUT, handshake) => done.map_err(|_| "timeout".to_owned())??,
         _ = place => return Err("too many hosts are connecting".to_owned()),
     };
-    let certificates = stream.get_ref().1.peer_certificates().unwrap_or_default();
-    let certificate = certificates.first().ok_or("it has no certificate")?.clone().into_owned();
-    let node = node_named_in(&certificate).ok_or("its certificate names no node")?;
-    let refusal = |config: &Config, identity: &Identity| {
-        let is_unknown = !config.is_remote(&node);
-        let unknown = || format!("{node} is not a remote node in the cluster file");
-        identity.rejection_reason(&certificate).or_else(|| is_unknown.then(unknown))
-    };
+    let chain = stream.get_ref().1.peer_certificates().unwrap_or_default().to_vec();
+    let details = Certificate::read(chain.first().ok_or("it has no certificate")?)?;
+    let node = details.node.clone().ok_or("its certificate names no node")?;
+    let refusal = |config: &Config, identity: &Identity| check_certificates(&node, &chain, config, identity).err();
     let answer = refusal(&config, &identity).map_or(Ok(()), Err);
     connection::send(&mut stream, &answer).await.map_err(|error| error.to_string())?;
     answer.map_err(|reason| format!("{node}: {reason}"))?;
@@ -255,7 +289,7 @@ async fn serve(stream: TcpStream, shared: &Shared, place: Place) -> Result<(), S
     let (sender, mut outbox) = mpsc::unbounded_channel();
     // Sending fails only when the daemon ends.
     let tell = |change| drop(shared.events.send(ConnectionEvent(node.clone(), number, change)));
-    tell(Change::Opened(session, sender));
+    tell(Change::Opened(session, details, sender));
     let refused = async {
         while settings.changed().await.is_ok() {
             let Settings { config, revoked } = settings.borrow_and_update().clone();
@@ -282,4 +316,58 @@ async fn serve(stream: TcpStream, shared: &Shared, place: Place) -> Result<(), S
     tracing::info!("{node} is no longer connected to this member: {end:?}");
     tell(Change::Ended { is_silent: end == ConnectionEnd::Silent });
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use membership_io::{Authority, issue_guest_keys};
+    use std::path::Path;
+    use tokio_rustls::TlsConnector;
+
+    const FILE: &str = "[cluster]\nname = 'test'\n[nodes.alpha]\naddresses = ['10.0.0.1']\n[nodes.far]\naddresses = \
+                        ['10.0.0.2']\nrole = 'remote'\n[nodes.inner]\naddresses = ['10.0.0.3']\nrole = 'remote'\n\
+                        guest-of = 'vm'\n[resources.vm]\nrun = 'true'\n[properties]\nfencing-enabled = false\n";
+
+    /// Connects to `member` with keys that the node in `directory` has created for `name`.
+    async fn connect(member: &Identity, directory: &Path, name: &str) -> Result<(), String> {
+        let (node, keys) = (name.parse().expect("a name"), directory.join(name));
+        issue_guest_keys(directory, &node).and_then(|files| files.save(&keys)).expect("the issuer has valid keys");
+        let guest = Identity::load(&keys).expect("the guest accepts its keys");
+        let (one, other) = tokio::io::duplex(1 << 16);
+        let connector = TlsConnector::from(Arc::new(tls::client_config(&guest, PROTOCOL)?));
+        let acceptor = TlsAcceptor::from(Arc::new(tls::server_config_with_guests(member, PROTOCOL)?));
+        let (_client, accepted) =
+            tokio::join!(connector.connect(tls::server_name(member.node()), one), acceptor.accept(other));
+        let accepted = accepted.map_err(|error| error.to_string())?;
+        let config = config::parse(FILE).config.expect("a valid file");
+        check_certificates(&node, accepted.get_ref().1.peer_certificates().unwrap_or_default(), &config, member)
+    }
+
+    #[tokio::test]
+    async fn only_a_member_can_vouch_for_a_node_and_only_for_a_guest() {
+        let base = std::env::temp_dir().join(format!("paceline-guest-keys-{}", std::process::id()));
+        let [ours, theirs] = ["ours", "theirs"].map(|name| Authority::create(name).expect("random data"));
+        let keys = |authority: &Authority, name: &str, directory: &str| {
+            let directory = base.join(directory);
+            authority.issue(&name.parse().expect("a name")).and_then(|keys| keys.save(&directory)).expect("writable");
+            directory
+        };
+        let [alpha, far, stranger] = [keys(&ours, "alpha", "a"), keys(&ours, "far", "f"), keys(&theirs, "alpha", "s")];
+        let both = [&stranger, &alpha].map(|it| std::fs::read_to_string(it.join("ca.pem")).expect("readable"));
+        std::fs::write(stranger.join("ca.pem"), both.concat()).expect("writable");
+        let member = Identity::load(&alpha).expect("valid keys");
+        let revoked = member.clone().with_revoked([member.certificate_details().fingerprint].into());
+        assert_eq!(connect(&member, &alpha, "inner").await, Ok(()));
+        for (member, issuer, name, words) in [
+            (&member, &far, "inner", "is not a member"),
+            (&member, &alpha, "far", "is not a guest"),
+            (&member, &stranger, "inner", "not signed by the cluster's authority"),
+            (&revoked, &alpha, "inner", "was revoked"),
+        ] {
+            let result = connect(member, issuer, name).await;
+            assert!(result.as_ref().is_err_and(|reason| reason.contains(words)), "{words}: {result:?}");
+        }
+        std::fs::remove_dir_all(base).expect("removable");
+    }
 }

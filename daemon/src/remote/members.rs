@@ -3,6 +3,7 @@
 
 use super::connection::{self, ConnectionEnd, PROTOCOL};
 use super::listener::remote_address;
+use super::thread::ConnectionThread;
 use config::{Address, Config, NodeId};
 use crm::remote::{FromRemote, RemoteSession, ToRemote, silence_limit};
 use membership_io::{Identity, tls};
@@ -41,12 +42,24 @@ pub struct MemberConnections {
     session: RemoteSession,
     events: mpsc::UnboundedSender<MemberEvent>,
     tasks: BTreeMap<NodeId, (Vec<String>, AbortHandle)>,
+    thread: ConnectionThread,
 }
 
 impl MemberConnections {
     /// Creates the connections of the node with these keys. Their events are sent to `events`.
-    pub fn new(keys: PathBuf, session: RemoteSession, events: mpsc::UnboundedSender<MemberEvent>) -> MemberConnections {
-        MemberConnections { keys, session, events, tasks: BTreeMap::new() }
+    pub fn new(
+        keys: PathBuf,
+        session: RemoteSession,
+        events: mpsc::UnboundedSender<MemberEvent>,
+    ) -> std::io::Result<MemberConnections> {
+        Ok(MemberConnections { keys, session, events, tasks: BTreeMap::new(), thread: ConnectionThread::start()? })
+    }
+
+    /// Replaces all connections.
+    pub fn reconnect(&mut self, config: &Config) {
+        // A task without addresses is outdated.
+        self.tasks.values_mut().for_each(|(addresses, _)| addresses.clear());
+        self.apply_config(config);
     }
 
     /// Connects to the members in the cluster file, and disconnects from all others.
@@ -62,8 +75,9 @@ impl MemberConnections {
             let stays = members.get(member) == Some(addresses);
             if !stays {
                 task.abort();
-                // Sending fails only when the daemon ends.
-                let _ = self.events.send(MemberEvent::Disconnected(member.clone()));
+                // The task may be running now. On its thread, this follows its last event.
+                let (events, end) = (self.events.clone(), MemberEvent::Disconnected(member.clone()));
+                self.thread.spawn(async move { drop(events.send(end)) });
             }
             stays
         });
@@ -77,7 +91,7 @@ impl MemberConnections {
                     limit,
                     events: self.events.clone(),
                 };
-                (addresses, tokio::spawn(task.run()).abort_handle())
+                (addresses, self.thread.spawn(task.run()))
             });
         }
     }

@@ -10,6 +10,9 @@
 //! one, until all nodes have a certificate of the new one. A stolen certificate is revoked by its fingerprint: nodes
 //! refuse it from then on, even if the authority is trusted.
 //!
+//! A member can vouch for a guest that it starts (see [`issue_guest_keys`]). Such a certificate is valid only for the
+//! connections of that guest to the members.
+//!
 //! ```text
 //! authority directory           node directory
 //!   ca.pem   0644                 ca.pem    0644
@@ -22,7 +25,7 @@ mod certificate;
 mod files;
 pub(crate) mod name;
 
-pub use authority::{Authority, KeyFiles, NodeKeys};
+pub use authority::{Authority, KeyFiles, NodeKeys, issue_guest_keys};
 pub use certificate::Certificate;
 pub use name::certificate_node as node_named_in;
 
@@ -107,6 +110,8 @@ pub struct Identity {
     node: NodeId,
     authorities: Vec<CertificateDer<'static>>,
     certificate: CertificateDer<'static>,
+    /// Certificate of the member that signed `certificate`, if this node is a guest without one of the authority.
+    issuer: Option<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
     about: Certificate,
     revoked: BTreeSet<[u8; 32]>,
@@ -124,6 +129,7 @@ impl Clone for Identity {
             node: self.node.clone(),
             authorities: self.authorities.clone(),
             certificate: self.certificate.clone(),
+            issuer: self.issuer.clone(),
             key: self.key.clone_key(),
             about: self.about.clone(),
             revoked: self.revoked.clone(),
@@ -143,18 +149,22 @@ impl Identity {
         files::check_permissions(&key_path)?;
         let authorities = files::read_certificates(&dir.join(CA_CERTIFICATE), "the cluster's certificate")?;
         let certificate_path = dir.join(NODE_CERTIFICATE);
-        let certificate = files::read_certificate(&certificate_path, "the node's certificate")?;
+        let mut chain = files::read_certificates(&certificate_path, "the node's certificate")?;
+        let certificate = chain.remove(0);
+        // Operators may have appended the certificate of the authority.
+        let issuer = chain.into_iter().find(|it| name::certificate_node(it).is_some());
         let key = PrivateKeyDer::from_pem_slice(&key_pem).map_err(|error| IdentityError::Damaged {
             path: key_path.clone(),
             reason: format!("it contains no private key ({error})"),
         })?;
         let damaged = |reason| IdentityError::Damaged { path: certificate_path.clone(), reason };
-        let node = verify_certificate(&authorities, &certificate).map_err(|reason| match reason.as_str() {
-            NOT_YET_VALID => IdentityError::NotYetValid(certificate_path.clone()),
-            _ => damaged(reason),
-        })?;
+        let node =
+            verify_chain(&authorities, &certificate, issuer.as_ref()).map_err(|reason| match reason.as_str() {
+                NOT_YET_VALID => IdentityError::NotYetValid(certificate_path.clone()),
+                _ => damaged(reason),
+            })?;
         let about = Certificate::read(&certificate).map_err(damaged)?;
-        let identity = Identity { node, authorities, certificate, key, about, revoked: BTreeSet::new() };
+        let identity = Identity { node, authorities, certificate, issuer, key, about, revoked: BTreeSet::new() };
         crate::quic::check_key_pair(&identity).map_err(|reason| IdentityError::Damaged { path: key_path, reason })?;
         Ok(identity)
     }
@@ -216,6 +226,16 @@ impl Identity {
         self.find_objection(certificate).or_else(|| (!self.trusts_issuer(certificate)).then(untrusted))
     }
 
+    /// Returns the node that vouches for a guest's certificate, which TLS has accepted together with `issuer`.
+    ///
+    /// # Errors
+    /// The reason to refuse one of the two certificates.
+    pub fn check_guest(&self, certificate: &CertificateDer<'_>, issuer: &CertificateDer<'_>) -> Result<NodeId, String> {
+        let member = name::certificate_node(issuer).ok_or("the issuer of its certificate is not a node")?;
+        let of_issuer = self.rejection_reason(issuer).map(|reason| format!("{member} has started it, and {reason}"));
+        of_issuer.or_else(|| self.find_objection(certificate)).map_or(Ok(member), Err)
+    }
+
     /// Returns `false` if none of the authorities that this node trusts now has signed the certificate.
     fn trusts_issuer(&self, certificate: &CertificateDer<'_>) -> bool {
         !verify_certificate(&self.authorities, certificate).is_err_and(|reason| reason.starts_with(UNTRUSTED))
@@ -239,6 +259,11 @@ impl Identity {
         &self.certificate
     }
 
+    /// Returns the certificates that this node presents: its own, and that of a member that vouches for it.
+    pub(crate) fn chain(&self) -> Vec<CertificateDer<'static>> {
+        std::iter::once(&self.certificate).chain(&self.issuer).cloned().collect()
+    }
+
     /// Returns this node's private key.
     #[must_use]
     pub fn key(&self) -> &PrivateKeyDer<'static> {
@@ -251,6 +276,17 @@ const UNTRUSTED: &str = "it is not signed by the cluster's authority";
 
 /// Error text for a certificate that is not valid yet.
 const NOT_YET_VALID: &str = "the certificate is not valid yet (or the clock of this host is wrong)";
+
+/// Like [`verify_certificate`], for a certificate that the node with the certificate `issuer` may have signed instead.
+pub(crate) fn verify_chain(
+    authorities: &[CertificateDer<'_>],
+    certificate: &CertificateDer<'_>,
+    issuer: Option<&CertificateDer<'_>>,
+) -> Result<NodeId, String> {
+    let Some(issuer) = issuer else { return verify_certificate(authorities, certificate) };
+    verify_certificate(authorities, issuer)?;
+    verify_certificate(std::slice::from_ref(issuer), certificate)
+}
 
 /// Returns the node that a certificate was issued for, if one of `authorities` signed it and it is valid now.
 fn verify_certificate(authorities: &[CertificateDer<'_>], certificate: &CertificateDer<'_>) -> Result<NodeId, String> {

@@ -24,12 +24,15 @@ pub mod tls;
 
 pub use event::{Counters, LinkEvent, LinkStatus, PeerStatus, RingEvent, RingThreadStatus};
 pub use group::{GroupError, GroupReceiver, GroupSender, connect_groups, greet_groups};
-pub use identity::{Authority, Certificate, Identity, IdentityError, KeyFiles, NodeKeys, node_named_in};
+pub use identity::{
+    Authority, Certificate, Identity, IdentityError, KeyFiles, NodeKeys, issue_guest_keys, node_named_in,
+};
 pub use invitation::{Invitation, InvitationError, InvitationText};
 pub use local_addresses::{AddressCheck, MissingAddress, check_addresses, watch_addresses};
 pub use mailbox::MulticastError;
 pub use pinned::{PinnedServer, fingerprint};
 pub use quic::frame_limit;
+pub use realtime::set_nice;
 pub use ring_number::RingNumberError;
 pub use thread::{
     ReservedSockets, RingHandle, RingSender, RingSettings, RingThread, RingThreadOptions, SocketSource, SpawnError,

@@ -52,8 +52,11 @@ fn set_round_robin() -> io::Result<()> {
 }
 
 /// Sets the highest ordinary priority for the calling thread only (on Linux, each thread has its own nice value).
+///
+/// # Errors
+/// Fails if the process lacks the permission.
 #[allow(unsafe_code)]
-fn set_nice() -> io::Result<()> {
+pub fn set_nice() -> io::Result<()> {
     // SAFETY: plain numbers; 0 is the calling thread on Linux.
     match unsafe { libc::setpriority(libc::PRIO_PROCESS, 0, NICE) } {
         0 => Ok(()),

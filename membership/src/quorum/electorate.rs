@@ -56,7 +56,7 @@ impl Electorate {
     /// Creates the electorate that a cluster file defines.
     #[must_use]
     pub fn from_config(config: &Config) -> Electorate {
-        let votes = config.nodes.iter().map(|(name, node)| (name.clone(), node.votes)).collect();
+        let votes = config.ring_nodes().map(|node| (node.name.clone(), node.votes)).collect();
         Electorate::new(&votes, &config.quorum)
     }
 

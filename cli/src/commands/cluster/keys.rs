@@ -5,6 +5,7 @@
 
 use super::{create_empty_dir, create_private_dir};
 use crate::client::REPLY_TIMEOUT;
+use crate::commands::settle::request_status;
 use crate::commands::{Context, name, ring};
 use crate::failure::Failure;
 use crate::render::text::{cell, clean, wrap};
@@ -65,6 +66,9 @@ pub(crate) enum KeyCommand {
         /// Fingerprint of the certificate (default: that of the last certificate received from the node)
         #[arg(long, value_name = "SHA256")]
         certificate: Option<String>,
+        /// Revoke the certificate even if a remote node is online with it; the node is then fenced
+        #[arg(long)]
+        force: bool,
     },
     /// Create a new certificate authority to replace the present one; both are trusted until `finish`
     Roll {
@@ -95,7 +99,7 @@ pub(crate) fn run(command: KeyCommand, context: &Context<'_>) -> Result<(), Fail
             issue_keys(&node, &ca, &out, days, context)
         }
         KeyCommand::Renew { ca, keys } => renew_keys(&ca, &keys, context),
-        KeyCommand::Revoke { node, certificate } => revoke_certificate(node, certificate, context),
+        KeyCommand::Revoke { node, certificate, force } => revoke_certificate(node, certificate, force, context),
         KeyCommand::Roll { ca, out, cluster } => create_successor(&ca, &out, &cluster, context),
         KeyCommand::Finish { ca } => finish_roll(&ca, context),
     }
@@ -104,8 +108,7 @@ pub(crate) fn run(command: KeyCommand, context: &Context<'_>) -> Result<(), Fail
 fn show_certificates(json: bool, context: &Context<'_>) -> Result<(), Failure> {
     let report = ring::request_report(context)?;
     if json {
-        let peers: std::collections::BTreeMap<_, _> =
-            report.peers.iter().map(|(name, peer)| (name, &peer.certificate)).collect();
+        let peers: std::collections::BTreeMap<_, _> = report.certificates().collect();
         context.output.json(&serde_json::json!({
             "own": report.certificate,
             "peers": peers,
@@ -119,7 +122,7 @@ fn show_certificates(json: bool, context: &Context<'_>) -> Result<(), Failure> {
 
 fn format_certificates(report: &RingReport) -> String {
     let own = report.certificate.iter().map(|certificate| ("this node", Some(certificate)));
-    let peers = report.peers.iter().map(|(name, peer)| (name.as_str(), peer.certificate.as_ref()));
+    let peers = report.certificates().map(|(name, certificate)| (name.as_str(), certificate));
     let authority = report.authority.iter().map(|certificate| ("the authority", Some(certificate)));
     let lines: Vec<(&str, Option<&CertificateReport>)> = own.chain(peers).chain(authority).collect();
     let wide = lines.iter().map(|(who, _)| who.chars().count()).max().unwrap_or(0);
@@ -142,15 +145,32 @@ fn reload_keys(context: &Context<'_>) -> Result<(), Failure> {
     Ok(())
 }
 
-fn revoke_certificate(node: NodeId, certificate: Option<String>, context: &Context<'_>) -> Result<(), Failure> {
+fn revoke_certificate(
+    node: NodeId,
+    certificate: Option<String>,
+    force: bool,
+    context: &Context<'_>,
+) -> Result<(), Failure> {
+    let seen = seen_certificate(node.as_str(), context)?;
+    let certificate = certificate.or(seen.clone()).ok_or_else(|| {
+        Failure::refused(format!("this node has not received a certificate from {node}"))
+            .hint("run this on another node, or specify the fingerprint with --certificate")
+    })?;
     let mut client = context.connect()?;
-    let certificate = match certificate {
-        Some(certificate) => certificate,
-        None => match client.request(&ControlRequest::Ring, REPLY_TIMEOUT)? {
-            ControlResponse::Ring(report) => last_fingerprint(&node, &report)?,
-            other => return Err(Failure::unexpected(&other)),
-        },
-    };
+    let is_current =
+        seen.is_some_and(|seen| config::parse_fingerprint(&seen) == config::parse_fingerprint(&certificate));
+    if is_current && !force {
+        let nodes = request_status(&mut client)?.nodes;
+        if nodes.iter().any(|it| it.name == node && it.is_remote && it.state.is_member()) {
+            return Err(Failure::refused(format!(
+                "nothing was revoked: {node} uses this certificate and would be fenced"
+            ))
+            .hint(format!(
+                "first give it new keys (paceline cluster keys issue {node}), or stop it (paceline cluster stop \
+                     {node}); if it cannot be trusted, add --force"
+            )));
+        }
+    }
     let done = format!("no member accepts {certificate} any more; {node} needs a new certificate to rejoin");
     context.request_change_with(&mut client, &ControlRequest::Revoke(Revocation { node, certificate }), &done, None)
 }
@@ -158,8 +178,8 @@ fn revoke_certificate(node: NodeId, certificate: Option<String>, context: &Conte
 /// Returns the fingerprint of the certificate that this node last received from a node, if any.
 pub(in crate::commands) fn seen_certificate(node: &str, context: &Context<'_>) -> Result<Option<String>, Failure> {
     let report = ring::request_report(context)?;
-    let peer = report.peers.iter().find(|(name, _)| name.as_str() == node);
-    Ok(peer.and_then(|(_, peer)| peer.certificate.as_ref()).map(|certificate| certificate.fingerprint.clone()))
+    let certificate = report.certificates().find(|(name, _)| name.as_str() == node).and_then(|(_, it)| it);
+    Ok(certificate.map(|certificate| certificate.fingerprint.clone()))
 }
 
 /// Revokes the certificate of a node that was removed. Otherwise its old host could join as a later node of this name.
@@ -178,15 +198,6 @@ pub(in crate::commands) fn revoke_removed(
     };
     let done = format!("the certificate of {node} was revoked");
     context.request_change(&ControlRequest::Revoke(Revocation { node, certificate }), &done, None)
-}
-
-/// Returns the fingerprint of the last certificate that this node received from `node`.
-fn last_fingerprint(node: &NodeId, report: &RingReport) -> Result<String, Failure> {
-    let certificate = report.peers.get(node).and_then(|peer| peer.certificate.as_ref());
-    certificate.map(|certificate| certificate.fingerprint.clone()).ok_or_else(|| {
-        Failure::refused(format!("this node has not received a certificate from {node}"))
-            .hint("run this on another node, or specify the fingerprint with --certificate")
-    })
 }
 
 fn issue_keys(node: &NodeId, ca: &Path, out: &Path, days: Option<u32>, context: &Context<'_>) -> Result<(), Failure> {

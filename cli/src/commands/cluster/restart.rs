@@ -18,7 +18,7 @@ const RECONNECT_PAUSE: Duration = Duration::from_millis(50);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Restart {
-    /// Nodes whose daemons to restart (default: all members)
+    /// Nodes whose daemons to restart (default: all that are online)
     #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
     nodes: Vec<NodeId>,
 }

@@ -40,19 +40,17 @@ pub(super) fn add_link_metrics(page: &mut Page, node: &NodeId, ring: &RingReport
 
 /// Adds the expiry times of certificates. Nodes that have never connected to this one are left out.
 pub(super) fn add_certificate_metrics(page: &mut Page, node: &NodeId, ring: &RingReport) {
-    let known =
-        |certificate: &Option<CertificateReport>| certificate.as_ref().map(|it| it.expires_s).filter(|s| *s > 0);
+    let known = |certificate: Option<&CertificateReport>| certificate.map(|it| it.expires_s).filter(|s| *s > 0);
     let name = "paceline_certificate_expiry_timestamp_seconds";
     page.start_metric(name, MetricKind::Past, "Expiry time of the node's certificate.");
-    let peers = ring.peers.iter().map(|(peer, links)| (peer, &links.certificate));
-    for (node, certificate) in std::iter::once((node, &ring.certificate)).chain(peers) {
+    for (node, certificate) in std::iter::once((node, ring.certificate.as_ref())).chain(ring.certificates()) {
         if let Some(expires) = known(certificate) {
             page.add_value(name, &[("node", node.as_str())], expires);
         }
     }
     let name = "paceline_authority_expiry_timestamp_seconds";
     page.start_metric(name, MetricKind::Past, "Expiry time of the certificate of the cluster's CA.");
-    if let Some(expires) = known(&ring.authority) {
+    if let Some(expires) = known(ring.authority.as_ref()) {
         page.add_value(name, &[], expires);
     }
 }

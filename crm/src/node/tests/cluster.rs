@@ -333,6 +333,7 @@ impl Cluster {
 
     fn carry_out(&mut self, name: &NodeId, effect: Effect) {
         match effect {
+            Effect::GuestCredential(_) => {}
             Effect::Multicast(bytes) => {
                 if let Some(part) = self.parts.iter_mut().rev().find(|part| part.members.contains_key(name)) {
                     part.said.push_back((name.clone(), bytes));

@@ -6,7 +6,7 @@ use crate::cib::{Attribute, AttributeTarget, CibChange, OverrideEdit, RemoteSess
 use crate::control::{ControlRequest, ControlResponse};
 use crate::event::EventKind;
 use crate::message::Message;
-use crate::node::{ClientId, Input, InvocationKey, RemoteEvent};
+use crate::node::{ClientId, Effect, Input, InvocationKey, RemoteEvent, StopKind};
 use crate::remote::{FromRemote, RemoteEffect, RemoteInput, RemoteNode, RemoteOptions, ToRemote};
 use crate::summary::NodeCondition;
 use bytes::Bytes;
@@ -193,7 +193,11 @@ impl Cluster {
                 }
                 RemoteEffect::Reply(client, response) => self.replies.push((name.clone(), client, response)),
                 RemoteEffect::File(_) | RemoteEffect::Disarm => {}
-                RemoteEffect::Stop(reason) => {
+                RemoteEffect::CheckProgram => self.step_remote(name, RemoteInput::ProgramChecked(Ok(()))),
+                RemoteEffect::Reboot => self.step_remote(name, RemoteInput::Shutdown),
+                RemoteEffect::Stop(reason, kind) => {
+                    // The last messages arrive before the end of the connections.
+                    while kind == StopKind::Restart && self.pass_remote_message() {}
                     self.stops.insert(name.clone(), reason);
                     self.kill_remote(name.as_str(), false);
                 }
@@ -286,6 +290,55 @@ fn a_remote_node_that_has_left_is_never_fenced() {
     cluster.join(&[&["alpha", "beta"]]);
     cluster.pass(Duration::from_secs(600));
     assert_eq!(cluster.fenced, [node("gamma")]);
+}
+
+#[test]
+fn a_remote_node_may_take_longer_than_the_token_timeout_to_restart_its_daemon_on_request() {
+    let mut cluster = with_far();
+    cluster.request("beta", ControlRequest::RestartDaemon { node: node("far") });
+    cluster.pass(Duration::from_secs(10));
+    assert!(!cluster.remote.is_on(&node("far")) && cluster.replies.is_empty());
+    cluster.boot_remote("far");
+    cluster.pass(Duration::from_secs(30));
+    assert!(matches!(cluster.answer(), ControlResponse::Done { .. }));
+    assert!(cluster.fenced.is_empty() && !cluster.calls.contains_key("stop web"), "{}", cluster.last_events(40));
+
+    cluster.request("beta", ControlRequest::RestartDaemon { node: node("far") });
+    cluster.pass(Duration::from_secs(30));
+    assert!(matches!(cluster.answer(), ControlResponse::Refused { .. }));
+    assert_eq!(cluster.fenced, [node("far")], "its daemon has not returned");
+}
+
+#[test]
+fn a_dc_with_a_backlog_does_not_give_up_on_results() {
+    let mut cluster = with_far();
+    cluster.request("alpha", ControlRequest::Restart { resource: resource("web") });
+    while cluster.invocations.is_empty() {
+        assert!(cluster.deliver() || cluster.write() || cluster.think() || cluster.pass_remote_message());
+    }
+    let (dc, mut late) = (cluster.dc(), cluster.now);
+    late.at += Duration::from_secs(600);
+    let gives_up = |effects: Vec<Effect>| {
+        let is_result = |bytes| format!("{:?}", Message::decode(bytes)).contains("did not reply in time");
+        effects.iter().any(|effect| matches!(effect, Effect::Multicast(bytes) if is_result(bytes)))
+    };
+    let dc = cluster.nodes.get_mut(&dc).expect("the DC runs");
+    assert!(!gives_up(dc.step_with_backlog(late, Input::Wake)));
+    assert!(gives_up(dc.step(late, Input::Wake)));
+}
+
+#[test]
+fn the_last_of_many_remote_nodes_gets_more_time_at_a_cold_start() {
+    let others: Vec<String> = (0..40).map(|at| format!("r{at}")).collect();
+    let table = |(at, name)| format!("[nodes.{name}]\naddresses = ['10.0.1.{at}']\nrole = 'remote'\n");
+    let tables: String = (1..).zip(&others).map(table).collect();
+    let mut cluster = Cluster::new(THREE, &file(THREE, &format!("{}{tables}{}", far(), service("web"))));
+    others.iter().for_each(|name| cluster.boot_remote(name));
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(5));
+    assert!(cluster.fenced.is_empty());
+    cluster.pass(Duration::from_secs(2));
+    assert_eq!(cluster.fenced, [node("far")]);
 }
 
 /// Pacemaker's cluster node that holds the connection would stop the services.

@@ -5,6 +5,7 @@ use rcgen::{
     BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, KeyUsagePurpose,
     PKCS_ECDSA_P256_SHA256, SanType, date_time_ymd,
 };
+use std::ops::Range;
 use std::time::{Duration, SystemTime};
 
 /// Last line of a certificate in a PEM file.
@@ -195,20 +196,7 @@ impl Authority {
     /// # Errors
     /// [`IdentityError::Make`] if the system cannot provide random data.
     pub fn issue_between(&self, node: &NodeId, from: SystemTime, until: SystemTime) -> Result<NodeKeys, IdentityError> {
-        let failed = |error: rcgen::Error| IdentityError::Make { subject: node.to_string(), reason: error.to_string() };
-        let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256).map_err(failed)?;
-        let mut params = CertificateParams::default();
-        set_validity(&mut params, from, until);
-        params.distinguished_name = rcgen::DistinguishedName::new();
-        params.distinguished_name.push(DnType::CommonName, node.as_str());
-        let names = [name::encode(node)].into_iter().chain(self.id.as_deref().map(name::encode_cluster_id));
-        let names: Result<Vec<_>, _> = names.map(|name| name.try_into().map(SanType::DnsName)).collect();
-        params.subject_alt_names = names.map_err(failed)?;
-        params.is_ca = IsCa::ExplicitNoCa;
-        params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-        params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
-        params.use_authority_key_identifier_extension = true;
-        let certificate = params.signed_by(&key, &self.issuer).map_err(failed)?;
+        let (certificate, key) = create_certificate(node, self.id.as_deref(), from..until, &self.issuer)?;
         Ok(NodeKeys {
             node: node.clone(),
             authorities_pem: self.trusted_pem.clone(),
@@ -218,6 +206,50 @@ impl Authority {
             key,
         })
     }
+}
+
+/// Creates a key for a node of the cluster with the id `cluster`, and its certificate.
+fn create_certificate(
+    node: &NodeId,
+    cluster: Option<&str>,
+    Range { start: from, end: until }: Range<SystemTime>,
+    issuer: &Issuer<'_, KeyPair>,
+) -> Result<(rcgen::Certificate, KeyPair), IdentityError> {
+    let failed = |error: rcgen::Error| IdentityError::Make { subject: node.to_string(), reason: error.to_string() };
+    let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256).map_err(failed)?;
+    let mut params = CertificateParams::default();
+    set_validity(&mut params, from, until);
+    params.distinguished_name = rcgen::DistinguishedName::new();
+    params.distinguished_name.push(DnType::CommonName, node.as_str());
+    let names = [name::encode(node)].into_iter().chain(cluster.map(name::encode_cluster_id));
+    let names: Result<Vec<_>, _> = names.map(|name| name.try_into().map(SanType::DnsName)).collect();
+    params.subject_alt_names = names.map_err(failed)?;
+    params.is_ca = IsCa::ExplicitNoCa;
+    params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+    params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
+    params.use_authority_key_identifier_extension = true;
+    Ok((params.signed_by(&key, issuer).map_err(failed)?, key))
+}
+
+/// Creates a key and a certificate for a guest, signed by the member whose keys are in `dir`. So the key of the
+/// authority need not be on the nodes. The certificate expires with that of the member.
+///
+/// # Errors
+/// [`IdentityError`] names the file and the remedy.
+pub fn issue_guest_keys(dir: &Path, guest: &NodeId) -> Result<KeyFiles, IdentityError> {
+    let member = Identity::load(dir)?;
+    let text =
+        |name, what| files::read_file(&dir.join(name), what).map(|pem| String::from_utf8_lossy(&pem).into_owned());
+    let failed = |error: rcgen::Error| IdentityError::Make { subject: guest.to_string(), reason: error.to_string() };
+    let key = KeyPair::try_from(member.key()).map_err(failed)?;
+    let issuer = Issuer::from_ca_cert_der(member.certificate(), key).map_err(failed)?;
+    let validity = SystemTime::now() - CLOCK_TOLERANCE..member.about.expires;
+    let (certificate, key) = create_certificate(guest, member.about.cluster.as_deref(), validity, &issuer)?;
+    Ok(KeyFiles {
+        authorities: text(CA_CERTIFICATE, "the cluster's certificate")?,
+        certificate: certificate.pem() + &text(NODE_CERTIFICATE, "the node's certificate")?,
+        key: key.serialize_pem(),
+    })
 }
 
 impl NodeKeys {
@@ -248,6 +280,7 @@ impl NodeKeys {
             about: Certificate::read(&self.certificate).expect("a new certificate can be read"),
             revoked: BTreeSet::new(),
             certificate: self.certificate.clone(),
+            issuer: None,
             key: rustls::pki_types::PrivatePkcs8KeyDer::from(self.key.serialize_der()).into(),
         }
     }

@@ -28,11 +28,6 @@ pub(super) fn check_permissions(path: &Path) -> Result<(), IdentityError> {
     }
 }
 
-/// Reads the first certificate of a PEM file.
-pub(super) fn read_certificate(path: &Path, what: &'static str) -> Result<CertificateDer<'static>, IdentityError> {
-    Ok(read_certificates(path, what)?.swap_remove(0))
-}
-
 /// Reads the certificates of a PEM file; there is at least one.
 pub(super) fn read_certificates(
     path: &Path,

@@ -46,6 +46,8 @@ pub struct Hosts {
     pub directory: PathBuf,
     prefix: String,
     names: Vec<&'static str>,
+    /// Hosts that run only a script.
+    light: Vec<String>,
     /// Threads that wait for the end of a host.
     supervisors: BTreeMap<String, JoinHandle<()>>,
     /// Hosts that run systemd.
@@ -239,7 +241,14 @@ impl Hosts {
         fs::write(directory.join("prefix"), &prefix).map_err(|e| e.to_string())?;
         let has_far = cluster_rest.contains(&format!("[nodes.{FAR}]"));
         let names = NODES.into_iter().chain(has_far.then_some(FAR)).collect();
-        let hosts = Hosts { directory, prefix, names, supervisors: BTreeMap::new(), machines: BTreeMap::new() };
+        let hosts = Hosts {
+            directory,
+            prefix,
+            names,
+            light: Vec::new(),
+            supervisors: BTreeMap::new(),
+            machines: BTreeMap::new(),
+        };
         for (name, script) in agents {
             let agent = hosts.directory.join("agents").join(name);
             fs::write(&agent, hosts.fill_directory(script)).map_err(|e| e.to_string())?;
@@ -299,16 +308,45 @@ impl Hosts {
              chain out { type filter hook postrouting priority 0; oifname @blocked drop; }\n}";
         run("ip", &["netns", "exec", &switch, "nft", rules])?;
         for name in self.names.iter().chain(&["client"]) {
-            let host = self.namespace(name);
-            run("ip", &["netns", "add", &host])?;
-            run("ip", &["-n", &host, "link", "set", "lo", "up"])?;
-            let veth = ["link", "add", &host, "type", "veth", "peer", "name", "eth0", "netns", &host];
-            run("ip", &[&["-n", &switch], veth.as_slice()].concat())?;
-            run("ip", &["-n", &switch, "link", "set", &host, "master", "br0"])?;
+            self.plug_in(name)?;
             self.connect(name)?;
-            run("ip", &["-n", &host, "link", "set", "eth0", "up"])?;
         }
         Ok(())
+    }
+
+    /// Creates the network of a host, with a cable to the switch.
+    fn plug_in(&self, name: &str) -> Result<(), String> {
+        let (switch, host) = (self.namespace("sw"), self.namespace(name));
+        run("ip", &["netns", "add", &host])?;
+        run("ip", &["-n", &host, "link", "set", "lo", "up"])?;
+        let veth = ["link", "add", &host, "type", "veth", "peer", "name", "eth0", "netns", &host];
+        run("ip", &[&["-n", &switch], veth.as_slice()].concat())?;
+        run("ip", &["-n", &switch, "link", "set", &host, "master", "br0"])?;
+        run("ip", &["-n", &host, "link", "set", "eth0", "up"]).map(drop)
+    }
+
+    /// Adds a host without systemd that runs a shell script, with its own `/run`. It has power until it is cut.
+    pub fn add_light_host(&mut self, name: &str, address: &str, script: &str) -> Result<(), String> {
+        self.light.push(name.to_owned());
+        self.plug_in(name)?;
+        let host = self.namespace(name);
+        run("ip", &["-n", &host, "addr", "add", &format!("{address}/24"), "dev", "eth0"])?;
+        run("ip", &["-n", &self.namespace("sw"), "link", "set", &host, "up"])?;
+        let log = fs::File::create(self.directory.join(format!("{name}.log"))).map_err(|e| e.to_string())?;
+        let child = Command::new("nsenter")
+            .arg(format!("--net=/run/netns/{host}"))
+            .args(["unshare", "--pid", "--mount", "--ipc", "--fork", "--kill-child", "--mount-proc", "sh", "-ec"])
+            .arg(format!("mount -t tmpfs none /run; {}", self.fill_directory(script)))
+            .stdin(Stdio::null())
+            .stdout(log.try_clone().map_err(|e| e.to_string())?)
+            .stderr(log)
+            .spawn();
+        self.supervise(name, child.map_err(|e| format!("cannot start host {name}: {e}"))?)
+    }
+
+    /// Returns the processes of a host.
+    pub fn processes(&self, node: &str) -> Result<Vec<String>, String> {
+        processes(&self.namespace(node))
     }
 
     fn install(&self, cluster_rest: &str) -> Result<(), String> {
@@ -339,10 +377,14 @@ impl Hosts {
     }
 
     fn start(&mut self, node: &str) -> Result<(), String> {
-        let mut child = match self.machines.get(node) {
+        let child = match self.machines.get(node) {
             Some(machine) => machine.boot()?,
             None => self.start_daemon(node)?,
         };
+        self.supervise(node, child)
+    }
+
+    fn supervise(&mut self, node: &str, mut child: Child) -> Result<(), String> {
         fs::write(self.directory.join(format!("{node}.pid")), child.id().to_string()).map_err(|e| e.to_string())?;
         // Reaps the process at once, so that a dead host leaves no zombie.
         let supervisor = std::thread::spawn(move || {
@@ -541,7 +583,8 @@ impl Hosts {
 
 impl Drop for Hosts {
     fn drop(&mut self) {
-        for node in &self.names {
+        let names: Vec<&str> = self.names.iter().copied().chain(self.light.iter().map(String::as_str)).collect();
+        for node in &names {
             // The host may be off already.
             let _ = power_off(&self.directory, node);
         }
@@ -550,7 +593,7 @@ impl Drop for Hosts {
             let _ = supervisor.join();
         }
         self.machines.clear();
-        for name in self.names.iter().chain(&["client", "sw"]) {
+        for name in names.iter().chain(&["client", "sw"]) {
             let _ = run("ip", &["netns", "del", &self.namespace(name)]);
         }
         if !std::thread::panicking() {

@@ -4,6 +4,7 @@ mod corosync;
 mod member;
 mod network;
 mod paceline;
+mod remote;
 pub mod scheduler;
 mod services;
 mod stacks;
@@ -35,6 +36,8 @@ pub struct BenchOptions {
 
 #[derive(Subcommand)]
 enum Benchmark {
+    /// Measure many remote nodes under three members (as root), and compare with Pacemaker
+    Remote(remote::RemoteOptions),
     /// Measure the ring in network namespaces (as root), and corosync with encryption if it is installed
     Ring(RingOptions),
     /// Count the instructions of the scheduler with valgrind and compare them with the recorded figures
@@ -86,6 +89,7 @@ trait System {
 /// Runs a benchmark. Returns `true` if all measurements succeeded and no limit was exceeded.
 pub fn run(options: &BenchOptions) -> Result<bool> {
     match &options.what {
+        Benchmark::Remote(options) => remote::run(options),
         Benchmark::Ring(options) => bench_ring(options),
         Benchmark::Scheduler(options) => Ok(scheduler::run(options)? != Some(false)),
         Benchmark::Services(options) => services::run(options),

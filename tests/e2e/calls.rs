@@ -5,6 +5,7 @@ use crate::hosts::{Hosts, NODES};
 use crate::pacemaker::{self, PacemakerCluster};
 use std::fmt::Write as _;
 use std::path::Path;
+use std::time::Duration;
 
 /// Files that the test requires.
 pub const FILES: &[&str] = &[crate::systemd_host::NSPAWN, "/usr/sbin/pacemakerd", "/usr/sbin/corosync"];
@@ -107,7 +108,8 @@ fn expected_difference(place: usize) -> Option<&'static str> {
 /// Exit status and standard output of a call.
 type Answer = (i32, String);
 
-fn answers(hosts: &Hosts, environment: &str) -> Result<Vec<Answer>, String> {
+/// Runs all calls, with a pause after each one.
+fn answers(hosts: &Hosts, environment: &str, pause: Duration) -> Result<Vec<Answer>, String> {
     let agent = "OCF_RESOURCE_INSTANCE=web OCF_RESKEY_CRM_meta_on_node=alpha LC_ALL=C";
     let mut answers = Vec::new();
     for (call, _) in CALLS {
@@ -115,6 +117,7 @@ fn answers(hosts: &Hosts, environment: &str) -> Result<Vec<Answer>, String> {
         let printed = hosts.run("alpha", &["sh", "-c", &line])?;
         let (out, status) = printed.trim_end().rsplit_once("status ").ok_or("the shell printed no exit status")?;
         answers.push((status.parse().map_err(|_| format!("{call}: {printed}"))?, out.to_owned()));
+        std::thread::sleep(pause);
     }
     Ok(answers)
 }
@@ -126,7 +129,7 @@ pub fn compare() -> Result<(), String> {
     hosts.wait_until_idle("alpha", NODES.len())?;
     let state = hosts.directory.join("bundle/alpha");
     let path = format!("PATH={}/state/agent-commands:$PATH", state.display());
-    let ours = answers(&hosts, &format!("{path} PACELINE_SOCKET={}/control.sock", state.display()))?;
+    let ours = answers(&hosts, &format!("{path} PACELINE_SOCKET={}/control.sock", state.display()), Duration::ZERO)?;
     let peer = PacemakerCluster::start(&hosts)??;
     peer.replace_resources(
         "<resources><primitive id=\"web\" class=\"ocf\" provider=\"pacemaker\" type=\"Dummy\"><meta_attributes \
@@ -134,7 +137,8 @@ pub fn compare() -> Result<(), String> {
     )?;
     peer.wait_until_idle()?;
     hosts.run("alpha", &["crm_attribute", "-t", "crm_config", "-n", "stonith-enabled", "-v", "true"])?;
-    let theirs = answers(&hosts, "")?;
+    // Pacemaker writes transient attributes to the CIB only after the command has returned.
+    let theirs = answers(&hosts, "", Duration::from_millis(200))?;
     let mut differences = String::new();
     for (place, ((call, _), (ours, theirs))) in CALLS.iter().zip(ours.iter().zip(&theirs)).enumerate() {
         if (ours != theirs) != expected_difference(place).is_some() {

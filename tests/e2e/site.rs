@@ -271,10 +271,12 @@ impl Site {
         node: &str,
         (what, how, is_there): (&str, &str, &str),
     ) -> Result<&'static str, String> {
-        let run = |line: &str| self.hosts.run(node, &["sh", "-c", &line.replace("$SERVICE", SERVICE)]);
-        run(how)?;
+        let run = |node: &str, line: &str| self.hosts.run(node, &["sh", "-c", &line.replace("$SERVICE", SERVICE)]);
+        run(node, how)?;
+        // If the database fails before its file system is missed, its restart fails too, and the group moves.
+        let places = if what == "the file system" { &NODES[..] } else { &[node] };
         let began = Instant::now();
-        while run(is_there).is_err() {
+        while places.iter().all(|node| run(node, is_there).is_err()) {
             if began.elapsed() > WAIT_TIMEOUT {
                 return Err(format!("{what} was removed and is not restored\n{}", self.hosts.logs()));
             }

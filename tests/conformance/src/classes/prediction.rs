@@ -1,7 +1,7 @@
 //! Known differences that predict Pacemaker's exact answer.
 //!
 //! Each one changes the input of the scheduler to what Pacemaker takes it for. paceline's plan for that input must
-//! then equal Pacemaker's plan for the original one.
+//! then equal Pacemaker's plan for the original one, apart from differences of other classes.
 
 use scheduler::facts::Facts;
 use scheduler::situation::{OperationStatus, ResourceKind, Situation};

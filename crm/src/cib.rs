@@ -120,8 +120,8 @@ impl fmt::Display for Generation {
 pub struct Durable {
     /// Version of this content.
     pub generation: Generation,
-    /// Version that this node had when it began to continue without the other node of a `two-node` cluster. It is void
-    /// once the content has changed since. See [`Durable::rank`].
+    /// Version that this node had when it began to continue without the other node of a `two-node` cluster, with the
+    /// provisional changes since then added to its index. See [`Durable::rank`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub alone_since: Option<Generation>,
     /// Active protocol version, which all nodes support.

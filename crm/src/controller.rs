@@ -415,7 +415,10 @@ impl Controller {
             return;
         }
         let durable = self.cib.durable.clone();
-        self.acknowledge.add_checksum(durable.generation, durable.digest());
+        // A version without a checksum is not reported as stored. Its clients wait for a later one.
+        if !self.cib.is_provisional() {
+            self.acknowledge.add_checksum(durable.generation, durable.digest());
+        }
         self.outputs.push(ControllerOutput::Store(durable));
     }
 

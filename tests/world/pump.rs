@@ -488,9 +488,6 @@ impl World {
         }
         match written {
             WriteResult::Stored(generation) => {
-                if self.machines.len() == 2 {
-                    self.checks.pair.record_written(at, generation.view);
-                }
                 self.step_node(at, Input::Stored(generation));
             }
             WriteResult::Full(generation) => {

@@ -194,8 +194,12 @@ impl Cib {
         self.status.counters.insert(origin.node.clone(), counter);
         let unmanaged = self.unmanaged_before(change);
         let reactions = self.reactions_before(change);
+        let was_provisional = self.is_provisional();
         match self.apply_change(change, context, proposed) {
             Ok(Some(news)) => {
+                if was_provisional {
+                    self.end_provisional_versions(context);
+                }
                 self.release(&unmanaged);
                 self.drop_old_failures(&reactions);
                 self.drop_maintenance_watchdogs();
@@ -286,11 +290,6 @@ impl Cib {
         }
     }
 
-    pub(super) fn next_generation(&self, context: ViewContext) -> Generation {
-        let index = if self.durable.generation.view == context.view { self.durable.generation.index + 1 } else { 1 };
-        Generation { view: context.view, index }
-    }
-
     fn apply_config(
         &mut self,
         base: Option<Generation>,
@@ -315,7 +314,7 @@ impl Cib {
         self.check_new_config(&config)?;
         let roll = self.roll_for(&config)?;
         self.durable.author = Some(author.clone());
-        self.durable.generation = self.next_generation(context);
+        self.create_version(context);
         let (before, renames) = self.replace_config(text.to_owned(), config);
         self.set_roll(roll);
         self.sync_nodes();
@@ -422,7 +421,7 @@ impl Cib {
         if !edit.apply_to(&mut self.durable.overrides) {
             return Ok(None);
         }
-        self.durable.generation = self.next_generation(context);
+        self.create_version(context);
         Ok(Some(ChangeNews::Overridden(edit.clone())))
     }
 

@@ -264,7 +264,7 @@ impl Cib {
             AttributeTarget::Life { .. } | AttributeTarget::Cluster => attribute.set_in(&mut lasting.cluster)?,
         };
         if changed {
-            self.durable.generation = self.next_generation(context);
+            self.create_version(context);
         }
         Ok(changed)
     }

@@ -119,7 +119,7 @@ impl Cib {
         }
         let nodes = roll.pending.as_ref().map(Electorate::nodes).unwrap_or_default();
         self.set_roll(roll);
-        self.durable.generation = self.next_generation(context);
+        self.create_version(context);
         Ok(Some(ChangeNews::Counting(nodes)))
     }
 
@@ -142,7 +142,7 @@ impl Cib {
             self.durable.forced = None;
         }
         self.set_roll(roll);
-        self.durable.generation = self.next_generation(context);
+        self.create_version(context);
         Some(nodes)
     }
 
@@ -286,7 +286,7 @@ impl Cib {
         self.durable.forks.push(Fork { view: forced.view, by: forced.by.clone(), after });
         let excess = self.durable.forks.len().saturating_sub(MAX_FORKS);
         self.durable.forks.drain(..excess);
-        self.durable.generation = self.next_generation(context);
+        self.create_version(context);
         Ok(Some(ChangeNews::Forced(forced.clone())))
     }
 

@@ -31,11 +31,11 @@ impl Cib {
         }
     }
 
-    /// Stores new entries of the history as a new version. With `two-node` they wait for the next view: both nodes may
-    /// continue alone, and the winner's new version would replace a change that the loser has acknowledged.
+    /// Stores new entries of the history as a new version. With `two-node`, they wait for the version that ends
+    /// the provisional ones, or for the next view: a node that starts alone must not outrank one that was changed.
     pub(super) fn store_fencings(&mut self, context: ViewContext) {
         if context.quorate && self.quorum_decides() && self.move_unstored_fencings() {
-            self.durable.generation = self.next_generation(context);
+            self.create_version(context);
         }
     }
 

@@ -174,14 +174,6 @@ impl Cib {
         }
     }
 
-    /// Returns `true` if the other node of a `two-node` cluster may have quorum too, and run the same jobs.
-    pub(crate) fn other_node_may_continue(&self) -> bool {
-        let mut states = self.config.ring_nodes().filter_map(|node| self.status.nodes.get(&node.name));
-        !self.quorum_decides()
-            && self.config.properties.fencing_enabled
-            && states.any(|status| matches!(status.state, NodeState::Lost { .. }))
-    }
-
     /// Returns a run that would begin now, or `None` if the job's resource does not run on any node.
     fn new_run(&self, job: &Job, wall_ms: u64) -> Option<JobRun> {
         let number = self.durable.jobs.get(&job.name).map_or(1, JobState::next_number);

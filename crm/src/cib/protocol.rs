@@ -53,7 +53,7 @@ impl Cib {
             return Ok(None);
         }
         self.durable.protocol = version;
-        self.durable.generation = self.next_generation(context);
+        self.create_version(context);
         Ok(Some(ChangeNews::Upgraded(version)))
     }
 

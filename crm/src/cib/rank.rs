@@ -1,11 +1,11 @@
-//! Decides whose durable part wins when nodes meet.
+//! Creates versions of the durable part, and decides whose version wins when nodes meet.
 //!
 //! Usually this is the highest generation: only one partition has quorum, and its view has a higher number than all
 //! earlier ones. With `two-node`, both nodes have quorum after they lose contact, until one has fenced the other. The
-//! view of the fenced node may have the higher number, and its old content must not replace what the survivor has
-//! changed since. So a view in which one of two nodes is alone counts only if the content changed in it.
+//! view of the fenced node may have the higher number. So versions are *provisional* until the other node is fenced:
+//! they are not acknowledged, and lose against any version that is not provisional.
 
-use super::{Cib, Durable, Generation};
+use super::{Cib, Durable, Generation, NodeState, ViewContext};
 use membership::View;
 
 /// Precedence of a durable part over others. The highest one wins.
@@ -21,9 +21,8 @@ pub struct Rank {
 impl Rank {
     /// Returns the rank of a durable part with this generation and [`Durable::alone_since`].
     pub(crate) fn new(generation: Generation, alone_since: Option<Generation>) -> Rank {
-        let since = alone_since.filter(|_| generation.index == 0);
-        let Generation { view, index } = since.unwrap_or(generation);
-        Rank { view, continued: since.is_some(), index }
+        let Generation { view, index } = alone_since.unwrap_or(generation);
+        Rank { view, continued: alone_since.is_some(), index }
     }
 }
 
@@ -45,5 +44,35 @@ impl Cib {
         self.move_unstored_fencings();
         self.forget_stopped();
         self.forget_service_names();
+    }
+
+    /// Gives the durable part the next generation of this view.
+    pub(super) fn create_version(&mut self, context: ViewContext) {
+        let Generation { view, index } = self.durable.generation;
+        let index = if view == context.view { index + 1 } else { 1 };
+        self.durable.generation = Generation { view: context.view, index };
+        let since = self.durable.alone_since.filter(|_| self.other_node_may_continue());
+        self.durable.alone_since = since.map(|since| Generation { index: since.index + 1, ..since });
+    }
+
+    /// Returns `true` if the other node of a `two-node` cluster may have quorum too: it did not announce its leave.
+    pub(crate) fn other_node_may_continue(&self) -> bool {
+        let mut states = self.config.ring_nodes().filter_map(|node| self.status.nodes.get(&node.name));
+        !self.quorum_decides()
+            && self.config.properties.fencing_enabled
+            && states.any(|status| matches!(status.state, NodeState::Lost { .. }) && !status.leaving)
+    }
+
+    /// Returns `true` if the present version would be lost if the other node fenced this one.
+    pub(crate) fn is_provisional(&self) -> bool {
+        self.durable.alone_since.is_some() && self.other_node_may_continue()
+    }
+
+    /// Creates a version that wins over all provisional ones, as soon as the other node cannot continue.
+    pub(super) fn end_provisional_versions(&mut self, context: ViewContext) {
+        if context.quorate && self.durable.alone_since.is_some() && !self.other_node_may_continue() {
+            self.move_unstored_fencings();
+            self.store_same_file(context);
+        }
     }
 }

@@ -223,7 +223,7 @@ impl Cib {
             self.may_reboot(node)?;
         }
         self.durable.reboots = after.clone();
-        self.durable.generation = self.next_generation(context);
+        self.create_version(context);
         Ok(Some(ChangeNews::Reboots))
     }
 

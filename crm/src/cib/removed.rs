@@ -98,10 +98,10 @@ impl Cib {
 
     /// Creates a version that does not conflict with changes of the cluster file that are based on the present one.
     pub(super) fn store_same_file(&mut self, context: ViewContext) {
-        let (before, after) = (self.durable.generation, self.next_generation(context));
+        let before = self.durable.generation;
         let first = self.status.same_file.filter(|(_, last)| *last == before).map_or(before, |(first, _)| first);
-        self.status.same_file = Some((first, after));
-        self.durable.generation = after;
+        self.create_version(context);
+        self.status.same_file = Some((first, self.durable.generation));
     }
 
     /// Drops stopped resources from the durable part, for a version that is created anyway.

@@ -48,7 +48,7 @@ impl Cib {
         if known.is_some_and(|node| node == revocation.node) {
             return Ok(None);
         }
-        self.durable.generation = self.next_generation(context);
+        self.create_version(context);
         Ok(Some(ChangeNews::Revoked(revocation.clone())))
     }
 }

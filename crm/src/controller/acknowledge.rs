@@ -74,8 +74,14 @@ fn nodes_that_must_store(change: &CibChange, cib: &Cib) -> Vec<NodeId> {
     cib.status.unaware.keys().filter(|_| adds).cloned().collect()
 }
 
-fn timeout_response(change: &CibChange, cib: &Cib) -> ControlResponse {
-    let unaware: Vec<String> = nodes_that_must_store(change, cib).iter().map(ToString::to_string).collect();
+fn timeout_response(waiting: &WaitingClient, cib: &Cib) -> ControlResponse {
+    if waiting.applied.is_some() && cib.is_provisional() {
+        let message = "the change is active on this node, but not safe yet: the other node is lost and not fenced, and \
+                       its version wins if it fences this one";
+        let hint = Some("start the other node; if it is off: paceline fencing confirm NODE".to_owned());
+        return ControlResponse::Refused { kind: Refusal::Unknown, message: message.to_owned(), hint };
+    }
+    let unaware: Vec<String> = nodes_that_must_store(&waiting.change, cib).iter().map(ToString::to_string).collect();
     if unaware.is_empty() {
         return unknown_outcome("not enough nodes confirmed within 10 s that they stored it");
     }
@@ -121,7 +127,7 @@ impl PendingResponses {
         let (late, rest) = std::mem::take(&mut self.waiting).into_iter().partition(|waiting| waiting.deadline <= now);
         self.waiting = rest;
         let late: Vec<WaitingClient> = late;
-        late.into_iter().map(|waiting| (waiting.client, timeout_response(&waiting.change, cib))).collect()
+        late.into_iter().map(|waiting| (waiting.client, timeout_response(&waiting, cib))).collect()
     }
 
     /// Handles the result of a change of this node. `sent` is the number of views in which it was sent: a refusal is
@@ -162,18 +168,11 @@ impl PendingResponses {
         }
     }
 
-    /// Updates the waiting clients after a view was synchronised. `before` is the version that this node had, and
-    /// `winner` the one that was adopted. The CIB includes the changes of this node up to number `contained`.
-    pub(crate) fn resume_after_sync(
-        &mut self,
-        before: Generation,
-        winner: Generation,
-        contained: u64,
-        cib: &Cib,
-    ) -> Vec<ClientResponse> {
+    /// Updates the waiting clients after a view was synchronised. `carried` is set if the adopted version contains the
+    /// one that this node had. The CIB includes the changes of this node up to number `contained`.
+    pub(crate) fn resume_after_sync(&mut self, carried: bool, contained: u64, cib: &Cib) -> Vec<ClientResponse> {
         self.persisted.clear();
         self.versions.clear();
-        let carried = winner == before || (winner.view == before.view && winner.index >= before.index);
         let mut answers = Vec::new();
         let mut waiting = std::mem::take(&mut self.waiting);
         waiting.retain_mut(|entry| {

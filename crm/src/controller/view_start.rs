@@ -118,6 +118,9 @@ impl Controller {
         let Agreement { view, durable: (winner, durable), status, hellos, ambiguous } = agreement;
         let before = self.cib.durable.generation;
         let won = hellos[&winner].generation;
+        // Two nodes that each continue alone may use the same view number for different versions.
+        let is_same_history = won.view == before.view && self.cib.durable.alone_since.is_none();
+        let carried = winner == self.me || (is_same_history && won.index >= before.index);
         if ambiguous {
             let text = format!("members hold different cluster files under version {won}; the one of {winner} is used");
             self.push_event(EventKind::Alert, Some(winner.as_str()), text);
@@ -187,7 +190,7 @@ impl Controller {
             dc_report: DcReport::default(),
         });
         self.record_progress();
-        let answers = self.acknowledge.resume_after_sync(before, won, contained, &self.cib);
+        let answers = self.acknowledge.resume_after_sync(carried, contained, &self.cib);
         self.push_responses(answers);
         self.store_content();
         self.outputs.push(ControllerOutput::Synced(turns));

@@ -10,10 +10,6 @@ use std::collections::BTreeSet;
 pub(crate) struct PairHistory {
     /// Contents that the node had since it last acknowledged a change; empty if it acknowledged none.
     promised: [BTreeSet<u64>; 2],
-    /// Set if the node made a new version, until it has stored one of a common view.
-    has_changed: [bool; 2],
-    /// Ring number of the last quorate view of both nodes.
-    common_view: u64,
 }
 
 fn content(durable: &Durable) -> u64 {
@@ -28,23 +24,16 @@ impl PairHistory {
 
     /// Records a version of a node that has quorum alone.
     pub(crate) fn record_alone(&mut self, machine: usize, durable: &Durable) {
-        self.has_changed[machine] |= durable.generation.index > 0;
         if !self.promised[machine].is_empty() {
             self.promised[machine].insert(content(durable));
         }
     }
 
-    /// Records that a version is on the disk of a node.
-    pub(crate) fn record_written(&mut self, machine: usize, view: u64) {
-        self.has_changed[machine] &= view != self.common_view;
-    }
-
-    /// Checks the first version of a common view: it has what a node acknowledged alone, unless both made changes.
+    /// Checks the first version of a common view: it has every change that a node acknowledged alone.
     pub(crate) fn change_of_one_node_is_never_lost(&mut self, durable: &Durable) -> Verdict {
-        self.common_view = durable.generation.view;
         let promised = std::mem::take(&mut self.promised);
         let is_lost = |at: &usize| !promised[*at].is_empty() && !promised[*at].contains(&content(durable));
-        let Some(at) = (0..2).filter(is_lost).find(|at| !self.has_changed[1 - at]) else { return Ok(()) };
+        let Some(at) = (0..2).find(is_lost) else { return Ok(()) };
         let text = format!("version {} lacks a change that {} acknowledged alone", durable.generation, MACHINES[at]);
         Err(Violation::new("change_of_one_node_is_never_lost", text))
     }

@@ -295,6 +295,15 @@ impl Cluster {
         self.parts.retain(|part| !part.members.is_empty());
     }
 
+    /// Installs a view for each node alone. All views have the same number, as after the failure of a network.
+    pub(super) fn split_with_one_number(&mut self, names: &[&str]) {
+        let number = self.number;
+        for name in names {
+            self.number = number;
+            self.join(&[&[name]]);
+        }
+    }
+
     /// Reports the members that a node loses as silent, unless only their daemons have ended.
     fn miss_silent(&mut self, name: &NodeId, members: &BTreeMap<NodeId, Incarnation>) {
         let before = self.nodes.get(name).and_then(|node| node.view());

@@ -207,28 +207,124 @@ fn a_cluster_starts_with_a_file_that_is_no_longer_accepted() {
     assert!(matches!(corrected, ControlResponse::Done { changed: true, .. }), "{corrected:?}");
 }
 
+const TWO: &[&str] = &["alpha", "beta"];
+
+/// Returns the tables of a `two-node` cluster. Without a resource, no node would be fenced.
+fn pair_tables() -> String {
+    format!("[quorum]\ntwo-node = true\n{}", service("web"))
+}
+
+/// Returns two nodes that have lost contact and cannot fence each other.
+fn split_pair() -> Cluster {
+    let mut cluster = Cluster::started(TWO, &pair_tables());
+    cluster.fencing_fails = 1_000;
+    cluster.join(&[&["alpha"], &["beta"]]);
+    cluster.settle();
+    cluster
+}
+
+fn pair_file(comment: &str) -> String {
+    file(TWO, &format!("{}# {comment}\n", pair_tables()))
+}
+
+fn confirm_off(name: &str) -> ControlRequest {
+    ControlRequest::ConfirmFenced { node: node(name) }
+}
+
 /// Both of two nodes have quorum after they lose contact, and either view may get the higher number.
 #[test]
 fn a_change_that_one_of_two_nodes_acknowledged_alone_survives_the_return_of_the_other() {
-    let two: &[&str] = &["alpha", "beta"];
-    let first = "[quorum]\ntwo-node = true\n";
-    for (changes, other) in [("alpha", "beta"), ("beta", "alpha")] {
-        for is_fenced in [other, changes] {
-            let mut cluster = Cluster::started(two, first);
-            cluster.fencing_fails = 1_000;
-            cluster.join(&[&["alpha"], &["beta"]]);
+    for (survivor, fenced) in [("alpha", "beta"), ("beta", "alpha")] {
+        let mut cluster = split_pair();
+        // The fenced node has the higher view number, and more changes.
+        cluster.join(&[&[fenced]]);
+        cluster.settle();
+        for comment in ["first", "second", "third"] {
+            cluster.request(fenced, apply(&pair_file(comment)));
             cluster.settle();
-            let text = file(two, &format!("{first}# changed\n"));
-            let response = cluster.ask(changes, ControlRequest::Apply { text: text.clone(), base: None });
-            assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
-            // A further view without a change does not count either.
-            cluster.join(&[&[other]]);
-            cluster.settle();
-            cluster.power_off(is_fenced);
-            cluster.boot(is_fenced);
-            cluster.join(&[two]);
-            cluster.settle();
-            assert!(cluster.disks.values().all(|disk| disk.text == text), "on {changes}, {is_fenced} was fenced");
+            assert!(cluster.replies.is_empty(), "acknowledged before the fencing: {:?}", cluster.replies);
         }
+        cluster.power_off(fenced);
+        cluster.ask(survivor, confirm_off(fenced));
+        let text = pair_file("changed");
+        let response = cluster.ask(survivor, apply(&text));
+        assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
+        cluster.boot(fenced);
+        cluster.join(&[TWO]);
+        cluster.settle();
+        assert!(cluster.disks.values().all(|disk| disk.text == text), "{fenced} was fenced");
+    }
+}
+
+#[test]
+fn one_of_two_nodes_acknowledges_a_change_when_it_has_fenced_the_other() {
+    let mut cluster = split_pair();
+    cluster.join(&[&["beta"]]);
+    cluster.settle();
+    cluster.request("beta", apply(&pair_file("on beta")));
+    cluster.settle();
+    cluster.power_off("beta");
+    let text = pair_file("on alpha");
+    cluster.request("alpha", apply(&text));
+    cluster.settle();
+    assert!(cluster.replies.is_empty(), "{:?}", cluster.replies);
+    cluster.fencing_fails = 0;
+    cluster.pass(Duration::from_secs(9));
+    assert!(matches!(cluster.answer(), ControlResponse::Done { changed: true, .. }));
+    cluster.power_off("alpha");
+    TWO.iter().for_each(|name| cluster.boot(name));
+    cluster.join(&[TWO]);
+    cluster.settle();
+    assert!(cluster.disks.values().all(|disk| disk.text == text));
+}
+
+#[test]
+fn a_change_on_one_of_two_nodes_that_cannot_fence_is_active_but_not_acknowledged() {
+    for (changes, other) in [("alpha", "beta"), ("beta", "alpha")] {
+        let mut cluster = split_pair();
+        let text = pair_file("changed");
+        cluster.request(changes, apply(&text));
+        cluster.pass(Duration::from_secs(11));
+        let ControlResponse::Refused { kind: Refusal::Unknown, message, .. } = cluster.answer() else { panic!() };
+        assert!(message.contains("active on this node, but not safe yet"), "{message}");
+        // A further view without a change does not count.
+        cluster.join(&[&[other]]);
+        cluster.settle();
+        cluster.join(&[TWO]);
+        cluster.settle();
+        assert!(cluster.disks.values().all(|disk| disk.text == text), "on {changes}");
+    }
+}
+
+#[test]
+fn a_change_is_acknowledged_after_one_of_two_nodes_left_with_an_unmanaged_resource() {
+    let mut cluster = Cluster::started(TWO, &format!("{}prefer = {{ beta = 50 }}\n", pair_tables()));
+    let unmanaged = format!("{}managed = false\n", pair_tables());
+    cluster.ask("alpha", apply(&file(TWO, &unmanaged)));
+    cluster.request("beta", ControlRequest::Shutdown);
+    cluster.run();
+    cluster.join(&[&["alpha"]]);
+    cluster.run();
+    assert_eq!((cluster.place("web").as_deref(), cluster.fenced.len()), (Some("beta"), 0));
+    let response = cluster.ask("alpha", apply(&file(TWO, &format!("{unmanaged}# changed\n"))));
+    assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
+}
+
+#[test]
+fn two_nodes_that_meet_again_acknowledge_only_the_change_that_they_keep() {
+    let mut cluster = Cluster::started(TWO, &pair_tables());
+    cluster.fencing_fails = 1_000;
+    cluster.split_with_one_number(TWO);
+    cluster.settle();
+    for name in TWO {
+        cluster.request(name, apply(&pair_file(name)));
+        cluster.settle();
+    }
+    cluster.join(&[TWO]);
+    cluster.settle();
+    assert_eq!(cluster.replies.len(), 2);
+    for (name, _, response) in &cluster.replies {
+        let is_kept = cluster.disks[name].text == pair_file(name.as_str());
+        assert_eq!(matches!(response, ControlResponse::Done { .. }), is_kept, "{name}: {response:?}");
     }
 }

@@ -113,6 +113,9 @@ impl ClusterFile {
     /// Checks the text that was adapted for a sandbox. Errors in the file's own addresses and fence devices are ignored
     /// if the adapted text is valid.
     pub(crate) fn check_adapted(&self, adapted: &str, output: &Output) -> Result<(), Failure> {
+        if adapted == self.text && self.parsed.config.is_some() {
+            return Ok(());
+        }
         let parsed = parse(adapted);
         if parsed.config.is_some() {
             return Ok(());

@@ -28,16 +28,29 @@ pub(crate) enum Form {
     Numbered,
 }
 
+impl Form {
+    /// Returns the form of all parts of an outermost resource.
+    fn of(top: &Resource) -> Form {
+        if !matches!(top.kind, ResourceKind::Clone(_)) {
+            return Form::Single;
+        }
+        let set = |found: fn(&MetaAttributes) -> bool| top.meta.iter().any(|set| found(&set.values));
+        let numbered = set(|meta| meta.globally_unique == Some(true))
+            || set(|meta| meta.clone_node_max.is_some_and(|most| most > 1))
+                && !set(|meta| meta.globally_unique == Some(false));
+        if numbered && top.knows_instances() { Form::Numbered } else { Form::Cloned }
+    }
+}
+
 impl Config {
     /// Returns the primitives that must stop before `next` can replace this configuration: they are missing in `next`,
     /// or their instances have other names there.
     #[must_use]
     pub fn removed_in(&self, next: &Config) -> BTreeSet<ResourceId> {
+        let (before, after) = (self.written.forms(), next.written.forms());
         let goes = |name: &&ResourceId| {
-            let (Some(old), new) = (self.written.form(name.as_str()), next.written.form(name.as_str())) else {
-                return false;
-            };
-            new.is_none_or(|new| old != new && (old, new) != (Form::Single, Form::Cloned))
+            let Some(&old) = before.get(name.as_str()) else { return false };
+            after.get(name.as_str()).is_none_or(|&new| old != new && (old, new) != (Form::Single, Form::Cloned))
         };
         self.resources.keys().filter(goes).cloned().collect()
     }
@@ -61,17 +74,10 @@ impl Config {
 }
 
 impl Configuration {
-    /// Returns the form of a resource, if it exists.
-    pub(crate) fn form(&self, name: &str) -> Option<Form> {
-        let chain = self.chain(name)?;
-        let Some(clone) = chain.iter().find(|it| matches!(it.kind, ResourceKind::Clone(_))) else {
-            return Some(Form::Single);
-        };
-        let set = |found: fn(&MetaAttributes) -> bool| clone.meta.iter().any(|set| found(&set.values));
-        let numbered = set(|meta| meta.globally_unique == Some(true))
-            || set(|meta| meta.clone_node_max.is_some_and(|most| most > 1))
-                && !set(|meta| meta.globally_unique == Some(false));
-        Some(if numbered && clone.knows_instances() { Form::Numbered } else { Form::Cloned })
+    /// Returns the form of each resource, by its name.
+    pub(crate) fn forms(&self) -> BTreeMap<&str, Form> {
+        let tops = self.resources.iter().map(|top| (top.with_contents(), Form::of(top)));
+        tops.flat_map(|(parts, form)| parts.into_iter().map(move |part| (part.id.as_str(), form))).collect()
     }
 
     /// Extends `names` by the primitives whose new definitions are in the same resource of `next` as one of `names`.

@@ -42,10 +42,11 @@ impl Config {
             return Renames::new();
         }
         let (gone, added) = (unique_definitions(define(self), is_gone), unique_definitions(define(next), is_new));
+        let (old_forms, new_forms) = (self.written.forms(), next.written.forms());
         let same = gone.into_iter().filter_map(|(definition, from)| {
             let (from, to) = (from?, added.get(&definition)?.clone()?);
-            let is_same =
-                old.get(from.as_str()) == new.get(to.as_str()) && self.written.form(&from) == next.written.form(&to);
+            let is_same = old.get(from.as_str()) == new.get(to.as_str())
+                && old_forms.get(from.as_str()) == new_forms.get(to.as_str());
             Some((ResourceId::new(&from).ok()?, ResourceId::new(&to).ok()?)).filter(|_| is_same)
         });
         same.collect()

@@ -132,7 +132,7 @@ fn complete_schedule(
         continues: answer.continues,
         reasons: placement_reasons(&answer),
         intended: intended_stops(facts, &answer),
-        without_partner: instances_without_partner(&answer),
+        blocked_starts: blocked_starts(&answer),
         standby: standby_nodes(facts),
         staying: BTreeMap::new(),
         unpromoted: BTreeMap::new(),
@@ -232,14 +232,25 @@ fn intended_stops(facts: &Facts<'_>, answer: &answer::Schedule) -> BTreeSet<Reso
     }
 }
 
-/// Returns the primitives with instances that wait for a partner, with their nodes and the reason.
-fn instances_without_partner(answer: &answer::Schedule) -> BTreeMap<ResourceId, String> {
+/// Returns the primitives that wait for a partner or for an impossible stop, with their nodes and the reason.
+fn blocked_starts(answer: &answer::Schedule) -> BTreeMap<ResourceId, String> {
     let mut waiting: BTreeMap<ResourceId, (Vec<&str>, &Reason)> = BTreeMap::new();
     for placed in &answer.placements {
         if let Some(reason @ Reason::NoPartner(_)) = placed.because.last()
             && let Some(name) = orders::configured_name(&placed.resource)
         {
             waiting.entry(name).or_insert((Vec::new(), reason)).0.extend(placed.node.as_deref());
+        }
+    }
+    for change in answer.summary.iter().filter(|it| it.blocked && it.kind == answer::ChangeKind::Start) {
+        if let Some(reason @ Reason::Follows { event: ResourceEvent::CannotStop, .. }) = change.because.as_deref()
+            && let Some(name) = change.resource.as_deref().and_then(orders::configured_name)
+        {
+            waiting
+                .entry(name)
+                .or_insert((Vec::new(), reason))
+                .0
+                .extend(change.to.as_deref().or(change.node.as_deref()));
         }
     }
     let describe = |(nodes, reason): (Vec<&str>, _)| format!("does not start on {}: {reason}", nodes.join(", "));

@@ -22,8 +22,8 @@ pub struct Schedule {
     /// Primitives that run nowhere because an operator wants this: they are disabled, another site has their ticket, or
     /// they must run with or start after such a resource.
     pub intended: BTreeSet<ResourceId>,
-    /// Reasons why some instances of an interleaved clone cannot start on their target nodes.
-    pub without_partner: BTreeMap<ResourceId, String>,
+    /// Reasons why resources cannot start on their target nodes: a partner is missing, or a resource cannot stop.
+    pub blocked_starts: BTreeMap<ResourceId, String>,
     /// Nodes put in standby by `on-fail`.
     pub standby: BTreeSet<NodeId>,
     /// Reasons why actions must wait.

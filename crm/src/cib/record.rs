@@ -212,7 +212,26 @@ impl Cib {
             history.last_failure = last_failure;
         }
         self.status.nodes.drop_ended_migrations(&report.resource);
+        if report.name == OperationName::Stop && !is_failure(report) {
+            self.end_contents(node, &report.resource, wall_ms);
+        }
         Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() })
+    }
+
+    /// Records that resources have ended with their `container`, after their own stop had failed.
+    fn end_contents(&mut self, node: &NodeId, container: &ResourceId, wall_ms: u64) {
+        let Some(status) = self.status.nodes.get_mut(node) else { return };
+        for (id, history) in &mut status.resources {
+            let last = history.records.last().filter(|it| it.report.name == OperationName::Stop && it.is_failure());
+            let Some(failed) = last else { continue };
+            let around = self.definitions.enclosing_chain(id.base_name());
+            let named = self.definitions.possible_values(&around, |meta| meta.container.clone());
+            if named == [Some(container.to_string())] {
+                self.status.calls += 1;
+                let report = ActionReport { outcome: Outcome::Ok, reason: None, ..failed.report.clone() };
+                history.keep_record(OperationRecord { call: self.status.calls, report, wall_ms, ..failed.clone() });
+            }
+        }
     }
 
     /// Turns the result of a probe that cannot run into a failure if the service ran when last known. Usually the agent

@@ -468,7 +468,7 @@ fn placement_note(
                     "{node} was lost, and it may still run there; when {node} is off: paceline fencing confirm {node}"
                 )
             }
-            None => schedule?.without_partner.get(name).cloned().unwrap_or_else(|| format!("will run on {to}")),
+            None => schedule?.blocked_starts.get(name).cloned().unwrap_or_else(|| format!("will run on {to}")),
         });
     }
     let to: Vec<&NodeId> = wanted.iter().filter(|place| place.promoted).map(|place| &place.node).collect();

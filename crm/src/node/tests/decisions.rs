@@ -62,6 +62,9 @@ fn a_new_member_waits_for_an_unmanaged_one_after_it() {
     let group = "[groups.shop]\nmembers = [\"disk\", \"uploads\", \"app\"]\n";
     change(&mut cluster, &format!("{disk}{uploads}{app}managed = false\n{group}"));
     assert!(cluster.calls.contains_key("check uploads") && cluster.place("uploads").is_none());
+    let waiting = cluster.summary("alpha").resources.into_iter().find(|it| it.name.as_str() == "uploads");
+    let note = waiting.and_then(|it| it.note).unwrap_or_default();
+    assert!(note.ends_with("app cannot stop: app is unmanaged"), "{note}");
 }
 
 #[test]
@@ -117,8 +120,10 @@ fn with_failed_stop_in_box(of_box: &str, change_of_content: &str) -> Cluster {
 
 #[test]
 fn a_resource_that_cannot_stop_starts_again_in_its_restarted_container() {
-    let cluster = with_failed_stop_in_box("", "params = { port = 2 }\n");
+    let mut cluster = with_failed_stop_in_box("", "params = { port = 2 }\n");
     assert!(cluster.calls.contains_key("stop box") && cluster.place("in-box").is_some());
+    let summary = cluster.summary("alpha");
+    assert!(summary.resources.iter().all(|it| it.nodes.len() == 1), "{:#?}", summary.resources);
 }
 
 #[test]

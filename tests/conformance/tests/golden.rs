@@ -41,8 +41,8 @@ fn judge(path: &Path) -> Option<String> {
     }
     let sequence = action_order(&peer::schedule_steps(&schedule));
     let disordered = |line: &&str| {
-        let (wanted, order) =
-            line.strip_prefix("  < ").map(|it| (true, it)).or(Some((false, line.strip_prefix("  ! ")?)))?;
+        let order = line.strip_prefix("  < ").or_else(|| line.strip_prefix("  ! "))?;
+        let wanted = line.starts_with("  <");
         let (then, first) = order.split_once(" after ").expect("expected `ACTION after ACTION`");
         assert!(
             [then, first].iter().all(|step| sequence.contains_key(*step)),

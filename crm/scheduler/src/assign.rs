@@ -4,6 +4,7 @@
 //! initial scores (lists, locations, health, stickiness, failures, tickets)
 //!   -> each resource in sequence: first its primaries, then the scores of its dependents, then the best node
 //!   -> instances, replicas, promotion
+//!   -> again with restrictions, if that gives a node to one more resource
 //! ```
 
 mod bundle;
@@ -23,6 +24,7 @@ mod primitive;
 mod progress;
 mod promotion;
 mod report;
+mod rescue;
 pub mod score;
 mod score_table;
 mod sequence;
@@ -139,22 +141,39 @@ pub fn assign_with_ledger<'c>(
     constraints: &'c Constraints,
     watched: &[ResourceIx],
 ) -> (Assignment, Cow<'c, Constraints>) {
+    let (assignment, constraints) = assign_in_sequence(facts, constraints, watched);
+    (rescue::rescue(facts, &constraints, watched, assignment), constraints)
+}
+
+/// Like [`assign_with_ledger`], without a second chance for resources that get no node. Pacemaker assigns like this.
+#[must_use]
+pub fn assign_in_sequence<'c>(
+    facts: &Facts<'_>,
+    constraints: &'c Constraints,
+    watched: &[ResourceIx],
+) -> (Assignment, Cow<'c, Constraints>) {
     let mut constraints = Cow::Borrowed(constraints);
-    let mut assignment = assign_once(facts, &constraints, watched);
+    let mut assignment = assign_once(facts, &constraints, &[], watched);
     // Each round adds the colocation for another order, so the loop ends.
     while let Some(colocation) = partner::missing_colocation(facts, &constraints, &assignment) {
         constraints.to_mut().add_colocation(facts, colocation);
-        assignment = assign_once(facts, &constraints, watched);
+        assignment = assign_once(facts, &constraints, &[], watched);
     }
     (assignment, constraints)
 }
 
-fn assign_once(facts: &Facts<'_>, constraints: &Constraints, watched: &[ResourceIx]) -> Assignment {
+fn assign_once(
+    facts: &Facts<'_>,
+    constraints: &Constraints,
+    claims: &[rescue::Claim],
+    watched: &[ResourceIx],
+) -> Assignment {
     let mut draft = draft::Draft::new(facts, constraints);
     if !watched.is_empty() {
         draft.start_ledger(watched.to_vec());
     }
     draft.set_initial_scores();
+    claims.iter().for_each(|claim| draft.apply_claim(claim));
     draft.assign_all();
     draft.finish()
 }

@@ -61,11 +61,12 @@ pub fn plan_with_assignment(facts: &facts::Facts<'_>) -> (Schedule, assign::Assi
     steady.map_or((schedule, assignment), |it| (it.schedule, it.assignment))
 }
 
-/// Returns the plan for this transition without looking ahead at later ones, as Pacemaker does.
+/// Returns the plan for this transition as Pacemaker makes it: each resource is assigned once, and later transitions
+/// are not considered.
 #[must_use]
 pub fn plan_without_lookahead(facts: &facts::Facts<'_>) -> Schedule {
     let constraints = constraint::resolve(facts);
-    plan_assignment(facts, &constraints, &assign::assign(facts, &constraints))
+    plan_assignment(facts, &constraints, &assign::assign_in_sequence(facts, &constraints, &[]).0)
 }
 
 /// Returns the plan that implements an assignment, without looking ahead.

@@ -175,6 +175,8 @@ pub enum Reason {
     LeadsBack,
     /// The resource stays, because later transitions would move it again, without a known end.
     MovesAgain,
+    /// The resource gets another node than its scores suggest, so that this other resource can run.
+    MakesWay(String),
     /// The resource is not assigned to any node, and no other reason is known.
     Unwanted,
     /// A location constraint forbids a node.

@@ -657,7 +657,7 @@ fn avoidance_with_one_node_left(case: &DifferingCluster<'_, '_>) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::comparison::AVOIDED_TRANSITION;
+    use crate::comparison::{AVOIDED_TRANSITION, SECOND_CHANCE};
     use crate::peer::ENDLESS_PLAN;
 
     #[test]
@@ -672,7 +672,7 @@ mod tests {
             .chain(orders)
             .chain(ACTION_CLASSES.iter().map(|class| class.name))
             .chain(prediction::PREDICTIONS.iter().map(|class| class.name))
-            .chain([FAILED_ASSERTION, NO_ANSWER, ENDLESS_PLAN, AVOIDED_TRANSITION])
+            .chain([FAILED_ASSERTION, NO_ANSWER, ENDLESS_PLAN, AVOIDED_TRANSITION, SECOND_CHANCE])
             .collect();
         written.sort_unstable();
         known.sort_unstable();

@@ -2,7 +2,9 @@
 
 use crate::sequence::PlanStep;
 use crate::{classes, peer, sequence};
+use scheduler::assign::{assign, assign_in_sequence};
 use scheduler::audit::{AuditRule, audit};
+use scheduler::constraint;
 use scheduler::facts::Facts;
 use scheduler::rule::date;
 use scheduler::schedule::Schedule;
@@ -14,6 +16,9 @@ pub const UNKNOWN: &str = "unclassified";
 
 /// Class of differences that exist only because paceline looks ahead at later transitions.
 pub(crate) const AVOIDED_TRANSITION: &str = "further transition avoided";
+
+/// Class of differences that exist only because paceline gives a second chance to resources without a node.
+pub(crate) const SECOND_CHANCE: &str = "more resources run";
 
 /// Differences between the two plans, and their class.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -58,7 +63,7 @@ pub fn compare_plans(xml: &str, now: &str, file: &Path) -> Difference {
                     let (read, name) = classes::as_pacemaker_reads(&facts)?;
                     find_class(&theirs, &scheduler::facts::read(&read), name)
                 };
-                find_class(&theirs, &facts, AVOIDED_TRANSITION).or_else(predicted).unwrap_or(UNKNOWN)
+                find_class(&theirs, &facts, own_class(&facts)).or_else(predicted).unwrap_or(UNKNOWN)
             });
             Difference { class, lines, same_actions }
         }
@@ -67,6 +72,13 @@ pub fn compare_plans(xml: &str, now: &str, file: &Path) -> Difference {
             Difference { class: Some(class), lines: vec![problem], same_actions: false }
         }
     }
+}
+
+/// Returns the class of a plan that differs from Pacemaker's only because of a step that Pacemaker does not have.
+fn own_class(facts: &Facts<'_>) -> &'static str {
+    let constraints = constraint::resolve(facts);
+    let is_same = assign(facts, &constraints).node == assign_in_sequence(facts, &constraints, &[]).0.node;
+    if is_same { AVOIDED_TRANSITION } else { SECOND_CHANCE }
 }
 
 /// Returns the class of the differences from paceline's plan for `facts`, or `if_equal`. Pacemaker does not look ahead,

@@ -6,6 +6,7 @@ use roxmltree::{Document, Node};
 use scheduler::graph::Carrier;
 use scheduler::schedule::{Schedule, ScheduledAction};
 use std::collections::BTreeMap;
+use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
 use std::process::Command;
 
@@ -19,8 +20,11 @@ pub const FAILED_ASSERTION: &str = "failed assertion in Pacemaker";
 /// Class of clusters for which Pacemaker does not finish in time.
 pub const NO_ANSWER: &str = "no answer from Pacemaker";
 
-/// Timeout of `crm_simulate`, which normally takes a fraction of a second, and the exit code of `timeout` after it.
-const TIMEOUT: (&str, i32) = ("20s", 124);
+/// Limit of `prlimit` for `crm_simulate`, which normally takes 30 ms. Processor time does not depend on other load.
+const CPU_LIMIT: &str = "--cpu=2";
+
+/// Signal that ends a process at the limit.
+const SIGKILL: i32 = 9;
 
 /// Class of clusters for which Pacemaker's plan never ends, because its actions wait for each other.
 pub const ENDLESS_PLAN: &str = "cycle in Pacemaker's plan";
@@ -31,8 +35,8 @@ pub const ENDLESS_PLAN: &str = "cycle in Pacemaker's plan";
 /// Returns an error if `crm_simulate` cannot be run or rejects the file.
 pub fn pacemaker_plan(file: &Path, now: &str) -> Result<Vec<PlanStep>, String> {
     let graph = file.with_extension("graph");
-    let output = Command::new("timeout")
-        .args([TIMEOUT.0, "crm_simulate", "-Q", "-R", "-t", now, "-x"])
+    let output = Command::new("prlimit")
+        .args([CPU_LIMIT, "crm_simulate", "-Q", "-R", "-t", now, "-x"])
         .arg(file)
         .arg("-G")
         .arg(&graph)
@@ -40,7 +44,7 @@ pub fn pacemaker_plan(file: &Path, now: &str) -> Result<Vec<PlanStep>, String> {
         .env("LC_ALL", "C")
         .output()
         .map_err(|error| format!("cannot run crm_simulate (Debian package pacemaker-cli-utils): {error}"))?;
-    if output.status.code() == Some(TIMEOUT.1) {
+    if output.status.signal() == Some(SIGKILL) {
         return Err(NO_ANSWER.to_owned());
     }
     if !output.status.success() {

@@ -139,8 +139,9 @@ fn check_several_active(plan: &Plan<'_, '_>, change: &mut RoleChange) {
     if change.on.len() < 2 || running::counted_nodes(plan.facts, change.resource).count() < 2 {
         return;
     }
+    let is_healthy_on = |node: NodeIx| change.on.contains(&node) && !here.failed_on.contains(&node);
     match here.meta.multiple_active {
-        MultipleActive::StopUnexpected if change.to.is_some_and(|to| change.on.contains(&to)) => {
+        MultipleActive::StopUnexpected if change.to.is_some_and(is_healthy_on) => {
             change.expected_on = change.to;
             change.down = Some(Reason::SeveralActive);
         }

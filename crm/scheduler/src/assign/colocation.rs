@@ -310,7 +310,7 @@ impl<'d> Draft<'d> {
             self.colocate(dependent, primary, of);
         } else if here.meta.collocated {
             here.children.iter().take(1).for_each(|&first| self.colocate(first, primary, of));
-        } else if !of.score.is_mandatory() {
+        } else {
             here.children.iter().for_each(|&member| self.colocate(member, primary, of));
         }
     }

@@ -39,7 +39,7 @@ impl Draft<'_> {
             if let Some(&member) = member {
                 self.colocate(dependent, member, of);
             }
-        } else if !of.score.is_mandatory() {
+        } else {
             members.iter().for_each(|&member| self.colocate(dependent, member, of));
         }
     }

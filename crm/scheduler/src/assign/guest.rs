@@ -2,7 +2,6 @@
 
 use super::draft::Draft;
 use super::ledger::ScoreCause;
-use crate::constraint::OrderSymmetry;
 use crate::graph::Task;
 use crate::index::ResourceIx;
 use crate::situation::OrderKind;
@@ -24,10 +23,8 @@ impl Draft<'_> {
     /// Returns the resources that must start before a primitive, directly or indirectly, due to orders and groups.
     fn starts_before(&self, primitive: ResourceIx) -> Vec<ResourceIx> {
         let up = |task| matches!(task, Task::Start | Task::Promote);
-        let mandatory = self.constraints.orders.iter().filter(|order| {
-            let must_start = order.kind == OrderKind::Mandatory && order.symmetry != OrderSymmetry::Inverse;
-            must_start && up(order.first_task) && up(order.then_task)
-        });
+        let orders = self.constraints.orders.iter();
+        let mandatory = orders.filter(|it| it.kind == OrderKind::Mandatory && up(it.first_task) && up(it.then_task));
         let orders: Vec<(ResourceIx, ResourceIx)> = mandatory.map(|order| (order.first, order.then)).collect();
         let mut found = Vec::new();
         let mut open = vec![primitive];

@@ -44,6 +44,8 @@ pub enum ScoreCause {
     Follows(u32, Option<NodeIx>),
     /// Scores of a dependent, which influence its primary; with the index of the colocation.
     Influence(u32),
+    /// A resource that would not run otherwise claims a node.
+    Claim(ResourceIx, NodeIx),
     /// Promotion score of the instance on the node.
     PromotionScore,
     /// No promotion score is set for the instance.

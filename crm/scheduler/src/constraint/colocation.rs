@@ -88,17 +88,33 @@ fn add_colocation(
     if score == Score::ZERO || dependent.resource == primary.resource {
         return;
     }
-    found.push(Colocation {
-        id: id.to_string(),
-        score,
-        dependent: dependent.resource,
-        dependent_role: dependent.role,
-        primary: primary.resource,
-        primary_role: primary.role,
-        node_attribute: written.node_attribute.clone().filter(|attribute| attribute != "#uname"),
-        influence: written.influence.unwrap_or_else(|| facts.is_critical(dependent.resource)),
-        implied: false,
-    });
+    let influence = written.influence.unwrap_or_else(|| facts.is_critical(dependent.resource));
+    for &one in bound_resources(facts, &dependent.resource, score) {
+        for &other in bound_resources(facts, &primary.resource, score).iter().filter(|&&other| other != one) {
+            found.push(Colocation {
+                id: id.to_string(),
+                score,
+                dependent: one,
+                dependent_role: dependent.role,
+                primary: other,
+                primary_role: primary.role,
+                node_attribute: written.node_attribute.clone().filter(|attribute| attribute != "#uname"),
+                influence,
+                implied: false,
+            });
+        }
+    }
+}
+
+/// Returns the resources that a colocation with this score binds. A group with `collocated = false` has no node of its
+/// own, so a mandatory colocation binds each member.
+fn bound_resources<'r>(facts: &'r Facts<'_>, resource: &'r ResourceIx, score: Score) -> &'r [ResourceIx] {
+    let is_scattered = facts[*resource].is_group() && !is_collocated(facts, *resource);
+    if is_scattered && (score.is_mandatory() || score.is_never()) {
+        &facts[*resource].children
+    } else {
+        std::slice::from_ref(resource)
+    }
 }
 
 /// Adds the colocations inside each set and between consecutive sets.

@@ -30,6 +30,12 @@ impl Explainer<'_, '_> {
             }
             ScoreCause::LivesElsewhere => "it runs only on the node inside its container".to_string(),
             ScoreCause::HostWaits => format!("the host of {node} starts after it"),
+            ScoreCause::Claim(resource, node) => {
+                format!(
+                    "{} is placed on {} first, or it could not run",
+                    self.facts[*resource].id, self.facts[*node].name
+                )
+            }
             ScoreCause::Location(at) => self.describe_location(*at, entry, whom),
             ScoreCause::Health if entry.after <= NEVER => {
                 format!("{node} is not healthy enough (`node-health-strategy`)")

@@ -317,13 +317,11 @@ impl EdgeBuilder<'_, '_> {
             let then = if promotion { instance.first } else { instance.place };
             if let Some(&first) = by_node.get(&node) {
                 self.relate_resources((first, order.first_task), (then, order.then_task), terms);
-            } else if !down && terms.intersects(Terms::THEN_WANTS_POSSIBLE | Terms::FIRST_NEEDS_THEN) {
+            } else if !down && terms.contains(Terms::THEN_WANTS_POSSIBLE) {
                 // An asymmetric order does not stop running instances.
-                let stays =
-                    terms.contains(Terms::ASYMMETRIC) && self.instance_nodes(instance.place, true).contains(&node);
-                if !stays {
-                    self.block_instance(then, order.first);
-                }
+                let runs = self.instance_nodes(instance.place, true).contains(&node);
+                let asymmetric = if runs { common_terms(terms, Terms::ASYMMETRIC) } else { Terms::NONE };
+                self.block_instance(then, order.first, Terms::THEN_WANTS_POSSIBLE | asymmetric);
             }
         }
     }
@@ -345,16 +343,16 @@ impl EdgeBuilder<'_, '_> {
     }
 
     /// Blocks an instance that has no instance of `first` on its node.
-    fn block_instance(&mut self, instance: ResourceIx, first: ResourceIx) {
+    fn block_instance(&mut self, instance: ResourceIx, first: ResourceIx, terms: Terms) {
         let never = self.graph.add_hidden();
         self.graph.mark_impossible(never, Reason::NoPartner(self.facts[first].id.clone()));
         for verb in [Verb::Start, Verb::Promote] {
             if let Some(whole) = self.wholes.get(instance, verb) {
-                self.edges.add(never, whole.demand, Terms::THEN_WANTS_POSSIBLE);
+                self.edges.add(never, whole.demand, terms);
             } else {
                 let actions: Vec<ActionIx> = self.graph.tasks(instance, verb.begin_task()).collect();
                 for action in actions {
-                    self.edges.add(never, action, Terms::THEN_WANTS_POSSIBLE);
+                    self.edges.add(never, action, terms);
                 }
             }
         }
@@ -389,25 +387,32 @@ impl EdgeBuilder<'_, '_> {
     fn count_toward_mark(&mut self, first: (ResourceIx, Task), mark: ActionIx) {
         self.add_impossible_action(first);
         let terms = Terms::ORDERED | Terms::ENOUGH | Terms::FIRST_NEEDS_THEN;
-        match Verb::from_task(first.1).and_then(|verb| self.wholes.get(first.0, verb)) {
-            Some(whole) => self.edges.add(whole.done, mark, terms),
-            None => {
-                let actions: Vec<ActionIx> = self.graph.tasks(first.0, first.1).collect();
-                for action in actions {
-                    // The dependent resource waits for a start that is in progress.
-                    self.graph[mark].always_shown |= self.graph[action].always_shown;
-                    self.edges.add(action, mark, terms);
-                }
-            }
+        // The dependent resource waits for a start that is in progress.
+        let has_begun = |part| self.graph.tasks(part, first.1).any(|step| self.graph[step].always_shown);
+        let is_pending = self.facts.primitives(first.0).into_iter().any(has_begun);
+        let ends: Vec<ActionIx> = match Verb::from_task(first.1).and_then(|verb| self.wholes.get(first.0, verb)) {
+            Some(whole) => vec![whole.done],
+            None => self.graph.tasks(first.0, first.1).collect(),
+        };
+        self.graph[mark].always_shown |= is_pending;
+        for end in ends {
+            self.graph[end].always_shown |= is_pending;
+            self.edges.add(end, mark, terms);
         }
     }
 
     /// Adds the edges from the pseudo-action `mark` to the resource that waits for it.
     fn order_after_mark(&mut self, mark: ActionIx, then: (ResourceIx, Task), kind: OrderKind, symmetry: OrderSymmetry) {
         let mut terms = Terms::ORDERED;
-        if kind == OrderKind::Mandatory {
+        let is_asymmetric = kind == OrderKind::Mandatory && symmetry == OrderSymmetry::Asymmetric;
+        if is_asymmetric && !self.facts[then.0].is_primitive() {
+            // Parts can have different roles, so an asymmetric order is evaluated for each of them.
+            for part in self.facts.primitives(then.0) {
+                self.order_after_mark(mark, (part, then.1), kind, symmetry);
+            }
+        } else if kind == OrderKind::Mandatory {
             terms |= Terms::THEN_WANTS_POSSIBLE;
-            if symmetry == OrderSymmetry::Asymmetric {
+            if is_asymmetric {
                 terms = self.relax_asymmetric(then, terms | Terms::ASYMMETRIC);
             }
         }

@@ -72,6 +72,7 @@ pub fn firmness(facts: &Facts<'_>, graph: &Graph, edge: &Edge) -> Firmness {
     }
     // Running resources can keep running while their node is unfenced again.
     if then.task == Task::Unfence
+        || edge.terms.contains(Terms::UNLESS_MIGRATING)
         || !edge.terms.intersects(FORWARD.union(BACKWARD)) && !is_whole(first) && !is_whole(then)
     {
         return Firmness::Wish;

@@ -85,7 +85,10 @@ pub fn relate_migrations(facts: &Facts<'_>, graph: &Graph, edges: &mut Edges) {
         let waits = match first.key.task {
             Task::Fence => !edge.terms.contains(Terms::THEN_WANTS_POSSIBLE),
             // Nothing moves to a node before it is unfenced.
-            task => task == Task::Unfence,
+            Task::Unfence => true,
+            // A deletion after the migration would delete its result.
+            Task::Forget => first.key.resource == then.key.resource && first.key.node == then.key.node,
+            _ => false,
         };
         if waits && then.key.task == Task::Start && is_migrating(then) {
             let begin = first_step(graph, other);

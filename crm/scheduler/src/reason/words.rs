@@ -105,6 +105,7 @@ impl fmt::Display for Reason {
             Reason::LeadsOn => "it would have to move again from any other node",
             Reason::LeadsBack => "later transitions would move it back here",
             Reason::MovesAgain => "later transitions would move it again and again",
+            Reason::MakesWay(other) => return write!(f, "{other} could not run otherwise"),
             Reason::Unwanted => "it is not assigned to any node",
             Reason::StartPending => "its start was requested, and the result is unknown",
             Reason::Watched => "it runs and needs a recurring monitor",

@@ -15,10 +15,11 @@ pub(super) struct Prediction {
     rewrite: fn(&Facts<'_>, &mut Situation),
 }
 
-pub(super) const PREDICTIONS: [Prediction; 3] = [
+pub(super) const PREDICTIONS: [Prediction; 4] = [
     Prediction { name: "node-pending-timeout", rewrite: remove_pending_timeout },
     Prediction { name: "default of globally-unique", rewrite: make_clones_anonymous },
     Prediction { name: "pending start older than failure-timeout", rewrite: expire_pending_operations },
+    Prediction { name: "mandatory colocation of a scattered group", rewrite: release_scattered_groups },
 ];
 
 /// Returns the input as Pacemaker reads it, and the name of the first known difference; `None` if there is none.
@@ -56,4 +57,17 @@ fn expire_pending_operations(facts: &Facts<'_>, situation: &mut Situation) {
             !(operation.status == OperationStatus::Pending && timeout_ms > 0 && is_old)
         });
     }
+}
+
+fn release_scattered_groups(facts: &Facts<'_>, situation: &mut Situation) {
+    let first_member = |name: &str| {
+        let group = facts.resource_named(name).map(|at| &facts[at]).filter(|it| it.is_group() && !it.meta.collocated);
+        Some(facts[*group?.children.first()?].id.clone())
+    };
+    situation.configuration_mut().constraints.colocations.retain_mut(|it| {
+        if let Some(member) = first_member(&it.dependent).filter(|_| it.score.is_mandatory() || it.score.is_never()) {
+            it.dependent = member;
+        }
+        !it.score.is_mandatory() || first_member(&it.primary).is_none()
+    });
 }

@@ -29,15 +29,20 @@ pub(super) fn add_instance<'a>(
     facts.primitives(made).into_iter().find(|&member| facts[member].base == base && facts[member].removed)
 }
 
-/// Lets surplus instances that run well compete with the others, if the clone limits how many may be unavailable. The
-/// scores then decide which one stops after `clone-max` was lowered. In Pacemaker, it is the one on the last node.
+/// Lets surplus instances that run well compete with the others, if one of those has failed, or the clone limits how
+/// many may be unavailable. The scores then decide which one stops. In Pacemaker, it is the one on the last node.
 pub(super) fn keep_healthy_instances(facts: &mut Facts<'_>) {
     let runs_well = |part: ResourceIx| {
         let it = &facts[part];
         matches!(it.on[..], [node] if facts[node].online && !facts[node].unclean) && !it.failed
     };
-    let limits = |clone: ResourceIx| facts[clone].is_clone() && facts[clone].meta.max_unavailable.is_some();
-    let surplus = facts.all_resources().filter(|&it| facts[it].removed && facts[it].parent.is_some_and(limits));
+    let has_failed = |&instance: &ResourceIx| !facts[instance].removed && facts.any_failed(instance);
+    let competes = |clone: ResourceIx| {
+        let it = &facts[clone];
+        let replaces = || !it.meta.globally_unique && it.children.iter().any(has_failed);
+        it.is_clone() && (it.meta.max_unavailable.is_some() || replaces())
+    };
+    let surplus = facts.all_resources().filter(|&it| facts[it].removed && facts[it].parent.is_some_and(competes));
     let mut parts = Vec::new();
     for instance in surplus.filter(|&it| facts.primitives(it).into_iter().all(runs_well)) {
         facts.each_part(instance, &mut |part| parts.push(part));

@@ -36,7 +36,9 @@ pub(super) fn keep_healthy_instances(facts: &mut Facts<'_>) {
         let it = &facts[part];
         matches!(it.on[..], [node] if facts[node].online && !facts[node].unclean) && !it.failed
     };
-    let has_failed = |&instance: &ResourceIx| !facts[instance].removed && facts.any_failed(instance);
+    // A failed instance that cannot be stopped keeps its place.
+    let is_stuck = |instance: ResourceIx| facts.any_part(instance, &|part| !facts[part].managed);
+    let has_failed = |&it: &ResourceIx| !facts[it].removed && facts.any_failed(it) && !is_stuck(it);
     let competes = |clone: ResourceIx| {
         let it = &facts[clone];
         let replaces = || !it.meta.globally_unique && it.children.iter().any(has_failed);

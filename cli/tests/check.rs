@@ -1,8 +1,6 @@
 //! `paceline check` without a file: shows how each loss would affect the running cluster. The daemon is replaced by a
 //! thread that sends two replies.
 
-#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::net::UnixListener;
 use std::path::Path;

@@ -3,8 +3,6 @@
 //! Runs every `console` block of `docs/explain.md` again and compares the output. `<!-- file: NAME -->` gives the next
 //! block a file name (`NAME = OTHER +` appends it to another file). `UPDATE=1` rewrites the blocks.
 
-#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::Command;

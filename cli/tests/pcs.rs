@@ -3,9 +3,6 @@
 //!
 //! If `pcs` is installed, its commands are run as well. Both must result in the same cluster.
 
-#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
-#![allow(clippy::print_stdout, reason = "skipped tests are reported")]
-
 use std::path::Path;
 use std::process::{Command, Output};
 

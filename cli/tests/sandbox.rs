@@ -1,7 +1,5 @@
 //! Power supplies, switch and fence agent of a sandbox, with a shell script instead of the daemon.
 
-#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::fs;
 use std::io::Write;
 use std::os::unix::fs::PermissionsExt;

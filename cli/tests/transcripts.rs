@@ -4,8 +4,6 @@
 //! Commands run in an empty directory with the files of the transcript (`== NAME` starts one, and `@HOME@` in it is the
 //! path of the directory). They cannot reach a daemon.
 
-#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;

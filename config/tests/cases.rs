@@ -2,7 +2,6 @@
 //!
 //! The list has one line per problem: severity, position, marked text and message, and a second line with the hint.
 //! `UPDATE=1` rewrites the list. Review the changes like code.
-#![allow(clippy::disallowed_methods, reason = "this test reads its cases, and rewrites them when asked to")]
 
 use config::{Problem, Severity, parse};
 use std::fmt::Write as _;

@@ -1,5 +1,4 @@
 //! Hostile and mistyped files: parsing does not panic, ends soon, and returns a limited number of problems.
-#![allow(clippy::disallowed_methods, reason = "this test reads the cases and measures time")]
 
 use config::{MAX_FILE, Severity, parse};
 use std::path::Path;

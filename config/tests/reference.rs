@@ -1,5 +1,4 @@
 //! Tests that docs/reference.md is up to date and that its example is a valid cluster file.
-#![allow(clippy::disallowed_methods, reason = "this test reads the printed reference, and writes it when asked to")]
 
 use std::path::Path;
 

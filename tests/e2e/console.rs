@@ -111,8 +111,11 @@ pub fn in_cockpit() -> Result<(), String> {
     sandbox::with(&services, |cluster| {
         prepare(cluster)?;
         let (programs, base) = (programs::directory(), cluster.base.display());
-        let unpack =
-            format!("{0}/xtask package --programs {0} --out . && dpkg-deb -x paceline_*.deb files", programs.display());
+        let unpack = format!(
+            "{} package --programs {} --out . && dpkg-deb -x paceline_*.deb files",
+            programs::xtask().display(),
+            programs.display()
+        );
         cluster.shell("alpha", &unpack)?.expect_output(0, &[])?;
         let free = TcpListener::bind("127.0.0.1:0").and_then(|listener| listener.local_addr());
         let port = free.map_err(|error| error.to_string())?.port().to_string();

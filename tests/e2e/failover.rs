@@ -5,6 +5,14 @@ use crate::hosts::{Hosts, NODES, SERVICE};
 use crate::observer::Observer;
 use std::time::Duration;
 
+/// Files that the tests require.
+pub const FILES: &[&str] = &[
+    "/usr/sbin/nft",
+    "/usr/sbin/nginx",
+    "/usr/lib/ocf/resource.d/heartbeat/IPaddr2",
+    "/usr/lib/ocf/resource.d/heartbeat/nginx",
+];
+
 /// Maximum outage that a client may see.
 const LONGEST: Duration = Duration::from_secs(20);
 

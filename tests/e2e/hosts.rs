@@ -160,7 +160,7 @@ impl Hosts {
         let mut hosts = Hosts::build_network(test, POWER_SWITCH, &[])?;
         let programs = programs::directory().display().to_string();
         let package = hosts.directory.join("package").display().to_string();
-        run(&format!("{programs}/xtask"), &["package", "--programs", &programs, "--out", &package])?;
+        output(Command::new(programs::xtask()).args(["package", "--programs", &programs, "--out", &package]))?;
         for node in NODES {
             hosts.start_new(node, write_files)?;
         }

@@ -66,6 +66,7 @@ mod replicas;
 mod replication;
 mod ring;
 mod risks;
+mod runner;
 mod sandbox;
 mod sbd;
 mod secrets;
@@ -82,48 +83,8 @@ mod two_nodes;
 mod watch;
 mod watchdogs;
 
-use libtest_mimic::{Arguments, Failed, Trial};
+use runner::{Needs, Test};
 use std::process::ExitCode;
-
-/// Requirements of a test in addition to the built programs.
-enum Needs {
-    /// No requirements: runs anywhere as any user.
-    Nothing,
-    /// Files from installed packages.
-    Files(&'static [&'static str]),
-    /// Root, namespaces and these files.
-    Root(&'static [&'static str]),
-    /// Like `Root`, but the test takes more than 15 seconds and only runs with all tests.
-    Long(&'static [&'static str]),
-    /// The programs of a later release.
-    LaterRelease,
-}
-
-impl Needs {
-    /// Returns the reason why the requirements are not met here.
-    fn missing(&self) -> Option<String> {
-        match self {
-            Needs::Nothing => None,
-            Needs::Files(files) => absent(files),
-            Needs::LaterRelease => {
-                std::env::var_os(releases::LATER).is_none().then(|| "needs a second build (cargo xtask upgrade)".into())
-            }
-            Needs::Long(_) if std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "usual") => {
-                Some("takes long (cargo xtask test --all)".into())
-            }
-            Needs::Root(_) | Needs::Long(_) if !nix::unistd::geteuid().is_root() => {
-                Some("needs root (network namespaces)".into())
-            }
-            Needs::Root(files) | Needs::Long(files) => absent(files),
-        }
-    }
-}
-
-/// Returns a message that lists the missing files, if there are any.
-fn absent(files: &[&str]) -> Option<String> {
-    let absent: Vec<_> = files.iter().copied().filter(|file| !std::path::Path::new(file).exists()).collect();
-    (!absent.is_empty()).then(|| format!("not installed: {}", absent.join(", ")))
-}
 
 fn main() -> ExitCode {
     let mut arguments = std::env::args();
@@ -136,6 +97,9 @@ fn main() -> ExitCode {
     }
     match arguments.next().as_deref() {
         Some("host-init") => return init::run(arguments.collect()),
+        Some(runner::RUN_ONE) => {
+            return runner::run_one(&[untimed_tests(), timed_tests()].concat(), &arguments.next().unwrap_or_default());
+        }
         Some("chaos") => return chaos::run(arguments),
         Some("remote") => return remote_speed::run(arguments),
         Some("speed") => return speed::run(arguments),
@@ -143,20 +107,15 @@ fn main() -> ExitCode {
         Some("status") => return status::run(arguments),
         _ => {}
     }
-    let root = [
-        "/usr/sbin/nft",
-        "/usr/sbin/nginx",
-        "/usr/lib/ocf/resource.d/heartbeat/IPaddr2",
-        "/usr/lib/ocf/resource.d/heartbeat/nginx",
-    ];
-    let root: &'static [&'static str] = Box::leak(Box::new(root));
+    runner::run_all(&untimed_tests(), &timed_tests())
+}
+
+/// Returns the tests that compare no times. Their timeouts have a margin of seconds.
+fn untimed_tests() -> Vec<Test> {
     let changes: &'static [&'static str] = Box::leak([site::FILES, &[site::PING]].concat().into_boxed_slice());
-    type Test = fn() -> Result<(), String>;
-    let all: &[(&str, Needs, Test)] = &[
-        ("hosts: power cut of the node with the address", Needs::Root(root), failover::power_cut),
-        ("hosts: partition of the node with the address", Needs::Root(root), failover::partition),
-        ("hosts: a restart of the switch", Needs::Root(root), failover::switch_restart),
-        ("hosts: incidents survive a restart of all hosts", Needs::Root(root), incident::told_after_restart),
+    vec![
+        ("hosts: power cut of the node with the address", Needs::Root(failover::FILES), failover::power_cut),
+        ("hosts: partition of the node with the address", Needs::Root(failover::FILES), failover::partition),
         ("hosts: missing addresses of a node", Needs::Root(&[]), addresses::missing),
         ("hosts: a cluster in another network", Needs::Root(&[]), addresses::moved),
         ("systemd: the unit of the daemon", Needs::Root(systemd::FILES), systemd::unit),
@@ -175,11 +134,9 @@ fn main() -> ExitCode {
         ("systemd: updates of packages", Needs::Long(package::UPDATES), package::updates),
         ("package: the same content in both formats", Needs::Long(package::FORMATS), package::same_content),
         ("systemd: managed units", Needs::Root(systemd::FILES), systemd::managed),
-        ("systemd: services of a whole site on three hosts", Needs::Root(site::FILES), site::everything),
         ("systemd: ordinary changes interrupt no service", Needs::Long(changes), site::ordinary_changes),
         ("hosts: a RabbitMQ cluster", Needs::Root(broker::FILES), broker::find_each_other),
         ("hosts: fencing by closing a port", Needs::Root(port::NEEDED), port::closed_and_opened),
-        ("hosts: IPMI management boards", Needs::Root(boards::FILES), boards::everything),
         ("hosts: a database whose host fails", Needs::Root(database::FILES), database::lost),
         ("hosts: the password of a fence device", Needs::Root(&["/usr/sbin/nft"]), secrets::kept),
         ("hosts: a password that is not in the cluster file", Needs::Root(&["/usr/sbin/nft"]), secrets::referred),
@@ -230,11 +187,6 @@ fn main() -> ExitCode {
         ("disk: full on one node, then on two", Needs::Root(&[]), disk::full),
         ("disk: restart with a full disk", Needs::Root(&[]), disk::restart_on_full),
         ("joining: three nodes from scratch", Needs::Nothing, joining::from_nothing),
-        (
-            "life: a killed daemon with a hundred services",
-            Needs::Files(&[daemon_restart::AGENT]),
-            daemon_restart::killed,
-        ),
         ("life: restart of all daemons, of two nodes and with one off", Needs::Nothing, releases::restarted),
         ("life: reboots one after the other, with a failed command", Needs::Nothing, reboot::one_after_the_other),
         ("life: reboots of two nodes, and with one off", Needs::Long(&[echo::PYTHON]), reboot::two_nodes),
@@ -242,10 +194,8 @@ fn main() -> ExitCode {
         ("systemd: reboots of three hosts", Needs::Long(reboot::FILES), reboot::hosts),
         ("systemd: power cuts during a restart", Needs::Long(reboot::FILES), reboot::power_cuts_during_restart),
         ("life: an upgrade node by node, and back", Needs::LaterRelease, releases::upgraded_and_back),
-        ("pause: shorter than the token timeout", Needs::Nothing, pause::short),
         ("pause: the DC until it is fenced", Needs::Nothing, pause::frozen_dc),
         ("pause: a member until it is fenced", Needs::Nothing, pause::frozen_member),
-        ("duel: partition of two running nodes", Needs::Nothing, two_nodes::right_one_is_left),
         ("pause: with a broken fence device", Needs::Nothing, pause::sleepwalker),
         ("api: other programs, and a cluster through ssh", Needs::Files(api::FILES), api::other_programs),
         ("api: a generated client", Needs::Long(api::GENERATOR), api::generated_client),
@@ -253,16 +203,13 @@ fn main() -> ExitCode {
         ("console: in Cockpit", Needs::Long(console::COCKPIT), console::in_cockpit),
         ("command: without a daemon, without quorum", Needs::Nothing, command::nobody),
         ("monitor: a failure and a restart on a terminal", Needs::Files(&[terminal::TMUX]), terminal::monitor),
-        ("command: the same file twice, and speed", Needs::Nothing, command::twice_and_fast),
         ("operator: every command", Needs::Nothing, operator::commands),
         ("ring: status, recording and replay", Needs::Nothing, ring::seen_and_replayed),
         ("access: every role, every command", Needs::Root(&[]), access::every_role),
         ("risks: visible on every node, and their remedies", Needs::Long(&[]), risks::produced_and_removed),
         ("risks: on three hosts with systemd", Needs::Long(risks::HOST_FILES), risks::on_hosts),
         ("security: an absurd ring number", Needs::Nothing, security::absurd_ring_number),
-        ("security: hundreds of clients of one user", Needs::Root(security::FILES), security::many_clients),
         ("security: a false daemon", Needs::Root(security::FILES), security::false_daemon),
-        ("documents: every command in a console block", Needs::Nothing, documents::every_command),
         ("edit: every command in docs/pcs.md", Needs::Nothing, pcs::every_command),
         ("edit: single commands change the running cluster", Needs::Nothing, edit::commands),
         ("edit: concurrent changes", Needs::Nothing, edit::at_one_time),
@@ -281,27 +228,33 @@ fn main() -> ExitCode {
         ("arbiter: every command in docs/arbiter.md", Needs::Long(page::FILES), arbiter::installation::every_command),
         ("arbiter: heuristics", Needs::Nothing, arbiter::keys::heuristics),
         ("groups: join and leave", Needs::Nothing, groups::come_and_go),
-        ("groups: a slow reader", Needs::Nothing, groups::slow_reader),
         ("groups: the client in the documentation", Needs::Files(&["/usr/bin/python3"]), groups::python),
         ("blackout: all nodes at once", Needs::Nothing, blackout::everything),
         ("change: other names of running resources", Needs::Files(renamed::FILES), renamed::unnoticed),
-        ("change: timeouts and addresses", Needs::Nothing, change::times_and_addresses),
         ("change: on all members or on none", Needs::Nothing, change::on_all_or_none),
         ("change: a fourth node", Needs::Nothing, change::a_fourth_node),
         ("change: keys and CAs", Needs::Nothing, change::keys),
-    ];
-    let trials = all
-        .iter()
-        .map(|&(name, ref needs, test)| {
-            let missing = needs.missing().or_else(programs::missing);
-            if let Some(reason) = &missing {
-                println!("skipped: {name}: {reason}");
-            }
-            Trial::test(name, move || test().map_err(Failed::from)).with_ignored_flag(missing.is_some())
-        })
-        .collect();
-    let mut arguments = Arguments::from_args();
-    // Each test keeps the whole host busy: concurrent tests would distort each other's times.
-    arguments.test_threads = Some(1);
-    libtest_mimic::run(&arguments, trials).exit_code()
+    ]
+}
+
+/// Returns the tests that compare times, or in which something must happen within a fraction of a second.
+fn timed_tests() -> Vec<Test> {
+    vec![
+        ("hosts: a restart of the switch", Needs::Root(failover::FILES), failover::switch_restart),
+        ("hosts: incidents survive a restart of all hosts", Needs::Root(failover::FILES), incident::told_after_restart),
+        ("systemd: services of a whole site on three hosts", Needs::Root(site::FILES), site::everything),
+        ("hosts: IPMI management boards", Needs::Root(boards::FILES), boards::everything),
+        (
+            "life: a killed daemon with a hundred services",
+            Needs::Files(&[daemon_restart::AGENT]),
+            daemon_restart::killed,
+        ),
+        ("pause: shorter than the token timeout", Needs::Nothing, pause::short),
+        ("duel: partition of two running nodes", Needs::Nothing, two_nodes::right_one_is_left),
+        ("command: the same file twice, and speed", Needs::Nothing, command::twice_and_fast),
+        ("security: hundreds of clients of one user", Needs::Root(security::FILES), security::many_clients),
+        ("groups: a slow reader", Needs::Nothing, groups::slow_reader),
+        ("documents: every command in a console block", Needs::Nothing, documents::every_command),
+        ("change: timeouts and addresses", Needs::Nothing, change::times_and_addresses),
+    ]
 }

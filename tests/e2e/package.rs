@@ -96,7 +96,7 @@ pub fn same_content() -> Result<(), String> {
     let directory = tempfile::tempdir().map_err(|error| error.to_string())?;
     let programs = programs::directory();
     output(
-        Command::new(programs.join("xtask"))
+        Command::new(programs::xtask())
             .args(["package", "--programs"])
             .arg(&programs)
             .arg("--out")
@@ -108,13 +108,14 @@ pub fn same_content() -> Result<(), String> {
 /// Files that the test of updates requires.
 pub const UPDATES: &[&str] = &[systemd_host::NSPAWN, "/usr/bin/rpmbuild", "/usr/bin/apt-ftparchive", "/usr/bin/gpg"];
 
-/// Builds a signed apt repository, and downloads the packages of other projects. `$0` is the directory of the programs.
+/// Builds a signed apt repository, and downloads the packages of other projects. `$0` is the directory of the programs,
+/// and `$1` is xtask.
 const REPOSITORY: &str = r#"
 export GNUPGHOME="$PWD/keys"
 mkdir -m 700 keys
 trap 'gpgconf --kill gpg-agent' EXIT
 gpg --batch --quiet --passphrase '' --quick-generate-key test
-"$0/xtask" package --programs "$0" --out repository --key test
+"$1" package --programs "$0" --out repository --key test
 mkdir -p debian/partial
 apt-get --yes --no-install-recommends --download-only --reinstall install pacemaker needrestart \
     -o Dir::Cache::archives="$PWD/debian" -o Debug::NoLocking=true
@@ -165,7 +166,12 @@ pub fn updates() -> Result<(), String> {
     let hosts = Hosts::with_package("updates", |machine, _| {
         machine.write(&format!("{UNITS}/site.service"), "[Service]\nExecStart=/bin/sleep infinity\n")
     })?;
-    output(Command::new("sh").current_dir(&hosts.directory).args(["-ec", REPOSITORY]).arg(programs::directory()))?;
+    output(
+        Command::new("sh")
+            .current_dir(&hosts.directory)
+            .args(["-ec", REPOSITORY])
+            .args([programs::directory(), programs::xtask()]),
+    )?;
     let shell =
         |node, line: &str| hosts.run(node, &["sh", "-ec", &format!("cd {}\n{line}", hosts.directory.display())]);
     let processes = |node| shell(node, "pgrep -x 'pacelined|sleep' || true");

@@ -3,12 +3,18 @@
 use std::path::PathBuf;
 use std::process::Command;
 
-/// Returns the directory with `paceline`, `pacelined` and `paceline-arbiter`: `PACELINE_PROGRAMS`, or else the parent
-/// of the test program's directory.
+/// Returns the directory with `paceline`, `pacelined` and `paceline-arbiter`: `PACELINE_PROGRAMS`, if it is set.
 pub fn directory() -> PathBuf {
-    if let Some(told) = std::env::var_os("PACELINE_PROGRAMS") {
-        return told.into();
-    }
+    std::env::var_os("PACELINE_PROGRAMS").map_or_else(build_directory, PathBuf::from)
+}
+
+/// Returns the path of `xtask`, which makes packages of the programs.
+pub fn xtask() -> PathBuf {
+    build_directory().join("xtask")
+}
+
+/// Returns the directory of the programs that were built with this test program.
+fn build_directory() -> PathBuf {
     let me = std::env::current_exe().unwrap_or_default();
     me.ancestors().nth(2).map(PathBuf::from).unwrap_or_default()
 }

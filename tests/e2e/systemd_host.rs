@@ -135,10 +135,8 @@ impl SystemdHost {
     /// Builds the Debian package in the directory `/package` of the host.
     pub fn add_package(&self) -> Result<(), String> {
         let (programs, out) = (programs::directory(), self.file("package"));
-        output(
-            Command::new(programs.join("xtask")).arg("package").arg("--programs").arg(&programs).arg("--out").arg(out),
-        )
-        .map(drop)
+        output(Command::new(programs::xtask()).arg("package").arg("--programs").arg(&programs).arg("--out").arg(out))
+            .map(drop)
     }
 
     /// Boots the host. The returned process ends with the host, and its only child is the host's first process.
@@ -158,7 +156,9 @@ impl SystemdHost {
             .arg(&self.cgroup)
             .args([NSPAWN, "--quiet", "--register=no", "--keep-unit", "--capability=all", "--console=pipe"])
             .args(["--link-journal=no", "--resolv-conf=off", "--timezone=off", "--system-call-filter=@keyring bpf"])
-            .arg(format!("--machine={}", self.name))
+            // nspawn names directories of the real host after the machine, so concurrent tests need different names.
+            .arg(format!("--machine={}-{}", self.name, std::process::id()))
+            .arg(format!("--hostname={}", self.name))
             .arg(format!("--directory={root}"))
             .args(&self.options)
             .arg("--boot")

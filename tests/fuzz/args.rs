@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 /// Parsed command line.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Arguments {
     /// Target to fuzz; all targets when `None`.
     pub target: Option<Target>,
@@ -19,8 +19,6 @@ pub struct Arguments {
     pub input: Option<PathBuf>,
     /// Time to fuzz the target in this process. Set by the parent process.
     pub child: Option<Duration>,
-    /// Set when `cargo test` requests the names of tests.
-    pub list: bool,
 }
 
 impl Arguments {
@@ -42,9 +40,6 @@ impl Arguments {
                 "--seed" => arguments.seed = Some(next()?.parse().map_err(|_| "the seed is not a number".to_owned())?),
                 "--input" => arguments.input = Some(next()?.into()),
                 "--keep" => arguments.keep = true,
-                // Options that `cargo test` passes to every test program.
-                "--list" => arguments.list = true,
-                "--nocapture" | "--quiet" | "-q" | "--show-output" | "--include-ignored" => {}
                 _ => return Err(format!("unknown argument {word:?}")),
             }
         }

@@ -36,7 +36,7 @@ pub fn fuzz_target(target: &Target, time: Duration, arguments: &Arguments) -> bo
     let corpus = match corpus::load(target) {
         Ok(corpus) => corpus,
         Err(error) => {
-            println!("test {} ... FAILED: cannot read the corpus: {error}", target.name);
+            println!("{}: FAILED: cannot read the corpus: {error}", target.name);
             return false;
         }
     };
@@ -55,12 +55,12 @@ pub fn fuzz_target(target: &Target, time: Duration, arguments: &Arguments) -> bo
     // A panic is printed as a finding, not by the default hook.
     std::panic::set_hook(Box::new(|_| {}));
     if let Err((input, finding)) = hunt.run(time) {
-        println!("test {} ... FAILED: {finding} (seed {seed})", target.name);
+        println!("{}: FAILED: {finding} (seed {seed})", target.name);
         print_failure(target, &input);
         return false;
     }
     let FuzzRun { tried, found, worst, coverage, .. } = hunt;
-    let mut line = format!("test {} ... ok ({tried} inputs, {known} from the corpus", target.name);
+    let mut line = format!("{}: ok ({tried} inputs, {known} from the corpus", target.name);
     if coverage.count() > 0 {
         let _ = write!(line, ", {found} reached new code, {} code regions reached", coverage.count());
     }

@@ -1,7 +1,7 @@
 //! Runs every decoder on mutated bytes. None may panic, hang or exceed its memory limit.
 //!
 //! ```text
-//! fuzz                                      fuzz every target for one second, as each test run does
+//! fuzz [FILTER]                             fuzz every target for one second, as each test run does
 //! fuzz --minutes N [--target T] [--keep]    fuzz for longer; --keep adds inputs that reach new code to the corpus
 //! fuzz --target T --input FILE              run one input again
 //! ```
@@ -28,15 +28,14 @@ mod watch;
 
 use args::Arguments;
 use std::process::ExitCode;
-use std::time::Duration;
 
 #[global_allocator]
 static METER: meter::Meter = meter::Meter;
 
-/// Time per target in a normal test run.
-const TEST_TIME: Duration = Duration::from_secs(1);
-
 fn main() -> ExitCode {
+    if !std::env::args().any(|word| ["--target", "--minutes"].contains(&word.as_str())) {
+        return watch::fuzz_all(Arguments::default(), libtest_mimic::Arguments::from_args());
+    }
     let arguments = match Arguments::read(std::env::args().skip(1)) {
         Ok(arguments) => arguments,
         Err(problem) => {
@@ -46,13 +45,10 @@ fn main() -> ExitCode {
             return ExitCode::from(2);
         }
     };
-    if arguments.list {
-        return ExitCode::SUCCESS;
-    }
     let good = match (&arguments.target, &arguments.input, arguments.child) {
         (Some(target), Some(input), _) => hunt::run_file(target, input),
         (Some(target), None, Some(time)) => hunt::fuzz_target(target, time, &arguments),
-        _ => watch::fuzz_all(&arguments, TEST_TIME),
+        _ => return watch::fuzz_all(arguments, libtest_mimic::Arguments::default()),
     };
     if good { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }

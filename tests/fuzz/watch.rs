@@ -4,16 +4,17 @@
 use crate::args::Arguments;
 use crate::hunt::print_failure;
 use crate::targets::{self, Target};
-use std::collections::VecDeque;
+use libtest_mimic::Trial;
 use std::fs::{self, File, OpenOptions};
 use std::os::unix::fs::FileExt;
 use std::path::PathBuf;
-use std::process::{Child, Command};
-use std::sync::Mutex;
+use std::process::{Child, Command, ExitCode};
 use std::time::{Duration, Instant};
 
 /// Maximum number of children at the same time.
 const WORKERS: usize = 2;
+/// Time per target in a normal test run.
+const TEST_TIME: Duration = Duration::from_secs(1);
 /// Timeout for one input, after which the child counts as hung.
 const HANG_TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -56,46 +57,29 @@ fn input_path(target: &Target, parent: u32) -> PathBuf {
     std::env::temp_dir().join(format!("paceline-fuzz-{parent}-{}.current", target.name))
 }
 
-/// Fuzzes the selected targets and returns `true` if no input failed.
-pub fn fuzz_all(arguments: &Arguments, short: Duration) -> bool {
-    let began = Instant::now();
+/// Fuzzes the selected targets, each as a test. `harness` has the options of `cargo test`.
+pub fn fuzz_all(arguments: Arguments, harness: libtest_mimic::Arguments) -> ExitCode {
     let chosen: Vec<Target> = match &arguments.target {
         Some(target) => vec![target.clone()],
         None => targets::all(),
     };
     let share = u32::try_from(chosen.len().div_ceil(WORKERS)).unwrap_or(u32::MAX);
-    let time = arguments.time.map_or(short, |all| all / share);
-    let count = chosen.len();
-    let queue = Mutex::new(VecDeque::from(chosen));
-    let bad = Mutex::new(Vec::new());
-    std::thread::scope(|scope| {
-        for _ in 0..WORKERS {
-            scope.spawn(|| {
-                loop {
-                    let Some(target) = queue.lock().expect("lock is not poisoned").pop_front() else { return };
-                    if !fuzz_one(&target, time, arguments) {
-                        bad.lock().expect("lock is not poisoned").push(target.name);
-                    }
-                }
-            });
-        }
+    let time = arguments.time.map_or(TEST_TIME, |all| all / share);
+    let tests = chosen.into_iter().map(|target| {
+        let arguments = arguments.clone();
+        Trial::test(target.name, move || {
+            if fuzz_one(&target, time, &arguments) { Ok(()) } else { Err("an input failed; see above".into()) }
+        })
     });
-    let bad = bad.into_inner().expect("lock is not poisoned");
-    println!(
-        "\ntest result: {}. {} passed; {} failed; 0 ignored; 0 measured; 0 filtered out; finished in {:.2}s",
-        if bad.is_empty() { "ok" } else { "FAILED" },
-        count - bad.len(),
-        bad.len(),
-        began.elapsed().as_secs_f64()
-    );
-    bad.is_empty()
+    let harness = libtest_mimic::Arguments { test_threads: Some(WORKERS), ..harness };
+    libtest_mimic::run(&harness, tests.collect()).exit_code()
 }
 
 fn fuzz_one(target: &Target, time: Duration, arguments: &Arguments) -> bool {
     let good = match start_child(target, time, arguments) {
         Ok(child) => wait_for_child(target, child),
         Err(error) => {
-            println!("test {} ... FAILED: cannot start: {error}", target.name);
+            println!("{}: FAILED: cannot start: {error}", target.name);
             false
         }
     };
@@ -123,12 +107,12 @@ fn wait_for_child(target: &Target, mut child: Child) -> bool {
             // The child has printed its result.
             Ok(Some(status)) if status.code().is_some() => return status.success(),
             Ok(Some(status)) => {
-                println!("test {} ... FAILED: the process died ({status})", target.name);
+                println!("{}: FAILED: the process died ({status})", target.name);
                 break;
             }
             Ok(None) => {}
             Err(error) => {
-                println!("test {} ... FAILED: cannot wait for the process: {error}", target.name);
+                println!("{}: FAILED: cannot wait for the process: {error}", target.name);
                 return false;
             }
         }
@@ -137,7 +121,7 @@ fn wait_for_child(target: &Target, mut child: Child) -> bool {
         if count != last.0 {
             last = (count, Instant::now());
         } else if last.1.elapsed() > HANG_TIMEOUT {
-            println!("test {} ... FAILED: one input takes longer than {HANG_TIMEOUT:?}", target.name);
+            println!("{}: FAILED: one input takes longer than {HANG_TIMEOUT:?}", target.name);
             // The child may have ended in the meantime.
             let _ = child.kill();
             let _ = child.wait();

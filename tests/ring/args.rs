@@ -26,8 +26,6 @@ pub struct Arguments {
     pub replay: Option<PathBuf>,
     /// Print how times grow with the number of nodes.
     pub sizes: bool,
-    /// Set when `cargo test` requests the names of tests.
-    pub list: bool,
 }
 
 impl Arguments {
@@ -55,9 +53,6 @@ impl Arguments {
                 "--frames" => arguments.detail = Detail::Frames,
                 "--explore" => arguments.explore = Some(usize::try_from(number()?.min(100)).expect("at most 100")),
                 "--sizes" => arguments.sizes = true,
-                // Options that `cargo test` passes to every test program.
-                "--list" => arguments.list = true,
-                "--nocapture" | "--quiet" | "-q" | "--show-output" | "--include-ignored" => {}
                 _ => return Err(format!("unknown argument {word:?}")),
             }
         }

@@ -3,7 +3,7 @@
 //! exhaustively.
 //!
 //! ```text
-//! rings                                     normal test run
+//! rings [FILTER]                            run the tests
 //! rings --seeds N [--first S] [--nodes K]   N seeds from S, or from a new one (--stop: stop after the first failure)
 //! rings --seed X [--nodes K] [--trace | --frames] [--record DIRECTORY]
 //! rings --replay FILE [--frames]            replay the recording of a ring
@@ -27,6 +27,7 @@ mod sizes;
 mod world;
 
 use args::Arguments;
+use libtest_mimic::Trial;
 use std::process::ExitCode;
 use std::time::{Instant, SystemTime};
 
@@ -35,7 +36,15 @@ const FIXED_SEEDS: [u64; 2] = [180, 1_800];
 /// Number of new seeds in the same runs.
 const NEW_SEEDS: [u64; 2] = [20, 200];
 
+/// Options that select something else than the tests.
+const MODES: [&str; 6] = ["--seed", "--seeds", "--first", "--replay", "--explore", "--sizes"];
+
 fn main() -> ExitCode {
+    // A panic is reported as a violation, with its seed.
+    std::panic::set_hook(Box::new(|_| {}));
+    if !std::env::args().any(|word| MODES.contains(&word.as_str())) {
+        return run_tests();
+    }
     let arguments = match Arguments::read(std::env::args().skip(1)) {
         Ok(arguments) => arguments,
         Err(problem) => {
@@ -46,17 +55,11 @@ fn main() -> ExitCode {
             return ExitCode::from(2);
         }
     };
-    if arguments.list {
-        return ExitCode::SUCCESS;
-    }
-    // A panic is reported as a violation, with its seed.
-    std::panic::set_hook(Box::new(|_| {}));
     let good = match &arguments {
         Arguments { replay: Some(file), .. } => flight::replay_file(file, arguments.detail == world::Detail::Frames),
         Arguments { sizes: true, .. } => sizes::print_table(Instant::now()),
         Arguments { explore: Some(deeper), .. } => explore::search_all(*deeper, Instant::now()),
         Arguments { seed: Some(seed), .. } => play::run_seed(*seed, &arguments),
-        Arguments { seeds: None, first: None, .. } => run_tests(&arguments),
         _ => {
             let first = arguments.first.unwrap_or_else(new_seed);
             let count = arguments.seeds.unwrap_or(1);
@@ -78,26 +81,25 @@ fn runs_all_tests() -> bool {
     std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "all")
 }
 
-/// Runs the normal test with fixed and new seeds.
-fn run_tests(arguments: &Arguments) -> bool {
-    let (first, began) = (new_seed(), Instant::now());
-    let (fixed, more) = (FIXED_SEEDS[usize::from(runs_all_tests())], NEW_SEEDS[usize::from(runs_all_tests())]);
-    println!("rings: seeds 0 to {}, and {first} to {}", fixed - 1, first + more - 1);
-    let seeds = (0..fixed).chain(first..first + more).collect();
-    let mut tests = vec![("seeds", play::run_seeds(seeds, arguments))];
+/// Runs the tests: fixed and new seeds, and in a run of all tests large rings and the exhaustive search.
+fn run_tests() -> ExitCode {
+    let test = |name: &str, holds: fn() -> bool| {
+        Trial::test(name, move || if holds() { Ok(()) } else { Err("a rule was violated; see above".into()) })
+    };
+    let mut tests = vec![test("seeds", run_test_seeds)];
     if runs_all_tests() {
-        tests.push(("64 nodes on busy hosts", sizes::check_busy_hosts(began)));
-        tests.push(("exhaustive search in small rings", explore::search_all(0, began)));
+        tests.push(test("64 nodes on busy hosts", || sizes::check_busy_hosts(Instant::now())));
+        tests.push(test("exhaustive search in small rings", || explore::search_all(0, Instant::now())));
     }
-    let failed = tests.iter().filter(|(_, good)| !good).count();
-    for (name, good) in &tests {
-        println!("test {name} ... {}", if *good { "ok" } else { "FAILED" });
-    }
-    println!(
-        "\ntest result: {}. {} passed; {failed} failed; 0 ignored; 0 measured; 0 filtered out; finished in {:.2}s",
-        if failed == 0 { "ok" } else { "FAILED" },
-        tests.len() - failed,
-        began.elapsed().as_secs_f64()
-    );
-    failed == 0
+    // The seeds of one test already run on several threads.
+    let arguments = libtest_mimic::Arguments { test_threads: Some(1), ..libtest_mimic::Arguments::from_args() };
+    libtest_mimic::run(&arguments, tests).exit_code()
+}
+
+/// Runs the fixed and the new seeds. Returns `true` if none failed.
+fn run_test_seeds() -> bool {
+    let (all, first) = (usize::from(runs_all_tests()), new_seed());
+    let (fixed, new) = (FIXED_SEEDS[all], NEW_SEEDS[all]);
+    println!("rings: {fixed} seeds from 0, and {new} from {first}");
+    play::run_seeds((0..fixed).chain(first..first + new).collect(), &Arguments::default())
 }

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 pub(crate) const SEPARATOR: &str = "\n---\n";
 
 pub(crate) fn trials() -> Vec<Trial> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("scheduler/cases");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("cases");
     let files = case_files(&root);
     let update = std::env::var("UPDATE").is_ok();
     let mut trials: Vec<Trial> = files

@@ -26,7 +26,7 @@ use std::path::Path;
 const NOW_MS: i64 = 1_800_000_000_000;
 
 pub(crate) fn trials() -> Vec<Trial> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("scheduler/what-if");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("what-if");
     let files = case_files(&root);
     let update = std::env::var("UPDATE").is_ok();
     let count = files.len();

@@ -1,5 +1,5 @@
 //! Simulates clusters with random faults and checks rules after every step. Then the faults stop, and the cluster must
-//! recover in bounded time. Without arguments, runs fixed and new seeds, and pairs of nodes that lose contact.
+//! recover in bounded time. Without a seed, runs the tests: fixed and new seeds, and pairs of nodes that lose contact.
 //!
 //! ```text
 //! sim [--seeds N] [--first S]   N seeds from S, or from a new one
@@ -15,6 +15,7 @@
 #![expect(clippy::print_stdout, reason = "this is a program")]
 #![expect(clippy::disallowed_methods, reason = "the simulation needs a start instant, and the duration is printed")]
 
+use libtest_mimic::Trial;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -49,7 +50,6 @@ struct Arguments {
     releases: bool,
     remote: bool,
     stop: bool,
-    list: bool,
 }
 
 impl Arguments {
@@ -60,6 +60,11 @@ impl Arguments {
 }
 
 fn main() -> ExitCode {
+    // A panic is reported as a violation, with its seed.
+    std::panic::set_hook(Box::new(|_| {}));
+    if !std::env::args().any(|word| ["--seed", "--seeds", "--first"].contains(&word.as_str())) {
+        return run_tests();
+    }
     let arguments = match parse_arguments(std::env::args().skip(1)) {
         Ok(arguments) => arguments,
         Err(problem) => {
@@ -69,14 +74,8 @@ fn main() -> ExitCode {
             return ExitCode::from(2);
         }
     };
-    if arguments.list {
-        return ExitCode::SUCCESS;
-    }
-    // A panic is reported as a violation, with its seed.
-    std::panic::set_hook(Box::new(|_| {}));
     let good = match arguments {
         Arguments { seed: Some(seed), .. } => run_seed(seed, &arguments),
-        Arguments { seeds: None, first: None, .. } => run_tests(&arguments),
         _ => {
             let first = arguments.first.unwrap_or_else(new_seed);
             let count = arguments.seeds.unwrap_or(1);
@@ -117,9 +116,6 @@ fn parse_arguments(mut words: impl Iterator<Item = String>) -> Result<Arguments,
                     .find(|(mutation, _)| format!("{mutation:?}") == name);
                 arguments.mutation = Some(known.ok_or(format!("unknown bug {name:?}"))?.0);
             }
-            // Options that `cargo test` passes to every test program.
-            "--list" => arguments.list = true,
-            "--nocapture" | "--quiet" | "-q" | "--show-output" | "--include-ignored" => {}
             _ => return Err(format!("unknown argument {word:?}")),
         }
     }
@@ -162,52 +158,33 @@ fn runs_all_tests() -> bool {
     std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "all")
 }
 
-/// Runs the normal test: fixed and new seeds, pairs of nodes, and in a run of all tests injected bugs.
-fn run_tests(arguments: &Arguments) -> bool {
-    let first = new_seed();
-    let (fixed, more) = (FIXED_SEEDS[usize::from(runs_all_tests())], NEW_SEEDS[usize::from(runs_all_tests())]);
-    println!("sim: seeds 0 to {}, and {first} to {}", fixed - 1, first + more - 1);
-    let began = Instant::now();
-    let held = run_seeds((0..fixed).chain(first..first + more).collect(), arguments.options());
-    let mut passed = u32::from(held);
-    let mut failed = u32::from(!held);
-    println!("test seeds ... {}", if held { "ok" } else { "FAILED" });
-    let duels = run_seeds(
-        (0..DUEL_SEEDS[usize::from(runs_all_tests())]).collect(),
-        WorldOptions { duel: true, ..WorldOptions::default() },
-    );
-    passed += u32::from(duels);
-    failed += u32::from(!duels);
-    println!("test the right one of two nodes survives ... {}", if duels { "ok" } else { "FAILED" });
-    let (fixed, more) = FILE_SEEDS[usize::from(runs_all_tests())];
-    println!("sim --files: seeds 0 to {}, and {first} to {}", fixed - 1, first + more - 1);
-    let files = run_seeds(
-        (0..fixed).chain(first..first + more).collect(),
-        WorldOptions { files: true, ..WorldOptions::default() },
-    );
-    passed += u32::from(files);
-    failed += u32::from(!files);
-    println!("test laws of cluster files ... {}", if files { "ok" } else { "FAILED" });
+/// Runs the tests: fixed and new seeds, pairs of nodes, and in a run of all tests injected bugs.
+fn run_tests() -> ExitCode {
+    let (all, first) = (usize::from(runs_all_tests()), new_seed());
+    let test = |name: &str, (fixed, new): (u64, u64), options: WorldOptions| {
+        Trial::test(name, move || {
+            println!("sim: {fixed} seeds from 0, and {new} from {first}");
+            let seeds = (0..fixed).chain(first..first + new).collect();
+            if run_until(seeds, options, MAX_FAILURES) { Ok(()) } else { Err("a seed failed; see above".into()) }
+        })
+    };
+    let usual = WorldOptions::default();
+    let mut tests = vec![
+        test("seeds", (FIXED_SEEDS[all], NEW_SEEDS[all]), usual),
+        test("the right one of two nodes survives", (DUEL_SEEDS[all], 0), WorldOptions { duel: true, ..usual }),
+        test("laws of cluster files", FILE_SEEDS[all], WorldOptions { files: true, ..usual }),
+    ];
     let of_files = Mutation::OF_FILES.into_iter().map(|bug| (bug, true));
     let bugs = Mutation::ALL.into_iter().map(|bug| (bug, false)).chain(of_files);
-    for ((mutation, check), files) in bugs.filter(|_| runs_all_tests()) {
-        match check_mutation(mutation, check, files) {
-            Ok(after) => {
-                passed += 1;
-                println!("test {mutation:?} is detected by {check} ... ok (seeds: {after})");
-            }
-            Err(why) => {
-                failed += 1;
-                println!("test {mutation:?} is detected by {check} ... FAILED: {why}");
-            }
-        }
-    }
-    println!(
-        "\ntest result: {}. {passed} passed; {failed} failed; 0 ignored; 0 measured; 0 filtered out; finished in {:.2}s",
-        if failed == 0 { "ok" } else { "FAILED" },
-        began.elapsed().as_secs_f64()
-    );
-    failed == 0
+    tests.extend(bugs.filter(|_| runs_all_tests()).map(|((mutation, check), files)| {
+        Trial::test(format!("{mutation:?} is detected by {check}"), move || {
+            println!("seeds: {}", check_mutation(mutation, check, files)?);
+            Ok(())
+        })
+    }));
+    // The seeds of one test already run on several threads.
+    let arguments = libtest_mimic::Arguments { test_threads: Some(1), ..libtest_mimic::Arguments::from_args() };
+    libtest_mimic::run(&arguments, tests).exit_code()
 }
 
 /// Simulates an injected bug until the check that is meant for it fails. Other checks may fail first. Returns the
@@ -241,12 +218,8 @@ fn simulate_seed(seed: u64, options: WorldOptions) -> (WorldOutcome, Vec<String>
     (outcome, world.lines().map(str::to_owned).collect())
 }
 
-/// Runs many seeds on two threads and prints a trace of the first failure. Returns `true` if there is none.
-fn run_seeds(seeds: Vec<u64>, options: WorldOptions) -> bool {
-    run_until(seeds, options, MAX_FAILURES)
-}
-
-/// Like [`run_seeds`], but stops after this number of failures.
+/// Runs many seeds on two threads, until `max_failures` of them have failed. Prints a trace of the first failure.
+/// Returns `true` if there is none.
 fn run_until(seeds: Vec<u64>, options: WorldOptions, max_failures: usize) -> bool {
     let began = Instant::now();
     let next = AtomicU64::new(0);

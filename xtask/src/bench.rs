@@ -12,8 +12,8 @@ mod status;
 mod table;
 mod watch;
 
-use crate::workspace::{cargo, target_directory};
-use anyhow::{Context, Result, bail, ensure};
+use crate::workspace::{build_release, e2e};
+use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand};
 use member::Member;
 use network::TestNetwork;
@@ -102,14 +102,9 @@ pub fn run(options: &BenchOptions) -> Result<bool> {
 /// Runs a benchmark of the end-to-end tests on hosts with systemd. `programs` is the directory of the programs to
 /// measure; without it, they are built for release. `words` are the arguments of the tests.
 fn run_on_hosts(programs: Option<&Path>, words: &[&str]) -> Result<bool> {
-    if programs.is_none() {
-        println!("building paceline and pacelined for release (the first time takes a quarter of an hour) ...");
-        let built = cargo(&["build", "--release", "--package", "cli", "--package", "daemon", "--bins"]).status();
-        ensure!(built.context("cannot run cargo build")?.success(), "cargo build failed; see above");
-    }
-    let programs = programs.map_or_else(|| target_directory().join("release"), Path::to_owned);
-    let mut command = cargo(&["test", "--quiet", "--workspace", "--exclude", "xtask", "--test", "e2e", "--"]);
-    command.args(words).env("PACELINE_PROGRAMS", programs);
+    let programs = programs.map_or_else(build_release, |programs| Ok(std::path::absolute(programs)?))?;
+    let mut command = e2e(words);
+    command.env("PACELINE_PROGRAMS", programs);
     Ok(command.status().context("cannot run the test program e2e")?.success())
 }
 

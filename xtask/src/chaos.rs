@@ -1,6 +1,6 @@
 //! `cargo xtask chaos`: causes random failures in a cluster of real daemons and checks which processes run.
 
-use crate::workspace::{build_programs, cargo, programs_directory};
+use crate::workspace::{build_programs, e2e, programs_directory};
 use anyhow::{Context, Result};
 use clap::Args;
 
@@ -36,7 +36,7 @@ pub fn run(options: &ChaosOptions) -> Result<bool> {
 
 /// Runs the test with programs that are already built.
 pub fn run_test(options: &ChaosOptions) -> Result<bool> {
-    let mut command = cargo(&["test", "--quiet", "--workspace", "--exclude", "xtask", "--test", "e2e", "--", "chaos"]);
+    let mut command = e2e(&["chaos"]);
     command.args(["--minutes", &options.minutes.to_string(), "--nodes", &options.nodes.to_string()]);
     if let Some(seed) = options.seed {
         command.args(["--seed", &seed.to_string()]);

@@ -1,7 +1,7 @@
 //! `cargo xtask package`: builds a Debian package, an RPM with the same content, and a signed apt repository.
 
-use crate::workspace::{PROGRAM_PACKAGES, cargo, root, run_tool, target_directory, version};
-use anyhow::{Context, Result, ensure};
+use crate::workspace::{build_release, root, run_tool, target_directory, version};
+use anyhow::{Context, Result};
 use clap::Args;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -69,15 +69,7 @@ const CONFIG_FILE: &str = "/etc/needrestart/conf.d/paceline.conf";
 pub fn run(options: &PackageOptions) -> Result<bool> {
     let programs = match &options.programs {
         Some(programs) => programs.clone(),
-        None => {
-            println!("building for release (the first time takes a quarter of an hour) ...");
-            let built = cargo(&["build", "--release", "--bins"])
-                .args(PROGRAM_PACKAGES)
-                .status()
-                .context("cannot run cargo build")?;
-            ensure!(built.success(), "cargo build failed; see above");
-            target_directory().join("release")
-        }
+        None => build_release()?,
     };
     let out = options.out()?;
     let work = out.join("work");
@@ -87,8 +79,7 @@ pub fn run(options: &PackageOptions) -> Result<bool> {
     let tree = work.join("tree");
     for (program, place) in PROGRAMS {
         let installed = copy_into(&programs.join(program), &tree.join(place), 0o755)?;
-        // Without `strip`, the package is only larger.
-        let _ = Command::new("strip").arg("--strip-debug").arg(installed).status();
+        run_tool(Command::new("strip").arg(installed))?;
     }
     for unit in UNIT_FILES {
         copy_into(&root().join("packaging").join(unit), &tree.join(UNITS), 0o644)?;

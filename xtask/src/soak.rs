@@ -50,7 +50,7 @@ pub struct SoakOptions {
 
 /// Runs the scenario. Returns `true` if the ring behaved correctly.
 pub fn run(options: &SoakOptions) -> Result<bool> {
-    let mut command = cargo(&["test", "--quiet", "--package", "membership-io", "--test", "soak", "--", "play"]);
+    let mut command = cargo(&["test", "--quiet", "--package", "soak", "--", "play"]);
     command.arg(match options.story {
         Scenario::Loss => "loss",
         Scenario::Pause => "pause",

@@ -4,18 +4,38 @@
 //! `--all` adds slow tests: thousands of seeds, planted bugs, all end-to-end tests, comparisons with Pacemaker,
 //! instruction counts, and random failures.
 
+mod count;
+mod phases;
+mod program;
+
 use crate::bench::scheduler;
 use crate::conformance::{self, Verdict};
-use crate::workspace::{build_tests, cargo, programs_directory};
+use crate::workspace::{build_programs, cargo, package_names};
 use crate::{chaos, mutants, packages, tidy};
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use clap::Args;
-use std::io::{BufRead, BufReader};
+use count::TestCount;
+use phases::Phases;
+use program::{Depth, TestProgram};
+use std::io::Write;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
+use std::thread;
+
+/// Packages whose tests compute for a long time, and wait for nothing. They run in the background.
+const COMPUTING: [&str; 6] = ["config", "conformance", "crm", "membership", "rings", "tests"];
+
+/// Niceness of work in the background. It gets a tenth of a core that a test needs, and still advances on a busy host.
+const NICENESS: i32 = 10;
 
 #[derive(Args)]
 pub struct TestOptions {
+    /// Run only the tests of this package, without rules and lints
+    #[arg(short, long)]
+    package: Option<String>,
+    /// Run only the tests of the package whose names contain this text
+    #[arg(requires = "package")]
+    filter: Option<String>,
     /// Skip rustfmt and clippy
     #[arg(long)]
     no_lints: bool,
@@ -24,72 +44,136 @@ pub struct TestOptions {
     all: bool,
 }
 
-#[derive(Default)]
-struct TestCount {
-    passed: u64,
-    failed: u64,
-    skipped: u64,
-}
-
-impl TestCount {
-    fn record_check(&mut self, name: &str, good: bool) {
-        println!("check {name} ... {}", if good { "ok" } else { "FAILED" });
-        if good {
-            self.passed += 1;
-        } else {
-            self.failed += 1;
-        }
-    }
-
-    /// Adds the numbers in the last line of a Rust test program. Returns `false` for any other line.
-    fn add_summary(&mut self, line: &str) -> bool {
-        let Some(numbers) = line.trim().strip_prefix("test result: ") else { return false };
-        for part in numbers.split([';', '.']) {
-            let mut words = part.split_whitespace();
-            let (Some(number), Some(what)) = (words.next(), words.next()) else { continue };
-            let Ok(number) = number.parse::<u64>() else { continue };
-            match what {
-                "passed" => self.passed += number,
-                "failed" => self.failed += number,
-                "ignored" => self.skipped += number,
-                _ => {}
-            }
-        }
-        true
-    }
+/// State of one call of `cargo xtask test`.
+struct TestRun {
+    depth: Depth,
+    count: TestCount,
+    phases: Phases,
+    /// Phases of the work in the background, if there was any.
+    background: Option<Phases>,
 }
 
 /// Runs the tests. Returns `true` if none failed.
 pub fn run(options: &TestOptions) -> Result<bool> {
-    packages::install_missing(options.all);
-    let mut count = TestCount::default();
-    count.record_check("project rules", tidy::run()?);
-    if !options.no_lints {
-        count.record_check("format", succeeds(cargo(&["fmt", "--all", "--check"])));
-        count.record_check(
-            "clippy",
-            succeeds(cargo(&["clippy", "--quiet", "--workspace", "--all-targets", "--", "-D", "warnings"])),
+    let depth = if options.all { Depth::All } else { Depth::Usual };
+    let mut run = TestRun { depth, count: TestCount::default(), phases: Phases::start(), background: None };
+    match &options.package {
+        Some(package) => run.test_package(package, options.filter.as_deref())?,
+        None => run.test_workspace(!options.no_lints)?,
+    }
+    if let Some(background) = &run.background {
+        print!("\nIn the background:\n{background}");
+    }
+    println!("\nPhases:\n{}\n{}", run.phases, run.count);
+    Ok(run.count.failures.is_empty())
+}
+
+impl TestRun {
+    fn test_package(&mut self, package: &str, filter: Option<&str>) -> Result<()> {
+        let known = package_names()?;
+        ensure!(
+            known.iter().any(|it| it == package),
+            "there is no package {package}; use one of: {}",
+            known.join(", ")
         );
+        if package == "e2e" {
+            build_programs()?;
+        }
+        let programs = program::build(&format!("--package={package}"))?;
+        self.phases.finish("build");
+        self.run_programs(&programs, filter.as_slice())?;
+        self.phases.finish("tests");
+        ensure!(
+            self.count.has_run(),
+            "no test of {package} has run; to list its tests: cargo test -p {package} -- --list"
+        );
+        Ok(())
     }
-    if options.all {
-        check_dependencies(&mut count);
+
+    fn test_workspace(&mut self, lints: bool) -> Result<()> {
+        let all = self.depth == Depth::All;
+        self.count.record_check("project rules", tidy::run()?);
+        if lints {
+            self.count.record_check("format", succeeds(cargo(&["fmt", "--all", "--check"])));
+        }
+        if all {
+            check_dependencies(&mut self.count);
+        }
+        self.phases.finish("rules and format");
+
+        println!("building all programs and tests (the first time takes about ten minutes) ...");
+        let programs = thread::scope(|scope| {
+            scope.spawn(|| packages::install_missing(all));
+            build_programs()?;
+            program::build("--workspace")
+        })?;
+        self.phases.finish("build, Debian packages");
+
+        let (computing, waiting): (Vec<_>, Vec<_>) =
+            programs.into_iter().partition(|program| COMPUTING.contains(&program.package.as_str()));
+        let (e2e, others): (Vec<_>, Vec<_>) = waiting.into_iter().partition(|program| program.package == "e2e");
+        let depth = self.depth;
+        thread::scope(|scope| {
+            // Tests with real processes wait much of their time. Other work uses the idle cores.
+            let background = scope.spawn(move || run_background(&computing, depth, lints));
+            self.run_programs(&e2e, &[])?;
+            self.phases.finish("end-to-end tests");
+            self.run_programs(&others, &[])?;
+            self.phases.finish("other tests in the foreground");
+            println!("waiting for simulations and clippy in the background ...");
+            let (count, phases) = background.join().expect("the thread only runs programs")?;
+            self.count.add(count);
+            self.phases.finish("waiting for the background");
+            self.background = Some(phases);
+            anyhow::Ok(())
+        })?;
+        if all {
+            self.run_slow_checks()?;
+        }
+        let mut demo = Command::new(std::env::current_exe().context("cannot find the path of this program")?);
+        demo.args(["demo", "--no-build"]);
+        self.count.record_check("demo: a service survives a power cut", succeeds(demo));
+        self.phases.finish("demo");
+        Ok(())
     }
-    build_tests()?;
-    run_rust_tests(&mut count, options.all)?;
-    if options.all {
-        compare_with_pacemaker(&mut count)?;
-        count.record_check("an upgrade to a later release, and back", mutants::later_release::run()?);
+
+    fn run_programs(&mut self, programs: &[TestProgram], words: &[&str]) -> Result<()> {
+        programs.iter().try_for_each(|program| program.run(words, self.depth, &mut self.count, &mut std::io::stdout()))
+    }
+
+    fn run_slow_checks(&mut self) -> Result<()> {
+        compare_with_pacemaker(&mut self.count)?;
+        self.phases.finish("comparison with Pacemaker");
+        self.count.record_check("an upgrade to a later release, and back", mutants::later_release::run()?);
+        self.phases.finish("upgrade");
         let events = chaos::ChaosOptions { minutes: 3, ..chaos::ChaosOptions::default() };
-        count.record_check("chaos: random events on real daemons", chaos::run_test(&events)?);
+        self.count.record_check("chaos: random events on real daemons", chaos::run_test(&events)?);
         let files = chaos::ChaosOptions { files: true, ..events };
-        count.record_check("chaos: random cluster files on real daemons", chaos::run_test(&files)?);
+        self.count.record_check("chaos: random cluster files on real daemons", chaos::run_test(&files)?);
+        self.phases.finish("chaos");
+        Ok(())
     }
-    let me = std::env::current_exe().context("cannot find the path of this program")?;
-    let mut demo = Command::new(me);
-    demo.arg("demo").arg("--no-build");
-    count.record_check("demo: a service survives a power cut", succeeds(demo));
-    println!("\n{} passed, {} failed, {} skipped", count.passed, count.failed, count.skipped);
-    Ok(count.failed == 0)
+}
+
+/// Runs test programs, and clippy if `lints` is set, with a low priority. Prints the output of each at its end.
+fn run_background(programs: &[TestProgram], depth: Depth, lints: bool) -> Result<(TestCount, Phases)> {
+    // On Linux, the priority belongs to the thread, and the processes that it starts inherit it.
+    rustix::process::nice(NICENESS).context("cannot lower the priority of work in the background")?;
+    let (mut count, mut phases) = (TestCount::default(), Phases::start());
+    for program in programs {
+        let mut output = Vec::new();
+        program.run(&[], depth, &mut count, &mut output)?;
+        std::io::stdout().write_all(&output)?;
+    }
+    phases.finish("simulations and long unit tests");
+    if lints {
+        let mut clippy = cargo(&["clippy", "--quiet", "--workspace", "--all-targets", "--", "-D", "warnings"]);
+        let output = clippy.output().context("cannot run clippy")?;
+        std::io::stdout().write_all(&output.stderr)?;
+        count.record_check("clippy", output.status.success());
+        phases.finish("clippy");
+    }
+    Ok((count, phases))
 }
 
 /// Compares the scheduler with Pacemaker and counts its instructions.
@@ -142,43 +226,4 @@ fn succeeds_quietly(mut command: Command) -> bool {
 
 fn succeeds(mut command: Command) -> bool {
     command.stdin(Stdio::null()).status().is_ok_and(|status| status.success())
-}
-
-fn run_rust_tests(count: &mut TestCount, all: bool) -> Result<()> {
-    let mut child = cargo(&["test", "--workspace", "--no-fail-fast"])
-        .env("PACELINE_PROGRAMS", programs_directory()?)
-        .env("PACELINE_TESTS", if all { "all" } else { "usual" })
-        .stdin(Stdio::null())
-        .stdout(Stdio::piped())
-        .spawn()
-        .context("cannot run cargo test")?;
-    let output = child.stdout.take().expect("stdout was piped above");
-    let before = count.failed;
-    for line in BufReader::new(output).lines() {
-        let line = line.context("cannot read the output of cargo test")?;
-        count.add_summary(&line);
-        println!("{line}");
-    }
-    let status = child.wait().context("cannot wait for cargo test")?;
-    if !status.success() && count.failed == before {
-        // There was no summary: the build failed, or a test program crashed.
-        println!("cargo test ended with {status}");
-        count.failed += 1;
-    }
-    Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::TestCount;
-
-    #[test]
-    fn closing_lines_are_counted() {
-        let mut count = TestCount::default();
-        assert!(count.add_summary(
-            "test result: FAILED. 4 passed; 1 failed; 2 ignored; 0 measured; 0 filtered out; finished in 0.02s"
-        ));
-        assert!(!count.add_summary("running 3 tests"));
-        assert_eq!((count.passed, count.failed, count.skipped), (4, 1, 2));
-    }
 }

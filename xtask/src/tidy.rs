@@ -1,5 +1,6 @@
-//! `cargo xtask tidy`: checks the project rules for files, comments, modules and imports.
+//! `cargo xtask tidy`: checks the project rules for files, comments, modules, imports and features.
 
+mod features;
 mod imports;
 mod modules;
 mod style;
@@ -34,6 +35,7 @@ pub fn run() -> Result<bool> {
     style::check(&sources, &mut broken);
     modules::check(&sources, &mut broken);
     imports::check(root(), &mut broken)?;
+    features::check(&mut broken)?;
     for Broken { place, rule } in &broken {
         println!("{place}: {rule}");
     }

@@ -27,6 +27,14 @@ pub fn version() -> Result<String> {
     version.map(str::to_owned).context("Cargo.toml sets no version")
 }
 
+/// Returns the names of all packages of the workspace.
+pub fn package_names() -> Result<Vec<String>> {
+    let metadata = run_tool(&mut cargo(&["metadata", "--no-deps", "--format-version=1"]))?;
+    let metadata: serde_json::Value = serde_json::from_str(&metadata).context("unreadable output of cargo metadata")?;
+    let packages = metadata["packages"].as_array().into_iter().flatten();
+    Ok(packages.filter_map(|package| package["name"].as_str().map(str::to_owned)).collect())
+}
+
 /// Runs a program and returns its output.
 pub fn run_tool(command: &mut Command) -> Result<String> {
     let name = command.get_program().display().to_string();
@@ -54,21 +62,25 @@ pub const PROGRAM_PACKAGES: [&str; 3] = ["--package=cli", "--package=daemon", "-
 /// Builds `paceline`, `pacelined` and `paceline-arbiter`.
 pub fn build_programs() -> Result<()> {
     println!("building paceline and pacelined (the first time takes a few minutes) ...");
-    run_build(&[PROGRAM_PACKAGES.as_slice(), &["--bins"]].concat())
+    // With all packages selected, dependencies get the same features as in the tests.
+    run_build(&["--workspace", "--bin=paceline", "--bin=pacelined", "--bin=paceline-arbiter"])
 }
 
-/// Builds all programs and tests at once, so that they share their dependencies. Tests can need more features of a
-/// library than the programs, and separate calls would build it twice.
-pub fn build_tests() -> Result<()> {
-    println!("building all programs and tests (the first time takes a quarter of an hour) ...");
-    // xtask is excluded, because its program file is in use.
-    run_build(&["--workspace", "--exclude", "xtask", "--bins", "--tests"])
-}
-
-/// Builds one program with the same features as the tests. With only its package selected, cargo would build it and its
-/// dependencies again with fewer features.
+/// Builds another program of the workspace.
 pub fn build_program(name: &str) -> Result<()> {
-    run_build(&["--quiet", "--workspace", "--exclude", "xtask", "--bin", name])
+    run_build(&["--quiet", "--workspace", "--bin", name])
+}
+
+/// Builds `paceline`, `pacelined` and `paceline-arbiter` as they are released. Returns their directory.
+pub fn build_release() -> Result<PathBuf> {
+    println!("building for release (the first time takes about ten minutes) ...");
+    run_build(&[PROGRAM_PACKAGES.as_slice(), &["--release", "--bins"]].concat())?;
+    Ok(target_directory().join("release"))
+}
+
+/// Returns a command that runs the program of the end-to-end tests with these arguments.
+pub fn e2e(arguments: &[&str]) -> Command {
+    cargo(&[&["test", "--quiet", "--package=e2e", "--"], arguments].concat())
 }
 
 fn run_build(what: &[&str]) -> Result<()> {

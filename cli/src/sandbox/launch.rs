@@ -204,7 +204,7 @@ fn find_pacelined(given: Option<PathBuf>) -> Result<PathBuf, Failure> {
         .find(|candidate| candidate.is_file())
         .ok_or_else(|| {
             Failure::refused(format!("pacelined is neither at {} nor in PATH", beside.display()))
-                .hint("install paceline, or build it with `cargo build -p daemon`")
+                .hint("install paceline, or build it with `cargo build`")
         })
 }
 

@@ -1,9 +1,5 @@
 //! Tests of containers on podman and docker.
 
-// The tests start and kill real processes.
-#![allow(clippy::disallowed_methods, clippy::disallowed_types, clippy::print_stdout)]
-#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use config::{Container, Engine, Service};
 use nix::fcntl::{FcntlArg, fcntl};
 use nix::libc::{F_UNLCK, F_WRLCK};
@@ -16,13 +12,8 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-#[path = "scratch/node.rs"]
-mod node;
-#[path = "scratch/directory.rs"]
-mod scratch;
-
-use node::{Node, name};
-use scratch::Scratch;
+use crate::node::{Node, name};
+use crate::scratch::Scratch;
 
 /// Settings with which podman runs on any host: without systemd, and with low limits.
 const PODMAN: &str = "[containers]\ndefault_ulimits = []\npids_limit = 0\n\

@@ -1,16 +1,11 @@
 //! Tests of agents from Debian packages with the real runner. If a package is not installed, its test is skipped.
 
-#![allow(clippy::unwrap_used, clippy::print_stdout, reason = "a test may fail, and print what it skips")]
-
-#[path = "scratch/directory.rs"]
-mod scratch;
-
+use crate::scratch::Scratch;
 use config::{AgentRef, Device, DeviceId, NodeId, OperationName, ResourceId};
 use fencing::Description;
 use fencing::agent::{self, Command};
 use resource_agents::{Exit, Operation, Outcome, call, ocf};
 use resource_agents_io::{RunnerOptions, run, scan};
-use scratch::Scratch;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -1,17 +1,12 @@
 //! Tests of the executor and the fencer with the real runner.
 
-#![allow(clippy::unwrap_used, clippy::print_stdout, reason = "a test may fail, and print what it skips")]
-
-#[path = "scratch/directory.rs"]
-mod scratch;
-
+use crate::scratch::Scratch;
 use config::{AgentRef, CommandLines, FencingAction, NodeId, OperationName, ResourceId};
 use fencing::{Fencer, FencerOptions, FencingAttempt, FencingRequest, RequestId};
 use resource_agents::{
     ActionReport, Executor, ExecutorOptions, Input, InvocationId, InvocationResult, Operation, OrderId, Outcome, Output,
 };
 use resource_agents_io::{InvocationRecords, Runner, RunnerOptions};
-use scratch::Scratch;
 use std::collections::BTreeMap;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;

@@ -1,14 +1,9 @@
 //! Tests of the runner with real programs that behave badly.
 
-#![allow(clippy::unwrap_used, clippy::print_stdout, reason = "a test may fail, and print what it skips")]
-
-#[path = "scratch/directory.rs"]
-mod scratch;
-
+use crate::scratch::Scratch;
 use config::ResourceId;
 use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy, OUTPUT_LIMIT, StartError};
 use resource_agents_io::{InvocationRecords, Runner, RunnerOptions, run, watch_pressure};
-use scratch::Scratch;
 use std::collections::BTreeMap;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;

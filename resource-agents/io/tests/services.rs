@@ -1,9 +1,5 @@
 //! Tests of programs and addresses without an agent.
 
-// The tests start and kill real processes.
-#![allow(clippy::disallowed_methods, clippy::disallowed_types, clippy::print_stdout)]
-#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
-
 use config::{Program, Service, ServiceAddress};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -14,13 +10,8 @@ use std::path::Path;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-#[path = "scratch/node.rs"]
-mod node;
-#[path = "scratch/directory.rs"]
-mod scratch;
-
-use node::{Node, name};
-use scratch::Scratch;
+use crate::node::{Node, name};
+use crate::scratch::Scratch;
 
 fn program(run: &str) -> Service {
     Service::Program(Program { run: run.to_owned(), ..Program::default() })

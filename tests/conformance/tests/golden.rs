@@ -2,7 +2,6 @@
 //! sentence, then the expected actions, each on a line with `*`. `UPDATE=1` rewrites these lines; review them like
 //! code. Lines with `<` have orders that the plan must contain, such as `stop a on n1 after monitor b on n2`. Lines
 //! with `!` have orders that it must not contain.
-#![allow(clippy::disallowed_methods)]
 
 use conformance::sequence::action_order;
 use conformance::{peer, random};

@@ -1,7 +1,5 @@
 //! Checks that a CIB leads to the same plan after its conversion to a cluster file. The recorded cases are only checked
 //! if `PACELINE_CORPUS` is set to a directory with `manifest.tsv` and `cases.tar.xz`.
-// The recorded cases are unpacked with `tar`.
-#![allow(clippy::disallowed_methods, clippy::disallowed_types, clippy::print_stderr)]
 
 use conformance::random;
 use scheduler::graph::Carrier;

@@ -1,6 +1,5 @@
 //! Checks that damaged input leads to an error or a plan, without panics and within a time limit. The input is made
 //! from CIBs, cluster files and saved states of random clusters. Equal seeds give equal damage.
-#![allow(clippy::disallowed_methods)]
 
 use conformance::random;
 use fastrand::Rng;

@@ -1,5 +1,4 @@
 //! Checks that the plans for random clusters follow the rules that apply to all clusters.
-#![allow(clippy::disallowed_methods, clippy::print_stdout)]
 
 use conformance::properties::{self, FollowUp, PropertyReport};
 use conformance::random;

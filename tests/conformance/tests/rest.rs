@@ -1,5 +1,4 @@
 //! Checks that a cluster is idle after one transition, and that resources stay if they would otherwise move endlessly.
-#![allow(clippy::disallowed_methods)]
 
 use conformance::course::{CourseEnd, simulate_course};
 use conformance::{after, random};

@@ -1,6 +1,5 @@
 //! Checks that random clusters have every element, attribute and value of Pacemaker's schema, unless a list has a
 //! reason.
-#![allow(clippy::disallowed_methods, clippy::print_stdout)]
 
 use conformance::element::Element;
 use conformance::random;

@@ -1,5 +1,4 @@
 //! Simulations of CIBs: injected changes, the transition, and the situation after it.
-#![allow(clippy::disallowed_methods, clippy::print_stderr)]
 
 use scheduler::graph::Carrier;
 use scheduler::injection::Injection;

@@ -30,7 +30,8 @@ const IMAGE: &str = include_str!("image.sh");
 /// Port of the shell on each machine (see `image.sh`), and of the power switch.
 const PORT: u16 = 999;
 
-/// Creates the switch in the namespace `$0`, and the disks from the image in `$1` and the programs in `$2`.
+/// Creates the switch in the namespace `$0`, and the disks from the image in `$1` and the programs in `$2`. `$3` is
+/// xtask.
 const CREATE: &str = r#"
 ip netns add $0
 ip -n $0 link add br0 up type bridge
@@ -42,7 +43,7 @@ for node in alpha beta; do
     truncate -s 200M $node.img
 done
 truncate -s 200M shared.img
-"$2/xtask" package --programs "$2" --out package
+"$3" package --programs "$2" --out package
 dpkg-deb --fsys-tarfile package/paceline_*.deb >package.tar"#;
 
 /// Part of the fence agent that sends the name of a machine to the power switch.
@@ -118,7 +119,11 @@ impl Machines {
             power: Power::default(),
         };
         let mut create = Command::new("sh");
-        create.args(["-ec", CREATE, &machines.network]).arg(&machines.image).arg(programs::directory());
+        create
+            .args(["-ec", CREATE, &machines.network])
+            .arg(&machines.image)
+            .arg(programs::directory())
+            .arg(programs::xtask());
         output(create.current_dir(machines.directory()))?;
 
         let listener = machines.in_network(|| TcpListener::bind(("10.77.0.254", PORT)));

@@ -25,12 +25,9 @@ fn find_roots(sources: &[Source]) -> BTreeSet<PathBuf> {
             let named = text.lines().filter_map(|line| line.strip_prefix("path = \"")?.strip_suffix('"'));
             roots.extend(named.map(|name| folder.join(name)));
         }
-        // Files that several tests share are declared with `#[path]`.
-        let shared = text.lines().filter_map(|line| line.trim().strip_prefix("#[path = \"")?.strip_suffix("\"]"));
-        roots.extend(shared.map(|name| folder.join(name)));
-        let by_name =
-            matches!(path.file_name().and_then(|name| name.to_str()), Some("lib.rs" | "main.rs" | "build.rs"));
-        let by_folder = ["tests", "bin", "benches", "examples"].iter().any(|name| folder.ends_with(name));
+        // A test program must be in the manifest. Cargo does not look for them, so that each package has only one.
+        let by_name = ["src/lib.rs", "src/main.rs", "build.rs"].iter().any(|name| path.ends_with(name));
+        let by_folder = ["bin", "benches", "examples"].iter().any(|name| folder.ends_with(name));
         if by_name || by_folder {
             roots.insert(path.clone());
         }
@@ -61,8 +58,11 @@ mod tests {
             ("a/src/one/inner.rs", ""),
             ("a/src/one/forgotten.rs", ""),
             ("a/src/two.rs", ""),
-            ("a/tests/story.rs", "mod three;"),
+            ("a/Cargo.toml", "path = \"tests/main.rs\"\n"),
+            ("a/tests/main.rs", "mod three;"),
             ("a/tests/three.rs", ""),
+            ("a/tests/second_program.rs", ""),
+            ("a/tests/third/main.rs", ""),
             ("b/Cargo.toml", "path = \"play/start.rs\"\n"),
             ("b/play/start.rs", "mod scene;\n"),
             ("b/play/scene.rs", ""),
@@ -71,6 +71,6 @@ mod tests {
         let mut broken: Vec<Broken> = Vec::new();
         check(&sources, &mut broken);
         let places: Vec<&str> = broken.iter().map(|it| it.place.as_str()).collect();
-        assert_eq!(places, ["a/src/one/forgotten.rs"]);
+        assert_eq!(places, ["a/src/one/forgotten.rs", "a/tests/second_program.rs", "a/tests/third/main.rs"]);
     }
 }

@@ -132,7 +132,11 @@ mod tests {
             }
         });
         assert_eq!(check_path(own, free), Ok(()));
+        let ends = Arc::clone(&responder.ends);
         drop(responder);
-        assert!(UdpSocket::bind(free).is_ok(), "the port is free for the daemon");
+        assert_eq!(Arc::strong_count(&ends), 1, "the thread with the socket has ended");
+        // A process that another test is starting has a copy of the socket until it runs its program.
+        let mut attempts = (0..50).map(|_| UdpSocket::bind(free).inspect_err(|_| std::thread::sleep(END_INTERVAL)));
+        assert!(attempts.any(|bound| bound.is_ok()), "the port is free for the daemon");
     }
 }

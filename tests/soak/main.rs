@@ -4,8 +4,8 @@
 //! This file contains several programs: `member` runs one node, `burn` keeps a CPU busy, and `run_scenario` runs one
 //! scenario with options from the command line. Without these arguments, the tests run. They need root.
 
-// This is a test program, which may print its results.
-#![allow(clippy::print_stdout, clippy::print_stderr)]
+// These tests use real clocks, sockets and processes, and print results.
+#![allow(clippy::disallowed_methods, clippy::disallowed_types, clippy::print_stdout, clippy::print_stderr)]
 
 mod churn;
 mod member;

@@ -1,0 +1,12 @@
+//! Tests with real processes, agents, addresses and containers.
+
+#![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
+#![allow(clippy::print_stdout, reason = "skipped tests are reported")]
+
+mod containers;
+mod debian;
+mod executor;
+mod node;
+mod processes;
+mod scratch;
+mod services;

@@ -1,0 +1,1 @@
+//! Has no code. Its manifest selects the features of shared dependencies.

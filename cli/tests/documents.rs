@@ -1,4 +1,4 @@
-//! Compares documents with the programs, and the alert rules with their page.
+//! Compares documents with the programs, and the alert rules with their page. Checks the cluster file in the README.
 //!
 //! Runs every `console` block of `docs/explain.md` again and compares the output. `<!-- file: NAME -->` gives the next
 //! block a file name (`NAME = OTHER +` appends it to another file). `UPDATE=1` rewrites the blocks.
@@ -67,6 +67,16 @@ fn the_scenes_of_explain_are_what_it_prints() {
     } else {
         assert!(now == document, "docs/explain.md differs from the output; run with UPDATE=1 to accept. Now:\n{now}");
     }
+}
+
+#[test]
+fn the_cluster_file_in_the_readme_is_valid_and_starts_its_services() {
+    let home = tempfile::tempdir().unwrap();
+    let file = &files(&parts(include_str!("../../README.md")))["cluster.toml"];
+    assert_eq!(config::parse(file).problems, []);
+    std::fs::write(home.path().join("cluster.toml"), file).unwrap();
+    let plan = run("$ paceline simulate --config cluster.toml", home.path());
+    assert!(plan.contains("alpha (member, online): address (started), site (started)"), "{plan}");
 }
 
 #[test]

@@ -116,7 +116,7 @@ impl Client {
     /// Sends a request for a change and waits for the result.
     pub(crate) fn request_change(&mut self, request: &ControlRequest) -> Result<ChangeResult, Failure> {
         match self.request(request, CHANGE_TIMEOUT)? {
-            ControlResponse::Done { generation, changed } => Ok(ChangeResult { generation, changed }),
+            ControlResponse::Done { revision, changed, only_copy } => Ok(ChangeResult { revision, changed, only_copy }),
             other => Err(Failure::unexpected(&other)),
         }
     }
@@ -207,10 +207,23 @@ impl Client {
 /// Result of a change that the cluster has acknowledged.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ChangeResult {
-    /// Configuration version after the change.
-    pub(crate) generation: crm::cib::Generation,
+    /// Revision of the cluster file after the change.
+    pub(crate) revision: crm::cib::Revision,
     /// `false` if the configuration was already like this.
     pub(crate) changed: bool,
+    /// `true` if only one node has stored the change.
+    pub(crate) only_copy: bool,
+}
+
+impl ChangeResult {
+    /// Describes where the change is stored.
+    pub(crate) fn describe_storage(self) -> &'static str {
+        if self.only_copy {
+            "stored on this node only, until another one returns"
+        } else {
+            "stored on a quorum of nodes"
+        }
+    }
 }
 
 /// Connects with a timeout, because a suspended daemon accepts no connections. Refuses a daemon of another user except

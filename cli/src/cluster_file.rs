@@ -9,7 +9,7 @@ use crate::render::problems::{count_problems, format_problems};
 use crate::sandbox::adapt::ClusterText;
 use crate::sandbox::layout::Layout;
 use config::{Config, MAX_FILE, ParsedFile, Problem, Severity, parse};
-use crm::cib::Generation;
+use crm::cib::Revision;
 use std::io::{Read, Write};
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt, fchown};
 use std::path::{Path, PathBuf};
@@ -65,13 +65,13 @@ impl ClusterFile {
         ClusterFile { path: None, shown: shown.to_owned(), text, parsed }
     }
 
-    /// Updates a draft after its text was applied as `version`: the draft is then based on that version.
-    pub(crate) fn renew_draft(&self, version: Generation, text: &str, output: &Output) {
+    /// Updates a draft after its text was applied as `revision`: the draft is then based on that revision.
+    pub(crate) fn renew_draft(&self, revision: Revision, text: &str, output: &Output) {
         let Some(path) = self.path.as_ref().filter(|_| draft::read_base(&self.text).is_some()) else { return };
         // The file may have been edited in the meantime.
-        let renew = || replace_file(path, &draft::add_base(&std::fs::read_to_string(path)?, version, text));
+        let renew = || replace_file(path, &draft::add_base(&std::fs::read_to_string(path)?, revision, text));
         if let Err(error) = renew() {
-            output.note(&format!("cannot update the version in {} to configuration {version}: {error}", self.shown));
+            output.note(&format!("cannot update {} to configuration {revision}: {error}", self.shown));
         }
     }
 

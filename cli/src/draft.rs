@@ -1,25 +1,25 @@
-//! A draft is a cluster file that names the configuration version on which it is based, so that `apply` does not
-//! overwrite later changes. The last line contains this version and is not sent to the cluster.
+//! A draft is a cluster file that names the revision on which it is based, so that `apply` does not
+//! overwrite later changes. The last line contains this revision and is not sent to the cluster.
 
-use crm::cib::Generation;
+use crm::cib::Revision;
 use std::ops::Range;
 
-/// Prefix of the line that names the base, before the version and the checksum.
+/// Prefix of the line that names the base, before the revision and the checksum.
 const BASE_PREFIX: &str = "# draft of configuration ";
 
 /// Configuration on which a draft is based.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct DraftBase {
-    /// Version. It also changes when a command overrides the file, such as `paceline node standby`.
-    pub(crate) version: Generation,
-    /// Checksum of the text, since another cluster may use the same version for a different file.
+    /// Revision of the cluster file.
+    pub(crate) revision: Revision,
+    /// Checksum of the text, since another cluster may use the same revision for a different file.
     sum: Option<u32>,
 }
 
 impl DraftBase {
-    /// Returns a base for which only the version is known.
-    pub(crate) fn from_version(version: Generation) -> DraftBase {
-        DraftBase { version, sum: None }
+    /// Returns a base for which only the revision is known.
+    pub(crate) fn from_revision(revision: Revision) -> DraftBase {
+        DraftBase { revision, sum: None }
     }
 
     /// Returns `true` if `text` is the text of this configuration, or `None` if that is unknown.
@@ -36,14 +36,14 @@ fn checksum(text: &str) -> u32 {
 
 /// Returns the base of a draft, or `None` if `text` is not a draft.
 pub(crate) fn read_base(text: &str) -> Option<DraftBase> {
-    let (version, sum) = text[find_base_line(text)?].strip_prefix(BASE_PREFIX)?.trim_end().split_once(' ')?;
+    let (revision, sum) = text[find_base_line(text)?].strip_prefix(BASE_PREFIX)?.trim_end().split_once(' ')?;
     let sum = sum.strip_prefix('(')?.strip_suffix(')')?;
-    Some(DraftBase { version: version.parse().ok()?, sum: Some(u32::from_str_radix(sum, 16).ok()?) })
+    Some(DraftBase { revision: revision.parse().ok()?, sum: Some(u32::from_str_radix(sum, 16).ok()?) })
 }
 
-/// Returns `text` as a draft based on `version`, whose text is `in_force`.
-pub(crate) fn add_base(text: &str, version: Generation, in_force: &str) -> String {
-    format!("{}\n{BASE_PREFIX}{version} ({:08x})\n", remove_base(text), checksum(in_force))
+/// Returns `text` as a draft based on `revision`, whose text is `in_force`.
+pub(crate) fn add_base(text: &str, revision: Revision, in_force: &str) -> String {
+    format!("{}\n{BASE_PREFIX}{revision} ({:08x})\n", remove_base(text), checksum(in_force))
 }
 
 /// Removes the line that names the base. Lines that were added after it keep their numbers.
@@ -68,19 +68,19 @@ mod tests {
 
     #[test]
     fn a_draft_knows_its_configuration_and_gives_back_the_file() {
-        let (old, new) = (Generation { view: 3, index: 1 }, Generation { view: 12, index: 0 });
+        let (old, new) = (Revision(3), Revision(12));
         assert_eq!((read_base(FILE), remove_base(FILE)), (None, FILE.to_owned()));
         let draft = add_base(FILE, old, FILE);
         let known = read_base(&draft).unwrap();
-        assert_eq!((known.version, known.is_text(FILE), known.is_text("")), (old, Some(true), Some(false)));
+        assert_eq!((known.revision, known.is_text(FILE), known.is_text("")), (old, Some(true), Some(false)));
         assert_eq!(remove_base(&draft), FILE);
         assert_eq!(add_base(&draft, new, FILE), add_base(FILE, new, FILE));
-        assert_eq!(DraftBase::from_version(old).is_text(FILE), None);
+        assert_eq!(DraftBase::from_revision(old).is_text(FILE), None);
     }
 
     #[test]
     fn a_draft_is_edited_like_any_file() {
-        let draft = add_base(FILE, Generation { view: 3, index: 1 }, FILE);
+        let draft = add_base(FILE, Revision(3), FILE);
         let mut editor = config_edit::Editor::parse(&draft).unwrap();
         let create = "web systemd:nginx".split(' ').map(str::to_owned).collect();
         editor.apply_change(&config_edit::FileChange::CreateResource(create)).unwrap();

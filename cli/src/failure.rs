@@ -167,8 +167,7 @@ mod tests {
         let conflict = Failure::unexpected(&refused(Refusal::Conflict));
         assert_eq!(conflict.exit, Exit::Refused);
         assert!(conflict.hint.unwrap().contains("paceline plan"));
-        let odd =
-            Failure::unexpected(&ControlResponse::Done { generation: crm::cib::Generation::default(), changed: true });
+        let odd = Failure::unexpected(&ControlResponse::done(crm::cib::Revision(1), true));
         assert_eq!(odd.exit, Exit::Bug);
     }
 }

@@ -37,7 +37,7 @@ fn daemon(home: &Path, file: &str, what_if: &[&str]) -> std::thread::JoinHandle<
             let answer = match request.split(' ').nth(1).unwrap() {
                 "/situation" => serde_json::json!({ "response": "situation", "situation": state }),
                 "/config" => {
-                    serde_json::json!({ "response": "config", "text": file, "generation": { "view": 1, "index": 1 } })
+                    serde_json::json!({ "response": "config", "text": file, "revision": 1 })
                 }
                 other => panic!("unexpected request {other}"),
             };

@@ -38,6 +38,7 @@ mod relocation;
 mod remote;
 mod removed;
 mod restart_backoff;
+mod revision;
 mod revocation;
 mod roll_back;
 mod service_name;
@@ -69,6 +70,8 @@ pub use reboot::{RebootStage, RebootTurn, Reboots};
 pub use remote::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
 pub use removed::RemovedResources;
 pub use restart_backoff::FailureSeries;
+pub(crate) use revision::text_checksum;
+pub use revision::{ConfigBase, Revision};
 pub use revocation::Revocation;
 pub use roll_back::{RollBack, RollOut};
 pub use service_name::ServiceNames;
@@ -82,7 +85,6 @@ use membership::VoterRoll;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
-use std::str::FromStr;
 use std::sync::Arc;
 
 /// Version of the durable part of the CIB. Each quorate view starts a new one with its ring number, and each durable
@@ -95,18 +97,6 @@ pub struct Generation {
     pub view: u64,
     /// Number of durable changes in that view so far.
     pub index: u64,
-}
-
-impl FromStr for Generation {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Generation, String> {
-        let read = || {
-            let (view, index) = text.split_once('.')?;
-            Some(Generation { view: view.parse().ok()?, index: index.parse().ok()? })
-        };
-        read().ok_or_else(|| "expected a version such as 12.3; to list versions: paceline config log".to_owned())
-    }
 }
 
 impl fmt::Display for Generation {
@@ -129,6 +119,9 @@ pub struct Durable {
     pub protocol: u8,
     /// Cluster file exactly as the operator wrote it, including comments.
     pub text: String,
+    /// Revision of the cluster file.
+    #[serde(default)]
+    pub revision: Revision,
     /// Author of the cluster file; `None` for the initial file.
     #[serde(default)]
     pub author: Option<Author>,

@@ -11,7 +11,7 @@ pub use openapi::describe_interface;
 pub use rights::Right;
 pub use ring::{CertificateReport, LinkReport, PeerLinks, RingReport, TimeReport};
 
-use crate::cib::{Attribute, Attributes, Author, ForcedQuorum, Generation, OverrideEdit, Readiness, Revocation};
+use crate::cib::{Attribute, Attributes, Author, ConfigBase, ForcedQuorum, OverrideEdit, Readiness, Revision, Revocation, text_checksum};
 use crate::event::{Event, EventKind};
 use crate::host_check::HostReport;
 use crate::incident::Incident;
@@ -98,14 +98,14 @@ pub enum ControlRequest {
     /// Returns the active cluster file.
     #[schemars(extend("get" = "config"))]
     Config,
-    /// Returns the versions of the cluster file that were active, as far as this node knows them.
+    /// Returns the revisions of the cluster file that were active, as far as this node knows them.
     #[schemars(extend("get" = "versions"))]
     Versions,
-    /// Returns the cluster file with this version, if this node still has it.
+    /// Returns the cluster file with this revision, if this node still has it.
     #[schemars(extend("post" = "config"))]
     Version {
-        /// Version of the file.
-        generation: Generation,
+        /// Revision of the file.
+        revision: Revision,
     },
     /// Returns the complete input of the scheduler, for analysis elsewhere.
     #[schemars(extend("get" = "situation"))]
@@ -129,8 +129,8 @@ pub enum ControlRequest {
     Apply {
         /// Text of the new file.
         text: String,
-        /// Version that the file is based on: the request is refused if another one is active.
-        base: Option<Generation>,
+        /// File that the new one is based on: the request is refused if another one is active.
+        base: Option<ConfigBase>,
     },
     /// Sets the node addresses of a cluster file on this node only, while it waits for an address of its own and cannot
     /// join. The node then tries to join again.
@@ -408,12 +408,15 @@ pub enum ControlResponse {
     Config {
         /// Text of the cluster file.
         text: String,
-        /// Version of the cluster file.
-        generation: Generation,
+        /// Revision of the cluster file.
+        revision: Revision,
+        /// Checksum of the text, for the `base` of [`ControlRequest::Apply`]; `None` if the user may not see passwords.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        checksum: Option<u32>,
     },
     /// Response to [`ControlRequest::Versions`].
     Versions {
-        /// Versions, oldest first; the last one is active.
+        /// Revisions, oldest first; the last one is active.
         versions: Vec<VersionReport>,
     },
     /// Response to [`ControlRequest::Situation`].
@@ -423,8 +426,8 @@ pub enum ControlResponse {
     },
     /// Response to [`ControlRequest::Plan`].
     Plan {
-        /// Version that the plan is based on. Pass it as `base` to apply exactly this plan.
-        base: Generation,
+        /// File that the plan is based on. Pass it as `base`, so that no later change of the file is overwritten.
+        base: ConfigBase,
         /// Differences between the files, as sentences; empty if there are none.
         differences: Vec<String>,
         /// Actions that the file would cause.
@@ -454,10 +457,13 @@ pub enum ControlResponse {
     },
     /// The request succeeded. Durable changes are stored and survive a power failure.
     Done {
-        /// Version of the durable part after the request.
-        generation: Generation,
+        /// Revision of the cluster file after the request.
+        revision: Revision,
         /// `false` if the cluster was already as requested.
         changed: bool,
+        /// `true` if a durable change is safe on one node only, because no other node of the cluster votes now.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        only_copy: bool,
     },
     /// The request failed.
     Refused {
@@ -486,11 +492,25 @@ pub enum ControlResponse {
     },
 }
 
+impl ControlResponse {
+    /// Returns [`ControlResponse::Done`] for a request that did not wait for the disks of the members.
+    #[must_use]
+    pub fn done(revision: Revision, changed: bool) -> ControlResponse {
+        ControlResponse::Done { revision, changed, only_copy: false }
+    }
+
+    /// Returns [`ControlResponse::Config`] for this cluster file.
+    #[must_use]
+    pub fn config(text: String, revision: Revision) -> ControlResponse {
+        ControlResponse::Config { checksum: Some(text_checksum(&text)), text, revision }
+    }
+}
+
 /// Cluster file that is or was active.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct VersionReport {
-    /// Version at the time of activation.
-    pub generation: Generation,
+    /// Revision of the file.
+    pub revision: Revision,
     /// Author of the file; `None` for the initial file.
     pub author: Option<Author>,
 }

@@ -550,6 +550,11 @@ impl Controller {
         })
     }
 
+    /// Returns the version that was stored when this client got its recent response.
+    pub(crate) fn acknowledged_generation(&self, client: ClientId) -> Option<Generation> {
+        self.acknowledge.acknowledged_generation(client)
+    }
+
     fn respond_to_stored(&mut self) {
         let ControllerPhase::Synced(synced) = &self.phase else { return };
         let members = synced.view.members.keys().cloned().collect();

@@ -326,7 +326,14 @@ impl Node {
     /// Returns the version of the durable part of the CIB.
     #[must_use]
     pub fn generation(&self) -> Generation {
-        self.member.generation()
+        self.member.cib().durable.generation
+    }
+
+    /// Returns the version that contains the durable change of a client, if it was acknowledged recently. Tests use it
+    /// to check that the version is never lost.
+    #[must_use]
+    pub fn acknowledged_generation(&self, client: ClientId) -> Option<Generation> {
+        self.member.controller.acknowledged_generation(client)
     }
 
     /// Returns `true` if this node has stopped. It then ignores all input.

@@ -12,7 +12,7 @@ pub(crate) use derive::{SummaryContext, cluster_activity, duplicated_resources, 
 pub(crate) use misplaced::{leave_obstacles, misplaced_resources};
 pub(crate) use risks::cluster_risks;
 
-use crate::cib::{Generation, JobRun, Reboots};
+use crate::cib::{JobRun, Reboots, Revision};
 use crate::risk::Risk;
 use config::{JobId, NodeId, ResourceId, Schedule};
 use membership::Quorum;
@@ -31,8 +31,8 @@ pub struct Summary {
     pub dc: Option<NodeId>,
     /// Quorum state of this partition.
     pub quorum: Quorum,
-    /// Version of the durable part of the CIB.
-    pub generation: Generation,
+    /// Revision of the cluster file.
+    pub revision: Revision,
     /// `true` if all nodes support a newer protocol version, which `paceline cluster upgrade` activates.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub upgradable: bool,

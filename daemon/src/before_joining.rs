@@ -112,19 +112,18 @@ impl StartupPhase<'_> {
 }
 
 fn config_response(cib: &Cib) -> ControlResponse {
-    ControlResponse::Config { text: cib.durable.text.clone(), generation: cib.durable.generation }
+    ControlResponse::config(cib.durable.text.clone(), cib.durable.revision)
 }
 
 /// Stores the node addresses of a cluster file on this node.
 fn set_addresses(cib: &Cib, state: &StateDirectory, text: String) -> ControlResponse {
-    let generation = cib.durable.generation;
     let durable = match cib.durable.relocate(&cib.config, text) {
         Ok(durable) => durable,
         Err(RefusedChange { kind, message, hint }) => return ControlResponse::Refused { kind, message, hint },
     };
     let changed = durable.text != cib.durable.text;
     match if changed { state.store(&durable) } else { Ok(()) } {
-        Ok(()) => ControlResponse::Done { generation, changed },
+        Ok(()) => ControlResponse::done(durable.revision, changed),
         Err(error) => {
             let message = format!("the addresses were not changed: {error:#}");
             ControlResponse::Refused { kind: Refusal::Unavailable, message, hint: None }

@@ -1,8 +1,8 @@
-//! History of the cluster file in the state directory: one file per version, of which the oldest are deleted. It is for
-//! users only; the cluster does not depend on it.
+//! History of the cluster file in the state directory: one file per revision, of which the oldest are deleted. It is
+//! for users only; the cluster does not depend on it.
 
 use anyhow::{Context, Result};
-use crm::cib::{Author, Durable, Generation};
+use crm::cib::{Author, Durable, Revision};
 use crm::control::{ControlResponse, Refusal, VersionReport};
 use serde::{Deserialize, Serialize};
 use std::fs;
@@ -22,7 +22,7 @@ const MAX_TOTAL_SIZE: u64 = 32 << 20;
 /// Version of the cluster file, as stored on disk.
 #[derive(Serialize, Deserialize)]
 struct Version {
-    generation: Generation,
+    revision: Revision,
     author: Option<Author>,
     text: String,
 }
@@ -37,22 +37,20 @@ impl ConfigHistory {
         ConfigHistory(state.join(DIRECTORY))
     }
 
-    /// Stores the active cluster file if its text differs from the last version.
+    /// Stores the active cluster file, and deletes the revisions that it replaces. A number is used again after a
+    /// forced quorum, or if no quorum had stored it.
     ///
     /// # Errors
-    /// Fails if the file cannot be written.
+    /// Fails if a file cannot be written or deleted.
     pub fn add_version(&self, durable: &Durable) -> Result<()> {
-        let files = self.files();
-        if let Some(last) = files.last().and_then(|last| read_version(last).ok())
-            && last.text == durable.text
-        {
-            return Ok(());
-        }
         fs::create_dir_all(&self.0).with_context(|| format!("cannot create {}", self.0.display()))?;
-        let Durable { generation, author, text, .. } = durable;
-        let version = Version { generation: *generation, author: author.clone(), text: text.clone() };
+        let Durable { revision, author, text, .. } = durable;
+        let version = Version { revision: *revision, author: author.clone(), text: text.clone() };
         // File names sort from oldest to newest.
-        let path = self.0.join(format!("{:020}-{:010}.json", generation.view, generation.index));
+        let path = self.0.join(format!("{:020}.json", revision.0));
+        for replaced in self.files().into_iter().filter(|file| *file > path) {
+            fs::remove_file(&replaced).with_context(|| format!("cannot delete {}", replaced.display()))?;
+        }
         let write = || -> std::io::Result<()> {
             // The file contains passwords of fence devices.
             let mut file = fs::OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(&path)?;
@@ -87,15 +85,15 @@ impl ConfigHistory {
     /// Returns the list of versions, without their text. Files that cannot be read are skipped.
     pub fn list_versions(&self) -> ControlResponse {
         let all = self.files().into_iter().filter_map(|file| read_version(&file).ok());
-        let versions = all.map(|Version { generation, author, .. }| VersionReport { generation, author }).collect();
+        let versions = all.map(|Version { revision, author, .. }| VersionReport { revision, author }).collect();
         ControlResponse::Versions { versions }
     }
 
     /// Returns the text of one version.
-    pub fn show_version(&self, wanted: Generation) -> ControlResponse {
+    pub fn show_version(&self, wanted: Revision) -> ControlResponse {
         let mut all = self.files().into_iter().rev().filter_map(|file| read_version(&file).ok());
-        match all.find(|version| version.generation == wanted) {
-            Some(Version { generation, text, .. }) => ControlResponse::Config { text, generation },
+        match all.find(|version| version.revision == wanted) {
+            Some(Version { revision, text, .. }) => ControlResponse::config(text, revision),
             None => ControlResponse::Refused {
                 kind: Refusal::NotFound,
                 message: format!("this node has no configuration {wanted}"),
@@ -113,33 +111,33 @@ fn read_version(file: &Path) -> Result<Version> {
 mod tests {
     use super::*;
 
-    fn durable(view: u64, index: u64, text: &str) -> Durable {
+    fn durable(revision: u64, text: &str) -> Durable {
         let first = crm::node::NodeOptions::first_durable(text.to_owned());
-        Durable { generation: Generation { view, index }, ..first }
+        Durable { revision: Revision(revision), ..first }
     }
 
     #[test]
-    fn each_file_is_kept_once_and_the_oldest_are_forgotten() {
+    fn replaced_revisions_and_the_oldest_ones_are_deleted() {
         let state = std::env::temp_dir().join(format!("paceline-versions-{}", std::process::id()));
         let _ = fs::remove_dir_all(&state);
-        let versions = ConfigHistory::new(&state);
-        for version in [durable(9, 1, "a"), durable(9, 2, "a"), durable(10, 0, "b"), durable(10, 1, "a")] {
-            versions.add_version(&version).unwrap();
-        }
-        let generations = || match versions.list_versions() {
-            ControlResponse::Versions { versions } => {
-                versions.iter().map(|it| it.generation.to_string()).collect::<Vec<_>>()
-            }
+        let history = ConfigHistory::new(&state);
+        let add = |revision, text: &str| history.add_version(&durable(revision, text)).unwrap();
+        let revisions = || match history.list_versions() {
+            ControlResponse::Versions { versions } => versions.iter().map(|it| it.revision.0).collect::<Vec<_>>(),
             other => panic!("{other:?}"),
         };
-        assert_eq!(generations(), ["9.1", "10.0", "10.1"]);
-        let shown = versions.show_version(Generation { view: 10, index: 0 });
-        assert!(matches!(&shown, ControlResponse::Config { text, .. } if text == "b"), "{shown:?}");
-        assert!(matches!(versions.show_version(Generation { view: 8, index: 0 }), ControlResponse::Refused { .. }));
-        for index in 2..=MAX_VERSIONS as u64 + 1 {
-            versions.add_version(&durable(10, index, &index.to_string())).unwrap();
+        for (revision, text) in [(8, "a"), (8, "a"), (9, "b"), (10, "a")] {
+            add(revision, text);
         }
-        assert_eq!((generations().len(), generations()[0].as_str()), (MAX_VERSIONS, "10.2"));
+        assert_eq!(revisions(), [8, 9, 10]);
+        add(9, "c");
+        assert_eq!(revisions(), [8, 9]);
+        assert_eq!(history.show_version(Revision(9)), ControlResponse::config("c".to_owned(), Revision(9)));
+        assert!(matches!(history.show_version(Revision(10)), ControlResponse::Refused { .. }));
+        for revision in 10..10 + MAX_VERSIONS as u64 {
+            add(revision, &revision.to_string());
+        }
+        assert_eq!((revisions().len(), revisions()[0]), (MAX_VERSIONS, 10));
         fs::remove_dir_all(&state).unwrap();
     }
 }

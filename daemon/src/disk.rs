@@ -159,7 +159,7 @@ impl StateDirectory {
         let path = self.path.join(FILE);
         let last = self.load().ok().flatten();
         let stamped = last.as_ref().is_some_and(|last| has_same_content(last, durable));
-        let is_other_file = last.is_none_or(|last| last.text != durable.text);
+        let is_other_file = last.is_none_or(|last| last.text != durable.text || last.revision != durable.revision);
         let temporary = self.path.join("cib.json.new");
         let attempt = || -> std::io::Result<()> {
             let mut file = OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(&temporary)?;
@@ -181,7 +181,7 @@ impl StateDirectory {
         attempt().with_context(|| format!("cannot write {}", path.display()))?;
         // Only if the cluster file changed, to save time: the other members wait until this version is stored.
         if is_other_file && let Err(error) = ConfigHistory::new(&self.path).add_version(durable) {
-            tracing::warn!("cannot add the cluster file {} to `paceline config log`: {error:#}", durable.generation);
+            tracing::warn!("cannot add the cluster file {} to `paceline config log`: {error:#}", durable.revision);
         }
         Ok(())
     }

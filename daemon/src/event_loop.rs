@@ -503,8 +503,8 @@ impl EventLoop {
                 self.reply_from_history(client, ConfigHistory::list_versions);
                 None
             }
-            ClientEvent::Request(client, ControlRequest::Version { generation }) => {
-                self.reply_from_history(client, move |versions| versions.show_version(generation));
+            ClientEvent::Request(client, ControlRequest::Version { revision }) => {
+                self.reply_from_history(client, move |versions| versions.show_version(revision));
                 None
             }
             // The ring thread replies to the client directly, without the node.
@@ -630,12 +630,12 @@ impl EventLoop {
     /// Loads the keys from the key directory, and reports the result to the client that requested it.
     fn reload_keys(&mut self, client: Option<ClientId>) {
         let answers = client.and_then(|client| self.reply_queue(client));
-        let generation = self.node.generation();
+        let revision = self.node.cib().durable.revision;
         let tell = move |outcome: Result<(), String>| {
             let response = match outcome {
                 Ok(()) => {
                     tracing::info!("reloaded the keys of this node; new connections replace the current ones");
-                    ControlResponse::Done { generation, changed: true }
+                    ControlResponse::done(revision, true)
                 }
                 Err(message) => {
                     tracing::error!("key reload failed, the current keys stay in use: {message}");

@@ -268,7 +268,7 @@ impl RemoteDaemon {
             }
             ClientEvent::Request(client, ControlRequest::ReloadKeys) => {
                 let response = match self.reload_keys() {
-                    Ok(()) => ControlResponse::Done { generation: self.durable.generation, changed: true },
+                    Ok(()) => ControlResponse::done(self.durable.revision, true),
                     Err(error) => {
                         let hint = Some("correct the keys now: the next connection to a member uses them".to_owned());
                         ControlResponse::Refused { kind: Refusal::Invalid, message: format!("{error:#}"), hint }
@@ -343,6 +343,7 @@ impl RemoteDaemon {
             return Ok(());
         };
         self.durable.text = text;
+        self.durable.revision = self.durable.revision.next();
         self.durable.generation.index += 1;
         self.config = Arc::new(config);
         if self.disk.send(self.durable.clone()).is_err() {

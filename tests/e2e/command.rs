@@ -56,12 +56,12 @@ pub fn twice_and_fast() -> Result<(), String> {
         let file = sandbox.write("same.toml", &sandbox.cluster_file())?;
         let file = file.to_string_lossy();
         sandbox.paceline("alpha", &["apply", &file])?;
-        let before = sandbox.status("alpha")?["generation"].clone();
+        let before = sandbox.status("alpha")?["revision"].clone();
         for node in NODES {
             sandbox.run_on(node, &["apply", &file])?.expect_output(0, &["nothing changed", "already active"])?;
         }
         sandbox.run_on("alpha", &["plan", &file])?.expect_output(0, &["Nothing would be started, stopped or moved"])?;
-        if sandbox.status("alpha")?["generation"] != before {
+        if sandbox.status("alpha")?["revision"] != before {
             return Err("applying the same file again made a new configuration".to_owned());
         }
         sandbox.status_text("beta")?;

@@ -120,8 +120,8 @@ fn run_commands(story: &mut Transcript<'_>) -> Result<(), String> {
     story.ask("alpha", "resource cleanup web --on delta")?;
     story.ask("alpha", "explain wbe")?;
     story.ask("alpha", "ticket grant site-b --yes")?;
-    story.ask("alpha", "config restore 99.1")?;
-    story.ask("alpha", "config show --version 99.1")?;
+    story.ask("alpha", "config restore 99")?;
+    story.ask("alpha", "config show --revision 99")?;
     story.ask("alpha", "incident 99")?;
 
     story.add_heading("Actions that are not possible at the moment");

@@ -4,15 +4,15 @@ use crate::sandbox::{NODES, Sandbox, service, with};
 use serde_json::Value;
 use std::path::Path;
 
-fn generation(sandbox: &Sandbox) -> Result<Value, String> {
-    Ok(sandbox.status("alpha")?["generation"].take())
+fn revision(sandbox: &Sandbox) -> Result<Value, String> {
+    Ok(sandbox.status("alpha")?["revision"].take())
 }
 
 /// `explain`, `check` and `simulate` without a file use the state of the running cluster and do not change it.
 pub fn of_the_running_cluster() -> Result<(), String> {
     let services = service("web", "prefer = { alpha = 10 }") + &service("side", "with = \"web\"");
     with(&services, |sandbox| {
-        let before = (generation(sandbox)?, sandbox.running_nodes("web"), sandbox.running_nodes("side"));
+        let before = (revision(sandbox)?, sandbox.running_nodes("web"), sandbox.running_nodes("side"));
         sandbox
             .run_on("beta", &["explain", "side"])?
             .expect_output(0, &["side: stays on alpha", "it must run with web"])?;
@@ -45,7 +45,7 @@ pub fn of_the_running_cluster() -> Result<(), String> {
         sandbox
             .run_on("alpha", &["explain", "web", "--state", &saved])?
             .expect_output(0, &["it waits until alpha is fenced", "paceline fencing confirm alpha"])?;
-        let after = (generation(sandbox)?, sandbox.running_nodes("web"), sandbox.running_nodes("side"));
+        let after = (revision(sandbox)?, sandbox.running_nodes("web"), sandbox.running_nodes("side"));
         if before != after {
             return Err(format!("read-only commands changed {before:?} to {after:?}"));
         }
@@ -85,7 +85,7 @@ fn remedies(sandbox: &Sandbox) -> Result<(), String> {
 /// Files with unsupported settings are refused as a whole and change nothing.
 pub fn beyond() -> Result<(), String> {
     with(&service("web", ""), |sandbox| {
-        let before = (generation(sandbox)?, sandbox.paceline("alpha", &["config", "show"])?);
+        let before = (revision(sandbox)?, sandbox.paceline("alpha", &["config", "show"])?);
         let more = |name: &str, table: &str| sandbox.write(name, &format!("{}{table}", before.1));
         let bundle = "\n[bundles.many]\nimage = \"registry.example/web:1\"\nreplicas = 2\n";
         let guest = "\n[resources.vm]\nagent = \"ocf:heartbeat:VirtualDomain\"\nremote-node = \"far\"\n";
@@ -109,7 +109,7 @@ pub fn beyond() -> Result<(), String> {
                 return Err("a refused file left keys behind".to_owned());
             }
         }
-        let after = (generation(sandbox)?, sandbox.paceline("alpha", &["config", "show"])?);
+        let after = (revision(sandbox)?, sandbox.paceline("alpha", &["config", "show"])?);
         if before == after { Ok(()) } else { Err(format!("a refused file changed {before:?} to {after:?}")) }
     })
 }

@@ -35,7 +35,7 @@ pub fn malformed_file() -> Result<(), String> {
         // The active configuration must not have changed.
         for node in NODES {
             let status = sandbox.status(node)?;
-            if status["generation"] != before["generation"] {
+            if status["revision"] != before["revision"] {
                 return Err(format!("the configuration of {node} has changed: {status:#}"));
             }
         }

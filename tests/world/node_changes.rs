@@ -93,13 +93,13 @@ impl World {
         ControlRequest::Apply { text: file.text(), base: None }
     }
 
-    /// Handles the reply to a request to apply a file.
-    pub(crate) fn handle_apply_reply(&mut self, marker: u64, response: &ControlResponse) {
+    /// Handles the reply to a request to apply a file. `generation` is the version that was acknowledged, if any.
+    pub(crate) fn handle_apply_reply(&mut self, marker: u64, response: &ControlResponse, generation: Generation) {
         let Some(file) = self.operators.roster.asked.get(&marker).cloned() else { return };
         match response {
-            ControlResponse::Done { generation, .. } if *generation >= self.operators.roster.settled.0 => {
+            ControlResponse::Done { .. } if generation >= self.operators.roster.settled.0 => {
                 self.operators.roster.doubt = false;
-                let before = std::mem::replace(&mut self.operators.roster.settled, (*generation, file)).1.members;
+                let before = std::mem::replace(&mut self.operators.roster.settled, (generation, file)).1.members;
                 let now = self.operators.roster.settled.1.members;
                 for machine in 0..self.machines.len() {
                     // Do not set up a node that operators have decided to remove again since this request.

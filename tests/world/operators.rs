@@ -234,19 +234,21 @@ impl World {
         if wish != RequestKind::Look {
             note!(self, Some(at), "operator {client:?} gets {}", shorten_debug(&response));
         }
+        let daemon = self.machines[at].daemon.as_ref();
+        let generation = daemon.and_then(|daemon| daemon.node.acknowledged_generation(client)).unwrap_or_default();
         match wish {
-            RequestKind::File(marker) => self.handle_apply_reply(marker, &response),
+            RequestKind::File(marker) => self.handle_apply_reply(marker, &response, generation),
             RequestKind::Look | RequestKind::Leave => {}
             _ => self.handle_scenario_reply(&response),
         }
         match (wish, response) {
-            (RequestKind::File(marker), ControlResponse::Done { generation, .. }) => {
+            (RequestKind::File(marker), ControlResponse::Done { .. }) => {
                 self.record_acknowledged(at, client, generation, Some(marker))
             }
-            (RequestKind::Override, ControlResponse::Done { generation, .. }) => {
+            (RequestKind::Override, ControlResponse::Done { .. }) => {
                 self.record_acknowledged(at, client, generation, None)
             }
-            (RequestKind::Force, ControlResponse::Done { generation, .. }) => {
+            (RequestKind::Force, ControlResponse::Done { .. }) => {
                 self.operators.forced += 1;
                 self.record_acknowledged(at, client, generation, None);
             }

@@ -12,7 +12,7 @@ use crate::installed::AgentCheck;
 use crate::render::text::wrap;
 use crate::reserved;
 use config::Config;
-use crm::cib::Generation;
+use crm::cib::{ConfigBase, Revision};
 use crm::control::{ControlRequest, ControlResponse, PlannedAction, Preview};
 use crm::host_check::REPORT_TIMEOUT;
 use std::path::PathBuf;
@@ -25,10 +25,10 @@ const QUIET_TIME: Duration = Duration::from_secs(1);
 pub(crate) struct Args {
     /// Cluster file; `-` for standard input
     file: PathBuf,
-    /// Apply the file only if this version from `paceline config log` is still active, so that later changes are not
-    /// lost; a file from `paceline config draft` contains its version
-    #[arg(long, value_name = "VERSION")]
-    base: Option<Generation>,
+    /// Apply the file only if this revision from `paceline config log` is still active, so that later changes are not
+    /// lost; a file from `paceline config draft` contains its revision
+    #[arg(long, value_name = "REVISION")]
+    base: Option<Revision>,
     /// Set the node addresses of the file on this node only. For a node that cannot join, because its host has other
     /// addresses now; anything else in the file must be unchanged
     #[arg(long, conflicts_with_all = ["base", "dry_run", "wait", "force"])]
@@ -57,7 +57,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     if args.offline {
         return set_addresses(&file, context);
     }
-    let base = args.base.map(DraftBase::from_version).or_else(|| draft::read_base(&file.text));
+    let base = args.base.map(DraftBase::from_revision).or_else(|| draft::read_base(&file.text));
     apply_file(file, base, &args.how, context)
 }
 
@@ -91,13 +91,13 @@ pub(super) fn apply_file(
     let mut client = context.connect()?;
     let text = file.text_for_daemon(&client, context.output)?;
     let before = if how.wait { Some(request_status_once_joined(&mut client)?) } else { None };
-    // The plan returns the version that it is based on. The request below names it, so that a change made in between is
-    // not overwritten.
+    // The plan returns the revision that it is based on. The request below names it, so that a change made in between
+    // is not overwritten.
     let plan = FilePlan::request(&mut client, text.clone())?;
     let (base, outages) = (plan.base, &plan.preview.outages);
     let config = file.valid_config(context.output)?;
     if let Some(expected) = expected {
-        expect_unchanged(&mut client, &expected, base, &file.shown)?;
+        expect_unchanged(&mut client, &expected, base.revision(), &file.shown)?;
     }
     if !how.force {
         check_environment(&mut client, (&text, config), &plan, context)?;
@@ -110,12 +110,14 @@ pub(super) fn apply_file(
     }
     outage::report_outages(outages, context);
     let done = client.request_change(&ControlRequest::Apply { text: text.clone(), base: Some(base) })?;
-    file.renew_draft(done.generation, &text, context.output);
+    file.renew_draft(done.revision, &text, context.output);
     if done.changed {
         plan.differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));
         context.output.line(&format!(
-            "{} is active as configuration {}, and stored on a quorum of nodes",
-            file.shown, done.generation
+            "{} is active as configuration {}, and {}",
+            file.shown,
+            done.revision,
+            done.describe_storage()
         ));
     } else {
         context.output.line(&format!("nothing changed: {} is already active", file.shown));
@@ -125,7 +127,7 @@ pub(super) fn apply_file(
 
 /// Effects of a new cluster file. See [`ControlResponse::Plan`].
 pub(super) struct FilePlan {
-    base: Generation,
+    base: ConfigBase,
     pub(super) differences: Vec<String>,
     pub(super) preview: Preview,
     pub(super) stopped: Vec<PlannedAction>,

@@ -11,7 +11,7 @@ use crate::client::REPLY_TIMEOUT;
 use crate::draft;
 use crate::failure::Failure;
 use crate::installed::remove_unknown_parameters;
-use crm::cib::Generation;
+use crm::cib::Revision;
 use crm::control::{ControlRequest, ControlResponse};
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
@@ -21,26 +21,26 @@ use std::path::{Path, PathBuf};
 pub(crate) enum ConfigCommand {
     /// Print the active configuration, as it was applied
     Show {
-        /// Print this version from `paceline config log` instead
-        #[arg(long, value_name = "VERSION")]
-        version: Option<Generation>,
-        /// Print JSON, including the version
+        /// Print this revision from `paceline config log` instead
+        #[arg(long, value_name = "REVISION")]
+        revision: Option<Revision>,
+        /// Print JSON, including the revision
         #[arg(long)]
         json: bool,
     },
     /// Write the active configuration to a new file, to be edited and applied
     ///
-    /// The file contains its version: `paceline apply` refuses it if the cluster was changed in the meantime, and lists
-    /// the changes.
+    /// The file contains its revision: `paceline apply` refuses it if the cluster file was changed in the meantime, and
+    /// lists the changes.
     Draft {
         /// File to write, which must not exist; `-` for standard output
         file: PathBuf,
     },
     /// List present and earlier cluster files, with their time, author and changes
     Log(history::Log),
-    /// Show the differences between two versions of the cluster file
+    /// Show the differences between two revisions of the cluster file
     Diff(history::Diff),
-    /// Apply an earlier version of the cluster file
+    /// Apply an earlier revision of the cluster file
     Restore(history::Restore),
     /// Convert a CIB from Pacemaker (`cibadmin --query > cib.xml`) to a cluster file
     ///
@@ -60,7 +60,7 @@ pub(crate) enum ConfigCommand {
 
 pub(crate) fn run(command: &ConfigCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
-        ConfigCommand::Show { json, version } => show_config(*version, *json, context),
+        ConfigCommand::Show { json, revision } => show_config(*revision, *json, context),
         ConfigCommand::Draft { file } => write_draft(file, context),
         ConfigCommand::Log(args) => history::show_log(args, context),
         ConfigCommand::Diff(args) => history::show_diff(args, context),
@@ -69,8 +69,8 @@ pub(crate) fn run(command: &ConfigCommand, context: &Context<'_>) -> Result<(), 
     }
 }
 
-fn show_config(version: Option<Generation>, json: bool, context: &Context<'_>) -> Result<(), Failure> {
-    let request = version.map_or(ControlRequest::Config, |generation| ControlRequest::Version { generation });
+fn show_config(revision: Option<Revision>, json: bool, context: &Context<'_>) -> Result<(), Failure> {
+    let request = revision.map_or(ControlRequest::Config, |revision| ControlRequest::Version { revision });
     let response = context.connect()?.request(&request, REPLY_TIMEOUT)?;
     let ControlResponse::Config { text, .. } = &response else { return Err(Failure::unexpected(&response)) };
     if json {
@@ -82,20 +82,21 @@ fn show_config(version: Option<Generation>, json: bool, context: &Context<'_>) -
 }
 
 fn write_draft(path: &Path, context: &Context<'_>) -> Result<(), Failure> {
-    let (text, version) = active_config(&mut context.connect()?)?;
+    let (text, base) = active_config(&mut context.connect()?)?;
+    let revision = base.revision();
     if ::config::is_masked(&text) {
         return Err(Failure::refused("no draft was written: its passwords would be masked")
             .hint("connect to the cluster as an admin, not to a report"));
     }
-    let text = draft::add_base(&text, version, &text);
+    let text = draft::add_base(&text, revision, &text);
     if path == Path::new("-") {
         context.output.print(&text);
         return Ok(());
     }
     create_file(path, &text)?;
     context.output.line(&format!(
-        "wrote {0} from configuration {version}; edit it, by hand or with --file {0}; then: paceline plan {0}, paceline \
-         apply {0}",
+        "wrote {0} from configuration {revision}; edit it, by hand or with --file {0}; then: paceline plan {0}, \
+         paceline apply {0}",
         path.display()
     ));
     Ok(())

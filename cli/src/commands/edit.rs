@@ -7,14 +7,14 @@
 use super::Context;
 use super::apply::{FilePlan, check_environment};
 use super::settle::{ExpectedResult, request_status_once_joined, wait_and_check};
-use crate::client::{CHANGE_TIMEOUT, Client, REPLY_TIMEOUT};
+use crate::client::{CHANGE_TIMEOUT, ChangeResult, Client, REPLY_TIMEOUT};
 use crate::cluster_file::{ClusterFile, replace_file};
 use crate::failure::Failure;
 use crate::installed::AgentCheck;
 use crate::render::{self, text::wrap};
 use config::{Config, Severity};
 use config_edit::{EditError, Editor, FileChange};
-use crm::cib::Generation;
+use crm::cib::ConfigBase;
 use crm::control::{ControlRequest, ControlResponse, PlannedAction, Refusal};
 use std::collections::BTreeSet;
 use std::io::{IsTerminal, Write};
@@ -235,9 +235,11 @@ impl EditRequest<'_> {
             }
             let wish = if others.is_empty() { ExpectedResult::Well } else { ExpectedResult::Less };
             match client.request(&ControlRequest::Apply { text, base: Some(base) }, CHANGE_TIMEOUT)? {
-                ControlResponse::Done { generation, .. } => {
+                ControlResponse::Done { revision, changed, only_copy } => {
                     differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));
-                    context.output.line(&format!("active as configuration {generation}"));
+                    let storage = ChangeResult { revision, changed, only_copy }.describe_storage();
+                    let storage = if only_copy { format!(", and {storage}") } else { String::new() };
+                    context.output.line(&format!("active as configuration {revision}{storage}"));
                     return before.map_or(Ok(()), |before| wait_and_check(&mut client, context, &wish, &before));
                 }
                 ControlResponse::Refused { kind: Refusal::Conflict, .. } => {
@@ -310,10 +312,10 @@ pub(super) fn confirm(effects: &str, otherwise: &str) -> Result<(), Failure> {
     }
 }
 
-/// Returns the active configuration and its version.
-pub(super) fn active_config(client: &mut Client) -> Result<(String, Generation), Failure> {
+/// Returns the active configuration and the base for a change of it.
+pub(super) fn active_config(client: &mut Client) -> Result<(String, ConfigBase), Failure> {
     match client.request(&ControlRequest::Config, REPLY_TIMEOUT)? {
-        ControlResponse::Config { text, generation } => Ok((text, generation)),
+        ControlResponse::Config { text, revision, checksum } => Ok((text, ConfigBase::new(revision, checksum))),
         other => Err(Failure::unexpected(&other)),
     }
 }

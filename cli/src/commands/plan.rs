@@ -43,7 +43,7 @@ pub(super) fn show_plan(
         return Err(Failure::unexpected(&response));
     };
     if let Some(expected) = expected
-        && let Err(stale) = expect_unchanged(&mut client, expected, *base, &file.shown)
+        && let Err(stale) = expect_unchanged(&mut client, expected, base.revision(), &file.shown)
     {
         context.output.note(&format!("`paceline apply` would refuse this file: {stale}"));
     }

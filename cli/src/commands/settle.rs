@@ -174,7 +174,7 @@ fn resources_not_running(
 mod tests {
     use super::{ExpectedResult, misplaced_resources, new_failures};
     use config::{NodeId, ResourceId};
-    use crm::cib::Generation;
+    use crm::cib::Revision;
     use crm::summary::{ClusterActivity, FailureSummary, ResourceCondition, ResourceSummary, Summary};
 
     fn node(name: &str) -> NodeId {
@@ -217,7 +217,7 @@ mod tests {
             view: String::new(),
             dc: None,
             quorum: membership::Quorum::default(),
-            generation: Generation::default(),
+            revision: Revision::default(),
             activity: ClusterActivity::Idle,
             nodes: Vec::new(),
             resources: vec![web],

@@ -72,7 +72,7 @@ fn format_nodes(summary: &Summary, paint: Paint) -> String {
 
 fn headline(summary: &Summary, paint: Paint) -> String {
     let dc = summary.dc.as_ref().map_or("none yet", |node| node.as_str());
-    let facts = format!("view {}, DC {dc}, configuration {}", summary.view, summary.generation);
+    let facts = format!("DC {dc}, configuration {}", summary.revision);
     let mut out = wrap(&format!("{}: ", clean(&summary.cluster)), &facts);
     let name = paint.text(Style::Head, &clean(&summary.cluster));
     out.replace_range(..clean(&summary.cluster).len(), &name);

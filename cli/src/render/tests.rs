@@ -9,7 +9,7 @@ use crate::render::time::Clock;
 use crate::render::{WIDTH, events, fencing, health, job, metrics, plan, problems, quorum, status};
 use ::fencing::{HistoryEntry, RequestId};
 use config::{DeviceId, FencingAction, JobId, NodeId, Problem, QuorumOptions, ResourceId, Schedule, Severity};
-use crm::cib::{Author, ForcedQuorum, Generation, JobEnd, JobRun};
+use crm::cib::{Author, ForcedQuorum, JobEnd, JobRun, Revision};
 use crm::control::{
     CertificateReport, Interruption, LinkReport, PeerLinks, PlannedAction, Preview, QuorumSetting, RingReport,
 };
@@ -76,7 +76,7 @@ fn healthy() -> Summary {
         view: "12/alpha".to_owned(),
         dc: Some(node("beta")),
         quorum: Quorum { quorate: true, votes: 3, expected: 3, needed: 2, ..Quorum::default() },
-        generation: Generation { view: 12, index: 3 },
+        revision: Revision(3),
         upgradable: false,
         reboots: crm::cib::Reboots::default(),
         activity: ClusterActivity::Idle,

@@ -3,7 +3,7 @@
 
 use super::record::is_failure;
 use super::{
-    Attribute, Author, ChangeCounter, Cib, CibChange, ForcedQuorum, Generation, JobChange, MemberChange, NodeState,
+    Attribute, Author, ChangeCounter, Cib, CibChange, ConfigBase, ForcedQuorum, JobChange, MemberChange, NodeState,
     OverrideEdit, ProposedFile, Revocation, TicketEdit,
 };
 use crate::control::Refusal;
@@ -292,7 +292,7 @@ impl Cib {
 
     fn apply_config(
         &mut self,
-        base: Option<Generation>,
+        base: Option<ConfigBase>,
         text: &str,
         author: &Author,
         context: ViewContext,
@@ -314,6 +314,7 @@ impl Cib {
         self.check_new_config(&config)?;
         let roll = self.roll_for(&config)?;
         self.durable.author = Some(author.clone());
+        self.durable.revision = self.durable.revision.next();
         self.create_version(context);
         let (before, renames) = self.replace_config(text.to_owned(), config);
         self.set_roll(roll);
@@ -334,17 +335,6 @@ impl Cib {
         let used = |agent: &String| self.config.devices.values().any(|device| device.agent == *agent);
         self.status.fencing.agents.retain(|agent, _| used(agent));
         Ok(Some(ChangeNews::Configured(renames)))
-    }
-
-    /// Checks that `base`, if given, is the version of the active cluster file.
-    pub(crate) fn check_base(&self, base: Option<Generation>) -> Result<(), RefusedChange> {
-        let now = self.durable.generation;
-        let is_same = |base: &Generation| {
-            self.status.same_file.is_some_and(|(first, last)| last == now && (first..=last).contains(base))
-        };
-        let Some(base) = base.filter(|base| *base != now && !is_same(base)) else { return Ok(()) };
-        let message = format!("the cluster file was not changed: version {base} was expected, but {now} is active");
-        Err(RefusedChange::new(Refusal::Conflict, message, Some("look at the plan again, then apply again")))
     }
 
     /// Marks nodes that are new in the cluster file as offline, and records that the other nodes must store this file.

@@ -1,7 +1,7 @@
 //! Changes of the CIB.
 
 use crate::cib::{
-    ArbiterReply, Attribute, Author, ForcedQuorum, Generation, JobChange, Reboots, RemoteChange, Revocation,
+    ArbiterReply, Attribute, Author, ConfigBase, ForcedQuorum, JobChange, Reboots, RemoteChange, Revocation,
 };
 use crate::risk::Risk;
 use config::{AgentRef, JobId, NodeId, NodeMode, Overrides, ResourceId, TargetRole, Ticket};
@@ -20,8 +20,8 @@ pub enum CibChange {
     Configure {
         /// Ring number of the view whose members have checked the file. The change is refused in other views.
         view: u64,
-        /// Version that the new file is based on, if any; the change is refused if another one is active.
-        base: Option<Generation>,
+        /// File that the new one is based on, if any; the change is refused if another one is active.
+        base: Option<ConfigBase>,
         /// New file.
         text: String,
         /// Author of the new file.

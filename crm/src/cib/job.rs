@@ -282,7 +282,7 @@ impl Cib {
             }
         }
         self.durable.jobs.insert(name.clone(), state);
-        self.store_same_file(context);
+        self.create_version(context);
         Ok(Some(ChangeNews::Job(name.clone(), change.clone())))
     }
 

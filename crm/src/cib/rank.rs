@@ -72,7 +72,7 @@ impl Cib {
     pub(super) fn end_provisional_versions(&mut self, context: ViewContext) {
         if context.quorate && self.durable.alone_since.is_some() && !self.other_node_may_continue() {
             self.move_unstored_fencings();
-            self.store_same_file(context);
+            self.create_version(context);
         }
     }
 }

@@ -5,7 +5,7 @@ use crate::control::Refusal;
 use config::Config;
 
 impl Durable {
-    /// Returns this content with the node addresses of the cluster file `text`. The version stays the same, so every
+    /// Returns this content with the node addresses of the cluster file `text`. Version and revision stay, so every
     /// later change of the cluster takes precedence when the node joins.
     ///
     /// # Errors

@@ -92,16 +92,8 @@ impl Cib {
         let may_store = context.quorate && self.quorum_decides();
         if may_store && (self.forget_service_names() | !self.status.stopped.is_empty()) {
             self.forget_stopped();
-            self.store_same_file(context);
+            self.create_version(context);
         }
-    }
-
-    /// Creates a version that does not conflict with changes of the cluster file that are based on the present one.
-    pub(super) fn store_same_file(&mut self, context: ViewContext) {
-        let before = self.durable.generation;
-        let first = self.status.same_file.filter(|(_, last)| *last == before).map_or(before, |(first, _)| first);
-        self.create_version(context);
-        self.status.same_file = Some((first, self.durable.generation));
     }
 
     /// Drops stopped resources from the durable part, for a version that is created anyway.

@@ -110,7 +110,7 @@ impl Cib {
         };
         if has_changed {
             self.update_definitions();
-            self.store_same_file(context);
+            self.create_version(context);
         }
     }
 

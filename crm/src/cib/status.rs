@@ -52,10 +52,6 @@ pub struct Status {
     /// Removed resources that have stopped, but are still in the durable part.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub stopped: BTreeSet<ResourceId>,
-    /// First and last of the latest versions that differ only in the state of jobs, and in the removed resources that
-    /// have stopped since. A change that is based on any of them is still valid.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub same_file: Option<(Generation, Generation)>,
     /// Last applied change of each node, so that a repeated change is applied only once.
     #[serde(default)]
     pub counters: BTreeMap<NodeId, ChangeCounter>,

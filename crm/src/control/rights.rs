@@ -1,7 +1,7 @@
 //! Roles of `[access]` that requests require, and the secrets hidden from users without full access.
 
 use super::{ControlRequest, ControlResponse};
-use crate::cib::{Attribute, AttributeTarget, OverrideEdit};
+use crate::cib::{Attribute, AttributeTarget, ConfigBase, OverrideEdit};
 use config::{AccessRole, NodeId, is_secret, mask_line, mask_secrets};
 use serde_json::Value;
 
@@ -162,7 +162,9 @@ impl ControlResponse {
     #[must_use]
     pub fn without_secrets(mut self) -> ControlResponse {
         match &mut self {
-            ControlResponse::Config { text, .. } => *text = mask_secrets(text),
+            // With a checksum, the user could test guesses of a password.
+            ControlResponse::Config { text, checksum, .. } => (*text, *checksum) = (mask_secrets(text), None),
+            ControlResponse::Plan { base, .. } => *base = ConfigBase::Revision(base.revision()),
             ControlResponse::Situation { situation } => mask_values(situation, false),
             ControlResponse::Attributes { lives, lasting, private, .. } => {
                 let nodes = lives.values_mut().chain(private.values_mut()).chain(lasting.nodes.values_mut());

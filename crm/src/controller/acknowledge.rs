@@ -1,11 +1,11 @@
 //! Responses to clients that change the cluster: a durable change is done once a quorum of nodes has stored it, any
 //! other change once it is applied.
 
-use crate::cib::{Applied, Cib, CibChange, DurableChange, Generation, JobChange, JobRun};
+use crate::cib::{Applied, Cib, CibChange, DurableChange, Generation, JobChange, JobRun, Revision};
 use crate::control::{ControlResponse, Refusal};
 use crate::node::ClientId;
 use config::NodeId;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
 /// Timeout after which a waiting client gets the response that the outcome of its change is unknown.
@@ -14,12 +14,17 @@ pub(crate) const CLIENT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum number of checksums to keep, for comparison with versions that other members stored.
 const MAX_CHECKSUMS: usize = 64;
 
+/// Maximum number of acknowledged versions to keep.
+const MAX_ACKNOWLEDGED: usize = 64;
+
 /// Clients that wait for a change, and the versions that members have stored in this view.
 #[derive(Debug, Default)]
 pub(crate) struct PendingResponses {
     waiting: Vec<WaitingClient>,
     persisted: BTreeMap<NodeId, Generation>,
     versions: BTreeMap<Generation, u64>,
+    /// Last clients whose durable change is done, each with the version that contains it.
+    acknowledged: VecDeque<(ClientId, Generation)>,
 }
 
 #[derive(Debug)]
@@ -29,6 +34,8 @@ struct WaitingClient {
     change: CibChange,
     /// Version that contains the change, once it is applied.
     applied: Option<Generation>,
+    /// Revision of the cluster file after the change, once it is applied.
+    revision: Revision,
     /// `true` if the change had an effect.
     changed: bool,
     deadline: Instant,
@@ -58,6 +65,11 @@ fn has_effect(cib: &Cib, wish: DurableChange<'_>) -> bool {
         DurableChange::Job(_, JobChange::Schedule(_) | JobChange::End { .. }) => false,
         DurableChange::Revocation(revocation) => cib.durable.revoked.contains_key(&revocation.certificate),
     }
+}
+
+/// Returns `true` if one disk is enough for a durable change, although the ring has more nodes.
+fn is_only_copy(cib: &Cib) -> bool {
+    cib.roll().settled.nodes().len() == 1 && cib.config.ring_nodes().count() > 1
 }
 
 fn unknown_outcome(why: &str) -> ControlResponse {
@@ -102,6 +114,7 @@ impl PendingResponses {
             counter,
             change,
             applied: None,
+            revision: Revision::default(),
             changed: true,
             deadline: now + CLIENT_TIMEOUT,
         });
@@ -141,19 +154,20 @@ impl PendingResponses {
     ) -> Option<ClientResponse> {
         let place = self.waiting.iter().position(|waiting| waiting.counter == counter)?;
         let durable = self.waiting[place].change.durable_change().is_some();
-        let generation = cib.durable.generation;
+        let (generation, revision) = (cib.durable.generation, cib.durable.revision);
         match applied {
             // Content that exists already may not be on enough disks yet.
             Applied::Changed(_) | Applied::Unchanged | Applied::Repeated if durable => {
                 self.waiting[place].applied = Some(generation);
+                self.waiting[place].revision = revision;
                 self.waiting[place].changed = matches!(applied, Applied::Changed(_));
                 None
             }
             Applied::Changed(_) => {
-                Some((self.waiting.swap_remove(place).client, ControlResponse::Done { generation, changed: true }))
+                Some((self.waiting.swap_remove(place).client, ControlResponse::done(revision, true)))
             }
             Applied::Unchanged | Applied::Repeated => {
-                Some((self.waiting.swap_remove(place).client, ControlResponse::Done { generation, changed: false }))
+                Some((self.waiting.swap_remove(place).client, ControlResponse::done(revision, false)))
             }
             Applied::Refused(_) if sent > 1 => Some((
                 self.waiting.swap_remove(place).client,
@@ -181,11 +195,13 @@ impl PendingResponses {
                 return true;
             }
             let Some(wish) = entry.change.durable_change() else {
-                answers.push((client, ControlResponse::Done { generation, changed: true }));
+                answers.push((client, ControlResponse::done(cib.durable.revision, true)));
                 return false;
             };
             // The change was applied here and kept, or is in effect now: a quorum of this view will store it.
-            if (entry.applied.is_some() && carried) || has_effect(cib, wish) {
+            let is_kept = entry.applied.is_some() && carried;
+            if is_kept || has_effect(cib, wish) {
+                entry.revision = if is_kept { entry.revision } else { cib.durable.revision };
                 entry.applied = Some(generation);
                 return true;
             }
@@ -238,16 +254,26 @@ impl PendingResponses {
             waiting.applied.is_some_and(&enough) && nodes_that_must_store(&waiting.change, cib).is_empty()
         };
         let mut answers = Vec::new();
+        let mut acknowledged = Vec::new();
         let mut rest = Vec::new();
         for waiting in waiting {
             if safe(&waiting) {
                 let generation = waiting.applied.expect("safe() looked at it");
-                answers.push((waiting.client, ControlResponse::Done { generation, changed: waiting.changed }));
+                let WaitingClient { client, revision, changed, .. } = waiting;
+                acknowledged.push((client, generation));
+                answers.push((client, ControlResponse::Done { revision, changed, only_copy: is_only_copy(cib) }));
             } else {
                 rest.push(waiting);
             }
         }
         self.waiting = rest;
+        self.acknowledged.drain(..self.acknowledged.len().saturating_sub(MAX_ACKNOWLEDGED));
+        self.acknowledged.extend(acknowledged);
         answers
+    }
+
+    /// Returns the version that was stored when this client got its recent response.
+    pub(crate) fn acknowledged_generation(&self, client: ClientId) -> Option<Generation> {
+        self.acknowledged.iter().rfind(|(known, _)| *known == client).map(|(_, generation)| *generation)
     }
 }

@@ -12,7 +12,7 @@
 //! send one at once, the agreed order decides which counts.
 
 use super::{Controller, ControllerOutput, ControllerPhase};
-use crate::cib::{Author, CibChange, Generation, ProposedFile};
+use crate::cib::{Author, CibChange, ConfigBase, ProposedFile};
 use crate::control::{ControlResponse, Refusal};
 use crate::event::EventKind;
 use crate::message::Message;
@@ -63,7 +63,7 @@ impl Controller {
         &mut self,
         client: ClientId,
         text: String,
-        base: Option<Generation>,
+        base: Option<ConfigBase>,
         author: Author,
         now: Instant,
     ) {

@@ -35,9 +35,9 @@ impl Announcer {
         let Some(synced) = member.controller.synced() else { return };
         let dc = synced.dc.clone();
         let text = format!(
-            "{} at version {}",
+            "{} with configuration {}",
             event_text::format_count(synced.view.members.len(), "member"),
-            member.generation()
+            member.revision()
         );
         let services = self.serving.compare_services(member.cib(), now, returns);
         member.record_service_event(now, EventKind::Synced, None, text, services);

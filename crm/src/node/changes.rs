@@ -5,7 +5,7 @@ use super::scheduler_request::RequestSubject;
 use super::what_if::unsynced_refusal;
 use super::{ClientId, Member, Moment};
 use crate::cib::{
-    Attribute, AttributeTarget, CibChange, ForcedQuorum, Generation, OverrideEdit, RefusedChange, Revocation,
+    Attribute, AttributeTarget, CibChange, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange, Revocation,
     ViewContext,
 };
 use crate::control::{ControlResponse, Refusal};
@@ -58,7 +58,7 @@ pub(super) fn apply(
     now: Moment,
     client: ClientId,
     text: String,
-    base: Option<Generation>,
+    base: Option<ConfigBase>,
 ) -> Answer {
     member.check_quorate_change("the cluster file was not changed")?;
     let config = match member.controller.parse_file(&text) {
@@ -95,7 +95,7 @@ pub(super) fn upgrade(member: &mut Member, now: Moment, client: ClientId, dry_ru
     let version = member.cib().newest_protocol()?;
     if dry_run {
         let changed = version > member.cib().durable.protocol;
-        return Ok(Some(ControlResponse::Done { generation: member.generation(), changed }));
+        return Ok(Some(ControlResponse::done(member.revision(), changed)));
     }
     member.submit(now, client, CibChange::Upgrade { version })
 }
@@ -125,7 +125,7 @@ pub(super) fn set_attribute(
     {
         let value = attribute.value.unwrap_or_default();
         member.controller.set_private_attribute(node.clone(), attribute.name, value)?;
-        return Ok(Some(ControlResponse::Done { generation: member.generation(), changed: true }));
+        return Ok(Some(ControlResponse::done(member.revision(), true)));
     }
     let life = member.cib().attribute_incarnation(&attribute.subject);
     member.submit(now, client, CibChange::Note { attribute, life })

@@ -88,7 +88,7 @@ pub(super) fn reply_to_waiters(member: &mut Member, now: Moment) {
         return;
     }
     let blocked = (!idle).then(|| describe_blockers(member, now, left));
-    let generation = member.generation();
+    let revision = member.revision();
     let (kind, hint) = match member.quorum() {
         Some(quorum) if !quorum.quorate => (Refusal::NotQuorate, "see: paceline quorum status"),
         _ => (Refusal::Unavailable, "see: paceline status"),
@@ -96,7 +96,7 @@ pub(super) fn reply_to_waiters(member: &mut Member, now: Moment) {
     let waiting = std::mem::take(&mut member.clients.idle);
     for (client, deadline) in waiting {
         match &blocked {
-            None => member.reply(client, ControlResponse::Done { generation, changed: false }),
+            None => member.reply(client, ControlResponse::done(revision, false)),
             Some(why) if deadline <= now.at => {
                 let message = format!("the cluster did not become idle in time: {why}");
                 member.reply(client, ControlResponse::Refused { kind, message, hint: Some(hint.to_owned()) });

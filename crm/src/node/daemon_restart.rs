@@ -108,8 +108,8 @@ impl DaemonRestarts {
                     format!("{node} restarts its daemon"),
                 );
                 if *node == member.me {
-                    let generation = member.generation();
-                    self.end_restarts(member, node, |_| Some(ControlResponse::Done { generation, changed: true }));
+                    let revision = member.revision();
+                    self.end_restarts(member, node, |_| Some(ControlResponse::done(revision, true)));
                     member.end_daemon("an operator has requested a restart".to_owned(), StopKind::Restart);
                 }
             }
@@ -124,19 +124,19 @@ impl DaemonRestarts {
 
     /// Replies to clients whose remote node has returned.
     pub(super) fn reply_for_remote_nodes(&mut self, member: &mut Member) {
-        let (cib, generation) = (member.cib(), member.generation());
+        let (cib, revision) = (member.cib(), member.revision());
         let is_back = |waiter: &mut RestartWaiter| {
             let is_new = cib.online_incarnation(&waiter.node).is_some_and(|present| present != waiter.incarnation);
             is_new && cib.config.is_remote(&waiter.node) && cib.takes_orders(&waiter.node)
         };
         for waiter in self.waiters.extract_if(.., is_back).collect::<Vec<_>>() {
-            member.reply(waiter.client, ControlResponse::Done { generation, changed: true });
+            member.reply(waiter.client, ControlResponse::done(revision, true));
         }
     }
 
     /// Replies to clients after a view was synchronised: their member has returned, or their request is void.
     pub(super) fn on_synced(&mut self, member: &mut Member) {
-        let generation = member.generation();
+        let revision = member.revision();
         let nodes = self.waiters.iter().map(|waiter| waiter.node.clone());
         let nodes: Vec<NodeId> = nodes.filter(|node| !member.cib().config.is_remote(node)).collect();
         for node in nodes {
@@ -145,7 +145,7 @@ impl DaemonRestarts {
                 Some(if waiter.incarnation == incarnation {
                     refusal(format!("the daemon of {node} was not restarted: the members of the cluster have changed"))
                 } else {
-                    ControlResponse::Done { generation, changed: true }
+                    ControlResponse::done(revision, true)
                 })
             });
         }

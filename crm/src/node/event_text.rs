@@ -125,7 +125,7 @@ pub(super) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
     match news {
         ChangeNews::Configured(renames) => {
             let by = cib.durable.author.as_ref().map(|author| format!(" by {author}")).unwrap_or_default();
-            let mut text = format!("cluster file changed{by}, now version {}", cib.durable.generation);
+            let mut text = format!("cluster file changed{by}, now revision {}", cib.durable.revision);
             for (old, new) in renames {
                 text.push_str(&format!("; {}", config::describe_rename(old.as_str(), new.as_str())));
             }

@@ -2,7 +2,7 @@
 
 use super::remote_nodes::RemoteEvent;
 use super::scheduler_request::{SchedulerRequest, SchedulerResult};
-use crate::cib::{Attributes, Durable, Generation, NodeNumbers, NodeStatus, Reboots, ServiceNames};
+use crate::cib::{Attributes, Durable, Generation, NodeNumbers, NodeStatus, Reboots, Revision, ServiceNames};
 use crate::control::{ControlRequest, ControlResponse};
 use crate::event::Event;
 use crate::host_check::{CheckId, HostNeeds, HostReport};
@@ -62,6 +62,7 @@ impl NodeOptions {
             generation: Generation::default(),
             protocol: VERSIONS.oldest,
             text,
+            revision: Revision::default(),
             author: None,
             overrides: Overrides::default(),
             attributes: Attributes::default(),

@@ -125,7 +125,7 @@ impl LeaveProgress {
 
     /// Stops this node after its ring has left.
     pub(super) fn on_left(&mut self, member: &mut Member) {
-        let generation = member.generation();
+        let revision = member.revision();
         let kind = if std::mem::take(&mut member.is_leaving) { StopKind::Left } else { StopKind::Failed };
         let (clients, reason) = match std::mem::take(self) {
             LeaveProgress::Goodbye { clients, reason, .. } => (clients, reason),
@@ -133,9 +133,7 @@ impl LeaveProgress {
             LeaveProgress::No => (Vec::new(), "the ring left".to_owned()),
         };
         for client in clients {
-            member
-                .effects
-                .push(Effect::Reply { client, response: ControlResponse::Done { generation, changed: true } });
+            member.effects.push(Effect::Reply { client, response: ControlResponse::done(revision, true) });
         }
         member.effects.push(Effect::Stop { reason, kind });
         member.stopped = true;

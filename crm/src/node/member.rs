@@ -6,7 +6,7 @@ use super::journal::Journal;
 use super::scheduler_request::{OpenRequests, RequestSubject, Requester};
 use super::what_if::unsynced_refusal;
 use super::{ClientId, Effect, Moment, PartOutput, SchedulerRequest, StopKind, event_text};
-use crate::cib::{Author, Cib, CibChange, Generation, NodeState, RefusedChange};
+use crate::cib::{Author, Cib, CibChange, NodeState, RefusedChange, Revision};
 use crate::control::{ControlResponse, Refusal};
 use crate::controller::{Controller, SyncedView, WorkLeft};
 use crate::event::{Event, EventKind, ServiceChange};
@@ -105,8 +105,8 @@ impl Member {
     }
 
     /// Returns the version of the durable part of the CIB.
-    pub(super) fn generation(&self) -> Generation {
-        self.cib().durable.generation
+    pub(super) fn revision(&self) -> Revision {
+        self.cib().durable.revision
     }
 
     /// Returns the work that is left to do, as reported by the DC.

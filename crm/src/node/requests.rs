@@ -36,7 +36,7 @@ impl Node {
             ControlRequest::Fencing => Ok(Some(queries::fencing_response(member))),
             ControlRequest::Config => {
                 let durable = &member.cib().durable;
-                Ok(Some(ControlResponse::Config { text: durable.text.clone(), generation: durable.generation }))
+                Ok(Some(ControlResponse::config(durable.text.clone(), durable.revision)))
             }
             ControlRequest::Situation => queries::situation_response(member, now).map(Some),
             ControlRequest::Plan { text } => member.request_for_client(now, client, RequestSubject::File(text)),

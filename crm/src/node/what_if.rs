@@ -79,7 +79,7 @@ pub(super) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Contro
         after: None,
     });
     ControlResponse::Plan {
-        base: now.durable.generation,
+        base: now.durable.base(),
         differences,
         stopped: stopped.collect(),
         preview: preview(situation, &after, &schedule),

@@ -4,7 +4,7 @@ use super::jobs::RemoteJobs;
 use super::lease::Lease;
 use super::reboot::{OwnReboot, PREPARATION};
 use super::{FromRemote, NumberedReport, RemoteCommand, RemoteReport, ToRemote, ViewNotice};
-use crate::cib::Generation;
+use crate::cib::Revision;
 use crate::control::{ControlRequest, ControlResponse, Refusal};
 use crate::node::{ClientId, Moment, StopKind};
 use config::{NodeId, ResourceId};
@@ -536,7 +536,7 @@ impl RemoteNode {
 
     fn stop(&mut self, reason: &str) {
         for client in std::mem::take(&mut self.waiting) {
-            let response = ControlResponse::Done { generation: Generation::default(), changed: true };
+            let response = ControlResponse::done(Revision::default(), true);
             self.effects.push(RemoteEffect::Reply(client, response));
         }
         self.effects.push(RemoteEffect::Stop(reason.to_owned(), StopKind::Left));

@@ -108,7 +108,7 @@ impl Summary {
             view: context.view.map_or_else(|| "none".to_owned(), |view| view.ring.to_string()),
             dc: context.dc.cloned(),
             quorum: context.quorum.cloned().unwrap_or_else(nobody),
-            generation: cib.durable.generation,
+            revision: cib.durable.revision,
             upgradable: cib.can_upgrade(),
             reboots: cib.durable.reboots.clone(),
             activity: cluster_activity(cib, context),

@@ -4,7 +4,7 @@ use super::{BINARY, KIB, TEXT, Target, check_round_trip, ms, ring};
 use arbiter::{FromArbiter, FromNode, HeuristicsState, NodeHello, ViewReport, VoteDecision};
 use bytes::Bytes;
 use config::{Algorithm, NodeId, TieBreaker};
-use crm::cib::{Durable, Generation, Status};
+use crm::cib::{ConfigBase, Durable, Generation, Revision, Status};
 use crm::control::{ControlRequest, ControlResponse};
 use membership::wire::DecodedFrame;
 use membership::{Incarnation, RingId, codec};
@@ -197,7 +197,7 @@ fn durable_examples() -> Vec<Vec<u8>> {
 
 fn request_examples() -> Vec<Vec<u8>> {
     let text = config::EXAMPLE.to_owned();
-    let base = Some(Generation { view: 12, index: 3 });
+    let base = Some(ConfigBase::new(Revision(3), Some(7)));
     to_json(&[
         ControlRequest::Status,
         ControlRequest::Plan { text: text.clone() },

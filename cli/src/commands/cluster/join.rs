@@ -7,7 +7,7 @@ use crate::client::{Client, REPLY_TIMEOUT};
 use crate::commands::Context;
 use crate::failure::Failure;
 use config::{Config, NodeId, parse_duration};
-use crm::cib::Generation;
+use crm::cib::ConfigBase;
 use crm::control::{ControlRequest, ControlResponse};
 use crm::summary::NodeCondition;
 use membership_io::{Authority, Invitation, InvitationText, KeyFiles};
@@ -139,11 +139,11 @@ fn ring_address(client: &mut Client) -> Result<(Option<SocketAddr>, u16), Failur
     Ok((addresses.find_map(|address| Some(SocketAddr::new(address.parse().ok()?, port))), port))
 }
 
-/// Returns the active configuration, its text and its version.
-fn active_config(client: &mut Client) -> Result<(Config, String, Generation), Failure> {
+/// Returns the active configuration, its text, and the base for a change of it.
+fn active_config(client: &mut Client) -> Result<(Config, String, ConfigBase), Failure> {
     match client.request(&ControlRequest::Config, REPLY_TIMEOUT)? {
-        ControlResponse::Config { text, generation } => match config::parse_stored(&text).config {
-            Some(config) => Ok((config, text, generation)),
+        ControlResponse::Config { text, revision, checksum } => match config::parse_stored(&text).config {
+            Some(config) => Ok((config, text, ConfigBase::new(revision, checksum))),
             None => Err(Failure::refused("this version cannot read the active configuration")),
         },
         other => Err(Failure::unexpected(&other)),

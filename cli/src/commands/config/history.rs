@@ -1,4 +1,4 @@
-//! `paceline config log`, `diff` and `restore`: versions of the cluster file that the connected node stores.
+//! `paceline config log`, `diff` and `restore`: revisions of the cluster file that the connected node stores.
 
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::cluster_file::ClusterFile;
@@ -9,31 +9,31 @@ use crate::draft::DraftBase;
 use crate::failure::Failure;
 use crate::render::text::{cell, clean, wrap};
 use crate::render::time::Clock;
-use crm::cib::Generation;
+use crm::cib::Revision;
 use crm::control::{ControlRequest, ControlResponse, VersionReport};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Log {
-    /// Show at most this many of the latest versions
+    /// Show at most this many of the latest revisions
     #[arg(short = 'n', long, value_name = "NUMBER", default_value_t = 10)]
     last: usize,
-    /// Print all versions as JSON, without their changes
+    /// Print all revisions as JSON, without their changes
     #[arg(long)]
     json: bool,
 }
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Diff {
-    /// First version (default: the one before the second)
-    from: Option<Generation>,
-    /// Second version (default: the active one)
-    to: Option<Generation>,
+    /// First revision (default: the one before the second)
+    from: Option<Revision>,
+    /// Second revision (default: the active one)
+    to: Option<Revision>,
 }
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Restore {
-    /// Version from `paceline config log`
-    version: Generation,
+    /// Revision from `paceline config log`
+    revision: Revision,
     #[command(flatten)]
     how: apply::ApplyOptions,
 }
@@ -47,12 +47,12 @@ pub(super) fn show_log(args: &Log, context: &Context<'_>) -> Result<(), Failure>
     }
     let first = versions.len().saturating_sub(args.last);
     let mut before = match first.checked_sub(1) {
-        Some(before) => Some(request_version(&mut client, versions[before].generation)?),
+        Some(before) => Some(request_version(&mut client, versions[before].revision)?),
         None => None,
     };
     let mut entries = Vec::new();
     for version in &versions[first..] {
-        let after = request_version(&mut client, version.generation)?;
+        let after = request_version(&mut client, version.revision)?;
         let mut entry = format_version(version);
         for difference in before.iter().flat_map(|before| differences(before, &after)) {
             entry.push_str(&wrap("    ", &difference));
@@ -66,7 +66,7 @@ pub(super) fn show_log(args: &Log, context: &Context<'_>) -> Result<(), Failure>
 }
 
 fn format_version(version: &VersionReport) -> String {
-    let name = cell(&version.generation.to_string(), 8);
+    let name = cell(&version.revision.to_string(), 4);
     match &version.author {
         Some(author) => {
             format!("{name}  {}  {}\n", Clock::system().moment(author.wall_ms), clean(&author.to_string()))
@@ -78,11 +78,11 @@ fn format_version(version: &VersionReport) -> String {
 pub(super) fn show_diff(args: &Diff, context: &Context<'_>) -> Result<(), Failure> {
     let mut client = context.connect()?;
     let versions = versions(&mut client)?;
-    let newest = versions.last().map(|version| version.generation);
+    let newest = versions.last().map(|version| version.revision);
     let to = args.to.or(newest).ok_or_else(|| Failure::refused("this node has no cluster file yet"))?;
-    let earlier = || versions.iter().rev().map(|version| version.generation).find(|generation| *generation < to);
+    let earlier = || versions.iter().rev().map(|version| version.revision).find(|revision| *revision < to);
     let from = args.from.or_else(earlier).ok_or_else(|| {
-        Failure::refused(format!("there is no version before {to}")).hint("to list the versions: paceline config log")
+        Failure::refused(format!("there is no revision before {to}")).hint("to list the revisions: paceline config log")
     })?;
     let (before, after) = (request_version(&mut client, from)?, request_version(&mut client, to)?);
     let differences = differences(&before, &after);
@@ -94,7 +94,7 @@ pub(super) fn show_diff(args: &Diff, context: &Context<'_>) -> Result<(), Failur
 }
 
 pub(super) fn restore_version(args: &Restore, context: &Context<'_>) -> Result<(), Failure> {
-    let file = request_version(&mut context.connect()?, args.version)?;
+    let file = request_version(&mut context.connect()?, args.revision)?;
     apply_file(file, None, &args.how, context)
 }
 
@@ -106,28 +106,26 @@ fn versions(client: &mut Client) -> Result<Vec<VersionReport>, Failure> {
     }
 }
 
-fn request_version(client: &mut Client, generation: Generation) -> Result<ClusterFile, Failure> {
-    match client.request(&ControlRequest::Version { generation }, REPLY_TIMEOUT)? {
-        ControlResponse::Config { text, .. } => {
-            Ok(ClusterFile::from_text(&format!("configuration {generation}"), text))
-        }
+fn request_version(client: &mut Client, revision: Revision) -> Result<ClusterFile, Failure> {
+    match client.request(&ControlRequest::Version { revision }, REPLY_TIMEOUT)? {
+        ControlResponse::Config { text, .. } => Ok(ClusterFile::from_text(&format!("configuration {revision}"), text)),
         other => Err(Failure::unexpected(&other)),
     }
 }
 
-/// Refuses a file that is not based on the active configuration, whose version is `now`. If the versions differ, the
-/// texts are compared, because commands for resources and nodes change only the version.
+/// Refuses a file that is not based on the active configuration, whose revision is `now`. If the revisions differ, the
+/// texts are compared, because a later change may have been undone.
 pub(in crate::commands) fn expect_unchanged(
     client: &mut Client,
     base: &DraftBase,
-    now: Generation,
+    now: Revision,
     shown: &str,
 ) -> Result<(), Failure> {
-    if base.version == now && base.is_text("").is_none() {
+    if base.revision == now && base.is_text("").is_none() {
         return Ok(());
     }
     let (text, _) = active_config(client)?;
-    let before = match client.request(&ControlRequest::Version { generation: base.version }, REPLY_TIMEOUT)? {
+    let before = match client.request(&ControlRequest::Version { revision: base.revision }, REPLY_TIMEOUT)? {
         ControlResponse::Config { text, .. } => Some(ClusterFile::from_text("", text)),
         _ => None,
     };
@@ -137,9 +135,9 @@ pub(in crate::commands) fn expect_unchanged(
     }
     let failure = Failure::refused(format!(
         "nothing was changed: {shown} is based on configuration {}, but another one is active ({now})",
-        base.version
+        base.revision
     ));
-    // In another cluster, the same version can have another text.
+    // In another cluster, the same revision can have another text.
     let before = before.filter(|before| base.is_text(&before.text) != Some(false));
     let Some(before) = before else {
         return Err(failure.hint("this cluster does not have that configuration: create a new draft"));

@@ -3,6 +3,7 @@
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
 use crate::cib::OverrideEdit;
+use crate::cib::{ConfigBase, Revision, text_checksum};
 use crate::control::{ControlRequest, ControlResponse, Refusal};
 use config::NodeMode;
 use std::time::Duration;
@@ -24,7 +25,8 @@ fn a_change_is_acknowledged_only_when_a_quorum_has_stored_it() {
     assert!(cluster.replies.is_empty(), "one disk of three is not enough: {:?}", cluster.replies);
     cluster.slow_disks.remove(&node("alpha"));
     cluster.settle();
-    let ControlResponse::Done { generation, changed: true } = cluster.answer() else { panic!() };
+    assert_eq!(cluster.answer(), ControlResponse::done(Revision(1), true));
+    let generation = cluster.nodes[&node("gamma")].generation();
     assert_eq!(generation, cluster.disks[&node("alpha")].generation);
     assert_eq!(cluster.disks[&node("alpha")], cluster.disks[&node("gamma")]);
     assert_ne!(cluster.disks[&node("beta")].generation, generation);
@@ -171,11 +173,32 @@ fn bad_requests_are_refused_with_the_nearest_name() {
 #[test]
 fn an_apply_with_an_outdated_base_is_a_conflict() {
     let mut cluster = Cluster::started(THREE, "");
-    let base = cluster.nodes[&node("alpha")].generation();
+    let base = cluster.disks[&node("alpha")].base();
+    let based_on = |base, name| ControlRequest::Apply { text: file(THREE, &service(name)), base: Some(base) };
+    // Neither an override nor a new view is a change of the file.
     assert!(matches!(cluster.ask("beta", standby("beta")), ControlResponse::Done { .. }));
-    let request = ControlRequest::Apply { text: file(THREE, &service("web")), base: Some(base) };
-    let response = cluster.ask("alpha", request);
-    assert!(matches!(response, ControlResponse::Refused { kind: Refusal::Conflict, .. }), "{response:?}");
+    cluster.join(&[THREE]);
+    cluster.settle();
+    assert_eq!(cluster.ask("alpha", based_on(base, "web")), ControlResponse::done(Revision(2), true));
+    let other_text = ConfigBase::new(Revision(2), Some(text_checksum("dropped")));
+    for base in [base, ConfigBase::Revision(Revision(1)), other_text] {
+        let response = cluster.ask("alpha", based_on(base, "db"));
+        assert!(matches!(response, ControlResponse::Refused { kind: Refusal::Conflict, .. }), "{response:?}");
+    }
+    let number = ConfigBase::Revision(Revision(2));
+    assert_eq!(cluster.ask("beta", based_on(number, "web")), ControlResponse::done(Revision(2), false));
+    assert_eq!(cluster.ask("beta", based_on(number, "db")), ControlResponse::done(Revision(3), true));
+}
+
+#[test]
+fn the_response_shows_if_only_one_node_has_the_change() {
+    let mut cluster = Cluster::started(THREE, "");
+    ["beta", "gamma"].iter().for_each(|name| cluster.power_off(name));
+    cluster.join(&[&["alpha"]]);
+    cluster.settle();
+    cluster.ask("alpha", super::quorum::force(&["beta", "gamma"], false));
+    let response = cluster.ask("alpha", standby("beta"));
+    assert!(matches!(response, ControlResponse::Done { only_copy: true, .. }), "{response:?}");
 }
 
 #[test]

@@ -247,11 +247,11 @@ fn a_run_is_refused_while_the_job_runs_and_a_misspelled_name_gets_a_hint() {
     let ControlResponse::Refused { hint, .. } = cluster.ask("beta", ControlRequest::RunJob { job }) else { panic!() };
     assert_eq!(hint.as_deref(), Some("did you mean backup?"));
     // A changed state of the job does not outdate a plan of the operator.
-    let generation = cluster.nodes[&node("beta")].generation();
+    let (generation, base) = (cluster.nodes[&node("beta")].generation(), cluster.disks[&node("beta")].base());
     cluster.hanging.clear();
     cluster.settle();
     assert!(cluster.nodes[&node("beta")].generation() > generation);
     let text = file(THREE, &backup("00:30"));
-    let applied = cluster.ask("beta", ControlRequest::Apply { text, base: Some(generation) });
+    let applied = cluster.ask("beta", ControlRequest::Apply { text, base: Some(base) });
     assert!(matches!(applied, ControlResponse::Done { changed: true, .. }), "{applied:?}");
 }

@@ -453,7 +453,7 @@ fn a_node_that_only_votes_runs_nothing_and_is_not_fenced() {
     assert_eq!(cluster.running.len(), 2);
 }
 
-fn force(given_up: &[&str], fence: bool) -> ControlRequest {
+pub(super) fn force(given_up: &[&str], fence: bool) -> ControlRequest {
     ControlRequest::ForceQuorum { given_up: given_up.iter().map(|name| node(name)).collect(), fence }
 }
 

@@ -164,7 +164,7 @@ enum Command {
     Events(events::Args),
     /// Show failures: what happened on all nodes, and how long each service was down
     ///
-    /// An id such as 57 is the loss of nodes that ended view 57; 57.2 is the second failure within view 57.
+    /// Incidents are numbered from 1, and have the same number on all nodes.
     Incident(incident::Args),
     /// Collect data for support in one file, without passwords
     ///

@@ -122,8 +122,8 @@ mod tests {
             event(1_500, true, Some("1")),
             event(2_000, false, None),
             event(2_900, true, None),
-            event(3_000, false, Some("1.1")),
-            event(3_200, true, Some("1.1")),
+            event(3_000, false, Some("2")),
+            event(3_200, true, Some("2")),
         ];
         let web = ResourceId::new("web").unwrap();
         let mut outages = Outages::default();

@@ -148,6 +148,9 @@ pub struct Durable {
     /// Last fencings and failed fencing attempts.
     #[serde(default)]
     pub fencings: fencing::History,
+    /// Number of the last incident; 0 if there was none.
+    #[serde(default)]
+    pub last_incident: u64,
     /// Resources that left the cluster file and may still run, oldest file first.
     #[serde(default)]
     pub removed: Vec<RemovedResources>,

@@ -21,7 +21,7 @@ const MAX_SIGNS: usize = 50;
 /// Failure, with all that the cluster did about it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Incident {
-    /// Incident id, the same on all nodes.
+    /// Number of the incident, the same on all nodes.
     pub id: IncidentId,
     /// Wall clock at the first sign, milliseconds since 1970.
     pub wall_ms: u64,
@@ -85,6 +85,8 @@ pub struct IncidentStep {
 /// Incident whose events are still being read.
 #[derive(Debug)]
 struct IncidentDraft {
+    /// Events shortly before the incident, which are its first signs if it is a loss.
+    signs: Vec<Event>,
     events: Vec<Event>,
     outages: Vec<OutageDraft>,
 }
@@ -121,9 +123,7 @@ pub fn incidents(events: impl IntoIterator<Item = Event>) -> Vec<Incident> {
             order.push(id);
             let is_near = |sign: &Event| event.steady_ms.saturating_sub(sign.steady_ms) <= FIRST_SIGNS_MS;
             let signs = std::mem::take(&mut signs).into_iter();
-            // Only a loss has signs before the members agree on it.
-            let events = if id.is_loss() { signs.filter(is_near).collect() } else { Vec::new() };
-            IncidentDraft { events, outages: Vec::new() }
+            IncidentDraft { signs: signs.filter(is_near).collect(), events: Vec::new(), outages: Vec::new() }
         });
         for change in event.services.iter().filter(|change| !change.runs) {
             down.entry(change.service.clone()).or_insert_with(|| {
@@ -154,12 +154,17 @@ fn record_sign(signs: &mut VecDeque<Event>, event: Event) {
 
 impl IncidentDraft {
     fn into_incident(self, id: IncidentId) -> Incident {
-        let IncidentDraft { events, outages } = self;
+        let IncidentDraft { signs, mut events, outages } = self;
+        let is_loss = begins_with_loss(&events);
+        // Only a loss has signs before the members agree on it.
+        if is_loss {
+            events.splice(..0, signs);
+        }
         let first = events.iter().map(|event| event.steady_ms).chain(outages.iter().map(|down| down.since_ms)).min();
         let first = first.unwrap_or(0);
         let last = events.last().map_or(first, |event| event.steady_ms);
         let wall_ms = events.first().map_or(0, |event| event.wall_ms.saturating_sub(event.steady_ms - first));
-        let cause = describe_cause(id, &events);
+        let cause = describe_cause(is_loss, &events);
         let outages = outages.into_iter().map(|OutageDraft { change, since_ms, up }| IncidentOutage {
             service: change.service,
             from: change.nodes,
@@ -176,15 +181,21 @@ impl IncidentDraft {
     }
 }
 
+/// Returns `true` if a node was lost at the time of the first event.
+fn begins_with_loss(events: &[Event]) -> bool {
+    let mut first = events.iter().take_while(|event| event.steady_ms == events[0].steady_ms);
+    first.any(|event| event.kind == EventKind::Lost)
+}
+
 /// Returns a description of the failure: the lost nodes, or the text of the first event.
-fn describe_cause(id: IncidentId, events: &[Event]) -> String {
+fn describe_cause(is_loss: bool, events: &[Event]) -> String {
     let lost = events.iter().filter(|event| event.kind == EventKind::Lost).filter_map(|event| event.subject.as_deref());
     let mut lost: Vec<&str> = lost.collect();
     lost.sort_unstable();
     lost.dedup();
     match lost.as_slice() {
-        [node] if id.is_loss() => format!("{node} was lost"),
-        [_, ..] if id.is_loss() => format!("{} were lost", lost.join(", ")),
+        [node] if is_loss => format!("{node} was lost"),
+        [_, ..] if is_loss => format!("{} were lost", lost.join(", ")),
         _ => events.first().map(|event| event.text.clone()).unwrap_or_default(),
     }
 }
@@ -222,7 +233,7 @@ mod tests {
         let mut moved = event(300, EventKind::Result, "mail", None);
         moved.services = vec![change("mail", false, "beta", 0)];
         let events = [
-            event(200, EventKind::Result, "mail", Some("57.1")),
+            event(200, EventKind::Result, "mail", Some("56")),
             moved,
             event(4_750, EventKind::Silence, "beta", None),
             event(4_800, EventKind::Attribute, "alpha", None),

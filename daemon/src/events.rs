@@ -254,7 +254,7 @@ mod tests {
             kind: EventKind::Alert,
             subject: None,
             text: text.to_owned(),
-            incident: "57.2".parse().ok(),
+            incident: "57".parse().ok(),
             services: Vec::new(),
         }
     }

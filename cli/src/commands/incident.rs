@@ -15,7 +15,7 @@ use std::str::FromStr;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// Id of the incident to show, or `last`; all incidents are listed if omitted
+    /// Number of the incident to show, or `last`; all incidents are listed if omitted
     id: Option<IncidentSelector>,
     /// Show when services were down and when events happened as a time line (default: of the last incident)
     #[arg(long, conflicts_with = "json")]

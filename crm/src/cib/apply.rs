@@ -207,7 +207,7 @@ impl Cib {
                 self.follow_roll_outs(&news, context);
                 let is_ignored = matches!(&news, ChangeNews::Recorded { report, .. }
                     if is_failure(report) && self.ignores_failure(&report.resource, report));
-                self.status.incidents.record_failure(&self.status.nodes, change, &news, is_ignored, context);
+                self.record_failure(change, &news, is_ignored, context);
                 Applied::Changed(news)
             }
             Ok(None) => Applied::Unchanged,

@@ -15,7 +15,8 @@ impl Durable {
     #[must_use]
     pub fn digest(&self) -> u64 {
         let asked = (&self.overrides, &self.attributes, &self.numbers, &self.revoked, &self.fencings);
-        let known = fingerprint(&(&self.text, self.revision, asked, &self.roll, &self.forced, &self.forks));
+        let known =
+            fingerprint(&(&self.text, self.revision, self.last_incident, asked, &self.roll, &self.forced, &self.forks));
         // Earlier versions do not know these parts. Without them, their checksum is the same.
         let known = if self.removed.is_empty() { known } else { known ^ fingerprint(&self.removed) };
         let known = if self.service_names.is_empty() { known } else { known ^ fingerprint(&self.service_names) };

@@ -1,8 +1,8 @@
-//! Incidents: a failure and everything that the cluster does about it. They are part of the CIB, and the id is derived
-//! from the view in which the failure happened, so all members agree on them.
+//! Incidents: a failure and everything that the cluster does about it. They are part of the CIB, so all members agree
+//! on them. The last number is also in the durable part, so that the numbers continue after all nodes were off.
 
 use super::record::is_failure;
-use super::{ChangeNews, CibChange, MemberChange, Nodes, ViewContext, is_manual_order};
+use super::{ChangeNews, Cib, CibChange, MemberChange, ViewContext, is_manual_order};
 use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -12,37 +12,14 @@ use std::str::FromStr;
 /// Maximum number of open incidents. Further failures are added to open ones.
 const MAX_OPEN_INCIDENTS: usize = 16;
 
-/// Identifies an incident: `57` for the loss of nodes that ended view 57, `57.2` for the second incident that began
-/// within that view. If a cluster splits, both partitions use the same id for the loss.
+/// Number of an incident, from 1 for the life of the cluster. If a cluster splits, both partitions use the same number
+/// for the loss.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, schemars::JsonSchema)]
-#[serde(into = "String", try_from = "String")]
-pub struct IncidentId {
-    /// Ring number of the view.
-    pub view: u64,
-    /// Number of the incident within the view, from 1; 0 for the loss that ended the view.
-    pub number: u32,
-}
-
-impl IncidentId {
-    /// Returns `true` if the incident began with the loss of nodes.
-    #[must_use]
-    pub fn is_loss(self) -> bool {
-        self.number == 0
-    }
-}
+pub struct IncidentId(pub u64);
 
 impl fmt::Display for IncidentId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.number {
-            0 => write!(f, "{}", self.view),
-            number => write!(f, "{}.{number}", self.view),
-        }
-    }
-}
-
-impl From<IncidentId> for String {
-    fn from(id: IncidentId) -> String {
-        id.to_string()
+        self.0.fmt(f)
     }
 }
 
@@ -50,29 +27,17 @@ impl FromStr for IncidentId {
     type Err = String;
 
     fn from_str(text: &str) -> Result<IncidentId, String> {
-        let (view, number) = text.split_once('.').unwrap_or((text, "0"));
-        let read = || Some(IncidentId { view: view.parse().ok()?, number: number.parse().ok()? });
-        read().ok_or_else(|| format!("{text:?} is not an incident id: expected a form such as 57 or 57.2"))
-    }
-}
-
-impl TryFrom<String> for IncidentId {
-    type Error = String;
-
-    fn try_from(text: String) -> Result<IncidentId, String> {
-        text.parse()
+        text.parse().map(IncidentId).map_err(|_| format!("{text:?} is not an incident: expected a number such as 3"))
     }
 }
 
 /// Open incidents, and the state needed to number new ones.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Incidents {
-    /// Ring number of the last synchronised view.
-    view: u64,
     /// `true` if the view had quorum at the last change.
     quorate: bool,
-    /// Number of the last incident that began within this view; 0 if there was none.
-    begun: u32,
+    /// Number of the last incident that began since the status was created; 0 if there was none.
+    last: u64,
     /// Open incidents, newest last.
     open: Vec<OpenIncident>,
 }
@@ -107,46 +72,82 @@ impl Incidents {
         }
     }
 
-    /// Adds a failure to the incident that it belongs to, or begins the incident `id`. A partition without quorum
-    /// begins no second incident, because the other partition could use the same id.
-    fn add_failure(&mut self, id: IncidentId, nodes: BTreeSet<NodeId>, resources: BTreeSet<ResourceId>) {
-        let known = self.open.iter().rposition(|incident| incident.is_related(&nodes, &resources));
+    /// Returns the index of the newest open incident about one of these nodes or resources.
+    fn find_related(&self, nodes: &BTreeSet<NodeId>, resources: &BTreeSet<ResourceId>) -> Option<usize> {
+        self.open.iter().rposition(|incident| incident.is_related(nodes, resources))
+    }
+
+    /// Adds a failure to the open incident with the index `related`, or begins a new one. `stored` is the last number
+    /// in the durable part. Without quorum no incident begins, because another partition could use the same number.
+    fn add_failure(
+        &mut self,
+        related: Option<usize>,
+        nodes: BTreeSet<NodeId>,
+        resources: BTreeSet<ResourceId>,
+        stored: u64,
+    ) {
         let joins_newest = !self.quorate || self.open.len() >= MAX_OPEN_INCIDENTS;
         let newest = self.open.len().checked_sub(1).filter(|_| joins_newest);
-        match known.or(newest) {
-            Some(at) => {
-                self.open[at].nodes.extend(nodes);
-                self.open[at].resources.extend(resources);
-            }
-            None => {
-                self.begun = self.begun.max(id.number);
-                self.open.push(OpenIncident { id, nodes, resources });
-            }
+        if let Some(at) = related.or(newest) {
+            self.open[at].nodes.extend(nodes);
+            self.open[at].resources.extend(resources);
+        } else if self.quorate {
+            self.last = self.last.max(stored) + 1;
+            self.open.push(OpenIncident { id: IncidentId(self.last), nodes, resources });
         }
     }
 
+    /// Closes all incidents, because the cluster is idle. Later failures begin new ones.
+    pub(crate) fn close_all(&mut self) {
+        self.open.clear();
+    }
+
+    /// Returns the incident that an event about this node or resource belongs to now. Events about other subjects, or
+    /// about the whole cluster, belong to the newest open incident.
+    #[must_use]
+    pub fn of(&self, subject: Option<&str>) -> Option<IncidentId> {
+        let open = &self.open;
+        let names = |incident: &&OpenIncident| {
+            let subject = subject.map(|name| name.split_once(':').map_or(name, |(name, _)| name));
+            let nodes = incident.nodes.iter().map(NodeId::as_str);
+            nodes.chain(incident.resources.iter().map(ResourceId::as_str)).any(|name| Some(name) == subject)
+        };
+        open.iter().rev().find(names).or(open.last()).map(|incident| incident.id)
+    }
+}
+
+impl Cib {
+    /// Copies the number of the last incident to the durable part. Only a new version may do this.
+    pub(super) fn store_incident_number(&mut self) {
+        self.durable.last_incident = self.durable.last_incident.max(self.status.incidents.last);
+    }
+
     /// Begins a new view. If nodes were lost with the previous one, records that as an incident.
-    pub(crate) fn record_losses(&mut self, nodes: &Nodes, turns: &[MemberChange], context: ViewContext) {
+    pub(crate) fn record_losses(&mut self, turns: &[MemberChange], quorate: bool) {
+        let (nodes, incidents) = (&self.status.nodes, &mut self.status.incidents);
         let lost = lost_nodes(turns);
         if !lost.is_empty() {
             let resources = nodes.services_on(&lost);
-            let id = IncidentId { view: self.view, number: 0 };
-            self.add_failure(id, lost, resources);
+            // The other partition may add the split to an open incident, and use the next number for something else.
+            let newest = incidents.open.len().checked_sub(1).filter(|_| !quorate);
+            let related = incidents.find_related(&lost, &resources).or(newest);
+            incidents.quorate |= quorate && incidents.open.is_empty();
+            incidents.add_failure(related, lost, resources, self.durable.last_incident);
         }
-        (self.view, self.quorate, self.begun) = (context.view, context.quorate, 0);
+        incidents.quorate = quorate;
     }
 
     /// If the change is a failure or a fencing request, adds it to its incident, or begins a new one. `is_ignored` is
     /// `true` for a result with `on-fail = "ignore"`.
     pub(super) fn record_failure(
         &mut self,
-        nodes: &Nodes,
         change: &CibChange,
         news: &ChangeNews,
         is_ignored: bool,
         context: ViewContext,
     ) {
-        self.quorate = context.quorate;
+        let (nodes, incidents) = (&self.status.nodes, &mut self.status.incidents);
+        incidents.quorate = context.quorate;
         let (lost, resources) = match (change, news) {
             (CibChange::Record { .. } | CibChange::Remote { .. }, ChangeNews::Recorded { report, .. })
                 if is_failure(report) && !report.order.is_some_and(is_manual_order) && !is_ignored =>
@@ -193,26 +194,11 @@ impl Incidents {
                 _,
             ) => return,
         };
-        let id = IncidentId { view: context.view, number: self.begun + 1 };
-        self.add_failure(id, lost, resources);
-    }
-
-    /// Closes all incidents, because the cluster is idle. Later failures begin new ones.
-    pub(crate) fn close_all(&mut self) {
-        self.open.clear();
-    }
-
-    /// Returns the incident that an event about this node or resource belongs to now. Events about other subjects, or
-    /// about the whole cluster, belong to the newest open incident.
-    #[must_use]
-    pub fn of(&self, subject: Option<&str>) -> Option<IncidentId> {
-        let open = &self.open;
-        let names = |incident: &&OpenIncident| {
-            let subject = subject.map(|name| name.split_once(':').map_or(name, |(name, _)| name));
-            let nodes = incident.nodes.iter().map(NodeId::as_str);
-            nodes.chain(incident.resources.iter().map(ResourceId::as_str)).any(|name| Some(name) == subject)
-        };
-        open.iter().rev().find(names).or(open.last()).map(|incident| incident.id)
+        let (before, related) = (incidents.last, incidents.find_related(&lost, &resources));
+        incidents.add_failure(related, lost, resources, self.durable.last_incident);
+        if incidents.last != before {
+            self.create_version(context);
+        }
     }
 }
 
@@ -243,30 +229,25 @@ mod tests {
     }
 
     #[test]
-    fn ids_are_read_as_they_are_written() {
-        for (text, view, number) in [("57", 57, 0), ("57.2", 57, 2)] {
-            let id = IncidentId { view, number };
-            assert_eq!((id.to_string().as_str(), text.parse()), (text, Ok(id)));
-        }
-        for bad in ["", "x", "57.", "57.x", "-1", "5.1.2"] {
-            assert!(bad.parse::<IncidentId>().unwrap_err().contains("57.2"), "{bad}");
-        }
-    }
-
-    #[test]
     fn what_belongs_together_is_one_incident() {
-        let mut incidents = Incidents { view: 7, quorate: true, ..Incidents::default() };
-        let id = |number| IncidentId { view: 7, number };
-        incidents.add_failure(id(1), [].into(), [resource("web")].into());
-        incidents.add_failure(id(2), [].into(), [resource("db")].into());
+        let add = |incidents: &mut Incidents, nodes: &[&str], name: &str| {
+            let (nodes, resources) = (nodes.iter().map(|name| node(name)).collect(), [resource(name)].into());
+            incidents.add_failure(incidents.find_related(&nodes, &resources), nodes, resources, 6);
+        };
+        let mut incidents = Incidents::default();
+        add(&mut incidents, &[], "web");
+        assert!(incidents.is_unused(), "a node that has booted alone does not know the next number");
+        incidents.quorate = true;
+        add(&mut incidents, &[], "web");
+        add(&mut incidents, &[], "db");
         // Beta must be fenced because the database failed there, and is then lost.
-        incidents.add_failure(id(3), [node("beta")].into(), [resource("db")].into());
-        incidents.add_failure(id(0), [node("beta")].into(), [resource("mail")].into());
-        let ids: Vec<IncidentId> = incidents.open.iter().map(|incident| incident.id).collect();
-        assert_eq!(ids, [id(1), id(2)]);
+        add(&mut incidents, &["beta"], "db");
+        add(&mut incidents, &["beta"], "mail");
+        let ids: Vec<u64> = incidents.open.iter().map(|incident| incident.id.0).collect();
+        assert_eq!(ids, [7, 8]);
         assert_eq!(incidents.open[1].resources, [resource("db"), resource("mail")].into());
         incidents.quorate = false;
-        incidents.add_failure(id(3), [].into(), [resource("other")].into());
+        add(&mut incidents, &[], "other");
         assert_eq!(incidents.open.len(), 2, "without quorum no new id is made");
     }
 }

@@ -41,6 +41,7 @@ impl Cib {
         let last = self.durable.rank();
         self.durable.alone_since = is_alone.then_some(Generation { view: last.view, index: last.index });
         self.durable.generation = Generation { view: view.ring.number, index: 0 };
+        self.store_incident_number();
         self.move_unstored_fencings();
         self.forget_stopped();
         self.forget_service_names();
@@ -51,6 +52,7 @@ impl Cib {
         let Generation { view, index } = self.durable.generation;
         let index = if view == context.view { index + 1 } else { 1 };
         self.durable.generation = Generation { view: context.view, index };
+        self.store_incident_number();
         let since = self.durable.alone_since.filter(|_| self.other_node_may_continue());
         self.durable.alone_since = since.map(|since| Generation { index: since.index + 1, ..since });
     }

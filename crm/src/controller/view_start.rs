@@ -4,7 +4,7 @@
 use super::progress::DcReport;
 use super::sync::{self, Agreement, SnapshotParts, Syncing};
 use super::{Controller, ControllerOutput, ControllerPhase, SyncedView};
-use crate::cib::{Generation, NodeStatus, ViewContext};
+use crate::cib::{Generation, NodeStatus};
 use crate::event::EventKind;
 use crate::message::{Hello, Message};
 use config::NodeId;
@@ -164,11 +164,7 @@ impl Controller {
         self.cib.status.all_seen |= quorum.quorate;
         self.forgot = !quorum.quorate && (self.forgot || blank.contains(&self.me));
         self.cib.status.blank = blank;
-        self.cib.status.incidents.record_losses(
-            &self.cib.status.nodes,
-            &turns,
-            ViewContext { view: view.ring.number, quorate: quorum.quorate },
-        );
+        self.cib.record_losses(&turns, quorum.quorate);
         if quorum.quorate {
             if won == Generation::default() {
                 self.cib.start_with_newest_protocol();

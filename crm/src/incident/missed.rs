@@ -10,6 +10,7 @@
 //! the group.
 
 use super::{Incident, incidents};
+use crate::cib::IncidentId;
 use crate::event::{Event, EventKind};
 use config::NodeId;
 use membership::group::GroupMember;
@@ -226,13 +227,10 @@ fn intersect_absences(one: &[Absence], other: &[Absence]) -> Vec<Absence> {
 /// one with more events that all members see is kept; if they are equal, the node's own.
 #[must_use]
 pub fn merge_incidents(own: Vec<Incident>, told: Vec<Incident>) -> Vec<Incident> {
-    let mut all: BTreeMap<(u64, u32), Incident> = BTreeMap::new();
+    let mut all: BTreeMap<IncidentId, Incident> = BTreeMap::new();
     for incident in own.into_iter().chain(told) {
-        // A loss ended its view, so it came after the failures within that view.
-        let number = if incident.id.is_loss() { u32::MAX } else { incident.id.number };
-        let place = (incident.id.view, number);
-        if all.get(&place).is_none_or(|known| shared_step_count(known) < shared_step_count(&incident)) {
-            all.insert(place, incident);
+        if all.get(&incident.id).is_none_or(|known| shared_step_count(known) < shared_step_count(&incident)) {
+            all.insert(incident.id, incident);
         }
     }
     all.into_values().collect()
@@ -348,8 +346,8 @@ mod tests {
         // The daemon restarted while the cluster was still handling the incident.
         let tail = incidents(kept(0, &[57]).split_off(3));
         assert_eq!(merge_incidents(tail, told.clone()), told);
-        let within = incidents([at(20, EventKind::Result, Some("57.1"))]);
-        assert_eq!(ids(&merge_incidents(told, within)), ["57.1", "57"], "the loss ended the view");
+        let earlier = incidents([at(20, EventKind::Result, Some("56"))]);
+        assert_eq!(ids(&merge_incidents(told, earlier)), ["56", "57"]);
     }
 
     #[test]
@@ -367,7 +365,7 @@ mod tests {
         let Ok(IncidentMessage::Tell { incident, .. }) = serde_json::from_slice(&speeches[0]) else {
             panic!("the newest incident comes first")
         };
-        assert_eq!((incident.id.view, incident.steps.len() + incident.more_steps), (90_000, 3000));
+        assert_eq!((incident.id.0, incident.steps.len() + incident.more_steps), (90_000, 3000));
         assert!(!incident.steps.is_empty());
     }
 
@@ -382,7 +380,7 @@ mod tests {
         assert_eq!(String::from_utf8(told.encode()).unwrap(), text);
         let tell =
             reply_messages(&node("alpha"), &asker(), &[Absence { from_ms: 0, to_ms: 9 }], kept(0, &[5])).remove(0);
-        let text = r#"{"tell":{"to":{"node":"beta","incarnation":7,"client":3},"incident":{"id":"5","wall_ms":5,"#;
+        let text = r#"{"tell":{"to":{"node":"beta","incarnation":7,"client":3},"incident":{"id":5,"wall_ms":5,"#;
         assert!(tell.starts_with(text.as_bytes()), "{}", String::from_utf8_lossy(&tell));
     }
 }

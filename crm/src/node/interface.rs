@@ -72,6 +72,7 @@ impl NodeOptions {
             forks: Vec::new(),
             revoked: BTreeMap::new(),
             fencings: fencing::History::default(),
+            last_incident: 0,
             removed: Vec::new(),
             roll_backs: BTreeMap::new(),
             service_names: ServiceNames::default(),

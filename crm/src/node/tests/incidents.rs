@@ -29,7 +29,6 @@ fn a_lost_node_is_one_incident_under_one_id_with_measured_outages() {
     let mut cluster = started();
     let place = cluster.place("web").unwrap();
     let rest: Vec<&str> = THREE.iter().copied().filter(|name| *name != place).collect();
-    let before = cluster.nodes[&node(&place)].view().unwrap().ring.number;
     assert_eq!(told_by(&cluster, rest[0]), [], "starting services is not an incident");
     cluster.power_off(&place);
     for name in &rest {
@@ -42,7 +41,7 @@ fn a_lost_node_is_one_incident_under_one_id_with_measured_outages() {
     for name in &rest {
         let told = told_by(&cluster, name);
         let [incident] = told.as_slice() else { panic!("{told:#?}") };
-        assert_eq!(incident.id.to_string(), before.to_string(), "the id is the number of the view that ended");
+        assert_eq!(incident.id.0, 1);
         assert_eq!(incident.cause, format!("{place} was lost"));
         let kinds: BTreeSet<EventKind> = incident.steps.iter().map(|step| step.event.kind).collect();
         for kind in [EventKind::Silence, EventKind::FencingRequested, EventKind::Fenced, EventKind::Result] {
@@ -64,7 +63,6 @@ fn a_lost_node_is_one_incident_under_one_id_with_measured_outages() {
 #[test]
 fn failures_within_a_view_are_counted_and_end_when_the_cluster_is_idle() {
     let mut cluster = started();
-    let view = cluster.nodes[&node("alpha")].view().unwrap().ring.number;
     for name in ["web", "web", "db"] {
         let place = cluster.place(name).unwrap();
         cluster.running.retain(|(_, running)| running.as_str() != name);
@@ -76,8 +74,8 @@ fn failures_within_a_view_are_counted_and_end_when_the_cluster_is_idle() {
     cluster.pass(MINUTE);
     for name in THREE {
         let told = told_by(&cluster, name);
-        let ids: Vec<String> = told.iter().map(|incident| incident.id.to_string()).collect();
-        assert_eq!(ids, [1, 2, 3].map(|number| format!("{view}.{number}")));
+        let ids: Vec<u64> = told.iter().map(|incident| incident.id.0).collect();
+        assert_eq!(ids, [1, 2, 3]);
         for (incident, service) in told.iter().zip(["web", "web", "db"]) {
             let [outage] = incident.outages.as_slice() else { panic!("{incident:#?}") };
             assert_eq!(outage.service.as_str(), service);
@@ -89,12 +87,27 @@ fn failures_within_a_view_are_counted_and_end_when_the_cluster_is_idle() {
 #[test]
 fn both_halves_of_a_split_give_it_the_same_id() {
     let mut cluster = started();
-    let view = cluster.nodes[&node("alpha")].view().unwrap().ring.number;
     cluster.fencing_fails = u32::MAX;
     cluster.join(&[&["alpha"], &["beta", "gamma"]]);
     cluster.pass(Duration::from_secs(5));
     for name in THREE {
         let told = told_by(&cluster, name);
-        assert_eq!(told.last().map(|incident| incident.id.to_string()), Some(view.to_string()), "{name}");
+        assert_eq!(told.last().map(|incident| incident.id.0), Some(1), "{name}");
+    }
+    let stored = |name| cluster.nodes[&node(name)].cib().durable.last_incident;
+    assert_eq!((stored("alpha"), stored("beta")), (0, 1), "only a quorum changes the durable part");
+}
+
+#[test]
+fn the_numbers_continue_after_all_nodes_were_off() {
+    let mut cluster = started();
+    for number in [1, 2] {
+        cluster.running.retain(|(_, running)| running.as_str() != "web");
+        cluster.pass(MINUTE);
+        assert_eq!(told_by(&cluster, "beta").last().map(|incident| incident.id.0), Some(number));
+        THREE.iter().for_each(|name| cluster.power_off(name));
+        THREE.iter().for_each(|name| cluster.boot(name));
+        cluster.join(&[THREE]);
+        cluster.pass(MINUTE);
     }
 }

@@ -11,7 +11,10 @@ pub use openapi::describe_interface;
 pub use rights::Right;
 pub use ring::{CertificateReport, LinkReport, PeerLinks, RingReport, TimeReport};
 
-use crate::cib::{Attribute, Attributes, Author, ConfigBase, ForcedQuorum, OverrideEdit, Readiness, Revision, Revocation, text_checksum};
+use crate::cib::{
+    Attribute, Attributes, Author, ConfigBase, ForcedQuorum, OverrideEdit, Readiness, Revision, Revocation,
+    text_checksum,
+};
 use crate::event::{Event, EventKind};
 use crate::host_check::HostReport;
 use crate::incident::Incident;
@@ -258,6 +261,11 @@ pub enum ControlRequest {
     },
     /// Runs a job now, on the node where its resource runs. The response comes when the run is recorded.
     RunJob {
+        /// Name of the job.
+        job: JobId,
+    },
+    /// Schedules a job from the present time, even if its last run had a later time because clocks were wrong.
+    ResetJob {
         /// Name of the job.
         job: JobId,
     },

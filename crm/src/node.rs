@@ -13,6 +13,7 @@ mod alerts;
 mod announcer;
 mod changes;
 mod clients;
+mod clocks;
 mod command_preview;
 mod daemon_grace;
 mod daemon_restart;
@@ -656,6 +657,9 @@ impl Node {
         self.member.moved = true;
         if let CibChange::Risks { node, wall_ms, .. } = change {
             self.risks.record_clock(now, node, *wall_ms);
+            if *node != self.member.me {
+                self.jobs.clocks.record(node, *wall_ms, now);
+            }
         }
         if let CibChange::Job { job, .. } = change
             && origin.node == self.member.me
@@ -701,7 +705,7 @@ impl Node {
 
     fn on_synced(&mut self, now: Moment, turns: &[MemberChange]) {
         self.member.moved = true;
-        self.jobs.begin_view();
+        self.jobs.begin_view(&self.member, now);
         self.host_checks.begin_view(now.at);
         if self.is_quorate() {
             self.member.first_quorate.get_or_insert(now.at);

@@ -1,4 +1,4 @@
-//! `paceline job`: shows the jobs and their last runs, and runs one now.
+//! `paceline job`: shows the jobs and their last runs, runs one now, or resets it.
 
 use super::settle::request_status;
 use super::{Context, name};
@@ -25,6 +25,14 @@ pub(crate) enum JobCommand {
         #[arg(value_parser = name::<JobId>)]
         job: JobId,
     },
+    /// Schedule a job from the present time, after it ran while the clocks were ahead
+    ///
+    /// A job never gets a time at or before that of its last run. After a reset, such times can have a second run.
+    Reset {
+        /// Name of the job
+        #[arg(value_parser = name::<JobId>)]
+        job: JobId,
+    },
 }
 
 pub(crate) fn run(command: JobCommand, context: &Context<'_>) -> Result<(), Failure> {
@@ -32,6 +40,10 @@ pub(crate) fn run(command: JobCommand, context: &Context<'_>) -> Result<(), Fail
         JobCommand::Run { job } => {
             let done = format!("{job} is running; to see its result: paceline job status {job}");
             context.request_change(&ControlRequest::RunJob { job }, &done, None)
+        }
+        JobCommand::Reset { job } => {
+            let done = format!("{job} is scheduled from the present time; to see its next run: paceline job status");
+            context.request_change(&ControlRequest::ResetJob { job }, &done, None)
         }
         JobCommand::Status { job: Some(job), json } => match show_job(job.as_str(), json, context)? {
             true => Ok(()),

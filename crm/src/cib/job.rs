@@ -8,6 +8,8 @@
 //! No scheduled time has two runs: `Begin` is valid only for the time that the CIB has as the next one, and replaces
 //! it. The command starts only when no later partition can lack the `Begin`. An interrupted run is not repeated. If the
 //! resource is not running at a scheduled time, the job runs once when the resource does, even if further times passed.
+//!
+//! Scheduled times only increase, whatever the clocks do: each one is after that of the last run.
 
 use super::apply::{ChangeNews, ViewContext, require_quorum};
 use super::{Activity, Author, Cib, NodeState, RefusedChange};
@@ -24,8 +26,8 @@ const MAX_RUNS: usize = 5;
 /// Maximum length of the output that is kept of a run, in characters.
 pub(crate) const MAX_JOB_OUTPUT: usize = 2_000;
 
-/// Maximum difference between the clocks of two DCs, in milliseconds. A next time that was determined later than this
-/// in the future was determined with a wrong clock.
+/// Maximum tolerated error of the cluster's time, in milliseconds. If a run was scheduled or begun later than this in
+/// the future, clocks were wrong.
 const MAX_CLOCK_ERROR_MS: u64 = 24 * 3_600_000;
 
 /// Delay of a run after which the cluster reports it as a risk, in milliseconds.
@@ -37,6 +39,9 @@ pub struct JobState {
     /// Next scheduled time; `None` until the DC has determined it for a new job or schedule.
     #[serde(default)]
     pub next: Option<NextTime>,
+    /// Scheduled time of the last run that had one, milliseconds since 1970. No run gets this time or an earlier one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_due_ms: Option<u64>,
     /// Last runs, latest last. Only the latest may not have ended yet.
     #[serde(default)]
     pub runs: Vec<JobRun>,
@@ -107,6 +112,8 @@ pub enum JobChange {
         /// Result.
         end: JobEnd,
     },
+    /// Deletes the scheduled times of the last run and of the next one, at the request of an operator.
+    Reset,
 }
 
 /// Next step of a job, as the DC decides it.
@@ -123,6 +130,11 @@ impl JobState {
     #[must_use]
     pub fn current_run(&self) -> Option<&JobRun> {
         self.runs.last().filter(|run| run.end.is_none())
+    }
+
+    /// Returns `true` if this scheduled time is not after that of the last run.
+    fn is_used(&self, due_ms: Option<u64>) -> bool {
+        due_ms.is_some() && due_ms <= self.last_due_ms
     }
 
     fn next_number(&self) -> u64 {
@@ -145,7 +157,7 @@ impl Cib {
         self.durable.jobs.get(job)?.current_run()
     }
 
-    /// Decides what the DC does for a job.
+    /// Decides what the DC does for a job. `wall_ms` is the median of the members' clocks.
     pub(crate) fn next_job_step(&self, job: &Job, wall_ms: u64) -> JobStep {
         if self.other_node_may_continue() {
             return JobStep::Wait(None);
@@ -160,7 +172,8 @@ impl Cib {
             return JobStep::Change(JobChange::End { number: run.number, end });
         }
         let schedule = job.schedule.clone();
-        let later = || NextTime { due_ms: job.schedule.next_after(wall_ms), after_ms: wall_ms, schedule };
+        let after_ms = wall_ms.max(state.and_then(|state| state.last_due_ms).unwrap_or(0));
+        let later = || NextTime { due_ms: job.schedule.next_after(after_ms), after_ms: wall_ms, schedule };
         match state.and_then(|state| state.valid_next(job, wall_ms)).map(|next| next.due_ms) {
             None => JobStep::Change(JobChange::Schedule(later())),
             Some(due_ms) if due_ms.is_some_and(|due| due <= wall_ms) => match self.new_run(job, wall_ms) {
@@ -187,13 +200,18 @@ impl Cib {
         Some(JobRun { number, due_ms: None, author: None, node, incarnation, started_ms: wall_ms, end: None })
     }
 
-    /// Returns the run that an operator requests.
-    pub(crate) fn requested_run(&self, name: &JobId, author: Author) -> Result<JobRun, RefusedChange> {
-        let Some(job) = self.config.jobs.get(name) else {
+    /// Returns the job that an operator names.
+    pub(crate) fn find_job(&self, name: &JobId) -> Result<&Job, RefusedChange> {
+        self.config.jobs.get(name).ok_or_else(|| {
             let names = self.config.jobs.keys().map(JobId::as_str);
             let hint = config::nearest_name(name.as_str(), names).map(|name| format!("did you mean {name}?"));
-            return Err(RefusedChange { kind: Refusal::NotFound, message: format!("there is no job {name}"), hint });
-        };
+            RefusedChange { kind: Refusal::NotFound, message: format!("there is no job {name}"), hint }
+        })
+    }
+
+    /// Returns the run that an operator requests.
+    pub(crate) fn requested_run(&self, name: &JobId, author: Author) -> Result<JobRun, RefusedChange> {
+        let job = self.find_job(name)?;
         if let Some(run) = self.current_run(name) {
             let why = format!("{name} was not started: it is already running on {}", run.node);
             return Err(RefusedChange::new(Refusal::Unavailable, why, Some("see: paceline job status")));
@@ -228,15 +246,17 @@ impl Cib {
         job.is_some_and(|job| self.serves(&job.with, node, |activity| activity != Activity::Inactive))
     }
 
-    /// Returns `true` unless the daemon that runs the command has ended. The command of a lost node may run until the
-    /// node is fenced.
+    /// Returns `true` unless the daemon that runs the command has ended. The command of a lost or unseen node may run
+    /// until the node is fenced.
     fn may_still_run(&self, run: &JobRun) -> bool {
+        let properties = &self.config.properties;
         match self.status.nodes.get(&run.node).map(|status| (status.state, status.leaving)) {
             Some((NodeState::Online { incarnation }, _)) => incarnation == run.incarnation,
             Some((NodeState::Lost { incarnation }, leaving)) => {
-                incarnation == run.incarnation && !leaving && self.config.properties.fencing_enabled
+                incarnation == run.incarnation && !leaving && properties.fencing_enabled
             }
-            _ => false,
+            Some((NodeState::Unseen, _)) => properties.fencing_enabled && properties.startup_fencing,
+            Some((NodeState::Offline, _)) | None => false,
         }
     }
 
@@ -255,12 +275,14 @@ impl Cib {
         let Some(job) = self.config.jobs.get(name) else { return Ok(None) };
         let mut state = self.durable.jobs.get(name).cloned().unwrap_or_default();
         match change {
-            JobChange::Schedule(next) if next.schedule != job.schedule => return Ok(None),
+            JobChange::Schedule(next) if next.schedule != job.schedule || state.is_used(next.due_ms) => {
+                return Ok(None);
+            }
             JobChange::Schedule(next) if state.valid_next(job, next.after_ms).is_some() => return Ok(None),
             JobChange::Schedule(next) => state.next = Some(next.clone()),
             JobChange::Begin { run, next } => {
                 let due_ms = state.valid_next(job, run.started_ms).and_then(|next| next.due_ms);
-                let is_due = run.due_ms.is_none() || run.due_ms == due_ms;
+                let is_due = run.due_ms.is_none() || (run.due_ms == due_ms && !state.is_used(due_ms));
                 let is_next = state.current_run().is_none() && run.number == state.next_number();
                 let is_here = self.online_incarnation(&run.node) == Some(run.incarnation)
                     && self.serves(&job.with, &run.node, |activity| activity == Activity::Active);
@@ -271,7 +293,8 @@ impl Cib {
                     let why = format!("{name} was not started: its state has changed meanwhile");
                     return Err(RefusedChange::new(Refusal::Conflict, why, Some("see: paceline job status")));
                 }
-                state.next = next.clone().or(state.next);
+                state.last_due_ms = run.due_ms.or(state.last_due_ms);
+                state.next = next.clone().or(state.next.take()).filter(|next| !state.is_used(next.due_ms));
                 state.runs.push((**run).clone());
                 state.runs.drain(..state.runs.len().saturating_sub(MAX_RUNS));
             }
@@ -280,6 +303,8 @@ impl Cib {
                 let Some(run) = current else { return Ok(None) };
                 run.end = Some(end.clone());
             }
+            JobChange::Reset if state.last_due_ms.is_none() => return Ok(None),
+            JobChange::Reset => (state.last_due_ms, state.next) = (None, None),
         }
         self.durable.jobs.insert(name.clone(), state);
         self.create_version(context);
@@ -297,11 +322,20 @@ impl Cib {
         next.due_ms.filter(|_| next.schedule == job.schedule)
     }
 
-    /// Returns the risks that the last run of a job failed, or that a run is late.
+    /// Returns the risks that the last run of a job failed or lies in the future, or that a run is late.
     pub(crate) fn job_risks(&self, wall_ms: u64) -> Vec<Risk> {
         let describe = |job: &Job| {
             let Job { name, with, .. } = job;
-            let last = self.durable.jobs.get(name)?.runs.last();
+            let state = self.durable.jobs.get(name)?;
+            if let Some(due) = state.last_due_ms.filter(|due| *due > wall_ms.saturating_add(MAX_CLOCK_ERROR_MS)) {
+                let text = format!(
+                    "job {name} does not run until after {}, because its last run was scheduled for that time. Check \
+                     the clocks of all nodes. If they are right now: paceline job reset {name}",
+                    format_minute(due)
+                );
+                return Some(Risk::new(RiskKind::Job, name, text));
+            }
+            let last = state.runs.last();
             let late = self.next_job_time(job).filter(|due| due + LATE_MS <= wall_ms);
             if let Some(due) = late.filter(|_| last.is_none_or(|run| run.end.is_some())) {
                 let text = format!(

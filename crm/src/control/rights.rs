@@ -107,7 +107,8 @@ impl ControlRequest {
             ControlRequest::Override { .. }
             | ControlRequest::Cleanup { .. }
             | ControlRequest::Restart { .. }
-            | ControlRequest::RunJob { .. } => Right::Manage,
+            | ControlRequest::RunJob { .. }
+            | ControlRequest::ResetJob { .. } => Right::Manage,
             ControlRequest::RecordRing => Right::Record,
             ControlRequest::RunAgent { .. }
             | ControlRequest::SetAttribute { .. }

@@ -61,6 +61,9 @@ fn has_effect(cib: &Cib, wish: DurableChange<'_>) -> bool {
             let begun = |known: &JobRun| known.number == run.number && known.author == run.author;
             cib.durable.jobs.get(job).is_some_and(|state| state.runs.iter().any(begun))
         }
+        DurableChange::Job(job, JobChange::Reset) => {
+            cib.durable.jobs.get(job).is_none_or(|it| it.last_due_ms.is_none())
+        }
         // No client requests these.
         DurableChange::Job(_, JobChange::Schedule(_) | JobChange::End { .. }) => false,
         DurableChange::Revocation(revocation) => cib.durable.revoked.contains_key(&revocation.certificate),

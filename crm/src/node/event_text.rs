@@ -276,6 +276,7 @@ pub(super) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
 fn describe_job(job: &JobId, change: &JobChange, cib: &Cib) -> (EventKind, String) {
     match change {
         JobChange::Schedule(_) => (EventKind::Configuration, format!("the next run of job {job} is scheduled")),
+        JobChange::Reset => (EventKind::Configuration, format!("job {job} was reset")),
         JobChange::Begin { run, .. } => {
             let cause = match (&run.author, run.due_ms) {
                 (Some(author), _) => format!(" (requested by {author})"),

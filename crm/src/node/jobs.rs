@@ -1,5 +1,6 @@
 //! Part of this node in the runs of jobs. The DC decides when and where a job runs, and the node runs the command.
 
+use super::clocks::Clocks;
 use super::member::Answer;
 use super::{ClientId, Effect, InvocationKey, Member, Moment};
 use crate::cib::{CibChange, Generation, JobChange, JobEnd, JobRun, JobStep};
@@ -21,6 +22,8 @@ pub(super) struct Jobs {
     requested: BTreeSet<JobId>,
     /// Time of the next scheduled run.
     due: Option<Instant>,
+    /// Clocks of the other members.
+    pub(super) clocks: Clocks,
 }
 
 /// Run of this node.
@@ -53,8 +56,9 @@ impl Jobs {
     }
 
     /// Allows new requests in a new view. A request of the last one may have been applied by the other members only.
-    pub(super) fn begin_view(&mut self) {
+    pub(super) fn begin_view(&mut self, member: &Member, now: Moment) {
         self.requested.clear();
+        self.clocks = Clocks::new(member.view().map_or(1, |view| view.members.len()), now);
     }
 
     /// Continues all jobs, as far as this node is responsible.
@@ -66,16 +70,21 @@ impl Jobs {
     /// Does the part of the DC: begins runs, and ends those whose daemon has ended.
     fn direct_jobs(&mut self, member: &mut Member, now: Moment) {
         self.due = None;
-        if !member.is_dc() || !member.is_quorate() {
+        if !member.is_dc() || !member.is_quorate() || member.cib().config.jobs.is_empty() {
             return;
         }
+        if let Some(until) = self.clocks.unknown_until(now) {
+            self.due = Some(until);
+            return;
+        }
+        let wall_ms = self.clocks.median_ms(now);
         let cib = member.controller.cib();
         let mut changes = Vec::new();
         for job in cib.config.jobs.values() {
-            match cib.next_job_step(job, now.wall_ms) {
+            match cib.next_job_step(job, wall_ms) {
                 JobStep::Change(change) => changes.push((job.name.clone(), change)),
                 JobStep::Wait(until) => {
-                    let until = until.map(|until| now.at + Duration::from_millis(until.saturating_sub(now.wall_ms)));
+                    let until = until.map(|until| now.at + Duration::from_millis(until.saturating_sub(wall_ms)));
                     self.due = self.due.into_iter().chain(until).min();
                 }
             }
@@ -169,4 +178,11 @@ pub(super) fn request_run(member: &mut Member, now: Moment, client: ClientId, jo
     let run = member.cib().requested_run(&job, member.author(now, client))?;
     let change = JobChange::Begin { run: Box::new(run), next: None };
     member.submit(now, client, CibChange::Job { job, change })
+}
+
+/// Handles the request of a client to schedule a job without regard to its last run.
+pub(super) fn request_reset(member: &mut Member, now: Moment, client: ClientId, job: JobId) -> Answer {
+    member.check_quorate_change(&format!("{job} was not reset"))?;
+    member.cib().find_job(&job)?;
+    member.submit(now, client, CibChange::Job { job, change: JobChange::Reset })
 }

@@ -81,6 +81,7 @@ impl Node {
             ControlRequest::Upgrade { dry_run } => changes::upgrade(member, now, client, dry_run),
             ControlRequest::Reboot { action } => self.reboots.request(member, now, client, action),
             ControlRequest::RunJob { job } => jobs::request_run(member, now, client, job),
+            ControlRequest::ResetJob { job } => jobs::request_reset(member, now, client, job),
             ControlRequest::Shutdown => {
                 self.leave.begin(member, now);
                 self.leave.add_client(client);

@@ -3,7 +3,7 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
-use crate::cib::{CibChange, JobChange, JobRun, OverrideEdit};
+use crate::cib::{CibChange, JobChange, JobRun, NextTime, OverrideEdit};
 use crate::control::{ControlRequest, ControlResponse};
 use crate::event::EventKind;
 use crate::message::Message;
@@ -195,28 +195,126 @@ fn look_at_clocks(cluster: &mut Cluster) {
     cluster.settle();
 }
 
-#[test]
-fn wrong_clocks_and_new_schedules_cause_no_further_run() {
-    let mut cluster = daily(Duration::from_secs(30));
-    cluster.clocks_ahead.insert(node("alpha"), 40_000);
-    look_at_clocks(&mut cluster);
-    assert_eq!(cluster.job_runs.len(), 1, "by the clock of the DC, it is time");
-    cluster.power_off("alpha");
-    cluster.join(&[&["beta", "gamma"]]);
+/// Error of all clocks in [`after_one_run`], which lets tests set them back.
+const AHEAD: u64 = 400 * DAY;
+
+/// Sets the clocks of these nodes, relative to that of the test.
+fn set_clocks(cluster: &mut Cluster, names: &[&str], ahead: u64) {
+    cluster.clocks_ahead.extend(names.iter().map(|name| (node(name), ahead)));
+    look_at_clocks(cluster);
+    cluster.pass(Duration::from_secs(5));
+}
+
+/// Returns a cluster whose daily job has just run for the first time, at `AHEAD + DUE`.
+fn after_one_run() -> Cluster {
+    let mut cluster = Cluster::started(THREE, &service("db"));
+    set_clocks(&mut cluster, THREE, AHEAD);
+    cluster.ask("beta", ControlRequest::Apply { text: file(THREE, &backup("00:20")), base: None });
     cluster.pass(5 * MINUTE);
-    assert_eq!(cluster.job_runs.len(), 1, "{:?}", cluster.job_runs);
-    // 00:10 has passed today.
-    let text = file(THREE, &backup("00:10"));
-    cluster.ask("beta", ControlRequest::Apply { text, base: None });
+    assert_eq!(due_times(&cluster), [AHEAD + DUE]);
+    cluster
+}
+
+fn due_times(cluster: &Cluster) -> Vec<u64> {
+    cluster.job_runs.iter().filter_map(|run| run.due_ms).collect()
+}
+
+#[test]
+fn the_clock_of_the_dc_alone_changes_nothing() {
+    let mut cluster = after_one_run();
+    let dc = cluster.dc();
+    for ahead in [0, AHEAD, 2 * AHEAD, AHEAD] {
+        set_clocks(&mut cluster, &[dc.as_str()], ahead);
+        assert_eq!((cluster.job_runs.len(), job(&mut cluster, "beta").next_ms), (1, Some(AHEAD + DUE + DAY)));
+    }
+    // In a new view, the DC waits for the other clocks.
+    set_clocks(&mut cluster, &[dc.as_str()], 2 * AHEAD);
+    cluster.join(&[THREE]);
     cluster.pass(MINUTE);
-    assert_eq!((cluster.job_runs.len(), job(&mut cluster, "beta").next_ms), (1, Some(DUE + DAY - 600_000)));
-    // The clock of the DC is wrong by a month, and is then corrected.
-    cluster.clocks_ahead.insert(cluster.dc(), 30 * DAY);
-    look_at_clocks(&mut cluster);
-    assert!(job(&mut cluster, "beta").next_ms > Some(DUE + 29 * DAY));
-    cluster.clocks_ahead.clear();
-    look_at_clocks(&mut cluster);
-    assert_eq!(job(&mut cluster, "beta").next_ms, Some(DUE + DAY - 600_000));
+    assert_eq!(cluster.job_runs.len(), 1);
+}
+
+#[test]
+fn no_time_is_repeated_if_all_clocks_go_back_and_return() {
+    let mut cluster = after_one_run();
+    for ahead in [0, AHEAD, AHEAD - 600_000] {
+        set_clocks(&mut cluster, THREE, ahead);
+        cluster.pass(15 * MINUTE);
+        assert_eq!((cluster.job_runs.len(), job(&mut cluster, "beta").next_ms), (1, Some(AHEAD + DUE + DAY)));
+    }
+    // A new schedule has no time before the last run either.
+    set_clocks(&mut cluster, THREE, 0);
+    cluster.ask("beta", ControlRequest::Apply { text: file(THREE, &backup("00:10")), base: None });
+    assert_eq!(job(&mut cluster, "beta").next_ms, Some(AHEAD + DUE + DAY - 600_000));
+}
+
+#[test]
+fn no_time_is_repeated_if_all_clocks_go_ahead_and_return() {
+    let mut cluster = after_one_run();
+    set_clocks(&mut cluster, THREE, 2 * AHEAD);
+    set_clocks(&mut cluster, THREE, AHEAD);
+    assert_eq!(due_times(&cluster), [AHEAD + DUE, AHEAD + DUE + DAY]);
+    assert_eq!(job(&mut cluster, "beta").next_ms, Some(AHEAD + DUE + 2 * DAY));
+}
+
+#[test]
+fn of_two_clocks_the_earlier_one_counts() {
+    for name in ["alpha", "beta"] {
+        let mut cluster = daily(MINUTE);
+        cluster.power_off("gamma");
+        cluster.join(&[&["alpha", "beta"]]);
+        cluster.settle();
+        cluster.clocks_ahead.insert(node(name), AHEAD);
+        cluster.step(&node(name), Input::RingRisks(Vec::new()));
+        cluster.pass(MINUTE / 2);
+        assert!(cluster.job_runs.is_empty(), "{name}");
+        cluster.pass(MINUTE);
+        assert_eq!((due_times(&cluster), job(&mut cluster, "beta").next_ms), (vec![DUE], Some(DUE + DAY)));
+    }
+}
+
+#[test]
+fn a_run_in_the_future_is_a_risk_until_the_job_is_reset() {
+    let mut cluster = after_one_run();
+    set_clocks(&mut cluster, THREE, 0);
+    let found = risks(&mut cluster);
+    assert!(found.len() == 1 && found[0].ends_with("paceline job reset backup"), "{found:?}");
+    let reset = |name| ControlRequest::ResetJob { job: JobId::new(name).unwrap() };
+    assert!(matches!(cluster.ask("gamma", reset("bakcup")), ControlResponse::Refused { .. }));
+    assert!(matches!(cluster.ask("gamma", reset("backup")), ControlResponse::Done { changed: true, .. }));
+    assert_eq!((risks(&mut cluster), job(&mut cluster, "beta").next_ms), (Vec::new(), Some(DUE + DAY)));
+    assert!(matches!(cluster.ask("gamma", reset("backup")), ControlResponse::Done { changed: false, .. }));
+}
+
+#[test]
+fn a_request_for_the_time_of_the_last_run_is_ignored() {
+    let mut cluster = after_one_run();
+    let alpha = &cluster.nodes[&node("alpha")];
+    let (ring, name) = (alpha.view().unwrap().ring.clone(), JobId::new("backup").unwrap());
+    let next = alpha.cib().durable.jobs[&name].next.clone().unwrap();
+    let change = JobChange::Schedule(NextTime { after_ms: 0, due_ms: Some(AHEAD + DUE), ..next });
+    let message = Message::Change { ring, counter: 1_000_000, change: CibChange::Job { job: name, change } };
+    cluster.say("beta", &message.encode().unwrap());
+    cluster.settle();
+    assert_eq!((cluster.job_runs.len(), job(&mut cluster, "beta").next_ms), (1, Some(AHEAD + DUE + DAY)));
+}
+
+#[test]
+fn a_run_on_an_unseen_node_ends_only_when_the_node_is_fenced() {
+    let mut cluster = daily(Duration::from_secs(1));
+    cluster.hanging.insert("run backup".to_owned());
+    cluster.pass(MINUTE);
+    assert_eq!(cluster.job_runs[0].node, node("alpha"));
+    // After their restart, the others cannot know if alpha is off.
+    THREE.iter().for_each(|name| cluster.power_off(name));
+    ["beta", "gamma"].iter().for_each(|name| cluster.boot(name));
+    cluster.fencing_fails = 1_000;
+    cluster.join(&[&["beta", "gamma"]]);
+    cluster.pass(2 * MINUTE);
+    assert_eq!(job(&mut cluster, "beta").runs[0].end, None);
+    cluster.fencing_fails = 0;
+    cluster.pass(10 * MINUTE);
+    assert!(cluster.fenced == [node("alpha")] && failure(&job(&mut cluster, "beta").runs[0]).is_some());
 }
 
 /// A request of an earlier DC can arrive after the schedule has changed.

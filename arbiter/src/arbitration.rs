@@ -16,7 +16,7 @@ use crate::message::VoteDecision;
 use crate::partition::Partition;
 use crate::report::{Fingerprint, MAX_REVOKED, ViewReport};
 use config::NodeId;
-use membership::RingId;
+use membership::{RingId, Term};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -30,10 +30,6 @@ const REPLY_TIMEOUT: Duration = Duration::from_millis(50);
 /// Maximum of [`REPLY_TIMEOUT`] and the four round trips together.
 const MAX_REPLY_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// Maximum difference between a reported ring number and the highest known one. Each view uses one number and each
-/// restart of a node about 1000, so a cluster stays far below this while the arbiter is offline.
-const MAX_RING_JUMP: u64 = 1 << 20;
-
 /// Maximum number of nodes to remember: those of a full cluster, and as many former ones.
 const MAX_KNOWN_NODES: usize = 128;
 
@@ -46,10 +42,13 @@ pub struct ConnectionId(pub u64);
 pub struct VoteGrant {
     /// Ring that received the arbiter's votes.
     pub ring: RingId,
+    /// Term of its view.
+    pub term: Term,
     /// Members of the ring.
     pub members: BTreeSet<NodeId>,
-    /// Members that stored the ring's state. The next ring with the votes needs one that still has it, or all nodes.
-    pub holders: BTreeSet<NodeId>,
+    /// Members that stored the ring's state, with the term on their disks. The next ring with the votes needs one that
+    /// still has it, or all nodes.
+    pub holders: BTreeMap<NodeId, Term>,
 }
 
 /// Inputs of the [`Arbitration`].
@@ -171,8 +170,8 @@ impl Arbitration {
                     return vec![Output::Refuse(seat, format!("limit of {MAX_KNOWN_NODES} connected nodes reached"))];
                 }
                 let known = self.nodes.entry(node).or_default();
-                known.seat = Some(seat);
-                known.told = None;
+                // After a change of its disk, the node has lower ring numbers than in its last report.
+                (known.seat, known.told, known.report) = (Some(seat), None, None);
             }
             Input::Said(seat, report, round_trip) => {
                 let Some(node) = self.connected_node(seat) else { return outputs };
@@ -220,49 +219,24 @@ impl Arbitration {
         gone.is_some_and(|gone| self.nodes.remove(&gone).is_some())
     }
 
-    /// Stores a report, unless it is invalid, contradicts another one, or has an implausible or outdated ring number.
+    /// Stores a report, unless it is invalid or contradicts another one.
     fn store_report(&mut self, node: &NodeId, report: ViewReport, round_trip: Duration) -> Result<(), String> {
         report.check(node)?;
-        for (other, known) in &self.nodes {
+        for (other, known) in self.nodes.iter().filter(|(_, known)| known.seat.is_some()) {
             let same = known.report.as_ref().filter(|known| known.ring == report.ring);
-            if same.is_some_and(|same| same.members != report.members) {
+            if same.is_some_and(|same| same.members != report.members && same.view_term() == report.view_term()) {
                 return Err(format!("{node} and {other} report different members of ring {}", report.ring));
             }
         }
-        let reach = self.highest_ring_number(node);
-        if reach.is_some_and(|reach| report.ring.number > reach.saturating_add(MAX_RING_JUMP)) {
-            return Err(format!(
-                "{node} reports ring {}, more than {MAX_RING_JUMP} above the highest known number; if the number \
-                 is correct, remove the cluster and add it again: paceline-arbiter remove, paceline-arbiter add",
-                report.ring
-            ));
-        }
         let known = self.nodes.entry(node.clone()).or_default();
-        known.heard = true;
-        known.round_trip = round_trip;
-        match &known.report {
-            Some(before) if before.ring.number > report.ring.number => Err(format!(
-                "{node} was in ring {} and now reports the older ring {}: its state directory may be lost",
-                before.ring, report.ring
-            )),
-            _ => {
-                known.report = Some(report);
-                Ok(())
-            }
-        }
-    }
-
-    /// Returns the highest known ring number, without the reports of `node`. `None` before the first grant.
-    fn highest_ring_number(&self, node: &NodeId) -> Option<u64> {
-        let others = self.nodes.iter().filter(|(other, _)| *other != node);
-        let told = others.filter_map(|(_, known)| known.report.as_ref()).map(|report| report.ring.number);
-        self.grant.as_ref().map(|grant| told.fold(grant.ring.number, u64::max))
+        (known.heard, known.round_trip, known.report) = (true, round_trip, Some(report));
+        Ok(())
     }
 
     /// Returns `true` if no report shows a member of this ring in a newer one.
     fn is_current(&self, report: &ViewReport) -> bool {
         let reports = self.nodes.values().filter_map(|known| known.report.as_ref());
-        let mut newer = reports.filter(|other| other.ring.number > report.ring.number);
+        let mut newer = reports.filter(|other| other.ring != report.ring && other.view_term() > report.view_term());
         !newer.any(|other| !other.members.is_disjoint(&report.members))
     }
 
@@ -271,16 +245,18 @@ impl Arbitration {
         let mut parts: Vec<Partition> = Vec::new();
         for (node, known) in self.nodes.iter().filter(|(_, known)| known.seat.is_some()) {
             let Some(report) = known.report.as_ref().filter(|report| self.is_current(report)) else { continue };
-            match parts.iter_mut().find(|part| part.report.ring == report.ring) {
+            let stored = report.stored.map(|term| (node.clone(), term));
+            match parts.iter_mut().find(|part| part.report.ring == report.ring && *part.members() == report.members) {
                 Some(part) => {
                     part.reporters.insert(node.clone(), report.heuristics);
                     part.report.blank.extend(report.blank.iter().cloned());
-                    part.stored.extend(report.stored.then(|| node.clone()));
+                    part.report.term = part.report.term.max(report.term);
+                    part.stored.extend(stored);
                 }
                 None => parts.push(Partition {
                     report: report.clone(),
                     reporters: [(node.clone(), report.heuristics)].into(),
-                    stored: report.stored.then(|| node.clone()).into_iter().collect(),
+                    stored: stored.into_iter().collect(),
                 }),
             }
         }
@@ -289,18 +265,21 @@ impl Arbitration {
 
     /// Returns `true` if the partition may get the votes. Safety depends on this rule alone.
     fn may_get_votes(&self, part: &Partition) -> bool {
-        match &self.grant {
-            None => part.is_whole(),
-            Some(grant) if grant.ring == part.report.ring => grant.members == *part.members(),
-            Some(grant) => {
-                let follows = part.is_whole() || part.contains_holder(&grant.holders);
-                follows && part.report.ring.number > grant.ring.number
-            }
-        }
+        let Some(grant) = &self.grant else { return part.is_whole() };
+        let term = part.report.view_term();
+        // After forced quorum, the operator has given up the holders.
+        let follows = part.is_whole() || part.contains_holder(&grant.holders) || term.epoch > grant.term.epoch;
+        self.has_votes(part)
+            || part.is_unanimous()
+            || term.cluster == grant.term.cluster && term > grant.term && follows
     }
 
     fn has_votes(&self, part: &Partition) -> bool {
-        self.grant.as_ref().is_some_and(|grant| grant.ring == part.report.ring && grant.members == *part.members())
+        self.grant.as_ref().is_some_and(|grant| {
+            // A node with an old disk can use the number of a ring again.
+            let is_same = grant.ring == part.report.ring && grant.members == *part.members();
+            is_same && part.report.view_term() >= grant.term && grant.holders.values().any(|it| *it <= part.report.term)
+        })
     }
 
     fn update_grant(&mut self, now: Instant, outputs: &mut Vec<Output>) {
@@ -324,11 +303,11 @@ impl Arbitration {
         };
         if let Some(winner) = winner {
             self.contest = None;
-            let before = self.grant.take().filter(|grant| grant.ring == winner.report.ring);
+            let before = self.grant.clone().filter(|_| self.has_votes(winner));
             let mut holders = before.as_ref().map(|grant| grant.holders.clone()).unwrap_or_default();
-            holders.extend(winner.stored.iter().cloned());
+            holders.extend(winner.stored.clone());
             let (ring, members) = (winner.report.ring.clone(), winner.members().clone());
-            let grant = VoteGrant { ring, members, holders };
+            let grant = VoteGrant { ring, term: winner.report.view_term(), members, holders };
             if before.as_ref() != Some(&grant) {
                 outputs.push(Output::Persist(grant.clone()));
             }
@@ -403,6 +382,12 @@ impl Arbitration {
         }
         VoteDecision::Denied(match &self.grant {
             None => "the arbiter has no earlier grant, so the first one requires a view of all nodes".to_owned(),
+            Some(grant) if part.report.term.cluster != grant.term.cluster => {
+                "the cluster was restored, so the next grant requires a view of all nodes".to_owned()
+            }
+            Some(grant) if part.report.term.epoch < grant.term.epoch => {
+                format!("quorum was forced in another partition, and its ring {} has the votes", grant.ring)
+            }
             Some(grant)
                 if part.report.ring.number < grant.ring.number && !grant.members.is_disjoint(part.members()) =>
             {

@@ -21,6 +21,9 @@
 //! 3. **A grant is on disk before it is sent**, so a restarted arbiter continues from its last grant. Without a stored
 //!    grant ([`Arbitration::new`]), the first one requires a ring of all configured nodes, which shares a member with
 //!    every earlier ring.
+//! 4. **Rings are compared by their terms**, because ring numbers go back after forced quorum and after a restore. A
+//!    higher epoch needs no member of the last ring: an operator has given them up. A ring that all nodes report at
+//!    once gets the votes whatever its term, because no other ring exists.
 //!
 //! # Why no acknowledged change is lost
 //!
@@ -32,8 +35,8 @@
 //! # Which reports are trusted
 //!
 //! A client with a stolen key can report as the key's node. Revoked certificates are therefore refused as soon as a
-//! member of the ring with the votes reports the revocation. An implausibly high ring number is refused as well:
-//! otherwise, a forged report could move the votes to a ring number that no real ring ever exceeds.
+//! member of the ring with the votes reports the revocation. A forged report with a high term
+//! keeps the votes only until all nodes report one ring again.
 //!
 //! # Limitation
 //!
@@ -47,4 +50,4 @@ mod report;
 
 pub use arbitration::{Arbitration, ConnectionId, Input, KnownNodeStatus, Output, VoteGrant};
 pub use message::{FromArbiter, FromNode, MAX_MESSAGE, MessageError, NodeHello, VERSION, VoteDecision, decode, encode};
-pub use report::{Fingerprint, HeuristicsState, ViewReport};
+pub use report::{Fingerprint, HeuristicsState, MAX_REVOKED, ViewReport};

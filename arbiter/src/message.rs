@@ -104,11 +104,13 @@ mod tests {
     #[test]
     fn the_largest_report_fits_and_survives() {
         let nodes: Vec<NodeId> = (0..64).map(|n| NodeId::new(&format!("{n:02}{}", "x".repeat(62))).unwrap()).collect();
+        let term = membership::Term { cluster: u64::MAX, epoch: u64::MAX, view: u64::MAX };
         let report = ViewReport {
             ring: RingId { number: u64::MAX, representative: nodes[0].clone() },
             members: nodes.iter().cloned().collect(),
             blank: nodes.iter().cloned().collect(),
-            stored: true,
+            term,
+            stored: Some(term),
             votes: nodes.iter().map(|node| (node.clone(), 255)).collect(),
             algorithm: Algorithm::LastManStanding,
             tie_breaker: TieBreaker::Node(nodes[63].clone()),

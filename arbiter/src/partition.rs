@@ -2,18 +2,20 @@
 
 use crate::report::{HeuristicsState, ViewReport};
 use config::{NodeId, TieBreaker};
+use membership::Term;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Partition of a cluster: the members of one ring, as some of them report it.
 #[derive(Clone, Debug)]
 pub(crate) struct Partition {
-    /// Report of one of the nodes. Its `blank` is merged from all reports; ring and members are the same in all.
+    /// Report of one of the nodes. Its `blank` and `term` are merged from all reports; ring and members are the same in
+    /// all.
     pub(crate) report: ViewReport,
     /// Nodes that report the ring, with the state of their heuristics.
     pub(crate) reporters: BTreeMap<NodeId, HeuristicsState>,
-    /// Reporting nodes that have the ring's state on disk.
-    pub(crate) stored: BTreeSet<NodeId>,
+    /// Reporting nodes that have the ring's state on disk, with the term there.
+    pub(crate) stored: BTreeMap<NodeId, Term>,
 }
 
 impl Partition {
@@ -30,9 +32,15 @@ impl Partition {
         self.report.votes.keys().filter(|node| !self.members().contains(*node))
     }
 
-    /// Returns `true` if the partition contains one of `holders` that has not lost its data since.
-    pub(crate) fn contains_holder(&self, holders: &BTreeSet<NodeId>) -> bool {
-        self.members().difference(&self.report.blank).any(|node| holders.contains(node))
+    /// Returns `true` if the partition contains one of `holders` that has not lost its data since, or got an old disk.
+    pub(crate) fn contains_holder(&self, holders: &BTreeMap<NodeId, Term>) -> bool {
+        let mut members = self.members().difference(&self.report.blank);
+        members.any(|node| holders.get(node).is_some_and(|stored| *stored <= self.report.term))
+    }
+
+    /// Returns `true` if every configured node reports this ring now, so that no other ring exists.
+    pub(crate) fn is_unanimous(&self) -> bool {
+        self.report.votes.keys().all(|node| self.reporters.contains_key(node))
     }
 
     /// Returns `true` if the partition contains all configured nodes.

@@ -1,7 +1,7 @@
 //! Report of a node about its view.
 
 use config::{Algorithm, NodeId, TieBreaker};
-use membership::RingId;
+use membership::{RingId, Term};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const MAX_NODES: usize = 64;
 
 /// Maximum number of revoked certificates in a cluster.
-pub(crate) const MAX_REVOKED: usize = 1000;
+pub const MAX_REVOKED: usize = 1000;
 
 /// SHA-256 fingerprint of a certificate.
 pub type Fingerprint = [u8; 32];
@@ -19,12 +19,14 @@ pub type Fingerprint = [u8; 32];
 pub struct ViewReport {
     /// Ring of the node's view.
     pub ring: RingId,
+    /// Term of the state that the members have.
+    pub term: Term,
     /// Members of the view after synchronisation, which all have the same state.
     pub members: BTreeSet<NodeId>,
     /// Members that joined without stored data: new nodes, and nodes that lost their disk.
     pub blank: BTreeSet<NodeId>,
-    /// `true` if this node has stored the state that the members agreed on.
-    pub stored: bool,
+    /// Term of the state on this node's disk, once it has stored what the members agreed on.
+    pub stored: Option<Term>,
     /// Votes of every configured node.
     pub votes: BTreeMap<NodeId, u32>,
     /// Algorithm that determines the number of the arbiter's votes.
@@ -74,6 +76,11 @@ impl ViewReport {
             return Err(format!("ring {} is not named after its lowest member", self.ring));
         }
         Ok(())
+    }
+
+    /// Returns the term that the view has with quorum.
+    pub(crate) fn view_term(&self) -> Term {
+        Term { view: self.ring.number, ..self.term }
     }
 
     /// Returns the total number of votes that `nodes` have.

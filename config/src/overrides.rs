@@ -38,8 +38,6 @@ pub struct Ticket {
     /// `true` in standby: resources that depend on the ticket are stopped or demoted, even if `loss-policy` is
     /// `freeze`.
     pub standby: bool,
-    /// Incarnation of the cluster that granted the ticket. Later ones ignore the ticket, as another site may have it.
-    pub life: u64,
 }
 
 /// Mode of a node, set by an operator.

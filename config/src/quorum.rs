@@ -53,6 +53,6 @@ impl QuorumOptions {
     /// Returns `true` if all nodes must have been online together before the first quorum.
     #[must_use]
     pub fn waits_for_all(&self) -> bool {
-        self.wait_for_all.unwrap_or(self.two_node)
+        self.wait_for_all == Some(true)
     }
 }

@@ -15,11 +15,15 @@ mod fence_request;
 mod fencing_delay;
 mod fencing_limit;
 mod fencings;
+mod forced_quorum;
+mod generation;
 mod guest;
 mod handover;
 mod incident;
 mod job;
+mod joining;
 mod last_known;
+mod lineage;
 mod manual_operation;
 mod migration;
 mod nodes;
@@ -29,7 +33,6 @@ mod operation;
 mod outdated_copy;
 mod proposed_file;
 mod protocol;
-mod rank;
 mod readiness;
 mod reboot;
 mod record;
@@ -44,6 +47,8 @@ mod roll_back;
 mod service_name;
 mod settings;
 mod status;
+mod strays;
+mod two_node;
 mod unfencing;
 
 pub use active_override::ActiveOverride;
@@ -53,18 +58,21 @@ pub use attribute::{Attribute, AttributeTarget, Attributes, MAX_ATTRIBUTE_NAME, 
 pub use author::Author;
 pub use change::{CibChange, DurableChange, OverrideEdit, TicketEdit};
 pub use definitions::Definitions;
-pub use electorate::{ArbiterReply, ForcedQuorum, Fork};
+pub use electorate::ArbiterReply;
 pub use fencing_limit::{BlockedResource, FencedFor, FencingCauses};
+pub use forced_quorum::ForcedQuorum;
+pub use generation::Generation;
 pub use handover::MemberChange;
 pub use incident::{IncidentId, Incidents};
 pub use job::{JobChange, JobEnd, JobRun, JobState, NextTime};
 pub(crate) use job::{JobStep, MAX_JOB_OUTPUT, format_minute};
+pub use last_known::{Evidence, LastKnown};
+pub use lineage::{ChangeId, ChangeLog, Lineage};
 pub(crate) use manual_operation::{is_manual_order, manual_order_id};
 pub use nodes::Nodes;
 pub use number::NodeNumbers;
 pub use outdated_copy::OUTDATED_COPY;
 pub use proposed_file::ProposedFile;
-pub use rank::Rank;
 pub use readiness::{DeviceAnswer, DeviceReadiness, Readiness};
 pub use reboot::{RebootStage, RebootTurn, Reboots};
 pub use remote::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
@@ -84,36 +92,19 @@ use config::{Config, JobId, NodeId, Overrides, Problem, ResourceId};
 use membership::VoterRoll;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::fmt;
 use std::sync::Arc;
-
-/// Version of the durable part of the CIB. Each quorate view starts a new one with its ring number, and each durable
-/// change increases `index`. After a merge, the highest version wins.
-#[derive(
-    Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, schemars::JsonSchema,
-)]
-pub struct Generation {
-    /// Ring number of the view in which the version was created.
-    pub view: u64,
-    /// Number of durable changes in that view so far.
-    pub index: u64,
-}
-
-impl fmt::Display for Generation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}.{}", self.view, self.index)
-    }
-}
 
 /// Durable part of the CIB, stored as JSON on the disk of every node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Durable {
     /// Version of this content.
     pub generation: Generation,
-    /// Version that this node had when it began to continue without the other node of a `two-node` cluster, with the
-    /// provisional changes since then added to its index. See [`Durable::rank`].
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub alone_since: Option<Generation>,
+    /// Changes by operators and agents that this content has.
+    #[serde(default)]
+    pub changes: ChangeLog,
+    /// Last version that each node is known to have stored, and that a quorum has too.
+    #[serde(default)]
+    pub stored_by: BTreeMap<NodeId, Generation>,
     /// Active protocol version, which all nodes support.
     #[serde(default = "first_protocol", skip_serializing_if = "is_first_protocol")]
     pub protocol: u8,
@@ -139,9 +130,6 @@ pub struct Durable {
     /// Set after an operator forced quorum, until a majority of all nodes counts again.
     #[serde(default)]
     pub forced: Option<ForcedQuorum>,
-    /// Last occasions on which quorum was forced.
-    #[serde(default)]
-    pub forks: Vec<Fork>,
     /// Fingerprints of revoked certificates, with the nodes that they were issued for.
     #[serde(default)]
     pub revoked: BTreeMap<String, NodeId>,
@@ -257,11 +245,13 @@ impl Cib {
         self.status.nodes.online_incarnation(node)
     }
 
-    /// Returns `true` if `node` may run resources according to this CIB, but is offline in `others`, the status of
-    /// another partition.
+    /// Returns `true` if `node` runs resources according to this CIB, but is offline in `others`, the status of
+    /// another partition. A missing probe shows nothing: a node that has just booted may wait for its unfencing.
     pub(crate) fn counts_as_off(&self, node: &NodeId, others: &Status) -> bool {
         let state = others.nodes.get(node).map(|node| node.state);
-        state == Some(NodeState::Offline) && !self.status.nodes.is_off(node) && !self.runs_nothing(node)
+        let runs = |it: &History| matches!(it.activity(), Activity::Active | Activity::Doubtful) || it.is_starting();
+        let has_service = self.status.nodes.get(node).is_some_and(|status| status.resources.values().any(runs));
+        state == Some(NodeState::Offline) && !self.status.nodes.is_off(node) && has_service && !self.runs_nothing(node)
     }
 
     /// Adds a status and a number for each new node, and removes those of nodes that are no longer configured.
@@ -269,7 +259,9 @@ impl Cib {
         let configured = &self.config.nodes;
         self.status.nodes.retain(|node, _| configured.contains_key(node));
         self.status.counters.retain(|node, _| configured.contains_key(node));
-        self.status.unaware.retain(|node, _| configured.contains_key(node));
+        self.status.stored_by.retain(|node, _| configured.contains_key(node));
+        self.status.joining.retain(|node| configured.contains_key(node));
+        self.status.strays.retain(|node| !configured.contains_key(node));
         for node in configured.keys() {
             self.status.nodes.entry(node.clone()).or_default();
         }

@@ -170,6 +170,9 @@ pub enum ControlRequest {
     },
     /// Revokes the certificate of a node. The response comes once a quorum of nodes has stored this.
     Revoke(Revocation),
+    /// Returns the revoked certificates.
+    #[schemars(extend("get" = "revocations"))]
+    Revocations,
     /// Reloads the keys in this node's key directory.
     ReloadKeys,
     /// Returns all attributes that were set.
@@ -347,8 +350,6 @@ pub struct QuorumSetting {
     pub all_seen: bool,
     /// Forced quorum, while it is in effect.
     pub forced: Option<ForcedQuorum>,
-    /// Nodes that are neither online nor known to be off. They would have to be off if quorum were forced now.
-    pub in_doubt: Vec<NodeId>,
 }
 
 /// Response to a [`ControlRequest`].
@@ -421,6 +422,11 @@ pub enum ControlResponse {
         /// Checksum of the text, for the `base` of [`ControlRequest::Apply`]; `None` if the user may not see passwords.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         checksum: Option<u32>,
+    },
+    /// Response to [`ControlRequest::Revocations`].
+    Revocations {
+        /// Node of each revoked certificate, by fingerprint.
+        revoked: BTreeMap<String, NodeId>,
     },
     /// Response to [`ControlRequest::Versions`].
     Versions {

@@ -11,28 +11,32 @@
 //! Changes among them are sent again in the next view.
 
 mod acknowledge;
+mod arbiter;
 mod consent;
-mod fork;
+#[cfg(test)]
+mod model;
 mod outbox;
 mod private_attributes;
 mod progress;
 mod quorum;
+mod repair;
 mod sync;
 mod view_start;
 
 use crate::cib::{
-    Applied, ChangeNews, ChangeOrigin, Cib, CibChange, Durable, Generation, ProposedFile, ViewContext, is_manual_order,
+    Applied, ChangeNews, ChangeOrigin, Cib, CibChange, Durable, Evidence, Generation, ProposedFile, ViewContext,
+    is_manual_order,
 };
 use crate::control::ControlResponse;
 use crate::event::EventKind;
 use crate::host_check::{CheckId, CheckStep};
 use crate::message::{Message, MessageError, RestartStep, ViewProgress};
 use crate::node::ClientId;
-use crate::remote::RemoteCommand;
+use crate::remote::{RemoteCommand, ViewNotice};
 use acknowledge::PendingResponses;
 use config::{Config, NodeId, ResourceId};
 use consent::{ConsentInquiry, InquiryId};
-use membership::{Configuration, Delivery, Incarnation, Quorum, Release, RingId, View};
+use membership::{Configuration, Delivery, Incarnation, Quorum, Release, RingId, Term, View};
 use outbox::Outbox;
 use private_attributes::PrivateAttributes;
 pub(crate) use progress::WorkLeft;
@@ -49,7 +53,7 @@ pub(crate) use crate::cib::MemberChange;
 const MAX_BAD_REPORTS: u64 = 10;
 
 /// Action or notification of the controller, to be handled in order.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) enum ControllerOutput {
     /// Send this message to all members.
     Multicast(bytes::Bytes),
@@ -86,6 +90,10 @@ pub(crate) enum ControllerOutput {
     Planned,
     /// A member stored a version of the durable content.
     Stored,
+    /// The return of nodes is stored: resources can start there, or their votes count again.
+    Joined,
+    /// This node is about to announce that it leaves, which ends its [`Controller::evidence`].
+    Leaving,
     /// A step of the restart of this member's daemon was delivered.
     Restart(NodeId, RestartStep),
     /// This member has sent a message of a check of the hosts.
@@ -104,7 +112,7 @@ pub(crate) enum ControllerOutput {
 }
 
 /// Phase of joining a view.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 enum ControllerPhase {
     /// No view was installed yet.
     Apart,
@@ -115,7 +123,7 @@ enum ControllerPhase {
 }
 
 /// Synchronised view.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct SyncedView {
     /// View without the excluded members.
     pub(crate) view: View,
@@ -129,6 +137,10 @@ pub(crate) struct SyncedView {
     pub(crate) regains_quorum: bool,
     /// First version of this view that contains the current electorate.
     roll_since: Generation,
+    /// First version that follows the return of all joining nodes.
+    joining_since: Generation,
+    /// Set once this node has the state on its disk that the members agreed on.
+    is_stored: bool,
     /// Number of changes, orders and cancellations applied in this view.
     applied: u64,
     /// Pending check of new ring settings by all members, if any.
@@ -138,7 +150,7 @@ pub(crate) struct SyncedView {
 }
 
 /// Controller of one node.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Controller {
     me: NodeId,
     incarnation: Incarnation,
@@ -159,13 +171,24 @@ pub(crate) struct Controller {
     bad: u64,
     /// Set after this node lost its stored data, until it is in a quorate view. Until then it stores no versions.
     forgot: bool,
+    /// Set if this node was set up for a new cluster, until it is in a quorate view.
+    may_found: bool,
+    /// Set once this node has announced that it leaves.
+    is_leaving: bool,
+    /// Version on this node's disk.
+    stored: Generation,
+    repair: Option<repair::Repair>,
     outputs: Vec<ControllerOutput>,
 }
 
 impl Controller {
-    /// Creates a controller without a view.
-    pub(crate) fn new(me: NodeId, incarnation: Incarnation, release: Release, cib: Cib) -> Controller {
+    /// Creates a controller without a view. `may_found` is `true` if the node was set up for a new cluster.
+    pub(crate) fn new(me: NodeId, incarnation: Incarnation, release: Release, cib: Cib, may_found: bool) -> Controller {
         Controller {
+            may_found,
+            is_leaving: false,
+            stored: cib.durable.generation,
+            repair: None,
             me,
             incarnation,
             release,
@@ -192,6 +215,21 @@ impl Controller {
     /// Returns the incarnation of this node.
     pub(crate) fn incarnation(&self) -> Incarnation {
         self.incarnation
+    }
+
+    /// Returns the facts that the next incarnation may rely on.
+    pub(crate) fn evidence(&self) -> Option<Evidence> {
+        self.cib.evidence().filter(|_| !self.is_leaving && !self.forgot)
+    }
+
+    /// Makes this node count as one without data from its next view on, so that the state of its peers wins.
+    pub(crate) fn disown_state(&mut self) {
+        self.forgot = true;
+    }
+
+    /// Returns the term that the synchronised view has, or gets with quorum.
+    pub(crate) fn term(&self) -> Option<Term> {
+        self.synced().map(|synced| Term { view: synced.view.ring.number, ..self.cib.durable.generation.term })
     }
 
     /// Returns the view of the ring, synchronised or not.
@@ -241,7 +279,7 @@ impl Controller {
             ControllerPhase::Apart | ControllerPhase::Synced(_) => None,
         };
         let inquiry = self.inquiry.as_ref().map(ConsentInquiry::deadline);
-        sync.into_iter().chain(self.acknowledge.deadline()).chain(inquiry).min()
+        sync.into_iter().chain(self.acknowledge.deadline()).chain(inquiry).chain(self.repair_deadline()).min()
     }
 
     /// Returns the outputs and clears them.
@@ -415,16 +453,26 @@ impl Controller {
             return;
         }
         let durable = self.cib.durable.clone();
-        // A version without a checksum is not reported as stored. Its clients wait for a later one.
-        if !self.cib.is_provisional() {
-            self.acknowledge.add_checksum(durable.generation, durable.digest());
+        self.acknowledge.add_checksum(durable.generation, durable.digest());
+        if let ControllerPhase::Synced(synced) = &mut self.phase {
+            synced.is_stored |= self.stored == durable.generation;
         }
         self.outputs.push(ControllerOutput::Store(durable));
     }
 
-    /// Sends a change, and again in each new view until it is applied. Returns its sequence number.
-    pub(crate) fn submit_change(&mut self, change: CibChange) -> u64 {
-        let counter = self.outbox.push(change);
+    /// Sends a change, and again in each new view until it is applied.
+    pub(crate) fn submit_change(&mut self, change: CibChange) {
+        self.queue_change(change, false);
+    }
+
+    /// Sends a change and returns its sequence number. A request is sent in later views only while its client waits.
+    fn queue_change(&mut self, change: CibChange, is_request: bool) -> u64 {
+        let is_goodbye = matches!(&change, CibChange::Leaving { node } if *node == self.me);
+        if is_goodbye {
+            self.is_leaving = true;
+            self.outputs.push(ControllerOutput::Leaving);
+        }
+        let counter = self.outbox.push(change, is_request && !is_goodbye);
         if let Some(ring) = self.ring()
             && let Some(entry) = self.outbox.send_newest()
         {
@@ -436,7 +484,7 @@ impl Controller {
 
     /// Sends a change for a client, which gets a response when the change is done.
     pub(crate) fn submit_for(&mut self, client: ClientId, change: CibChange, now: Instant) {
-        let counter = self.submit_change(change.clone());
+        let counter = self.queue_change(change.clone(), true);
         self.acknowledge.add_client(client, counter, change, now);
     }
 
@@ -482,6 +530,12 @@ impl Controller {
         if stored && self.cib.durable.roll != roll {
             self.record_roll();
         }
+        if let Applied::Changed(ChangeNews::Remote { turns, .. }) = &applied
+            && let ControllerPhase::Synced(synced) = &mut self.phase
+            && turns.iter().any(|turn| matches!(turn, MemberChange::Joined(_)))
+        {
+            synced.joining_since = self.cib.durable.generation;
+        }
         if !self.update_quorum() && stored {
             self.store_content();
         }
@@ -499,6 +553,13 @@ impl Controller {
             self.outputs.push(ControllerOutput::FencedAlive { is_member: true });
         }
         self.outputs.push(ControllerOutput::Applied(origin, change, applied));
+    }
+
+    /// Returns the part of a notice for remote nodes that decides which commands they run.
+    pub(crate) fn view_notice(&self) -> Option<ViewNotice> {
+        let Quorum { quorate, opponent, .. } = &self.synced()?.quorum;
+        let (votes, needed, has_opponent) = (self.cib.votes_of(&self.me), self.cib.order_votes(), opponent.is_some());
+        Some(ViewNotice { term: self.term()?, quorate: *quorate, has_opponent, votes, needed, ..ViewNotice::default() })
     }
 
     /// Passes on the last delivered message to a remote node.
@@ -528,8 +589,7 @@ impl Controller {
     }
 
     fn on_persisted(&mut self, from: &NodeId, generation: Generation, digest: u64) {
-        let ControllerPhase::Synced(synced) = &self.phase else { return };
-        if generation.view != synced.view.ring.number {
+        if self.term() != Some(generation.term) {
             return;
         }
         if !self.acknowledge.record_stored(from, generation, digest) {
@@ -537,7 +597,7 @@ impl Controller {
             self.push_event(EventKind::Alert, Some(from.as_str()), text);
         }
         self.outputs.push(ControllerOutput::Stored);
-        self.on_member_stored(from, generation);
+        self.on_member_stored(from);
         self.respond_to_stored();
         self.settle_electorate();
     }
@@ -564,9 +624,11 @@ impl Controller {
 
     /// Reports to the members that a version is on stable storage here.
     pub(crate) fn on_stored(&mut self, generation: Generation) {
-        let ControllerPhase::Synced(synced) = &self.phase else { return };
+        self.stored = generation;
+        let ControllerPhase::Synced(synced) = &mut self.phase else { return };
         let ring = synced.view.ring.clone();
-        if generation.view != ring.number {
+        synced.is_stored |= self.acknowledge.checksum_of(generation).is_some();
+        if generation.term.view != ring.number {
             return;
         }
         // Checksums of old versions are dropped. The report for a newer version also covers these.
@@ -577,16 +639,17 @@ impl Controller {
 
     /// Handles expired deadlines of clients, ring checks and the synchronisation.
     pub(crate) fn wake(&mut self, now: Instant) {
-        let answers = self.acknowledge.expire_clients(now, &self.cib);
+        let answers = self.acknowledge.expire_clients(now);
         self.push_responses(answers);
         self.expire_inquiry(now);
+        self.expire_repair(now);
         self.exclude_late(now);
     }
 
     /// Returns the electorate that the DC should propose; see [`Cib::wanted_electorate`].
     pub(crate) fn wanted_electorate(&self) -> Option<(BTreeSet<NodeId>, bool)> {
-        let synced = self.synced().filter(|synced| synced.quorum.quorate)?;
-        self.cib.wanted_electorate(synced.view.ring.number)
+        self.synced().filter(|synced| synced.quorum.quorate)?;
+        self.cib.wanted_electorate()
     }
 
     /// Drops the pending requests of a client that disconnected.

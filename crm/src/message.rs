@@ -5,11 +5,11 @@
 //! Every message names the view in which it was sent. The ring may deliver a queued message in a later view. There it
 //! is ignored, and its sender must send it again.
 
-use crate::cib::{CibChange, Fork, Generation, NodeStatus};
+use crate::cib::{CibChange, Generation, Lineage, NodeStatus};
 use crate::host_check::{CheckId, CheckStep};
 use config::{NodeId, ResourceId};
+use membership::RingId;
 use membership::codec::{self, as_json};
-use membership::{RingId, VoterRoll};
 use resource_agents::{Operation, OrderId};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -140,27 +140,30 @@ pub(crate) struct Outlook {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Hello {
     pub(crate) ring: RingId,
-    /// Version of the sender's durable part.
-    pub(crate) generation: Generation,
-    /// See [`crate::cib::Durable::alone_since`].
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) alone_since: Option<Generation>,
+    /// Version of the sender's durable part, and its origin.
+    pub(crate) lineage: Lineage,
+    /// `true` if the sender is the only voter in its version.
+    pub(crate) is_alone: bool,
+    /// Wall clock of the sender if it was set up for a new cluster, milliseconds since 1970.
+    pub(crate) founding_ms: Option<u64>,
+    /// Certificates that the sender knows as revoked. They stay so, whichever version wins.
+    pub(crate) revoked: BTreeMap<String, NodeId>,
+    /// Nodes outside the view that may run services, as far as the sender knows.
+    pub(crate) busy: BTreeSet<NodeId>,
+    /// Checksum of the cluster file.
+    pub(crate) file: u64,
     /// Checksum of the durable part.
     pub(crate) durable: u64,
     /// Checksum of the status.
     pub(crate) status: u64,
+    /// See [`crate::cib::Status::had_quorum`].
+    pub(crate) had_quorum: bool,
     /// Position in the agreed order up to which the status is complete.
     pub(crate) progress: ViewProgress,
     /// Ring number of the first view in which this incarnation was synchronised.
     pub(crate) since: Option<u64>,
     /// Status of the sender itself, for which it is the authority. It includes the sender's release.
     pub(crate) own: NodeStatus,
-    /// Points in the history of the durable part at which quorum was forced.
-    pub(crate) forks: Vec<Fork>,
-    /// Votes of the sender, according to its cluster file.
-    pub(crate) votes: u32,
-    /// Nodes whose votes count in the sender's history.
-    pub(crate) roll: VoterRoll,
 }
 
 /// Progress of a member in the agreed order. The member with the greatest value has seen all that any other saw of the

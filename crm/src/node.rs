@@ -22,10 +22,12 @@ mod electorate;
 mod event_text;
 mod executor;
 mod fencer;
+mod founding;
 mod guests;
 mod host_check;
 mod interface;
 mod interruption;
+mod introduction;
 mod jobs;
 mod journal;
 mod last_known;
@@ -48,12 +50,13 @@ mod status_line;
 mod what_if;
 
 pub(crate) use event_text::{describe_blocked, describe_forced_quorum, format_count};
+pub use founding::FoundingMark;
 pub use interface::{ClientId, Effect, Input, InvocationKey, Moment, NodeOptions, StopKind};
 pub use remote_nodes::RemoteEvent;
 pub use scheduler_request::{SchedulerRequest, SchedulerResult};
 pub(crate) use what_if::format_reasons;
 
-use crate::cib::{Applied, ArbiterReply, ChangeNews, ChangeOrigin, Cib, CibChange, Generation, MemberChange};
+use crate::cib::{Applied, ChangeNews, ChangeOrigin, Cib, CibChange, Generation, MemberChange};
 use crate::controller::{Controller, ControllerOutput};
 use crate::event::EventKind;
 use crate::host_check::{CheckStep, OpenChecks};
@@ -71,8 +74,9 @@ use fencer::LocalFencer;
 use fencing::Fencer;
 use fencing::sbd::{DiskSlot, slot_of};
 use fencing::watchdog::Watchdog;
+use introduction::Introductions;
 use jobs::Jobs;
-use last_known::LastKnown;
+use last_known::Remembered;
 use leave::LeaveProgress;
 use manual_operation::DebugCalls;
 use member::Member;
@@ -114,8 +118,9 @@ pub struct Node {
     announcer: Announcer,
     calls: DebugCalls,
     host_checks: OpenChecks,
+    introductions: Introductions,
     jobs: Jobs,
-    last_known: LastKnown,
+    last_known: Remembered,
     leave: LeaveProgress,
     /// Resources that rules made unmanaged when this node's ring started to leave.
     unmanaged: BTreeSet<ResourceId>,
@@ -148,7 +153,8 @@ impl Node {
         cib.restore_last_known(&options.me, options.last_known.clone());
         let agents_root = options.executor.ocf_root.clone();
         let (executor, ring) = (LocalExecutor::new(Executor::new(options.executor), &cib), RingSettings::new(&cib));
-        let controller = Controller::new(options.me.clone(), options.incarnation, options.release, cib);
+        let controller =
+            Controller::new(options.me.clone(), options.incarnation, options.release, cib, options.may_found);
         Ok(Node {
             member: Member::new(options.me, controller, options.events),
             deferred: 0,
@@ -161,8 +167,9 @@ impl Node {
             announcer: Announcer::default(),
             calls: DebugCalls::new(agents_root),
             host_checks: OpenChecks::default(),
+            introductions: Introductions::default(),
             jobs: Jobs::default(),
-            last_known: LastKnown(options.last_known),
+            last_known: Remembered(options.last_known),
             leave: LeaveProgress::default(),
             unmanaged: BTreeSet::new(),
             plans: PlanCache::default(),
@@ -251,7 +258,7 @@ impl Node {
         }
         let own = [self.member.controller.deadline(), self.executor.deadline(), self.fencer.deadline()];
         let waits = [self.returns.deadline(), self.restarts.deadline(), self.host_checks.deadline()];
-        own.into_iter().chain(waits).chain([self.follow_up_deadline()]).flatten().min()
+        own.into_iter().chain(waits).chain([self.introductions.deadline(), self.follow_up_deadline()]).flatten().min()
     }
 
     /// Returns the time at which `follow_up` must run, even without an input.
@@ -275,11 +282,10 @@ impl Node {
         &self.member.me
     }
 
-    /// Returns the members of the synchronised view that joined without stored data and have not received it from a
-    /// quorate view since.
+    /// Returns the report of the synchronised view for an arbiter, without the results of heuristics.
     #[must_use]
-    pub fn blank_members(&self) -> BTreeSet<NodeId> {
-        self.member.controller.synced().map(|_| self.cib().status.blank.clone()).unwrap_or_default()
+    pub fn view_report(&self, arbiter: &config::Arbiter) -> Option<arbiter::ViewReport> {
+        self.member.controller.view_report(arbiter)
     }
 
     /// Returns the CIB as known to this node.
@@ -400,10 +406,11 @@ impl Node {
                 self.risks.ring_warning = None;
                 self.returns.wait_for_returns(&mut self.member, now, &view, &self.announcer.serving);
                 announcer::announce_view(&mut self.member, now, &view);
-                self.member.controller.on_view(view, now.at);
+                self.member.controller.on_view(view, now);
             }
             Input::Delivered(delivery) => self.member.controller.on_delivery(&delivery),
             Input::Notice(notice) => self.handle_notice(now, &notice),
+            Input::Introduction { from, bytes } => self.ring.on_introduction(&mut self.member, now, from, &bytes),
             Input::Link { text, fault } => {
                 let kind = if fault { EventKind::LinkFault } else { EventKind::Link };
                 self.member.record_event(now, kind, None, text);
@@ -420,7 +427,7 @@ impl Node {
                 self.member.moved = true;
             }
             Input::ArbiterConnection(connection) => self.risks.on_arbiter_connection(&mut self.member, now, connection),
-            Input::Arbiter { ring, granted } => self.on_arbiter(&ring, granted),
+            Input::Arbiter { arbiter, ring, granted } => self.member.controller.on_arbiter(arbiter, &ring, granted),
             Input::Reserved(able) => self.member.controller.send_consent(able),
             Input::ProgramChecked(checked) => daemon_restart::send_restart_result(&mut self.member, checked),
             Input::HostChecked(id, report) => self.member.controller.send_host_check(id, CheckStep::Report(report)),
@@ -551,6 +558,7 @@ impl Node {
         }
         self.member.moved |= self.returns.expire(now);
         self.restarts.expire(&mut self.member, now);
+        self.introductions.send_due(&mut self.member, now);
         host_check::reply_to_clients(&mut self.member, &mut self.host_checks, now);
         self.member.moved |= self.follow_up_deadline().is_some_and(|deadline| deadline <= now.at);
     }
@@ -586,7 +594,11 @@ impl Node {
     fn on_controller(&mut self, now: Moment, output: ControllerOutput) {
         match output {
             ControllerOutput::Multicast(bytes) => self.member.effects.push(Effect::Multicast(bytes)),
-            ControllerOutput::Store(durable) => self.member.effects.push(Effect::Store(durable)),
+            ControllerOutput::Store(durable) => {
+                self.last_known.remember_status(&mut self.member);
+                self.member.effects.push(Effect::Store(durable));
+            }
+            ControllerOutput::Leaving => self.last_known.remember_status(&mut self.member),
             ControllerOutput::Perform(order, operation) => {
                 // If the daemon ends before the result, the next one must not rely on the state before the operation.
                 if operation.name.ends_monitors() {
@@ -633,7 +645,7 @@ impl Node {
             ControllerOutput::Synced(turns) => self.on_synced(now, &turns),
             ControllerOutput::Quorum => self.on_quorum(now),
             ControllerOutput::Reserve(config) => self.ring.reserve(&mut self.member, config),
-            ControllerOutput::Asked | ControllerOutput::Planned => self.member.moved = true,
+            ControllerOutput::Asked | ControllerOutput::Planned | ControllerOutput::Joined => self.member.moved = true,
             ControllerOutput::Stored => {
                 self.jobs.continue_own_runs(&mut self.member, now);
                 self.remote.update(&mut self.member, now);
@@ -707,7 +719,7 @@ impl Node {
         self.member.moved = true;
         self.jobs.begin_view(&self.member, now);
         self.host_checks.begin_view(now.at);
-        if self.is_quorate() {
+        if self.quorum().is_some_and(Quorum::keeps_services) {
             self.member.first_quorate.get_or_insert(now.at);
         }
         self.announcer.announce_synced(&mut self.member, now, &self.returns, turns);
@@ -719,15 +731,6 @@ impl Node {
         owed.keep_members(|node| self.cib().online_incarnation(node).is_some());
         let view = self.view().filter(|_| self.is_dc()).map(|view| view.ring.number);
         self.dc_state = view.map(|view| DcState::new(view, self.cib(), now.at, owed));
-    }
-
-    /// Sends a decision of the arbiter to all members of the view, unless they know it.
-    fn on_arbiter(&mut self, ring: &RingId, granted: bool) {
-        let known = self.quorum().and_then(|quorum| quorum.external?.granted);
-        let news = known != Some(true) && known != Some(granted);
-        if news && self.member.controller.view().is_some_and(|view| view.ring == *ring) {
-            self.member.controller.submit_change(CibChange::Granted(ArbiterReply { view: ring.number, granted }));
-        }
     }
 
     /// Handles a change of quorum within the view.
@@ -748,6 +751,7 @@ impl Node {
     /// Runs everything that depends on the state as a whole.
     fn follow_up(&mut self, now: Moment) {
         self.ring.update(&mut self.member);
+        self.introductions.update(&self.member, now);
         self.remote.update(&mut self.member, now);
         self.restarts.reply_for_remote_nodes(&mut self.member);
         self.executor.end_removed_monitors(&mut self.member, now);

@@ -79,7 +79,7 @@ impl Situation<'_> {
         let status = status::node_statuses(self, &agents);
         let input = input::Situation {
             now_ms: i64::try_from(self.wall_ms).unwrap_or(i64::MAX),
-            quorate: self.quorum.quorate,
+            quorate: self.quorum.keeps_services(),
             never_quorate: false,
             dc: self.dc.map(ToString::to_string),
             configuration: Arc::new(configuration),
@@ -139,6 +139,7 @@ fn complete_schedule(
         refused,
         warnings: answer.warnings.iter().filter(|warning| !facts.warnings.contains(warning)).cloned().collect(),
         recheck_wall_ms: answer.recheck_ms.and_then(|at| u64::try_from(at).ok()).into_iter().chain(ends).min(),
+        awaits_disks: held.awaits_disks,
         held: held.words,
         pauses: held.pauses,
     })

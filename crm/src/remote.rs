@@ -14,18 +14,21 @@
 //!                <------------ Renewed ----------  unless the node must be fenced
 //! ```
 
+mod ballot;
 mod jobs;
 mod lease;
 mod node;
 mod reboot;
 
 pub use crate::cib::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
+pub(crate) use ballot::Ballot;
 pub use node::{LEAVE_TIMEOUT, RemoteEffect, RemoteInput, RemoteNode, RemoteOptions};
 pub use reboot::{RebootStep, RemoteReboot};
 
 use crate::control::{ControlRequest, ControlResponse};
 use config::{Job, NodeId, ResourceId};
 use fencing::watchdog::Watchdog;
+use membership::Term;
 use resource_agents::{Operation, OrderId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -48,8 +51,8 @@ pub enum ToRemote {
     View(ViewNotice),
     /// Command of the DC.
     Command {
-        /// Ring number of the view in which the command was sent.
-        view: u64,
+        /// Term of the view in which the command was sent.
+        term: Term,
         /// Position among the messages of the view, the same on all members.
         position: u64,
         /// Content of the command.
@@ -75,12 +78,16 @@ pub enum ToRemote {
 }
 
 /// State of a member's view.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ViewNotice {
-    /// Ring number of the view.
-    pub view: u64,
+    /// Term of the view.
+    pub term: Term,
     /// `true` if the view has quorum. Only then do remote nodes run its commands.
     pub quorate: bool,
+    /// `true` if the member is one of two, and fences the other one to get quorum. It may renew the lease alone:
+    /// neither of them fences a remote node before the other one is off.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_opponent: bool,
     /// Votes of the member.
     pub votes: u32,
     /// Votes of the members that must send a command before it runs.
@@ -136,6 +143,16 @@ pub enum RemoteCommand {
         /// Interval of the monitor.
         interval: Duration,
     },
+}
+
+impl RemoteCommand {
+    /// Returns the order, if this command has one.
+    pub(crate) fn order(&self) -> Option<OrderId> {
+        match self {
+            RemoteCommand::Perform { order, .. } => Some(*order),
+            RemoteCommand::CancelMonitor { .. } => None,
+        }
+    }
 }
 
 /// Message from a remote node to a member.

@@ -28,6 +28,8 @@ pub struct Schedule {
     pub standby: BTreeSet<NodeId>,
     /// Reasons why actions must wait.
     pub held: Vec<String>,
+    /// `true` if an action waits until a quorum has stored the return of its node.
+    pub awaits_disks: bool,
     /// Misplaced resources that cannot be moved now. Filled only if reasons were requested.
     pub staying: BTreeMap<ResourceId, MisplacedResource>,
     /// Reasons why no instance of a promotable clone is promoted. Filled only if reasons were requested.

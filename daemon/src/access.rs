@@ -168,7 +168,7 @@ mod tests {
             ControlRequest::Status,
             ControlRequest::Restart { resource: config::ResourceId::new("web").unwrap() },
             ControlRequest::Override {
-                edit: OverrideEdit::Ticket { ticket: "t".to_owned(), edit: TicketEdit::Revoke, life: 0 },
+                edit: OverrideEdit::Ticket { ticket: "t".to_owned(), edit: TicketEdit::Revoke },
             },
         );
         for (caller, allowed) in [

@@ -1,5 +1,5 @@
 //! History of the cluster file in the state directory: one file per revision, of which the oldest are deleted. It is
-//! for users only; the cluster does not depend on it.
+//! for users, and for the start of a node that has lost its state. The cluster does not depend on it.
 
 use anyhow::{Context, Result};
 use crm::cib::{Author, Durable, Revision};
@@ -87,6 +87,12 @@ impl ConfigHistory {
         let all = self.files().into_iter().filter_map(|file| read_version(&file).ok());
         let versions = all.map(|Version { revision, author, .. }| VersionReport { revision, author }).collect();
         ControlResponse::Versions { versions }
+    }
+
+    /// Returns the newest version that can be read, as a state that has only a cluster file.
+    pub fn newest(&self) -> Option<Durable> {
+        let Version { revision, author, text } = self.files().iter().rev().find_map(|file| read_version(file).ok())?;
+        Some(Durable { revision, author, ..crm::node::NodeOptions::first_durable(text) })
     }
 
     /// Returns the text of one version.

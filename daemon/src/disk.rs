@@ -1,18 +1,18 @@
 //! Storage of the CIB's durable part on this node's disk.
 //!
 //! `cib.json` is replaced as a whole: write a temporary file, fsync, rename, fsync the directory. After a power failure
-//! it has either the old or the new content. The content before the last change by users or agents is kept as
-//! `cib.previous.json`, so that a change that was overruled by the rest of the cluster can still be inspected. Versions
-//! that only record a new view do not replace that file.
+//! it has either the old or the new content.
 
 use crate::Misconfigured;
 use crate::config_history::ConfigHistory;
-use anyhow::{Context, Result, anyhow, bail};
+use crate::dropped::DroppedChanges;
+use anyhow::{Context, Result, bail};
 use crm::cib::{Durable, Generation};
 use crm::node::Input;
 use membership::VERSIONS;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use std::fmt;
 use std::fs::{self, File, OpenOptions};
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
@@ -21,7 +21,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::time::{Duration, Instant};
 
 const FILE: &str = "cib.json";
-const PREVIOUS: &str = "cib.previous.json";
+const DAMAGED: &str = "cib.damaged.json";
 
 /// Room for other files than the CIB, such as the ring number, in bytes.
 const MIN_ROOM: u64 = 4096;
@@ -47,34 +47,32 @@ fn checksum(durable: &Value) -> String {
     format!("{:016x}", membership::codec::checksum(durable.to_string().as_bytes()))
 }
 
-/// Returns `true` if users and agents changed nothing between two versions, as when only the view is new.
-fn has_same_content(one: &Durable, other: &Durable) -> bool {
-    one.text == other.text
-        && one.overrides == other.overrides
-        && one.attributes == other.attributes
-        && one.revoked == other.revoked
+/// Error for a stored CIB whose bytes are not those that were written, with the cause.
+#[derive(Debug)]
+pub struct Damaged(String);
+
+impl fmt::Display for Damaged {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
 }
+
+impl std::error::Error for Damaged {}
 
 /// Returns the stored part of the CIB in a state directory, or `None` if there is none, as at the very first start.
 /// Also works while a daemon uses the directory.
 ///
 /// # Errors
-/// Fails if the file cannot be read or is damaged. The message says what to do.
+/// Fails if the file cannot be read, is from another release, or is [`Damaged`].
 pub fn read_state(directory: &Path) -> Result<Option<Durable>> {
     let path = directory.join(FILE);
-    let text = match fs::read_to_string(&path) {
-        Ok(text) => text,
+    let bytes = match fs::read(&path) {
+        Ok(bytes) => bytes,
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
         Err(error) => return Err(error).with_context(|| format!("cannot read {}", path.display())),
     };
-    let damaged = || {
-        Misconfigured(format!(
-            "{0} is damaged. If the other nodes are healthy, move the file away and start pacelined again: mv {0} \
-             {0}.damaged && systemctl restart pacelined. This node then gets their configuration",
-            path.display()
-        ))
-    };
-    let stored: Stored = serde_json::from_str(&text).with_context(damaged)?;
+    let damaged = |cause: &dyn fmt::Display| Damaged(format!("{} is damaged: {cause}", path.display()));
+    let stored: Stored = serde_json::from_slice(&bytes).map_err(|error| damaged(&error))?;
     if !VERSIONS.contains(stored.format) {
         bail!(Misconfigured(format!(
             "{} uses protocol {}, and release {} supports {VERSIONS}: install the release that wrote the file",
@@ -84,7 +82,7 @@ pub fn read_state(directory: &Path) -> Result<Option<Durable>> {
         )));
     }
     if checksum(&stored.durable) != stored.checksum {
-        return Err(anyhow!("the checksum is wrong")).with_context(damaged);
+        bail!(damaged(&"the checksum is wrong"));
     }
     let unreadable = || Misconfigured(format!("{} was written by a release that this one cannot read", path.display()));
     serde_json::from_value(stored.durable).map(Some).with_context(unreadable)
@@ -149,6 +147,16 @@ impl StateDirectory {
         read_state(&self.path)
     }
 
+    /// Renames a damaged file, so that the node has no state. Returns the new path.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be renamed.
+    pub fn rename_damaged(&self) -> Result<PathBuf> {
+        let (from, to) = (self.path.join(FILE), self.path.join(DAMAGED));
+        fs::rename(&from, &to).with_context(|| format!("cannot rename the damaged file {}", from.display()))?;
+        Ok(to)
+    }
+
     /// Stores a configuration and waits until it is on the disk.
     ///
     /// # Errors
@@ -158,22 +166,18 @@ impl StateDirectory {
         let stored = Stored { format: durable.protocol, checksum: checksum(&content), durable: content };
         let path = self.path.join(FILE);
         let last = self.load().ok().flatten();
-        let stamped = last.as_ref().is_some_and(|last| has_same_content(last, durable));
-        let is_other_file = last.is_none_or(|last| last.text != durable.text || last.revision != durable.revision);
+        let is_other_file =
+            last.as_ref().is_none_or(|last| last.text != durable.text || last.revision != durable.revision);
+        // The history can still have what a damaged file had.
+        let last = last.or_else(|| ConfigHistory::new(&self.path).newest());
         let temporary = self.path.join("cib.json.new");
         let attempt = || -> std::io::Result<()> {
             let mut file = OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(&temporary)?;
             file.write_all(&serde_json::to_vec_pretty(&stored).map_err(std::io::Error::other)?)?;
             file.sync_all()?;
-            if path.exists() && !stamped {
-                // A hard link instead of a rename, so that the current file always exists.
-                let previous = self.path.join(PREVIOUS);
-                match fs::remove_file(&previous) {
-                    Ok(()) => {}
-                    Err(error) if error.kind() == std::io::ErrorKind::NotFound => {}
-                    Err(error) => return Err(error),
-                }
-                fs::hard_link(&path, &previous)?;
+            if let Some(last) = &last {
+                let explain = |error| std::io::Error::other(format!("cannot keep its changes in `dropped`: {error}"));
+                DroppedChanges::new(&self.path).archive(last, durable).map_err(explain)?;
             }
             fs::rename(&temporary, &path)?;
             File::open(&self.path)?.sync_all()
@@ -288,7 +292,7 @@ impl From<StoreResult> for Input {
 
 #[cfg(test)]
 mod tests {
-    use super::{StateDirectory, StoreResult, WRITE_TIMEOUT, WriteMonitor};
+    use super::{Damaged, StateDirectory, StoreResult, WRITE_TIMEOUT, WriteMonitor};
     use crate::Misconfigured;
     use crm::cib::{Durable, Generation};
     use std::path::PathBuf;
@@ -303,17 +307,17 @@ mod tests {
 
     fn durable(index: u64) -> Durable {
         let first = crm::node::NodeOptions::first_durable(format!("# version {index}\n"));
-        Durable { generation: Generation { view: 3, index }, ..first }
+        Durable { generation: Generation::new(3, index), ..first }
     }
 
     #[test]
-    fn what_was_stored_is_found_again_and_the_version_before_is_kept() {
+    fn what_was_stored_is_found_again() {
         let dir = scratch("round-trip");
         let (tell, told) = channel();
         let state = StateDirectory::open(&dir).unwrap();
         assert!(state.load().unwrap().is_none());
         let writer = state.into_writer(move |written| tell.send(written).unwrap()).unwrap();
-        let stamped = Durable { generation: Generation { view: 4, index: 0 }, ..durable(2) };
+        let stamped = Durable { generation: Generation::new(4, 0), ..durable(2) };
         for version in [durable(1), durable(2), stamped.clone()] {
             writer.send(version.clone()).unwrap();
             match told.recv().unwrap() {
@@ -325,18 +329,16 @@ mod tests {
         assert!(told.recv().is_err(), "the disk thread ends with its writer");
         let again = StateDirectory::open(&dir).unwrap();
         assert_eq!(again.load().unwrap().unwrap(), stamped);
-        let previous = std::fs::read_to_string(dir.join("cib.previous.json")).unwrap();
-        assert!(previous.contains("version 1"), "new views do not replace the previous content: {previous}");
         std::fs::remove_dir_all(&dir).unwrap();
     }
 
     #[test]
     fn a_disk_that_does_not_respond_is_reported_once() {
-        let (start, generation) = (Instant::now(), Generation { view: 3, index: 1 });
+        let (start, generation) = (Instant::now(), Generation::new(3, 1));
         let mut monitor = WriteMonitor::default();
         assert!(monitor.deadline().is_none() && monitor.check_write(start).is_none());
         monitor.start_write(start, generation);
-        monitor.start_write(start + WRITE_TIMEOUT / 2, Generation { view: 3, index: 2 });
+        monitor.start_write(start + WRITE_TIMEOUT / 2, Generation::new(3, 2));
         assert!(monitor.check_write(start + WRITE_TIMEOUT / 2).is_none());
         let due = monitor.deadline().unwrap();
         assert!(
@@ -354,6 +356,24 @@ mod tests {
         let _first = StateDirectory::open(&dir).unwrap();
         let message = format!("{:#}", StateDirectory::open(&dir).unwrap_err());
         assert!(message.contains("already uses"), "{message}");
+        std::fs::remove_dir_all(&dir).unwrap();
+    }
+
+    #[test]
+    fn a_cluster_file_that_only_the_history_has_is_archived() {
+        let dir = scratch("only-history");
+        let state = StateDirectory::open(&dir).unwrap();
+        let version = |revision, text: &str| Durable {
+            revision: crm::cib::Revision(revision),
+            text: text.to_owned(),
+            ..durable(7)
+        };
+        for (next, dropped) in [(version(4, "# newer"), 0), (version(3, "# lost"), 0), (version(2, "# older"), 1)] {
+            state.store(&version(3, "# lost")).unwrap();
+            std::fs::write(dir.join("cib.json"), "damaged").unwrap();
+            state.store(&next).unwrap();
+            assert_eq!(super::DroppedChanges::new(&dir).files().len(), dropped, "{}", next.text);
+        }
         std::fs::remove_dir_all(&dir).unwrap();
     }
 
@@ -389,20 +409,20 @@ mod tests {
     }
 
     #[test]
-    fn a_damaged_file_is_refused_with_advice() {
+    fn a_damaged_file_is_distinguished_from_one_of_another_release() {
         let dir = scratch("damage");
         let state = StateDirectory::open(&dir).unwrap();
         state.store(&durable(7)).unwrap();
         let path = dir.join("cib.json");
-        let text = std::fs::read_to_string(&path).unwrap().replace("version 7", "version 8");
-        std::fs::write(&path, text).unwrap();
-        let message = format!("{:#}", state.load().unwrap_err());
-        assert!(message.contains("checksum") && message.contains("move the file away"), "{message}");
-        for text in ["{ \"format\": 1, ", ""] {
-            std::fs::write(&path, text).unwrap();
+        let changed = std::fs::read_to_string(&path).unwrap().replace("version 7", "version 8");
+        for bytes in [changed.as_bytes(), b"{ \"format\": 1, ", b"{ \"checksum\": \"\xff\" }", b""] {
+            std::fs::write(&path, bytes).unwrap();
             let error = state.load().unwrap_err();
-            assert!(error.is::<Misconfigured>(), "a restart would not help: {error:#}");
+            assert!(error.is::<Damaged>(), "{error:#}");
         }
+        state.store(&Durable { protocol: u8::MAX, ..durable(7) }).unwrap();
+        let error = state.load().unwrap_err();
+        assert!(error.is::<Misconfigured>() && !error.is::<Damaged>(), "{error:#}");
         std::fs::remove_dir_all(&dir).unwrap();
     }
 }

@@ -7,7 +7,8 @@ use crate::before_joining::{Clients, StartupEnd, StartupPhase};
 use crate::config_history::ConfigHistory;
 use crate::control::{self, Client, ClientEvent, ClientReply};
 use crate::crash_backoff::FailureRecord;
-use crate::disk::{StateDirectory, WriteMonitor};
+use crate::disk::{StateDirectory, StoreResult, WriteMonitor};
+use crate::dropped::DroppedChanges;
 use crate::events::EventStore;
 use crate::groups;
 use crate::guest_credential::GuestCredentials;
@@ -27,12 +28,13 @@ use crate::ring;
 use crate::ring_risks::find_risks;
 use crate::sbd::SbdDisks;
 use crate::scheduler::SchedulerThreads;
+use crate::start_state;
 use crate::steps::StepMonitor;
 use crate::summary_queue::{self, SummaryQueue};
 use crate::watchdog::WatchdogDriver;
 use anyhow::{Context, Result, bail};
 use bytes::Bytes;
-use crm::cib::Durable;
+use crm::cib::{Durable, Generation};
 use crm::control::{ControlRequest, ControlResponse, EventQuery, Refusal};
 use crm::event::EventKind;
 use crm::node::{ClientId, Effect, Input, InvocationKey, Moment, Node, StopKind};
@@ -44,8 +46,8 @@ use nix::unistd::AccessFlags;
 use resource_agents_io::{InvocationRecords, Runner, RunnerOptions, ServiceOptions, Services, watch_pressure};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, Once};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
@@ -87,6 +89,8 @@ struct EventLoop {
     gate: SocketPermissions,
     /// History of the cluster file.
     versions: ConfigHistory,
+    /// Archive of dropped changes, and the number of its files after the last write.
+    dropped: (DroppedChanges, usize),
     onlookers: SummaryQueue,
     steps: StepMonitor,
     /// Messages that the ring had no room for yet, oldest first.
@@ -208,7 +212,11 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
     let door = groups::start(socket, me, incarnation, ring.sender(), groups_events).await?;
 
     let (disk_sender, disk_events) = mpsc::unbounded_channel();
+    let (keys_directory, consumed) = (local.keys_directory.clone(), Once::new());
     let disk = state.into_writer(move |written| {
+        if matches!(written, StoreResult::Stored(generation) if generation != Generation::default()) {
+            consumed.call_once(|| start_state::delete_mark(&keys_directory));
+        }
         let _ = disk_sender.send(written);
     })?;
     let (invocation_sender, invocation_events) = mpsc::unbounded_channel();
@@ -233,7 +241,6 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
     let watchdog_news = Arc::default();
     let mut inbox = Inbox {
         arbiter: ArbiterClient::new(local, incarnation),
-        stored: None,
         ring: ring_events,
         backlog,
         results: invocation_events,
@@ -276,6 +283,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         clients,
         gate,
         versions: ConfigHistory::new(&local.state_directory),
+        dropped: (DroppedChanges::new(&local.state_directory), 0),
         onlookers: SummaryQueue::new(Instant::now()),
         steps: StepMonitor::default(),
         unsent: VecDeque::new(),
@@ -347,7 +355,7 @@ impl EventLoop {
             }
         }
         loop {
-            inbox.arbiter.report_changes(&self.node, inbox.stored);
+            inbox.arbiter.report_changes(&self.node);
             inbox.addresses.apply_config(&self.node.cib().config);
             self.gate.apply_config(&self.node.cib().config);
             self.services.apply_config(&self.node.cib().config);
@@ -362,7 +370,7 @@ impl EventLoop {
                         bail!("stopping: this node is {RING_BACKLOG} messages behind its ring; is it overloaded?");
                     }
                     if let membership_io::RingEvent::View(view) = &event {
-                        inbox.arbiter.on_view(view);
+                        inbox.arbiter.on_view(&view.ring, self.node.cib().config.quorum.arbiter.as_ref());
                     }
                     ring::convert_event(event)?
                 }
@@ -379,8 +387,9 @@ impl EventLoop {
                 NextEvent::Addresses => Some(self.on_address_change(inbox.addresses.last_check())),
                 NextEvent::RingStatus(status) => {
                     let remote = &self.remote.certificates;
-                    let risks =
+                    let mut risks =
                         find_risks(self.node.name(), *status, remote, &mut self.links_before, SystemTime::now());
+                    risks.extend(self.dropped.0.risks(self.node.name()));
                     Some(Input::RingRisks(risks))
                 }
                 NextEvent::Pulse(ring) => {
@@ -401,10 +410,14 @@ impl EventLoop {
             self.send_unsent();
             let look = Input::Request { client: summary_queue::ALL_CLIENTS, request: ControlRequest::Status };
             let look = self.onlookers.start_summary(Instant::now()).then_some(look);
-            self.check_ring();
             if matches!(input, Some(Input::Stored(_) | Input::StoreFailed { .. })) {
                 self.writes.finish_write();
+                let files = self.dropped.0.files().len();
+                if std::mem::replace(&mut self.dropped.1, files) != files {
+                    self.next_look = Instant::now();
+                }
             }
+            self.check_ring();
             let stalled = self.writes.check_write(Instant::now()).map(Input::from);
             // Some events are no input for the node, so a deferred step may still have to be completed.
             let input = input.or(self.has_backlog.then_some(Input::Wake));
@@ -704,6 +717,7 @@ impl EventLoop {
                     tracing::error!("the ring cannot apply the new cluster file and keeps its settings: {error}");
                 }
             }
+            Effect::Introduce { to, bytes } => self.ring.introduce(to, bytes),
             Effect::Leave => {
                 // If this fails, the node leaves without a goodbye.
                 let _ = self.ring.multicast(membership::group::goodbye_message());

@@ -6,7 +6,6 @@ use crate::control::ClientEvent;
 use crate::disk::StoreResult;
 use crate::remote::ConnectionEvent;
 use config::ResourceId;
-use crm::cib::Generation;
 use crm::node::{Input, InvocationKey, SchedulerResult};
 use crm::risk::HostProblem;
 use membership::RingId;
@@ -24,8 +23,6 @@ const CLIENT_PRIORITY_INTERVAL: u32 = 16;
 /// Sources of events for the node.
 pub(crate) struct Inbox {
     pub(crate) arbiter: ArbiterClient,
-    /// Version of the CIB on disk.
-    pub(crate) stored: Option<Generation>,
     pub(crate) ring: mpsc::UnboundedReceiver<membership_io::RingEvent>,
     pub(crate) backlog: Arc<AtomicUsize>,
     pub(crate) results: mpsc::UnboundedReceiver<(InvocationKey, InvocationResult)>,
@@ -108,12 +105,7 @@ impl Inbox {
             Some(resource) = self.changed.recv() => NextEvent::Input(Input::ServiceChanged(resource)),
             Some(()) = self.strained.recv() => NextEvent::Input(Input::Strained),
             Some(answered) = self.answers.recv() => NextEvent::Input(Input::Answered(Box::new(answered))),
-            Some(written) = self.disk.recv() => {
-                if let StoreResult::Stored(generation) = written {
-                    self.stored = Some(generation);
-                }
-                NextEvent::Input(written.into())
-            }
+            Some(written) = self.disk.recv() => NextEvent::Input(written.into()),
             Some(event) = self.remote.recv() => NextEvent::Remote(event),
             input = self.arbiter.next_input() => NextEvent::Input(input),
             Some(event) = self.clients.recv() => NextEvent::Client(event),

@@ -2,7 +2,7 @@
 //! services. It is next to the control socket, and counts only until the host boots.
 
 use crate::boot::boot_id;
-use crm::cib::NodeStatus;
+use crm::cib::LastKnown;
 use std::fs::{self, OpenOptions};
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
@@ -18,28 +18,28 @@ impl LastKnownFile {
     }
 
     /// Returns what the previous incarnation knew. Without a readable file, the services are probed as after a boot.
-    pub fn read(&self) -> NodeStatus {
+    pub fn read(&self) -> LastKnown {
         let text = match fs::read(&self.0) {
             Ok(text) => text,
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => return NodeStatus::default(),
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => return LastKnown::default(),
             Err(error) => {
                 tracing::warn!("cannot read {}: {error}", self.0.display());
-                return NodeStatus::default();
+                return LastKnown::default();
             }
         };
         match serde_json::from_slice(&text) {
             Ok((boot, known)) if boot == boot_id() => known,
             // The services of an earlier boot no longer run.
-            Ok::<(String, NodeStatus), _>(_) => NodeStatus::default(),
+            Ok::<(String, LastKnown), _>(_) => LastKnown::default(),
             Err(error) => {
                 tracing::warn!("{} is ignored: {error}", self.0.display());
-                NodeStatus::default()
+                LastKnown::default()
             }
         }
     }
 
     /// Replaces the content. It has to survive the daemon, not the host, so nothing is synced to a disk.
-    pub fn write(&self, known: &NodeStatus) {
+    pub fn write(&self, known: &LastKnown) {
         let temporary = self.0.with_extension("new");
         let attempt = || -> std::io::Result<()> {
             // Definitions of services may contain passwords.
@@ -64,18 +64,18 @@ mod tests {
         let directory = std::env::temp_dir().join(format!("paceline-last-known-{}", std::process::id()));
         fs::create_dir_all(&directory).unwrap();
         let file = LastKnownFile::new(&directory.join("control.sock"));
-        assert_eq!(file.read(), NodeStatus::default());
-        let mut known = NodeStatus::default();
+        assert_eq!(file.read(), LastKnown::default());
+        let mut known = LastKnown::default();
         for value in ["100", "50"] {
-            known.attributes.insert("master-db".to_owned(), value.to_owned());
+            known.node.attributes.insert("master-db".to_owned(), value.to_owned());
             file.write(&known);
             assert_eq!(file.read(), known);
         }
         let earlier = serde_json::to_string(&("earlier boot", &known)).unwrap();
         fs::write(directory.join("last-known.json"), earlier).unwrap();
-        assert_eq!(file.read(), NodeStatus::default());
+        assert_eq!(file.read(), LastKnown::default());
         fs::write(directory.join("last-known.json"), "{").unwrap();
-        assert_eq!(file.read(), NodeStatus::default());
+        assert_eq!(file.read(), LastKnown::default());
         fs::remove_dir_all(&directory).unwrap();
     }
 }

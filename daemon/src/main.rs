@@ -14,6 +14,7 @@ mod control;
 mod crash_backoff;
 mod device_checks;
 mod disk;
+mod dropped;
 mod event_loop;
 mod events;
 mod groups;
@@ -36,6 +37,7 @@ mod ring;
 mod ring_risks;
 mod sbd;
 mod scheduler;
+mod start_state;
 mod steps;
 mod summary_queue;
 mod tools;
@@ -52,6 +54,7 @@ use local::LocalConfig;
 use log::Log;
 use membership::{Incarnation, Release};
 use membership_io::IdentityError;
+use start_state::StartState;
 use std::fmt;
 use std::io::{IsTerminal, Write};
 use std::path::PathBuf;
@@ -169,38 +172,24 @@ fn run(arguments: &Arguments) -> Result<RunEnd> {
 /// state, and supports the protocol of the cluster. Changes nothing.
 fn check(arguments: &Arguments) -> Result<()> {
     let local = arguments.load_local_file()?;
-    let durable = read_durable(&local, disk::read_state(&local.state_directory)?)?;
+    let StartState { durable, may_found } = StartState::read(&local)?;
     disk::check_room(&local.state_directory)?;
     keys::load(&local.keys_directory, &durable)?;
     if config::parse_stored(&durable.text).config.is_some_and(|config| config.is_remote(&local.node)) {
         return Ok(());
     }
-    create_node(&local, durable, Incarnation(0)).map(drop)
-}
-
-/// Returns the stored part of the CIB or, at the first start, one with the initial cluster file.
-fn read_durable(local: &LocalConfig, stored: Option<Durable>) -> Result<Durable> {
-    if let Some(durable) = stored {
-        return Ok(durable);
-    }
-    let text = std::fs::read_to_string(&local.cluster_file).with_context(|| {
-        Misconfigured(format!(
-            "this node has no stored configuration yet, and the initial cluster file {} cannot be read",
-            local.cluster_file.display()
-        ))
-    })?;
-    Ok(NodeOptions::first_durable(text))
+    create_node(&local, durable, may_found, Incarnation(0)).map(drop)
 }
 
 fn run_node(arguments: &Arguments) -> Result<RunEnd> {
     let local = arguments.load_local_file()?;
     let state = disk::StateDirectory::open(&local.state_directory)?;
-    let durable = read_durable(&local, state.load()?)?;
+    let StartState { durable, may_found } = StartState::load(&local, &state)?;
     let incarnation = Incarnation(fastrand::u64(..));
     if let Some(config) = config::parse_stored(&durable.text).config.filter(|config| config.is_remote(&local.node)) {
         return run_remote_node(&local, state, durable, config, incarnation);
     }
-    let node = create_node(&local, durable, incarnation)?;
+    let node = create_node(&local, durable, may_found, incarnation)?;
     // The node accepts some errors in a stored file, because earlier versions did.
     let problems = config::parse(&node.cib().durable.text).problems.into_iter();
     for problem in problems.filter(|problem| problem.severity == config::Severity::Error) {
@@ -236,7 +225,7 @@ fn executor_options(local: &LocalConfig) -> resource_agents::ExecutorOptions {
     }
 }
 
-fn create_node(local: &LocalConfig, durable: Durable, incarnation: Incarnation) -> Result<Node> {
+fn create_node(local: &LocalConfig, durable: Durable, may_found: bool, incarnation: Incarnation) -> Result<Node> {
     let events = events::read_last_events(&local.state_directory);
     let options = NodeOptions {
         me: local.node.clone(),
@@ -244,6 +233,7 @@ fn create_node(local: &LocalConfig, durable: Durable, incarnation: Incarnation) 
         release: Release::current(),
         boot: boot::boot_id(),
         durable,
+        may_found,
         last_known: last_known::LastKnownFile::new(&local.control_socket).read(),
         executor: executor_options(local),
         fencer: fencing::FencerOptions { me: local.node.clone(), agent_directories: local.all_fence_directories() },

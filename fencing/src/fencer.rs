@@ -465,8 +465,9 @@ impl Fencer {
     ) {
         let case = self.cases.get_mut(&id).expect("only open requests have attempts");
         let number = case.request.failed_attempts;
-        let attempt =
-            FencingAttempt { request: id, number, by: self.options.me.clone(), devices, action, result, elapsed };
+        let (target, incarnation, by) =
+            (case.request.target.clone(), case.request.incarnation, self.options.me.clone());
+        let attempt = FencingAttempt { request: id, target, incarnation, number, by, devices, action, result, elapsed };
         case.phase = AttemptPhase::Told(attempt.clone());
         out.push(Output::Attempted(attempt));
     }

@@ -5,7 +5,7 @@ use membership::Incarnation;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
-/// Identifies a request in the cluster.
+/// Identifies a request in the cluster: the ring number of its view in the upper 32 bits, and a counter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct RequestId(pub u64);
 
@@ -38,6 +38,10 @@ pub struct FencingRequest {
 pub struct FencingAttempt {
     /// Fencing request that the attempt belongs to.
     pub request: RequestId,
+    /// Target of the request. The cluster ignores an attempt whose request has another one.
+    pub target: NodeId,
+    /// Incarnation in the request, which must be the same too.
+    pub incarnation: Option<Incarnation>,
     /// Number of the attempt, from 0. The cluster ignores attempts with another number than the request expects.
     pub number: u32,
     /// Node that made the fencing attempt.

@@ -9,12 +9,15 @@ mod quorum;
 mod record;
 mod ring;
 mod statistics;
+mod term;
 mod version;
 mod view;
 pub mod wire;
 
 pub use message::{Channel, Guarantee, Message};
-pub use quorum::{ArbiterVotes, Electorate, PendingVoters, Quorum, QuorumFacts, Tally, VoterRoll, compute_quorum};
+pub use quorum::{
+    ArbiterReplies, ArbiterVotes, Electorate, PendingVoters, Quorum, QuorumFacts, Tally, VoterRoll, compute_quorum,
+};
 pub use record::{
     DEFAULT_RECORD_LIMIT, RecordError, RecordOrigin, Recorder, Recording, Replay, ReplayedStep, Timeline,
     TimelineDetail,
@@ -26,5 +29,6 @@ pub use ring::{
 pub use statistics::{
     PeerStatistics, Percentiles, RingStatistics, StatisticsCollector, ThreadDelays, TokenTime, ViewChange,
 };
+pub use term::Term;
 pub use version::{FIRST_PROTOCOL, Release, VERSIONS, Versions};
 pub use view::{Incarnation, RingId, View};

@@ -3,12 +3,11 @@
 //! ```text
 //!   present votes ---> more than half of all? ---------------- yes --> wait-for-all satisfied? -- yes --> quorate
 //!                      exactly half, with the tie-breaker? --- yes -->           |
-//!                      two-node, and one of the two? --------- yes -->           no --> not quorate yet
-//!                      with the arbiter's votes? ------------- yes -->
+//!                      with the arbiter's votes? ------------- yes -->           no --> not quorate yet
 //! ```
 //!
-//! **Invariant: of two partitions without a common node, at most one is quorate**, except with `two-node`, where
-//! fencing decides. Each rule has its own file. An [`Electorate`] defines the voters, a [`VoterRoll`] changes them.
+//! **Invariant: of two partitions without a common node, at most one is quorate.** Each rule has its own file. An
+//! [`Electorate`] defines the voters, a [`VoterRoll`] changes them.
 //!
 //! The result can change within a view, when the arbiter replies or the voters change. All members learn of both at the
 //! same position in the agreed order and recompute the result there, so they always agree.
@@ -18,7 +17,7 @@ mod tie;
 mod voter_roll;
 mod wait;
 
-pub use electorate::{Electorate, Tally};
+pub use electorate::{ArbiterReplies, Electorate, Tally};
 pub use voter_roll::VoterRoll;
 
 use crate::view::View;
@@ -52,6 +51,9 @@ pub struct Quorum {
     /// are online.
     #[serde(default)]
     pub blank: Vec<NodeId>,
+    /// With `two-node`: the other node, while this one has no quorum but may fence it. It keeps its services meanwhile.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub opponent: Option<NodeId>,
 }
 
 /// Proposed change of the voting nodes.
@@ -80,16 +82,22 @@ pub struct QuorumFacts {
     /// `true` if all nodes were in one view at the same time since this partition last stopped completely, or if a
     /// member comes from a quorate view. `wait-for-all` requires this (peer: votequorum(5)).
     pub all: bool,
-    /// Members without stored data: new nodes, and nodes that lost their data.
+    /// Members without stored data: new nodes, and nodes that lost their data or have an old disk.
     pub blank: BTreeSet<NodeId>,
-    /// `true` if a node is missing that last-man-standing has removed from the roll. It may have returned to another
-    /// partition.
-    pub dropped_missing: bool,
-    /// Reply of the arbiter for this view, if any.
-    pub external: Option<bool>,
+    /// `true` if nodes outside the roll may have newer data: a node is missing that has lost its vote, or no member has
+    /// ever learned who the nodes are.
+    pub may_lack_nodes: bool,
+    /// Replies of the arbiters for this view.
+    pub replies: ArbiterReplies,
 }
 
 impl Quorum {
+    /// Returns `true` if services continue to run: the partition has quorum, or fencing may still give it quorum.
+    #[must_use]
+    pub fn keeps_services(&self) -> bool {
+        self.quorate || self.opponent.is_some()
+    }
+
     /// Returns `true` if quorum depends only on the arbiter, which has not replied yet.
     #[must_use]
     pub fn awaits_arbiter(&self) -> bool {
@@ -106,28 +114,28 @@ pub fn compute_quorum(view: &View, roll: &VoterRoll, options: &QuorumOptions, se
         Vec::new()
     };
     // If all nodes are online, no other partition can have continued with data that a blank node has lost.
-    let complete = !seen.dropped_missing && roll.nodes().iter().all(|node| view.contains(node));
+    let complete = !seen.may_lack_nodes && roll.nodes().iter().all(|node| view.contains(node));
     let counts = |node: &NodeId| view.contains(node) && !seen.blank.contains(node);
-    let carried = |here: &dyn Fn(&NodeId) -> bool, granted: bool| {
-        awaited.is_empty() && roll.electorates().all(|chamber| chamber.tally(here, granted).has_quorum())
+    let carried = |here: &dyn Fn(&NodeId) -> bool, granted: &dyn Fn(&Electorate) -> bool| {
+        awaited.is_empty() && roll.electorates().all(|chamber| chamber.tally(here, granted(chamber)).has_quorum())
     };
-    let granted = seen.external == Some(true);
-    let blank_count = complete || carried(&counts, granted);
+    let granted = |chamber: &Electorate| chamber.reply(&seen.replies) == Some(true);
+    let blank_count = complete || carried(&counts, &granted);
     let here = |node: &NodeId| view.contains(node) && (blank_count || counts(node));
-    let Tally { votes, expected, needed } = roll.settled.tally(here, granted);
+    let Tally { votes, expected, needed } = roll.settled.tally(here, granted(&roll.settled));
     let next = roll
         .pending
         .as_ref()
-        .map(|next| PendingVoters { voters: next.votes.clone(), tally: next.tally(here, granted) });
-    let arbiters = roll.electorates().map(|chamber| chamber.external).max().filter(|votes| *votes > 0);
-    let external = arbiters.map(|votes| ArbiterVotes {
+        .map(|next| PendingVoters { voters: next.votes.clone(), tally: next.tally(here, granted(next)) });
+    let with_arbiter = || roll.electorates().filter(|chamber| chamber.external > 0);
+    let external = with_arbiter().map(|chamber| chamber.external).max().map(|votes| ArbiterVotes {
         votes,
-        granted: seen.external,
-        decides: carried(&here, true) && !carried(&here, false),
+        granted: with_arbiter().map(|chamber| chamber.reply(&seen.replies)).min().flatten(),
+        decides: carried(&here, &|_| true) && !carried(&here, &|_| false),
     });
     let blank = if blank_count { Vec::new() } else { seen.blank.iter().cloned().collect() };
-    let quorate = carried(&here, granted);
-    Quorum { quorate, votes, expected, needed, awaited, voters: roll.settled.votes.clone(), next, external, blank }
+    let (quorate, voters) = (carried(&here, &granted), roll.settled.votes.clone());
+    Quorum { quorate, votes, expected, needed, awaited, voters, next, external, blank, opponent: None }
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! The arbiter as a separate process for clusters of two nodes: partitions, an arbiter that is down, several clusters,
 //! and refused clusters.
 
+pub mod changes;
 pub mod installation;
 pub mod keys;
 

@@ -21,7 +21,7 @@ const BEFORE: (&str, Duration) = ("4s", Duration::from_secs(4));
 const AFTER: (&str, Duration) = ("300ms", Duration::from_millis(300));
 
 /// Daemons, each a process. Dropping the value stops them.
-struct Daemons {
+pub struct Daemons {
     base: PathBuf,
     /// Address of each node.
     places: BTreeMap<&'static str, String>,
@@ -31,7 +31,7 @@ struct Daemons {
 
 impl Daemons {
     /// Creates keys for all nodes in `names` and starts their daemons.
-    fn up(test: &str, names: &[&'static str]) -> Result<Daemons, String> {
+    pub fn up(test: &str, names: &[&'static str]) -> Result<Daemons, String> {
         let base = std::env::temp_dir().join(format!("paceline-e2e-{test}-{}", std::process::id()));
         // An earlier run with the same process ID may have left files.
         let _ = fs::remove_dir_all(&base);
@@ -65,7 +65,7 @@ impl Daemons {
         self.base.join("nodes").join(node)
     }
 
-    fn start(&mut self, node: &'static str) -> Result<(), String> {
+    pub fn start(&mut self, node: &'static str) -> Result<(), String> {
         let home = self.home(node);
         let local = format!(
             "node = \"{node}\"\ncluster-file = {:?}\nkeys-directory = \"keys\"\nstate-directory = \"state\"\n\
@@ -88,17 +88,24 @@ impl Daemons {
         Ok(())
     }
 
+    /// Stops a daemon in order, and waits until it has ended.
+    pub fn stop(&mut self, node: &str) -> Result<(), String> {
+        let mut daemon = self.running.remove(node).ok_or("the daemon does not run")?;
+        output(Command::new("kill").args(["-TERM", &daemon.id().to_string()]))?;
+        daemon.wait().map(drop).map_err(|error| error.to_string())
+    }
+
     /// Stops a daemon as a power cut would: other nodes do not even get an error for its closed port.
     fn freeze(&self, node: &str) -> Result<(), String> {
         let daemon = self.running.get(node).ok_or("the daemon does not run")?;
         output(Command::new("kill").args(["-STOP", &daemon.id().to_string()])).map(drop)
     }
 
-    fn ask(&self, node: &str, arguments: &[&str]) -> Result<String, String> {
+    pub fn ask(&self, node: &str, arguments: &[&str]) -> Result<String, String> {
         output(paceline().arg("--socket").arg(self.home(node).join("control.sock")).args(arguments))
     }
 
-    fn json(&self, node: &str, arguments: &[&str]) -> Result<Value, String> {
+    pub fn json(&self, node: &str, arguments: &[&str]) -> Result<Value, String> {
         serde_json::from_str(&self.ask(node, arguments)?).map_err(|error| error.to_string())
     }
 
@@ -109,7 +116,7 @@ impl Daemons {
     }
 
     /// Polls until `right` returns `true`. There is no event for most of these conditions.
-    fn until(&self, what: &str, right: impl Fn() -> Result<bool, String>) -> Result<(), String> {
+    pub fn until(&self, what: &str, right: impl Fn() -> Result<bool, String>) -> Result<(), String> {
         let deadline = Instant::now() + WAIT_TIMEOUT;
         let mut last = Ok(false);
         while Instant::now() < deadline {
@@ -123,7 +130,7 @@ impl Daemons {
     }
 
     /// Waits until exactly these nodes form one quorate view.
-    fn wait_for_view(&self, names: &[&str]) -> Result<(), String> {
+    pub fn wait_for_view(&self, names: &[&str]) -> Result<(), String> {
         self.until(&format!("{names:?} form a view"), || {
             for name in names {
                 let ring = self.json(name, &["ring", "status", "--json"])?;
@@ -278,9 +285,7 @@ pub fn a_fourth_node() -> Result<(), String> {
     let mut daemons = Daemons::up("fourth", &NAMES)?;
     // The fourth node leaves and is removed from the file.
     daemons.ask("delta", &["node", "standby", "delta"])?;
-    let mut delta = daemons.running.remove("delta").ok_or("delta was not started")?;
-    output(Command::new("kill").args(["-TERM", &delta.id().to_string()]))?;
-    delta.wait().map_err(|error| error.to_string())?;
+    daemons.stop("delta")?;
     let rest = ["alpha", "beta", "gamma"];
     daemons.wait_for_view(&rest)?;
     let place = daemons.places.remove("delta").ok_or("delta has no address")?;
@@ -317,7 +322,14 @@ impl Daemons {
         let (ca, out) = (self.base.join("nodes").join(authority), self.base.join("issued"));
         // Keys that were issued earlier have been copied to their nodes.
         let _ = fs::remove_dir_all(&out);
-        output(paceline().args(["cluster", "keys", "issue", node, "--ca"]).arg(ca).arg("--out").arg(&out).args(more))?;
+        output(
+            paceline()
+                .args(["cluster", "keys", "issue", node, "--role", "member", "--ca"])
+                .arg(ca)
+                .arg("--out")
+                .arg(&out)
+                .args(more),
+        )?;
         for name in ["ca.pem", "node.pem", "node.key"] {
             self.copy(&out.join(name), node, name)?;
         }

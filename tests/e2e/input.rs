@@ -213,8 +213,8 @@ pub fn control_socket() -> Result<(), String> {
     })
 }
 
-/// An unknown key in `local.toml`, then a truncated stored configuration: the daemon does not start and reports reason
-/// and remedy, while the other nodes continue. After the repair the node rejoins.
+/// With an unknown key in `local.toml`, the daemon does not start and reports the reason, while the other nodes
+/// continue. With a truncated stored configuration, it logs a warning and rejoins.
 pub fn damaged_files() -> Result<(), String> {
     with(&service("web", "prefer = { alpha = 10 }\nmonitor = \"1s\""), |sandbox| {
         let mark = watch::now_ms();
@@ -229,12 +229,14 @@ pub fn damaged_files() -> Result<(), String> {
         let stored = sandbox.node_file("gamma", "state/cib.json");
         let whole = fs::read(&stored).map_err(text)?;
         fs::write(&stored, &whole[..whole.len() / 2]).map_err(text)?;
-        ends_with(sandbox, &["cib.json is damaged", "move the file away and start pacelined again"])?;
         sandbox.check_cluster(&["alpha", "beta"])?;
 
-        fs::rename(&stored, sandbox.node_file("gamma", "cib.torn")).map_err(text)?;
         sandbox.sandbox("start", "gamma")?;
         sandbox.wait_for_status("alpha", "gamma online again", |status| watch::is_online(status, "gamma"))?;
+        let kept = fs::read(sandbox.node_file("gamma", "state/cib.damaged.json")).map_err(text)?;
+        if kept != whole[..whole.len() / 2] || sandbox.log("gamma").matches("cib.json is damaged").count() != 1 {
+            return Err("gamma must keep the damaged file, and log one warning".to_owned());
+        }
         sandbox.check_cluster(&NODES)
     })
 }

@@ -56,6 +56,7 @@ mod port;
 mod programs;
 mod quickstart;
 mod reboot;
+mod recovery;
 mod redfish;
 mod releases;
 mod remote;
@@ -79,6 +80,7 @@ mod systemd;
 mod systemd_host;
 mod takeover;
 mod terminal;
+mod terms;
 mod two_nodes;
 mod watch;
 mod watchdogs;
@@ -187,6 +189,21 @@ fn untimed_tests() -> Vec<Test> {
         ("disk: full on one node, then on two", Needs::Root(&[]), disk::full),
         ("disk: restart with a full disk", Needs::Root(&[]), disk::restart_on_full),
         ("joining: three nodes from scratch", Needs::Nothing, joining::from_nothing),
+        ("recovery: the first node with a damaged state", Needs::Nothing, recovery::first_node),
+        ("recovery: a node whose file lacks a member", Needs::Nothing, recovery::second_node),
+        ("recovery: a removed node next to an outdated one", Needs::Nothing, recovery::removed_node),
+        ("recovery: revoked certificates after a restore", Needs::Nothing, recovery::revocations),
+        ("terms: an old status", Needs::Nothing, terms::old_status),
+        ("terms: forced quorum switches the others off", Needs::Nothing, terms::force_switches_off),
+        ("terms: the forced node wins", Needs::Nothing, terms::forced_node_wins),
+        ("terms: the last of two nodes restarts", Needs::Nothing, terms::last_of_two_restarts),
+        ("terms: a ticket after a full stop", Needs::Nothing, terms::ticket_ends),
+        ("terms: a remote node after forced quorum", Needs::Nothing, terms::remote_follows_force),
+        ("terms: a remote node between two members", Needs::Nothing, terms::remote_obeys_one),
+        ("terms: a roll-back is copied", Needs::Nothing, terms::roll_back_is_copied),
+        ("terms: a job and a wrong clock", Needs::Files(&[terms::FAKETIME]), terms::job_and_wrong_clock),
+        ("terms: another arbiter", Needs::Nothing, arbiter::changes::replaced),
+        ("terms: the arbiter after forced quorum", Needs::Nothing, arbiter::changes::after_forced_quorum),
         ("life: restart of all daemons, of two nodes and with one off", Needs::Nothing, releases::restarted),
         ("life: reboots one after the other, with a failed command", Needs::Nothing, reboot::one_after_the_other),
         ("life: reboots of two nodes, and with one off", Needs::Long(&[echo::PYTHON]), reboot::two_nodes),

@@ -4,7 +4,7 @@ use crate::hosts::{FAR, Hosts, NODES};
 use crate::programs::run;
 use crate::systemd_host;
 use crate::watchdogs::{POLL_INTERVAL, Watchdogs};
-use membership_io::Authority;
+use membership_io::{Authority, CertificateRole};
 use std::fs;
 use std::time::{Duration, Instant};
 
@@ -159,7 +159,8 @@ pub fn certificates() -> Result<(), String> {
     let file = fs::read_to_string(bundle.join("far/cluster.toml")).map_err(|error| error.to_string())?;
     site.expect(!file.contains("fence_hosts"), "the remote node has received the whole cluster file")?;
     let (name, life) = (FAR.parse().map_err(|_| "invalid name")?, TEN_MINUTES + Duration::from_secs(25));
-    let keys = Authority::load(&bundle.join("ca")).and_then(|authority| authority.issue_valid_for(&name, life));
+    let keys = Authority::load(&bundle.join("ca"))
+        .and_then(|authority| authority.issue_valid_for(&name, CertificateRole::Remote, life));
     keys.and_then(|keys| keys.save(&bundle.join("far/keys"))).map_err(|error| error.to_string())?;
     let starts = site.starts();
     site.0.paceline(FAR, &["cluster", "keys", "reload"])?;

@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 pub const NODES: [&str; 3] = ["alpha", "beta", "gamma"];
 
 /// Default name of the cluster.
-const CLUSTER: &str = "e2e";
+pub const CLUSTER: &str = "e2e";
 
 /// Nodes of a sandbox with two nodes.
 pub const PAIR: [&str; 2] = ["alpha", "beta"];

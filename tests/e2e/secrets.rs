@@ -60,7 +60,7 @@ params = { password = "Zq7Planted&9" }
 "#;
 
 /// Files that contain the cluster file. Only their owner may read them.
-const CLUSTER_FILES: [&str; 3] = ["cluster.toml", "cib.json", "cib.previous.json"];
+const CLUSTER_FILES: [&str; 2] = ["cluster.toml", "cib.json"];
 
 /// Directory with the previous cluster files.
 const VERSIONS: &str = "versions";

@@ -10,6 +10,7 @@
 //!     [--files]                 random cluster files that change while services run
 //!     [--releases]              two releases in one cluster, which is upgraded
 //!     [--remote]                a remote node in every cluster that can have one
+//!     [--rare]                  a ticket, revocations and rare faults in every cluster, forced quorum in most
 //! ```
 
 #![expect(clippy::print_stdout, reason = "this is a program")]
@@ -49,13 +50,14 @@ struct Arguments {
     files: bool,
     releases: bool,
     remote: bool,
+    rare: bool,
     stop: bool,
 }
 
 impl Arguments {
     fn options(&self) -> WorldOptions {
-        let Arguments { mutation, duel, files, releases, remote, .. } = *self;
-        WorldOptions { mutation, duel, files, releases, remote, ..WorldOptions::default() }
+        let Arguments { mutation, duel, files, releases, remote, rare, .. } = *self;
+        WorldOptions { mutation, duel, files, releases, remote, rare, ..WorldOptions::default() }
     }
 }
 
@@ -106,6 +108,7 @@ fn parse_arguments(mut words: impl Iterator<Item = String>) -> Result<Arguments,
             "--files" => arguments.files = true,
             "--releases" => arguments.releases = true,
             "--remote" => arguments.remote = true,
+            "--rare" => arguments.rare = true,
             "--trace" => arguments.detail = Detail::Events,
             "--frames" => arguments.detail = Detail::Frames,
             "--mutation" => {
@@ -142,12 +145,12 @@ fn run_seed(seed: u64, arguments: &Arguments) -> bool {
 }
 
 fn describe(seed: u64, outcome: &WorldOutcome) -> String {
-    let WorldOutcome { steps, time, acknowledged, recounted, moved, forced, parted, fenced, reset, started, .. } =
+    let WorldOutcome { steps, time, acknowledged, recounted, moved, forced, dropped, fenced, reset, started, .. } =
         outcome;
     let verdict = outcome.violation.as_ref().map_or("ok".to_owned(), ToString::to_string);
     format!(
         "seed {seed}: {verdict} ({steps} steps, {} s, {acknowledged} acknowledged, {recounted} changes of voters, \
-         {moved} nodes added or removed, {forced} times forced quorum, {parted} diverged, {fenced} fenced, {reset} \
+         {moved} nodes added or removed, {forced} times forced quorum, {dropped} times changes dropped, {fenced} fenced, {reset} \
          reset, {started} started)",
         time / world::SECOND
     )
@@ -226,7 +229,7 @@ fn run_until(seeds: Vec<u64>, options: WorldOptions, max_failures: usize) -> boo
     let stop = AtomicBool::new(false);
     let (mut ok, mut failed, mut steps) = (0_u64, Vec::new(), 0_u64);
     let (mut acknowledged, mut recounted, mut fenced, mut reset, mut started, mut slowest) = (0, 0, 0, 0, 0, (0, 0));
-    let (mut moved, mut forced, mut parted, mut upgraded) = (0, 0, 0, 0);
+    let (mut moved, mut forced, mut dropped, mut restored, mut upgraded) = (0, 0, 0, 0, 0);
     std::thread::scope(|scope| {
         let (told, hear) = mpsc::channel();
         for _ in 0..2 {
@@ -249,7 +252,8 @@ fn run_until(seeds: Vec<u64>, options: WorldOptions, max_failures: usize) -> boo
             recounted += outcome.recounted;
             moved += outcome.moved;
             forced += outcome.forced;
-            parted += outcome.parted;
+            dropped += outcome.dropped;
+            restored += outcome.restored;
             upgraded += outcome.upgraded;
             fenced += outcome.fenced;
             reset += outcome.reset;
@@ -281,6 +285,8 @@ fn run_until(seeds: Vec<u64>, options: WorldOptions, max_failures: usize) -> boo
                 " --duel"
             } else if options.releases {
                 " --releases"
+            } else if options.rare {
+                " --rare"
             } else if options.files {
                 " --files"
             } else {
@@ -296,7 +302,8 @@ fn run_until(seeds: Vec<u64>, options: WorldOptions, max_failures: usize) -> boo
     let (slowest, seed) = (slowest.0 / world::SECOND, slowest.1);
     println!(
         "sim: {acknowledged} changes acknowledged, {recounted} changes of voters, {moved} nodes added or removed, \
-         quorum forced {forced} times ({parted} nodes diverged), {upgraded} clusters upgraded, {fenced} nodes fenced, {reset} reset by watchdogs, \
+         quorum forced {forced} times (changes dropped {dropped} times), {restored} old disks, {upgraded} clusters \
+         upgraded, {fenced} nodes fenced, {reset} reset by watchdogs, \
          {started} services started; recovery took at most {slowest} s after the last fault (seed {seed})"
     );
     println!(

@@ -4,20 +4,18 @@
 mod delivery;
 mod fingerprint;
 mod histories;
-mod lineage;
 mod needless_fencing;
-mod pair;
 mod quorate_partitions;
 
-pub(crate) use delivery::Deliveries;
-pub(crate) use histories::{Histories, histories_are_not_merged};
+pub(crate) use delivery::{Deliveries, ViewId};
+pub(crate) use histories::Histories;
 pub(crate) use needless_fencing::{FailedStops, StopTarget};
 pub(crate) use quorate_partitions::QuoratePartitions;
 
 use crate::cluster::{MACHINES, RESOURCE_COUNT, RESOURCES};
 use crm::cib::Cib;
 use fingerprint::fingerprint;
-use membership::{RingId, View};
+use membership::View;
 use std::collections::BTreeMap;
 use std::fmt;
 
@@ -58,8 +56,6 @@ pub(crate) struct Checks {
     pub(crate) deliveries: Deliveries,
     /// Histories of the CIB's durable part.
     pub(crate) histories: Histories,
-    /// Acknowledged changes of a cluster of two nodes, which `histories` does not check.
-    pub(crate) pair: pair::PairHistory,
     /// Failed stops, for the check that no node is fenced needlessly.
     pub(crate) failed_stops: FailedStops,
     /// `held[resource][machine]`: set if the service may run there, according to agents and fence devices.
@@ -71,8 +67,8 @@ pub(crate) struct Checks {
     /// Virtual time since which a service is up, according to its agent; `None` after the start of a stop.
     up: [[Option<u64>; MACHINES.len()]; RESOURCE_COUNT],
     /// Fingerprint of the CIB after each message, and the first node that had it.
-    cibs: BTreeMap<(RingId, u64), (u64, usize)>,
-    dcs: BTreeMap<String, (String, usize)>,
+    cibs: BTreeMap<(ViewId, u64), (u64, usize)>,
+    dcs: BTreeMap<ViewId, (String, usize)>,
     /// Scheduled times at which the job has run, and the nodes. `None` once quorum was forced: the partition that
     /// continues may not know the last run.
     pub(crate) job_runs: Option<BTreeMap<u64, usize>>,
@@ -86,7 +82,6 @@ impl Checks {
             sides: QuoratePartitions::new(machines),
             deliveries: Deliveries::new(machines),
             histories: Histories::default(),
-            pair: pair::PairHistory::default(),
             failed_stops: FailedStops::default(),
             held: Default::default(),
             leading: Default::default(),
@@ -202,12 +197,13 @@ impl Checks {
 
     /// Checks that all members have the same status and configuration version after the same message. Only views that
     /// were quorate when they were synchronised are compared.
-    pub(crate) fn same_cib(&mut self, machine: usize, ring: &RingId, seq: u64, cib: &Cib) -> Verdict {
-        if cib.durable.generation.view != ring.number {
+    pub(crate) fn same_cib(&mut self, machine: usize, view: ViewId, seq: u64, cib: &Cib) -> Verdict {
+        let ring = &view.ring;
+        if cib.durable.generation.term.view != ring.number {
             return Ok(());
         }
         let mine = fingerprint(&(&cib.status, cib.durable.generation));
-        let (first, by) = *self.cibs.entry((ring.clone(), seq)).or_insert((mine, machine));
+        let (first, by) = *self.cibs.entry((view.clone(), seq)).or_insert((mine, machine));
         if first == mine {
             return Ok(());
         }
@@ -221,14 +217,15 @@ impl Checks {
     }
 
     /// Checks that all members of a view report the same DC.
-    pub(crate) fn one_dc_per_view(&mut self, machine: usize, view: &str, dc: &str) -> Verdict {
-        let (first, by) = self.dcs.entry(view.to_owned()).or_insert_with(|| (dc.to_owned(), machine));
+    pub(crate) fn one_dc_per_view(&mut self, machine: usize, view: ViewId, dc: &str) -> Verdict {
+        let ring = view.ring.clone();
+        let (first, by) = self.dcs.entry(view).or_insert_with(|| (dc.to_owned(), machine));
         if first == dc {
             return Ok(());
         }
         Err(Violation::new(
             "one_dc_per_view",
-            format!("in view {view} the DC is {first} for {} and {dc} for {}", MACHINES[*by], MACHINES[machine]),
+            format!("in view {ring} the DC is {first} for {} and {dc} for {}", MACHINES[*by], MACHINES[machine]),
         ))
     }
 

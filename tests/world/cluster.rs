@@ -3,7 +3,7 @@
 use crate::lost_contact::IMPORTANT_RESOURCE;
 use crate::remote::RemoteFencing;
 use crate::watchdog::WatchdogUse;
-use crate::{guest, remote, store};
+use crate::{arbiters, guest, remote, store, ticket};
 use fastrand::Rng;
 use std::fmt::Write;
 
@@ -23,12 +23,20 @@ pub(crate) struct ClusterFile {
     pub(crate) marker: u64,
     /// Nodes that belong to the cluster.
     pub(crate) members: [bool; MACHINES.len()],
-    /// Sets `two-node`: each of the two nodes may continue alone.
+    /// Sets `two-node`: a node continues alone after it has fenced the other one.
     two_node: bool,
     /// Votes of the nodes.
     pub(crate) votes: [u32; MACHINES.len()],
     /// Quorum options of worlds in which votes change while the cluster runs; `None` in other worlds.
     pub(crate) counting: Option<VotingOptions>,
+    /// Number of the [arbiter](crate::arbiters), in worlds that have one.
+    pub(crate) arbiter: Option<usize>,
+    /// `true` if the arbiter has enough votes for a single node.
+    arbiter_carries_one: bool,
+    /// Node that runs no resources.
+    pub(crate) vote_only: Option<usize>,
+    /// `true` if a resource needs the [ticket](crate::ticket).
+    pub(crate) has_ticket: bool,
     /// Nodes that use their second address.
     elsewhere: [bool; MACHINES.len()],
     action_off: bool,
@@ -72,6 +80,10 @@ impl ClusterFile {
             two_node: machines == 2,
             votes: [1; MACHINES.len()],
             counting: None,
+            arbiter: None,
+            arbiter_carries_one: false,
+            vote_only: None,
+            has_ticket: false,
             elsewhere: [false; MACHINES.len()],
             action_off: rng.u32(0..4) == 0,
             stickiness: rng.u32(0..3) * 50,
@@ -133,6 +145,36 @@ impl ClusterFile {
         (0..MACHINES.len()).filter(move |machine| members[*machine])
     }
 
+    /// Returns the nodes that belong to the cluster and may run resources.
+    pub(crate) fn resource_nodes(&self) -> impl Iterator<Item = usize> {
+        self.members().filter(|machine| self.runs_resources(*machine))
+    }
+
+    fn runs_resources(&self, machine: usize) -> bool {
+        self.members[machine] && self.vote_only != Some(machine)
+    }
+
+    /// Adds an arbiter, which replaces the other quorum options. With `carries_one`, a single node can have quorum.
+    pub(crate) fn add_arbiter(&mut self, carries_one: bool) {
+        (self.arbiter, self.arbiter_carries_one) = (Some(0), carries_one);
+        (self.two_node, self.counting) = (false, None);
+    }
+
+    /// Returns the file of a cluster that has only the first node so far.
+    pub(crate) fn with_only_first_node(&self) -> ClusterFile {
+        ClusterFile {
+            marker: 0,
+            members: std::array::from_fn(|machine| machine == 0),
+            two_node: false,
+            counting: None,
+            arbiter: None,
+            vote_only: None,
+            watchdogs: WatchdogUse::None,
+            remote: None,
+            ..self.clone()
+        }
+    }
+
     /// Returns a copy with one node added or removed.
     pub(crate) fn with_member(&self, marker: u64, machine: usize, belongs: bool) -> ClusterFile {
         let mut file = ClusterFile { marker, ..self.clone() };
@@ -158,10 +200,16 @@ impl ClusterFile {
                 append(&mut text, format_args!("auto-tie-breaker = \"{node}\"\n"));
             }
         }
+        if let Some(arbiter) = self.arbiter {
+            text.push_str(&arbiters::arbiter_config(arbiter, self.arbiter_carries_one));
+        }
         for number in self.members() {
             let (name, votes, net) = (MACHINES[number], self.votes[number], u8::from(self.elsewhere[number]));
             let address = format!("10.0.{net}.{}", number + 1);
             append(&mut text, format_args!("[nodes.{name}]\naddresses = [\"{address}\"]\nvotes = {votes}\n"));
+            if self.vote_only == Some(number) {
+                text.push_str("role = \"arbiter\"\n");
+            }
         }
         let plugs: Vec<String> = self.members().map(|number| format!("\"{}\"", MACHINES[number])).collect();
         let plugs = plugs.join(", ");
@@ -185,10 +233,16 @@ impl ClusterFile {
         for resource in 0..RESOURCE_COUNT {
             self.write_resource(&mut text, resource);
         }
-        text.push_str(&store::store_config(self.members(), self.leader));
-        text.push_str(&guest::guest_config(self.host.filter(|host| self.members[*host]).map(|host| MACHINES[host])));
+        text.push_str(&store::store_config(self.resource_nodes(), self.leader));
+        text.push_str(&guest::guest_config(
+            self.host.filter(|host| self.runs_resources(*host)).map(|host| MACHINES[host]),
+        ));
         if let Some(fencing) = self.remote {
             text.push_str(&remote::remote_config(fencing, &["web", "db", "mail", "cron", "guest", "stores"]));
+        }
+        if self.has_ticket {
+            let nodes = self.resource_nodes().map(|number| MACHINES[number]);
+            text.push_str(&ticket::ticket_config(nodes.chain(self.remote.map(|_| remote::NAME))));
         }
         text.push_str("[jobs.report]\nrun = \"report\"\nschedule = \"*/10 * * * * *\"\nwith = \"db\"\n");
         text.push_str("[groups.web]\nmembers = [\"address\", \"site\"]\n");
@@ -205,7 +259,7 @@ impl ClusterFile {
         append(text, format_args!("[resources.{name}]\nstart = \"svc start {name}\"\nstop = \"svc stop {name}\"\n"));
         append(text, format_args!("check = \"svc check {name}\"\nmonitor = \"{}ms\"\n", self.monitor_ms[resource]));
         append(text, format_args!("params = {{ definition = {definition} }}\n"));
-        if let Some(node) = self.prefer[resource].filter(|node| self.members[*node]) {
+        if let Some(node) = self.prefer[resource].filter(|node| self.runs_resources(*node)) {
             append(text, format_args!("prefer = {{ {} = 50 }}\n", MACHINES[node]));
         }
         if self.duel && resource == IMPORTANT_RESOURCE {

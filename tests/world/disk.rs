@@ -9,8 +9,12 @@ pub(crate) struct Disk {
     pub(crate) durable: Option<Durable>,
     /// Highest ring number that may have been used.
     pub(crate) ring_number: u64,
+    /// `true` if the node was set up to start a new cluster.
+    has_founding_mark: bool,
     /// `true` while every write fails.
     pub(crate) full: bool,
+    /// `true` if the next write of the state fails.
+    pub(crate) fails_once: bool,
     /// `true` while writes are slow.
     pub(crate) slow: bool,
     writing: Option<Durable>,
@@ -22,13 +26,28 @@ pub(crate) struct Disk {
 pub(crate) enum WriteResult {
     /// The version is stored.
     Stored(Generation),
-    /// The disk is full. The write is repeated.
-    Full(Generation),
+    /// The write has failed, and is repeated.
+    Failed(Generation),
     /// There was nothing to write.
     Nothing,
 }
 
 impl Disk {
+    /// Creates the disk of a node with which the cluster is first set up.
+    pub(crate) fn of_founder() -> Disk {
+        Disk { has_founding_mark: true, ..Disk::default() }
+    }
+
+    /// Creates a disk from an old copy.
+    pub(crate) fn restored(durable: Durable, ring_number: u64) -> Disk {
+        Disk { durable: Some(durable), ring_number, ..Disk::default() }
+    }
+
+    /// Returns `true` if the node may start a new cluster. The first stored state uses up the mark.
+    pub(crate) fn may_found(&self) -> bool {
+        self.has_founding_mark && self.durable.as_ref().is_none_or(|it| it.generation == Generation::default())
+    }
+
     /// Returns the factor by which writes are slower than usual.
     pub(crate) fn slow_factor(&self) -> u64 {
         if self.slow { 40 } else { 1 }
@@ -48,10 +67,10 @@ impl Disk {
     pub(crate) fn finish_write(&mut self, lies: bool) -> WriteResult {
         let Some(durable) = self.writing.take() else { return WriteResult::Nothing };
         let generation = durable.generation;
-        if self.full {
+        if std::mem::take(&mut self.fails_once) || self.full {
             // A newer version replaces the failed one.
             self.writing = Some(self.waiting.take().unwrap_or(durable));
-            return WriteResult::Full(generation);
+            return WriteResult::Failed(generation);
         }
         if !lies {
             self.durable = Some(durable);
@@ -63,11 +82,6 @@ impl Disk {
     /// Returns `true` if a write is pending.
     pub(crate) fn is_writing(&self) -> bool {
         self.writing.is_some()
-    }
-
-    /// Replaces the disk with an empty one, but keeps the ring number.
-    pub(crate) fn replace(&mut self) {
-        *self = Disk { ring_number: self.ring_number, ..Disk::default() };
     }
 
     /// Aborts all writes because the daemon has ended. With `reached`, the current one was already on disk.
@@ -90,7 +104,7 @@ mod tests {
 
     fn version(index: u64) -> crm::cib::Durable {
         let mut durable = NodeOptions::first_durable(String::new());
-        durable.generation = Generation { view: 1, index };
+        durable.generation = Generation::new(1, index);
         durable
     }
 
@@ -116,7 +130,7 @@ mod tests {
         assert_eq!(disk.durable, Some(version(1)));
         disk.full = true;
         disk.store(version(3));
-        assert_eq!(disk.finish_write(false), WriteResult::Full(version(3).generation));
+        assert_eq!(disk.finish_write(false), WriteResult::Failed(version(3).generation));
         assert!(disk.is_writing());
         assert_eq!(disk.durable, Some(version(1)));
     }

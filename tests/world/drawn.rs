@@ -222,7 +222,7 @@ impl World {
             }
             Step::Ticket(grants) => {
                 let edit = if grants { TicketEdit::Grant } else { TicketEdit::Revoke };
-                change(OverrideEdit::Ticket { ticket: TICKET.to_owned(), edit, life: 0 })
+                change(OverrideEdit::Ticket { ticket: TICKET.to_owned(), edit })
             }
             Step::Cleanup(name) => {
                 request(ControlRequest::Cleanup { resource: name.map(|name| resource(&name)), node: None })

@@ -1,5 +1,6 @@
 //! Events of the simulation.
 
+use crate::arbiters::LinkEvent;
 use crate::faults::{FaultEnd, TriggeredFault};
 use crate::remote::RemoteWorldEvent;
 use bytes::Bytes;
@@ -57,6 +58,14 @@ pub(crate) enum WorldEvent {
     DuelOver,
     /// The next fault occurs.
     Fault,
+    /// The next rare fault occurs.
+    RareFault,
+    /// A wrong clock is corrected.
+    ClockReturns { at: usize, by_ms: i64 },
+    /// An input for an arbiter.
+    ToArbiter { arbiter: usize, input: Box<arbiter::Input> },
+    /// Event of a daemon's client for an arbiter.
+    ArbiterLink { at: usize, life: u64, arbiter: usize, event: LinkEvent },
     /// A fault ends.
     Undo(FaultEnd),
     /// An operator sends a request.
@@ -81,6 +90,7 @@ impl WorldEvent {
             | WorldEvent::WakeNode { at, .. }
             | WorldEvent::SignDue { at, .. }
             | WorldEvent::Sign { at, .. }
+            | WorldEvent::ArbiterLink { at, .. }
             | WorldEvent::Written { at, .. }
             | WorldEvent::NumberWritten { at, .. }
             | WorldEvent::InvocationEnds { at, .. } => Some(*at),
@@ -96,6 +106,9 @@ impl WorldEvent {
             | WorldEvent::CableCut
             | WorldEvent::DuelOver
             | WorldEvent::Fault
+            | WorldEvent::RareFault
+            | WorldEvent::ClockReturns { .. }
+            | WorldEvent::ToArbiter { .. }
             | WorldEvent::Undo(_)
             | WorldEvent::Operator
             | WorldEvent::Look

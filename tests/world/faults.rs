@@ -3,7 +3,6 @@
 use crate::clock::{MS, SECOND};
 use crate::cluster::{MACHINES, RESOURCE_COUNT, RESOURCES};
 use crate::event::WorldEvent;
-use crate::machine::Machine;
 use crate::mutation::Mutation;
 use crate::network::Quality;
 use crate::services::{DeviceBehaviour, FailureRates};
@@ -12,7 +11,6 @@ use crate::watchdog::WatchdogUse;
 use crate::world::World;
 use crm::event::EventKind;
 use fastrand::Rng;
-use membership::{Electorate, VoterRoll};
 
 /// Generator of faults.
 #[derive(Debug)]
@@ -23,8 +21,6 @@ pub(crate) struct Faults {
     /// Relative frequency of each kind of fault in this world.
     weights: [u32; FAULT_KINDS.len()],
     ambush: Option<(EventKind, TriggeredFault)>,
-    /// Set once a disk was replaced in this world.
-    disk_replaced: bool,
 }
 
 /// The end of a fault.
@@ -120,14 +116,15 @@ impl Faults {
             Some(Mutation::FenceLies | Mutation::FenceHasty | Mutation::ActsAlone) => &[0, 5],
             Some(Mutation::DropsRecovered) => &[2, 5, 7],
             Some(Mutation::ForgetsRoll) => &[13, 15],
-            Some(Mutation::ForgetsForks) => &[2, 5],
+            Some(Mutation::GrantsTwice) => &[5],
+            Some(Mutation::LostDiskFounds) => &[14],
             Some(Mutation::WatchdogSleeps) => &[4, 5],
             _ => &[0],
         };
         for kind in forced {
             weights[*kind] = 14;
         }
-        Faults { rng, pace, weights, ambush: None, disk_replaced: false }
+        Faults { rng, pace, weights, ambush: None }
     }
 
     fn draw_kind(&mut self) -> FaultKind {
@@ -328,35 +325,10 @@ impl World {
         self.clock.schedule_after(pause, WorldEvent::DaemonStarts { at, boots });
     }
 
-    /// Replaces the disk of a node, but without an injected bug only once per world: a cluster need not survive more.
-    /// Nodes that continued alone keep their disks: no other disk contains the changes that they acknowledged.
-    fn replace_disk(&mut self, at: usize) {
-        if self.machines[at].file.is_none()
-            || self.has_continued_alone(at)
-            || (std::mem::replace(&mut self.faults.disk_replaced, true) && self.mutation.is_none())
-        {
-            return;
-        }
-        note!(self, Some(at), "DISK is replaced");
+    /// Cuts the power of a node for about 3 s.
+    pub(crate) fn cut_power_briefly(&mut self, at: usize) {
         let out = self.faults.random_time(3 * SECOND);
         self.cut_power(at, out);
-        self.machines[at].disk.replace();
-        self.machines[at].file = Some(self.operators.roster.acknowledged_text());
-    }
-
-    /// Returns `true` if the node is quorate alone (last man standing, one of two, or with most of the votes) and has a
-    /// newer configuration than all others.
-    fn has_continued_alone(&self, at: usize) -> bool {
-        let me = &self.machines[at];
-        let Some(durable) = &me.disk.durable else { return false };
-        let roll = durable
-            .roll
-            .clone()
-            .or_else(|| Some(VoterRoll::new(Electorate::from_config(&config::parse(&durable.text).config?))));
-        let carries = |chamber: &Electorate| chamber.tally(|node| *node == me.name, false).has_quorum();
-        let knows = |machine: &Machine| machine.disk.durable.as_ref().map(crm::cib::Durable::rank);
-        let others = (0..self.machines.len()).filter(|other| *other != at).map(|other| knows(&self.machines[other]));
-        roll.is_some_and(|roll| roll.electorates().all(carries)) && others.max().flatten() < knows(me)
     }
 
     /// Isolates one node after the other, so slowly that the remaining ones can continue. Fencing fails during that

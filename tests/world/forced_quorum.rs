@@ -1,7 +1,7 @@
 //! Operators force quorum when too few nodes are left. Most of them first switch off the other nodes. The rest let the
 //! cluster fence those nodes, so two partitions may be quorate for a while. Even then, nothing may run twice, each
 //! history must keep its acknowledged changes, and no history may silently replace another. When the partitions meet,
-//! one of them stops and reports what to do, and an operator does it.
+//! the higher epoch wins, and the other nodes join it by themselves.
 
 use crate::cluster::MACHINES;
 use crate::operators::RequestKind;
@@ -37,9 +37,10 @@ impl World {
     }
 
     /// Returns `true` if the node lacks quorum and belongs to the cluster, as far as operators know. Quorum is never
-    /// forced on removed nodes, because the others do not fence them.
+    /// forced on removed nodes, because the others do not fence them, or on a node whose file has only itself.
     fn lacks_quorum(&self, at: usize) -> bool {
-        let quorum = self.machines[at].daemon.as_ref().and_then(|daemon| daemon.node.quorum());
+        let node = self.machines[at].daemon.as_ref().map(|daemon| &daemon.node);
+        let quorum = node.filter(|node| node.cib().config.nodes.len() > 1).and_then(|node| node.quorum());
         self.operators.roster.is_confirmed_member(at, &self.operators.file)
             && quorum.is_some_and(|quorum| !quorum.quorate)
     }
@@ -53,13 +54,9 @@ impl World {
         (!lacking.is_empty()).then(|| lacking[self.rng.usize(0..lacking.len())])
     }
 
-    /// Discards the state of a node because its daemon cannot join the others with it.
-    pub(crate) fn discard_state(&mut self, at: usize) {
-        note!(self, Some(at), "STATE is discarded");
-        self.operators.parted += 1;
-        let file = self.operators.roster.acknowledged_text();
-        let machine = &mut self.machines[at];
-        machine.disk.replace();
-        machine.file = Some(file);
+    /// Returns `true` if a partition has forced quorum without this node.
+    pub(crate) fn is_given_up(&self, at: usize) -> bool {
+        let daemons = self.machines.iter().flat_map(|machine| &machine.daemon);
+        daemons.flat_map(|daemon| &daemon.node.cib().durable.forced).any(|it| it.given_up.contains(MACHINES[at]))
     }
 }

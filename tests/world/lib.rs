@@ -7,8 +7,11 @@
 //! two nodes lose contact. `checks` run after each event. After the last fault, `recovery` waits until the cluster has
 //! recovered. `mutation` injects bugs that the checks must detect.
 //!
+//! Some worlds also have `arbiters` or a vote-only node, `revocations`, a `ticket`, a `lost_disk`, or `rare_faults`.
+//!
 //! Worlds with `drawn` cluster files change the file and the cluster while services run, and have no other faults.
 
+mod arbiters;
 mod checks;
 mod clock;
 mod cluster;
@@ -20,6 +23,7 @@ mod faults;
 mod forced_quorum;
 mod guest;
 mod lost_contact;
+mod lost_disk;
 mod machine;
 mod mutation;
 mod network;
@@ -27,12 +31,15 @@ mod node_changes;
 mod operators;
 mod power;
 mod pump;
+mod rare_faults;
 mod recovery;
 mod releases;
 mod remote;
+mod revocations;
 mod ring_config;
 mod services;
 mod store;
+mod ticket;
 mod trace;
 mod watchdog;
 mod world;

@@ -1,4 +1,4 @@
-//! A duel: two working nodes lose contact. Each may continue alone, so each fences the other. One must survive: the
+//! A duel: two working nodes lose contact. Each needs to fence the other to get quorum. One must survive: the
 //! node that runs the more important service.
 
 use crate::Violation;

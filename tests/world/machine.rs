@@ -1,5 +1,6 @@
 //! A simulated node: power, disk, services and at most one running daemon.
 
+use crate::arbiters::{ARBITER_COUNT, ArbiterLink};
 use crate::cluster::RESOURCE_COUNT;
 use crate::disk::Disk;
 use crate::event::WorldEvent;
@@ -7,7 +8,7 @@ use crate::ring_config;
 use crate::services::AgentCall;
 use crate::store::Replica;
 use config::NodeId;
-use crm::cib::NodeStatus;
+use crm::cib::LastKnown;
 use crm::node::{InvocationKey, Node};
 use crm::summary::Summary;
 use fencing::watchdog::WatchdogKeeper;
@@ -30,7 +31,7 @@ pub(crate) struct Machine {
     pub(crate) boots: u64,
     pub(crate) disk: Disk,
     /// Last [`Effect::Remember`](crm::node::Effect::Remember) since the boot.
-    pub(crate) last_known: NodeStatus,
+    pub(crate) last_known: LastKnown,
     pub(crate) running: [bool; RESOURCE_COUNT],
     /// Services that were started at boot and not stopped by an agent since. The cluster cannot know about them.
     pub(crate) by_boot: [bool; RESOURCE_COUNT],
@@ -83,6 +84,8 @@ pub(crate) struct Daemon {
     /// Last view that `node` received.
     pub(crate) view: Option<View>,
     pub(crate) invocations: BTreeMap<InvocationKey, RunningInvocation>,
+    /// Clients for the arbiters that `node` names.
+    pub(crate) arbiters: [Option<ArbiterLink>; ARBITER_COUNT],
     /// Last reply to a status request.
     pub(crate) summary: Option<Box<Summary>>,
     /// Delivery that is held back by an injected bug.

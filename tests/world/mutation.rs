@@ -32,10 +32,10 @@ pub enum Mutation {
     LosesAnswers,
     /// Daemons forget the voting nodes when they restart.
     ForgetsRoll,
-    /// Daemons forget forced quorum when they restart.
-    ForgetsForks,
-    /// Operators start a new node before the file that contains it is acknowledged.
-    StartsEarly,
+    /// The arbiter votes for every partition.
+    GrantsTwice,
+    /// A node with an empty disk may start a new cluster.
+    LostDiskFounds,
     /// Nodes report that their ring can apply a cluster file although it cannot.
     ClaimsReady,
     /// Nodes of the later release send its messages before an operator has upgraded the cluster.
@@ -89,8 +89,8 @@ impl Mutation {
         (Mutation::DemoteLies, "one_promoted_instance"),
         (Mutation::LosesAnswers, "no_needless_fencing"),
         (Mutation::ForgetsRoll, "one_quorate_partition"),
-        (Mutation::ForgetsForks, "histories_are_not_merged"),
-        (Mutation::StartsEarly, "settles_in_time"),
+        (Mutation::GrantsTwice, "one_quorate_partition"),
+        (Mutation::LostDiskFounds, "acknowledged_change_is_never_lost"),
         (Mutation::ClaimsReady, "every_member_is_ready"),
         (Mutation::SendsCopy, "one_guest_runs"),
         (Mutation::AnswersEarly, "no_start_before_dependencies"),

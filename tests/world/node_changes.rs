@@ -3,8 +3,8 @@
 
 use crate::clock::{MS, SECOND};
 use crate::cluster::{ClusterFile, MACHINES};
+use crate::disk::Disk;
 use crate::event::WorldEvent;
-use crate::mutation::Mutation;
 use crate::operators::{RequestKind, node_id};
 use crate::trace::note;
 use crate::world::World;
@@ -76,13 +76,6 @@ impl World {
         let marker = self.operators.next_marker();
         self.operators.file = self.operators.file.with_member(marker, machine, belongs);
         note!(self, None, "NODE {}: {} requested", MACHINES[machine], if belongs { "addition" } else { "removal" });
-        if belongs && self.mutation == Some(Mutation::StartsEarly) {
-            self.install_node(machine, self.operators.file.text());
-            let other = (machine + 1) % self.machines.len();
-            let life = self.machines[other].daemon.as_ref().map_or(0, |daemon| daemon.life);
-            let ambush = crate::faults::TriggeredFault::Crash;
-            self.clock.schedule_after(self.rng.u64(5 * MS..25 * MS), WorldEvent::Ambush { at: other, life, ambush });
-        }
         Some((RequestKind::File(marker), self.apply_request()))
     }
 
@@ -144,7 +137,8 @@ impl World {
     /// Sets up a node with this cluster file and an empty disk.
     pub(crate) fn install_node(&mut self, machine: usize, file: String) {
         self.power_off(machine);
-        self.machines[machine].disk.replace();
+        self.machines[machine].disk = Disk::default();
+        self.checks.deliveries.forget_ring_numbers(machine);
         self.set_up_node(machine, file);
     }
 
@@ -175,13 +169,11 @@ impl World {
     }
 
     /// Removes the nodes that are not in both the last acknowledged and the latest file. A new node among them is set
-    /// up again when its file is acknowledged. With `StartsEarly`, operators assume that nodes in the latest file
-    /// belong to the cluster.
+    /// up again when its file is acknowledged.
     pub(crate) fn remove_unconfirmed_nodes(&mut self) {
-        let early = self.mutation == Some(Mutation::StartsEarly);
         for machine in 0..self.machines.len() {
             let file = &self.operators.file;
-            let belongs = self.operators.roster.is_confirmed_member(machine, file) || (early && file.members[machine]);
+            let belongs = self.operators.roster.is_confirmed_member(machine, file);
             if !belongs && self.machines[machine].file.is_some() {
                 self.remove_node(machine);
                 self.checks.record_off(machine);

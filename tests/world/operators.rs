@@ -1,7 +1,7 @@
 //! Operators: they change the cluster file and the overrides, query the status, and record which changes were
 //! acknowledged.
 
-use crate::checks::{Verdict, Violation};
+use crate::checks::{Verdict, ViewId, Violation};
 use crate::clock::{MS, SECOND};
 use crate::cluster::{ClusterFile, MACHINES, RESOURCES};
 use crate::drawn::DrawnFiles;
@@ -30,8 +30,8 @@ pub(crate) struct Operators {
     pub(crate) forces: u32,
     /// Number of times that operators forced quorum.
     pub(crate) forced: u64,
-    /// Number of times that operators discarded a node's state.
-    pub(crate) parted: u64,
+    /// Number of times that a node dropped changes because another history won.
+    pub(crate) dropped: u64,
     markers: u64,
     clients: u64,
     waiting: BTreeMap<ClientId, PendingRequest>,
@@ -58,6 +58,12 @@ pub(crate) enum RequestKind {
     File(u64),
     /// Change the overrides.
     Override,
+    /// Revoke the certificate with this fingerprint.
+    Revocation(String),
+    /// Grant the ticket.
+    Grant,
+    /// Revoke the ticket, after this number of grants has ended.
+    RevokeTicket { grants: u64 },
     /// Force quorum.
     Force,
     /// A request without a durable change.
@@ -73,7 +79,7 @@ impl Operators {
     pub(crate) fn new(file: ClusterFile, moves: bool, forces: u32, rng: Rng) -> Operators {
         let roster = Roster::new(moves, file.clone());
         let (waiting, told) = (BTreeMap::new(), BTreeSet::new());
-        Operators { rng, file, roster, forces, forced: 0, parted: 0, markers: 0, clients: 0, waiting, told }
+        Operators { rng, file, roster, forces, forced: 0, dropped: 0, markers: 0, clients: 0, waiting, told }
     }
 
     /// Drops the requests to a node whose daemon has ended.
@@ -112,6 +118,11 @@ impl Operators {
     /// Returns `true` while the request with this client ID has no reply.
     pub(crate) fn is_pending(&self, client: ClientId) -> bool {
         self.waiting.contains_key(&client)
+    }
+
+    /// Returns the number of requests of this kind that have no reply.
+    pub(crate) fn count_pending(&self, kind: &RequestKind) -> u64 {
+        self.waiting.values().filter(|waiting| waiting.wish == *kind).count() as u64
     }
 
     /// Returns `true` if the change requested with this client ID was acknowledged.
@@ -158,6 +169,8 @@ impl World {
         }
         let drawn = self.draw_forced_quorum(at);
         let drawn = drawn.or_else(|| self.draw_member_change(at)).or_else(|| self.draw_upgrade());
+        let drawn = drawn.or_else(|| self.draw_arbiter_change()).or_else(|| self.draw_revocation());
+        let drawn = drawn.or_else(|| self.draw_ticket_edit());
         let (wish, request) = drawn.unwrap_or_else(|| self.draw_request());
         // The node may have been switched off to prepare this request.
         if self.machines[at].daemon.is_some() {
@@ -245,7 +258,15 @@ impl World {
             (RequestKind::File(marker), ControlResponse::Done { .. }) => {
                 self.record_acknowledged(at, client, generation, Some(marker))
             }
-            (RequestKind::Override, ControlResponse::Done { .. }) => {
+            (RequestKind::Revocation(certificate), ControlResponse::Done { .. }) => {
+                self.revocations.record_acknowledged(certificate, generation);
+                self.record_acknowledged(at, client, generation, None);
+            }
+            (RequestKind::RevokeTicket { grants }, ControlResponse::Done { .. }) => {
+                self.ticket.record_revoked(grants, generation);
+                self.record_acknowledged(at, client, generation, None);
+            }
+            (RequestKind::Override | RequestKind::Grant, ControlResponse::Done { .. }) => {
                 self.record_acknowledged(at, client, generation, None)
             }
             (RequestKind::Force, ControlResponse::Done { .. }) => {
@@ -256,8 +277,9 @@ impl World {
                 if self.mutation == Some(Mutation::ClaimsDc) && at == 1 {
                     summary.dc = Some(node_id(at));
                 }
-                if let Some(dc) = &summary.dc {
-                    let verdict = self.checks.one_dc_per_view(at, &summary.view, dc.as_str());
+                let view = self.machines[at].daemon.as_ref().and_then(|daemon| daemon.view.as_ref());
+                if let (Some(dc), Some(view)) = (&summary.dc, view) {
+                    let verdict = self.checks.one_dc_per_view(at, ViewId::of(view), dc.as_str());
                     self.record_violation(verdict);
                 }
                 if let Some(daemon) = &mut self.machines[at].daemon {
@@ -276,16 +298,9 @@ impl World {
         change: Option<u64>,
     ) {
         let Some(daemon) = &self.machines[at].daemon else { return };
-        if self.machines.len() > 2 {
-            let present = &daemon.node.cib().durable;
-            let verdict = self.checks.histories.acknowledged_change_is_never_lost(at, present, generation, change);
-            self.record_violation(verdict);
-        } else if daemon.node.is_quorate()
-            && generation.index > 0
-            && daemon.node.view().is_some_and(|it| it.members.len() == 1)
-        {
-            self.checks.pair.record_acknowledged(at, &daemon.node.cib().durable);
-        }
+        let present = daemon.node.generation();
+        let verdict = self.checks.histories.acknowledged_change_is_never_lost(at, present, generation, change);
+        self.record_violation(verdict);
         self.operators.told.insert(client);
     }
 

@@ -1,6 +1,6 @@
 //! Power and daemons: power failures, boots, crashes, stopped daemons (SIGSTOP) and the effects of fence devices.
 
-use crate::checks::histories_are_not_merged;
+use crate::arbiters::ARBITER_COUNT;
 use crate::clock::{MS, SECOND};
 use crate::cluster::{MACHINES, RESOURCE_COUNT, RESOURCES};
 use crate::event::WorldEvent;
@@ -11,7 +11,7 @@ use crate::ring_config;
 use crate::services::{AgentCall, DeviceBehaviour};
 use crate::trace::note;
 use crate::world::World;
-use crm::cib::{Durable, NodeStatus};
+use crm::cib::{Durable, LastKnown};
 use crm::node::{Node, NodeOptions};
 use fencing::FencerOptions;
 use fencing::watchdog::WatchdogKeeper;
@@ -63,7 +63,10 @@ impl World {
         machine.store = Default::default();
         machine.guest = false;
         machine.watchdog = None;
-        machine.last_known = NodeStatus::default();
+        machine.last_known = LastKnown::default();
+        if self.machines.iter().all(|machine| !machine.power) {
+            self.ticket.record_all_off();
+        }
         self.lose_drawn_services(at);
         self.lose_remote_service(at);
         self.moved = true;
@@ -97,7 +100,8 @@ impl World {
         self.moved = true;
         note!(self, Some(at), "POWER on");
         // Sometimes a service is enabled in the init system, so that boot starts it.
-        if self.drawn.is_none() && self.machines[at].file.is_some() && self.rng.u32(0..8) == 0 {
+        let has_services = self.machines[at].file.is_some() && self.operators.file.vote_only != Some(at);
+        if self.drawn.is_none() && has_services && self.rng.u32(0..8) == 0 {
             let resource = self.rng.usize(0..RESOURCE_COUNT);
             note!(self, Some(at), "SERVICE {} is started by boot", RESOURCES[resource]);
             let machine = &mut self.machines[at];
@@ -116,13 +120,9 @@ impl World {
         }
         let Some(file) = machine.file.clone() else { return };
         let mut durable = machine.disk.durable.clone().unwrap_or_else(|| NodeOptions::first_durable(file));
-        match self.mutation {
-            Some(Mutation::ForgetsRoll) => durable.roll = None,
-            Some(Mutation::ForgetsForks) => durable.forks.clear(),
-            _ => {}
+        if self.mutation == Some(Mutation::ForgetsRoll) {
+            durable.roll = None;
         }
-        let verdict = histories_are_not_merged(at, self.machines[at].disk.durable.as_ref(), Some(&durable));
-        self.record_violation(verdict);
         let incarnation = Incarnation(self.rng.u64(..));
         let Some(daemon) = self.new_daemon(at, incarnation, durable) else { return };
         note!(self, Some(at), "DAEMON starts, incarnation {incarnation}");
@@ -164,6 +164,7 @@ impl World {
             release: self.install_release(at),
             boot: self.machines[at].boots.to_string(),
             durable,
+            may_found: self.machines[at].disk.may_found(),
             last_known: self.machines[at].last_known.clone(),
             executor: ExecutorOptions { ocf_root: PathBuf::from("/usr/lib/ocf"), parallel_invocations: 4 },
             fencer: FencerOptions { me, agent_directories: vec![PathBuf::from("/usr/sbin")] },
@@ -192,6 +193,7 @@ impl World {
             installed: None,
             view: None,
             invocations: BTreeMap::new(),
+            arbiters: Default::default(),
             summary: None,
             held_back: None,
         })
@@ -200,6 +202,7 @@ impl World {
     /// Removes the daemon process. Its agents are aborted, but services keep running.
     fn remove_daemon(&mut self, at: usize) {
         let reached = self.rng.u32(0..5) == 0;
+        (0..ARBITER_COUNT).for_each(|arbiter| self.close_arbiter_connection(at, arbiter));
         let machine = &mut self.machines[at];
         machine.paused = None;
         machine.disk.abort_writes(reached);
@@ -289,10 +292,10 @@ impl World {
         self.step_ring(other, membership::Input::LinkUp(second));
     }
 
-    /// Returns `true` if the cluster file on `at` contains the other node. Daemons connect only to such nodes.
+    /// Returns `true` if the ring settings of `at` contain the other node. Daemons connect only to such nodes.
     fn knows_node(&self, at: usize, other: usize) -> bool {
         let name = &self.machines[other].name;
-        self.machines[at].daemon.as_ref().is_some_and(|daemon| daemon.node.cib().config.nodes.contains_key(name))
+        self.machines[at].daemon.as_ref().is_some_and(|daemon| daemon.told.config.nodes.contains_key(name))
     }
 
     /// Closes the connections to nodes that are not in the new cluster file of this node.
@@ -375,9 +378,10 @@ impl World {
         if matches!(call, AgentCall::Reboot(_)) {
             self.schedule_power_on(target);
         } else if self.duel.is_none() && (self.drawn.is_some() || self.rng.u32(0..3) > 0) {
-            // An operator switches the node on later.
+            // An operator switches the node on later, and much later after forced quorum.
             let boots = self.machines[target].boots;
-            let later = self.rng.u64(5 * SECOND..20 * SECOND);
+            let earliest = if self.is_given_up(target) { 20 * SECOND } else { 5 * SECOND };
+            let later = earliest + self.rng.u64(0..15 * SECOND);
             self.clock.schedule_after(later, WorldEvent::PowerOn { at: target, boots });
         }
     }

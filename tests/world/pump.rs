@@ -1,7 +1,8 @@
 //! Passes inputs to the `Ring` and the `Node` of each simulated node and applies their outputs, as the daemon does. A
 //! queue in each direction connects them, with a small random delay, as between two threads.
 
-use crate::checks::{StopTarget, histories_are_not_merged};
+use crate::arbiters::ARBITER_COUNT;
+use crate::checks::{StopTarget, ViewId};
 use crate::clock::{MS, SECOND};
 use crate::disk::WriteResult;
 use crate::drawn::DrawnFiles;
@@ -181,6 +182,21 @@ impl World {
         }
     }
 
+    /// Sends an introduction. It needs no link, but a network that works in both directions.
+    fn send_introduction(&mut self, at: usize, recipients: &[config::NodeId], bytes: &Bytes) {
+        for to in 0..self.machines.len() {
+            let Machine { name, daemon: Some(daemon), .. } = &self.machines[to] else { continue };
+            if !recipients.contains(name) || !self.network.is_connected(to, at) {
+                continue;
+            }
+            for delay in self.network.draw_delays(at, to).into_iter().flatten() {
+                let input =
+                    Box::new(Input::Introduction { from: self.machines[at].name.clone(), bytes: bytes.clone() });
+                self.clock.schedule_after(delay, WorldEvent::ToNode { at: to, life: daemon.life, input });
+            }
+        }
+    }
+
     pub(crate) fn receive_frame(&mut self, from: usize, to: usize, link: u64, bytes: Bytes) {
         if self.links[from * self.machines.len() + to] == link {
             let from = self.machines[from].name.clone();
@@ -266,6 +282,9 @@ impl World {
     /// Runs one step of a node and applies its effects.
     pub(crate) fn step_node(&mut self, at: usize, input: Input) {
         let moment = self.current_moment(at);
+        if matches!(input, Input::View(_)) {
+            (0..ARBITER_COUNT).for_each(|arbiter| self.await_decision(at, arbiter));
+        }
         let Some(daemon) = &mut self.machines[at].daemon else { return };
         self.steps += 1;
         if let Input::View(view) = &input {
@@ -293,6 +312,7 @@ impl World {
         for effect in effects {
             self.apply_effect(at, effect);
         }
+        self.report_to_arbiters(at);
         self.schedule_node_wake(at);
         self.update_watchdog(at);
     }
@@ -305,28 +325,31 @@ impl World {
         let Some(daemon) = &self.machines[at].daemon else { return };
         let durable = &daemon.node.cib().durable;
         let generation = durable.generation;
-        if !self.checks.histories.knows(durable) {
+        let verdict = self.revocations.revocation_is_never_lost(at, durable, false);
+        let verdict = verdict.and_then(|()| self.ticket.ticket_does_not_return(at, &daemon.node));
+        self.record_violation(verdict);
+        if !self.checks.histories.knows(generation) {
             self.record_version(at, generation, None);
         }
         if let (Some((ring, seq)), Some(daemon)) = (place, &self.machines[at].daemon)
-            && daemon.view.as_ref().is_some_and(|view| view.ring == ring)
+            && let Some(view) = daemon.view.as_ref().filter(|view| view.ring == ring)
         {
-            let verdict = self.checks.same_cib(at, &ring, seq, daemon.node.cib());
+            let verdict = self.checks.same_cib(at, ViewId::of(view), seq, daemon.node.cib());
             self.record_violation(verdict);
         }
     }
 
-    /// Checks that there is only one quorate partition. With two nodes there may be two, because fencing decides. The
-    /// view of a node is outdated while its ring forms a new one.
+    /// Checks that there is only one quorate partition. The view of a node is outdated while its ring forms a new one.
     fn check_partitions(&mut self, at: usize) {
         let Some(daemon) = &self.machines[at].daemon else { return };
         let (node, operates) = (&daemon.node, daemon.ring.status().phase == "operate");
-        if !node.is_quorate() || !operates || self.machines.len() == 2 {
+        if !node.is_quorate() || !operates {
             self.checks.sides.record_no_quorum(at);
             return;
         }
         let counts = node.quorum().map(|quorum| quorum.voters.keys().cloned().collect()).unwrap_or_default();
         self.checks.sides.record_voters(at, counts);
+        let epoch = node.generation().term.epoch;
         let members = daemon.view.iter().flat_map(|view| view.members.keys().cloned()).collect();
         if self.checks.sides.is_known(at, &members) {
             return;
@@ -337,28 +360,12 @@ impl World {
                 self.checks.sides.record_no_quorum(other);
             }
         }
-        let forks =
-            self.machines[at].daemon.iter().flat_map(|daemon| daemon.node.cib().durable.forks.clone()).collect();
-        let verdict = self.checks.sides.one_quorate_partition(at, members, forks);
+        let verdict = self.checks.sides.one_quorate_partition(at, members, epoch);
         self.record_violation(verdict);
     }
 
     fn record_version(&mut self, at: usize, generation: crm::cib::Generation, durable: Option<&crm::cib::Durable>) {
-        // Two nodes may both continue alone and use the same number for different versions, which they detect when they
-        // meet again.
         let Some(daemon) = &self.machines[at].daemon else { return };
-        if self.machines.len() == 2 {
-            let (Some(durable), Some(view), true) = (durable, daemon.node.view(), daemon.node.is_quorate()) else {
-                return;
-            };
-            if view.members.len() == 1 {
-                self.checks.pair.record_alone(at, durable);
-            } else if generation.index == 0 {
-                let verdict = self.checks.pair.change_of_one_node_is_never_lost(durable);
-                self.record_violation(verdict);
-            }
-            return;
-        }
         let durable = durable.unwrap_or(&daemon.node.cib().durable);
         let quorate = self.checks.is_quorate(daemon.view.as_ref()) || generation == crm::cib::Generation::default();
         let verdict = self.checks.histories.same_content(at, durable, quorate);
@@ -378,6 +385,7 @@ impl World {
                     self.queue_for_ring(at, membership::Input::Multicast(bytes.into()));
                 }
             }
+            Effect::Introduce { to, bytes } => self.send_introduction(at, &to, &bytes),
             Effect::Reserve(config) => self.start_ring_check(at, config),
             Effect::Reconfigure { config, .. } => {
                 self.activate_ring_config(at, &config);
@@ -438,9 +446,6 @@ impl World {
                 if kind == StopKind::Left {
                     self.disarm_watchdog(at);
                 }
-                if reason.contains("cannot be merged") {
-                    self.discard_state(at);
-                }
                 match &self.machines[at].daemon {
                     // The peers still receive the last frames of a daemon that leaves.
                     Some(daemon) if kind == StopKind::Left && self.drawn.is_some() => {
@@ -460,8 +465,8 @@ impl World {
         }
         // Only a DC makes plans, so this node considers itself the DC.
         let view = self.machines[at].daemon.as_ref().and_then(|daemon| daemon.view.as_ref());
-        if let Some(view) = view.map(|view| view.ring.to_string()) {
-            let verdict = self.checks.one_dc_per_view(at, &view, cluster::MACHINES[at]);
+        if let Some(view) = view.map(ViewId::of) {
+            let verdict = self.checks.one_dc_per_view(at, view, cluster::MACHINES[at]);
             self.record_violation(verdict);
         }
     }
@@ -480,8 +485,11 @@ impl World {
         let lies = self.mutation == Some(Mutation::DiskLies);
         let before = self.machines[at].disk.durable.clone();
         let written = self.machines[at].disk.finish_write(lies);
-        let verdict = histories_are_not_merged(at, before.as_ref(), self.machines[at].disk.durable.as_ref());
-        self.record_violation(verdict);
+        if let (Some(before), Some(now)) = (&before, &self.machines[at].disk.durable) {
+            self.operators.dropped += u64::from(!before.changes_missing_in(now).is_empty());
+            let verdict = self.checks.histories.no_change_is_dropped_silently(at, before, now);
+            self.record_violation(verdict);
+        }
         note!(self, Some(at), "disk {written:?}");
         if self.machines[at].disk.is_writing() {
             self.schedule_write(at);
@@ -490,7 +498,7 @@ impl World {
             WriteResult::Stored(generation) => {
                 self.step_node(at, Input::Stored(generation));
             }
-            WriteResult::Full(generation) => {
+            WriteResult::Failed(generation) => {
                 let reason = "write the state file: no space left on device".to_owned();
                 self.step_node(at, Input::StoreFailed { generation, reason });
             }

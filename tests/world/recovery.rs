@@ -6,7 +6,6 @@ use crate::checks::Violation;
 use crate::clock::SECOND;
 use crate::cluster::{MACHINES, RESOURCE_COUNT, RESOURCES};
 use crate::event::WorldEvent;
-use crate::mutation::Mutation;
 use crate::operators::{RequestKind, node_id, resource_id};
 use crate::trace::note;
 use crate::world::World;
@@ -58,7 +57,7 @@ impl World {
     fn final_requests(&mut self) -> VecDeque<(RequestKind, ControlRequest)> {
         let mut wishes = VecDeque::from(self.confirm_removed_nodes());
         wishes.push_back(self.start_all_request());
-        for machine in self.operators.file.members() {
+        for machine in self.operators.file.resource_nodes() {
             let edit = OverrideEdit::Node { node: node_id(machine), mode: None };
             wishes.push_back((RequestKind::Override, ControlRequest::Override { edit }));
         }
@@ -126,21 +125,13 @@ impl World {
                     .iter_mut()
                     .for_each(|settling| (settling.wishes, settling.asked) = (wishes.clone(), None));
             }
-            // The node must start with the file of the other nodes, or it could not join them.
-            let known = self.machines.iter().filter_map(|machine| Some(machine.daemon.as_ref()?.node.cib()));
-            let known = known.filter(|cib| cib.config.nodes.contains_key(&node_id(machine)));
-            let newest = known.max_by_key(|cib| cib.durable.generation).map(|cib| cib.durable.text.clone());
-            self.set_up_node(machine, newest.unwrap_or_else(|| self.operators.file.text()));
+            self.set_up_node(machine, self.operators.file.text());
         }
     }
 
-    /// Returns the quorate nodes if another node cannot join them because it is not in their active cluster file.
-    /// Operators then apply the latest file there, although the nodes are not in one view yet.
+    /// Returns the quorate nodes if their cluster file lacks a node, because a removal with an unknown result has
+    /// succeeded. Operators then apply the latest file there, although the nodes are not in one view yet.
     fn nodes_with_old_file(&self) -> Vec<usize> {
-        if self.mutation == Some(Mutation::StartsEarly) {
-            // With this bug, operators assume that new nodes already belong to the cluster.
-            return Vec::new();
-        }
         let summary = |at: &usize| self.machines[*at].daemon.as_ref()?.summary.as_ref();
         let quorate: Vec<usize> =
             self.installed_nodes().filter(|at| summary(at).is_some_and(|it| it.quorum.quorate)).collect();
@@ -202,6 +193,7 @@ impl World {
                 self.settled_after = since - settling.since;
                 self.done = true;
                 note!(self, None, "SETTLED");
+                self.check_stored_revocations();
             }
             return;
         }
@@ -256,6 +248,7 @@ impl World {
         }
         missing.extend(self.store_problems());
         missing.extend(self.remote_problems());
+        missing.extend(self.arbiter_problems());
         let hosts = self.machines.iter().filter(|machine| machine.guest).count();
         if hosts != 1 {
             missing.push(format!("the guest runs {hosts} times"));

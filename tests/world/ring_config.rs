@@ -17,7 +17,7 @@ use std::sync::Arc;
 #[derive(Debug)]
 pub(crate) struct RingConfig {
     /// Active configuration.
-    config: Arc<Config>,
+    pub(crate) config: Arc<Config>,
     /// Id of the last check. Replies to earlier checks are ignored.
     question: u64,
     ready: Option<Arc<Config>>,
@@ -61,11 +61,16 @@ impl World {
 }
 
 /// Checks that this node confirmed a change of the ring's configuration within a view. Nodes that join later apply the
-/// active file without this.
+/// active file without this, and so do nodes that get an introduction.
 fn every_member_is_ready(at: usize, daemon: &Daemon, config: &Arc<Config>) -> Verdict {
     let version = daemon.node.generation();
-    let inside = version.index > 0 && daemon.view.as_ref().is_some_and(|view| view.ring.number == version.view);
-    if !inside || config.has_same_ring(&daemon.told.config) || daemon.told.ready.as_ref() == Some(config) {
+    let inside = version.index > 0 && daemon.view.as_ref().is_some_and(|view| view.ring.number == version.term.view);
+    let is_introduced = *config != daemon.node.cib().config;
+    if !inside
+        || is_introduced
+        || config.has_same_ring(&daemon.told.config)
+        || daemon.told.ready.as_ref() == Some(config)
+    {
         return Ok(());
     }
     let text = format!("{} must apply version {version} without having confirmed it", MACHINES[at]);

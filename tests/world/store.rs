@@ -153,7 +153,7 @@ impl World {
     /// Returns the reasons why the store is not healthy.
     pub(crate) fn store_problems(&self) -> Vec<String> {
         let leading = self.machines.iter().filter(|machine| machine.store == Replica::Leads).count();
-        let down = self.operators.file.members().filter(|at| self.machines[*at].store == Replica::Down);
+        let down = self.operators.file.resource_nodes().filter(|at| self.machines[*at].store == Replica::Down);
         let mut missing: Vec<String> = down.map(|at| format!("the store does not run on {}", MACHINES[at])).collect();
         if leading != 1 {
             missing.push(format!("{leading} instances of the store are promoted"));

@@ -1,5 +1,6 @@
 //! The simulated world: its nodes and its event loop.
 
+use crate::arbiters::{ARBITER_COUNT, ArbiterHost};
 use crate::checks::{Checks, Violation, one_active_instance};
 use crate::clock::{Clock, MS, SECOND};
 use crate::cluster::{ClusterFile, MACHINES, RESOURCE_COUNT, VotingOptions};
@@ -11,6 +12,7 @@ use crate::faults::Faults;
 use crate::forced_quorum::MAX_FORCED_QUORUM;
 use crate::guest::one_guest_runs;
 use crate::lost_contact::Duel;
+use crate::lost_disk::LostDisk;
 use crate::machine::{MAX_QUEUED_FRAMES, Machine, QueuedEvents};
 use crate::mutation::Mutation;
 use crate::network::Network;
@@ -18,8 +20,10 @@ use crate::operators::Operators;
 use crate::recovery::Recovery;
 use crate::releases::Releases;
 use crate::remote::RemoteHost;
+use crate::revocations::Revocations;
 use crate::services::{DeviceBehaviour, FailureRates};
 use crate::store::{Replica, one_promoted_instance};
+use crate::ticket::Ticket;
 use crate::trace::{Detail, Trace, note};
 use crate::watchdog::WatchdogUse;
 use config::NodeId;
@@ -43,6 +47,8 @@ pub struct WorldOptions {
     pub releases: bool,
     /// `true` to simulate a remote node in every cluster.
     pub remote: bool,
+    /// `true` to simulate a ticket, revocations and rare faults in every cluster, and forced quorum in most.
+    pub rare: bool,
     /// Bug to inject.
     pub mutation: Option<Mutation>,
     /// Level of detail of the trace.
@@ -68,8 +74,10 @@ pub struct WorldOutcome {
     pub moved: u64,
     /// Number of times that operators forced quorum.
     pub forced: u64,
-    /// Number of times that an operator discarded a node's state because its history had diverged.
-    pub parted: u64,
+    /// Number of times that a node dropped changes because another history won.
+    pub dropped: u64,
+    /// Number of nodes that got an old copy of their disk.
+    pub restored: u64,
     /// Number of clusters in which an operator activated the protocol version of the later release.
     pub upgraded: u64,
     /// Number of times that the fence device powered off a node.
@@ -103,11 +111,17 @@ pub struct World {
     pub(crate) drawn: Option<DrawnFiles>,
     pub(crate) releases: Releases,
     pub(crate) remote: Option<RemoteHost>,
+    pub(crate) arbiters: [ArbiterHost; ARBITER_COUNT],
+    pub(crate) revocations: Revocations,
+    pub(crate) ticket: Ticket,
+    pub(crate) lost_disk: LostDisk,
     pub(crate) settling: Option<Recovery>,
     pub(crate) trace: Trace,
     pub(crate) mutation: Option<Mutation>,
     /// Random numbers for everything except network, operators and faults.
     pub(crate) rng: Rng,
+    /// Random numbers for what only some worlds have, so that the others do not depend on it.
+    pub(crate) rare_rng: Rng,
     /// Last id returned by [`World::next_id`].
     pub(crate) names: u64,
     pub(crate) steps: u64,
@@ -142,11 +156,23 @@ impl World {
         let remote = RemoteHost::new(seed, first, may_be_remote, options.remote && may_be_remote);
         file.remote = remote.as_ref().map(|host| host.fencing);
         let wants = |what| options.mutation == Some(what);
+        let mut rare_rng = Rng::with_seed(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ 0x7261_7265);
+        let mut one_in = |worlds: u32| rare_rng.u32(0..worlds) == 0 && is_ordinary;
+        // An arbiter is most useful with an even number of nodes.
+        if one_in(if first % 2 == 0 { 2 } else { 8 }) || wants(Mutation::GrantsTwice) {
+            file.add_arbiter(first % 2 == 1 || one_in(4));
+        }
+        file.has_ticket = one_in(3) || options.rare;
+        let mut revocations = Revocations::default();
+        revocations.is_used = one_in(3) || options.rare;
+        let has_rare_faults = one_in(2) || options.rare;
+        file.vote_only = (one_in(4) && first > 2).then(|| rare_rng.usize(0..first));
+        let forces_often = (rare_rng.u32(0..3) == 0 && first == 2 && is_ordinary) || options.rare;
         // With `ForgetsRoll`, neither new nodes nor forced quorum may change the voting nodes.
         let plain = first < 3 || options.files || wants(Mutation::ForgetsRoll);
-        let moves = !plain && !wants(Mutation::ForgetsForks) && (wants(Mutation::StartsEarly) || rng.u32(0..3) == 0);
+        let moves = !plain && rng.u32(0..3) == 0;
         // Not in the same world: after forced quorum, operators could not tell which history contains a new node.
-        let disasters = !plain && !moves && (wants(Mutation::ForgetsForks) || rng.u32(0..3) == 0);
+        let disasters = !moves && (!plain && rng.u32(0..3) == 0 || forces_often);
         let machines = MACHINES.len().min(first + usize::from(moves));
         if options.mutation == Some(Mutation::ActsAlone) {
             file.votes[0] = 20;
@@ -154,7 +180,7 @@ impl World {
         if machines > 2 && options.mutation == Some(Mutation::ForgetsRoll) {
             file.counting.get_or_insert(VotingOptions::LAST_MAN);
         }
-        let counting = file.counting.is_some() || moves || disasters;
+        let counting = file.counting.is_some() || file.arbiter.is_some() || moves || disasters;
         let text = drawn.as_mut().map_or_else(|| file.text(), DrawnFiles::write_file);
         let wall = 1_700_000_000_000;
         let machines: Vec<Machine> = MACHINES[..machines]
@@ -166,8 +192,8 @@ impl World {
                 mains_out: false,
                 let_in: false,
                 boots: 1,
-                disk: Disk::default(),
-                last_known: crm::cib::NodeStatus::default(),
+                disk: if at < first { Disk::of_founder() } else { Disk::default() },
+                last_known: crm::cib::LastKnown::default(),
                 running: Default::default(),
                 by_boot: Default::default(),
                 store: Replica::default(),
@@ -198,10 +224,15 @@ impl World {
             drawn,
             releases: Releases::new(seed, is_ordinary, options.releases || wants(Mutation::SpeaksEarly)),
             remote,
+            arbiters: Default::default(),
+            revocations,
+            ticket: Ticket::default(),
+            lost_disk: LostDisk::default(),
             settling: None,
             trace: Trace::new(options.detail, options.lines.max(1)),
             mutation: options.mutation,
             rng,
+            rare_rng,
             names: 0,
             steps: 0,
             fenced: 0,
@@ -213,6 +244,9 @@ impl World {
             moved: false,
         };
         world.schedule_first_events();
+        if has_rare_faults {
+            world.clock.schedule_after(4 * SECOND, WorldEvent::RareFault);
+        }
         world
     }
 
@@ -265,7 +299,8 @@ impl World {
             recounted: self.checks.sides.recounted,
             moved: self.operators.roster.moved,
             forced: self.operators.forced,
-            parted: self.operators.parted,
+            dropped: self.operators.dropped,
+            restored: self.lost_disk.restored,
             upgraded: u64::from(self.is_upgraded()),
             fenced: self.fenced,
             reset: self.reset,
@@ -312,6 +347,10 @@ impl World {
             WorldEvent::CableCut => self.cut_duel_connection(),
             WorldEvent::DuelOver => self.check_duel(),
             WorldEvent::Fault => self.cause_fault(),
+            WorldEvent::RareFault => self.cause_rare_fault(),
+            WorldEvent::ClockReturns { at, by_ms } => self.shift_clock(at, by_ms),
+            WorldEvent::ToArbiter { arbiter, input } => self.step_arbiter(arbiter, *input),
+            WorldEvent::ArbiterLink { at, life, arbiter, event } => self.handle_link_event(at, life, arbiter, event),
             WorldEvent::CutOff { at } => self.isolate_node(at),
             WorldEvent::Undo(undo) => self.end_fault(undo),
             WorldEvent::Operator => self.send_random_request(),

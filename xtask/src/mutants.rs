@@ -3,6 +3,7 @@
 
 mod files;
 pub mod later_release;
+mod replication;
 mod ring;
 
 use crate::workspace::{cargo, root, target_directory};
@@ -23,6 +24,9 @@ pub struct MutantsOptions {
     /// Plant bugs for the simulation of random cluster files, instead of that of rings
     #[arg(long)]
     files: bool,
+    /// Switch off each rule of replication, for the model checker
+    #[arg(long, conflicts_with_all = ["files", "seeds"])]
+    replication: bool,
 }
 
 /// Bug to plant.
@@ -79,6 +83,9 @@ const FILES: Simulation = Simulation {
 
 /// Runs the mutants. Returns `true` if each of them was detected.
 pub fn run(options: &MutantsOptions) -> Result<bool> {
+    if options.replication {
+        return replication::run(options.name.as_deref().unwrap_or_default());
+    }
     let simulation = if options.files { FILES } else { RINGS };
     let copy = target_directory().join("mutants/project");
     let wanted = |mutant: &&Mutant| options.name.as_ref().is_none_or(|name| mutant.name.contains(name.as_str()));
@@ -87,7 +94,7 @@ pub fn run(options: &MutantsOptions) -> Result<bool> {
     for mutant in simulation.mutants.iter().filter(wanted) {
         let began = Instant::now();
         update_copy(root(), &copy)?;
-        apply_mutant(&copy.join(simulation.sources), mutant)?;
+        replace_once(&copy.join(simulation.sources).join(mutant.file), mutant.from, mutant.to)?;
         let noticed = match mutant.case {
             Some(case) => run_case(&copy, case)?,
             None => run_simulation(&copy, simulation.arguments, options.seeds.unwrap_or(simulation.seeds))?,
@@ -124,15 +131,14 @@ fn update_copy(from: &Path, to: &Path) -> Result<()> {
     Ok(())
 }
 
-fn apply_mutant(sources: &Path, mutant: &Mutant) -> Result<()> {
-    let Mutant { file, from, to, .. } = mutant;
-    let path = sources.join(file);
-    let text = fs::read_to_string(&path).with_context(|| format!("cannot read {}", path.display()))?;
+fn replace_once(path: &Path, from: &str, to: &str) -> Result<()> {
+    let text = fs::read_to_string(path).with_context(|| format!("cannot read {}", path.display()))?;
     ensure!(
         text.matches(from).count() == 1,
-        "{from:?} must be in {file} exactly once: the code has changed, so adapt the list in xtask/src/mutants"
+        "{from:?} must be in {} exactly once: the code has changed, so adapt the list in xtask/src/mutants",
+        path.display()
     );
-    fs::write(&path, text.replace(from, to)).with_context(|| format!("cannot write {}", path.display()))
+    fs::write(path, text.replace(from, to)).with_context(|| format!("cannot write {}", path.display()))
 }
 
 /// Returns a `cargo` command that runs in the copy.

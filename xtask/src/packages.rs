@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 /// Package, possible paths of a file that it contains, and the subject of the tests that need it.
 type Package = (&'static str, &'static str, &'static str);
 
-const NEEDED: [Package; 29] = [
+const NEEDED: [Package; 30] = [
     ("iproute2", "/usr/sbin/ip /sbin/ip /bin/ip", "network namespaces"),
     ("nftables", "/usr/sbin/nft", "partitions"),
     ("iputils-arping", "/usr/bin/arping", "address takeover"),
@@ -22,6 +22,7 @@ const NEEDED: [Package; 29] = [
     ("sbd", "/usr/sbin/sbd", "messages on shared disks"),
     ("bindfs", "/usr/bin/bindfs", "disks that hang"),
     ("python3", "/usr/bin/python3", "Redfish boards"),
+    ("faketime", "/usr/bin/faketime", "wrong clocks"),
     ("openssl", "/usr/bin/openssl", "Redfish boards"),
     ("systemd-container", "/usr/bin/systemd-nspawn", "a host with its own systemd"),
     ("postgresql-15", "/usr/lib/postgresql/15/bin/postgres", "a real database"),

@@ -30,6 +30,9 @@ pub struct SimOptions {
     /// Simulate two releases in one cluster, which is upgraded
     #[arg(long, conflicts_with_all = ["ring", "duel", "files"])]
     releases: bool,
+    /// Simulate a ticket, revocations and rare faults in every cluster, and forced quorum in most
+    #[arg(long, conflicts_with_all = ["ring", "duel", "files"])]
+    rare: bool,
     /// Simulate only rings of 2 to 64 nodes, instead of whole nodes
     #[arg(long)]
     ring: bool,
@@ -67,6 +70,7 @@ pub fn run(options: &SimOptions) -> Result<bool> {
         ("--duel", options.duel),
         ("--files", options.files),
         ("--releases", options.releases),
+        ("--rare", options.rare),
         ("--trace", options.trace),
     ];
     command.args(flags.into_iter().filter(|(_, is_set)| *is_set).map(|(name, _)| name));

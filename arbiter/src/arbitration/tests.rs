@@ -20,6 +20,7 @@ struct Trial {
     heuristics: HeuristicsState,
     blank: &'static str,
     stored: bool,
+    term: Term,
     revoked: &'static [u8],
 }
 
@@ -39,6 +40,7 @@ impl Trial {
             heuristics,
             blank: "",
             stored: true,
+            term: Term::default(),
             revoked: &[],
         };
         trial.connect(all);
@@ -67,7 +69,8 @@ impl Trial {
             ring: RingId { number, representative: members.chars().min().map(name).unwrap() },
             members: members.chars().map(name).collect(),
             blank: self.blank.chars().map(name).collect(),
-            stored: self.stored,
+            term: self.term,
+            stored: self.stored.then_some(self.term),
             votes: self.all.chars().map(|c| (name(c), 1)).collect(),
             algorithm: self.algorithm,
             tie_breaker: TieBreaker::Lowest,
@@ -145,7 +148,7 @@ fn who_never_reports_a_new_view_is_not_waited_for_for_ever() {
     let mut trial = Trial::new("ab");
     trial.all_say(5, "ab");
     trial.says(6, "b");
-    trial.all_say(5, "ab");
+    trial.says_of('a', 5, "ab");
     assert_eq!(trial.after(SETTLE_TIME - MS), "");
     assert_eq!(trial.after(SETTLE_TIME), "persist 6/b, b granted");
 }
@@ -277,7 +280,6 @@ fn what_makes_no_sense_is_refused() {
     assert_eq!(trial.says_of('c', 5, "ab"), "refuse c", "not a member of its own view");
     trial.all_say(5, "ab");
     assert_eq!(trial.says_of('c', 5, "abc"), "refuse c", "different members for the same ring");
-    assert_eq!(trial.says(4, "ab"), "refuse a", "older ring than before");
     assert_eq!(trial.says(5, "ax"), "refuse a", "not a configured node");
 }
 
@@ -310,21 +312,6 @@ fn nobody_revokes_more_than_a_cluster_can() {
 }
 
 #[test]
-fn nobody_moves_the_vote_to_a_ring_number_that_no_true_ring_comes_after() {
-    let mut trial = Trial::new("ab");
-    trial.all_say(5, "ab");
-    assert_eq!(trial.says_of('b', 1 << 59, "ab"), "refuse b");
-    assert_eq!(trial.says_of('b', 6 + MAX_RING_JUMP, "b"), "refuse b");
-    assert_eq!(trial.says(6, "ab"), "persist 6/a, a granted", "genuine reports are accepted");
-    assert_eq!(trial.says_of('b', 1 << 59, "ab"), "refuse b");
-    // Restarts and view changes while the arbiter was offline can cause such a gap.
-    assert_eq!(trial.says(50_000, "ab"), "persist 50000/a, a granted");
-    // If the arbiter is added to an old cluster, the first ring number can be high.
-    let mut trial = Trial::new("ab");
-    assert_eq!(trial.says(1 << 40, "ab"), "persist 1099511627776/a, a granted");
-}
-
-#[test]
 fn an_old_connection_says_nothing_any_more() {
     let mut trial = Trial::new("ab");
     trial.court.step(trial.now, Input::Connected(ConnectionId(1), node("a")));
@@ -342,4 +329,40 @@ fn a_view_is_over_as_soon_as_anybody_names_one_of_its_members_in_a_newer_one() {
     trial.says(6, "b");
     trial.connect("a");
     assert_eq!(trial.says_of('a', 7, "ab"), "persist 7/a, a granted", "before b reports the new ring");
+}
+
+#[test]
+fn a_ring_that_all_nodes_report_gets_the_votes_whatever_its_term() {
+    let mut trial = Trial::new("ab");
+    trial.all_say(5, "ab");
+    assert!(trial.says_of('b', 1 << 59, "ab").contains("b granted"), "a stolen key was used");
+    trial.connect("b");
+    assert!(!trial.says(6, "ab").contains("granted"), "this report could be an old one");
+    assert_eq!(trial.says_of('b', 6, "ab"), "persist 6/a, a granted, b granted");
+}
+
+#[test]
+fn a_higher_epoch_takes_the_votes_and_the_old_one_never_gets_them_back() {
+    let mut trial = Trial::new("ab");
+    trial.all_say(2000, "ab");
+    trial.step(Input::Lost(Trial::seat('a')));
+    assert_eq!(trial.says(2001, "b"), "persist 2001/b, b granted");
+    trial.step(Input::Lost(Trial::seat('b')));
+    trial.connect("a");
+    trial.term.epoch = 1;
+    assert_eq!(trial.says(7, "a"), "persist 7/a, a granted");
+    trial.step(Input::Lost(Trial::seat('a')));
+    trial.connect("b");
+    trial.term.epoch = 0;
+    assert_eq!(trial.says(3000, "b"), "b denied (quorum was)");
+}
+
+#[test]
+fn a_holder_with_an_old_disk_does_not_get_the_votes() {
+    let mut trial = Trial::new("ab");
+    trial.term.view = 5;
+    trial.all_say(5, "ab");
+    trial.step(Input::Lost(Trial::seat('a')));
+    trial.term.view = 2;
+    assert_eq!(trial.says(1030, "b"), "b denied (the votes )");
 }

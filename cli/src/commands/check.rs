@@ -56,7 +56,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     let (missing, found) = (words(missing), words(found));
     let electorate = Electorate::from_config(&config);
     // An arbiter votes for the remaining nodes.
-    let may_act = |left: &BTreeSet<&str>| electorate.tally(|node| left.contains(node.as_str()), true).has_quorum();
+    let may_act = |left: &BTreeSet<&str>| electorate.can_continue(|node| left.contains(node.as_str()), true);
     let mut lost = Vec::new();
     for size in 1..=usize::from(args.losses) {
         lost.extend(simulate_losses(&rest, size, &may_act));

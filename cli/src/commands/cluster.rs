@@ -17,8 +17,9 @@ use super::doctor::DEFAULT_PORT;
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use config::{Config, Severity};
+use crm::node::FoundingMark;
 use machine::{HostOptions, START_TIMEOUT};
-use membership_io::Authority;
+use membership_io::{Authority, CertificateRole};
 use std::fs;
 use std::io::Write;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
@@ -58,7 +59,7 @@ pub(crate) enum ClusterCommand {
     Disable,
     /// Remove this host from its cluster permanently, and delete its files
     Destroy(unit::Destroy),
-    /// Back up the cluster file and the certificate authority to one file
+    /// Back up the cluster file, the certificate authority and the revocations to one file
     Backup(backup::Backup),
     /// Set up this host as an existing node of the cluster, from a backup
     Restore(backup::Restore),
@@ -133,7 +134,7 @@ fn create_cluster(what: &str, machine: &HostOptions, context: &Context<'_>) -> R
     let issued = authority.issue(&node).map_err(keys)?;
     create_private_dir(&machine.directory)?;
     authority.save(&machine.directory.join("ca")).map_err(keys)?;
-    machine.write_node_files(&node, &issued.key_files(), &file)?;
+    machine.write_node_files(&node, &issued.key_files(), &file, Some(&FoundingMark::default()))?;
     if machine.start_daemon(context)? {
         if machine.replace_pacemaker {
             // Finds the running services. Before that, no other host can be invited.
@@ -171,7 +172,11 @@ fn make_bundle(file: &Path, out: PathBuf, context: &Context<'_>) -> Result<(), F
     for node in config.nodes.keys() {
         let home = out.join(node.as_str());
         create_private_dir(&home)?;
-        authority.issue(node).and_then(|issued| issued.save(&home.join("keys"))).map_err(keys)?;
+        let role = CertificateRole::in_config(config, node);
+        authority.issue_as(node, role).and_then(|issued| issued.save(&home.join("keys"))).map_err(keys)?;
+        if role == CertificateRole::Member {
+            write_private_file(&home.join("keys").join(FoundingMark::FILE), &FoundingMark::default().to_json())?;
+        }
         write_private_file(&home.join("cluster.toml"), if config.is_remote(node) { &for_remote } else { &file.text })?;
         write_private_file(&home.join("local.toml"), &local_file(node.as_str()))?;
     }

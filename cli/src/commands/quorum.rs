@@ -25,13 +25,13 @@ pub(crate) enum QuorumCommand {
     ///
     /// For disasters: more than half of the votes are lost, and you know that the lost nodes run nothing. Only the
     /// votes of this partition count from then on. If a lost node still runs, two copies of a service write to the same
-    /// data and destroy it, and the partitions cannot be merged again. The cluster records who forced quorum and when,
-    /// and ends this state when a majority of all nodes is online again.
+    /// data and destroy it, and the changes of the other partition are dropped. The cluster records who forced quorum
+    /// and when, and ends this state when a majority of all nodes is online again.
     Force {
         /// Confirm without being asked that all offline nodes are off
         #[arg(long, conflicts_with = "fence_the_others")]
         yes_the_others_are_off: bool,
-        /// Do not confirm: the cluster fences all nodes in doubt before it starts any service
+        /// Do not confirm: the cluster switches off all offline nodes before it starts any service, and leaves them off
         #[arg(long)]
         fence_the_others: bool,
     },
@@ -80,24 +80,30 @@ fn force_quorum(sworn: bool, fence: bool, context: &Context<'_>) -> Result<(), F
     }
     let given_up: BTreeSet<NodeId> = setting.nodes.keys().filter(|node| !members.contains(*node)).cloned().collect();
     let (here, away) = (join_names(members), join_names(&given_up));
-    let mut meaning = format!("{here} would continue without {away}.\n");
-    let in_doubt = join_names(&setting.in_doubt);
-    if fence {
-        meaning.push_str(&format!("No service is started before these nodes are fenced: {in_doubt}.\n"));
-    } else if !setting.in_doubt.is_empty() {
+    let without = if given_up.is_empty() { String::new() } else { format!(" without {away}") };
+    let mut meaning = format!("{here} would continue{without}.\n");
+    if quorum.votes == 0 && !quorum.blank.is_empty() {
+        meaning
+            .push_str("Only the cluster file is left: standby, disabled resources, moves and attributes are lost.\n");
+    }
+    if fence && !given_up.is_empty() {
+        meaning.push_str(&format!("No service is started before these nodes are switched off: {away}.\n"));
+    } else if !given_up.is_empty() {
         meaning.push_str(&format!(
-            "These nodes may still run: {in_doubt}. You confirm that they are off.\n\
+            "These nodes may still run: {away}. You confirm that they are off.\n\
              If one of them still runs, two copies of a service will write to the same data\n\
              and destroy it. Check the hosts, or pull their power plugs, before you continue;\n\
              or let the cluster fence them: --fence-the-others\n"
         ));
     }
-    meaning.push_str("This is recorded, and ends when a majority of all nodes is online again.\n");
+    if !given_up.is_empty() {
+        meaning.push_str("This is recorded, and ends when a majority of all nodes is online again.\n");
+    }
     let _ = std::io::stderr().write_all(meaning.as_bytes());
     if !sworn && !fence {
         confirm_others_off()?;
     }
-    let done = format!("{here} continues without {away}");
+    let done = format!("{here} continues{without}");
     context.request_change_with(&mut client, &ControlRequest::ForceQuorum { given_up, fence }, &done, None)
 }
 

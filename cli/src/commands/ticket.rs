@@ -78,7 +78,7 @@ pub(crate) fn run(command: TicketCommand, context: &Context<'_>) -> Result<(), F
     } else {
         ExpectedResult::Less
     };
-    let edit = OverrideEdit::Ticket { ticket, edit, life: 0 };
+    let edit = OverrideEdit::Ticket { ticket, edit };
     how.request_or_preview(&mut context.connect()?, &ControlRequest::Override { edit }, &clean(&done), wish, context)
 }
 

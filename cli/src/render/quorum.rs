@@ -76,7 +76,7 @@ fn describe_vote(sight: &QuorumState<'_>, node: &NodeId, votes: u32) -> String {
     let more = match (counts, next) {
         _ if votes == 0 => "has no vote",
         _ if sight.quorum.blank.contains(node) => {
-            "has no data (new, or lost its data); counts once accepted by a quorum, or once all nodes are online"
+            "has no current data (new, or its disk is lost or old); counts once accepted by a quorum, or once all nodes are online"
         }
         (true, Some(false)) => "stops counting once enough nodes have stored this change",
         (false, Some(true)) => "starts counting once enough nodes have stored this change",
@@ -91,7 +91,7 @@ fn describe_options(sight: &QuorumState<'_>) -> Vec<String> {
     let (options, quorum) = (&sight.setting.options, sight.quorum);
     let mut rules = Vec::new();
     if options.two_node {
-        rules.push("two-node: one node is enough; if the nodes lose contact, fencing decides".to_owned());
+        rules.push("two-node: a node that has fenced the other one, or has seen it leave, continues alone".to_owned());
     }
     if options.waits_for_all() {
         rules.push(match quorum.awaited.as_slice() {

@@ -91,6 +91,9 @@ fn headline(summary: &Summary, paint: Paint) -> String {
 pub(crate) fn describe_quorum(quorum: &Quorum) -> String {
     let Quorum { votes, expected, needed, awaited, .. } = quorum;
     let numbers = format!("{votes} of {expected} votes, {needed} needed");
+    if let Some(opponent) = &quorum.opponent {
+        return format!("NO QUORUM YET: {numbers}; waiting until {opponent} returns or is fenced, nothing is stopped");
+    }
     match (quorum.quorate, awaited.as_slice()) {
         (true, _) => format!("Quorate: {numbers}"),
         (false, []) if quorum.awaits_arbiter() => {

@@ -8,8 +8,9 @@ use crate::sandbox::{addresses, fence, machine, processes, protocol, switch};
 use config::NodeId;
 use crm::control::{ControlRequest, ControlResponse, EventQuery};
 use crm::event::EventKind;
+use crm::node::FoundingMark;
 use crm::summary::Summary;
-use membership_io::Authority;
+use membership_io::{Authority, CertificateRole};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::fs::{self, OpenOptions};
@@ -259,11 +260,17 @@ fn write_files(layout: &Layout, description: &SandboxDescription, text: &str) ->
     let keys = |error| Failure::refused("cannot create the keys of the sandbox").because(error);
     let authority = Authority::create(&description.cluster).map_err(keys)?;
     authority.save(&layout.authority_dir()).map_err(keys)?;
+    let config = config::parse_stored(text).config;
     for seat in &description.seats {
         let (name, real) = (&seat.name, seat.real);
         let node = layout.node_dir(name);
         make(&node.join("state"))?;
-        authority.issue(&seat.name).and_then(|issued| issued.save(&node.join("keys"))).map_err(keys)?;
+        let is_remote = config.as_ref().is_some_and(|config| config.is_remote(name));
+        let role = if is_remote { CertificateRole::Remote } else { CertificateRole::Member };
+        authority.issue_as(name, role).and_then(|issued| issued.save(&node.join("keys"))).map_err(keys)?;
+        if !is_remote {
+            write(node.join("keys").join(FoundingMark::FILE), &FoundingMark::default().to_json())?;
+        }
         write(node.join("cluster.toml"), text)?;
         write(
             layout.local_file(&seat.name),

@@ -40,9 +40,11 @@ impl Check<'_, '_, '_> {
                 self.report.error(two_node, message, Some("remove `votes`".to_owned()));
             }
             if quorum.wait_for_all == Some(false) {
-                let message = "without wait-for-all, a node that boots alone fences the other one".to_owned();
-                let hint = Some("remove wait-for-all; two-node enables it".to_owned());
-                self.report.warning(self.spots.position(&ConfigPart::Setting("quorum", "wait-for-all")), message, hint);
+                let message = "two-node cannot be combined with wait-for-all = false: a node that boots alone may lack \
+                               the last changes";
+                let hint = Some("remove wait-for-all; to start one node alone: paceline quorum force".to_owned());
+                let span = self.spots.position(&ConfigPart::Setting("quorum", "wait-for-all"));
+                self.report.error(span, message.to_owned(), hint);
             }
         } else if quorum.arbiter.is_some() {
             self.check_arbiter();

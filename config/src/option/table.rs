@@ -167,14 +167,14 @@ pub(crate) static QUORUM: Section = Section {
             "two-node",
             ValueKind::Bool,
             OptionDefault::Bool(false),
-            "With exactly two nodes, one vote is enough for quorum. When the nodes lose contact, fencing decides which \
-             one survives. Enables `wait-for-all`.",
+            "With exactly two nodes, one node has quorum once it has fenced the other one, or the other one has left. After \
+             a full stop, only a node that was the last one starts alone.",
         )
         .peer("two_node"),
         Opt::new(
             "wait-for-all",
             ValueKind::Bool,
-            OptionDefault::Unset("true with `two-node`, else false"),
+            OptionDefault::Unset("false"),
             "After a full stop, the cluster becomes quorate only once all nodes have been online together, so that a \
              node that boots alone does not fence the others.",
         )

@@ -194,11 +194,15 @@ impl Cib {
         self.status.counters.insert(origin.node.clone(), counter);
         let unmanaged = self.unmanaged_before(change);
         let reactions = self.reactions_before(change);
-        let was_provisional = self.is_provisional();
+        if matches!(change, CibChange::Leaving { node } if *node == origin.node)
+            && let Some(status) = self.status.nodes.get_mut(&origin.node)
+        {
+            status.has_said_goodbye = true;
+        }
         match self.apply_change(change, context, proposed) {
             Ok(Some(news)) => {
-                if was_provisional {
-                    self.end_provisional_versions(context);
+                if is_logged(&news) {
+                    self.log_change();
                 }
                 self.release(&unmanaged);
                 self.drop_old_failures(&reactions);
@@ -243,7 +247,8 @@ impl Cib {
                 Ok(None)
             }
             CibChange::RequestFencing { target, incarnation, failed, reason, wall_ms, .. } => {
-                let request = self.request_fencing(target, *incarnation, failed, reason, *wall_ms, context.quorate);
+                let may_fence = context.quorate || self.opponent() == Some(target);
+                let request = self.request_fencing(target, *incarnation, failed, reason, *wall_ms, may_fence);
                 if request.is_some() {
                     self.status.fenced_for.record(&self.status.nodes, target, failed, reason, *wall_ms);
                 }
@@ -254,7 +259,12 @@ impl Cib {
                 self.store_attempt(attempt, context);
                 Ok(news)
             }
-            CibChange::ConfirmFenced { target, wall_ms } => self.confirm_fenced(target, *wall_ms, context),
+            CibChange::ConfirmFenced { view, target, .. } if *view != context.view => Err(RefusedChange::new(
+                Refusal::Conflict,
+                format!("{target} was not confirmed as off: the members have changed meanwhile"),
+                Some("run: paceline status; then decide again"),
+            )),
+            CibChange::ConfirmFenced { target, wall_ms, .. } => self.confirm_fenced(target, *wall_ms, context),
             CibChange::Leaving { node } => Ok(self.mark_leaving(node)),
             CibChange::ClearFailures { node, resource, known } => Ok(self.clear_failures(node, resource, *known)),
             CibChange::Forget { node, resource, known } => Ok(self.delete_history(node, resource, *known)),
@@ -262,7 +272,7 @@ impl Cib {
             CibChange::Upgrade { version } => self.activate_protocol(*version, context),
             CibChange::Reboots { before, after } => self.update_reboots(before, after, context),
             CibChange::Job { job, change } => self.change_job(job, change, context),
-            CibChange::Granted(grant) => Ok(self.record_arbiter_reply(*grant, context)),
+            CibChange::Granted(grant) => Ok(self.record_arbiter_reply(grant, context)),
             CibChange::Count { view, nodes } => self.propose_electorate(*view, nodes, context),
             CibChange::ForceQuorum(forced) => self.force_quorum(forced, context),
             CibChange::Described { agent, automatic_on } => Ok(self.record_agent_metadata(agent, *automatic_on)),
@@ -329,26 +339,18 @@ impl Cib {
             // With fencing disabled, open requests no longer block anything.
             self.status.fencing.open.clear();
         }
-        for request in self.status.fencing.open.values_mut() {
-            request.action = self.config.properties.fencing_action;
-        }
+        let mut open = std::mem::take(&mut self.status.fencing.open);
+        open.values_mut().for_each(|request| request.action = self.fencing_action(&request.target));
+        self.status.fencing.open = open;
         let used = |agent: &String| self.config.devices.values().any(|device| device.agent == *agent);
         self.status.fencing.agents.retain(|agent, _| used(agent));
         Ok(Some(ChangeNews::Configured(renames)))
     }
 
-    /// Marks nodes that are new in the cluster file as offline, and records that the other nodes must store this file.
+    /// Marks nodes that are new in the cluster file as offline: they run nothing, so they need not be fenced.
     pub(super) fn prepare_added_nodes(&mut self, before: &Config) {
-        let needed = self.durable.generation;
-        let added: Vec<NodeId> =
-            self.config.nodes.keys().filter(|node| !before.nodes.contains_key(*node)).cloned().collect();
-        for node in &added {
-            // A node that was never a member runs nothing, so it does not have to be fenced.
+        for node in self.config.nodes.keys().filter(|node| !before.nodes.contains_key(*node)) {
             self.status.nodes.entry(node.clone()).or_default().state = NodeState::Offline;
-        }
-        if added.iter().any(|node| !self.config.is_remote(node)) {
-            let stayed = self.config.ring_nodes().filter(|node| !added.contains(&node.name));
-            self.status.unaware = stayed.map(|node| (node.name.clone(), needed)).collect();
         }
     }
 
@@ -370,21 +372,7 @@ impl Cib {
         }
         self.may_remove_nodes(config)?;
         self.may_change_roles(config)?;
-        self.roll_for(config)?;
-        self.may_add_nodes(config)
-    }
-
-    /// Checks that nodes can be added to the ring. This requires all its nodes to be online: an offline one would
-    /// return with the old file, reject the new node, and could not join the ring to receive the new file.
-    fn may_add_nodes(&self, config: &Config) -> Result<(), RefusedChange> {
-        let mut ring = config.ring_nodes().map(|node| &node.name);
-        let Some(added) = ring.find(|name| !self.config.nodes.contains_key(*name)) else { return Ok(()) };
-        let stay = self.config.ring_nodes().map(|node| &node.name).filter(|name| config.nodes.contains_key(*name));
-        let Some(away) = stay.into_iter().find(|name| self.online_incarnation(name).is_none()) else { return Ok(()) };
-        let what =
-            format!("cannot add node {added} while {away} is offline: it would return without knowing the new node");
-        let hint = format!("start {away} first, or remove it from the cluster file");
-        Err(RefusedChange::new(Refusal::Invalid, what, Some(&hint)))
+        self.roll_for(config).map(drop)
     }
 
     /// Returns the nodes on which a resource runs, may run or is starting, according to their histories.
@@ -430,7 +418,7 @@ impl Cib {
             OverrideEdit::TargetRole { resource, .. } => (None, Some(resource)),
             OverrideEdit::Move { resource, to } => (to.as_ref(), Some(resource)),
             OverrideEdit::Ban { resource, node, .. } => (Some(node), Some(resource)),
-            OverrideEdit::Ticket { ticket, edit, life } => return self.check_ticket_edit(ticket, *edit, *life),
+            OverrideEdit::Ticket { ticket, edit } => return self.check_ticket_edit(ticket, *edit),
         };
         if let Some(node) = node {
             self.check_node(node)?;
@@ -461,14 +449,12 @@ impl Cib {
     }
 
     /// Checks a ticket change. Only tickets that the cluster file uses can be granted, which catches typing errors; any
-    /// ticket can be revoked. Except for a revocation, a request from an earlier cluster incarnation is refused: the
-    /// whole cluster has stopped since, and another site may have the ticket.
-    fn check_ticket_edit(&self, ticket: &str, edit: TicketEdit, life: u64) -> Result<(), RefusedChange> {
+    /// ticket can be revoked.
+    fn check_ticket_edit(&self, ticket: &str, edit: TicketEdit) -> Result<(), RefusedChange> {
         let refuse =
             |message: String| Err(RefusedChange::new(Refusal::Invalid, message, Some("see: paceline ticket list")));
         match edit {
             TicketEdit::Revoke => Ok(()),
-            _ if life != self.status.life => refuse(format!("{ticket} was not changed: the cluster has restarted")),
             TicketEdit::Standby | TicketEdit::Activate if self.has_ticket(ticket).is_some() => Ok(()),
             TicketEdit::Standby | TicketEdit::Activate => refuse(format!("this site does not have ticket {ticket}")),
             TicketEdit::Grant => {
@@ -484,10 +470,10 @@ impl Cib {
         }
     }
 
-    /// Returns a ticket that was granted to this site in the current cluster incarnation.
+    /// Returns a ticket that was granted to this site, unless all nodes may have been off since.
     #[must_use]
     pub fn has_ticket(&self, ticket: &str) -> Option<Ticket> {
-        self.durable.overrides.tickets.get(ticket).copied().filter(|ticket| ticket.life == self.status.life)
+        self.durable.overrides.tickets.get(ticket).copied().filter(|_| self.status.had_quorum)
     }
 
     fn request_restart(
@@ -515,6 +501,15 @@ impl Cib {
             return None;
         }
         Some(ChangeNews::Leaving(node.clone()))
+    }
+}
+
+/// Returns `true` for a durable change whose loss must be reported.
+fn is_logged(news: &ChangeNews) -> bool {
+    match news {
+        ChangeNews::Overridden(edit) => !matches!(edit, OverrideEdit::EndMove { .. }),
+        ChangeNews::Noted(attribute) => attribute.is_durable(),
+        other => matches!(other, ChangeNews::Configured(_) | ChangeNews::Forced(_)),
     }
 }
 

@@ -84,6 +84,9 @@ pub enum CibChange {
     },
     /// Records that an operator confirmed a node as off (`paceline fencing confirm`).
     ConfirmFenced {
+        /// Ring number of the view in which the operator confirmed it. Refused in other views: the node may have
+        /// returned.
+        view: u64,
         /// Node that is off.
         target: NodeId,
         /// Wall clock of the sender, milliseconds since 1970.
@@ -312,9 +315,6 @@ pub enum OverrideEdit {
         ticket: String,
         /// Action on the ticket.
         edit: TicketEdit,
-        /// Incarnation of the cluster, set by the node that receives the request.
-        #[serde(default)]
-        life: u64,
     },
     /// `paceline resource ban`.
     Ban {
@@ -342,14 +342,13 @@ pub enum TicketEdit {
 }
 
 impl TicketEdit {
-    /// Returns the ticket after this action, if this site has it. Tickets of earlier cluster incarnations do not count.
-    fn updated_ticket(self, before: Option<Ticket>, life: u64) -> Option<Ticket> {
-        let before = before.filter(|ticket| ticket.life == life);
+    /// Returns the ticket after this action, if this site has it.
+    fn updated_ticket(self, before: Option<Ticket>) -> Option<Ticket> {
         match self {
-            TicketEdit::Grant => before.or(Some(Ticket { standby: false, life })),
+            TicketEdit::Grant => before.or(Some(Ticket { standby: false })),
             TicketEdit::Revoke => None,
-            TicketEdit::Standby => before.map(|ticket| Ticket { standby: true, ..ticket }),
-            TicketEdit::Activate => before.map(|ticket| Ticket { standby: false, ..ticket }),
+            TicketEdit::Standby => before.map(|_| Ticket { standby: true }),
+            TicketEdit::Activate => before.map(|_| Ticket { standby: false }),
         }
     }
 }
@@ -376,13 +375,6 @@ impl OverrideEdit {
             | OverrideEdit::Move { resource, .. }
             | OverrideEdit::Ban { resource, .. } => Some(resource),
             OverrideEdit::Node { .. } | OverrideEdit::Ticket { .. } => None,
-        }
-    }
-
-    /// Sets the cluster incarnation in which a ticket change was requested. Ignores other overrides.
-    pub(crate) fn set_cluster_incarnation(&mut self, now: u64) {
-        if let OverrideEdit::Ticket { life, .. } = self {
-            *life = now;
         }
     }
 
@@ -414,8 +406,8 @@ impl OverrideEdit {
                 let stays = overrides.passing_moves.remove(resource);
                 set(&mut overrides.moves, resource, to.as_ref()) || lifted || stays
             }
-            OverrideEdit::Ticket { ticket, edit, life } => {
-                let after = edit.updated_ticket(overrides.tickets.get(ticket).copied(), *life);
+            OverrideEdit::Ticket { ticket, edit } => {
+                let after = edit.updated_ticket(overrides.tickets.get(ticket).copied());
                 set(&mut overrides.tickets, ticket, after.as_ref())
             }
             OverrideEdit::Ban { resource, node, banned: true } => {
@@ -455,14 +447,14 @@ impl fmt::Display for OverrideEdit {
                 write!(f, "{resource} is moved to {node} and kept there")
             }
             OverrideEdit::Move { resource, to: None } => write!(f, "{resource} is no longer moved or banned"),
-            OverrideEdit::Ticket { ticket, edit: TicketEdit::Grant, .. } => write!(f, "this site has ticket {ticket}"),
-            OverrideEdit::Ticket { ticket, edit: TicketEdit::Revoke, .. } => {
+            OverrideEdit::Ticket { ticket, edit: TicketEdit::Grant } => write!(f, "this site has ticket {ticket}"),
+            OverrideEdit::Ticket { ticket, edit: TicketEdit::Revoke } => {
                 write!(f, "this site does not have ticket {ticket} any more")
             }
-            OverrideEdit::Ticket { ticket, edit: TicketEdit::Standby, .. } => {
+            OverrideEdit::Ticket { ticket, edit: TicketEdit::Standby } => {
                 write!(f, "ticket {ticket} is in standby")
             }
-            OverrideEdit::Ticket { ticket, edit: TicketEdit::Activate, .. } => write!(f, "ticket {ticket} is active"),
+            OverrideEdit::Ticket { ticket, edit: TicketEdit::Activate } => write!(f, "ticket {ticket} is active"),
             OverrideEdit::Ban { resource, node, banned: true } => write!(f, "{resource} is banned from {node}"),
             OverrideEdit::Ban { resource, node, banned: false } => write!(f, "{resource} may run on {node} again"),
         }

@@ -1,6 +1,6 @@
 //! Checksums, which members compare to find out if they have the same CIB, and the JSON form for snapshots.
 
-use super::{Cib, Durable, Status, is_first_protocol};
+use super::{Cib, Durable, Generation, Status};
 use serde::Serialize;
 
 /// Returns the FNV-1a hash of a value's JSON text. It detects accidental differences; it does not protect against
@@ -11,18 +11,10 @@ fn fingerprint<T: Serialize>(value: &T) -> u64 {
 }
 
 impl Durable {
-    /// Returns the checksum of the content, without the generation and the author.
+    /// Returns the checksum of everything except the generation.
     #[must_use]
     pub fn digest(&self) -> u64 {
-        let asked = (&self.overrides, &self.attributes, &self.numbers, &self.revoked, &self.fencings);
-        let known =
-            fingerprint(&(&self.text, self.revision, self.last_incident, asked, &self.roll, &self.forced, &self.forks));
-        // Earlier versions do not know these parts. Without them, their checksum is the same.
-        let known = if self.removed.is_empty() { known } else { known ^ fingerprint(&self.removed) };
-        let known = if self.service_names.is_empty() { known } else { known ^ fingerprint(&self.service_names) };
-        let known = if self.reboots.is_complete() { known } else { known ^ fingerprint(&self.reboots) };
-        let known = if self.jobs.is_empty() { known } else { known ^ fingerprint(&self.jobs) };
-        if is_first_protocol(&self.protocol) { known } else { known ^ fingerprint(&self.protocol) }
+        fingerprint(&Durable { generation: Generation::default(), ..self.clone() })
     }
 
     /// Returns the content as JSON, for snapshots.

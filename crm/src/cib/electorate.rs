@@ -7,51 +7,21 @@
 
 use super::{ChangeNews, Cib, Generation, NodeState, RefusedChange, ViewContext, apply::require_quorum};
 use crate::control::Refusal;
-use config::{Config, DeviceId, NodeId};
+use config::{Arbiter, Config, NodeId};
 use membership::{Electorate, Quorum, QuorumFacts, View, VoterRoll, compute_quorum};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 /// Reply of the arbiter for one view.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ArbiterReply {
+    /// Fingerprint of the arbiter.
+    pub arbiter: String,
     /// Ring number of the view.
     pub view: u64,
     /// `true` if the view may count the arbiter's votes.
     pub granted: bool,
 }
-
-/// Quorum forced by an operator.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
-pub struct ForcedQuorum {
-    /// Ring number of the view in which quorum was forced.
-    pub view: u64,
-    /// Members of that view, which continue.
-    pub nodes: BTreeSet<NodeId>,
-    /// Nodes that were not online, and lost their votes.
-    pub given_up: BTreeSet<NodeId>,
-    /// Nodes in `given_up` that the operator confirmed as off.
-    pub vouched: BTreeSet<NodeId>,
-    /// Node on which the operator forced quorum.
-    pub by: NodeId,
-    /// Wall clock of that node, milliseconds since 1970.
-    pub wall_ms: u64,
-}
-
-/// Point at which the configuration may have diverged, because quorum was forced.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Fork {
-    /// Ring number of the view in which quorum was forced.
-    pub view: u64,
-    /// Node on which quorum was forced.
-    pub by: NodeId,
-    /// Latest version known at that time. A node with a later version that lacks this fork was in another partition,
-    /// which made changes of its own.
-    pub after: Generation,
-}
-
-/// Maximum number of forks to store. A node that diverged before the oldest stored one may not be detected.
-const MAX_FORKS: usize = 32;
 
 impl Cib {
     /// Returns the nodes whose votes count and, during a change, those whose votes will count.
@@ -69,18 +39,44 @@ impl Cib {
     /// Decides if this view has quorum. `blank` members have lost their stored data.
     #[must_use]
     pub fn quorum(&self, view: &View, blank: &BTreeSet<NodeId>) -> Quorum {
-        let grant = self.status.grant.filter(|grant| grant.view == view.ring.number);
-        let external = grant.map(|grant| grant.granted);
         let has_shrunk = self.durable.roll.is_some() && self.durable.forced.is_none();
-        let dropped_missing = has_shrunk && self.config.ring_nodes().any(|node| !view.members.contains_key(&node.name));
-        let seen = QuorumFacts { all: self.status.all_seen, blank: blank.clone(), dropped_missing, external };
-        compute_quorum(view, &self.roll(), &self.config.quorum, &seen)
+        let lacks_dropped = has_shrunk && self.config.ring_nodes().any(|node| !view.members.contains_key(&node.name));
+        // The file of an installation may be years old.
+        let is_unfounded = self.durable.generation == Generation::default() && self.status.founding_ms.is_none();
+        let seen = QuorumFacts {
+            all: self.status.had_quorum,
+            blank: blank.clone(),
+            may_lack_nodes: lacks_dropped || is_unfounded,
+            replies: self.status.arbiter_replies.clone(),
+        };
+        let quorum = compute_quorum(view, &self.roll(), &self.config.quorum, &seen);
+        Quorum { opponent: self.opponent().filter(|_| !quorum.quorate).cloned(), ..quorum }
     }
 
-    /// Returns `true` if the members would keep quorum without this one. `arbiter` is `true` if they reach the arbiter.
+    /// Decides if the synchronised view has quorum. The last of two nodes first takes the vote of the other one.
+    pub(crate) fn decide_quorum(&mut self, view: &View) -> Quorum {
+        let quorum = self.quorum(view, &self.status.blank);
+        if quorum.opponent.is_some() && self.take_opponents_vote() {
+            self.quorum(view, &self.status.blank)
+        } else {
+            quorum
+        }
+    }
+
+    /// Returns the arbiters that must know of this node's views: that of the cluster file, and one that it replaces.
+    #[must_use]
+    pub fn arbiters(&self) -> Vec<&Arbiter> {
+        let voting = self.durable.roll.iter().flat_map(VoterRoll::electorates).flat_map(|it| &it.arbiter);
+        let mut arbiters: Vec<&Arbiter> = self.config.quorum.arbiter.iter().chain(voting).collect();
+        arbiters.sort_by_key(|arbiter| arbiter.fingerprint);
+        arbiters.dedup_by_key(|arbiter| arbiter.fingerprint);
+        arbiters
+    }
+
+    /// Returns `true` if the members would continue without this one. `arbiter` is `true` if they reach the arbiter.
     pub(crate) fn keeps_quorum_without(&self, lost: &NodeId, arbiter: bool) -> bool {
         let here = |node: &NodeId| node != lost && self.online_incarnation(node).is_some();
-        self.roll().electorates().all(|electorate| electorate.tally(here, arbiter).has_quorum())
+        self.roll().electorates().all(|electorate| electorate.can_continue(here, arbiter))
     }
 
     /// Returns `true` if the vote of a node counts: it is online and has not lost its stored data.
@@ -89,20 +85,23 @@ impl Cib {
     }
 
     /// Returns `true` if the members would have quorum in this electorate, with the arbiter's current reply.
-    fn would_have_quorum(&self, electorate: &Electorate, view: u64) -> bool {
-        let granted = self.status.grant == Some(ArbiterReply { view, granted: true });
+    fn would_have_quorum(&self, electorate: &Electorate) -> bool {
+        let granted = electorate.reply(&self.status.arbiter_replies) == Some(true);
         electorate.tally(|node| self.is_counted(node), granted).has_quorum()
     }
 
-    /// Records the reply of the arbiter. Votes that it has granted to this view are not withdrawn: a later refusal
-    /// comes from a member that did not get a reply in time.
-    pub(super) fn record_arbiter_reply(&mut self, grant: ArbiterReply, context: ViewContext) -> Option<ChangeNews> {
-        let before = self.status.grant.filter(|before| before.view == context.view);
-        if grant.view != context.view || before.is_some_and(|before| before.granted || before == grant) {
+    /// Returns `true` if this reply of an arbiter changes what the view knows. Votes that were granted are not
+    /// withdrawn: a later refusal comes from a member that did not get a reply in time.
+    pub(crate) fn is_new_reply(&self, reply: &ArbiterReply) -> bool {
+        self.status.arbiter_replies.get(&reply.arbiter).is_none_or(|granted| !granted && reply.granted)
+    }
+
+    pub(super) fn record_arbiter_reply(&mut self, reply: &ArbiterReply, context: ViewContext) -> Option<ChangeNews> {
+        if reply.view != context.view || !self.is_new_reply(reply) {
             return None;
         }
-        self.status.grant = Some(grant);
-        Some(ChangeNews::Granted(grant.granted))
+        self.status.arbiter_replies.insert(reply.arbiter.clone(), reply.granted);
+        Some(ChangeNews::Granted(reply.granted))
     }
 
     pub(super) fn propose_electorate(
@@ -114,7 +113,7 @@ impl Cib {
         require_quorum(context, "the set of voting nodes was not changed")?;
         let target = Electorate::from_config(&self.config).restricted_to(|node| nodes.contains(node));
         let mut roll = self.roll();
-        if view != context.view || !self.would_have_quorum(&target, view) || !roll.propose(target) {
+        if view != context.view || !self.would_have_quorum(&target) || !roll.propose(target) {
             return Ok(None);
         }
         let nodes = roll.pending.as_ref().map(Electorate::nodes).unwrap_or_default();
@@ -150,7 +149,7 @@ impl Cib {
     /// pending. With last-man-standing it consists of the online nodes that have their data. Otherwise no node is
     /// dropped, and returning nodes are added. The flag is `true` if no node would be dropped: then the DC does not
     /// have to wait.
-    pub(crate) fn wanted_electorate(&self, view: u64) -> Option<(BTreeSet<NodeId>, bool)> {
+    pub(crate) fn wanted_electorate(&self) -> Option<(BTreeSet<NodeId>, bool)> {
         let roll = self.roll();
         if roll.pending.is_some() {
             return None;
@@ -167,7 +166,7 @@ impl Cib {
         };
         let nodes = target.nodes();
         let grows = nodes.is_superset(&counts);
-        (nodes != counts && self.would_have_quorum(&target, view)).then_some((nodes, grows))
+        (nodes != counts && self.would_have_quorum(&target)).then_some((nodes, grows))
     }
 
     /// Returns the electorate for a new cluster file: its nodes, except those that lost their votes earlier and are
@@ -178,7 +177,13 @@ impl Cib {
     pub(super) fn roll_for(&self, config: &Config) -> Result<VoterRoll, RefusedChange> {
         let refuse = |what: String, hint: &str| Err(RefusedChange::new(Refusal::Invalid, what, Some(hint)));
         let mut roll = self.roll();
-        let (old, new) = (Electorate::from_config(&self.config), Electorate::from_config(config));
+        let (mut old, new) = (Electorate::from_config(&self.config), Electorate::from_config(config));
+        // An arbiter with other settings is the same voter.
+        let known = [&mut old, &mut roll.settled].into_iter().chain(&mut roll.pending).flat_map(|it| &mut it.arbiter);
+        for (known, new) in known.zip(new.arbiter.iter().cycle()).filter(|(it, new)| it.fingerprint == new.fingerprint)
+        {
+            known.clone_from(new);
+        }
         if old == new {
             return Ok(roll);
         }
@@ -186,7 +191,10 @@ impl Cib {
             let what = "the set of voting nodes is already being changed";
             return refuse(what.to_owned(), "try again in a moment; see: paceline quorum status");
         }
-        let dropped = |node: &NodeId| old.votes.contains_key(node) && !roll.settled.votes.contains_key(node);
+        let is_out = |node: &NodeId| self.status.nodes.is_off(node) || !self.config.nodes.contains_key(node);
+        let dropped = |node: &NodeId| {
+            old.votes.contains_key(node) && !roll.settled.votes.contains_key(node) || new.two_node && is_out(node)
+        };
         let target = new.restricted_to(|node| !dropped(node) || self.online_incarnation(node).is_some());
         // The arbiter's votes are left out, since it may refuse them in the next view. Members that lost their stored
         // data do not count while any node is offline, and an added node is offline at first.
@@ -269,75 +277,6 @@ impl Cib {
         Ok(())
     }
 
-    pub(super) fn force_quorum(
-        &mut self,
-        forced: &ForcedQuorum,
-        context: ViewContext,
-    ) -> Result<Option<ChangeNews>, RefusedChange> {
-        self.check_forced_quorum(forced, context)?;
-        for node in &forced.vouched {
-            self.mark_confirmed_off(node, forced.wall_ms);
-        }
-        // In a forced electorate, neither the arbiter nor a fencing race (`two-node`) gives quorum.
-        let left = Electorate::from_config(&self.config).restricted_to(|node| forced.nodes.contains(node));
-        self.set_roll(VoterRoll::new(Electorate { two_node: false, external: 0, ..left }));
-        self.durable.forced = Some(forced.clone());
-        let after = self.durable.generation;
-        self.durable.forks.push(Fork { view: forced.view, by: forced.by.clone(), after });
-        let excess = self.durable.forks.len().saturating_sub(MAX_FORKS);
-        self.durable.forks.drain(..excess);
-        self.create_version(context);
-        Ok(Some(ChangeNews::Forced(forced.clone())))
-    }
-
-    /// Checks that an operator may force quorum now, without the nodes in `forced.given_up`.
-    pub(crate) fn check_forced_quorum(&self, forced: &ForcedQuorum, context: ViewContext) -> Result<(), RefusedChange> {
-        let refuse = |what: String, hint: Option<&str>| Err(RefusedChange::new(Refusal::Invalid, what, hint));
-        if context.quorate {
-            return refuse("quorum was not forced: this partition is quorate".to_owned(), None);
-        }
-        let here = |node: &NodeId| self.online_incarnation(node).is_some();
-        if forced.view != context.view
-            || !self.config.ring_nodes().all(|node| here(&node.name) == forced.nodes.contains(&node.name))
-        {
-            let what = "quorum was not forced: the members have changed meanwhile".to_owned();
-            return Err(RefusedChange::new(
-                Refusal::Conflict,
-                what,
-                Some("run: paceline quorum status; then decide again"),
-            ));
-        }
-        let given_up = self.nodes_to_give_up();
-        if forced.given_up != given_up {
-            return refuse("quorum was not forced: the request must list exactly the offline nodes".to_owned(), None);
-        }
-        if Electorate::from_config(&self.config).restricted_to(here).votes.is_empty() {
-            return refuse("quorum was not forced: no member of this view has a vote".to_owned(), None);
-        }
-        if let Some(node) = given_up.iter().find(|node| !self.will_be_off(node, forced)) {
-            let what = format!(
-                "quorum was not forced: {node} would not be fenced (see fencing-enabled and startup-fencing), so nothing \
-                 would make sure that it is off"
-            );
-            return refuse(what, Some("switch it off, then run: paceline quorum force --yes-the-others-are-off"));
-        }
-        Ok(())
-    }
-
-    fn will_be_off(&self, node: &NodeId, forced: &ForcedQuorum) -> bool {
-        let properties = &self.config.properties;
-        // The node may have quorum in another partition. Then its watchdog does not reset it.
-        let is_power = |device: &DeviceId| self.config.devices.get(device).is_some_and(|it| !it.needs_watchdog());
-        let levels = self.config.levels.get(node).map(Vec::as_slice).unwrap_or_default();
-        let has_power = levels.is_empty() || levels.iter().any(|level| level.devices.iter().all(is_power));
-        let fenced = match self.status.nodes.get(node).map_or(NodeState::Unseen, |status| status.state) {
-            NodeState::Offline => true,
-            NodeState::Unseen => has_power && properties.fencing_enabled && properties.startup_fencing,
-            NodeState::Online { .. } | NodeState::Lost { .. } => has_power && properties.fencing_enabled,
-        };
-        fenced || forced.vouched.contains(node) || self.is_vote_only(node)
-    }
-
     /// Returns `true` for a vote-only node, which runs no resources.
     #[must_use]
     pub fn is_vote_only(&self, node: &NodeId) -> bool {
@@ -350,13 +289,6 @@ impl Cib {
         let nodes = self.status.nodes.iter().filter(|(name, _)| !self.is_vote_only(name));
         let doubtful = nodes.filter(|(_, node)| matches!(node.state, NodeState::Unseen | NodeState::Lost { .. }));
         doubtful.map(|(name, _)| name.clone()).collect()
-    }
-
-    /// Returns the nodes that would be given up if quorum were forced now.
-    #[must_use]
-    pub fn nodes_to_give_up(&self) -> BTreeSet<NodeId> {
-        let ring = self.config.ring_nodes().map(|node| &node.name);
-        ring.filter(|node| self.online_incarnation(node).is_none()).cloned().collect()
     }
 }
 

@@ -42,7 +42,7 @@ impl Cib {
         failed: &BTreeSet<ResourceId>,
         reason: &str,
         wall_ms: u64,
-        quorate: bool,
+        may_fence: bool,
     ) -> Option<ChangeNews> {
         let state = self.status.nodes.get(target)?.state;
         let meant = match state {
@@ -53,7 +53,7 @@ impl Cib {
             NodeState::Offline => false,
         };
         let open = self.status.fencing.open.values().any(|request| request.target == *target);
-        if !quorate || !meant || open || !self.config.properties.fencing_enabled {
+        if !may_fence || !meant || open || !self.config.properties.fencing_enabled {
             return None;
         }
         if !self.may_be_fenced_for(target, failed) {
@@ -63,7 +63,7 @@ impl Cib {
             id: RequestId(self.status.fencing.next),
             target: target.clone(),
             incarnation,
-            action: self.config.properties.fencing_action,
+            action: self.fencing_action(target),
             reason: reason.to_owned(),
             wall_ms,
             failed_attempts: 0,
@@ -77,7 +77,8 @@ impl Cib {
 
     pub(super) fn record_fencing_attempt(&mut self, attempt: &FencingAttempt, wall_ms: u64) -> Option<ChangeNews> {
         let request = self.status.fencing.open.get_mut(&attempt.request)?;
-        if attempt.number != request.failed_attempts {
+        let is_meant = attempt.target == request.target && attempt.incarnation == request.incarnation;
+        if !is_meant || attempt.number != request.failed_attempts {
             return None;
         }
         if attempt.result.is_err() {
@@ -120,7 +121,9 @@ impl Cib {
 
     /// Checks that an operator may confirm a node as off: it must not be online.
     pub(crate) fn may_confirm_off(&self, target: &NodeId) -> Result<(), RefusedChange> {
-        self.check_node(target)?;
+        if !self.status.strays.contains(target) {
+            self.check_node(target)?;
+        }
         if self.online_incarnation(target).is_none() {
             return Ok(());
         }
@@ -135,7 +138,9 @@ impl Cib {
         wall_ms: u64,
         context: ViewContext,
     ) -> Result<Option<ChangeNews>, RefusedChange> {
-        require_quorum(context, &format!("{target} was not confirmed as off"))?;
+        if self.opponent() != Some(target) {
+            require_quorum(context, &format!("{target} was not confirmed as off"))?;
+        }
         self.may_confirm_off(target)?;
         let news = self.mark_confirmed_off(target, wall_ms);
         self.store_fencings(context);
@@ -144,6 +149,7 @@ impl Cib {
 
     /// Records an operator's confirmation that a node is off, unless it is online or already known to be off.
     pub(crate) fn mark_confirmed_off(&mut self, target: &NodeId, wall_ms: u64) -> Option<ChangeNews> {
+        self.status.strays.remove(target);
         let incarnation = match self.status.nodes.get(target).map_or(NodeState::Unseen, |node| node.state) {
             NodeState::Online { .. } | NodeState::Offline => return None,
             NodeState::Unseen => None,
@@ -158,7 +164,7 @@ impl Cib {
                 id,
                 target: target.clone(),
                 incarnation,
-                action: self.config.properties.fencing_action,
+                action: self.fencing_action(target),
                 reason: "confirmed by an operator".to_owned(),
                 wall_ms,
                 failed_attempts: 0,

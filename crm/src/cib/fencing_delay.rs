@@ -1,5 +1,6 @@
-//! Fencing delay for clusters of two nodes. When the nodes lose contact, both have quorum (`two-node`) and fence each
-//! other. The node with the less important services waits, so that it is fenced before it can fence the other one.
+//! Fencing delay for clusters of two nodes. When the nodes lose contact, both may fence the other one
+//! (`two-node`). The node with the less important services waits, so that it is fenced before it can fence the other
+//! one.
 
 use super::{Activity, Cib, NodeState};
 use config::{NodeId, ResourceId};
@@ -13,7 +14,7 @@ const ASSUMED_RESPONSE_TIME: Duration = Duration::from_secs(3);
 type NodeRank<'n> = (i64, usize, Reverse<&'n NodeId>);
 
 impl Cib {
-    /// Returns the delay before `target` is fenced. It is zero unless the two nodes lost contact, both have quorum
+    /// Returns the delay before `target` is fenced. It is zero unless the two nodes lost contact, both may fence
     /// (`two-node`), and `target` is more important.
     pub(super) fn fencing_delay(&self, target: &NodeId) -> Duration {
         let is_lost = matches!(self.status.nodes.get(target).map(|it| it.state), Some(NodeState::Lost { .. }));

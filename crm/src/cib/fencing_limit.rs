@@ -162,7 +162,7 @@ impl Cib {
         let going = |name: &NodeId| name == node || open.values().any(|request| request.target == *name);
         let is_fenced = open.values().any(|request| request.target == *node);
         let stays = |name: &NodeId| self.online_incarnation(name).is_some() && !going(name);
-        !is_fenced && !self.roll().electorates().all(|chamber| chamber.tally(stays, true).has_quorum())
+        !is_fenced && !self.roll().electorates().all(|chamber| chamber.can_continue(stays, true))
     }
 
     /// Returns `true` if the node is not fenced for a failure of this resource, because of the fencing limit

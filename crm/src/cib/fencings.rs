@@ -31,10 +31,9 @@ impl Cib {
         }
     }
 
-    /// Stores new entries of the history as a new version. With `two-node`, they wait for the version that ends
-    /// the provisional ones, or for the next view: a node that starts alone must not outrank one that was changed.
+    /// Stores new entries of the history as a new version.
     pub(super) fn store_fencings(&mut self, context: ViewContext) {
-        if context.quorate && self.quorum_decides() && self.move_unstored_fencings() {
+        if context.quorate && self.move_unstored_fencings() {
             self.create_version(context);
         }
     }
@@ -53,8 +52,7 @@ impl Cib {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cib::tests::{QUORATE, attempt, begin, cib, from, node, request};
-    use membership::RingId;
+    use crate::cib::tests::{QUORATE, attempt, begin, cib, from, request};
 
     fn stored(cib: &Cib) -> usize {
         cib.durable.fencings.iter().count()
@@ -88,11 +86,7 @@ mod tests {
         let version = cib.durable.generation;
         cib.apply(&from(2), &attempt(0, Ok(())), ViewContext { quorate: false, ..QUORATE });
         assert_eq!((stored(&cib), cib.fencings().count(), cib.durable.generation), (0, 1, version));
-        cib.stamp_generation(&membership::View {
-            ring: RingId { number: 9, representative: node("beta") },
-            members: [].into(),
-            came_along: [].into(),
-        });
+        cib.begin_term(9);
         assert_eq!((stored(&cib), cib.fencings().count()), (1, 1));
     }
 }

@@ -97,6 +97,8 @@ impl Cib {
         };
         let attempt = FencingAttempt {
             request: request.id,
+            target: guest.clone(),
+            incarnation: request.incarnation,
             number: request.failed_attempts,
             by: by.clone(),
             devices: Vec::new(),

@@ -57,6 +57,7 @@ impl Cib {
         own: &BTreeMap<NodeId, NodeStatus>,
     ) -> Vec<MemberChange> {
         self.sync_nodes();
+        self.status.arbiter_replies.clear();
         let mut turns = Vec::new();
         let mut stayed = members.clone();
         stayed.retain(|member, incarnation| self.online_incarnation(member) == Some(*incarnation));
@@ -94,8 +95,6 @@ impl Cib {
         let calls = |history: &History| history.records.iter().map(|it| it.call).max().max(Some(history.runs_since));
         let last = histories.filter_map(calls).max();
         self.status.calls = self.status.calls.max(last.unwrap_or(0));
-        let all = self.config.ring_nodes().all(|node| members.contains_key(&node.name));
-        self.status.all_seen |= all;
         turns
     }
 
@@ -119,7 +118,7 @@ impl Cib {
         let same_boot = node.state != NodeState::Offline && !own.resources.is_empty();
         node.state = now;
         node.release = own.release;
-        node.leaving = own.leaving;
+        (node.leaving, node.has_said_goodbye) = (own.leaving, own.has_said_goodbye);
         node.attributes = own.attributes;
         node.resources = own.resources;
         if same_life {
@@ -132,6 +131,7 @@ impl Cib {
             return;
         }
         turns.push(MemberChange::Joined(name.clone()));
+        self.status.joining.insert(name.clone());
         let open = self.status.fencing.open.values().find(|request| request.target == *name);
         // A device may have fenced the node while it was lost, even if only partly. Then it must be unfenced again.
         if same_boot && open.is_none() {
@@ -149,14 +149,15 @@ impl Cib {
         let Some(incarnation) = self.online_incarnation(name) else { return };
         // Resources that a rule may make unmanaged may have been left running. Only the scheduler knows if the rule
         // applied at that time. If it did not, the scheduler has the node fenced.
-        let has_left =
-            self.status.nodes[name].leaving && self.runs_nothing_except(name, &self.definitions.possibly_unmanaged());
+        let status = &self.status.nodes[name];
+        let knows = status.has_said_goodbye || status.leaving && self.config.is_remote(name);
+        let has_left = knows && self.runs_nothing_except(name, &self.definitions.possibly_unmanaged());
         // Resources that were started before the node became vote-only may still run there.
         let left = self.possibly_running(name);
         let idle = left.is_empty();
         let only_votes = self.is_vote_only(name) && idle;
         let node = self.status.nodes.get_mut(name).expect("taken from its keys");
-        if only_votes && !node.leaving {
+        if only_votes && !knows {
             node.mark_offline();
             turns.push(MemberChange::Away(name.clone()));
         } else if has_left {
@@ -174,7 +175,7 @@ impl Cib {
             self.status.fencing.armed.remove(name);
             turns.push(MemberChange::Left(name.clone()));
         } else {
-            node.leaving = false;
+            (node.leaving, node.has_said_goodbye) = (false, false);
             node.state = NodeState::Lost { incarnation };
             node.attributes.clear();
             turns.push(MemberChange::Lost(name.clone()));

@@ -32,7 +32,7 @@ impl FromStr for IncidentId {
 }
 
 /// Open incidents, and the state needed to number new ones.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Incidents {
     /// `true` if the view had quorum at the last change.
     quorate: bool,
@@ -43,7 +43,7 @@ pub struct Incidents {
 }
 
 /// Open incident.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 struct OpenIncident {
     id: IncidentId,
     /// Nodes that were lost or must be fenced.

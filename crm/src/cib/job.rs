@@ -159,9 +159,6 @@ impl Cib {
 
     /// Decides what the DC does for a job. `wall_ms` is the median of the members' clocks.
     pub(crate) fn next_job_step(&self, job: &Job, wall_ms: u64) -> JobStep {
-        if self.other_node_may_continue() {
-            return JobStep::Wait(None);
-        }
         let state = self.durable.jobs.get(&job.name);
         if let Some(run) = state.and_then(JobState::current_run) {
             if self.may_still_run(run) {
@@ -268,10 +265,6 @@ impl Cib {
         context: ViewContext,
     ) -> Result<Option<ChangeNews>, RefusedChange> {
         require_quorum(context, &format!("the state of {name} was not changed"))?;
-        if self.other_node_may_continue() {
-            let why = format!("the state of {name} was not changed: the other node is lost, and not fenced yet");
-            return Err(RefusedChange::new(Refusal::Unavailable, why, Some("see: paceline fencing status")));
-        }
         let Some(job) = self.config.jobs.get(name) else { return Ok(None) };
         let mut state = self.durable.jobs.get(name).cloned().unwrap_or_default();
         match change {

@@ -2,14 +2,36 @@
 //! daemon. Until a probe has confirmed the state, a service counts as it was before. Otherwise the scheduler would stop
 //! or move other services in the meantime, only to restore them after the probe.
 
-use super::{Activity, Cib, History, NodeState, NodeStatus, OperationRecord, RecordSlot};
+use super::{Activity, Cib, Generation, History, NodeState, NodeStatus, OperationRecord, RecordSlot};
 use config::{NodeId, OperationName, ResourceId};
 use resource_agents::{ActionReport, Outcome};
-use std::collections::BTreeMap;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 /// Call number of records that no probe has confirmed yet. Results have higher numbers.
 const UNCONFIRMED: u64 = 0;
+
+/// Knowledge that a daemon keeps for its next incarnation, until its host boots.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LastKnown {
+    /// Status of its node, with the names of services.
+    pub node: NodeStatus,
+    /// Facts about the cluster; `None` unless the node had quorum since its boot, and has not begun to leave.
+    pub evidence: Option<Evidence>,
+}
+
+/// Facts that a restart of the daemon does not invalidate, because its host was never off.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Evidence {
+    /// Version at which the facts held. A newer one may follow the return of a node.
+    pub generation: Generation,
+    /// Nodes that were known to be off.
+    pub offline: BTreeSet<NodeId>,
+    /// Tickets of this site. The disk may still have others, because it can be behind `generation`.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub tickets: BTreeSet<String>,
+}
 
 impl OperationRecord {
     /// Returns `true` if the record is the last known state, which a probe must confirm.
@@ -78,12 +100,29 @@ impl NodeStatus {
 }
 
 impl Cib {
-    /// Adopts what the previous incarnation of this node's daemon knew of its node.
-    pub(crate) fn restore_last_known(&mut self, me: &NodeId, known: NodeStatus) {
-        let known = self.by_resource(known);
+    /// Returns the facts for the next incarnation of a daemon that stays in the cluster.
+    pub(crate) fn evidence(&self) -> Option<Evidence> {
+        let offline = self.status.nodes.keys().filter(|node| self.status.nodes.is_off(node)).cloned().collect();
+        let tickets = self.durable.overrides.tickets.keys().cloned().collect();
+        self.status.had_quorum.then_some(Evidence { generation: self.durable.generation, offline, tickets })
+    }
+
+    /// Adopts what the previous incarnation of this node's daemon knew.
+    pub(crate) fn restore_last_known(&mut self, me: &NodeId, known: LastKnown) {
+        let own = self.by_resource(known.node);
         if let Some(status) = self.status.nodes.get_mut(me) {
-            status.attributes = known.attributes;
-            status.resources = known.resources;
+            status.attributes = own.attributes;
+            status.resources = own.resources;
+        }
+        let stored = self.durable.generation;
+        let is_valid = |evidence: &Evidence| {
+            let revives_ticket = self.durable.overrides.tickets.keys().any(|it| !evidence.tickets.contains(it));
+            evidence.generation >= stored && stored != Generation::default() && !revives_ticket
+        };
+        if let Some(Evidence { offline, .. }) = known.evidence.filter(is_valid) {
+            self.status.had_quorum = true;
+            let nodes = self.status.nodes.iter_mut().filter(|(name, _)| offline.contains(*name) && *name != me);
+            nodes.for_each(|(_, status)| status.mark_offline());
         }
     }
 }

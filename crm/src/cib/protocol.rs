@@ -59,7 +59,7 @@ impl Cib {
 
     /// Activates the newest protocol version that all nodes support, if no node has used this cluster before. All nodes
     /// must be online: one that joins later may have an earlier release.
-    pub(crate) fn start_with_newest_protocol(&mut self) {
+    pub(super) fn start_with_newest_protocol(&mut self) {
         let newest = |(name, status): (&NodeId, &NodeStatus)| {
             self.online_incarnation(name).map_or(0, |_| status.release.protocol.newest)
         };

@@ -3,7 +3,7 @@
 use super::{ChangeNews, Cib};
 use config::{Config, Confirm, DeviceId, Level, NodeId};
 use fencing::{DeviceCheck, sbd, watchdog};
-use membership::{Incarnation, VoterRoll};
+use membership::Incarnation;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
@@ -115,18 +115,11 @@ impl Cib {
         answers.push(DeviceAnswer { check: check.clone(), wall_ms });
     }
 
-    /// Returns `true` if only one partition can have quorum. With `two-node` both can.
-    #[must_use]
-    pub fn quorum_decides(&self) -> bool {
-        let mut rolls = self.durable.roll.iter().flat_map(VoterRoll::electorates);
-        !self.config.quorum.two_node && rolls.all(|electorate| !electorate.two_node)
-    }
-
-    /// Returns the watchdog timeout of a node that resets itself when it loses contact. Without a clear quorum
-    /// decision, an isolated node may consider itself the survivor and not reset, unless it receives the request
-    /// through its SBD disks.
+    /// Returns the watchdog timeout of a node that resets itself when it loses contact. With `two-node`, an
+    /// isolated node may consider itself the survivor and not reset, unless it receives the request through its SBD
+    /// disks.
     fn watchdog_timeout(&self, node: &NodeId) -> Option<Duration> {
-        let is_decided = self.quorum_decides() || sbd::slot_of(&self.config, node).is_some();
+        let is_decided = !self.roll().electorates().any(|it| it.two_node) || sbd::slot_of(&self.config, node).is_some();
         let (incarnation, timeout) = self.status.fencing.armed.get(node)?;
         // Nodes that were given up may have quorum in their own partition, and then do not reset themselves.
         let is_ours = self.durable.forced.as_ref().is_none_or(|forced| forced.nodes.contains(node));

@@ -58,6 +58,9 @@ impl Cib {
         if !quorate && (name.brings_up() || *name == OperationName::Promote) {
             return Err(format!("a partition without quorum does not {} anything", name.as_str()));
         }
+        if self.is_joining(node) && (name.brings_up() || *name == OperationName::Promote) {
+            return Err(format!("no quorum has stored yet that {node} has joined"));
+        }
         if name.brings_up()
             && let Some(other) = self.other_holder(resource, node)
         {

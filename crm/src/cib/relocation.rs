@@ -42,7 +42,7 @@ mod tests {
     #[test]
     fn a_waiting_node_accepts_new_addresses_and_nothing_else() {
         let mut cib = Cib::new(NodeOptions::first_durable(FILE.to_owned())).unwrap();
-        cib.durable.generation = Generation { view: 7, index: 3 };
+        cib.durable.generation = Generation::new(7, 3);
         let moved = FILE.replace("10.0.0.", "10.9.0.");
         let relocated = cib.durable.relocate(&cib.config, moved.clone()).unwrap();
         assert_eq!(relocated.text, moved);

@@ -212,6 +212,10 @@ impl Cib {
             RemoteChange::Connected { member, session } => {
                 self.online_incarnation(member).filter(|_| !self.is_stopped_guest(node))?;
                 self.connect_remote_node(node, member, session, &mut turns);
+                if context.quorate && !turns.is_empty() {
+                    // The node is joining until a quorum has stored this version.
+                    self.create_version(context);
+                }
             }
             RemoteChange::Disconnected { member, incarnation } => {
                 if self.online_incarnation(node) != Some(*incarnation) {

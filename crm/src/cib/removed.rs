@@ -89,8 +89,7 @@ impl Cib {
             self.update_definitions();
             self.drop_removed_histories();
         }
-        let may_store = context.quorate && self.quorum_decides();
-        if may_store && (self.forget_service_names() | !self.status.stopped.is_empty()) {
+        if context.quorate && (self.forget_service_names() | !self.status.stopped.is_empty()) {
             self.forget_stopped();
             self.create_version(context);
         }

@@ -1,12 +1,10 @@
 //! Status of nodes and resources: operation histories, failures, pending orders and fencing.
 
-use super::{
-    ActiveOverride, AgentAdvice, ArbiterReply, DeviceAnswer, FailureSeries, FencingCauses, Generation, Incidents, Nodes,
-};
+use super::{ActiveOverride, AgentAdvice, DeviceAnswer, FailureSeries, FencingCauses, Generation, Incidents, Nodes};
 use crate::risk::Risk;
 use config::{AgentRef, NodeId, OperationName, ResourceId};
 use fencing::{FencingRequest, RequestId, Unfencing, UnfencingMode};
-use membership::{Incarnation, Release};
+use membership::{ArbiterReplies, Incarnation, Release};
 use resource_agents::{ActionReport, Operation, OrderId, Outcome};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,23 +23,27 @@ pub struct Status {
     /// Settings that OCF agents recommend.
     #[serde(default, skip_serializing_if = "AgentAdvice::is_empty")]
     pub advice: AgentAdvice,
-    /// Set once all nodes were in one view since the last full stop (for `wait-for-all`), or quorum was reached.
-    pub all_seen: bool,
-    /// Last reply of the arbiter. It is valid only for its view.
-    #[serde(default)]
-    pub grant: Option<ArbiterReply>,
+    /// Set once a view had quorum, until all members that know this have booted or left.
+    pub had_quorum: bool,
+    /// Wall clock at the start of the view if a member was set up for a new cluster, milliseconds since 1970.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub founding_ms: Option<u64>,
+    /// Replies of the arbiters for this view.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub arbiter_replies: ArbiterReplies,
     /// Members of this view that joined without stored data. Their votes do not count until all nodes are online, or
     /// until a quorum has sent them the data and they have stored it.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub blank: BTreeSet<NodeId>,
-    /// Nodes that do not know an added node yet, with the version of the cluster file that they must store first. If
-    /// the added node joined earlier, they could not return, because they would reject its messages.
+    /// Nodes on which nothing starts until a quorum has stored a version that follows their return.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub joining: BTreeSet<NodeId>,
+    /// Nodes that are not in the cluster file, but may run services. Nothing starts until they are confirmed as off.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub strays: BTreeSet<NodeId>,
+    /// News for [`super::Durable::stored_by`], which the next version takes.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub unaware: BTreeMap<NodeId, Generation>,
-    /// Incarnation of the cluster: number of the first view that had a status. A new one begins after all nodes have
-    /// stopped, because no node can pass on the status.
-    #[serde(default)]
-    pub life: u64,
+    pub stored_by: BTreeMap<NodeId, Generation>,
     /// Call number of the last recorded result. The next result gets the next number, which orders results in time.
     pub calls: u64,
     /// Requested restarts (`paceline resource restart`): instances started before this call number must restart.
@@ -82,6 +84,9 @@ pub struct NodeStatus {
     pub release: Release,
     /// Set after the node requested to leave; its resources are being stopped.
     pub leaving: bool,
+    /// Set once the member itself has announced that it leaves. A request of another one may not have reached it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_said_goodbye: bool,
     /// Temporary attributes.
     #[serde(default)]
     pub attributes: BTreeMap<String, String>,
@@ -111,6 +116,7 @@ impl Default for NodeStatus {
             state: NodeState::Unseen,
             release: Release::default(),
             leaving: false,
+            has_said_goodbye: false,
             attributes: BTreeMap::new(),
             resources: BTreeMap::new(),
             arrivals: BTreeSet::new(),

@@ -4,7 +4,7 @@ use super::*;
 use crate::control::Refusal;
 use config::{AgentRef, FencingAction, OperationName};
 use fencing::FencingAttempt;
-use membership::{Incarnation, RingId};
+use membership::Incarnation;
 use resource_agents::{ActionReport, Operation, OrderId, Outcome};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -42,7 +42,10 @@ pub(crate) fn cib_of(text: String) -> Cib {
 pub(crate) fn begin(cib: &mut Cib, members: &[(&str, u64)]) -> Vec<MemberChange> {
     let members = members.iter().map(|(name, life)| (node(name), Incarnation(*life))).collect::<BTreeMap<_, _>>();
     let own = members.keys().map(|name| (name.clone(), cib.status.nodes[name].clone())).collect();
-    cib.begin_view(&members, &own)
+    let turns = cib.begin_view(&members, &own);
+    // A quorum has stored the view.
+    cib.status.joining.clear();
+    turns
 }
 
 pub(crate) fn start(place: &str) -> Operation {
@@ -61,6 +64,12 @@ pub(crate) fn start(place: &str) -> Operation {
 
 pub(crate) fn from(counter: u64) -> ChangeOrigin {
     ChangeOrigin { node: node("beta"), incarnation: Incarnation(2), counter }
+}
+
+/// Makes alpha announce that it leaves.
+fn say_goodbye(cib: &mut Cib) {
+    let origin = ChangeOrigin { node: node("alpha"), incarnation: Incarnation(1), counter: 1 };
+    cib.apply(&origin, &CibChange::Leaving { node: node("alpha") }, QUORATE);
 }
 
 fn result(order: u64, name: OperationName, outcome: Outcome, wall_ms: u64) -> CibChange {
@@ -192,7 +201,9 @@ pub(crate) fn request(life: u64) -> CibChange {
 pub(crate) fn attempt(number: u32, result: Result<(), String>) -> CibChange {
     let request = fencing::RequestId(0);
     let (by, action, elapsed) = (node("beta"), FencingAction::Reboot, Duration::ZERO);
-    let attempt = FencingAttempt { request, number, by, devices: Vec::new(), action, result, elapsed };
+    let (target, incarnation) = (node("alpha"), Some(Incarnation(1)));
+    let attempt =
+        FencingAttempt { request, target, incarnation, number, by, devices: Vec::new(), action, result, elapsed };
     CibChange::FencingAttempted { attempt, wall_ms: 0 }
 }
 
@@ -257,7 +268,7 @@ fn fencing_that_an_earlier_view_wanted_is_not_begun() {
 fn a_node_that_is_about_to_be_gone_gets_no_orders() {
     let mut cib = cib();
     let probe = Operation { name: OperationName::Monitor, ..start("alpha") };
-    cib.apply(&from(1), &CibChange::Leaving { node: node("alpha") }, QUORATE);
+    say_goodbye(&mut cib);
     cib.record_order(OrderId(1), &probe, None, true).expect("it was not probed yet, so it has not left");
     cib.apply(&from(2), &result(1, OperationName::Monitor, Outcome::NotRunning, 0), QUORATE);
     assert!(cib.runs_nothing(&node("alpha")));
@@ -283,7 +294,7 @@ fn a_node_that_left_empty_is_offline_and_one_that_did_not_is_lost() {
         let mut cib = cib();
         let outcome = if ran { Outcome::Ok } else { Outcome::NotRunning };
         cib.apply(&from(1), &result(0, OperationName::Monitor, outcome, 0), QUORATE);
-        cib.apply(&from(2), &CibChange::Leaving { node: node("alpha") }, QUORATE);
+        say_goodbye(&mut cib);
         begin(&mut cib, &[("beta", 2)]);
         assert_eq!(cib.status.nodes[&node("alpha")].state, state);
     }
@@ -302,7 +313,7 @@ fn a_constraint_that_forbids_to_look_may_name_a_resource_by_a_pattern_or_in_a_se
         let other = "[resources.base]\nagent = \"command\"\nstart = \"up\"\nstop = \"down\"\ncheck = \"check\"\n\
                      [[location]]\nresource = \"base\"\nnode = \"alpha\"\nscore = \"never\"\ndiscovery = \"never\"\n";
         let mut cib = cib_of(cib().durable.text + other + &never);
-        cib.apply(&from(1), &CibChange::Leaving { node: node("alpha") }, QUORATE);
+        say_goodbye(&mut cib);
         begin(&mut cib, &[("beta", 2)]);
         assert_eq!(cib.status.nodes[&node("alpha")].state, state, "{subject}");
     }
@@ -314,7 +325,7 @@ fn a_node_that_was_not_asked_counts_as_empty_only_where_nobody_would_ask() {
         let never =
             format!("[[location]]\nresource = \"web\"\nnode = \"{place}\"\nscore = \"never\"\ndiscovery = \"never\"\n");
         let mut cib = cib_of(cib().durable.text + &never);
-        cib.apply(&from(1), &CibChange::Leaving { node: node("alpha") }, QUORATE);
+        say_goodbye(&mut cib);
         begin(&mut cib, &[("beta", 2)]);
         assert_eq!(cib.status.nodes[&node("alpha")].state, state, "{place}");
     }
@@ -323,20 +334,16 @@ fn a_node_that_was_not_asked_counts_as_empty_only_where_nobody_would_ask() {
 #[test]
 fn durable_changes_need_quorum_and_count_generations() {
     let mut cib = cib();
-    cib.stamp_generation(&membership::View {
-        ring: RingId { number: 7, representative: node("alpha") },
-        members: [].into(),
-        came_along: [].into(),
-    });
+    cib.begin_term(7);
     let edit = |role| CibChange::Override(OverrideEdit::TargetRole { resource: web(), role });
     let stopped = Some(config::TargetRole::Stopped);
     let refused = cib.apply(&from(1), &edit(stopped), MINORITY);
     assert!(matches!(refused, Applied::Refused(RefusedChange { kind: Refusal::NotQuorate, .. })));
     assert!(matches!(cib.apply(&from(2), &edit(stopped), QUORATE), Applied::Changed(_)));
-    assert_eq!(cib.durable.generation, Generation { view: 7, index: 1 });
+    assert_eq!(cib.durable.generation, Generation::new(7, 1));
     assert_eq!(cib.apply(&from(3), &edit(stopped), QUORATE), Applied::Unchanged);
     assert!(matches!(cib.apply(&from(4), &edit(None), QUORATE), Applied::Changed(_)));
-    assert_eq!(cib.durable.generation, Generation { view: 7, index: 2 });
+    assert_eq!(cib.durable.generation, Generation::new(7, 2));
 }
 
 #[test]

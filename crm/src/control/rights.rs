@@ -96,6 +96,7 @@ impl ControlRequest {
             | ControlRequest::Situation
             | ControlRequest::Plan { .. }
             | ControlRequest::Preview { .. }
+            | ControlRequest::Revocations
             | ControlRequest::Attributes
             | ControlRequest::Nodes
             | ControlRequest::Operations { .. }

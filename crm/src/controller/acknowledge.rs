@@ -18,7 +18,7 @@ const MAX_CHECKSUMS: usize = 64;
 const MAX_ACKNOWLEDGED: usize = 64;
 
 /// Clients that wait for a change, and the versions that members have stored in this view.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct PendingResponses {
     waiting: Vec<WaitingClient>,
     persisted: BTreeMap<NodeId, Generation>,
@@ -27,7 +27,7 @@ pub(crate) struct PendingResponses {
     acknowledged: VecDeque<(ClientId, Generation)>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct WaitingClient {
     client: ClientId,
     counter: u64,
@@ -83,32 +83,6 @@ fn unknown_outcome(why: &str) -> ControlResponse {
     }
 }
 
-/// Returns the nodes that must store this change before it is done: without it, they could not return to the cluster.
-fn nodes_that_must_store(change: &CibChange, cib: &Cib) -> Vec<NodeId> {
-    let adds = matches!(change, CibChange::Configure { .. });
-    cib.status.unaware.keys().filter(|_| adds).cloned().collect()
-}
-
-fn timeout_response(waiting: &WaitingClient, cib: &Cib) -> ControlResponse {
-    if waiting.applied.is_some() && cib.is_provisional() {
-        let message = "the change is active on this node, but not safe yet: the other node is lost and not fenced, and \
-                       its version wins if it fences this one";
-        let hint = Some("start the other node; if it is off: paceline fencing confirm NODE".to_owned());
-        return ControlResponse::Refused { kind: Refusal::Unknown, message: message.to_owned(), hint };
-    }
-    let unaware: Vec<String> = nodes_that_must_store(&waiting.change, cib).iter().map(ToString::to_string).collect();
-    if unaware.is_empty() {
-        return unknown_outcome("not enough nodes confirmed within 10 s that they stored it");
-    }
-    let names = unaware.join(" and ");
-    let message = format!(
-        "{names} did not store the file that adds a node within 10 s; the file is probably active, but do not start \
-         the new node before all nodes know it"
-    );
-    let hint = format!("start {names} (or remove it from the file), then apply the same file again");
-    ControlResponse::Refused { kind: Refusal::Unknown, message, hint: Some(hint) }
-}
-
 impl PendingResponses {
     /// Adds a client that waits for the change with this sequence number.
     pub(crate) fn add_client(&mut self, client: ClientId, counter: u64, change: CibChange, now: Instant) {
@@ -128,6 +102,11 @@ impl PendingResponses {
         self.waiting.len()
     }
 
+    /// Returns `true` if a client waits for the change with this sequence number.
+    pub(crate) fn is_awaited(&self, counter: u64) -> bool {
+        self.waiting.iter().any(|waiting| waiting.counter == counter)
+    }
+
     /// Removes a client that disconnected.
     pub(crate) fn forget_client(&mut self, client: ClientId) {
         self.waiting.retain(|waiting| waiting.client != client);
@@ -139,11 +118,12 @@ impl PendingResponses {
     }
 
     /// Returns responses for the clients whose deadline has expired.
-    pub(crate) fn expire_clients(&mut self, now: Instant, cib: &Cib) -> Vec<ClientResponse> {
+    pub(crate) fn expire_clients(&mut self, now: Instant) -> Vec<ClientResponse> {
         let (late, rest) = std::mem::take(&mut self.waiting).into_iter().partition(|waiting| waiting.deadline <= now);
         self.waiting = rest;
         let late: Vec<WaitingClient> = late;
-        late.into_iter().map(|waiting| (waiting.client, timeout_response(&waiting, cib))).collect()
+        let why = "not enough nodes confirmed within 10 s that they stored it";
+        late.into_iter().map(|waiting| (waiting.client, unknown_outcome(why))).collect()
     }
 
     /// Handles the result of a change of this node. `sent` is the number of views in which it was sent: a refusal is
@@ -186,8 +166,15 @@ impl PendingResponses {
     }
 
     /// Updates the waiting clients after a view was synchronised. `carried` is set if the adopted version contains the
-    /// one that this node had. The CIB includes the changes of this node up to number `contained`.
-    pub(crate) fn resume_after_sync(&mut self, carried: bool, contained: u64, cib: &Cib) -> Vec<ClientResponse> {
+    /// one that this node had. The CIB includes the changes of this node up to number `contained`. `is_overtaken` is
+    /// set if it has a change that this node has missed: a waiting one may be older, so it is not sent again.
+    pub(crate) fn resume_after_sync(
+        &mut self,
+        carried: bool,
+        contained: u64,
+        is_overtaken: bool,
+        cib: &Cib,
+    ) -> Vec<ClientResponse> {
         self.persisted.clear();
         self.versions.clear();
         let mut answers = Vec::new();
@@ -195,7 +182,9 @@ impl PendingResponses {
         waiting.retain_mut(|entry| {
             let (client, generation) = (entry.client, cib.durable.generation);
             if entry.applied.is_none() && entry.counter > contained {
-                return true;
+                let is_late = is_overtaken && entry.change.durable_change().is_some();
+                answers.extend(is_late.then(|| (client, unknown_outcome("other changes were made meanwhile"))));
+                return !is_late;
             }
             let Some(wish) = entry.change.durable_change() else {
                 answers.push((client, ControlResponse::done(cib.durable.revision, true)));
@@ -238,6 +227,11 @@ impl PendingResponses {
         same
     }
 
+    /// Returns the last version of this view that each member has stored.
+    pub(crate) fn stored(&self) -> impl Iterator<Item = (&NodeId, Generation)> {
+        self.persisted.iter().map(|(node, generation)| (node, *generation))
+    }
+
     /// Returns `true` if a member has stored this version of the view, or a later one.
     pub(crate) fn has_stored(&self, node: &NodeId, generation: Generation) -> bool {
         self.persisted.get(node).is_some_and(|have| *have >= generation)
@@ -249,13 +243,11 @@ impl PendingResponses {
     }
 
     /// Returns responses for changes that enough members have stored: every later partition with quorum has one of
-    /// them. A file that adds a node must be stored by all, because the operator starts the node after the response.
+    /// them.
     pub(crate) fn take_stored(&mut self, cib: &Cib, members: &BTreeSet<NodeId>) -> Vec<ClientResponse> {
         let waiting = std::mem::take(&mut self.waiting);
         let enough = |generation: Generation| self.is_secured(generation, cib, members);
-        let safe = |waiting: &WaitingClient| {
-            waiting.applied.is_some_and(&enough) && nodes_that_must_store(&waiting.change, cib).is_empty()
-        };
+        let safe = |waiting: &WaitingClient| waiting.applied.is_some_and(&enough);
         let mut answers = Vec::new();
         let mut acknowledged = Vec::new();
         let mut rest = Vec::new();

@@ -29,7 +29,7 @@ const REPLY_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) type InquiryId = (NodeId, u64);
 
 /// Open check of a cluster file that this node has requested for a client.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct ConsentInquiry {
     client: ClientId,
     number: u64,

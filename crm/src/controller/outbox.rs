@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 /// Maximum number of queued changes. A node with more cannot report to its cluster and must stop.
 const MAX_CHANGES: usize = 10_000;
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Outbox {
     entries: VecDeque<QueuedChange>,
     last: u64,
@@ -21,6 +21,8 @@ pub(crate) struct QueuedChange {
     pub(crate) change: CibChange,
     /// Number of views in which the change was sent.
     pub(crate) sent: u32,
+    /// `true` if a client has requested the change.
+    is_request: bool,
 }
 
 impl Outbox {
@@ -28,13 +30,13 @@ impl Outbox {
     ///
     /// # Panics
     /// If [`MAX_CHANGES`] changes are queued: for a member, stopping is the safe failure.
-    pub(crate) fn push(&mut self, change: CibChange) -> u64 {
+    pub(crate) fn push(&mut self, change: CibChange, is_request: bool) -> u64 {
         assert!(
             self.entries.len() < MAX_CHANGES,
             "{MAX_CHANGES} changes wait to be ordered: this node cannot reach its cluster"
         );
         self.last += 1;
-        self.entries.push_back(QueuedChange { counter: self.last, change, sent: 0 });
+        self.entries.push_back(QueuedChange { counter: self.last, change, sent: 0, is_request });
         self.last
     }
 
@@ -51,6 +53,11 @@ impl Outbox {
     /// sent again.
     pub(crate) fn take_contained(&mut self, applied: u64) -> Vec<QueuedChange> {
         self.drop_through(applied)
+    }
+
+    /// Removes the requests for which no client waits. Much later, they could undo what an operator has done since.
+    pub(crate) fn withdraw_requests(&mut self, is_awaited: impl Fn(u64) -> bool) {
+        self.entries.retain(|entry| !entry.is_request || is_awaited(entry.counter));
     }
 
     /// Removes a change that was applied, and returns it.

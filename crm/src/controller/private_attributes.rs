@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, VecDeque};
 type Values = BTreeMap<String, String>;
 
 /// Private attributes of the members of the view.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct PrivateAttributes {
     nodes: BTreeMap<NodeId, (Incarnation, Values)>,
     /// Requests to other nodes to set their attributes, until they are delivered.

@@ -21,7 +21,7 @@ pub(crate) enum WorkLeft {
 }
 
 /// Progress reports of the DC.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct DcReport {
     /// Last report delivered.
     heard: Option<Outlook>,

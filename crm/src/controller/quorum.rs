@@ -4,7 +4,6 @@
 //! new view.
 
 use super::{Controller, ControllerOutput, ControllerPhase, ViewContext};
-use crate::cib::Generation;
 use crate::event::EventKind;
 use config::NodeId;
 
@@ -21,37 +20,55 @@ impl Controller {
     /// `true`.
     pub(super) fn update_quorum(&mut self) -> bool {
         let ControllerPhase::Synced(synced) = &mut self.phase else { return false };
-        let quorum = self.cib.quorum(&synced.view, &self.cib.status.blank);
+        let quorum = self.cib.decide_quorum(&synced.view);
         if quorum == synced.quorum {
             return false;
         }
         let begins = quorum.quorate && !synced.quorum.quorate;
         synced.quorum = quorum;
         self.outputs.push(ControllerOutput::Quorum);
-        if !begins {
-            return false;
+        if begins {
+            self.begin_quorum();
+            self.record_progress();
+            self.store_content();
+            self.submit_repair();
         }
-        self.forgot = false;
-        self.cib.status.all_seen = true;
-        if self.cib.durable.generation.view != synced.view.ring.number {
-            self.cib.stamp_generation(&synced.view);
-            self.record_roll();
-        }
-        self.record_progress();
-        self.store_content();
-        true
+        begins
     }
 
-    /// Handles a member's report that it has stored a version. The member then knows the nodes that were added up to
-    /// this version. If it had lost its data, its vote counts again once it has stored the current electorate in a
-    /// quorate view.
-    pub(super) fn on_member_stored(&mut self, node: &NodeId, generation: Generation) {
+    /// Begins the term of a view that has become quorate, unless it had quorum before.
+    pub(super) fn begin_quorum(&mut self) {
+        for ticket in self.cib.durable.overrides.tickets.keys().filter(|_| !self.cib.status.had_quorum) {
+            let text = format!(
+                "this site no longer has ticket {ticket}, because all its nodes may have been off. If no other site has \
+                 it: paceline ticket grant {ticket}"
+            );
+            self.outputs.push(ControllerOutput::Event(EventKind::Alert, None, text));
+        }
+        let ControllerPhase::Synced(synced) = &mut self.phase else { return };
+        if self.cib.durable.generation.term.view != synced.view.ring.number {
+            self.cib.begin_term(synced.view.ring.number);
+        }
+        (synced.roll_since, synced.joining_since) = (self.cib.durable.generation, self.cib.durable.generation);
+        (self.forgot, self.may_found) = (false, false);
+    }
+
+    /// Handles a member's report that it has stored a version. If it had lost its data, its vote counts again once it
+    /// has stored the current electorate in a quorate view.
+    pub(super) fn on_member_stored(&mut self, node: &NodeId) {
         let ControllerPhase::Synced(synced) = &self.phase else { return };
-        let unaware = &mut self.cib.status.unaware;
-        unaware.retain(|name, needed| name != node || *needed > generation);
-        let told = synced.quorum.quorate && self.acknowledge.has_stored(node, synced.roll_since);
-        if told && self.cib.status.blank.remove(node) {
+        let (told, joining_since) = (self.acknowledge.has_stored(node, synced.roll_since), synced.joining_since);
+        if synced.quorum.quorate && told && self.cib.status.blank.remove(node) {
+            self.outputs.push(ControllerOutput::Joined);
             self.update_quorum();
+        }
+        let Some(secured) = self.acknowledge.stored().map(|(_, it)| it).filter(|it| self.is_secured(*it)).max() else {
+            return;
+        };
+        let stored = self.acknowledge.stored().map(|(node, generation)| (node.clone(), generation.min(secured)));
+        self.cib.status.stored_by.extend(stored);
+        if secured >= joining_since && !std::mem::take(&mut self.cib.status.joining).is_empty() {
+            self.outputs.push(ControllerOutput::Joined);
         }
     }
 
@@ -59,7 +76,7 @@ impl Controller {
     pub(super) fn settle_electorate(&mut self) {
         let ControllerPhase::Synced(synced) = &self.phase else { return };
         let context = ViewContext { view: synced.view.ring.number, quorate: synced.quorum.quorate };
-        if context.view != self.cib.durable.generation.view {
+        if context.view != self.cib.durable.generation.term.view {
             return;
         }
         let (since, forced) = (synced.roll_since, self.cib.durable.forced.is_some());

@@ -1,11 +1,12 @@
 //! Synchronisation at the start of a view, until all members hold the same CIB.
 //!
-//! Each member sends a hello. From the hellos, all members derive whose durable part and whose status win. The winners
-//! send a snapshot if any member holds different data. The last of these messages has the same position in the agreed
+//! Each member sends a hello. From the hellos, all members derive whose CIB wins. The winner sends the parts that any
+//! member lacks. Durable part and status always come from the same member: a status says which nodes are off, and that
+//! holds only until the next version. The last of these messages has the same position in the agreed
 //! order on all members, and the view is synchronised there. A member that is late is excluded by a message, whose
 //! position is also the same for all.
 
-use crate::cib::{Durable, Generation, Rank, Status};
+use crate::cib::{Durable, Generation, Lineage, Status};
 use crate::message::Hello;
 use config::NodeId;
 use membership::{Incarnation, Versions, View};
@@ -16,7 +17,7 @@ use std::time::{Duration, Instant};
 pub(crate) const SYNC_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Synchronisation in progress.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Syncing {
     /// View to synchronise.
     pub(crate) view: View,
@@ -44,29 +45,17 @@ pub(crate) struct Offer {
     pub(crate) status: bool,
 }
 
-/// Members whose data win, and which parts they must send.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct Winners {
-    durable: NodeId,
-    status: NodeId,
-    send_durable: bool,
-    send_status: bool,
-}
-
 /// Result of a synchronisation.
 #[derive(Debug)]
 pub(crate) struct Agreement {
     /// View without excluded members.
     pub(crate) view: View,
-    /// Winner of the durable part, and that part if any member needs it.
-    pub(crate) durable: (NodeId, Option<Durable>),
-    /// Winning status, if any member needs it.
-    pub(crate) status: Option<Status>,
+    /// Member whose CIB wins.
+    pub(crate) winner: NodeId,
+    /// Parts of this CIB that any member needs.
+    pub(crate) snapshot: SnapshotParts,
     /// Hellos of the members.
     pub(crate) hellos: BTreeMap<NodeId, Hello>,
-    /// Set if members hold different content under the winning version, for example because they were set up
-    /// separately.
-    pub(crate) ambiguous: bool,
 }
 
 impl Syncing {
@@ -97,21 +86,11 @@ impl Syncing {
         known.status = parts.status.or(known.status.take());
     }
 
-    /// Excludes members whose durable part diverged from that of the others, once all hellos have arrived. Returns the
-    /// newly excluded members.
-    pub(crate) fn exclude_diverged(&mut self) -> BTreeSet<NodeId> {
-        if self.members().any(|(name, _)| !self.hellos.contains_key(name)) {
-            return BTreeSet::new();
-        }
-        let out = super::fork::diverged_members(self.valid_hellos());
-        self.excluded.extend(out.iter().cloned());
-        out
-    }
-
     /// Excludes those of the named nodes that are still late, and returns them.
     pub(crate) fn exclude(&mut self, named: &BTreeSet<NodeId>) -> BTreeSet<NodeId> {
         let out: BTreeSet<NodeId> = self.late_members().intersection(named).cloned().collect();
         self.excluded.extend(out.iter().cloned());
+        self.hellos.retain(|name, _| !out.contains(name));
         out
     }
 
@@ -122,15 +101,12 @@ impl Syncing {
         if !silent.is_empty() {
             return silent;
         }
-        let Some(winners) = self.winners() else { return BTreeSet::new() };
-        let mut late = BTreeSet::new();
-        if winners.send_durable && self.snapshot_of(&winners.durable).is_none_or(|parts| parts.durable.is_none()) {
-            late.insert(winners.durable.clone());
-        }
-        if winners.send_status && self.snapshot_of(&winners.status).is_none_or(|parts| parts.status.is_none()) {
-            late.insert(winners.status.clone());
-        }
-        late
+        let is_late = |(winner, offer): &(&NodeId, Offer)| {
+            let sent = self.snapshots.get(*winner);
+            offer.durable && sent.is_none_or(|parts| parts.durable.is_none())
+                || offer.status && sent.is_none_or(|parts| parts.status.is_none())
+        };
+        self.winner().filter(is_late).map(|(winner, _)| winner.clone()).into_iter().collect()
     }
 
     /// Returns the members that have no stored data according to the hellos received so far.
@@ -143,12 +119,8 @@ impl Syncing {
         if self.offered || self.members().any(|(name, _)| !self.hellos.contains_key(name)) {
             return None;
         }
-        let winners = self.winners()?;
-        let offer = Offer {
-            durable: winners.send_durable && winners.durable == *me,
-            status: winners.send_status && winners.status == *me,
-        };
-        // An exclusion may change the winners, so a member with nothing to send checks again later.
+        let (_, offer) = self.winner().filter(|(winner, _)| *winner == me)?;
+        // An exclusion may change the winner, so a member with nothing to send checks again later.
         self.offered = offer != Offer::default();
         self.offered.then_some(offer)
     }
@@ -158,54 +130,43 @@ impl Syncing {
         if !self.late_members().is_empty() {
             return None;
         }
-        let winners = self.winners()?;
+        let winner = self.winner()?.0.clone();
         let members: BTreeMap<NodeId, Incarnation> = self.members().map(|(name, life)| (name.clone(), *life)).collect();
-        let hellos: BTreeMap<NodeId, Hello> =
-            std::mem::take(&mut self.hellos).into_iter().filter(|(name, _)| members.contains_key(name)).collect();
-        let best = &hellos[&winners.durable];
-        let (generation, digest) = (best.generation, best.durable);
-        let ambiguous = hellos.values().any(|hello| hello.generation == generation && hello.durable != digest);
-        let durable = winners.send_durable.then(|| self.snapshots.get_mut(&winners.durable)?.durable.take()).flatten();
-        let status = winners.send_status.then(|| self.snapshots.get_mut(&winners.status)?.status.take()).flatten();
+        let snapshot = self.snapshots.remove(&winner).unwrap_or_default();
         let view = View { ring: self.view.ring.clone(), members, came_along: self.view.came_along.clone() };
-        Some(Agreement { view, durable: (winners.durable, durable), status, hellos, ambiguous })
+        Some(Agreement { view, winner, snapshot, hellos: std::mem::take(&mut self.hellos) })
     }
 
     fn members(&self) -> impl Iterator<Item = (&NodeId, &Incarnation)> {
         self.view.members.iter().filter(|(name, _)| !self.excluded.contains(*name))
     }
 
-    fn snapshot_of(&self, node: &NodeId) -> Option<&SnapshotParts> {
-        self.snapshots.get(node)
-    }
-
-    /// Returns the hellos of members that are not excluded.
-    fn valid_hellos(&self) -> impl Iterator<Item = (&NodeId, &Hello)> {
-        self.hellos.iter().filter(|(name, _)| !self.excluded.contains(*name))
-    }
-
-    /// Returns the members whose data win. Requires all hellos. In a tie the lowest name wins: the names are in reverse
-    /// order, and `max_by_key` returns the last of equal elements.
-    fn winners(&self) -> Option<Winners> {
-        let mut heard: Vec<(&NodeId, &Hello)> = self.valid_hellos().collect();
-        heard.reverse();
-        let rank = |hello: &Hello| (Rank::new(hello.generation, hello.alone_since), hello.generation);
-        let (durable, best) = heard.iter().max_by_key(|(_, hello)| rank(hello))?;
-        let (status, newest) = heard.iter().max_by_key(|(_, hello)| hello.progress)?;
-        Some(Winners {
-            durable: (*durable).clone(),
-            status: (*status).clone(),
-            send_durable: heard.iter().any(|(_, hello)| hello.durable != best.durable),
-            send_status: heard.iter().any(|(_, hello)| hello.status != newest.status),
-        })
+    /// Returns the member whose CIB wins, and the parts that it must send. Requires all hellos. In a tie the lowest
+    /// name wins: the names are in reverse order, and `max_by_key` returns the last of equal elements.
+    fn winner(&self) -> Option<(&NodeId, Offer)> {
+        let blank = members_without_data(&self.hellos);
+        // Two nodes without fencing both continue alone. Then a change counts more than a ring number.
+        let all_continued = self.hellos.values().all(|hello| hello.is_alone);
+        let (winner, best) = self.hellos.iter().rev().max_by_key(|(name, hello)| {
+            let Lineage { generation, changes, .. } = &hello.lineage;
+            let change = changes.last().filter(|_| all_continued).map(|change| change.generation);
+            let version = (generation.term.series(), change, *generation);
+            (!blank.contains(*name), version, hello.had_quorum, hello.progress)
+        })?;
+        let durable = self.hellos.values().any(|hello| hello.durable != best.durable);
+        Some((winner, Offer { durable, status: self.hellos.values().any(|hello| hello.status != best.status) }))
     }
 }
 
-/// Returns the members without stored data. Such a node is new or has lost its data; the two look the same. No
-/// exception is made if no member has data: an offline node may hold a change that a member acknowledged and lost.
+/// Returns the members that may lack what they have stored: those with an old disk, and those without data. A new node
+/// looks the same as one that has lost its data. No exception is made if no member has data: an offline node may hold a
+/// change that a member acknowledged and lost.
 pub(crate) fn members_without_data(hellos: &BTreeMap<NodeId, Hello>) -> BTreeSet<NodeId> {
-    let without_data = hellos.iter().filter(|(_, hello)| hello.generation == Generation::default());
-    without_data.map(|(name, _)| name.clone()).collect()
+    let lacks_data = |(name, hello): &(&NodeId, &Hello)| {
+        hello.lineage.generation == Generation::default()
+            || hellos.values().any(|other| other.lineage.shows_old_disk(name, &hello.lineage))
+    };
+    hellos.iter().filter(lacks_data).map(|(name, _)| name.clone()).collect()
 }
 
 /// Returns the protocol version of a view: the highest that all members support. Hellos without a version in common
@@ -227,7 +188,7 @@ pub(crate) fn elect_dc(hellos: &BTreeMap<NodeId, Hello>, only_votes: impl Fn(&No
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cib::{Generation, NodeStatus};
+    use crate::cib::NodeStatus;
     use crate::message::ViewProgress;
     use membership::{Release, RingId};
 
@@ -235,8 +196,13 @@ mod tests {
         let node = NodeId::new(name).unwrap();
         let hello = Hello {
             ring: RingId { number: 1, representative: node.clone() },
-            generation: Generation::default(),
-            alone_since: None,
+            lineage: Lineage::default(),
+            is_alone: false,
+            founding_ms: None,
+            revoked: BTreeMap::new(),
+            busy: BTreeSet::new(),
+            file: 0,
+            had_quorum: false,
             durable: 0,
             status: 0,
             progress: ViewProgress::default(),
@@ -245,9 +211,6 @@ mod tests {
                 release: Release { name: "1.2".to_owned(), protocol: Versions { oldest, newest } },
                 ..NodeStatus::default()
             },
-            forks: Vec::new(),
-            votes: 1,
-            roll: membership::VoterRoll::new(membership::Electorate::default()),
         };
         (node, hello)
     }

@@ -7,14 +7,15 @@ use super::{Controller, ControllerOutput, ControllerPhase, SyncedView};
 use crate::cib::{Generation, NodeStatus};
 use crate::event::EventKind;
 use crate::message::{Hello, Message};
+use crate::node::Moment;
 use config::NodeId;
 use membership::View;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Instant;
 
 impl Controller {
     /// Starts a new view. Messages of the old view that were not applied are void.
-    pub(crate) fn on_view(&mut self, view: View, now: Instant) {
+    pub(crate) fn on_view(&mut self, view: View, now: Moment) {
         if self.forgot {
             self.cib.durable.generation = Generation::default();
         }
@@ -23,21 +24,26 @@ impl Controller {
         }
         let status = self.cib.status_by_service();
         let own = status.nodes.get(&self.me).cloned().unwrap_or_default();
+        let (leaving, release) = (own.leaving || self.is_leaving, self.release.clone());
+        let durable = &self.cib.durable;
         let hello = Hello {
             ring: view.ring.clone(),
-            generation: self.cib.durable.generation,
-            alone_since: self.cib.durable.alone_since,
-            durable: self.cib.durable.digest(),
+            lineage: self.cib.lineage(&view.members.keys().cloned().collect()),
+            is_alone: self.cib.roll().settled.votes.keys().eq([&self.me]),
+            founding_ms: self.may_found.then_some(now.wall_ms),
+            revoked: durable.revoked.clone(),
+            busy: self.cib.busy_nodes_outside(&view),
+            file: membership::codec::checksum(durable.text.as_bytes()),
+            durable: durable.digest(),
             status: status.digest(),
+            had_quorum: status.had_quorum,
             progress: self.progress,
             since: self.since,
-            own: NodeStatus { release: self.release.clone(), ..own },
-            forks: self.cib.durable.forks.clone(),
-            roll: self.cib.roll(),
-            votes: self.cib.config.nodes.get(&self.me).map_or(0, |node| node.votes),
+            own: NodeStatus { release, leaving, has_said_goodbye: self.is_leaving, ..own },
         };
         self.drop_inquiry();
-        self.phase = ControllerPhase::Syncing(Syncing::new(view, now));
+        self.drop_repair();
+        self.phase = ControllerPhase::Syncing(Syncing::new(view, now.at));
         self.bad = 0;
         self.outputs.push(ControllerOutput::Broken);
         self.multicast(&Message::Hello(Box::new(hello)));
@@ -71,35 +77,8 @@ impl Controller {
         self.continue_sync();
     }
 
-    /// Reports members that continued separately after quorum was forced. Returns `false` if this node is one of them
-    /// and must stop.
-    fn on_diverged(&mut self, out: &BTreeSet<NodeId>) -> bool {
-        let names: Vec<&str> = out.iter().map(NodeId::as_str).collect();
-        let names = names.join(", ");
-        if out.contains(&self.me) {
-            let reason = format!(
-                "quorum was forced, and {names} and the other nodes continued separately: their changes cannot be \
-                 merged. Save what you need from this node; to let it join, move its state file (cib.json) away and \
-                 start it again"
-            );
-            self.outputs.push(ControllerOutput::Stop(reason));
-            return false;
-        }
-        let text = format!(
-            "{names} cannot join: separate changes were made there after quorum was forced. To join, move the state \
-             file (cib.json) away there and start the daemon again"
-        );
-        self.push_event(EventKind::Alert, out.first().map(NodeId::as_str), text);
-        true
-    }
-
     /// Sends this node's snapshot if it is needed, and ends the synchronisation when no member is late.
     pub(super) fn continue_sync(&mut self) {
-        let ControllerPhase::Syncing(syncing) = &mut self.phase else { return };
-        let parted = syncing.exclude_diverged();
-        if !parted.is_empty() && !self.on_diverged(&parted) {
-            return;
-        }
         let ControllerPhase::Syncing(syncing) = &mut self.phase else { return };
         if let Some(offer) = syncing.take_offer(&self.me) {
             let ring = syncing.view.ring.clone();
@@ -113,41 +92,53 @@ impl Controller {
         }
     }
 
-    /// Applies the result of the synchronisation. All members do this at the same position in the agreed order.
-    fn open_view(&mut self, agreement: Agreement) {
-        let Agreement { view, durable: (winner, durable), status, hellos, ambiguous } = agreement;
-        let before = self.cib.durable.generation;
-        let won = hellos[&winner].generation;
-        // Two nodes that each continue alone may use the same view number for different versions.
-        let is_same_history = won.view == before.view && self.cib.durable.alone_since.is_none();
-        let carried = winner == self.me || (is_same_history && won.index >= before.index);
-        if ambiguous {
-            let text = format!("members hold different cluster files under version {won}; the one of {winner} is used");
+    /// Replaces this node's CIB by that of the winner. Returns `false` if this release cannot read it.
+    fn adopt_cib(&mut self, winner: &NodeId, snapshot: SnapshotParts, hellos: &BTreeMap<NodeId, Hello>) -> bool {
+        let best = &hellos[winner];
+        if hellos.values().any(|hello| hello.lineage.generation == best.lineage.generation && hello.file != best.file) {
+            let text = format!("members hold different cluster files under one version; the one of {winner} is used");
             self.push_event(EventKind::Alert, Some(winner.as_str()), text);
         }
-        match durable {
-            Some(durable) => {
-                if let Err(problems) = self.cib.adopt_durable(&durable) {
-                    // With this file on its disk, the daemon refuses to start instead of joining and failing again. A
-                    // node without data stores nothing, so that its votes still do not count.
-                    if !self.forgot && before != Generation::default() {
-                        self.outputs.push(ControllerOutput::Store(durable));
-                    }
-                    let what = problems.first().map(|problem| problem.message.clone()).unwrap_or_default();
-                    self.stop_outdated(&winner, format!("the cluster file: {what}"));
-                    return;
-                }
+        if let Some(durable) = snapshot.durable
+            && let Err(problems) = self.cib.adopt_durable(&durable)
+        {
+            // With this file on its disk, the daemon refuses to start instead of joining and failing again. A node
+            // without data stores nothing, so that its votes still do not count.
+            if !sync::members_without_data(hellos).contains(&self.me) {
+                self.outputs.push(ControllerOutput::Store(durable));
             }
-            None => self.cib.durable.generation = won,
+            let what = problems.first().map(|problem| problem.message.clone()).unwrap_or_default();
+            self.stop_outdated(winner, format!("the cluster file: {what}"));
+            return false;
         }
-        if let Some(status) = status {
+        self.cib.durable.generation = best.lineage.generation;
+        self.cib.durable.revoked.extend(hellos.values().flat_map(|hello| hello.revoked.clone()));
+        if let Some(status) = snapshot.status {
             if self.since.is_some() && self.cib.counts_as_off(&self.me, &status) {
                 self.outputs.push(ControllerOutput::FencedAlive { is_member: false });
             }
             self.cib.adopt_status(status);
         }
+        hellos.values().for_each(|hello| self.cib.record_strays(hello));
+        self.progress.quorate = best.progress.quorate;
+        true
+    }
+
+    /// Applies the result of the synchronisation. All members do this at the same position in the agreed order.
+    fn open_view(&mut self, Agreement { view, winner, snapshot, hellos }: Agreement) {
+        let (before, last_change) = (self.cib.durable.generation, self.cib.durable.changes.last().cloned());
+        if !self.adopt_cib(&winner, snapshot, &hellos) {
+            return;
+        }
+        let won = self.cib.durable.generation;
+        let carried = winner == self.me || won.term == before.term && won.index >= before.index;
+        let is_overtaken = self.cib.durable.changes.last() != last_change.as_ref();
         let dc = sync::elect_dc(&hellos, |node| self.cib.is_vote_only(node));
         let blank = sync::members_without_data(&hellos);
+        for node in blank.iter().filter(|node| hellos[*node].lineage.generation != Generation::default()) {
+            let text = format!("{node} has an old disk: its vote counts again when it has stored the present state");
+            self.push_event(EventKind::Alert, Some(node.as_str()), text);
+        }
         let version = sync::common_version(&hellos, self.release.protocol);
         if let Some(common) = version.filter(|common| *common < self.release.protocol.newest) {
             let text = format!("this view uses protocol version {common}: a member supports no newer one");
@@ -155,42 +146,41 @@ impl Controller {
         }
         let regains_quorum = !hellos.values().any(|hello| hello.progress.was_quorate());
         let is_reunion = hellos.values().any(|hello| hello.progress.was_isolated());
+        self.cib.status.founding_ms = hellos.values().filter_map(|hello| hello.founding_ms).max();
         let own = hellos.into_iter().map(|(name, hello)| (name, hello.own)).collect();
         let turns = self.cib.begin_view(&view.members, &own);
-        if self.cib.status.life == 0 {
-            self.cib.status.life = view.ring.number;
-        }
-        let quorum = self.cib.quorum(&view, &blank);
-        self.cib.status.all_seen |= quorum.quorate;
-        self.forgot = !quorum.quorate && (self.forgot || blank.contains(&self.me));
+        self.forgot = blank.contains(&self.me);
         self.cib.status.blank = blank;
-        self.cib.record_losses(&turns, quorum.quorate);
-        if quorum.quorate {
-            if won == Generation::default() {
-                self.cib.start_with_newest_protocol();
-            }
-            self.cib.stamp_generation(&view);
-        }
+        // A result that a paused node sends much later must not match a new request.
+        self.cib.status.fencing.next = view.ring.number << 32;
+        let quorum = self.cib.decide_quorum(&view);
+        let is_quorate = quorum.quorate;
+        self.cib.record_losses(&turns, is_quorate);
         self.since.get_or_insert(view.ring.number);
-        let contained = self.last_contained_change();
-        let roll_since = self.cib.durable.generation;
         self.phase = ControllerPhase::Synced(SyncedView {
             view,
             dc,
             quorum,
             is_reunion,
             regains_quorum,
-            roll_since,
+            roll_since: won,
+            joining_since: won,
+            is_stored: false,
             applied: 0,
             question: None,
             dc_report: DcReport::default(),
         });
+        if is_quorate {
+            self.begin_quorum();
+        }
         self.record_progress();
-        let answers = self.acknowledge.resume_after_sync(carried, contained, &self.cib);
+        let contained = self.last_contained_change();
+        self.outbox.take_contained(contained);
+        let answers = self.acknowledge.resume_after_sync(carried, contained, is_overtaken, &self.cib);
         self.push_responses(answers);
+        self.outbox.withdraw_requests(|counter| self.acknowledge.is_awaited(counter));
         self.store_content();
         self.outputs.push(ControllerOutput::Synced(turns));
-        self.outbox.take_contained(contained);
         self.resend_private_attributes();
         self.send_waiting();
     }
@@ -209,7 +199,7 @@ impl Controller {
         let quorate = |view: &View| {
             let found = self.cib.quorum(view, &blank);
             let arbiter = found.external.map_or(0, |external| external.votes);
-            found.quorate || found.votes + arbiter >= found.needed
+            found.quorate || found.votes + arbiter >= found.needed || self.cib.config.quorum.two_node
         };
         let costly = quorate(&syncing.view) && !quorate(&rest);
         if !nodes.is_empty() && !costly {

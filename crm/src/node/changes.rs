@@ -60,7 +60,8 @@ pub(super) fn apply(
     text: String,
     base: Option<ConfigBase>,
 ) -> Answer {
-    member.check_quorate_change("the cluster file was not changed")?;
+    let opponent = member.quorum().and_then(|quorum| quorum.opponent.clone());
+    member.check_fencing_change(opponent.as_ref(), "the cluster file was not changed")?;
     let config = match member.controller.parse_file(&text) {
         Ok(config) => config,
         Err(problems) => return Ok(Some(ControlResponse::Invalid { problems })),
@@ -75,13 +76,17 @@ pub(super) fn apply(
     member.cib().check_base(base)?;
     member.cib().check_new_config(&config)?;
     let author = member.author(now, client);
+    if let Some(view) = member.view().filter(|_| opponent.is_some()).map(|view| view.ring.number) {
+        member.moved = true;
+        let change = CibChange::Configure { view, base, text, author };
+        return member.controller.repair_fencing(client, config, change, now.at).map(|()| None);
+    }
     member.controller.ask_members(client, text, base, author, now.at);
     Ok(None)
 }
 
-pub(super) fn apply_override(member: &mut Member, now: Moment, client: ClientId, mut edit: OverrideEdit) -> Answer {
+pub(super) fn apply_override(member: &mut Member, now: Moment, client: ClientId, edit: OverrideEdit) -> Answer {
     member.check_quorate_change("nothing was changed")?;
-    edit.set_cluster_incarnation(member.cib().status.life);
     member.cib().check_override(&edit)?;
     let changes = edit.apply_to(&mut member.cib().durable.overrides.clone());
     if changes && edit.destination().is_some() {
@@ -173,7 +178,7 @@ pub(super) fn restart(member: &mut Member, now: Moment, client: ClientId, resour
 }
 
 pub(super) fn fence(member: &mut Member, now: Moment, client: ClientId, target: NodeId) -> Answer {
-    member.check_quorate_change(&format!("{target} was not fenced"))?;
+    member.check_fencing_change(Some(&target), &format!("{target} was not fenced"))?;
     let incarnation = member.cib().may_fence(&target)?;
     let Some(view) = member.controller.synced().map(|synced| synced.view.ring.number) else {
         return Err(unsynced_refusal(&member.controller.awaited_members()));
@@ -188,9 +193,10 @@ pub(super) fn fence(member: &mut Member, now: Moment, client: ClientId, target: 
 }
 
 pub(super) fn confirm_fenced(member: &mut Member, now: Moment, client: ClientId, node: NodeId) -> Answer {
-    member.check_quorate_change(&format!("{node} was not confirmed as off"))?;
+    member.check_fencing_change(Some(&node), &format!("{node} was not confirmed as off"))?;
     member.cib().may_confirm_off(&node)?;
-    member.submit(now, client, CibChange::ConfirmFenced { target: node, wall_ms: now.wall_ms })
+    let view = member.view().map_or(0, |view| view.ring.number);
+    member.submit(now, client, CibChange::ConfirmFenced { view, target: node, wall_ms: now.wall_ms })
 }
 
 /// Returns `true` if a temporary attribute is private. As in Pacemaker, its first setting decides for all nodes:

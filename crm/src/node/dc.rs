@@ -9,9 +9,10 @@ use crate::cib::{ChangeNews, Cib, CibChange, RefusedChange};
 use crate::event::EventKind;
 use crate::schedule::{Graph, RestartPause, Schedule};
 use crate::transition::{Engine, OrderDeadlines, OwedNotifications, Progress, TransitionCommand};
-use config::Config;
+use config::{Config, NodeId};
 use membership::Quorum;
 use resource_agents::{Operation, OrderId};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -57,6 +58,8 @@ pub(super) struct DcState {
     /// Time at which the plan may change without an event: a failure expires, or the wait for nodes never seen ends.
     recheck: Option<Instant>,
     counting: ElectorateProposals,
+    /// Nodes whose fencing this DC has requested for quorum.
+    fenced: BTreeSet<NodeId>,
     pub(super) guests: Guests,
     view: u64,
     orders: u32,
@@ -84,6 +87,7 @@ impl DcState {
             idle: false,
             recheck: None,
             counting: ElectorateProposals::new(now),
+            fenced: BTreeSet::new(),
             guests: Guests::default(),
             view,
             orders: 0,
@@ -139,6 +143,10 @@ impl DcState {
             // With the arbiter's votes, perhaps no resource has to be stopped.
             return None;
         }
+        if let Some(until) = member.introduction_wait_end(now) {
+            self.recheck = Some(until);
+            return None;
+        }
         // Every plan depends on which devices need unfencing. Each member soon reports which metadata it could read.
         if member.cib().unread_fence_agent().is_some() {
             return None;
@@ -151,6 +159,14 @@ impl DcState {
             // Resources that depended on a removed one can start again. A roll-back follows a failure, which is news.
             self.handle_progress(member, now, Progress::Unforeseen("removed resources have stopped".to_owned()), false);
         }
+        if self.stale.is_none()
+            && self.planned.as_ref().is_some_and(|plan| plan.awaits_disks)
+            && self.asked.is_none()
+            && member.cib().status.joining.is_empty()
+        {
+            self.handle_progress(member, now, Progress::Unforeseen("nodes have joined".to_owned()), false);
+        }
+        self.fence_for_quorum(member, now);
         if self.engine.is_done() {
             let applied = member.controller.applied_count();
             self.fruitless = if self.begun_at == applied { self.fruitless + 1 } else { 0 };
@@ -174,6 +190,30 @@ impl DcState {
         }
         self.run_plan(member, now);
         None
+    }
+
+    /// Requests the fencings that quorum needs. The scheduler fences only for resources.
+    fn fence_for_quorum(&mut self, member: &mut Member, now: Moment) {
+        let cib = member.cib();
+        let given_up = cib.voters_to_switch_off().filter(|_| member.is_quorate());
+        let opponent = member.quorum().and_then(|quorum| quorum.opponent.as_ref());
+        let opponent = opponent.filter(|node| cib.config.resources.is_empty() && !cib.is_in_maintenance(node));
+        let due = given_up
+            .chain(opponent)
+            .filter(|node| !self.fenced.contains(*node) && member.unseen_wait_end(now).is_none());
+        for target in due.cloned().collect::<Vec<_>>() {
+            self.fenced.insert(target.clone());
+            let incarnation = member.cib().status.nodes.last_incarnation(&target);
+            member.controller.submit_change(CibChange::RequestFencing {
+                view: self.view,
+                target,
+                incarnation,
+                is_lost: false,
+                failed: BTreeSet::new(),
+                reason: "this partition must continue without it".to_owned(),
+                wall_ms: now.wall_ms,
+            });
+        }
     }
 
     /// Sends the notifications to clone instances that are left over from aborted transitions, as far as they are due.
@@ -294,7 +334,8 @@ impl DcState {
             self.warned.push(omission_warning(&schedule.refused));
         }
         let recheck = next_recheck(member, now, &schedule);
-        let quiet = is_quiet(member, now) && !schedule.pauses.iter().any(RestartPause::is_short);
+        let quiet =
+            is_quiet(member, now) && !schedule.awaits_disks && !schedule.pauses.iter().any(RestartPause::is_short);
         let graph = schedule.graph.clone();
         let applied = member.controller.applied_count();
         self.planned = Some(Arc::new(schedule));

@@ -70,6 +70,9 @@ pub(super) fn describe_action(kind: &ActionKind) -> String {
 /// Describes the quorum state: "quorate: 2 of 3 votes, 2 needed".
 pub(super) fn describe_quorum(quorum: &Quorum) -> String {
     let numbers = format!("{} of {} votes, {} needed", quorum.votes, quorum.expected, quorum.needed);
+    if let Some(opponent) = &quorum.opponent {
+        return format!("not quorate until {opponent} returns or is fenced; services continue to run");
+    }
     match (quorum.quorate, quorum.awaited.is_empty()) {
         (true, _) => format!("quorate: {numbers}"),
         (false, _) if quorum.awaits_arbiter() => format!("not quorate: {numbers}; waiting for the arbiter"),
@@ -267,7 +270,13 @@ pub(super) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
             let text = format!("protocol version {version} is active: releases without it cannot join (from {origin})");
             (EventKind::Configuration, None, text)
         }
-        ChangeNews::Forced(forced) => (EventKind::Alert, None, describe_forced_quorum(forced)),
+        ChangeNews::Forced(forced) => {
+            let mut text = describe_forced_quorum(forced);
+            if !cib.config.written.constraints.tickets.is_empty() {
+                text.push_str("; this site has no tickets now. If no other site has one: paceline ticket grant TICKET");
+            }
+            (EventKind::Alert, None, text)
+        }
         ChangeNews::Leaving(node) => (EventKind::View, Some(node.to_string()), format!("{node} is leaving")),
     }
 }

@@ -33,12 +33,14 @@ impl LocalFencer {
     pub(super) fn update(&mut self, member: &mut Member, now: Moment, returns: &ExpectedReturns) {
         let cib = member.controller.cib();
         let mut inputs = Vec::new();
-        if self.config.as_ref().is_none_or(|told| !Arc::ptr_eq(told, &cib.config)) {
-            self.config = Some(Arc::clone(&cib.config));
-            inputs.push(fencing::Input::Configured(Arc::clone(&cib.config)));
+        let config = member.controller.fencing_config();
+        if self.config.as_ref().is_none_or(|told| !Arc::ptr_eq(told, config)) {
+            self.config = Some(Arc::clone(config));
+            inputs.push(fencing::Input::Configured(Arc::clone(config)));
         }
-        let synced =
-            member.controller.synced().filter(|synced| synced.quorum.quorate && !returns.awaits_network(member));
+        let synced = member.controller.synced();
+        let opponent = synced.and_then(|synced| synced.quorum.opponent.as_ref());
+        let synced = synced.filter(|synced| synced.quorum.keeps_services() && !returns.awaits_network(member));
         let candidates = synced.map_or_else(Vec::new, |synced| {
             let online = |node: &&NodeId| cib.online_incarnation(node).is_some();
             let others = synced.view.members.keys().filter(|node| **node != synced.dc);
@@ -47,7 +49,10 @@ impl LocalFencer {
         // Requests stay open when quorum is lost. Otherwise the fencer would switch power outlets that it has switched
         // off back on, while another partition continues to fence the node.
         let open = cib.status.fencing.open.values().filter(|request| cib.config.guest_of(&request.target).is_none());
-        let situation = (open.cloned().collect(), candidates, cib.next_unfencings());
+        // Without quorum, the last of two nodes may do nothing but fence the other one.
+        let open = open.filter(|request| opponent.is_none_or(|opponent| request.target == *opponent));
+        let unfencings = if opponent.is_some() { Vec::new() } else { cib.next_unfencings() };
+        let situation = (open.cloned().collect(), candidates, unfencings);
         if self.situation.as_ref() != Some(&situation) {
             let (open, candidates, entries) = situation.clone();
             self.situation = Some(situation);

@@ -2,7 +2,7 @@
 
 use super::remote_nodes::RemoteEvent;
 use super::scheduler_request::{SchedulerRequest, SchedulerResult};
-use crate::cib::{Attributes, Durable, Generation, NodeNumbers, NodeStatus, Reboots, Revision, ServiceNames};
+use crate::cib::{Attributes, ChangeLog, Durable, Generation, LastKnown, NodeNumbers, Reboots, Revision, ServiceNames};
 use crate::control::{ControlRequest, ControlResponse};
 use crate::event::Event;
 use crate::host_check::{CheckId, HostNeeds, HostReport};
@@ -39,10 +39,12 @@ pub struct NodeOptions {
     pub release: Release,
     /// Identity of the host's present boot.
     pub boot: String,
-    /// State found on disk, or the cluster file with which the node was set up (version 0.0).
+    /// State found on disk, or the cluster file with which the node was set up.
     pub durable: Durable,
+    /// `true` if this node has no stored state, and has a [`super::FoundingMark`]: it may start a new cluster.
+    pub may_found: bool,
     /// Last [`Effect::Remember`] of the previous incarnation, if the host has not booted since.
-    pub last_known: NodeStatus,
+    pub last_known: LastKnown,
     /// Options of the executor, such as the location of resource agents.
     pub executor: ExecutorOptions,
     /// Options of the fencer, such as the location of fence agents.
@@ -58,7 +60,8 @@ impl NodeOptions {
     #[must_use]
     pub fn first_durable(text: String) -> Durable {
         Durable {
-            alone_since: None,
+            changes: ChangeLog::default(),
+            stored_by: BTreeMap::new(),
             generation: Generation::default(),
             protocol: VERSIONS.oldest,
             text,
@@ -69,7 +72,6 @@ impl NodeOptions {
             numbers: NodeNumbers::default(),
             roll: None,
             forced: None,
-            forks: Vec::new(),
             revoked: BTreeMap::new(),
             fencings: fencing::History::default(),
             last_incident: 0,
@@ -114,6 +116,13 @@ pub enum Input {
     Delivered(Delivery),
     /// The ring reported a notice.
     Notice(Notice),
+    /// Another node sent an [`Effect::Introduce`], and proved with its certificate that it is a member of this cluster.
+    Introduction {
+        /// Name of the sender. The cluster file of this node need not have it.
+        from: NodeId,
+        /// Content of the introduction.
+        bytes: Bytes,
+    },
     /// The state of a network link changed. For the event log only.
     Link {
         /// Description of the change.
@@ -140,6 +149,8 @@ pub enum Input {
     /// The arbiter decided about the view of this ring, or did not reply in time. Granted votes are valid until the
     /// view ends.
     Arbiter {
+        /// Fingerprint of the arbiter.
+        arbiter: String,
         /// Ring of the view.
         ring: RingId,
         /// `true` if the arbiter's votes count for this view.
@@ -239,6 +250,14 @@ pub enum Effect {
         /// Active protocol version: nodes that do not support it cannot connect.
         protocol: u8,
     },
+    /// Send this message outside the ring, as [`Input::Introduction`]. It must reach nodes that do not know this one.
+    /// It may be lost or arrive twice.
+    Introduce {
+        /// Nodes of the ring that are not in the view.
+        to: Vec<NodeId>,
+        /// Content of the introduction.
+        bytes: Bytes,
+    },
     /// Check that the installed program can read the state of this node, and reply with [`Input::ProgramChecked`].
     CheckProgram,
     /// Write a new credential for this guest, whose resource may start here next.
@@ -278,7 +297,7 @@ pub enum Effect {
     Store(Durable),
     /// Keep this for the next incarnation of the daemon, but only until the host boots or the node has left the cluster
     /// without running services. It replaces the previous one.
-    Remember(Box<NodeStatus>),
+    Remember(Box<LastKnown>),
     /// Reply to a client.
     Reply {
         /// Client to reply to.

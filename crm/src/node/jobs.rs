@@ -100,9 +100,8 @@ impl Jobs {
     pub(super) fn continue_own_runs(&mut self, member: &mut Member, now: Moment) {
         let cib = member.controller.cib();
         let is_own = |run: &JobRun| run.node == member.me && run.incarnation == member.controller.incarnation();
-        // Without quorum, or while two nodes may have it, no result can be recorded.
-        let synced =
-            member.controller.synced().filter(|synced| synced.quorum.quorate && !cib.other_node_may_continue());
+        // Without quorum, no result can be recorded.
+        let synced = member.controller.synced().filter(|synced| synced.quorum.quorate);
         let view = synced.map(|synced| synced.view.ring.number);
         let mut changes = Vec::new();
         self.ended.retain(|name, _| cib.config.jobs.contains_key(name));

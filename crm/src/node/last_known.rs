@@ -1,13 +1,13 @@
 //! Status that this daemon keeps for its next incarnation, so that a restart moves no service.
 
 use super::{Effect, Member};
-use crate::cib::{Attribute, AttributeTarget, ChangeNews, NodeStatus};
+use crate::cib::{Attribute, AttributeTarget, ChangeNews, LastKnown, NodeStatus};
 
 /// Status in the last [`Effect::Remember`].
 #[derive(Debug)]
-pub(super) struct LastKnown(pub(super) NodeStatus);
+pub(super) struct Remembered(pub(super) LastKnown);
 
-impl LastKnown {
+impl Remembered {
     /// Updates what the next incarnation of this daemon needs to know, after a change that may concern its node.
     pub(super) fn remember_change(&mut self, member: &mut Member, news: &ChangeNews) {
         let is_concerned = match news {
@@ -15,7 +15,7 @@ impl LastKnown {
                 *node == member.me
             }
             ChangeNews::Noted(Attribute { subject: AttributeTarget::Life { node }, .. }) => *node == member.me,
-            ChangeNews::Cleaned { .. } => true,
+            ChangeNews::Cleaned { .. } | ChangeNews::Fenced { .. } | ChangeNews::Remote { .. } => true,
             _ => false,
         };
         if is_concerned {
@@ -23,10 +23,10 @@ impl LastKnown {
         }
     }
 
-    /// Keeps what the next incarnation of this daemon needs to know of its node.
+    /// Keeps what the next incarnation of this daemon needs to know.
     pub(super) fn remember_status(&mut self, member: &mut Member) {
         let known = member.cib().status.nodes.get(&member.me).map(NodeStatus::last_known).unwrap_or_default();
-        let known = member.cib().by_service(known);
+        let known = LastKnown { node: member.cib().by_service(known), evidence: member.controller.evidence() };
         if known != self.0 {
             self.0.clone_from(&known);
             member.effects.push(Effect::Remember(Box::new(known)));

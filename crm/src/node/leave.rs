@@ -69,10 +69,7 @@ impl LeaveProgress {
         member.moved = true;
         member.is_leaving = true;
         *self = LeaveProgress::Emptying { deadline: now.at + stop_time_limit(member), clients: Vec::new() };
-        let is_told = member.cib().status.nodes.get(&member.me).is_some_and(|node| node.leaving);
-        if member.view().is_some() && !is_told {
-            member.controller.submit_change(CibChange::Leaving { node: member.me.clone() });
-        }
+        member.controller.submit_change(CibChange::Leaving { node: member.me.clone() });
     }
 
     /// Makes the ring leave as soon as all resources have stopped, or when the time is up. `unmanaged_then` gets
@@ -83,7 +80,7 @@ impl LeaveProgress {
             LeaveProgress::Emptying { deadline, clients } => {
                 let cib = member.controller.cib();
                 let apart = member.controller.view().is_none();
-                let announced = cib.status.nodes.get(&member.me).is_some_and(|node| node.leaving);
+                let announced = cib.status.nodes.get(&member.me).is_some_and(|node| node.has_said_goodbye);
                 let unmanaged = cib.unmanaged_at(now.wall_ms);
                 let empty = member.controller.synced().is_some()
                     && announced
@@ -95,7 +92,10 @@ impl LeaveProgress {
                     *deadline = (*deadline).max(now.at + STOP_GRACE);
                 }
                 let late = *deadline <= now.at;
-                let is_needed = empty && member.is_quorate() && cib.needs_leaving_members();
+                // A member that has just returned needs its vote to continue without this one.
+                let is_counting =
+                    cib.roll().pending.is_some() || cib.wanted_electorate().is_some_and(|(_, grows)| grows);
+                let is_needed = empty && member.is_quorate() && (is_counting || cib.needs_leaving_members());
                 if !(apart || empty && !is_needed || late) {
                     return;
                 }

@@ -6,7 +6,7 @@ use super::journal::Journal;
 use super::scheduler_request::{OpenRequests, RequestSubject, Requester};
 use super::what_if::unsynced_refusal;
 use super::{ClientId, Effect, Moment, PartOutput, SchedulerRequest, StopKind, event_text};
-use crate::cib::{Author, Cib, CibChange, NodeState, RefusedChange, Revision};
+use crate::cib::{Author, Cib, CibChange, Generation, NodeState, RefusedChange, Revision};
 use crate::control::{ControlResponse, Refusal};
 use crate::controller::{Controller, SyncedView, WorkLeft};
 use crate::event::{Event, EventKind, ServiceChange};
@@ -37,6 +37,8 @@ pub(super) struct Member {
     pub(super) questions: OpenRequests,
     /// Time of the first synchronised quorate view. The wait for nodes not yet seen (`dc-deadtime`) starts then.
     pub(super) first_quorate: Option<Instant>,
+    /// `true` if the node has started with a stored state, and without evidence that it is the present one.
+    has_booted: bool,
     /// Set while this node leaves the cluster.
     pub(super) is_leaving: bool,
     /// Set when the state of the node has changed, so that the consequences must be checked.
@@ -53,7 +55,9 @@ pub(super) struct Member {
 impl Member {
     /// Creates a member that is not in a view yet, with the events of earlier incarnations.
     pub(super) fn new(me: NodeId, controller: Controller, events: Vec<Event>) -> Member {
+        let cib = controller.cib();
         Member {
+            has_booted: cib.durable.generation != Generation::default() && !cib.status.had_quorum,
             me,
             controller,
             journal: Journal::new(events),
@@ -135,7 +139,8 @@ impl Member {
         let cib = self.cib();
         let connected = LazyCell::new(|| u32::try_from(cib.online_remote_nodes().count()).unwrap_or(u32::MAX));
         let unseen = cib.status.nodes.iter().filter(|(_, node)| node.state == NodeState::Unseen);
-        let waits = unseen.filter(|(name, _)| !cib.is_vote_only(name)).map(|(name, _)| {
+        let matters = |name: &NodeId| !cib.is_vote_only(name) || cib.voters_to_switch_off().any(|it| it == name);
+        let waits = unseen.filter(|(name, _)| matters(name)).map(|(name, _)| {
             let most = cib.config.properties.dc_deadtime;
             if cib.config.is_remote(name) {
                 most.min(REMOTE_RETURN_TIME + TIME_PER_REMOTE_NODE * *connected)
@@ -145,6 +150,13 @@ impl Member {
         });
         let until = self.first_quorate.unwrap_or(now.at) + waits.max()?;
         (until > now.at).then_some(until)
+    }
+
+    /// Returns the time until which the only node of a cluster waits after its boot; `None` if it does not wait. Its
+    /// disk may be older than the other nodes, which then introduce themselves.
+    pub(super) fn introduction_wait_end(&self, now: Moment) -> Option<Instant> {
+        let until = self.first_quorate? + super::introduction::MAX_WAIT;
+        (self.has_booted && until > now.at && self.cib().config.ring_nodes().count() == 1).then_some(until)
     }
 
     /// Checks the conditions for any change: this node stays, its view is synchronised, and few changes are pending.
@@ -173,6 +185,12 @@ impl Member {
             }
             _ => Ok(()),
         }
+    }
+
+    /// Checks the conditions for a change that helps to fence `target`. The last of two nodes needs no quorum for this.
+    pub(super) fn check_fencing_change(&self, target: Option<&NodeId>, what: &str) -> Result<(), RefusedChange> {
+        let is_opponent = target.is_some() && self.quorum().and_then(|quorum| quorum.opponent.as_ref()) == target;
+        if is_opponent { self.check_change_allowed() } else { self.check_quorate_change(what) }
     }
 
     /// Returns the author of a client's change.

@@ -42,9 +42,8 @@ pub(super) fn quorum_response(member: &Member) -> Result<ControlResponse, Refuse
     let setting = QuorumSetting {
         options: cib.config.quorum.clone(),
         nodes: cib.config.ring_nodes().map(|node| (node.name.clone(), node.votes)).collect(),
-        all_seen: cib.status.all_seen,
+        all_seen: cib.status.had_quorum,
         forced: cib.durable.forced.clone(),
-        in_doubt: cib.nodes_in_doubt(),
     };
     Ok(ControlResponse::Quorum {
         quorum: quorum.clone(),

@@ -72,7 +72,7 @@ impl RemoteLink {
     /// Returns `true` if this member may renew the lease of the node.
     fn may_keep_running(&self, member: &Member, node: &NodeId) -> bool {
         let cib = member.cib();
-        member.is_quorate()
+        member.quorum().is_some_and(membership::Quorum::keeps_services)
             && cib.online_incarnation(node) == Some(self.session.incarnation)
             && cib.status.fencing.open.values().all(|request| request.target != *node)
     }
@@ -240,8 +240,8 @@ impl RemoteNodes {
 
     /// Passes on a command that the ring has delivered.
     pub(super) fn relay_command(&self, member: &mut Member, node: &NodeId, position: u64, command: RemoteCommand) {
-        let Some(view) = member.view().map(|view| view.ring.number) else { return };
-        self.send(member, node, ToRemote::Command { view, position, command });
+        let Some(term) = member.controller.term() else { return };
+        self.send(member, node, ToRemote::Command { term, position, command });
     }
 
     /// Returns `true` if a remote node is connected to this member.
@@ -277,17 +277,13 @@ impl RemoteNodes {
 
     /// Reports connections that the CIB does not have, and sends remote nodes what has changed for them.
     pub(super) fn update(&mut self, member: &mut Member, now: Moment) {
-        let Some(synced) = member.controller.synced() else { return };
-        let (view, quorate) = (synced.view.ring.number, synced.quorum.quorate);
+        let Some(counting) = member.controller.view_notice().filter(|_| !self.links.is_empty()) else { return };
+        let view = counting.term.view;
         let cib = member.controller.cib();
         let (me, mut changes, mut messages) = (&member.me, Vec::new(), Vec::new());
-        if self.links.is_empty() {
-            return;
-        }
         if self.file.as_ref().is_none_or(|(config, _)| !Arc::ptr_eq(config, &cib.config)) {
             self.file = Some((Arc::clone(&cib.config), config::file_for_remote_nodes(&cib.durable.text)));
         }
-        let (votes, needed) = (cib.votes_of(me), cib.order_votes());
         self.links.retain(|node, link| {
             let incarnation = link.session.incarnation;
             let status = cib.status.nodes.get(node);
@@ -315,9 +311,8 @@ impl RemoteNodes {
             let recorded = cib.last_remote_report(node, incarnation);
             let watchdog = watchdog_of(&cib.config, node).filter(|_| !cib.is_in_maintenance(node));
             let armed = cib.status.fencing.armed.get(node).filter(|(by, _)| *by == incarnation).map(|(_, it)| *it);
-            let (jobs, reboot, pending) = (link.job_runs(member, node), cib.remote_reboot(node), Default::default());
-            let notice =
-                ViewNotice { view, quorate, votes, needed, pending, recorded: 0, watchdog, armed, jobs, reboot };
+            let (jobs, reboot) = (link.job_runs(member, node), cib.remote_reboot(node));
+            let notice = ViewNotice { watchdog, armed, jobs, reboot, ..counting.clone() };
             if !is_known {
                 // Until then, the CIB takes no reports.
                 link.notice = None;

@@ -5,7 +5,7 @@ use super::scheduler_request::RequestSubject;
 use super::what_if::refusal_response;
 use super::{ClientId, Moment, Node, changes, clients, host_check, jobs, queries};
 use crate::cib::{Attribute, AttributeTarget, RefusedChange};
-use crate::control::{ControlRequest, ControlResponse, PreviewCommand, Refusal};
+use crate::control::{ControlRequest, ControlResponse, Refusal};
 use crate::schedule::Schedule;
 use crate::summary::{Summary, cluster_risks};
 
@@ -49,10 +49,7 @@ impl Node {
                 "nothing was changed: this node is not waiting for an address",
                 Some("to change the addresses of a running cluster: paceline apply FILE"),
             )),
-            ControlRequest::Preview { mut command } => {
-                if let PreviewCommand::Override(edit) = &mut command {
-                    edit.set_cluster_incarnation(member.cib().status.life);
-                }
+            ControlRequest::Preview { command } => {
                 member.request_for_client(now, client, RequestSubject::Intent(command))
             }
             ControlRequest::Override { edit } => changes::apply_override(member, now, client, edit),
@@ -62,6 +59,9 @@ impl Node {
                 changes::set_attribute(member, now, client, attribute, true)
             }
             ControlRequest::Revoke(revocation) => changes::revoke(member, now, client, revocation),
+            ControlRequest::Revocations => {
+                Ok(Some(ControlResponse::Revocations { revoked: member.cib().durable.revoked.clone() }))
+            }
             ControlRequest::Attributes => Ok(Some(queries::attributes_response(member))),
             ControlRequest::Nodes => queries::nodes_response(member).map(Some),
             ControlRequest::Operations { node, resource } => {

@@ -1,8 +1,11 @@
-//! Settings that the ring gets from the CIB.
+//! Settings that the ring gets from the CIB, or from an introduction while the CIB is out of date.
 
-use super::{Effect, Member};
+use super::introduction::IntroducedSettings;
+use super::{Effect, Member, Moment};
 use crate::cib::Cib;
+use crate::event::EventKind;
 use config::{Config, NodeId};
+use membership::VERSIONS;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -13,6 +16,8 @@ pub(super) struct RingSettings {
     told: (Arc<Config>, BTreeMap<String, NodeId>, u8),
     /// Set while the ring has reserved what it needs for another cluster file.
     reserved: bool,
+    /// Settings that replace those of the CIB until it has caught up.
+    introduced: Option<IntroducedSettings>,
 }
 
 impl RingSettings {
@@ -20,6 +25,7 @@ impl RingSettings {
         RingSettings {
             told: (Arc::clone(&cib.config), cib.durable.revoked.clone(), cib.durable.protocol),
             reserved: false,
+            introduced: None,
         }
     }
 
@@ -29,17 +35,45 @@ impl RingSettings {
         member.effects.push(Effect::Reserve(config));
     }
 
+    /// Handles an introduction from another node.
+    pub(super) fn on_introduction(&mut self, member: &mut Member, now: Moment, from: NodeId, bytes: &[u8]) {
+        self.introduced.take_if(|held| held.is_obsolete(member));
+        let accepted = IntroducedSettings::accept(member, self.introduced.as_ref(), from, bytes);
+        let Some(mut new) = accepted.filter(|new| !new.is_obsolete(member)) else { return };
+        if new.config.has_same_ring(&self.told.0) {
+            // The usual case of a node that returns: its ring needs no change.
+            new.config = Arc::clone(&self.told.0);
+        } else {
+            let names: Vec<&str> = new.config.ring_nodes().map(|node| node.name.as_str()).collect();
+            let text = format!(
+                "the cluster file of this node is out of date: it connects to the nodes in that of {} ({})",
+                new.from,
+                names.join(", ")
+            );
+            member.record_event(now, EventKind::Configuration, Some(new.from.to_string()), text);
+        }
+        // An introduction cannot make a certificate valid again, or allow an older protocol.
+        let durable = &member.cib().durable;
+        new.revoked.extend(durable.revoked.clone());
+        new.protocol = new.protocol.min(VERSIONS.newest).max(durable.protocol);
+        self.introduced = Some(new);
+        self.update(member);
+    }
+
     /// Sends the ring a changed cluster file, protocol version or list of revoked certificates. If the ring has
     /// reserved resources for a cluster file that is not applied, sends the active one to release them.
     pub(super) fn update(&mut self, member: &mut Member) {
+        self.introduced.take_if(|held| held.is_obsolete(member));
         let over = self.reserved && !member.controller.is_ring_check_open();
         let Cib { config, durable, .. } = member.controller.cib();
-        let (told, revoked, protocol) = &self.told;
-        if over || !Arc::ptr_eq(told, config) || *revoked != durable.revoked || *protocol != durable.protocol {
+        let (config, revoked, protocol) = match &self.introduced {
+            Some(held) => (&held.config, &held.revoked, held.protocol),
+            None => (config, &durable.revoked, durable.protocol),
+        };
+        if over || !Arc::ptr_eq(&self.told.0, config) || self.told.1 != *revoked || self.told.2 != protocol {
             self.reserved = false;
-            self.told = (Arc::clone(config), durable.revoked.clone(), durable.protocol);
-            let revoked = durable.revoked.keys().cloned().collect();
-            let (config, protocol) = (Arc::clone(config), durable.protocol);
+            self.told = (Arc::clone(config), revoked.clone(), protocol);
+            let (config, revoked) = (Arc::clone(config), revoked.keys().cloned().collect());
             member.effects.push(Effect::Reconfigure { config, revoked, protocol });
         }
     }

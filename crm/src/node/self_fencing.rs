@@ -47,9 +47,7 @@ pub(super) fn may_keep_running(member: &Member, ring: Option<&RingId>) -> bool {
     let mut open = member.cib().status.fencing.open.values().filter(|request| request.target == member.me);
     let is_condemned = open.any(|request| request.incarnation.is_none_or(|meant| meant == life));
     let is_present = ring.is_some() && ring == member.view().map(|view| &view.ring);
-    // With `two-node`, both nodes are quorate after they lose contact.
-    let has_most = has_quorum(member) && (member.cib().quorum_decides() || has_all_voters(member));
-    !is_condemned && (is_present && (has_most || is_last_online(member)) || runs_nothing(member))
+    !is_condemned && (is_present && (has_quorum(member) || is_last_online(member)) || runs_nothing(member))
 }
 
 /// Returns `true` if every other node is known to be off, as when the whole cluster shuts down: then no other node
@@ -58,13 +56,6 @@ fn is_last_online(member: &Member) -> bool {
     let cib = member.cib();
     let mut voters = cib.config.nodes.keys().filter(|node| cib.is_vote_only(node));
     member.is_synced() && cib.nodes_in_doubt().is_empty() && voters.all(|node| cib.online_incarnation(node).is_some())
-}
-
-/// Returns `true` if every voting node is in this partition.
-fn has_all_voters(member: &Member) -> bool {
-    let votes = |node: &&NodeId| member.cib().config.nodes.get(*node).is_some_and(|it| it.votes > 0);
-    let mut voters = member.cib().config.nodes.keys().filter(votes);
-    member.view().is_some_and(|view| voters.all(|node| view.members.contains_key(node)))
 }
 
 /// Returns `true` if this partition is quorate or, before it is synchronised, has enough votes for quorum.

@@ -39,6 +39,9 @@ pub(super) fn describe_running(member: &Member) -> String {
     let here = member.cib().status.nodes.get(&member.me).map(|node| &node.resources);
     let running = here.into_iter().flatten().filter(|(_, history)| history.activity() != Activity::Inactive);
     let running: Vec<_> = running.map(|(name, _)| name).collect();
+    if running.is_empty() {
+        return "leaving: waits until the cluster has stored this".to_owned();
+    }
     let more = running.len().saturating_sub(MAX_NAMED);
     let more = if more == 0 { String::new() } else { format!(" and {more} more") };
     format!("leaving: waits for {}{more} to stop", event_text::join_names(running.into_iter().take(MAX_NAMED)))

@@ -12,6 +12,7 @@ mod decisions;
 mod durable;
 mod guests;
 mod incidents;
+mod introductions;
 mod jobs;
 mod leaving;
 mod loops;
@@ -28,6 +29,7 @@ mod releases;
 mod remote;
 mod removed;
 mod renamed;
+mod replication;
 mod restarts;
 mod risks;
 mod services;
@@ -218,7 +220,10 @@ fn status_and_quorum_are_answered_by_any_member_also_without_quorum() {
 #[test]
 fn wait_for_all_holds_quorum_back_until_everybody_was_seen_once() {
     let names = &["alpha", "beta"];
-    let mut cluster = Cluster::new(names, &file(names, "[quorum]\ntwo-node = true\n"));
+    let text = file(names, "[quorum]\nwait-for-all = true\nauto-tie-breaker = \"lowest\"\n");
+    let mut cluster = Cluster::new(names, &text);
+    cluster.disks.values_mut().for_each(|disk| disk.generation = crate::cib::Generation::new(0, 1));
+    names.iter().for_each(|name| cluster.boot(name));
     cluster.join(&[&["alpha"]]);
     cluster.settle();
     assert!(!cluster.nodes[&node("alpha")].is_quorate());

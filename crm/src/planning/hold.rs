@@ -9,6 +9,9 @@
 //!   example since boot. Pacemaker promotes without waiting for such a probe.
 //! - it stops, demotes or moves a service of which only the last known state is known. A probe confirms it first.
 //! - it starts something without quorum, even where Pacemaker would recover resources that it keeps running.
+//! - the last of two nodes has not fenced the other one yet, and it concerns a third node.
+//! - it starts something on a node whose return no quorum has stored yet, or before the nodes that forced quorum has
+//!   given up, or strays, are off.
 //! - the metadata of its agent, which contains timeouts and monitors, is not loaded yet.
 //! - the daemon does not support it.
 //! - the resource failed several times in a row ([`super::pause`]).
@@ -33,6 +36,8 @@ pub(super) struct HeldActions {
     pub(super) words: Vec<String>,
     /// Resources that are started again only after a pause.
     pub(super) pauses: Vec<RestartPause>,
+    /// `true` if an action waits for a joining node.
+    pub(super) awaits_disks: bool,
 }
 
 pub(super) fn find_held_actions<'k>(
@@ -65,6 +70,7 @@ pub(super) fn find_held_actions<'k>(
                 };
                 let advice = || waits_for_advice(situation, &unread, kind);
                 waits_for_members(situation, kind)
+                    .or_else(|| waits_for_disks(situation, kind))
                     .or_else(advice)
                     .or_else(probe)
                     .or_else(removed)
@@ -79,7 +85,8 @@ pub(super) fn find_held_actions<'k>(
         }
     }
     add_consequences(facts, &schedule.actions, &mut actions);
-    HeldActions { actions, words: words.into_iter().collect(), pauses }
+    let awaits_disks = kinds.iter().flatten().any(|kind| waits_for_disks(situation, kind).is_some());
+    HeldActions { actions, words: words.into_iter().collect(), pauses, awaits_disks }
 }
 
 /// Planned probe of a service.
@@ -154,6 +161,17 @@ fn reporting_members<'a>(situation: &Situation<'a>, kinds: &[Result<ActionKind, 
     answering
 }
 
+/// Returns a reason to wait if the action starts something on a joining node, or migrates it there.
+fn waits_for_disks(situation: &Situation<'_>, kind: &ActionKind) -> Option<String> {
+    let ActionKind::Perform { operation, .. } = kind else { return None };
+    let node = match operation.name {
+        OperationName::MigrateTo => situation.cib.status.joining.first()?,
+        name => (name.brings_up() || name == OperationName::Promote).then_some(&operation.node)?,
+    };
+    let waits = situation.quorum.quorate && situation.cib.is_joining(node);
+    waits.then(|| format!("no quorum has stored yet that {node} has joined"))
+}
+
 /// Returns a reason to wait if quorum is missing, or if nodes not yet seen may still join.
 fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<String> {
     let brings_up = match kind {
@@ -164,6 +182,21 @@ fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<Str
     };
     if brings_up && !situation.quorum.quorate {
         return Some("no quorum: no resources are started".to_owned());
+    }
+    let needs_quorum = |opponent: &&NodeId| match kind {
+        ActionKind::Fence { node, .. } | ActionKind::Unfence { node, .. } => node != *opponent,
+        ActionKind::Perform { operation, .. } => situation.cib.config.is_remote(&operation.node),
+        ActionKind::CancelMonitor { node, .. } => situation.cib.config.is_remote(node),
+        _ => false,
+    };
+    if let Some(opponent) = situation.quorum.opponent.as_ref().filter(needs_quorum) {
+        return Some(format!("no quorum until {opponent} is fenced"));
+    }
+    if let Some(node) = situation.cib.voters_to_switch_off().next().filter(|_| brings_up) {
+        return Some(format!("quorum was forced, and {node} is not off yet"));
+    }
+    if let Some(node) = situation.cib.status.strays.first().filter(|_| brings_up) {
+        return Some(format!("{node} may run services, and cannot be fenced"));
     }
     if !situation.waiting_for_nodes {
         return None;

@@ -100,7 +100,7 @@ fn transient_attributes(
     values.push(attribute_value("terminate", if asked { "true" } else { "false" }));
     // The scheduler does not use the time of unfencing. If unfencing failed, the node counts as unfenced, but in
     // standby, so that no action waits for the fence device.
-    let takes_orders = situation.quorum.quorate && situation.cib.takes_orders(name);
+    let takes_orders = situation.quorum.keeps_services() && situation.cib.takes_orders(name);
     if situation.cib.config.is_remote(name) && life.is_some() && !takes_orders {
         values.push(attribute_value("maintenance", "true"));
     }

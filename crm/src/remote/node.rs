@@ -3,12 +3,13 @@
 use super::jobs::RemoteJobs;
 use super::lease::Lease;
 use super::reboot::{OwnReboot, PREPARATION};
-use super::{FromRemote, NumberedReport, RemoteCommand, RemoteReport, ToRemote, ViewNotice};
+use super::{Ballot, FromRemote, NumberedReport, RemoteCommand, RemoteReport, ToRemote, ViewNotice};
 use crate::cib::Revision;
 use crate::control::{ControlRequest, ControlResponse, Refusal};
 use crate::node::{ClientId, Moment, StopKind};
 use config::{NodeId, ResourceId};
 use fencing::watchdog::Watchdog;
+use membership::Term;
 use resource_agents::{
     Executor, ExecutorOptions, Invocation, InvocationId, InvocationResult, OrderId, Output, ServiceTask,
 };
@@ -92,41 +93,18 @@ pub enum RemoteEffect {
     Disarm,
 }
 
-/// Command, and the members that have sent it.
-#[derive(Debug)]
-struct ReceivedCommand {
-    command: RemoteCommand,
-    from: BTreeSet<NodeId>,
-}
-
-impl ReceivedCommand {
-    fn order(&self) -> Option<OrderId> {
-        match &self.command {
-            RemoteCommand::Perform { order, .. } => Some(*order),
-            RemoteCommand::CancelMonitor { .. } => None,
-        }
-    }
-}
-
 /// State machine of a remote node.
 #[derive(Debug)]
 pub struct RemoteNode {
     options: RemoteOptions,
     executor: Executor,
-    /// Connected members with their last notice.
-    members: BTreeMap<NodeId, Option<ViewNotice>>,
-    /// Ring number of the newest view with quorum of which members with enough votes have told this node.
-    view: u64,
-    /// Commands that have not run, by view and position.
-    commands: BTreeMap<(u64, u64), ReceivedCommand>,
-    /// View and position of the last command that ran.
-    last_run: (u64, u64),
+    ballot: Ballot,
     /// Reports that members with enough votes have not recorded.
     reports: VecDeque<RemoteReport>,
     /// Number of reports that were deleted before them.
     deleted: u64,
-    /// Member that gets the reports and the requests of clients, with its view.
-    receiver: Option<(NodeId, u64)>,
+    /// Member that gets the reports and the requests of clients, with its term.
+    receiver: Option<(NodeId, Term)>,
     /// Members that handle the requests of local clients.
     clients: BTreeMap<ClientId, NodeId>,
     /// Clients that wait until this node has left.
@@ -151,10 +129,7 @@ impl RemoteNode {
         RemoteNode {
             executor: Executor::new(options.executor.clone()),
             options,
-            members: BTreeMap::new(),
-            view: 0,
-            commands: BTreeMap::new(),
-            last_run: (0, 0),
+            ballot: Ballot::default(),
             reports: VecDeque::new(),
             deleted: 0,
             receiver: None,
@@ -177,7 +152,7 @@ impl RemoteNode {
             return Vec::new();
         }
         match input {
-            RemoteInput::Connected(member) => drop(self.members.insert(member, None)),
+            RemoteInput::Connected(member) => drop(self.ballot.members.insert(member, None)),
             RemoteInput::Disconnected(member) => self.remove_member(&member),
             RemoteInput::Received(member, message) => self.receive(now, member, message),
             RemoteInput::InvocationDone(PREPARATION, finished) => self.reboot.on_prepared(&self.options.me, &finished),
@@ -254,7 +229,7 @@ impl RemoteNode {
     pub fn status_line(&self) -> String {
         match &self.receiver {
             Some((member, _)) => {
-                format!("remote node, connected to {} members, reports to {member}", self.members.len())
+                format!("remote node, connected to {} members, reports to {member}", self.ballot.members.len())
             }
             None => {
                 let result =
@@ -266,7 +241,8 @@ impl RemoteNode {
 
     /// Takes the watchdog, jobs and reboots from the member that gets the reports, and reports what it lacks.
     fn follow_receiver(&mut self, now: Moment) {
-        let Some(notice) = self.receiver.as_ref().and_then(|(member, _)| self.members.get(member)?.as_ref()) else {
+        let Some(notice) = self.receiver.as_ref().and_then(|(member, _)| self.ballot.members.get(member)?.as_ref())
+        else {
             return;
         };
         self.watchdog.clone_from(&notice.watchdog);
@@ -286,7 +262,7 @@ impl RemoteNode {
 
     fn request_lease(&mut self, now: Moment) {
         if let Some(number) = self.lease_timeout().and_then(|timeout| self.lease.request(now.at, timeout)) {
-            let members = self.members.keys().cloned();
+            let members = self.ballot.members.keys().cloned();
             self.effects.extend(members.map(|member| RemoteEffect::Send(member, FromRemote::Renew(number))));
         }
     }
@@ -294,37 +270,35 @@ impl RemoteNode {
     fn receive(&mut self, now: Moment, member: NodeId, message: ToRemote) {
         match message {
             ToRemote::View(notice) => {
-                self.members.insert(member, Some(notice));
-                self.update_view(now);
+                self.ballot.record_notice(member, notice);
+                self.delete_recorded_reports();
+                self.choose_receiver();
+                self.run_commands(now);
+                self.drop_unknown_orders();
             }
-            ToRemote::Command { view, position, command } => {
-                let key = (view, position);
-                if view < self.view || key <= self.last_run && !self.commands.contains_key(&key) {
-                    return;
-                }
-                let from = BTreeSet::new();
-                self.commands.entry(key).or_insert(ReceivedCommand { command, from }).from.insert(member);
+            ToRemote::Command { term, position, command } => {
+                self.ballot.record_command(member, term, position, command);
                 self.run_commands(now);
             }
             ToRemote::Recorded(number) => {
-                if let Some(Some(notice)) = self.members.get_mut(&member) {
+                if let Some(Some(notice)) = self.ballot.members.get_mut(&member) {
                     notice.recorded = number;
                 }
                 self.delete_recorded_reports();
             }
             ToRemote::Renewed(number) => {
+                let is_enough = self.ballot.current_notice(&member).is_some_and(|notice| notice.has_opponent);
                 self.lease.record_grant(member, number);
-                if self.have_enough_votes(self.view, |name, _| self.lease.is_granted_by(name, number)) {
+                if is_enough || self.ballot.have_enough_votes(|name, _| self.lease.is_granted_by(name, number)) {
                     self.lease.renew(number);
                 }
             }
             // A member in an earlier view may not know of services that have started since.
-            ToRemote::MayLeave if matches!(self.members.get(&member), Some(Some(it)) if it.view >= self.view) => {
+            ToRemote::MayLeave if self.ballot.current_notice(&member).is_some() => {
                 self.effects.push(RemoteEffect::Disarm);
                 self.stop("left the cluster");
             }
-            ToRemote::Restart if matches!(self.members.get(&member), Some(Some(it)) if it.quorate && it.view >= self.view) =>
-            {
+            ToRemote::Restart if self.ballot.current_notice(&member).is_some_and(|notice| notice.quorate) => {
                 self.effects.push(RemoteEffect::CheckProgram);
             }
             ToRemote::MayLeave | ToRemote::Restart => {}
@@ -340,12 +314,7 @@ impl RemoteNode {
     }
 
     fn remove_member(&mut self, member: &NodeId) {
-        self.members.remove(member);
-        if self.members.is_empty() {
-            // A new cluster starts with low ring numbers again.
-            (self.view, self.last_run) = (0, (0, 0));
-            self.commands.clear();
-        }
+        self.ballot.remove_member(member);
         let lost: Vec<ClientId> = self.clients.iter().filter(|(_, to)| *to == member).map(|(id, _)| *id).collect();
         for client in lost {
             self.clients.remove(&client);
@@ -354,46 +323,12 @@ impl RemoteNode {
         self.choose_receiver();
     }
 
-    /// Returns `true` if the members in `by` have enough votes for a command in this view.
-    fn have_enough_votes(&self, view: u64, by: impl Fn(&NodeId, &ViewNotice) -> bool) -> bool {
-        let told = self.members.iter().filter_map(|(name, notice)| Some((name, notice.as_ref()?)));
-        let told: Vec<_> = told.filter(|(_, notice)| notice.view == view && notice.quorate).collect();
-        let needed = told.iter().map(|(_, notice)| notice.needed).max();
-        let votes: u32 = told.iter().filter(|(name, notice)| by(name, notice)).map(|(_, notice)| notice.votes).sum();
-        needed.is_some_and(|needed| votes >= needed)
-    }
-
-    /// Follows the newest view that enough members have reported. Commands of earlier ones never run.
-    fn update_view(&mut self, now: Moment) {
-        let views = self.members.values().flatten().map(|notice| notice.view);
-        let newest = views.filter(|view| self.have_enough_votes(*view, |_, _| true)).max();
-        if let Some(newest) = newest.filter(|newest| *newest > self.view) {
-            self.view = newest;
-            self.commands.retain(|(view, _), _| *view >= newest);
-        }
-        self.delete_recorded_reports();
-        self.choose_receiver();
-        self.run_commands(now);
-        self.drop_unknown_orders();
-    }
-
-    /// Runs the commands that enough members have sent. A member that connected later confirms an order by listing it
-    /// as pending.
+    /// Runs the commands that enough members have sent.
     fn run_commands(&mut self, now: Moment) {
-        let is_confirmed = |received: &ReceivedCommand| {
-            self.have_enough_votes(self.view, |name, notice| {
-                received.from.contains(name) || received.order().is_some_and(|order| notice.pending.contains(&order))
-            })
-        };
-        let ready = self.commands.iter().filter(|((view, _), received)| *view == self.view && is_confirmed(received));
-        let ready: Vec<(u64, u64)> = ready.map(|(key, _)| *key).collect();
-        for key in ready {
-            let Some(received) = self.commands.remove(&key) else { continue };
-            self.last_run = self.last_run.max(key);
-            if received.order().is_some_and(|order| self.is_dropped(order)) {
+        for command in self.ballot.take_confirmed() {
+            if command.order().is_some_and(|order| self.is_dropped(order)) {
                 continue;
             }
-            let command = received.command;
             let input = match command {
                 RemoteCommand::Perform { order, operation } => resource_agents::Input::Perform { order, operation },
                 RemoteCommand::CancelMonitor { resource, interval } => {
@@ -407,15 +342,15 @@ impl RemoteNode {
     /// Reports the orders that will never run: members with enough votes miss their results, and this node knows
     /// nothing about them.
     fn drop_unknown_orders(&mut self) {
-        let listed = self.members.values().flatten().flat_map(|notice| &notice.pending);
+        let listed = self.ballot.members.values().flatten().flat_map(|notice| &notice.pending);
         let listed: BTreeSet<OrderId> = listed.copied().collect();
         let running: BTreeSet<OrderId> = self.executor.unanswered_orders().into_iter().collect();
-        let waiting: BTreeSet<OrderId> = self.commands.values().filter_map(ReceivedCommand::order).collect();
+        let waiting = self.ballot.waiting_orders();
         let is_unknown = |order: &OrderId| {
             !running.contains(order)
                 && !waiting.contains(order)
                 && !self.reports.iter().any(|report| report.answers(*order))
-                && self.have_enough_votes(self.view, |_, notice| notice.pending.contains(order))
+                && self.ballot.have_enough_votes(|_, notice| notice.pending.contains(order))
         };
         let unknown: BTreeSet<OrderId> = listed.into_iter().filter(is_unknown).collect();
         if !unknown.is_empty() {
@@ -429,11 +364,11 @@ impl RemoteNode {
 
     /// Deletes the reports that members with enough votes have recorded: every later partition with quorum has them.
     fn delete_recorded_reports(&mut self) {
-        while !self.reports.is_empty() && self.have_enough_votes(self.view, |_, it| it.recorded > self.deleted) {
+        while !self.reports.is_empty() && self.ballot.have_enough_votes(|_, it| it.recorded > self.deleted) {
             let report = self.reports.pop_front();
             self.deleted += 1;
             // Older notices list the orders still. A member that sends one of them late would confirm it.
-            for notice in self.members.values_mut().flatten() {
+            for notice in self.ballot.members.values_mut().flatten() {
                 notice.pending.retain(|order| !report.as_ref().is_some_and(|report| report.answers(*order)));
             }
         }
@@ -443,12 +378,13 @@ impl RemoteNode {
     /// view, all reports that the member has not recorded are sent again.
     fn choose_receiver(&mut self) {
         let in_view = |notice: &Option<ViewNotice>| {
-            notice.as_ref().is_some_and(|notice| notice.quorate && notice.view == self.view)
+            notice.as_ref().is_some_and(|notice| notice.quorate && notice.term == self.ballot.term)
         };
-        let valid: Vec<&NodeId> = self.members.iter().filter(|(_, it)| in_view(it)).map(|(name, _)| name).collect();
+        let valid: Vec<&NodeId> =
+            self.ballot.members.iter().filter(|(_, it)| in_view(it)).map(|(name, _)| name).collect();
         let present = self.receiver.as_ref().map(|(member, _)| member).filter(|member| valid.contains(member));
         let place = usize::try_from(self.options.seed).unwrap_or_default() % valid.len().max(1);
-        let receiver = present.or_else(|| valid.get(place).copied()).map(|member| (member.clone(), self.view));
+        let receiver = present.or_else(|| valid.get(place).copied()).map(|member| (member.clone(), self.ballot.term));
         if receiver == self.receiver {
             return;
         }
@@ -527,7 +463,7 @@ impl RemoteNode {
     fn restart_daemon(&mut self, checked: Result<(), String>) {
         let checked = if self.is_leaving() { Err("it is leaving the cluster".to_owned()) } else { checked };
         let tell = |member: &NodeId| RemoteEffect::Send(member.clone(), FromRemote::Restart(checked.clone()));
-        self.effects.extend(self.members.keys().map(tell));
+        self.effects.extend(self.ballot.members.keys().map(tell));
         if checked.is_ok() {
             self.effects.push(RemoteEffect::Stop("an operator has requested a restart".to_owned(), StopKind::Restart));
             self.is_stopped = true;

@@ -621,7 +621,18 @@ fn fencing_reason(cib: &Cib, node: &NodeId, resource: &ResourceId) -> Option<Str
 /// Returns a warning if there is no quorum.
 #[must_use]
 pub fn quorum_warning(quorum: &Quorum) -> Option<String> {
-    let text = if quorum.awaited.is_empty() {
+    let text = if let Some(opponent) = &quorum.opponent {
+        format!(
+            "no quorum until {opponent} returns or is fenced: services continue to run, but nothing is started. If it is off: paceline fencing confirm {opponent}"
+        )
+    } else if !quorum.blank.is_empty() && quorum.votes == 0 {
+        let names = join_names(&quorum.blank);
+        format!(
+            "no quorum: the state of the cluster is missing on {names}. A new cluster waits for all its nodes. \
+             Otherwise start a node that has the state. If none has: paceline cluster restore; or, to continue with \
+             the file of `paceline config show`: paceline quorum force"
+        )
+    } else if quorum.awaited.is_empty() {
         let Quorum { votes, expected, needed, .. } = quorum;
         format!("no quorum ({votes} of {expected} votes, {needed} needed): nothing is started")
     } else {

@@ -22,6 +22,13 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
         let text = format!("{forced}; this ends when a majority of all nodes is back");
         risks.push(Risk::new(RiskKind::Quorum, "forced", text));
     }
+    for node in &cib.status.strays {
+        let text = format!(
+            "nothing is started: {node} is not in the cluster file, but has run services together with a node that had \
+             an outdated one. Switch {node} off, then run: paceline fencing confirm {node}"
+        );
+        risks.push(Risk::new(RiskKind::Quorum, format!("stray {node}"), text));
+    }
     let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
     let reported: Vec<Risk> = online.flat_map(|(_, status)| &status.risks).cloned().collect();
     own.retain(|risk| !reported.contains(risk));
@@ -101,6 +108,7 @@ fn next_failure_risk(cib: &Cib, arbiter: bool) -> Option<Risk> {
     let remedy = match (offline.is_empty(), arbiter, voters.len()) {
         (false, ..) => format!("Start {}", join_names(offline)),
         (true, false, _) => "Restore the connection to the arbiter".to_owned(),
+        (true, true, 2) if cib.config.quorum.two_node => "Check that both nodes can write their state".to_owned(),
         (true, true, 2) => "Set `two-node = true` in [quorum], or add an arbiter (docs/arbiter.md)".to_owned(),
         (true, true, _) => "Add an arbiter (docs/arbiter.md) or another node".to_owned(),
     };

@@ -1,6 +1,7 @@
 //! Events and status of the ring thread.
 
 use crate::identity::Certificate;
+use bytes::Bytes;
 use config::NodeId;
 use membership::{Delivery, DerivedTime, Incarnation, Notice, RingStatistics, RingStatus, View};
 use std::collections::BTreeMap;
@@ -18,6 +19,13 @@ pub enum RingEvent {
     Notice(Notice),
     /// A link came up, went down or was refused.
     Link(LinkEvent),
+    /// A member of the cluster sent an introduction, see [`crate::RingHandle::introduce`].
+    Introduction {
+        /// Name of the sender, from its certificate. It need not be one of the configured nodes.
+        from: NodeId,
+        /// Content of the introduction.
+        bytes: Bytes,
+    },
     /// A problem on this host that does not stop the ring, as a complete sentence with a remedy.
     Warning(String),
     /// This node has left the cluster cleanly. This is the last event.

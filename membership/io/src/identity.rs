@@ -10,6 +10,9 @@
 //! one, until all nodes have a certificate of the new one. A stolen certificate is revoked by its fingerprint: nodes
 //! refuse it from then on, even if the authority is trusted.
 //!
+//! The certificate of a member states this role (see [`CertificateRole`]). Only introductions require it: on links, the
+//! cluster file determines which nodes are members.
+//!
 //! A member can vouch for a guest that it starts (see [`issue_guest_keys`]). Such a certificate is valid only for the
 //! connections of that guest to the members.
 //!
@@ -25,7 +28,7 @@ mod certificate;
 mod files;
 pub(crate) mod name;
 
-pub use authority::{Authority, KeyFiles, NodeKeys, issue_guest_keys};
+pub use authority::{Authority, CertificateRole, KeyFiles, NodeKeys, issue_guest_keys};
 pub use certificate::Certificate;
 pub use name::certificate_node as node_named_in;
 

@@ -25,7 +25,8 @@ pub mod tls;
 pub use event::{Counters, LinkEvent, LinkStatus, PeerStatus, RingEvent, RingThreadStatus};
 pub use group::{GroupError, GroupReceiver, GroupSender, connect_groups, greet_groups};
 pub use identity::{
-    Authority, Certificate, Identity, IdentityError, KeyFiles, NodeKeys, issue_guest_keys, node_named_in,
+    Authority, Certificate, CertificateRole, Identity, IdentityError, KeyFiles, NodeKeys, issue_guest_keys,
+    node_named_in,
 };
 pub use invitation::{Invitation, InvitationError, InvitationText};
 pub use local_addresses::{AddressCheck, MissingAddress, check_addresses, watch_addresses};

@@ -24,6 +24,7 @@ mod connections;
 mod dial;
 mod events;
 mod hello;
+mod introduction;
 mod path;
 mod peers;
 mod port_errors;
@@ -66,7 +67,7 @@ use std::time::{Duration, Instant};
 const MAX_STRANGERS: usize = 64;
 /// Number of connections without a proven name from which new clients must first prove their address.
 const VALIDATE_FROM: usize = 8;
-/// Timeout for the hello on an incoming connection.
+/// Timeout for the hello on an incoming connection, and for an introduction in either direction.
 const HELLO_TIMEOUT: Duration = Duration::from_secs(3);
 /// Maximum number of frames kept on a connection before its hello arrives.
 const MAX_EARLY_FRAMES: usize = 64;
@@ -87,6 +88,8 @@ mod code {
     pub(super) const ABANDONED: u32 = 3;
     /// The ring of this node has failed.
     pub(super) const FAILED: u32 = 4;
+    /// The introduction on this connection was received.
+    pub(super) const RECEIVED: u32 = 5;
 }
 
 /// Options of this node's links.
@@ -109,6 +112,11 @@ pub(crate) struct LinkOptions {
 pub(crate) enum Arrival {
     /// A frame from an authenticated peer.
     Frame {
+        from: NodeId,
+        bytes: Bytes,
+    },
+    /// An introduction from a member of the cluster, which need not be a peer.
+    Introduction {
         from: NodeId,
         bytes: Bytes,
     },
@@ -308,7 +316,7 @@ impl Links {
             }
             self.process_events(now, handle);
         }
-        for handle in self.connections.find(|it| it.awaits_hello() && it.since + HELLO_TIMEOUT <= now) {
+        for handle in self.connections.find(|it| it.has_timeout() && it.since + HELLO_TIMEOUT <= now) {
             self.close(now, handle, code::ABANDONED, "no hello received in time");
         }
         self.dial_due_paths(now);
@@ -321,7 +329,7 @@ impl Links {
     pub(crate) fn deadline(&mut self) -> Option<Instant> {
         let pace = self.pace;
         let timers = self.connections.iter_mut().filter_map(|connection| connection.timer_deadline(&pace)).min();
-        let slow = self.connections.iter().filter(|c| c.awaits_hello()).map(|c| c.since + HELLO_TIMEOUT).min();
+        let slow = self.connections.iter().filter(|c| c.has_timeout()).map(|c| c.since + HELLO_TIMEOUT).min();
         let linked = self.connections.iter().any(Connection::is_open);
         let suspicion = self.suspicion_deadline();
         [timers, slow, self.dial_deadline(), suspicion, linked.then_some(self.next_look + pace.look)]

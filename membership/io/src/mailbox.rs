@@ -54,6 +54,8 @@ pub(crate) enum Note {
     /// New settings. The peers' addresses follow as [`Note::Resolved`]. `era` is the number of such changes: lookup
     /// results with another `era` are ignored.
     Reconfigure { era: u64, accelerated_window: u16, change: Box<LinkChange> },
+    /// Send an introduction to these peers.
+    Introduce(Vec<NodeId>, bytes::Bytes),
     /// Save a recording of the ring's recent activity.
     Record(RecordingCallback),
     /// Replace this node's keys and certificates.

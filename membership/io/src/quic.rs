@@ -23,6 +23,8 @@ use std::time::{Duration, Instant};
 
 /// ALPN protocol name, the same on both sides.
 const ALPN: &[u8] = b"paceline/1";
+/// ALPN protocol name of connections that only carry an introduction.
+pub(crate) const INTRODUCTION_ALPN: &[u8] = b"paceline-introduction/1";
 /// Minimum packet size of QUIC, in bytes.
 pub(crate) const MIN_MTU: u16 = 1200;
 /// Overhead per packet in bytes: short header with an 8-byte connection ID and a 4-byte packet number (13), AEAD tag
@@ -44,6 +46,8 @@ pub(crate) struct QuicConfigs {
     pub(crate) endpoint: Arc<EndpointConfig>,
     pub(crate) server: Arc<ServerConfig>,
     pub(crate) client: ClientConfig,
+    /// Configuration for sending an introduction, with the smallest packets.
+    pub(crate) introduction: ClientConfig,
     token: Duration,
 }
 
@@ -58,12 +62,15 @@ impl QuicConfigs {
         let mut server = ServerConfig::with_crypto(Arc::new(server_crypto(identity)?));
         server.transport_config(Arc::clone(&transport));
         server.migration(false);
-        let mut client = ClientConfig::new(Arc::new(client_crypto(identity)?));
-        client.transport_config(transport);
+        let mut client = ClientConfig::new(Arc::new(client_crypto(identity, ALPN)?));
+        client.transport_config(Arc::clone(&transport));
+        let mut introduction = ClientConfig::new(Arc::new(client_crypto(identity, INTRODUCTION_ALPN)?));
+        introduction.transport_config(transport);
         Ok(QuicConfigs {
             endpoint: Arc::new(endpoint_config(identity, seed)?),
             server: Arc::new(server),
             client,
+            introduction,
             token,
         })
     }
@@ -128,7 +135,7 @@ fn transport_config(mtu: u16, token: Duration) -> TransportConfig {
         .send_fairness(false)
         .enable_segmentation_offload(true)
         .allow_spin(false)
-        // Only the hello uses streams: one in each direction.
+        // Only hellos and introductions use streams: one in each direction.
         .max_concurrent_bidi_streams(VarInt::from_u32(0))
         .max_concurrent_uni_streams(VarInt::from_u32(1))
         .stream_receive_window(VarInt::from_u32(4096))
@@ -137,16 +144,18 @@ fn transport_config(mtu: u16, token: Duration) -> TransportConfig {
 }
 
 fn server_crypto(identity: &Identity) -> Result<QuicServerConfig, String> {
-    QuicServerConfig::try_from(tls::server_config(identity, ALPN)?).map_err(|error| error.to_string())
+    let mut tls = tls::server_config(identity, ALPN)?;
+    tls.alpn_protocols.push(INTRODUCTION_ALPN.to_vec());
+    QuicServerConfig::try_from(tls).map_err(|error| error.to_string())
 }
 
-fn client_crypto(identity: &Identity) -> Result<QuicClientConfig, String> {
-    QuicClientConfig::try_from(tls::client_config(identity, ALPN)?).map_err(|error| error.to_string())
+fn client_crypto(identity: &Identity, protocol: &[u8]) -> Result<QuicClientConfig, String> {
+    QuicClientConfig::try_from(tls::client_config(identity, protocol)?).map_err(|error| error.to_string())
 }
 
 /// Checks that the private key belongs to the certificate.
 pub(crate) fn check_key_pair(identity: &Identity) -> Result<(), String> {
-    client_crypto(identity).map(drop)
+    client_crypto(identity, ALPN).map(drop)
 }
 
 /// Returns the number of packets sent on this connection that the peer has acknowledged. The mere arrival of

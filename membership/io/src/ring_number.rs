@@ -21,7 +21,7 @@ const LABEL: &str = "ring-number ";
 /// Interval between attempts to write the file after an error.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 /// Numbers skipped above the last known view if the file is lost. Without quorum, this node may have used some of them:
-/// one for each view and about 1000 for each restart. The arbiter accepts twice this jump.
+/// one for each view and about 1000 for each restart.
 const RECOVERY_MARGIN: u64 = 1 << 19;
 
 /// The stored ring number cannot be read.

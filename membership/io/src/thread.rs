@@ -371,6 +371,13 @@ impl RingHandle {
         self.mailbox.post(Note::Renew(Box::new(identity), Box::new(answer)));
     }
 
+    /// Sends a message of up to 256 KiB to configured nodes, outside the ring. They get [`RingEvent::Introduction`]
+    /// even if they do not know this node, provided that its certificate is that of a member. The message may be lost,
+    /// or arrive once for each address.
+    pub fn introduce(&self, to: Vec<NodeId>, bytes: bytes::Bytes) {
+        self.mailbox.post(Note::Introduce(to, bytes));
+    }
+
     /// Leaves the cluster cleanly, after sending all queued messages. [`RingEvent::Left`] follows.
     pub fn leave(&self) {
         self.mailbox.post(Note::Leave);

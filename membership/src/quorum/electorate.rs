@@ -1,17 +1,17 @@
 //! Voting nodes and the rules for counting their votes.
 
 use super::tie;
-use config::{Config, NodeId, QuorumOptions, TieBreaker};
+use config::{Arbiter, Config, NodeId, QuorumOptions, TieBreaker};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Voting nodes and the rules for counting their votes. Of two partitions without a common node, at most one has
-/// quorum, except with `two_node`. An arbiter must therefore grant its votes to only one partition.
+/// quorum. An arbiter must therefore grant its votes to only one partition.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Electorate {
     /// Votes of each voting node.
     pub votes: BTreeMap<NodeId, u32>,
-    /// `true` if one vote is enough for quorum and fencing decides between the two nodes.
+    /// `true` if a node that has fenced the other one takes its vote. Until then, quorum needs both.
     #[serde(default)]
     pub two_node: bool,
     /// Rule that selects the partition that keeps quorum in a tie.
@@ -20,7 +20,14 @@ pub struct Electorate {
     /// Votes of an external arbiter, which grants them to one view at a time; 0 without an arbiter.
     #[serde(default)]
     pub external: u32,
+    /// Arbiter that has these votes. The votes of another one do not count.
+    #[serde(default)]
+    pub arbiter: Option<Arbiter>,
 }
+
+/// Replies of arbiters for one view, by their fingerprints: `true` if the view may count their votes. There are two
+/// arbiters while one replaces the other.
+pub type ArbiterReplies = BTreeMap<String, bool>;
 
 /// Vote count of a partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -50,7 +57,8 @@ impl Electorate {
         let two_node = options.two_node && votes.len() == 2;
         let sum = votes.values().sum();
         let external = options.arbiter.as_ref().map_or(0, |arbiter| arbiter.algorithm.votes(sum));
-        Electorate { votes, two_node, tie_breaker: options.auto_tie_breaker.clone(), external }
+        let (tie_breaker, arbiter) = (options.auto_tie_breaker.clone(), options.arbiter.clone());
+        Electorate { votes, two_node, tie_breaker, external, arbiter }
     }
 
     /// Creates the electorate that a cluster file defines.
@@ -80,9 +88,7 @@ impl Electorate {
         let present = self.sum_votes(&here);
         let expected = own + self.external;
         let tie = tie::find_tie_breaker(&self.votes, self.tie_breaker.as_ref());
-        let needed = if self.two_node {
-            1
-        } else if tie.is_some_and(here) {
+        let needed = if tie.is_some_and(here) {
             // For an odd number of votes this is the majority: there is no tie to break.
             expected.div_ceil(2)
         } else {
@@ -93,14 +99,26 @@ impl Electorate {
         Tally { votes: present + given, expected, needed }
     }
 
-    /// Returns `true` if every partition that can be quorate later contains a node that `stored` the data. With
-    /// `two_node` or an arbiter (which stores no data) this may require that all `members` of this partition have it.
+    /// Returns `true` if the nodes that are `here` have quorum, or get it when they have fenced the other node.
+    #[must_use]
+    pub fn can_continue(&self, here: impl Fn(&NodeId) -> bool, granted: bool) -> bool {
+        self.tally(&here, granted).has_quorum() || self.two_node && self.votes.keys().any(here)
+    }
+
+    /// Returns the reply of this electorate's arbiter, if it has one and has replied.
+    #[must_use]
+    pub fn reply(&self, replies: &ArbiterReplies) -> Option<bool> {
+        replies.get(&config::format_fingerprint(&self.arbiter.as_ref()?.fingerprint)).copied()
+    }
+
+    /// Returns `true` if every partition that can be quorate later contains a node that `stored` the data. With an
+    /// arbiter (which stores no data) this may require that all `members` of this partition have it.
     #[must_use]
     pub fn is_secured(&self, stored: impl Fn(&NodeId) -> bool, members: &BTreeSet<NodeId>) -> bool {
-        if self.two_node || self.external > 0 {
+        if self.external > 0 {
             let own = self.votes.values().sum::<u32>();
             let least = ((own + self.external) / 2 + 1).saturating_sub(self.external);
-            let overlaps = !self.two_node && self.sum_votes(&stored) + least > own;
+            let overlaps = self.sum_votes(&stored) + least > own;
             return self.sum_votes(&stored) == own
                 || overlaps
                 || (self.votes.keys().any(&stored) && members.iter().all(stored));

@@ -62,10 +62,8 @@ fn the_rules() {
         ("a0 b0", "a b", plain(), true, "no 0/0 needs 1"),
         ("a0 b0", "a b", tie(TieBreaker::Lowest), true, "no 0/0 needs 1"),
         // the option `two-node`
-        ("a1 b1", "b", two(), true, "yes 1/2 needs 1"),
-        ("a1 b1", "b", two(), false, "no 1/2 needs 1 waits for a"),
-        ("a1 b1", "a b", two(), false, "yes 2/2 needs 1"),
-        ("a1 b1", "b", options(true, Some(false), None), false, "yes 1/2 needs 1"),
+        ("a1 b1", "b", two(), true, "no 1/2 needs 2"),
+        ("a1 b1", "a b", two(), false, "yes 2/2 needs 2"),
         ("a1 b1 c1", "b", two(), true, "no 1/3 needs 2"),
         // wait-for-all, which does not wait for nodes without votes
         ("a1 b1 c1", "a b", wait(), false, "no 2/3 needs 2 waits for c"),
@@ -145,10 +143,8 @@ fn wrong_rules_are_found_out() {
     let two = options(true, Some(false), None);
     let pair = roll("a1 b1", &two);
     let any = QuorumFacts { all: true, ..QuorumFacts::default() };
-    assert!(
-        both(2, |view| compute_quorum(view, &pair, &two, &any).quorate).is_some(),
-        "with two-node, fencing decides"
-    );
+    let found = both(2, |view| compute_quorum(view, &pair, &two, &any).quorate);
+    assert_eq!(found, None, "one of two nodes must first get the vote of the other one");
 }
 
 #[test]
@@ -171,9 +167,20 @@ fn who_lost_its_disk_does_not_count_before_it_was_taken_in() {
 fn an_arbiter_counts_for_whom_it_says() {
     let plain = options(false, None, None);
     let mut pair = roll("a1 b1", &plain);
-    pair.settled.external = 1;
+    let arbiter = config::Arbiter {
+        address: String::new(),
+        fingerprint: [1; 32],
+        algorithm: config::Algorithm::Split,
+        tie_breaker: TieBreaker::Lowest,
+        heuristics: Vec::new(),
+        heuristics_timeout: std::time::Duration::ZERO,
+    };
+    (pair.settled.external, pair.settled.arbiter) = (1, Some(arbiter));
     let ask = |here: &str, said: Option<bool>| {
-        let seen = QuorumFacts { all: true, external: said, ..QuorumFacts::default() };
+        // The votes of another arbiter never count.
+        let replies = said.map(|said| ([1; 32], said)).into_iter().chain([([2; 32], true)]);
+        let replies = replies.map(|(arbiter, said)| (config::format_fingerprint(&arbiter), said)).collect();
+        let seen = QuorumFacts { all: true, replies, ..QuorumFacts::default() };
         let found = compute_quorum(&view(1, here.split_whitespace().map(node)), &pair, &plain, &seen);
         (found.quorate, found.awaits_arbiter(), format!("{}/{} needs {}", found.votes, found.expected, found.needed))
     };

@@ -7,7 +7,7 @@ use config::{Algorithm, NodeId, TieBreaker};
 use crm::cib::{ConfigBase, Durable, Generation, Revision, Status};
 use crm::control::{ControlRequest, ControlResponse};
 use membership::wire::DecodedFrame;
-use membership::{Incarnation, RingId, codec};
+use membership::{Incarnation, RingId, Term, codec};
 use membership_io::{Authority, Identity};
 use scheduler::situation::Situation;
 use serde::Serialize;
@@ -151,7 +151,8 @@ fn arbiter_examples() -> Vec<Vec<u8>> {
         ring: ring.clone(),
         members: [node("alpha"), node("beta")].into(),
         blank: [node("beta")].into(),
-        stored: true,
+        term: Term::default(),
+        stored: Some(Term::default()),
         votes: [(node("alpha"), 1), (node("beta"), 1)].into(),
         algorithm: Algorithm::Split,
         tie_breaker: TieBreaker::Node(node("beta")),
@@ -191,7 +192,7 @@ fn to_json(values: &[impl Serialize]) -> Vec<Vec<u8>> {
 }
 
 fn durable_examples() -> Vec<Vec<u8>> {
-    let (generation, text) = (Generation { view: 12, index: 3 }, config::EXAMPLE);
+    let (generation, text) = (Generation::new(12, 3), config::EXAMPLE);
     to_json(&[serde_json::json!({ "generation": generation, "text": text, "overrides": {}, "attributes": {} })])
 }
 

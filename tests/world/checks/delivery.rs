@@ -3,24 +3,38 @@
 use super::{Verdict, Violation};
 use crate::cluster::MACHINES;
 use config::NodeId;
-use membership::{Configuration, Delivery, RingId, View};
+use membership::{Configuration, Delivery, Incarnation, RingId, View};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Number of recorded view changes above which old ones are deleted.
 const MAX_VIEW_CHANGES: usize = 256;
 
+/// Identifies a view. The ring alone does not: a node that has lost its disk uses its ring numbers again.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct ViewId {
+    pub(super) ring: RingId,
+    /// Incarnation of the ring's representative.
+    incarnation: Option<Incarnation>,
+}
+
+impl ViewId {
+    pub(crate) fn of(view: &View) -> ViewId {
+        ViewId { ring: view.ring.clone(), incarnation: view.members.get(&view.ring.representative).copied() }
+    }
+}
+
 /// Messages and views that the nodes delivered.
 #[derive(Debug)]
 pub(crate) struct Deliveries {
-    rings: BTreeMap<RingId, MessageOrder>,
-    views: BTreeMap<RingId, View>,
+    rings: BTreeMap<ViewId, MessageOrder>,
+    views: BTreeMap<ViewId, View>,
     machines: Vec<DeliveryState>,
     /// Messages delivered in the old view by nodes that changed to the next one together, for recent changes.
     journeys: BTreeMap<ViewChange, DeliveredMessages>,
 }
 
 /// Old view, new view, and the nodes that changed together.
-type ViewChange = (RingId, RingId, BTreeSet<NodeId>);
+type ViewChange = (ViewId, ViewId, BTreeSet<NodeId>);
 
 /// Number of messages, sum of their fingerprints, and the first node that reported them.
 type DeliveredMessages = (u64, u64, usize);
@@ -38,7 +52,7 @@ struct DeliveryState {
     /// Highest ring number that the node ever installed, also before restarts.
     highest: u64,
     /// Current view of this daemon process.
-    ring: Option<RingId>,
+    view: Option<ViewId>,
     last_seq: u64,
     delivered: u64,
     sum: u64,
@@ -74,6 +88,11 @@ impl Deliveries {
         *place = DeliveryState { highest: place.highest, ..DeliveryState::default() };
     }
 
+    /// Records that a node has lost the ring numbers on its disk.
+    pub(crate) fn forget_ring_numbers(&mut self, machine: usize) {
+        self.machines[machine].highest = 0;
+    }
+
     /// Checks that all members deliver the same messages with the same, growing sequence numbers. In the regular
     /// configuration, none may be skipped that another member has delivered.
     pub(crate) fn same_order(&mut self, machine: usize, delivery: &Delivery) -> Verdict {
@@ -82,13 +101,13 @@ impl Deliveries {
             let Delivery { ring, seq, from, .. } = delivery;
             Err(Violation::new("same_order", format!("{} {what}: {seq} of {ring} from {from}", MACHINES[machine])))
         };
-        if place.ring.as_ref() != Some(&delivery.ring) {
-            return wrong(format!("is in view {:?} and delivers a message of another view", place.ring));
-        }
+        let Some(view) = place.view.clone().filter(|view| view.ring == delivery.ring) else {
+            return wrong(format!("is in view {:?} and delivers a message of another view", place.view));
+        };
         if delivery.seq <= place.last_seq {
             return wrong(format!("delivers a message out of order, after {}", place.last_seq));
         }
-        let order = self.rings.entry(delivery.ring.clone()).or_default();
+        let order = self.rings.entry(view).or_default();
         if delivery.configuration == Configuration::Regular
             && let Some((skipped, _)) = order.messages.range(place.last_seq + 1..delivery.seq).next()
         {
@@ -111,26 +130,27 @@ impl Deliveries {
         if !view.members.keys().any(|node| node.as_str() == MACHINES[machine]) {
             return wrong(format!("installs view {} without being a member", view.ring));
         }
-        let known = self.views.entry(view.ring.clone()).or_insert_with(|| view.clone());
+        let id = ViewId::of(view);
+        let known = self.views.entry(id.clone()).or_insert_with(|| view.clone());
         if known.members != view.members {
             return wrong(format!("view {} has members {:?} and {:?}", view.ring, known.members, view.members));
         }
-        let Some(old) = self.machines[machine].ring.clone() else { return Ok(()) };
+        let Some(old) = self.machines[machine].view.clone() else { return Ok(()) };
         if let Some(((from, _, others), (_, _, by))) = self.journeys.iter().find(|((from, to, others), _)| {
-            *to == view.ring && !others.is_disjoint(&view.came_along) && (*others != view.came_along || *from != old)
+            *to == id && !others.is_disjoint(&view.came_along) && (*others != view.came_along || *from != old)
         }) {
             return wrong(format!(
-                "comes from {old} to {} with {:?}, while {} came from {from} with {others:?}",
-                view.ring, view.came_along, MACHINES[*by]
+                "comes from {} to {} with {:?}, while {} came from {} with {others:?}",
+                old.ring, view.ring, view.came_along, MACHINES[*by], from.ring
             ));
         }
         let place = &self.machines[machine];
-        let journey = (old, view.ring.clone(), view.came_along.clone());
+        let journey = (old, id, view.came_along.clone());
         let (delivered, sum, by) = *self.journeys.entry(journey).or_insert((place.delivered, place.sum, machine));
         // Old entries are deleted to keep the search above fast.
         if self.journeys.len() > MAX_VIEW_CHANGES {
             let newest = view.ring.number;
-            self.journeys.retain(|(_, to, _), _| to.number + 64 > newest);
+            self.journeys.retain(|(_, to, _), _| to.ring.number + 64 > newest);
         }
         if (delivered, sum) != (place.delivered, place.sum) {
             return wrong(format!(
@@ -150,7 +170,7 @@ impl Deliveries {
                 format!("{} installs view {} after ring number {}", MACHINES[machine], view.ring, place.highest),
             ));
         }
-        *place = DeliveryState { highest: view.ring.number, ring: Some(view.ring.clone()), ..DeliveryState::default() };
+        *place = DeliveryState { highest: view.ring.number, view: Some(ViewId::of(view)), ..DeliveryState::default() };
         Ok(())
     }
 }

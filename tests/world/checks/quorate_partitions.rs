@@ -3,14 +3,13 @@
 use super::{Verdict, Violation};
 use crate::cluster::MACHINES;
 use config::NodeId;
-use crm::cib::Fork;
 use std::collections::BTreeSet;
 
 /// Quorate partitions, as seen by each node.
 #[derive(Debug)]
 pub(crate) struct QuoratePartitions {
-    /// For each node with a quorate view: the members of that view, and the forks in the node's history.
-    acting: Vec<Option<(BTreeSet<NodeId>, Vec<Fork>)>>,
+    /// For each node with a quorate view: the members of that view, and its epoch.
+    acting: Vec<Option<(BTreeSet<NodeId>, u64)>>,
     /// For each node: set while its `Node` does not know yet that its view has ended.
     outdated: Vec<bool>,
     /// Voting nodes, as seen by each node.
@@ -59,20 +58,15 @@ impl QuoratePartitions {
     }
 
     /// Records a node's quorate view and checks that no other partition is quorate. After forced quorum, the nodes that
-    /// were given up may be quorate too, so only partitions with the same forks are compared.
-    pub(crate) fn one_quorate_partition(
-        &mut self,
-        machine: usize,
-        members: BTreeSet<NodeId>,
-        forks: Vec<Fork>,
-    ) -> Verdict {
-        let apart = |(other, known): &(BTreeSet<NodeId>, Vec<Fork>)| other.is_disjoint(&members) && *known == forks;
+    /// were given up may be quorate too, so only partitions of the same epoch are compared.
+    pub(crate) fn one_quorate_partition(&mut self, machine: usize, members: BTreeSet<NodeId>, epoch: u64) -> Verdict {
+        let apart = |(other, known): &(BTreeSet<NodeId>, u64)| other.is_disjoint(&members) && *known == epoch;
         let other = self.acting.iter().position(|other| other.as_ref().is_some_and(apart));
         let text = other.map(|other| {
             let theirs = self.acting[other].as_ref().map(|(members, _)| members);
             format!("{} is quorate with {members:?}, and {} with {theirs:?}", MACHINES[machine], MACHINES[other])
         });
-        self.acting[machine] = Some((members, forks));
+        self.acting[machine] = Some((members, epoch));
         text.map_or(Ok(()), |text| Err(Violation::new("one_quorate_partition", text)))
     }
 }
@@ -81,7 +75,6 @@ impl QuoratePartitions {
 mod tests {
     use super::QuoratePartitions;
     use config::NodeId;
-    use crm::cib::{Fork, Generation};
     use std::collections::BTreeSet;
 
     fn part(names: &[&str]) -> BTreeSet<NodeId> {
@@ -91,27 +84,25 @@ mod tests {
     #[test]
     fn two_parts_that_share_no_machine_are_noticed() {
         let mut sides = QuoratePartitions::new(3);
-        let mut acts = |machine, members: &[&str]| sides.one_quorate_partition(machine, part(members), Vec::new());
+        let mut acts = |machine, members: &[&str]| sides.one_quorate_partition(machine, part(members), 0);
         assert_eq!(acts(0, &["alpha", "beta"]), Ok(()));
         assert_eq!(acts(1, &["beta", "gamma"]), Ok(()), "alpha still has its old view");
         let both = acts(2, &["gamma"]).unwrap_err();
         assert_eq!(both.check, "one_quorate_partition");
         sides.record_view_end(0);
         assert!(sides.is_known(0, &part(&["alpha"])), "quorum in an outdated view is ignored");
-        assert_eq!(sides.one_quorate_partition(2, part(&["gamma"]), Vec::new()), Ok(()));
+        assert_eq!(sides.one_quorate_partition(2, part(&["gamma"]), 0), Ok(()));
     }
 
     #[test]
     fn those_who_forced_quorum_are_judged_among_themselves() {
         let mut sides = QuoratePartitions::new(3);
-        let name = NodeId::new("gamma").unwrap();
-        let fork = || vec![Fork { view: 9, by: name.clone(), after: Generation { view: 8, index: 0 } }];
-        assert_eq!(sides.one_quorate_partition(0, part(&["alpha"]), Vec::new()), Ok(()));
+        assert_eq!(sides.one_quorate_partition(0, part(&["alpha"]), 0), Ok(()));
         assert_eq!(
-            sides.one_quorate_partition(2, part(&["gamma"]), fork()),
+            sides.one_quorate_partition(2, part(&["gamma"]), 1),
             Ok(()),
             "an operator confirmed that alpha is off"
         );
-        assert!(sides.one_quorate_partition(1, part(&["beta"]), fork()).is_err());
+        assert!(sides.one_quorate_partition(1, part(&["beta"]), 1).is_err());
     }
 }

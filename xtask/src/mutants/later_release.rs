@@ -1,7 +1,7 @@
 //! `cargo xtask upgrade`: builds a later release from a copy of the project, and upgrades a sandbox to it and back. It
 //! has one addition of each kind that `CONTRIBUTING.md` allows, so this list is also an example of those rules.
 
-use super::{Mutant, apply_mutant, mutant, update_copy};
+use super::{Mutant, mutant, replace_once, update_copy};
 use crate::workspace::{build_programs, cargo, e2e, root, target_directory};
 use anyhow::{Context, Result, ensure};
 
@@ -62,7 +62,7 @@ pub fn run() -> Result<bool> {
     println!("building a later release (the first time takes a few minutes) ...");
     let (copy, target) = (target_directory().join("later/project"), target_directory().join("later/target"));
     update_copy(root(), &copy)?;
-    CHANGES.iter().try_for_each(|change| apply_mutant(&copy, change))?;
+    CHANGES.iter().try_for_each(|change| replace_once(&copy.join(change.file), change.from, change.to))?;
     let mut build = cargo(&["build", "--quiet", "--package=cli", "--package=daemon"]);
     build.current_dir(&copy).env("CARGO_TARGET_DIR", &target);
     // These programs run only one short test.

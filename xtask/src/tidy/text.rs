@@ -7,12 +7,11 @@ use std::path::Path;
 const MAX_LINES: usize = 1000;
 
 /// Words of Pacemaker and Corosync, and the project's words for them.
-const WORDS: [(&str, &str); 6] = [
+const WORDS: [(&str, &str); 5] = [
     ("stonith", "fencing"),
     ("master", "promoted, or DC"),
     ("slave", "unpromoted"),
     ("heartbeat timeout", "token"),
-    ("epoch", "view"),
     ("allocate a resource", "assign"),
 ];
 

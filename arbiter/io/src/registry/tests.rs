@@ -52,7 +52,8 @@ fn a_grant_survives_and_a_damaged_one_is_not_taken_for_none() {
     assert_eq!(registry.load_grant("shop").unwrap(), None);
     let alpha = NodeId::new("alpha").unwrap();
     let ring = RingId { number: 7, representative: alpha.clone() };
-    let grant = VoteGrant { ring, members: [alpha.clone()].into(), holders: [alpha].into() };
+    let term = membership::Term::default();
+    let grant = VoteGrant { ring, term, members: [alpha.clone()].into(), holders: [(alpha, term)].into() };
     registry.store_grant("shop", &grant).unwrap();
     assert_eq!(registry.load_grant("shop").unwrap(), Some(grant.clone()));
     registry.add_cluster("shop", &file).unwrap();

@@ -1,5 +1,5 @@
-//! `paceline cluster backup` and `restore`: the cluster file and the authority that signs the keys of nodes, in one
-//! file. With both, any host can replace any node.
+//! `paceline cluster backup` and `restore`: the cluster file, the authority that signs the keys of nodes, and the
+//! revoked certificates, in one file. With it, any host can replace any node.
 
 use super::machine::HostOptions;
 use super::{create_private_dir, write_private_file};
@@ -9,13 +9,17 @@ use crate::commands::Context;
 use crate::commands::fencing::confirm_by_name;
 use crate::failure::Failure;
 use crm::control::{ControlRequest, ControlResponse};
-use membership_io::Authority;
+use crm::node::FoundingMark;
+use membership_io::{Authority, CertificateRole};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
 const CLUSTER_FILE: &str = "cluster.toml";
+
+/// File with the revoked certificates: the node of each, by fingerprint.
+const REVOKED_FILE: &str = "revoked.json";
 
 /// File names of the authority, as in [`Authority::save`].
 const AUTHORITY_FILES: [&str; 2] = ["ca.pem", "ca.key"];
@@ -49,13 +53,19 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
             "run this on the host where the cluster was created, or specify the directory of its authority with --ca",
         )
     })?;
-    let text = match context.connect()?.request(&ControlRequest::Config, REPLY_TIMEOUT)? {
+    let mut client = context.connect()?;
+    let text = match client.request(&ControlRequest::Config, REPLY_TIMEOUT)? {
         ControlResponse::Config { text, .. } => text,
+        other => return Err(Failure::unexpected(&other)),
+    };
+    let revoked = match client.request(&ControlRequest::Revocations, REPLY_TIMEOUT)? {
+        ControlResponse::Revocations { revoked } => revoked,
         other => return Err(Failure::unexpected(&other)),
     };
     let written = (|| {
         let mut archive = Writer::create(&args.file, "paceline-backup")?;
         archive.add(CLUSTER_FILE, text.as_bytes())?;
+        archive.add(REVOKED_FILE, &serde_json::to_vec_pretty(&revoked)?)?;
         for name in AUTHORITY_FILES {
             archive.add(name, &fs::read(args.ca.join(name))?)?;
         }
@@ -85,6 +95,9 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     let config = config::parse(text)
         .config
         .ok_or_else(|| Failure::refused(format!("this version cannot read the cluster file in {}", file.display())))?;
+    let revoked = serde_json::from_str(&files[REVOKED_FILE]).map_err(|error| {
+        Failure::refused(format!("cannot read the revoked certificates in {}", file.display())).because(error)
+    })?;
     machine.check_host(config.cluster.port, context)?;
     let node = machine.name()?;
     if !config.nodes.contains_key(&node) {
@@ -108,8 +121,11 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     create_private_dir(&machine.directory)?;
     let directory = machine.directory.join("ca");
     let authority = restore_authority(&directory, &files)?;
-    let keys = authority.issue(&node).map_err(|error| Failure::refused("cannot create the keys").because(error))?;
-    machine.write_node_files(&node, &keys.key_files(), text)?;
+    let role = CertificateRole::in_config(&config, &node);
+    let mark = (role == CertificateRole::Member).then_some(FoundingMark { revoked });
+    let keys =
+        authority.issue_as(&node, role).map_err(|error| Failure::refused("cannot create the keys").because(error))?;
+    machine.write_node_files(&node, &keys.key_files(), text, mark.as_ref())?;
     if !with_authority {
         fs::remove_dir_all(&directory).map_err(|error| {
             Failure::refused(format!(
@@ -119,11 +135,6 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
             .because(error)
         })?;
     }
-    context.output.note(&format!(
-        "if nodes were added, removed or renamed since the backup, {node} needs the active configuration: write the \
-         output of `paceline config show` on another node to {}/cluster.toml, and restart pacelined",
-        machine.directory.display()
-    ));
     if machine.start_daemon(context)? {
         context.output.line(&format!("{node} is a node of the cluster {} again", config.cluster.name));
     }
@@ -136,7 +147,7 @@ fn read_backup(path: &Path) -> Result<BTreeMap<String, String>, Failure> {
     let files = File::open(path).and_then(unpack).map_err(|error| failed().because(error))?;
     let texts = files.into_iter().filter_map(|(name, text)| Some((name, String::from_utf8(text).ok()?)));
     let texts: BTreeMap<String, String> = texts.collect();
-    match [CLUSTER_FILE].iter().chain(&AUTHORITY_FILES).find(|name| !texts.contains_key(**name)) {
+    match [CLUSTER_FILE, REVOKED_FILE].iter().chain(&AUTHORITY_FILES).find(|name| !texts.contains_key(**name)) {
         Some(missing) => Err(failed().because(format!("{missing} is missing"))),
         None => Ok(texts),
     }

@@ -10,7 +10,7 @@ use config::{Config, NodeId, parse_duration};
 use crm::cib::ConfigBase;
 use crm::control::{ControlRequest, ControlResponse};
 use crm::summary::NodeCondition;
-use membership_io::{Authority, Invitation, InvitationText, KeyFiles};
+use membership_io::{Authority, CertificateRole, Invitation, InvitationText, KeyFiles};
 use serde::{Deserialize, Serialize};
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
@@ -176,7 +176,18 @@ fn admit_host(
                 return Err(Failure::refused(text).hint("use another name for the new node: --name NAME"));
             }
         }
-        let keys = authority.issue(&node).map_err(|error| Failure::refused("cannot create the keys").because(error))?;
+        let role = match (config.nodes.contains_key(&node), is_remote) {
+            (true, false) => CertificateRole::in_config(&config, &node),
+            (true, true) if !config.is_remote(&node) => {
+                let text = format!("node {node} is a member, and the invitation is for remote nodes");
+                return Err(Failure::refused(text).hint("use another name for the new node: --name NAME"));
+            }
+            (_, true) => CertificateRole::Remote,
+            (false, false) => CertificateRole::Member,
+        };
+        let keys = authority
+            .issue_as(&node, role)
+            .map_err(|error| Failure::refused("cannot create the keys").because(error))?;
         let file = if config.nodes.contains_key(&node) {
             text
         } else {
@@ -313,7 +324,7 @@ pub(super) fn join(args: &Join, context: &Context<'_>) -> Result<(), Failure> {
             );
         }
     };
-    machine.write_node_files(&node, &keys, &file)?;
+    machine.write_node_files(&node, &keys, &file, None)?;
     if machine.start_daemon(context)? {
         let mut client = machine::connect_after_start(context)?;
         if config::parse_stored(&file).config.is_some_and(|config| config.is_remote(&node)) {

@@ -12,7 +12,7 @@ use crate::render::text::{cell, clean, wrap};
 use config::NodeId;
 use crm::cib::Revocation;
 use crm::control::{CertificateReport, ControlRequest, ControlResponse, RingReport};
-use membership_io::Authority;
+use membership_io::{Authority, CertificateRole};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -20,6 +20,13 @@ use std::time::Duration;
 const AUTHORITY: &str = "/etc/paceline/ca";
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
+
+/// Role that a certificate states.
+#[derive(clap::ValueEnum, Clone, Copy, Debug)]
+pub(crate) enum Role {
+    Member,
+    Remote,
+}
 
 #[derive(clap::Subcommand, Debug)]
 pub(crate) enum KeyCommand {
@@ -47,6 +54,9 @@ pub(crate) enum KeyCommand {
         /// Validity of the certificate in days (default: ten years)
         #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..=3650))]
         days: Option<u32>,
+        /// Role of the node (default: its role in the active configuration)
+        #[arg(long, value_enum)]
+        role: Option<Role>,
     },
     /// Create a new key and certificate for this node and use them immediately; requires the certificate authority on
     /// this host
@@ -94,9 +104,9 @@ pub(crate) fn run(command: KeyCommand, context: &Context<'_>) -> Result<(), Fail
     match command {
         KeyCommand::Show { json } => show_certificates(json, context),
         KeyCommand::Reload => reload_keys(context),
-        KeyCommand::Issue { node, ca, out, days } => {
+        KeyCommand::Issue { node, ca, out, days, role } => {
             let out = out.unwrap_or_else(|| format!("{node}-keys").into());
-            issue_keys(&node, &ca, &out, days, context)
+            issue_keys(&node, role, &ca, &out, days, context)
         }
         KeyCommand::Renew { ca, keys } => renew_keys(&ca, &keys, context),
         KeyCommand::Revoke { node, certificate, force } => revoke_certificate(node, certificate, force, context),
@@ -200,13 +210,39 @@ pub(in crate::commands) fn revoke_removed(
     context.request_change(&ControlRequest::Revoke(Revocation { node, certificate }), &done, None)
 }
 
-fn issue_keys(node: &NodeId, ca: &Path, out: &Path, days: Option<u32>, context: &Context<'_>) -> Result<(), Failure> {
+/// Returns the role of a node in the active configuration, if a daemon on this host knows the node.
+fn find_role(node: &NodeId, context: &Context<'_>) -> Option<CertificateRole> {
+    let ControlResponse::Config { text, .. } =
+        context.connect().ok()?.request(&ControlRequest::Config, REPLY_TIMEOUT).ok()?
+    else {
+        return None;
+    };
+    let config = config::parse_stored(&text).config?;
+    config.nodes.contains_key(node).then(|| CertificateRole::in_config(&config, node))
+}
+
+fn issue_keys(
+    node: &NodeId,
+    role: Option<Role>,
+    ca: &Path,
+    out: &Path,
+    days: Option<u32>,
+    context: &Context<'_>,
+) -> Result<(), Failure> {
     let keys = |error| Failure::refused("cannot create the keys").because(error);
     let authority = Authority::load(ca).map_err(keys)?;
+    let role = match role {
+        Some(Role::Member) => CertificateRole::Member,
+        Some(Role::Remote) => CertificateRole::Remote,
+        None => find_role(node, context).ok_or_else(|| {
+            Failure::refused(format!("cannot determine the role of {node}: no daemon on this host knows the node"))
+                .hint("add --role member, or --role remote")
+        })?,
+    };
     create_empty_dir(out)?;
     let issued = match days {
-        Some(days) => authority.issue_valid_for(node, DAY * days),
-        None => authority.issue(node),
+        Some(days) => authority.issue_valid_for(node, role, DAY * days),
+        None => authority.issue_as(node, role),
     };
     issued.and_then(|issued| issued.save(out)).map_err(keys)?;
     let out = out.display();
@@ -247,7 +283,9 @@ fn renew_keys(ca: &Path, keys: &Path, context: &Context<'_>) -> Result<(), Failu
         ControlResponse::Nodes { node, .. } => node,
         other => return Err(Failure::unexpected(&other)),
     };
-    authority.issue(&node).and_then(|issued| issued.save(keys)).map_err(failed)?;
+    // Remote nodes do not reply to the request for the cluster file.
+    let role = find_role(&node, context).unwrap_or(CertificateRole::Remote);
+    authority.issue_as(&node, role).and_then(|issued| issued.save(keys)).map_err(failed)?;
     client.request_change(&ControlRequest::ReloadKeys)?;
     context.output.line(&format!("{node} has a new certificate; connections are renewed without a view change"));
     Ok(())

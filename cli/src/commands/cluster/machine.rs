@@ -6,6 +6,7 @@ use crate::commands::cluster::{create_private_dir, local_file, pacemaker, write_
 use crate::commands::{Context, doctor};
 use crate::failure::Failure;
 use config::NodeId;
+use crm::node::FoundingMark;
 use membership_io::KeyFiles;
 use std::net::{IpAddr, UdpSocket};
 use std::path::{Path, PathBuf};
@@ -94,11 +95,25 @@ impl HostOptions {
         Ok(())
     }
 
-    /// Writes the keys, the cluster file and the local settings of the node.
-    pub(super) fn write_node_files(&self, node: &NodeId, keys: &KeyFiles, cluster: &str) -> Result<(), Failure> {
+    /// Writes the keys, the cluster file and the local settings of the node. With `mark`, it may start a new cluster.
+    pub(super) fn write_node_files(
+        &self,
+        node: &NodeId,
+        keys: &KeyFiles,
+        cluster: &str,
+        mark: Option<&FoundingMark>,
+    ) -> Result<(), Failure> {
         create_private_dir(&self.directory)?;
         let kept = |error| Failure::refused("cannot write the keys").because(error);
         keys.save(&self.directory.join("keys")).map_err(kept)?;
+        let path = self.directory.join("keys").join(FoundingMark::FILE);
+        match mark {
+            Some(mark) => write_private_file(&path, &mark.to_json())?,
+            // An interrupted `cluster init` may have left one.
+            None if path.exists() => std::fs::remove_file(&path)
+                .map_err(|error| Failure::refused(format!("cannot delete {}", path.display())).because(error))?,
+            None => {}
+        }
         write_private_file(&self.directory.join("cluster.toml"), cluster)?;
         // Written last: with this file, the host belongs to the cluster.
         write_private_file(&self.directory.join("local.toml"), &local_file(node.as_str()))

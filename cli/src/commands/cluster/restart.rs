@@ -38,6 +38,12 @@ pub(super) fn restart(args: Restart, context: &Context<'_>) -> Result<(), Failur
     for node in offline.iter().filter(|_| args.nodes.is_empty()) {
         context.output.note(&format!("{} is {}: it uses the installed program when it starts", node.name, node.state));
     }
+    if let Some(opponent) = &summary.quorum.opponent {
+        let failure = Failure::refused(format!("no daemon was restarted: {opponent} is lost, and not fenced yet"));
+        return Err(
+            failure.hint(format!("see: paceline fencing status; if it is off: paceline fencing confirm {opponent}"))
+        );
+    }
     let members = members.into_iter().map(|node| node.name.clone());
     let mut left = if args.nodes.is_empty() { members.collect() } else { args.nodes };
     left.sort_by_key(|node| *node == summary.node);

@@ -44,16 +44,19 @@ fn what_the_arbiter_said_of_an_earlier_view_carries_nobody() {
     // One node is left: only its vote and the arbiter's should count.
     begin(&mut cib, &[("alpha", 1)]);
     let count = CibChange::Count { view: QUORATE.view, nodes: [node("alpha")].into() };
-    cib.status.grant = Some(ArbiterReply { view: QUORATE.view - 1, granted: true });
-    assert_eq!(cib.apply(&from(1), &count, QUORATE), Applied::Unchanged);
-    cib.status.grant = Some(ArbiterReply { view: QUORATE.view, granted: true });
-    assert!(matches!(cib.apply(&from(2), &count, QUORATE), Applied::Changed(_)));
+    let grant =
+        |view| CibChange::Granted(ArbiterReply { arbiter: format!("sha256:{fingerprint}"), view, granted: true });
+    cib.apply(&from(1), &grant(QUORATE.view - 1), QUORATE);
+    assert_eq!(cib.apply(&from(2), &count, QUORATE), Applied::Unchanged);
+    cib.apply(&from(3), &grant(QUORATE.view), QUORATE);
+    assert!(matches!(cib.apply(&from(4), &count, QUORATE), Applied::Changed(_)));
 }
 
 #[test]
-fn a_fork_remembers_the_very_last_version_that_was_known() {
+fn forced_quorum_raises_the_epoch_even_if_the_clock_is_behind() {
     let mut cib = cib();
-    cib.durable.generation = Generation { view: 6, index: 3 };
+    cib.durable.generation = Generation::new(6, 3);
+    cib.durable.generation.term.epoch = 500;
     begin(&mut cib, &[("alpha", 1)]);
     let given_up: BTreeSet<_> = [node("beta")].into();
     let forced = ForcedQuorum {
@@ -65,6 +68,5 @@ fn a_fork_remembers_the_very_last_version_that_was_known() {
         wall_ms: 0,
     };
     assert!(matches!(cib.apply(&from(1), &CibChange::ForceQuorum(forced), MINORITY), Applied::Changed(_)));
-    assert_eq!(cib.durable.forks[0].after, Generation { view: 6, index: 3 });
-    assert_eq!(cib.durable.generation, Generation { view: MINORITY.view, index: 1 });
+    assert_eq!(cib.durable.generation.to_string(), "1.501.7.0");
 }

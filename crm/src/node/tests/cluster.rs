@@ -4,7 +4,7 @@
 
 use super::guests::GUEST_RESOURCE;
 use super::remote::RemoteHosts;
-use crate::cib::{Durable, Generation, JobRun, NodeStatus};
+use crate::cib::{Durable, Generation, JobRun, LastKnown};
 use crate::control::{ControlRequest, ControlResponse};
 use crate::event::{Event, EventKind};
 use crate::host_check::HostReport;
@@ -100,7 +100,7 @@ pub(super) struct Cluster {
     pub(super) disks: BTreeMap<NodeId, Durable>,
     writing: BTreeMap<NodeId, Durable>,
     /// Last [`Effect::Remember`] of each daemon since its host booted.
-    pub(super) remembered: BTreeMap<NodeId, NodeStatus>,
+    pub(super) remembered: BTreeMap<NodeId, LastKnown>,
     /// Number of times that each host has rebooted.
     pub(super) boots: BTreeMap<NodeId, u32>,
     /// Hosts that must reboot.
@@ -138,6 +138,8 @@ pub(super) struct Cluster {
     pub(super) alerts: Vec<(NodeId, BTreeMap<String, String>)>,
     /// Number of fencing attempts that fail before one succeeds.
     pub(super) fencing_fails: u32,
+    /// Input of the last call of a fence agent.
+    pub(super) last_fence_input: String,
     /// Runs of the job that have started.
     pub(super) job_runs: Vec<JobRun>,
     pub(super) fenced: Vec<NodeId>,
@@ -200,6 +202,7 @@ impl Cluster {
             agents_metadata: "",
             alerts: Vec::new(),
             fencing_fails: 0,
+            last_fence_input: String::new(),
             job_runs: Vec::new(),
             fenced: Vec::new(),
             is_deceived: false,
@@ -237,6 +240,7 @@ impl Cluster {
             release: self.releases.get(&node(name)).cloned().unwrap_or_else(Release::current),
             boot: self.boots.get(&node(name)).copied().unwrap_or_default().to_string(),
             durable: self.disks[&node(name)].clone(),
+            may_found: self.disks.values().all(|disk| disk.generation == Generation::default()),
             last_known: self.remembered.get(&node(name)).cloned().unwrap_or_default(),
             executor: ExecutorOptions { ocf_root: "/usr/lib/ocf".into(), parallel_invocations: 4 },
             fencer: FencerOptions { me: node(name), agent_directories: vec!["/usr/sbin".into()] },
@@ -342,7 +346,7 @@ impl Cluster {
 
     fn carry_out(&mut self, name: &NodeId, effect: Effect) {
         match effect {
-            Effect::GuestCredential(_) => {}
+            Effect::GuestCredential(_) | Effect::Introduce { .. } => {}
             Effect::Multicast(bytes) => {
                 if let Some(part) = self.parts.iter_mut().rev().find(|part| part.members.contains_key(name)) {
                     part.said.push_back((name.clone(), bytes));
@@ -603,6 +607,7 @@ impl Cluster {
 
     fn fence(&mut self, running: Running) {
         let stdin = running.invocation.stdin.clone().unwrap_or_default();
+        self.last_fence_input.clone_from(&stdin);
         let target = stdin.lines().find_map(|line| line.strip_prefix("nodename=")).unwrap_or_default().to_owned();
         let acts = ["action=off", "action=reboot"].iter().any(|action| stdin.contains(action));
         if acts && self.fencing_fails > 0 {

@@ -139,7 +139,7 @@ fn a_change_swallowed_by_a_breaking_view_is_sent_again_and_applied_once() {
     cluster.settle();
     assert!(matches!(cluster.answer(), ControlResponse::Done { changed: true, .. }));
     let generation = cluster.nodes[&node("alpha")].generation();
-    assert_eq!((generation.index, generation.view > before.view), (1, true));
+    assert_eq!((generation.index, generation.term.view > before.term.view), (1, true));
     // In each view, a node also reports its risks.
     assert_eq!(said(&cluster), said_before + 2);
 }
@@ -254,19 +254,15 @@ fn confirm_off(name: &str) -> ControlRequest {
     ControlRequest::ConfirmFenced { node: node(name) }
 }
 
-/// Both of two nodes have quorum after they lose contact, and either view may get the higher number.
 #[test]
-fn a_change_that_one_of_two_nodes_acknowledged_alone_survives_the_return_of_the_other() {
+fn one_of_two_nodes_changes_nothing_until_the_other_is_off_and_then_its_changes_win() {
     for (survivor, fenced) in [("alpha", "beta"), ("beta", "alpha")] {
         let mut cluster = split_pair();
-        // The fenced node has the higher view number, and more changes.
+        // The fenced node has the higher view number.
         cluster.join(&[&[fenced]]);
         cluster.settle();
-        for comment in ["first", "second", "third"] {
-            cluster.request(fenced, apply(&pair_file(comment)));
-            cluster.settle();
-            assert!(cluster.replies.is_empty(), "acknowledged before the fencing: {:?}", cluster.replies);
-        }
+        let response = cluster.ask(fenced, apply(&(pair_file("first") + &service("other"))));
+        assert!(matches!(response, ControlResponse::Refused { kind: Refusal::NotQuorate, .. }), "{response:?}");
         cluster.power_off(fenced);
         cluster.ask(survivor, confirm_off(fenced));
         let text = pair_file("changed");
@@ -280,43 +276,19 @@ fn a_change_that_one_of_two_nodes_acknowledged_alone_survives_the_return_of_the_
 }
 
 #[test]
-fn one_of_two_nodes_acknowledges_a_change_when_it_has_fenced_the_other() {
+fn one_of_two_nodes_uses_a_repaired_fence_device_and_stores_it_after_the_fencing() {
     let mut cluster = split_pair();
-    cluster.join(&[&["beta"]]);
-    cluster.settle();
-    cluster.request("beta", apply(&pair_file("on beta")));
-    cluster.settle();
     cluster.power_off("beta");
-    let text = pair_file("on alpha");
+    let text = pair_file("repaired").replace("[fencing.pdu]\n", "[fencing.pdu]\nparams = { ip = \"10.0.0.9\" }\n");
     cluster.request("alpha", apply(&text));
-    cluster.settle();
-    assert!(cluster.replies.is_empty(), "{:?}", cluster.replies);
+    while cluster.deliver() || cluster.think() {}
+    cluster.pass(Duration::from_secs(1));
+    assert!(cluster.replies.is_empty() && cluster.disks[&node("alpha")].text != text, "{:?}", cluster.replies);
+    assert!(cluster.last_fence_input.contains("ip=10.0.0.9"), "{}", cluster.last_fence_input);
     cluster.fencing_fails = 0;
-    cluster.pass(Duration::from_secs(9));
+    cluster.pass(Duration::from_secs(8));
     assert!(matches!(cluster.answer(), ControlResponse::Done { changed: true, .. }));
-    cluster.power_off("alpha");
-    TWO.iter().for_each(|name| cluster.boot(name));
-    cluster.join(&[TWO]);
-    cluster.settle();
-    assert!(cluster.disks.values().all(|disk| disk.text == text));
-}
-
-#[test]
-fn a_change_on_one_of_two_nodes_that_cannot_fence_is_active_but_not_acknowledged() {
-    for (changes, other) in [("alpha", "beta"), ("beta", "alpha")] {
-        let mut cluster = split_pair();
-        let text = pair_file("changed");
-        cluster.request(changes, apply(&text));
-        cluster.pass(Duration::from_secs(11));
-        let ControlResponse::Refused { kind: Refusal::Unknown, message, .. } = cluster.answer() else { panic!() };
-        assert!(message.contains("active on this node, but not safe yet"), "{message}");
-        // A further view without a change does not count.
-        cluster.join(&[&[other]]);
-        cluster.settle();
-        cluster.join(&[TWO]);
-        cluster.settle();
-        assert!(cluster.disks.values().all(|disk| disk.text == text), "on {changes}");
-    }
+    assert_eq!(cluster.disks[&node("alpha")].text, text);
 }
 
 #[test]
@@ -334,20 +306,29 @@ fn a_change_is_acknowledged_after_one_of_two_nodes_left_with_an_unmanaged_resour
 }
 
 #[test]
-fn two_nodes_that_meet_again_acknowledge_only_the_change_that_they_keep() {
-    let mut cluster = Cluster::started(TWO, &pair_tables());
-    cluster.fencing_fails = 1_000;
-    cluster.split_with_one_number(TWO);
-    cluster.settle();
-    for name in TWO {
-        cluster.request(name, apply(&pair_file(name)));
+fn two_nodes_without_fencing_keep_the_change_of_one_and_report_those_of_both() {
+    let file = |comment: &str| format!("{}[properties]\nfencing-enabled = false\n", pair_file(comment));
+    for changing in [&["alpha"][..], &["beta"], TWO] {
+        let mut cluster = Cluster::new(TWO, &file(""));
+        cluster.is_deceived = true;
+        cluster.join(&[TWO]);
+        cluster.run();
+        cluster.split_with_one_number(TWO);
         cluster.settle();
-    }
-    cluster.join(&[TWO]);
-    cluster.settle();
-    assert_eq!(cluster.replies.len(), 2);
-    for (name, _, response) in &cluster.replies {
-        let is_kept = cluster.disks[name].text == pair_file(name.as_str());
-        assert_eq!(matches!(response, ControlResponse::Done { .. }), is_kept, "{name}: {response:?}");
+        changing.iter().for_each(|name| drop(cluster.ask(name, apply(&file(name)))));
+        if let [one] = changing {
+            cluster.join(&[&[if *one == "alpha" { "beta" } else { "alpha" }]]);
+            cluster.settle();
+        }
+        let before = cluster.disks.clone();
+        cluster.join(&[TWO]);
+        cluster.settle();
+        let is_kept = |name: &&&str| cluster.disks[&node(name)].text == file(name);
+        let is_reported =
+            |name: &&&str| !before[&node(name)].changes_missing_in(&cluster.disks[&node(name)]).is_empty();
+        assert_eq!(
+            (changing.iter().filter(is_kept).count(), TWO.iter().filter(is_reported).count()),
+            (1, changing.len() - 1)
+        );
     }
 }

@@ -38,9 +38,13 @@ fn left(cluster: &mut Cluster, names: &[&str]) {
     cluster.settle();
 }
 
+fn fingerprint() -> String {
+    config::format_fingerprint(&[0; 32])
+}
+
 fn arbiter_says(cluster: &mut Cluster, name: &str, granted: bool) {
     let ring = cluster.nodes[&node(name)].view().unwrap().ring.clone();
-    cluster.step(&node(name), crate::node::Input::Arbiter { ring, granted });
+    cluster.step(&node(name), crate::node::Input::Arbiter { arbiter: fingerprint(), ring, granted });
     cluster.settle();
 }
 
@@ -101,7 +105,7 @@ fn the_arbiters_word_makes_a_view_quorate_for_all_its_members_at_once() {
     arbiter_says(&mut cluster, "alpha", false);
     cluster.run();
     let view = cluster.nodes[&node("alpha")].view().unwrap().ring.number;
-    let late = CibChange::Granted(ArbiterReply { view, granted: false });
+    let late = CibChange::Granted(ArbiterReply { arbiter: fingerprint(), view, granted: false });
     cluster.nodes.get_mut(&node("alpha")).unwrap().member.controller.submit_change(late);
     cluster.run();
     assert_eq!(count(&cluster, "alpha"), "yes 2 of 3", "a grant is never withdrawn");
@@ -131,7 +135,7 @@ fn an_arbiters_word_about_another_view_does_not_count() {
     cluster.power_off("beta");
     cluster.join(&[&["alpha"]]);
     cluster.settle();
-    arbiter_says_of(&mut cluster, "alpha", ArbiterReply { view: old, granted: true });
+    arbiter_says_of(&mut cluster, "alpha", ArbiterReply { arbiter: fingerprint(), view: old, granted: true });
     assert_eq!(count(&cluster, "alpha"), "no 1 of 3");
 }
 
@@ -261,7 +265,7 @@ fn a_node_without_its_disk_does_not_found_a_cluster_with_one_that_was_never_ther
     cluster.run();
     assert_eq!(count(&cluster, "beta"), "no 0 of 3", "gamma may be back with another disk");
     assert!(matches!(cluster.ask("beta", force(&["alpha"], false)), ControlResponse::Done { .. }));
-    assert_eq!(count(&cluster, "beta"), "yes 2 of 2", "an operator may found it without alpha");
+    assert_eq!(count(&cluster, "beta"), "yes 2 of 3", "an operator may found it without alpha");
     let new = crate::node::NodeOptions::first_durable(file(THREE, ""));
     cluster.power_off("beta");
     cluster.power_off("gamma");
@@ -338,32 +342,6 @@ fn a_node_with_a_new_disk_does_not_cost_the_quorum_when_another_is_added() {
 }
 
 #[test]
-fn a_node_may_be_started_when_all_know_it() {
-    let six = file(&["alpha", "beta", "gamma", "delta", "epsilon", "zeta"], "");
-    let mut cluster = Cluster::started(FIVE, "");
-    let refused = |cluster: &mut Cluster| {
-        cluster.request("alpha", apply(&six));
-        cluster.pass(Duration::from_secs(11));
-        let ControlResponse::Refused { kind: Refusal::Unknown, message, hint } = cluster.answer() else { panic!() };
-        assert!(message.contains("epsilon did not store") && hint.unwrap().contains("start epsilon"), "{message}");
-    };
-    cluster.slow_disks = [node("epsilon")].into();
-    refused(&mut cluster);
-    // epsilon is lost before it stores the file that adds zeta, so zeta must not be started yet.
-    cluster.power_off("epsilon");
-    cluster.slow_disks.clear();
-    cluster.join(&[&FIVE[..4]]);
-    cluster.settle();
-    refused(&mut cluster);
-    assert!(!cluster.disks[&node("epsilon")].text.contains("zeta"));
-    cluster.boot("epsilon");
-    cluster.join(&[FIVE]);
-    cluster.settle();
-    assert!(matches!(cluster.ask("alpha", apply(&six)), ControlResponse::Done { changed: false, .. }));
-    assert!(cluster.disks[&node("epsilon")].text.contains("zeta"));
-}
-
-#[test]
 fn nodes_are_not_added_where_that_would_cost_quorum() {
     let mut cluster = Cluster::started(THREE, "");
     left(&mut cluster, &["alpha", "beta"]);
@@ -374,14 +352,13 @@ fn nodes_are_not_added_where_that_would_cost_quorum() {
 }
 
 #[test]
-fn nodes_are_not_added_while_another_is_away() {
+fn nodes_are_added_while_another_is_away() {
     let four: &[&str] = &["alpha", "beta", "gamma", "delta"];
     let mut cluster = Cluster::started(four, "");
     left(&mut cluster, &["alpha", "beta", "gamma"]);
     cluster.run();
     let five = file(&["alpha", "beta", "gamma", "delta", "epsilon"], "");
-    let ControlResponse::Refused { message, .. } = cluster.ask("alpha", apply(&five)) else { panic!() };
-    assert!(message.contains("cannot add node epsilon while delta is offline"), "{message}");
+    assert!(matches!(cluster.ask("alpha", apply(&five)), ControlResponse::Done { .. }));
 }
 
 #[test]
@@ -508,25 +485,29 @@ fn quorum_is_not_forced_where_it_would_be_unsafe_or_is_not_needed() {
         let ControlResponse::Refused { message, .. } = cluster.ask("alpha", request) else { panic!() };
         message
     };
-    assert!(refused(&mut cluster, force(&["beta", "gamma"], true)).contains("beta would not be fenced"));
+    assert!(refused(&mut cluster, force(&["beta", "gamma"], true)).contains("cannot switch off beta"));
     assert!(refused(&mut cluster, force(&["beta"], false)).contains("exactly the offline nodes"));
     assert!(matches!(cluster.ask("alpha", force(&["beta", "gamma"], false)), ControlResponse::Done { .. }));
     assert!(refused(&mut cluster, force(&["beta", "gamma"], false)).contains("this partition is quorate"));
 }
 
 #[test]
-fn who_forced_quorum_does_not_merge_with_a_part_that_was_quorate_meanwhile() {
+fn forced_quorum_wins_and_the_changes_of_the_others_are_reported() {
     let mut cluster = Cluster::started(THREE, "");
     cluster.join(&[&["alpha"], &["beta", "gamma"]]);
     cluster.run();
     assert_eq!((count(&cluster, "alpha"), count(&cluster, "beta")), ("no 1 of 3".into(), "yes 2 of 3".into()));
+    cluster.fencing_fails = u32::MAX;
+    cluster.request("beta", apply(&file(THREE, &service("web"))));
+    cluster.settle();
+    let before = cluster.disks[&node("beta")].clone();
     // The operator confirms by mistake that two running nodes are off.
     assert!(matches!(cluster.ask("alpha", force(&["beta", "gamma"], false)), ControlResponse::Done { .. }));
     cluster.join(&[THREE]);
     cluster.settle();
-    assert!(cluster.stops[&node("alpha")].contains("cannot be merged"), "{:?}", cluster.stops);
-    assert_eq!(count(&cluster, "gamma"), "yes 2 of 3");
-    assert!(cluster.nodes[&node("beta")].cib().durable.forks.is_empty());
+    assert_eq!((count(&cluster, "gamma").as_str(), cluster.stops.len()), ("yes 3 of 3", 0));
+    let missing = before.changes_missing_in(&cluster.disks[&node("beta")]);
+    assert!(matches!(&missing[..], [only] if only.contains("web")), "{missing:?}");
 }
 
 #[test]
@@ -550,7 +531,7 @@ fn forced_quorum_lets_one_of_two_go_on_that_waits_for_the_other() {
     let mut cluster = Cluster::new(two, &file(two, &(service("web") + "[quorum]\ntwo-node = true\n")));
     cluster.join(&[&["alpha"]]);
     cluster.run();
-    assert_eq!(quorum(&cluster, "alpha").awaited, [node("beta")]);
+    assert!(!quorum(&cluster, "alpha").keeps_services());
     assert!(matches!(cluster.ask("alpha", force(&["beta"], false)), ControlResponse::Done { .. }));
     cluster.pass(Duration::from_secs(5));
     assert_eq!(cluster.place("web").as_deref(), Some("alpha"), "beta was given up, so nothing waits for it");
@@ -570,7 +551,7 @@ fn turncoat(forgets: bool) -> (bool, bool) {
     cluster.join(&[&FIVE[..3], &FIVE[3..]]);
     cluster.pass(Duration::from_secs(6));
     assert_eq!(count(&cluster, "alpha"), "yes 3 of 3");
-    cluster.power_off("gamma");
+    cluster.kill_daemon("gamma");
     if forgets {
         cluster.disks.get_mut(&node("gamma")).unwrap().roll = None;
     }

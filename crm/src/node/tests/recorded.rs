@@ -14,7 +14,7 @@ use crate::cib::{
 use crate::control::ControlRequest;
 use crate::controller::Controller;
 use crate::message::Message;
-use crate::node::{Input, NodeOptions};
+use crate::node::{Input, Moment, NodeOptions};
 use crate::risk::{Risk, RiskKind};
 use config::{AgentRef, DeviceId, JobId, NodeId, NodeMode, OperationName, TargetRole};
 use fencing::{DeviceCheck, UnfencingMode};
@@ -90,7 +90,7 @@ fn replay(record: &str, now: Instant) -> (String, Vec<String>) {
     let (mut written, mut names) = (first.to_owned() + "\n", Vec::new());
     for (line, seq) in lines.lines().zip(1..) {
         let (word, rest) = line.split_once(' ').unwrap_or((line, ""));
-        let controller_of = |life| Controller::new(node(ME), life, release.clone(), cib.clone());
+        let controller_of = |life| Controller::new(node(ME), life, release.clone(), cib.clone(), true);
         match word {
             "view" => {
                 let (number, members) = rest.split_once(' ').unwrap();
@@ -102,7 +102,9 @@ fn replay(record: &str, now: Instant) -> (String, Vec<String>) {
                 let representative = members.keys().next().unwrap().clone();
                 let ring = RingId { number: number.parse().unwrap(), representative };
                 let next = View { ring, came_along: [node(ME)].into(), members };
-                controller.get_or_insert_with(|| controller_of(next.members[&node(ME)])).on_view(next.clone(), now);
+                controller
+                    .get_or_insert_with(|| controller_of(next.members[&node(ME)]))
+                    .on_view(next.clone(), Moment { at: now, wall_ms: 0 });
                 view = Some(next);
                 written += &format!("{line}\n");
             }
@@ -182,7 +184,7 @@ fn record() -> String {
         let edit = |edit| ControlRequest::Override { edit };
         let (web, db, alpha) = (resource("web"), resource("db"), node("alpha"));
         vec![
-            edit(OverrideEdit::Ticket { ticket: "sale".to_owned(), edit: TicketEdit::Grant, life: 0 }),
+            edit(OverrideEdit::Ticket { ticket: "sale".to_owned(), edit: TicketEdit::Grant }),
             edit(OverrideEdit::Node { node: alpha.clone(), mode: Some(NodeMode::Standby) }),
             edit(OverrideEdit::Node { node: alpha.clone(), mode: None }),
             edit(OverrideEdit::TargetRole { resource: db.clone(), role: Some(TargetRole::Stopped) }),
@@ -234,7 +236,7 @@ fn record() -> String {
     let ring = cluster.nodes[&node("alpha")].view().unwrap().ring.clone();
     let (view, gamma, web) = (ring.number, node("gamma"), resource("web"));
     let changes = [
-        CibChange::Granted(ArbiterReply { view, granted: true }),
+        CibChange::Granted(ArbiterReply { arbiter: "sha256:00".to_owned(), view, granted: true }),
         CibChange::Count { view, nodes: THREE.iter().map(|name| node(name)).collect() },
         CibChange::ForceQuorum(ForcedQuorum {
             view,
@@ -244,7 +246,7 @@ fn record() -> String {
             by: node("alpha"),
             wall_ms: 7,
         }),
-        CibChange::ConfirmFenced { target: gamma.clone(), wall_ms: 7 },
+        CibChange::ConfirmFenced { view, target: gamma.clone(), wall_ms: 7 },
         CibChange::ClearFailures { node: gamma.clone(), resource: web.clone(), known: u64::MAX },
         CibChange::Forget { node: gamma.clone(), resource: web, known: u64::MAX },
         CibChange::Armed { node: gamma.clone(), incarnation: Incarnation(3), timeout: Some(Duration::from_secs(5)) },

@@ -203,7 +203,7 @@ fn a_fenced_node_brings_nothing_from_before() {
     let place = cluster.place("web").unwrap();
     set_attribute(&mut cluster, &place, "pingd", Some("100"));
     let known = cluster.remembered[&node(&place)].clone();
-    assert_eq!((known.attributes.len(), known.resources.len()), (1, 1));
+    assert_eq!((known.node.attributes.len(), known.node.resources.len()), (1, 1));
     let rest: Vec<&str> = THREE.iter().copied().filter(|name| *name != place).collect();
     cluster.power_off(&place);
     cluster.join(&[&rest]);
@@ -251,5 +251,5 @@ fn a_node_that_left_without_services_forgets_its_attributes() {
     set_attribute(&mut cluster, &place, "pingd", Some("100"));
     cluster.step(&node(&place), crate::node::Input::Shutdown);
     cluster.pass(Duration::from_secs(5));
-    assert_eq!(cluster.remembered[&node(&place)], crate::cib::NodeStatus::default());
+    assert_eq!(cluster.remembered[&node(&place)], crate::cib::LastKnown::default());
 }

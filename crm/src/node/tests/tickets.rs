@@ -7,7 +7,7 @@ use crate::control::{ControlRequest, ControlResponse, Refusal};
 use std::time::Duration;
 
 fn ticket_edit(ticket: &str, edit: TicketEdit) -> OverrideEdit {
-    OverrideEdit::Ticket { ticket: ticket.into(), edit, life: 0 }
+    OverrideEdit::Ticket { ticket: ticket.into(), edit }
 }
 
 fn say(cluster: &mut Cluster, ticket: &str, edit: TicketEdit) -> ControlResponse {
@@ -151,8 +151,9 @@ fn a_site_that_stopped_as_a_whole_has_no_ticket_until_it_is_granted_again() {
     cluster.join(&[THREE]);
     cluster.pass(Duration::from_secs(60));
     assert!(cluster.place("web").is_none() && cluster.place("free").is_some());
-    let overrides = cluster.summary("alpha").overrides;
-    assert!(overrides[0].what.contains("all nodes of this site were stopped"), "{overrides:?}");
+    assert!(
+        cluster.told("alpha", crate::event::EventKind::Alert).iter().any(|text| text.contains("ticket grant here"))
+    );
     assert!(matches!(say(&mut cluster, "here", TicketEdit::Activate), ControlResponse::Refused { .. }));
     assert!(changed(&say(&mut cluster, "here", TicketEdit::Grant)));
     assert!(cluster.place("web").is_some());

@@ -18,6 +18,23 @@ const NODE_VALIDITY: Duration = Duration::from_secs(10 * 365 * 24 * 3600);
 /// Validity period of an authority. Certificates that it issues in its first 20 years expire before it does.
 const AUTHORITY_VALIDITY: Duration = Duration::from_secs(30 * 365 * 24 * 3600);
 
+/// Role of a node, as its certificate states it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CertificateRole {
+    /// Node of the ring. Nodes with an outdated cluster file accept the list of members from it.
+    Member,
+    /// Remote node or guest.
+    Remote,
+}
+
+impl CertificateRole {
+    /// Returns the role that a node has in a cluster file.
+    #[must_use]
+    pub fn in_config(config: &config::Config, node: &NodeId) -> CertificateRole {
+        if config.ring_nodes().any(|it| it.name == *node) { CertificateRole::Member } else { CertificateRole::Remote }
+    }
+}
+
 /// Certificate authority of a cluster. With its key, nodes can be added to the cluster: do not keep it on the nodes.
 pub struct Authority {
     /// Id of the cluster, if the certificate contains one.
@@ -175,20 +192,33 @@ impl Authority {
         files::write_file(dir, CA_CERTIFICATE, self.trusted_pem.as_bytes(), 0o644)
     }
 
-    /// Creates a key and a certificate for `node`, valid from yesterday (clocks differ) for ten years.
+    /// Creates a key and a certificate for the member `node`, valid from yesterday (clocks differ) for ten years.
     ///
     /// # Errors
     /// [`IdentityError::Make`] if the system cannot provide random data.
     pub fn issue(&self, node: &NodeId) -> Result<NodeKeys, IdentityError> {
-        self.issue_valid_for(node, NODE_VALIDITY)
+        self.issue_as(node, CertificateRole::Member)
     }
 
-    /// Like [`Authority::issue`], but the certificate expires after `life`.
+    /// Like [`Authority::issue`], for a node with this role.
     ///
     /// # Errors
     /// [`IdentityError::Make`] if the system cannot provide random data.
-    pub fn issue_valid_for(&self, node: &NodeId, life: Duration) -> Result<NodeKeys, IdentityError> {
-        self.issue_between(node, SystemTime::now() - CLOCK_TOLERANCE, SystemTime::now() + life)
+    pub fn issue_as(&self, node: &NodeId, role: CertificateRole) -> Result<NodeKeys, IdentityError> {
+        self.issue_valid_for(node, role, NODE_VALIDITY)
+    }
+
+    /// Like [`Authority::issue_as`], but the certificate expires after `life`.
+    ///
+    /// # Errors
+    /// [`IdentityError::Make`] if the system cannot provide random data.
+    pub fn issue_valid_for(
+        &self,
+        node: &NodeId,
+        role: CertificateRole,
+        life: Duration,
+    ) -> Result<NodeKeys, IdentityError> {
+        self.create_keys(node, role, SystemTime::now() - CLOCK_TOLERANCE..SystemTime::now() + life)
     }
 
     /// Like [`Authority::issue`], but valid between these times.
@@ -196,7 +226,16 @@ impl Authority {
     /// # Errors
     /// [`IdentityError::Make`] if the system cannot provide random data.
     pub fn issue_between(&self, node: &NodeId, from: SystemTime, until: SystemTime) -> Result<NodeKeys, IdentityError> {
-        let (certificate, key) = create_certificate(node, self.id.as_deref(), from..until, &self.issuer)?;
+        self.create_keys(node, CertificateRole::Member, from..until)
+    }
+
+    fn create_keys(
+        &self,
+        node: &NodeId,
+        role: CertificateRole,
+        validity: Range<SystemTime>,
+    ) -> Result<NodeKeys, IdentityError> {
+        let (certificate, key) = create_certificate(node, role, self.id.as_deref(), validity, &self.issuer)?;
         Ok(NodeKeys {
             node: node.clone(),
             authorities_pem: self.trusted_pem.clone(),
@@ -211,6 +250,7 @@ impl Authority {
 /// Creates a key for a node of the cluster with the id `cluster`, and its certificate.
 fn create_certificate(
     node: &NodeId,
+    role: CertificateRole,
     cluster: Option<&str>,
     Range { start: from, end: until }: Range<SystemTime>,
     issuer: &Issuer<'_, KeyPair>,
@@ -221,7 +261,8 @@ fn create_certificate(
     set_validity(&mut params, from, until);
     params.distinguished_name = rcgen::DistinguishedName::new();
     params.distinguished_name.push(DnType::CommonName, node.as_str());
-    let names = [name::encode(node)].into_iter().chain(cluster.map(name::encode_cluster_id));
+    let member = (role == CertificateRole::Member).then(|| name::MEMBER_NAME.to_owned());
+    let names = [name::encode(node)].into_iter().chain(cluster.map(name::encode_cluster_id)).chain(member);
     let names: Result<Vec<_>, _> = names.map(|name| name.try_into().map(SanType::DnsName)).collect();
     params.subject_alt_names = names.map_err(failed)?;
     params.is_ca = IsCa::ExplicitNoCa;
@@ -244,7 +285,8 @@ pub fn issue_guest_keys(dir: &Path, guest: &NodeId) -> Result<KeyFiles, Identity
     let key = KeyPair::try_from(member.key()).map_err(failed)?;
     let issuer = Issuer::from_ca_cert_der(member.certificate(), key).map_err(failed)?;
     let validity = SystemTime::now() - CLOCK_TOLERANCE..member.about.expires;
-    let (certificate, key) = create_certificate(guest, member.about.cluster.as_deref(), validity, &issuer)?;
+    let cluster = member.about.cluster.as_deref();
+    let (certificate, key) = create_certificate(guest, CertificateRole::Remote, cluster, validity, &issuer)?;
     Ok(KeyFiles {
         authorities: text(CA_CERTIFICATE, "the cluster's certificate")?,
         certificate: certificate.pem() + &text(NODE_CERTIFICATE, "the node's certificate")?,

@@ -12,6 +12,8 @@ use std::fmt::Write;
 const NODE_SUFFIX: &str = ".node.paceline";
 /// Suffix of encoded cluster ids.
 const CLUSTER_SUFFIX: &str = ".cluster.paceline";
+/// DNS name that only the certificates of members have, in addition to the name of the node.
+pub(super) const MEMBER_NAME: &str = "member.role.paceline";
 /// Maximum number of bytes of the name in one label.
 const LABEL_BYTES: usize = 31;
 
@@ -47,12 +49,18 @@ fn decode(text: &str) -> Option<NodeId> {
 #[must_use]
 pub fn certificate_node(certificate: &CertificateDer<'_>) -> Option<NodeId> {
     let parsed = webpki::EndEntityCert::try_from(certificate).ok()?;
-    let mut names = parsed.valid_dns_names().filter(|name| !name.ends_with(CLUSTER_SUFFIX));
+    let mut names = parsed.valid_dns_names().filter(|name| !name.ends_with(CLUSTER_SUFFIX) && *name != MEMBER_NAME);
     let only = names.next()?;
     if names.next().is_some() {
         return None;
     }
     decode(only)
+}
+
+/// Returns `true` if a certificate was issued for a member, and not for a remote node or a guest.
+pub(crate) fn is_of_member(certificate: &CertificateDer<'_>) -> bool {
+    let parsed = webpki::EndEntityCert::try_from(certificate);
+    parsed.is_ok_and(|parsed| parsed.valid_dns_names().any(|name| name == MEMBER_NAME))
 }
 
 /// Returns the DNS name that encodes a cluster id.

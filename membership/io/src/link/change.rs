@@ -139,6 +139,7 @@ impl Links {
         let with = |c: &Connection| match &c.stage {
             Stage::Open { peer, .. } | Stage::Greeting { peer, .. } => peer == name,
             Stage::Shaking | Stage::Closed => c.dialed.as_ref() == Some(name),
+            Stage::Introducing { .. } | Stage::Listening { .. } => false,
         };
         for handle in self.connections.find(with) {
             self.close(now, handle, code::REFUSED, &reason);

@@ -5,7 +5,7 @@ use super::port_errors::PortErrorCount;
 use bytes::Bytes;
 use config::NodeId;
 use membership::Incarnation;
-use quinn_proto::{ConnectionHandle, Endpoint};
+use quinn_proto::{ConnectionHandle, Endpoint, StreamId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::time::Instant;
@@ -19,6 +19,10 @@ pub(super) enum Stage {
     Greeting { peer: NodeId, heard: Vec<u8>, early: Vec<Bytes> },
     /// Frames can be exchanged.
     Open { peer: NodeId, incarnation: Incarnation, version: u8 },
+    /// This node sends an introduction. `stream` is set after the handshake.
+    Introducing { unsent: Bytes, stream: Option<StreamId> },
+    /// The certificate of a member is valid, but its introduction is incomplete.
+    Listening { peer: NodeId, heard: Vec<u8> },
     /// The connection is closed, but QUIC still needs its state.
     Closed,
 }
@@ -30,7 +34,7 @@ pub(super) struct Connection {
     /// Number of the socket that the connection uses.
     pub(super) socket: usize,
     pub(super) remote: SocketAddr,
-    /// Peer that this node dialed; `None` for an incoming connection.
+    /// Peer that this node dialed; `None` for an incoming connection or an introduction.
     pub(super) dialed: Option<NodeId>,
     /// Index of the peer's link; 0 for an incoming connection before its hello.
     pub(super) link: usize,
@@ -93,12 +97,17 @@ impl Connection {
 
     /// Returns `true` for an incoming connection that is not open: the peer has not proven its name, or it is closed.
     pub(super) fn is_stranger(&self) -> bool {
-        self.dialed.is_none() && !self.is_open()
+        self.quic.side().is_server() && !self.is_open()
     }
 
     /// Returns `true` for an incoming connection whose hello is incomplete.
     pub(super) fn awaits_hello(&self) -> bool {
         self.dialed.is_none() && matches!(self.stage, Stage::Shaking | Stage::Greeting { .. })
+    }
+
+    /// Returns `true` if the connection is closed unless its hello or introduction is complete in time.
+    pub(super) fn has_timeout(&self) -> bool {
+        self.awaits_hello() || matches!(self.stage, Stage::Introducing { .. } | Stage::Listening { .. })
     }
 
     /// Returns the time at which the QUIC timers must run. On a connection that has been open for a while, they only

@@ -17,10 +17,13 @@ impl Links {
             let Some(event) = connection.quic.poll() else { break };
             match event {
                 Event::DatagramReceived => self.receive_frames(now, handle),
+                Event::Connected if connection.is_introduction() => self.begin_introduction(now, handle),
                 Event::Connected => self.handle_connected(now, handle),
                 Event::Stream(StreamEvent::Opened { dir: Dir::Uni } | StreamEvent::Readable { .. }) => {
                     self.read_hello(now, handle);
+                    self.read_introduction(now, handle);
                 }
+                Event::Stream(StreamEvent::Writable { .. }) => self.write_introduction(now, handle),
                 Event::ConnectionLost { reason } => self.handle_closed(now, handle, reason),
                 Event::HandshakeDataReady | Event::Stream(_) | Event::DatagramsUnblocked => {}
             }
@@ -86,7 +89,7 @@ impl Links {
         let Some(connection) = self.connections.get_mut(handle) else { return };
         let Stage::Greeting { peer, heard, .. } = &mut connection.stage else { return };
         let Some(stream) = first_stream(&mut connection.quic) else { return };
-        let complete = match read_stream(&mut connection.quic, stream, heard) {
+        let complete = match read_stream(&mut connection.quic, stream, heard, ("hello", hello::MAX_HELLO)) {
             Ok(complete) => complete,
             Err(reason) => return self.refuse_connection(now, handle, reason),
         };
@@ -187,7 +190,7 @@ impl Links {
     }
 
     /// Closes a connection to a peer that is not accepted.
-    fn refuse_connection(&mut self, now: Instant, handle: ConnectionHandle, reason: String) {
+    pub(super) fn refuse_connection(&mut self, now: Instant, handle: ConnectionHandle, reason: String) {
         let Some(connection) = self.connections.get(handle) else { return };
         let (remote, dialed, link) = (connection.remote, connection.dialed.clone(), connection.link);
         self.close(now, handle, code::REFUSED, &reason);
@@ -203,13 +206,14 @@ impl Links {
         let remote = connection.remote;
         let (dialed, link) = (connection.dialed.clone(), connection.link);
         let (size, shaking) = (connection.quic.current_mtu(), matches!(connection.stage, Stage::Shaking));
-        if shaking && dialed.is_none() {
+        if shaking && dialed.is_none() && !connection.is_introduction() {
             let since = connection.since;
             self.handle_failed_handshake((since, now), &remote, size, Some(now.saturating_duration_since(since)));
         }
         let Some(connection) = self.connections.get_mut(handle) else { return };
         match std::mem::replace(&mut connection.stage, Stage::Closed) {
-            Stage::Closed => {}
+            // An introduction that fails is repeated, and the links report a peer that is unreachable or refuses.
+            Stage::Closed | Stage::Introducing { .. } | Stage::Listening { .. } => {}
             Stage::Open { peer, .. } => self.link_lost(now, handle, (&peer, link), remote, &reason),
             Stage::Shaking | Stage::Greeting { .. } => match dialed {
                 Some(name) => self.attempt_lost(now, (&name, link), remote, &reason),
@@ -320,30 +324,32 @@ pub(super) fn peer_certificate(quic: &quinn_proto::Connection) -> Option<Certifi
     chain.into_iter().next()
 }
 
-/// Returns the stream that carries the hello. A peer may open only this one.
-fn first_stream(quic: &mut quinn_proto::Connection) -> Option<quinn_proto::StreamId> {
+/// Returns the stream that carries the hello or the introduction. A peer may open only this one.
+pub(super) fn first_stream(quic: &mut quinn_proto::Connection) -> Option<quinn_proto::StreamId> {
     let expected = quinn_proto::StreamId::new(!quic.side(), Dir::Uni, 0);
     while quic.streams().accept(Dir::Uni).is_some() {}
     Some(expected)
 }
 
-/// Reads the data received so far. Returns `true` at the end of the stream.
-fn read_stream(
+/// Reads the data received so far. Returns `true` at the end of the stream. `what` names its content for errors,
+/// and `limit` is its maximum size in bytes.
+pub(super) fn read_stream(
     quic: &mut quinn_proto::Connection,
     id: quinn_proto::StreamId,
     into: &mut Vec<u8>,
+    (what, limit): (&str, usize),
 ) -> Result<bool, String> {
     let mut stream = quic.recv_stream(id);
     let Ok(mut chunks) = stream.read(true) else { return Ok(false) };
     let end = loop {
-        match chunks.next(hello::MAX_HELLO) {
-            Ok(Some(chunk)) if into.len() + chunk.bytes.len() > hello::MAX_HELLO => {
-                break Err("its hello is too long".to_owned());
+        match chunks.next(limit) {
+            Ok(Some(chunk)) if into.len() + chunk.bytes.len() > limit => {
+                break Err(format!("its {what} is too long"));
             }
             Ok(Some(chunk)) => into.extend_from_slice(&chunk.bytes),
             Ok(None) => break Ok(true),
             Err(quinn_proto::ReadError::Blocked) => break Ok(false),
-            Err(error) => break Err(format!("its hello is incomplete: {error}")),
+            Err(error) => break Err(format!("its {what} is incomplete: {error}")),
         }
     };
     let _ = chunks.finalize();

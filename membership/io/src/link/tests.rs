@@ -2,6 +2,7 @@
 
 mod changes;
 mod closed;
+mod introductions;
 mod keys;
 mod paths;
 mod versions;

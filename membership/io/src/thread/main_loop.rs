@@ -216,6 +216,7 @@ impl Pump {
         while let Some(arrival) = self.links.next_arrival() {
             match arrival {
                 Arrival::Frame { from, bytes } => self.step(now, Input::Frame { from, bytes }),
+                Arrival::Introduction { from, bytes } => (self.on_event)(RingEvent::Introduction { from, bytes }),
                 Arrival::Up(peer) => self.step(now, Input::LinkUp(peer)),
                 Arrival::Down(peer) => self.step(now, Input::LinkDown(peer)),
                 Arrival::Event(event) => {
@@ -253,6 +254,11 @@ impl Pump {
                 Note::Renew(identity, answer) => {
                     answer(self.links.replace_identity(now, *identity));
                     self.process_arrivals(now);
+                }
+                Note::Introduce(to, bytes) => {
+                    if matches!(self.life, ThreadState::Running) {
+                        to.iter().for_each(|peer| self.links.introduce(now, peer, &bytes));
+                    }
                 }
                 Note::Stored(number) => self.step(now, Input::RingNumberStored(number)),
                 Note::Warning(text) => (self.on_event)(RingEvent::Warning(text)),

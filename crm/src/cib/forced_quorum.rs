@@ -1,0 +1,132 @@
+//! Forced quorum: an operator lets a partition continue without the other nodes.
+//!
+//! It begins a new epoch, whose versions win over all others. The other nodes may have quorum in the old epoch, so what
+//! the partition knew about them is void, and a reboot would not stop them: they are switched off, or the operator
+//! confirms that they are off.
+
+use super::{ChangeNews, Cib, NodeState, NodeStatus, RefusedChange, ViewContext};
+use crate::control::Refusal;
+use config::{DeviceId, FencingAction, NodeId};
+use membership::{Electorate, VoterRoll};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+/// Quorum forced by an operator.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct ForcedQuorum {
+    /// Ring number of the view in which quorum was forced.
+    pub view: u64,
+    /// Members of that view, which continue.
+    pub nodes: BTreeSet<NodeId>,
+    /// Nodes that were not online, and lost their votes.
+    pub given_up: BTreeSet<NodeId>,
+    /// Nodes in `given_up` that the operator confirmed as off.
+    pub vouched: BTreeSet<NodeId>,
+    /// Node on which the operator forced quorum.
+    pub by: NodeId,
+    /// Wall clock of that node, milliseconds since 1970.
+    pub wall_ms: u64,
+}
+
+impl Cib {
+    pub(super) fn force_quorum(
+        &mut self,
+        forced: &ForcedQuorum,
+        context: ViewContext,
+    ) -> Result<Option<ChangeNews>, RefusedChange> {
+        self.check_forced_quorum(forced, context)?;
+        self.status.fencing.open.clear();
+        for (name, node) in self.status.nodes.iter_mut() {
+            let is_void = forced.given_up.contains(name) || node.state == NodeState::Offline;
+            if is_void {
+                *node = NodeStatus { release: std::mem::take(&mut node.release), ..NodeStatus::default() };
+            }
+        }
+        for node in &forced.vouched {
+            self.mark_confirmed_off(node, forced.wall_ms);
+        }
+        // Nothing is known of what the other nodes have ordered on remote nodes.
+        self.status.joining.extend(forced.nodes.iter().cloned());
+        // They may have revoked a ticket, so that another site has it now.
+        self.durable.overrides.tickets.clear();
+        self.durable.forced = (!forced.given_up.is_empty()).then(|| forced.clone());
+        let left = Electorate::from_config(&self.config).restricted_to(|node| forced.nodes.contains(node));
+        self.set_roll(VoterRoll::new(Electorate { external: 0, arbiter: None, ..left }));
+        let epoch = &mut self.durable.generation.term.epoch;
+        *epoch = forced.wall_ms.max(*epoch + 1);
+        self.begin_term(context.view);
+        Ok(Some(ChangeNews::Forced(forced.clone())))
+    }
+
+    /// Checks that an operator may force quorum now, without the nodes in `forced.given_up`.
+    pub(crate) fn check_forced_quorum(&self, forced: &ForcedQuorum, context: ViewContext) -> Result<(), RefusedChange> {
+        let refuse = |what: String, hint: Option<&str>| Err(RefusedChange::new(Refusal::Invalid, what, hint));
+        if context.quorate {
+            return refuse("quorum was not forced: this partition is quorate".to_owned(), None);
+        }
+        let here = |node: &NodeId| self.online_incarnation(node).is_some();
+        if forced.view != context.view
+            || !self.config.ring_nodes().all(|node| here(&node.name) == forced.nodes.contains(&node.name))
+        {
+            let what = "quorum was not forced: the members have changed meanwhile".to_owned();
+            return Err(RefusedChange::new(
+                Refusal::Conflict,
+                what,
+                Some("run: paceline quorum status; then decide again"),
+            ));
+        }
+        let given_up = self.nodes_to_give_up();
+        if forced.given_up != given_up {
+            return refuse("quorum was not forced: the request must list exactly the offline nodes".to_owned(), None);
+        }
+        if Electorate::from_config(&self.config).restricted_to(here).votes.is_empty() {
+            return refuse("quorum was not forced: no member of this view has a vote".to_owned(), None);
+        }
+        if let Some(node) = given_up.iter().find(|node| !forced.vouched.contains(*node) && !self.can_switch_off(node)) {
+            let what = format!(
+                "quorum was not forced: the cluster cannot switch off {node} (see its fence devices, fencing-enabled and \
+                 startup-fencing)"
+            );
+            return refuse(what, Some("switch it off, then run: paceline quorum force --yes-the-others-are-off"));
+        }
+        Ok(())
+    }
+
+    /// Returns `true` if the cluster switches off a node that it has not seen. A watchdog does not reset a node that
+    /// has quorum in another partition.
+    fn can_switch_off(&self, node: &NodeId) -> bool {
+        let is_power = |device: &DeviceId| self.config.devices.get(device).is_some_and(|it| !it.needs_watchdog());
+        let mut levels = self.config.levels.get(node).into_iter().flatten();
+        let properties = &self.config.properties;
+        properties.fencing_enabled && properties.startup_fencing && levels.any(|it| it.devices.iter().all(is_power))
+    }
+
+    /// Returns the nodes that would be given up if quorum were forced now.
+    #[must_use]
+    pub fn nodes_to_give_up(&self) -> BTreeSet<NodeId> {
+        let ring = self.config.ring_nodes().map(|node| &node.name);
+        ring.filter(|node| self.online_incarnation(node).is_none()).cloned().collect()
+    }
+
+    /// Returns `true` if a node was given up and has not got its vote back, so that it may still be in the old epoch.
+    fn is_given_up(&self, node: &NodeId) -> bool {
+        self.durable.forced.as_ref().is_some_and(|forced| forced.given_up.contains(node))
+            && !self.roll().settled.votes.contains_key(node)
+    }
+
+    /// Returns the action with which a node is fenced.
+    pub(super) fn fencing_action(&self, node: &NodeId) -> FencingAction {
+        if self.is_given_up(node) { FencingAction::Off } else { self.config.properties.fencing_action }
+    }
+
+    /// Returns the nodes that must be switched off before anything starts. Even a vote-only node could give
+    /// quorum to another node, together with outdated evidence that this partition is off.
+    pub(crate) fn voters_to_switch_off(&self) -> impl Iterator<Item = &NodeId> {
+        let given_up = self.durable.forced.iter().flat_map(|forced| &forced.given_up);
+        given_up.filter(|node| {
+            self.status.nodes.get(*node).is_some_and(|status| status.state == NodeState::Unseen)
+                && self.is_given_up(node)
+                && self.can_switch_off(node)
+        })
+    }
+}

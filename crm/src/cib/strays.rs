@@ -1,0 +1,30 @@
+//! Strays: nodes that may run services although they are not in the cluster file.
+//!
+//! A removed node and one with an old disk can have quorum together, and neither can know better. The same holds for a
+//! node that was added while quorum was forced elsewhere. When a member of their partition meets the cluster, it tells
+//! which nodes were busy. The cluster has no fence device for those that it does not know, so nothing starts until an
+//! operator confirms that they are off.
+
+use super::Cib;
+use crate::message::Hello;
+use config::NodeId;
+use membership::View;
+use std::collections::BTreeSet;
+
+impl Cib {
+    /// Returns the nodes outside `view` that may run services.
+    pub(crate) fn busy_nodes_outside(&self, view: &View) -> BTreeSet<NodeId> {
+        let absent = self.status.nodes.keys().filter(|node| !view.contains(node) && !self.status.nodes.is_off(node));
+        absent.filter(|node| !self.possibly_running(node).is_empty()).cloned().collect()
+    }
+
+    /// Records the strays that a member knows, if it comes from a partition that has continued without this CIB.
+    pub(crate) fn record_strays(&mut self, hello: &Hello) {
+        let (theirs, won) = (hello.lineage.generation, self.durable.generation);
+        let has_continued = theirs > won || theirs.term.cluster != 0 && theirs.term.series() != won.term.series();
+        if has_continued {
+            let unknown = hello.busy.iter().filter(|node| !self.config.nodes.contains_key(*node));
+            self.status.strays.extend(unknown.cloned());
+        }
+    }
+}

@@ -1,0 +1,23 @@
+//! Founding mark: permission to start a new cluster. Without it, a node that has no state waits for its cluster.
+
+use config::NodeId;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// Content of the mark. Commands that create or restore a cluster write it, and the first stored state consumes it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FoundingMark {
+    /// Certificates that the cluster refuses from its start: the node of each, by fingerprint.
+    pub revoked: BTreeMap<String, NodeId>,
+}
+
+impl FoundingMark {
+    /// Name of the file in the key directory of a node.
+    pub const FILE: &str = "founding.json";
+
+    /// Returns the content of the file.
+    #[must_use]
+    pub fn to_json(&self) -> String {
+        serde_json::to_string_pretty(self).expect("the mark can be written as JSON") + "\n"
+    }
+}

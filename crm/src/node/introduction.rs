@@ -1,0 +1,138 @@
+//! Introductions: a node with state sends the settings of its ring to the nodes that are not in its view.
+//!
+//! A node with an old cluster file may not know the present members, and then cannot form a ring with them. An
+//! introduction changes only its ring. It gets the state like every member, when the next view is synchronised.
+
+use super::{Effect, Member, Moment};
+use crate::cib::{Generation, Lineage};
+use config::{Config, NodeId};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+/// Delay of the first introduction. Most nodes that start need none.
+const FIRST_DELAY: Duration = Duration::from_secs(1);
+
+/// Interval between introductions.
+const INTERVAL: Duration = Duration::from_secs(2);
+
+/// Time in which a node that starts gets an introduction and joins the sender, if the network works.
+pub(super) const MAX_WAIT: Duration = Duration::from_secs(5);
+
+/// Content of an introduction, as JSON.
+#[derive(Debug, Serialize, Deserialize)]
+struct Introduction {
+    /// Version of the sender's CIB, and what it knows of the recipients' disks.
+    lineage: Lineage,
+    /// `true` if the sender has quorum.
+    is_quorate: bool,
+    /// Part of the cluster file with the nodes and the options of the ring. It has no secrets.
+    file: String,
+    /// Revoked certificates: the node of each, by fingerprint.
+    revoked: BTreeMap<String, NodeId>,
+    /// Active protocol version.
+    protocol: u8,
+}
+
+/// Settings of the ring from an accepted introduction.
+#[derive(Debug)]
+pub(super) struct IntroducedSettings {
+    pub(super) from: NodeId,
+    pub(super) generation: Generation,
+    /// `true` if the version of this node says nothing about the age of its settings.
+    has_old_disk: bool,
+    pub(super) config: Arc<Config>,
+    pub(super) revoked: BTreeMap<String, NodeId>,
+    pub(super) protocol: u8,
+}
+
+impl IntroducedSettings {
+    /// Returns the settings in an introduction, if this node must use them. `held` are those of an earlier one. The
+    /// links have checked that `from` has the certificate of a member.
+    pub(super) fn accept(member: &mut Member, held: Option<&Self>, from: NodeId, bytes: &[u8]) -> Option<Self> {
+        let own = &member.cib().config;
+        // A node that became a remote node, or was removed, may still have a valid certificate of a member.
+        let has_cluster = member.is_quorate() && member.view().is_some_and(|view| view.members.len() > 1);
+        let is_remote = own.is_remote(&from) || held.is_some_and(|held| held.config.is_remote(&from));
+        if from == member.me || is_remote || (has_cluster && !own.nodes.contains_key(&from)) {
+            return None;
+        }
+        let Introduction { lineage, is_quorate, file, revoked, protocol } = serde_json::from_slice(bytes).ok()?;
+        let (generation, mine) = (lineage.generation, member.cib().lineage(&[from.clone()].into()));
+        // An old backup was restored on this host, although its cluster still runs.
+        let is_usurper =
+            is_quorate && generation.term.cluster < mine.generation.term.cluster && !own.nodes.contains_key(&from);
+        let has_old_disk = is_usurper || lineage.shows_old_disk(&member.me, &mine);
+        let is_newer = generation > mine.generation && !mine.shows_old_disk(&from, &lineage);
+        if !has_old_disk && !is_newer || held.is_some_and(|held| held.generation >= generation) {
+            return None;
+        }
+        let config = config::parse_stored(&file).config?;
+        if ![&member.me, &from].iter().all(|name| config.ring_nodes().any(|node| node.name == **name)) {
+            return None;
+        }
+        if is_usurper {
+            member.controller.disown_state();
+        }
+        Some(IntroducedSettings { from, generation, has_old_disk, config: Arc::new(config), revoked, protocol })
+    }
+
+    /// Returns `true` if the CIB has caught up, or was synchronised with that of the sender.
+    pub(super) fn is_obsolete(&self, member: &Member) -> bool {
+        let has_met = member.is_synced() && member.view().is_some_and(|view| view.contains(&self.from));
+        has_met || !self.has_old_disk && member.cib().durable.generation >= self.generation
+    }
+}
+
+/// Sends introductions while nodes are absent.
+#[derive(Debug, Default)]
+pub(super) struct Introductions {
+    /// Time of the next introduction.
+    due: Option<Instant>,
+    /// Cluster file of the last introduction, and its part for the ring. Parsing a large file takes long.
+    file: Option<(Arc<Config>, String)>,
+}
+
+impl Introductions {
+    pub(super) fn deadline(&self) -> Option<Instant> {
+        self.due
+    }
+
+    /// Starts or stops the timer.
+    pub(super) fn update(&mut self, member: &Member, now: Moment) {
+        self.due = recipients(member).next().map(|_| self.due.unwrap_or(now.at + FIRST_DELAY));
+    }
+
+    /// Sends an introduction if one is due.
+    pub(super) fn send_due(&mut self, member: &mut Member, now: Moment) {
+        if self.due.take_if(|due| *due <= now.at).is_none() {
+            return;
+        }
+        let to: Vec<NodeId> = recipients(member).cloned().collect();
+        if to.is_empty() {
+            return;
+        }
+        self.due = Some(now.at + INTERVAL);
+        let (config, durable) = (&member.cib().config, &member.cib().durable);
+        self.file.take_if(|(known, _)| !Arc::ptr_eq(known, config));
+        let (_, file) =
+            self.file.get_or_insert_with(|| (Arc::clone(config), config::file_for_remote_nodes(&durable.text)));
+        let introduction = Introduction {
+            lineage: member.cib().lineage(&to.iter().cloned().collect()),
+            is_quorate: member.is_quorate(),
+            file: file.clone(),
+            revoked: durable.revoked.clone(),
+            protocol: durable.protocol,
+        };
+        let bytes = serde_json::to_vec(&introduction).expect("an introduction can be written as JSON").into();
+        member.effects.push(Effect::Introduce { to, bytes });
+    }
+}
+
+/// Returns the nodes of the ring that are not in the view, or none if this node has no state.
+fn recipients(member: &Member) -> impl Iterator<Item = &NodeId> {
+    let has_state = member.cib().durable.generation != Generation::default();
+    let is_absent = move |name: &NodeId| *name != member.me && !member.view().is_some_and(|view| view.contains(name));
+    member.cib().config.ring_nodes().map(|node| &node.name).filter(move |name| has_state && is_absent(name))
+}

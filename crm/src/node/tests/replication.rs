@@ -1,0 +1,254 @@
+//! Tests for the rules of replication that need a whole node: timers, fencer and scheduler. `controller/model.rs`
+//! searches the others exhaustively.
+
+use super::THREE;
+use super::cluster::{Cluster, file, node, service};
+use crate::cib::{OverrideEdit, TicketEdit};
+use crate::control::{ControlRequest, ControlResponse};
+use crate::event::EventKind;
+use crate::node::Input;
+use std::time::Duration;
+
+const TWO: &[&str] = &["alpha", "beta"];
+
+fn web_on(name: &str) -> String {
+    format!("{}prefer = {{ {name} = 100 }}\n", service("web"))
+}
+
+fn is_quorate(cluster: &Cluster, name: &str) -> bool {
+    cluster.nodes[&node(name)].is_quorate()
+}
+
+fn reboot(cluster: &mut Cluster, name: &str) {
+    cluster.power_off(name);
+    cluster.boot(name);
+}
+
+#[test]
+fn a_failover_waits_for_no_disk() {
+    for (names, rest) in [(THREE, ""), (TWO, "[quorum]\ntwo-node = true\n")] {
+        let mut cluster = Cluster::started(names, &(web_on("alpha") + rest));
+        cluster.slow_disks = names.iter().map(|name| node(name)).collect();
+        cluster.power_off("alpha");
+        cluster.join(&[&names[1..]]);
+        cluster.pass(Duration::from_secs(5));
+        assert!(cluster.place("web").is_some(), "{}", cluster.last_events(20));
+    }
+}
+
+#[test]
+fn nothing_starts_on_a_node_until_a_quorum_has_stored_its_return() {
+    let mut cluster = Cluster::started(THREE, &format!("{}avoid = [\"beta\", \"gamma\"]\n", service("web")));
+    reboot(&mut cluster, "alpha");
+    cluster.slow_disks = [node("beta"), node("gamma")].into();
+    cluster.join(&[THREE]);
+    cluster.run();
+    assert_eq!(cluster.place("web"), None);
+    assert_ne!(cluster.summary("alpha").activity, crate::summary::ClusterActivity::Idle);
+    cluster.slow_disks.remove(&node("beta"));
+    cluster.run();
+    assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
+}
+
+#[test]
+fn the_last_of_two_nodes_keeps_its_services_and_tickets_when_its_daemon_restarts() {
+    let rest = web_on("alpha") + "[[ticket]]\nticket = \"site\"\nresource = \"web\"\n[quorum]\ntwo-node = true\n";
+    for can_fence in [true, false] {
+        let mut cluster = Cluster::started(TWO, &rest);
+        let edit = OverrideEdit::Ticket { ticket: "site".to_owned(), edit: TicketEdit::Grant };
+        cluster.ask("alpha", ControlRequest::Override { edit });
+        cluster.fencing_fails = if can_fence { 0 } else { u32::MAX };
+        cluster.power_off("beta");
+        cluster.join(&[&["alpha"]]);
+        cluster.pass(Duration::from_secs(10));
+        cluster.kill_daemon("alpha");
+        cluster.boot("alpha");
+        cluster.join(&[&["alpha"]]);
+        cluster.pass(Duration::from_secs(60));
+        assert!(!cluster.calls.contains_key("stop web"), "{}", cluster.last_events(30));
+        assert_eq!((is_quorate(&cluster, "alpha"), cluster.fenced.len()), (can_fence, usize::from(can_fence)));
+    }
+}
+
+#[test]
+fn one_of_two_nodes_that_has_booted_fences_nobody() {
+    let mut cluster = Cluster::started(TWO, &(web_on("alpha") + "[quorum]\ntwo-node = true\n"));
+    TWO.iter().for_each(|name| cluster.power_off(name));
+    cluster.boot("beta");
+    cluster.join(&[&["beta"]]);
+    cluster.pass(Duration::from_secs(60));
+    assert_eq!((is_quorate(&cluster, "beta"), cluster.fenced.len(), cluster.place("web")), (false, 0, None));
+}
+
+#[test]
+fn forced_quorum_switches_off_all_other_nodes_before_it_starts_anything() {
+    let text = file(THREE, &web_on("alpha")).replace("[nodes.gamma]\n", "[nodes.gamma]\nrole = \"arbiter\"\n");
+    let mut cluster = Cluster::new(THREE, &text);
+    cluster.join(&[THREE]);
+    cluster.run();
+    reboot(&mut cluster, "alpha");
+    cluster.join(&[&["alpha"]]);
+    cluster.settle();
+    cluster
+        .request("alpha", ControlRequest::ForceQuorum { given_up: [node("beta"), node("gamma")].into(), fence: true });
+    cluster.run();
+    assert_eq!((cluster.fenced.len(), cluster.place("web").as_deref()), (2, Some("alpha")));
+    let mut fencings = cluster.nodes[&node("alpha")].cib().fencings();
+    assert!(fencings.all(|entry| entry.action == config::FencingAction::Off));
+}
+
+#[test]
+fn a_late_fencing_result_does_not_confirm_a_later_request() {
+    let mut cluster = Cluster::started(THREE, &(web_on("gamma") + "[properties]\nstartup-fencing = false\n"));
+    // The agent of alpha has rebooted gamma. Then alpha is paused, before it sends the result.
+    cluster.join(&[&["alpha", "beta"]]);
+    while cluster
+        .invocations
+        .iter()
+        .all(|it| !it.invocation.stdin.as_ref().is_some_and(|it| it.contains("action=reboot")))
+    {
+        assert!(cluster.deliver() || cluster.write() || cluster.work());
+    }
+    cluster.work();
+    cluster.hold_back("alpha");
+    // The others boot, and number their requests from 1 again. Then gamma must be fenced again, and that fails.
+    reboot(&mut cluster, "beta");
+    cluster.boot("gamma");
+    cluster.fencing_fails = u32::MAX;
+    cluster.join(&[&["beta", "gamma"]]);
+    cluster.pass(Duration::from_secs(30));
+    cluster.request("beta", ControlRequest::Fence { node: node("gamma") });
+    while cluster.deliver() {}
+    cluster.join(&[&["alpha", "beta"]]);
+    cluster.run();
+    assert!(!cluster.nodes[&node("beta")].cib().status.nodes.is_off(&node("gamma")));
+}
+
+#[test]
+fn a_paused_node_does_not_grant_a_ticket_that_was_revoked_meanwhile() {
+    let ticket = |edit| ControlRequest::Override { edit: OverrideEdit::Ticket { ticket: "site".to_owned(), edit } };
+    // A paused virtual machine does not see that time passes.
+    for pause in [Duration::ZERO, Duration::from_secs(11)] {
+        let mut cluster =
+            Cluster::started(THREE, &(service("web") + "[[ticket]]\nticket = \"site\"\nresource = \"web\"\n"));
+        cluster.fencing_fails = u32::MAX;
+        cluster.request("gamma", ticket(TicketEdit::Grant));
+        cluster.hold_back("gamma");
+        cluster.join(&[&["alpha", "beta"]]);
+        cluster.pass(pause);
+        if pause.is_zero() {
+            cluster.ask("alpha", ticket(TicketEdit::Grant));
+        }
+        cluster.ask("alpha", ticket(TicketEdit::Revoke));
+        cluster.join(&[THREE]);
+        cluster.step(&node("gamma"), Input::Wake);
+        cluster.run();
+        assert_eq!(cluster.nodes[&node("alpha")].cib().has_ticket("site"), None, "after {pause:?}");
+    }
+}
+
+#[test]
+fn forced_quorum_does_not_revive_a_ticket_that_the_others_have_revoked() {
+    let ticket = |edit| ControlRequest::Override { edit: OverrideEdit::Ticket { ticket: "site".to_owned(), edit } };
+    let mut cluster =
+        Cluster::started(THREE, &(service("web") + "[[ticket]]\nticket = \"site\"\nresource = \"web\"\n"));
+    cluster.ask("alpha", ticket(TicketEdit::Grant));
+    cluster.fencing_fails = u32::MAX;
+    cluster.join(&[&["alpha", "beta"], &["gamma"]]);
+    cluster.settle();
+    cluster.ask("alpha", ticket(TicketEdit::Revoke));
+    ["alpha", "beta"].iter().for_each(|name| cluster.power_off(name));
+    cluster.ask("gamma", ControlRequest::ForceQuorum { given_up: [node("alpha"), node("beta")].into(), fence: false });
+    assert!(is_quorate(&cluster, "gamma"));
+    assert_eq!(cluster.nodes[&node("gamma")].cib().has_ticket("site"), None);
+}
+
+#[test]
+fn the_vote_of_an_old_disk_does_not_count_where_a_peer_knows_better() {
+    let apply = |comment: &str| ControlRequest::Apply { text: file(THREE, comment), base: None };
+    let mut cluster = Cluster::started(THREE, "");
+    let snapshot = cluster.disks[&node("beta")].clone();
+    for comment in ["# first\n", "# second\n"] {
+        cluster.ask("alpha", apply(comment));
+    }
+    cluster.power_off("gamma");
+    cluster.join(&[&["alpha", "beta"]]);
+    cluster.run();
+    assert!(matches!(cluster.ask("alpha", apply("# third\n")), ControlResponse::Done { .. }));
+    THREE.iter().for_each(|name| cluster.power_off(name));
+    cluster.disks.insert(node("beta"), snapshot);
+    THREE.iter().for_each(|name| cluster.boot(name));
+    cluster.join(&[&["beta", "gamma"]]);
+    cluster.run();
+    assert!(!is_quorate(&cluster, "gamma"));
+    assert!(cluster.told("gamma", EventKind::Alert).iter().any(|text| text.contains("beta has an old disk")));
+    cluster.join(&[THREE]);
+    cluster.run();
+    assert!(cluster.disks.values().all(|disk| disk.text.ends_with("# third\n")));
+}
+
+#[test]
+fn an_old_disk_that_has_quorum_alone_does_not_win() {
+    let rest = &(service("web") + "[quorum]\ntwo-node = true\n");
+    let mut cluster = Cluster::started(TWO, rest);
+    cluster.power_off("alpha");
+    cluster.join(&[&["beta"]]);
+    cluster.pass(Duration::from_secs(10));
+    let snapshot = cluster.disks[&node("beta")].clone();
+    cluster.boot("alpha");
+    cluster.join(&[TWO]);
+    cluster.run();
+    let text = file(TWO, &format!("{rest}# changed\n"));
+    cluster.ask("alpha", ControlRequest::Apply { text: text.clone(), base: None });
+    cluster.power_off("beta");
+    cluster.disks.insert(node("beta"), snapshot);
+    cluster.boot("beta");
+    cluster.join(&[&["beta"]]);
+    cluster.settle();
+    assert!(is_quorate(&cluster, "beta"), "it cannot know");
+    cluster.join(&[TWO]);
+    cluster.run();
+    assert!(cluster.disks.values().all(|disk| disk.text == text));
+}
+
+#[test]
+fn nothing_starts_while_a_removed_node_may_run_services() {
+    let mut cluster = Cluster::started(THREE, &service("web"));
+    let snapshot = cluster.disks[&node("gamma")].clone();
+    cluster.power_off("beta");
+    cluster.join(&[&["alpha", "gamma"]]);
+    cluster.run();
+    cluster.power_off("beta");
+    for rest in [service("web"), service("web") + "# second\n"] {
+        let answer = cluster.ask("alpha", ControlRequest::Apply { text: file(&["alpha", "gamma"], &rest), base: None });
+        assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
+    }
+    ["alpha", "gamma"].iter().for_each(|name| cluster.power_off(name));
+    cluster.disks.insert(node("gamma"), snapshot);
+    ["beta", "gamma"].iter().for_each(|name| cluster.boot(name));
+    cluster.join(&[&["beta", "gamma"]]);
+    cluster.pass(Duration::from_secs(60));
+    assert_eq!(cluster.place("web").as_deref(), Some("beta"));
+
+    // beta does not notice that it is alone.
+    cluster.boot("alpha");
+    cluster.join(&[&["alpha", "gamma"]]);
+    cluster.pass(Duration::from_secs(60));
+    assert!(is_quorate(&cluster, "alpha"));
+    cluster.power_off("beta");
+    assert_eq!(cluster.place("web"), None);
+    cluster.ask("alpha", ControlRequest::ConfirmFenced { node: node("beta") });
+    cluster.run();
+    assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
+}
+
+#[test]
+fn the_only_node_waits_for_introductions_after_its_boot() {
+    let mut cluster = Cluster::started(&["alpha"], &service("web"));
+    reboot(&mut cluster, "alpha");
+    cluster.join(&[&["alpha"]]);
+    cluster.pass(Duration::from_secs(4));
+    assert_eq!(cluster.place("web"), None);
+    cluster.pass(Duration::from_secs(2));
+    assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
+}

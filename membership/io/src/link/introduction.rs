@@ -1,0 +1,114 @@
+//! Introductions: one message to a node that may not know the sender, because its cluster file is out of date.
+//!
+//! Each one has a short connection of its own, with another ALPN name. It never becomes a link, so it does not depend
+//! on which node dials, and it changes nothing in the state of a peer. The receiver cannot rely on its list of peers,
+//! so the certificate must state that the sender is a member. Layout of the stream:
+//!
+//! ```text
+//! length of the cluster name u64 LE | cluster name | content
+//! ```
+
+use super::events::{first_stream, peer_certificate, read_stream};
+use super::*;
+use crate::quic::INTRODUCTION_ALPN;
+use quinn_proto::crypto::rustls::HandshakeData;
+use quinn_proto::{Dir, WriteError};
+
+/// Maximum size of an introduction in bytes: enough for a thousand nodes and a thousand revoked certificates.
+pub(super) const MAX_INTRODUCTION: usize = 256 * 1024;
+
+impl Links {
+    /// Sends an introduction to each address of a peer, once. Failures are not reported.
+    pub(crate) fn introduce(&mut self, now: Instant, to: &NodeId, content: &[u8]) {
+        let Some(peer) = self.peers.get(to) else { return };
+        let unsent = Bytes::from([&self.introduction_header(), content].concat());
+        let links = peer.paths.iter().enumerate();
+        let addresses = links.flat_map(|(link, path)| path.addresses.iter().map(move |address| (link, *address)));
+        for (link, address) in addresses.collect::<Vec<_>>() {
+            let Some(socket) = self.sockets.find_towards(link, &address) else { continue };
+            let client = self.setup.introduction.clone();
+            let Ok((handle, quic)) = self.connections.endpoint().connect(now, client, address, &name::encode(to))
+            else {
+                continue;
+            };
+            let stage = Stage::Introducing { unsent: unsent.clone(), stream: None };
+            self.connections
+                .insert(handle, Connection { stage, ..Connection::new(now, quic, (socket, address), None) });
+            self.process_events(now, handle);
+        }
+    }
+
+    fn introduction_header(&self) -> Vec<u8> {
+        let cluster = self.options.cluster.as_bytes();
+        [&(cluster.len() as u64).to_le_bytes(), cluster].concat()
+    }
+
+    /// Checks the peer's certificate after the handshake, then starts to send or to receive.
+    pub(super) fn begin_introduction(&mut self, now: Instant, handle: ConnectionHandle) {
+        let Some(connection) = self.connections.get_mut(handle) else { return };
+        let Some(certificate) = peer_certificate(&connection.quic) else {
+            return self.refuse_connection(now, handle, "it presented no certificate".to_owned());
+        };
+        let objection = self.identity.rejection_reason(&certificate);
+        if let Stage::Introducing { stream, .. } = &mut connection.stage {
+            if let Some(reason) = objection {
+                return self.close(now, handle, code::REFUSED, &reason);
+            }
+            *stream = connection.quic.streams().open(Dir::Uni);
+            return self.write_introduction(now, handle);
+        }
+        let member = name::certificate_node(&certificate).filter(|_| name::is_of_member(&certificate));
+        match (objection, member) {
+            (Some(reason), _) => self.refuse_connection(now, handle, reason),
+            (None, Some(peer)) => connection.stage = Stage::Listening { peer, heard: Vec::new() },
+            (None, None) => {
+                let reason = "it sends a list of members, but its certificate is not that of a member";
+                self.refuse_connection(now, handle, reason.to_owned());
+            }
+        }
+    }
+
+    /// Sends as much of an introduction as the receiver accepts now. The receiver closes the connection.
+    pub(super) fn write_introduction(&mut self, now: Instant, handle: ConnectionHandle) {
+        let Some(connection) = self.connections.get_mut(handle) else { return };
+        let Stage::Introducing { unsent, stream: Some(stream) } = &mut connection.stage else { return };
+        let mut stream = connection.quic.send_stream(*stream);
+        while !unsent.is_empty() {
+            match stream.write(unsent) {
+                Ok(written) => *unsent = unsent.slice(written..),
+                Err(WriteError::Blocked) => return,
+                Err(error) => return self.close(now, handle, code::ABANDONED, &error.to_string()),
+            }
+        }
+        // If this fails, the connection ends with its timeout.
+        let _ = stream.finish();
+    }
+
+    /// Reads the part of an introduction that has arrived, and reports it once it is complete.
+    pub(super) fn read_introduction(&mut self, now: Instant, handle: ConnectionHandle) {
+        let Some(connection) = self.connections.get_mut(handle) else { return };
+        let Stage::Listening { peer, heard } = &mut connection.stage else { return };
+        let Some(stream) = first_stream(&mut connection.quic) else { return };
+        match read_stream(&mut connection.quic, stream, heard, ("list of members", MAX_INTRODUCTION)) {
+            Ok(true) => {}
+            Ok(false) => return,
+            Err(reason) => return self.refuse_connection(now, handle, reason),
+        }
+        let (from, bytes) = (peer.clone(), Bytes::from(std::mem::take(heard)));
+        let header = self.introduction_header();
+        if !bytes.starts_with(&header) {
+            let reason = format!("{from} is in another cluster, this is {:?}", self.options.cluster);
+            return self.refuse_connection(now, handle, reason);
+        }
+        self.arrivals.push_back(Arrival::Introduction { from, bytes: bytes.slice(header.len()..) });
+        self.close(now, handle, code::RECEIVED, "received");
+    }
+}
+
+impl Connection {
+    /// Returns `true` if the handshake has shown that this connection carries an introduction.
+    pub(super) fn is_introduction(&self) -> bool {
+        let data = self.quic.crypto_session().handshake_data().and_then(|data| data.downcast::<HandshakeData>().ok());
+        data.is_some_and(|data| data.protocol.as_deref() == Some(INTRODUCTION_ALPN))
+    }
+}

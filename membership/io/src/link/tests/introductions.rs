@@ -1,0 +1,132 @@
+//! Introductions: they reach nodes that do not know the sender, but only from members.
+
+use super::super::introduction::MAX_INTRODUCTION;
+use super::*;
+use crate::identity::{CertificateRole, issue_guest_keys};
+
+impl Node {
+    fn introductions(&self) -> Vec<(NodeId, Bytes)> {
+        let introduction = |arrival: &Arrival| match arrival {
+            Arrival::Introduction { from, bytes } => Some((from.clone(), bytes.clone())),
+            _ => None,
+        };
+        self.seen.iter().filter_map(introduction).collect()
+    }
+}
+
+/// Creates a node that knows no peers.
+fn alone(bed: &TestCluster, name: &str, identity: &Identity) -> Node {
+    let mut alone = bed.node(name, 1, identity);
+    alone.links.peers = Peers::new(node(name), &BTreeSet::new());
+    alone
+}
+
+/// Creates a node that neither dials nor knocks, so that each refusal concerns its introduction.
+fn quiet(bed: &TestCluster, name: &str, identity: &Identity) -> Node {
+    let mut quiet = bed.node(name, 2, identity);
+    quiet.links.peers.iter_mut().flat_map(|peer| &mut peer.paths).for_each(|path| path.dial = DialState::Never);
+    quiet
+}
+
+/// Sends an introduction to alpha, which must refuse it. Returns the reason.
+fn refusal(mut alpha: Node, mut sender: Node, content: &[u8]) -> String {
+    sender.links.introduce(now(), &node("alpha"), content);
+    run(&mut [&mut alpha, &mut sender], "refusal", |nodes| !nodes[0].refusals().is_empty());
+    assert!(alpha.introductions().is_empty());
+    alpha.refusals().remove(0)
+}
+
+#[test]
+fn an_introduction_reaches_a_node_that_does_not_know_the_sender() {
+    for (from, to) in [("alpha", "beta"), ("beta", "alpha")] {
+        let bed = TestCluster::new(&["alpha", "beta"]);
+        let (mut sender, mut receiver) = (quiet(&bed, from, &bed.identity(from)), alone(&bed, to, &bed.identity(to)));
+        let content = Bytes::from_iter((0..=250).cycle().take(100_000));
+        sender.links.introduce(now(), &node(to), &content);
+        let is_over = |nodes: &[&mut Node]| nodes.iter().all(|node| node.links.connections.iter().count() == 0);
+        run(&mut [&mut sender, &mut receiver], "the end of the connection", is_over);
+        assert!(receiver.introductions() == [(node(from), content)]);
+        assert_eq!((sender.seen.len(), receiver.seen.len()), (0, 1));
+    }
+}
+
+#[test]
+fn an_introduction_does_not_disturb_a_link() {
+    let bed = TestCluster::new(&["alpha", "beta"]);
+    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
+    let end = now() + TOKEN;
+    run(&mut [&mut alpha, &mut beta], "links", |nodes| both_up(nodes) && now() >= end);
+    alpha.seen.clear();
+    beta.seen.clear();
+    alpha.links.introduce(now(), &node("beta"), b"members");
+    beta.links.introduce(now(), &node("alpha"), b"members");
+    let end = now() + 2 * TOKEN;
+    run(&mut [&mut alpha, &mut beta], "time passes", |_| now() >= end);
+    for node in [&alpha, &beta] {
+        assert!(matches!(node.seen[..], [Arrival::Introduction { .. }]), "{:?}", node.seen);
+        assert_eq!(node.links.connections.iter().count(), 1);
+    }
+}
+
+#[test]
+fn an_introduction_without_a_reply_ends_silently() {
+    let bed = TestCluster::new(&["alpha", "beta"]);
+    let mut beta = quiet(&bed, "beta", &bed.identity("beta"));
+    beta.links.introduce(now(), &node("alpha"), b"members");
+    assert!(!beta.links.connections.iter().any(Connection::is_stranger), "it must not keep incoming connections out");
+    advance(HELLO_TIMEOUT);
+    run(&mut [&mut beta], "the end of the connection", |nodes| nodes[0].links.connections.iter().count() == 0);
+    assert!(beta.seen.is_empty(), "{:?}", beta.seen);
+}
+
+#[test]
+fn introductions_of_remote_nodes_and_guests_are_refused() {
+    let bed = TestCluster::new(&["alpha", "beta"]);
+    let alpha = || alone(&bed, "alpha", &bed.identity("alpha"));
+    let remote = bed.authority.issue_as(&node("beta"), CertificateRole::Remote).unwrap().identity();
+    let reason = refusal(alpha(), quiet(&bed, "beta", &remote), b"members");
+    assert!(reason.contains("not that of a member"), "{reason}");
+
+    let bed = TestCluster::new(&["alpha", "beta"]);
+    let keys = tempfile::tempdir().unwrap();
+    bed.authority.issue(&node("gamma")).unwrap().save(keys.path()).unwrap();
+    issue_guest_keys(keys.path(), &node("beta")).unwrap().save(keys.path()).unwrap();
+    let guest = Identity::load(keys.path()).unwrap();
+    assert!(!name::is_of_member(guest.certificate()));
+    refusal(alone(&bed, "alpha", &bed.identity("alpha")), quiet(&bed, "beta", &guest), b"members");
+}
+
+#[test]
+fn an_introduction_with_a_revoked_certificate_is_refused() {
+    let bed = TestCluster::new(&["alpha", "beta"]);
+    let stolen = bed.identity("beta");
+    let alpha = bed.identity("alpha").with_revoked([stolen.certificate_details().fingerprint].into());
+    let reason = refusal(alone(&bed, "alpha", &alpha), quiet(&bed, "beta", &stolen), b"members");
+    assert!(reason.contains("was revoked"), "{reason}");
+}
+
+#[test]
+fn an_introduction_with_a_certificate_of_another_authority_is_refused() {
+    let bed = TestCluster::new(&["alpha", "beta"]);
+    let (alpha, other) = (bed.identity("alpha"), Authority::create("test").unwrap().with_the_id_of(&bed.authority));
+    let foreign = other.issue(&node("beta")).unwrap().identity().trusting_as(&alpha);
+    let reason = refusal(alone(&bed, "alpha", &alpha), quiet(&bed, "beta", &foreign), b"members");
+    assert!(reason.contains("not signed by this cluster's authority"), "{reason}");
+}
+
+#[test]
+fn an_introduction_from_a_cluster_with_another_name_is_refused() {
+    let bed = TestCluster::new(&["alpha", "beta"]);
+    let mut beta = quiet(&bed, "beta", &bed.identity("beta"));
+    beta.links.options.cluster = "test2".to_owned();
+    let reason = refusal(alone(&bed, "alpha", &bed.identity("alpha")), beta, b"members");
+    assert!(reason.contains("in another cluster"), "{reason}");
+}
+
+#[test]
+fn an_introduction_that_is_too_long_is_refused() {
+    let bed = TestCluster::new(&["alpha", "beta"]);
+    let (alpha, beta) = (alone(&bed, "alpha", &bed.identity("alpha")), quiet(&bed, "beta", &bed.identity("beta")));
+    let reason = refusal(alpha, beta, &vec![0; MAX_INTRODUCTION]);
+    assert!(reason.contains("too long"), "{reason}");
+}

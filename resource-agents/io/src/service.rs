@@ -189,10 +189,12 @@ impl SharedState {
         let mut pause = FIRST_READINESS_PAUSE;
         loop {
             let timeout = deadline.saturating_duration_since(Instant::now());
+            // If the program ends during the check, only the next one has its exit status.
+            let has_ended = lock(&self.ends).contains_key(&task.resource);
             let (outcome, why) = self.check_process(&ServiceTask { timeout, ..task.clone() }).await;
             match outcome {
                 Outcome::Ok => return ok(),
-                _ if outcome == Outcome::NotRunning || lock(&self.ends).contains_key(&task.resource) => {
+                _ if outcome == Outcome::NotRunning || has_ended => {
                     return (Outcome::Error, format!("ended before its check succeeded: {why}"));
                 }
                 _ if Instant::now() + pause >= deadline => {

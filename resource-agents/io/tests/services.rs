@@ -169,7 +169,9 @@ async fn a_program_has_started_when_its_check_succeeds() {
     assert_eq!(node.ask(&never, ServiceAction::Stop).await.0, Outcome::Ok);
     assert!(!lives(&read(&pid).await), "a stop ends the program that was never ready");
 
-    let ends = with_check("sleep 0.2; exit 3".to_owned());
+    // The program ends while its check runs.
+    let (run, check) = ("sleep 0.4; exit 3".to_owned(), Some("sleep 0.8; false".to_owned()));
+    let ends = Service::Program(Program { run, check, ..Program::default() });
     let (outcome, why) = node.ask(&ends, ServiceAction::Start).await;
     assert_eq!((outcome, why.as_str()), (Outcome::Error, "ended before its check succeeded: exit status 3"));
 }

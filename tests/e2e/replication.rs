@@ -2,11 +2,12 @@
 //! private attributes.
 
 use crate::programs::{output, run};
-use crate::sandbox::{NODES, Sandbox, with};
+use crate::sandbox::{NODES, POLL_INTERVAL, Sandbox, WAIT_TIMEOUT, with};
 use crate::watch;
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
+use std::time::Instant;
 
 const POSTGRES: &str = "/usr/lib/postgresql/15/bin";
 
@@ -103,6 +104,21 @@ fn promoted(sandbox: &Sandbox, nodes: &[&'static str]) -> Result<&'static str, S
     on(&status).ok_or_else(|| format!("{status:#}"))
 }
 
+/// Waits until no instance has a negative score. One gets it if it does not replicate at the first monitor.
+fn wait_for_standbys(sandbox: &Sandbox, primary: &str) -> Result<(), String> {
+    let began = Instant::now();
+    loop {
+        let scores = sandbox.paceline(primary, &["node", "attribute"])?;
+        if scores.contains("1001") && !scores.contains("-1000") {
+            return Ok(());
+        }
+        if began.elapsed() > 3 * WAIT_TIMEOUT {
+            return Err(format!("the standby instances do not replicate: {scores}"));
+        }
+        std::thread::sleep(10 * POLL_INTERVAL);
+    }
+}
+
 /// The unmodified agent promotes one instance, and another one when its node goes to standby. No change is lost.
 pub fn promotes() -> Result<(), String> {
     let instances = Instances::new()?;
@@ -110,6 +126,7 @@ pub fn promotes() -> Result<(), String> {
         let first = promoted(sandbox, &NODES)?;
         instances.query(first, "CREATE TABLE t AS SELECT 7 AS n")?;
         let others: Vec<&'static str> = NODES.into_iter().filter(|node| *node != first).collect();
+        wait_for_standbys(sandbox, first)?;
         let mark = watch::now_ms();
         sandbox.paceline(others[0], &["node", "standby", first])?;
         let second = promoted(sandbox, &others)?;

@@ -50,7 +50,7 @@ pub enum Mutation {
     EntryLies,
     /// Watchdogs do not reset their nodes.
     WatchdogSleeps,
-    /// Agents do not get one of their parameters.
+    /// Stops do not get one of their parameters.
     DropsParameter,
     /// Stops have the default timeout, whatever the cluster file sets.
     ForgetsTimeout,

@@ -7,7 +7,7 @@ use cluster_files::{Action, Call, Instance};
 /// Changes a call as the injected bug requires.
 pub(super) fn distort_call(mutation: Option<Mutation>, call: &mut Call) {
     match (mutation, call.action) {
-        (Some(Mutation::DropsParameter), Action::Start) => drop(call.params.remove("colour")),
+        (Some(Mutation::DropsParameter), Action::Stop) => drop(call.params.remove("colour")),
         (Some(Mutation::ForgetsTimeout), Action::Stop) => call.timeout_ms = Some(20_000),
         (Some(Mutation::ForgetsMonitor), Action::Monitor) if call.interval_ms == Some(3_000) => {
             call.action = Action::Notify;

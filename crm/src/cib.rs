@@ -39,6 +39,7 @@ mod record;
 mod release;
 mod relocation;
 mod remote;
+mod removals;
 mod removed;
 mod restart_backoff;
 mod revision;
@@ -91,7 +92,7 @@ pub use status::{
 use config::{Config, JobId, NodeId, Overrides, Problem, ResourceId};
 use membership::VoterRoll;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Durable part of the CIB, stored as JSON on the disk of every node.
@@ -133,6 +134,12 @@ pub struct Durable {
     /// Fingerprints of revoked certificates, with the nodes that they were issued for.
     #[serde(default)]
     pub revoked: BTreeMap<String, NodeId>,
+    /// Version that last removed each node from the ring. It stays if the node is added again.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub removals: BTreeMap<NodeId, Generation>,
+    /// [`Status::strays`] at the time of this version.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub strays: BTreeSet<NodeId>,
     /// Last fencings and failed fencing attempts.
     #[serde(default)]
     pub fencings: fencing::History,
@@ -211,7 +218,7 @@ impl Cib {
         let nodes = Nodes(config.nodes.keys().map(|node| (node.clone(), NodeStatus::default())).collect());
         durable.numbers.assign(config.nodes.keys());
         let config = Arc::new(config);
-        let status = Status { nodes, ..Status::default() };
+        let status = Status { nodes, strays: durable.strays.clone(), ..Status::default() };
         let mut cib = Cib { durable, definitions: Definitions::new(Arc::clone(&config)), config, status };
         cib.update_definitions();
         Ok(cib)

@@ -31,7 +31,7 @@ use crate::control::ControlResponse;
 use crate::event::EventKind;
 use crate::host_check::{CheckId, CheckStep};
 use crate::message::{Message, MessageError, RestartStep, ViewProgress};
-use crate::node::ClientId;
+use crate::node::{ClientId, Founding};
 use crate::remote::{RemoteCommand, ViewNotice};
 use acknowledge::PendingResponses;
 use config::{Config, NodeId, ResourceId};
@@ -172,7 +172,10 @@ pub(crate) struct Controller {
     /// Set after this node lost its stored data, until it is in a quorate view. Until then it stores no versions.
     forgot: bool,
     /// Set if this node was set up for a new cluster, until it is in a quorate view.
-    may_found: bool,
+    founding: Option<Founding>,
+    /// Set if this node was in the first quorate view since all its members have booted or were restored.
+    has_started_cold: bool,
+    is_dismissed: bool,
     /// Set once this node has announced that it leaves.
     is_leaving: bool,
     /// Version on this node's disk.
@@ -182,10 +185,18 @@ pub(crate) struct Controller {
 }
 
 impl Controller {
-    /// Creates a controller without a view. `may_found` is `true` if the node was set up for a new cluster.
-    pub(crate) fn new(me: NodeId, incarnation: Incarnation, release: Release, cib: Cib, may_found: bool) -> Controller {
+    /// Creates a controller without a view. `founding` is set if the node was set up for a new cluster.
+    pub(crate) fn new(
+        me: NodeId,
+        incarnation: Incarnation,
+        release: Release,
+        cib: Cib,
+        founding: Option<Founding>,
+    ) -> Controller {
         Controller {
-            may_found,
+            founding,
+            has_started_cold: false,
+            is_dismissed: cib.durable.generation == Generation::default() && cib.durable.removals.contains_key(&me),
             is_leaving: false,
             stored: cib.durable.generation,
             repair: None,
@@ -225,6 +236,30 @@ impl Controller {
     /// Makes this node count as one without data from its next view on, so that the state of its peers wins.
     pub(crate) fn disown_state(&mut self) {
         self.forgot = true;
+    }
+
+    /// Disowns the state, also on the disk. `removal` is the version that has removed this node, if that is the cause.
+    /// Returns `false` if this node has no state.
+    pub(crate) fn drop_state(&mut self, removal: Option<Generation>) -> bool {
+        let has_state = !self.forgot && self.cib.durable.generation != Generation::default();
+        if has_state {
+            self.disown_state();
+            self.is_dismissed = removal.is_some();
+            let mut blank = Durable { generation: Generation::default(), ..self.cib.durable.clone() };
+            blank.removals.extend(removal.map(|removal| (self.me.clone(), removal)));
+            self.outputs.push(ControllerOutput::Store(blank));
+        }
+        has_state
+    }
+
+    /// Returns `true` if this node was removed from the cluster, and has not been in a quorate view since.
+    pub(crate) fn is_dismissed(&self) -> bool {
+        self.is_dismissed
+    }
+
+    /// Returns `true` if no member of this node's first quorate view knew that its state is the present one.
+    pub(crate) fn has_started_cold(&self) -> bool {
+        self.has_started_cold
     }
 
     /// Returns the term that the synchronised view has, or gets with quorum.
@@ -626,6 +661,12 @@ impl Controller {
     pub(crate) fn on_stored(&mut self, generation: Generation) {
         self.stored = generation;
         let ControllerPhase::Synced(synced) = &mut self.phase else { return };
+        if self.forgot && generation == Generation::default() && synced.quorum.keeps_services() {
+            // A view never loses its quorum. The next daemon has none, and stops the services.
+            let text = "this node has given up its state, because it was removed or has an old disk. The daemon must \
+                        start again, without a vote";
+            return self.outputs.push(ControllerOutput::Stop(text.to_owned()));
+        }
         let ring = synced.view.ring.clone();
         synced.is_stored |= self.acknowledge.checksum_of(generation).is_some();
         if generation.term.view != ring.number {

@@ -18,6 +18,7 @@ mod command_preview;
 mod daemon_grace;
 mod daemon_restart;
 mod dc;
+mod dismissal;
 mod electorate;
 mod event_text;
 mod executor;
@@ -50,7 +51,7 @@ mod status_line;
 mod what_if;
 
 pub(crate) use event_text::{describe_blocked, describe_forced_quorum, format_count};
-pub use founding::FoundingMark;
+pub use founding::{Founding, FoundingMark};
 pub use interface::{ClientId, Effect, Input, InvocationKey, Moment, NodeOptions, StopKind};
 pub use remote_nodes::RemoteEvent;
 pub use scheduler_request::{SchedulerRequest, SchedulerResult};
@@ -69,6 +70,7 @@ use config::{NodeId, ResourceId};
 use daemon_grace::ExpectedReturns;
 use daemon_restart::DaemonRestarts;
 use dc::DcState;
+use dismissal::Dismissals;
 use executor::LocalExecutor;
 use fencer::LocalFencer;
 use fencing::Fencer;
@@ -119,6 +121,7 @@ pub struct Node {
     calls: DebugCalls,
     host_checks: OpenChecks,
     introductions: Introductions,
+    dismissals: Dismissals,
     jobs: Jobs,
     last_known: Remembered,
     leave: LeaveProgress,
@@ -154,7 +157,7 @@ impl Node {
         let agents_root = options.executor.ocf_root.clone();
         let (executor, ring) = (LocalExecutor::new(Executor::new(options.executor), &cib), RingSettings::new(&cib));
         let controller =
-            Controller::new(options.me.clone(), options.incarnation, options.release, cib, options.may_found);
+            Controller::new(options.me.clone(), options.incarnation, options.release, cib, options.founding);
         Ok(Node {
             member: Member::new(options.me, controller, options.events),
             deferred: 0,
@@ -168,6 +171,7 @@ impl Node {
             calls: DebugCalls::new(agents_root),
             host_checks: OpenChecks::default(),
             introductions: Introductions::default(),
+            dismissals: Dismissals::default(),
             jobs: Jobs::default(),
             last_known: Remembered(options.last_known),
             leave: LeaveProgress::default(),
@@ -410,6 +414,7 @@ impl Node {
             }
             Input::Delivered(delivery) => self.member.controller.on_delivery(&delivery),
             Input::Notice(notice) => self.handle_notice(now, &notice),
+            Input::Dismissal { from, bytes } => dismissal::on_dismissal(&mut self.member, now, &from, &bytes),
             Input::Introduction { from, bytes } => self.ring.on_introduction(&mut self.member, now, from, &bytes),
             Input::Link { text, fault } => {
                 let kind = if fault { EventKind::LinkFault } else { EventKind::Link };
@@ -752,6 +757,7 @@ impl Node {
     fn follow_up(&mut self, now: Moment) {
         self.ring.update(&mut self.member);
         self.introductions.update(&self.member, now);
+        self.dismissals.update(&mut self.member);
         self.remote.update(&mut self.member, now);
         self.restarts.reply_for_remote_nodes(&mut self.member);
         self.executor.end_removed_monitors(&mut self.member, now);

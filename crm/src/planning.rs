@@ -62,6 +62,9 @@ pub struct Situation<'a> {
     /// Set while a cluster that has just started waits for nodes not yet seen (`dc-deadtime`). Meanwhile these nodes
     /// are not fenced, and no resources are started.
     pub waiting_for_nodes: bool,
+    /// Set while a cluster whose members have all just booted listens for nodes with a newer state. Meanwhile no node
+    /// is fenced, and no resources are started.
+    pub is_cold_start: bool,
     /// Set for previews of a cluster file that is not active. Agents of promotable clones that do not run yet are then
     /// assumed to offer promotion, as they do once they run.
     pub looks_ahead: bool,

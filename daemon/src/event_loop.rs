@@ -718,6 +718,7 @@ impl EventLoop {
                 }
             }
             Effect::Introduce { to, bytes } => self.ring.introduce(to, bytes),
+            Effect::Dismissals(dismissals) => self.ring.set_dismissals(dismissals),
             Effect::Leave => {
                 // If this fails, the node leaves without a goodbye.
                 let _ = self.ring.multicast(membership::group::goodbye_message());

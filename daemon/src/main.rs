@@ -47,7 +47,7 @@ use anyhow::{Context, Result, bail};
 use clap::Parser;
 use crm::cib::Durable;
 use crm::control::{REBOOT_STATUS, RESTART_STATUS};
-use crm::node::{Node, NodeOptions};
+use crm::node::{Founding, Node, NodeOptions};
 use crm::remote::{RemoteNode, RemoteOptions};
 use event_loop::RunEnd;
 use local::LocalConfig;
@@ -172,24 +172,24 @@ fn run(arguments: &Arguments) -> Result<RunEnd> {
 /// state, and supports the protocol of the cluster. Changes nothing.
 fn check(arguments: &Arguments) -> Result<()> {
     let local = arguments.load_local_file()?;
-    let StartState { durable, may_found } = StartState::read(&local)?;
+    let StartState { durable, founding } = StartState::read(&local)?;
     disk::check_room(&local.state_directory)?;
     keys::load(&local.keys_directory, &durable)?;
     if config::parse_stored(&durable.text).config.is_some_and(|config| config.is_remote(&local.node)) {
         return Ok(());
     }
-    create_node(&local, durable, may_found, Incarnation(0)).map(drop)
+    create_node(&local, durable, founding, Incarnation(0)).map(drop)
 }
 
 fn run_node(arguments: &Arguments) -> Result<RunEnd> {
     let local = arguments.load_local_file()?;
     let state = disk::StateDirectory::open(&local.state_directory)?;
-    let StartState { durable, may_found } = StartState::load(&local, &state)?;
+    let StartState { durable, founding } = StartState::load(&local, &state)?;
     let incarnation = Incarnation(fastrand::u64(..));
     if let Some(config) = config::parse_stored(&durable.text).config.filter(|config| config.is_remote(&local.node)) {
         return run_remote_node(&local, state, durable, config, incarnation);
     }
-    let node = create_node(&local, durable, may_found, incarnation)?;
+    let node = create_node(&local, durable, founding, incarnation)?;
     // The node accepts some errors in a stored file, because earlier versions did.
     let problems = config::parse(&node.cib().durable.text).problems.into_iter();
     for problem in problems.filter(|problem| problem.severity == config::Severity::Error) {
@@ -225,7 +225,12 @@ fn executor_options(local: &LocalConfig) -> resource_agents::ExecutorOptions {
     }
 }
 
-fn create_node(local: &LocalConfig, durable: Durable, may_found: bool, incarnation: Incarnation) -> Result<Node> {
+fn create_node(
+    local: &LocalConfig,
+    durable: Durable,
+    founding: Option<Founding>,
+    incarnation: Incarnation,
+) -> Result<Node> {
     let events = events::read_last_events(&local.state_directory);
     let options = NodeOptions {
         me: local.node.clone(),
@@ -233,7 +238,7 @@ fn create_node(local: &LocalConfig, durable: Durable, may_found: bool, incarnati
         release: Release::current(),
         boot: boot::boot_id(),
         durable,
-        may_found,
+        founding,
         last_known: last_known::LastKnownFile::new(&local.control_socket).read(),
         executor: executor_options(local),
         fencer: fencing::FencerOptions { me: local.node.clone(), agent_directories: local.all_fence_directories() },

@@ -64,6 +64,7 @@ pub(crate) fn convert_event(event: membership_io::RingEvent) -> Result<Option<In
         Ring::Notice(notice) => Some(Input::Notice(notice)),
         Ring::Link(event) => Some(Input::Link { text: describe_link_event(&event), fault: is_fault(&event) }),
         Ring::Introduction { from, bytes } => Some(Input::Introduction { from, bytes }),
+        Ring::Dismissal { from, bytes } => Some(Input::Dismissal { from, bytes }),
         Ring::Warning(text) => Some(Input::Warning(text)),
         Ring::Left => Some(Input::Left),
         Ring::Failed(reason) => bail!("the ring stopped: {reason}"),

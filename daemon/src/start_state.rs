@@ -7,7 +7,7 @@ use crate::disk::{self, Damaged, StateDirectory};
 use crate::local::LocalConfig;
 use anyhow::{Context, Result};
 use crm::cib::{Durable, Generation};
-use crm::node::{FoundingMark, NodeOptions};
+use crm::node::{Founding, FoundingMark, NodeOptions};
 use std::fs::{self, File};
 use std::io::ErrorKind;
 use std::path::Path;
@@ -17,8 +17,8 @@ use std::path::Path;
 pub struct StartState {
     /// Stored part of the CIB, or one that has only a cluster file.
     pub durable: Durable,
-    /// `true` if the node may start a new cluster.
-    pub may_found: bool,
+    /// Set if the node may start a new cluster.
+    pub founding: Option<Founding>,
 }
 
 impl StartState {
@@ -62,14 +62,15 @@ impl StartState {
     fn from_stored(local: &LocalConfig, stored: Option<Durable>) -> Result<StartState> {
         if let Some(durable) = stored {
             // `paceline apply --offline` can store a cluster file before the cluster has started.
-            let may_found = durable.generation == Generation::default() && read_mark(&local.keys_directory)?.is_some();
-            return Ok(StartState { durable, may_found });
+            let mark =
+                if durable.generation == Generation::default() { read_mark(&local.keys_directory)? } else { None };
+            return Ok(StartState { durable, founding: mark.map(|mark| mark.founding) });
         }
-        let Some(FoundingMark { revoked }) = read_mark(&local.keys_directory)? else {
+        let Some(FoundingMark { founding, revoked }) = read_mark(&local.keys_directory)? else {
             return StartState::without_state(local);
         };
         let durable = Durable { revoked, ..NodeOptions::first_durable(read_cluster_file(local)?) };
-        Ok(StartState { durable, may_found: true })
+        Ok(StartState { durable, founding: Some(founding) })
     }
 
     /// Returns the state of a node that must wait for its cluster, with the newest cluster file that it has.
@@ -80,7 +81,7 @@ impl StartState {
             Some(newest) => newest,
             None => NodeOptions::first_durable(read_cluster_file(local)?),
         };
-        Ok(StartState { durable, may_found: false })
+        Ok(StartState { durable, founding: None })
     }
 }
 
@@ -134,25 +135,26 @@ mod tests {
         let local = LocalConfig::load(&dir.join("local.toml")).unwrap();
         let state = StateDirectory::open(&local.state_directory).unwrap();
         let load = || StartState::load(&local, &state).unwrap();
-        assert!(!load().may_found);
+        assert!(load().founding.is_none());
 
-        let mark = FoundingMark { revoked: [("sha256:00".to_owned(), local.node.clone())].into() };
+        let revoked = [("sha256:00".to_owned(), local.node.clone())].into();
+        let mark = FoundingMark { founding: Founding::Restore, revoked };
         let path = dir.join("keys").join(FoundingMark::FILE);
         fs::write(&path, mark.to_json()).unwrap();
-        let StartState { mut durable, may_found } = load();
-        assert!(may_found && durable.revoked == mark.revoked);
+        let StartState { mut durable, founding } = load();
+        assert!(founding == Some(Founding::Restore) && durable.revoked == mark.revoked);
         state.store(&durable).unwrap();
-        assert!(load().may_found, "the cluster has not started yet");
+        assert!(load().founding.is_some(), "the cluster has not started yet");
         durable.generation.index += 1;
         state.store(&Durable { text: later.clone(), ..durable }).unwrap();
-        assert!(!StartState::read(&local).unwrap().may_found && path.exists());
-        assert!(!load().may_found && !path.exists());
+        assert!(StartState::read(&local).unwrap().founding.is_none() && path.exists());
+        assert!(load().founding.is_none() && !path.exists());
 
         fs::write(&path, mark.to_json()).unwrap();
         fs::write(dir.join("state/cib.json"), "{").unwrap();
-        assert!(!StartState::read(&local).unwrap().may_found && dir.join("state/cib.json").exists());
+        assert!(StartState::read(&local).unwrap().founding.is_none() && dir.join("state/cib.json").exists());
         for start in [load(), load()] {
-            assert!(!start.may_found);
+            assert!(start.founding.is_none());
             assert_eq!(start.durable, NodeOptions::first_durable(later.clone()));
         }
         assert!(dir.join("state/cib.damaged.json").exists());

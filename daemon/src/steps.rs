@@ -23,7 +23,7 @@ impl StepMonitor {
             Input::View(_) => "a new view",
             Input::Delivered(_) => "a message from the ring",
             Input::Notice(_) | Input::Link { .. } | Input::Warning(_) | Input::Left => "an event of the ring",
-            Input::Introduction { .. } => "the list of members from another node",
+            Input::Introduction { .. } | Input::Dismissal { .. } => "the list of members from another node",
             Input::RingRisks(_) => "a check of links and certificates",
             Input::HostProblems(_) | Input::HostChecked(..) => "a check of this host",
             Input::Addresses { .. } => "an address change",

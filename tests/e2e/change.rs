@@ -61,7 +61,7 @@ impl Daemons {
         Ok(path)
     }
 
-    fn home(&self, node: &str) -> PathBuf {
+    pub fn home(&self, node: &str) -> PathBuf {
         self.base.join("nodes").join(node)
     }
 

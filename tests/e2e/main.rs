@@ -192,6 +192,7 @@ fn untimed_tests() -> Vec<Test> {
         ("recovery: the first node with a damaged state", Needs::Nothing, recovery::first_node),
         ("recovery: a node whose file lacks a member", Needs::Nothing, recovery::second_node),
         ("recovery: a removed node next to an outdated one", Needs::Nothing, recovery::removed_node),
+        ("recovery: removed nodes that have quorum together", Needs::Nothing, recovery::removed_majority),
         ("recovery: revoked certificates after a restore", Needs::Nothing, recovery::revocations),
         ("terms: an old status", Needs::Nothing, terms::old_status),
         ("terms: forced quorum switches the others off", Needs::Nothing, terms::force_switches_off),

@@ -83,6 +83,30 @@ pub fn removed_node() -> Result<(), String> {
     daemons.until("zeta is alone", || zeta_has(&daemons, &["zeta"]))
 }
 
+/// A site is lost, and its two nodes are removed. When it returns, they give up their quorum, and never get it again.
+pub fn removed_majority() -> Result<(), String> {
+    let (mut daemons, lost) = (Daemons::up("majority", &NODES)?, &NODES[1..]);
+    lost.iter().try_for_each(|node| daemons.stop(node))?;
+    let is_quorate =
+        |daemons: &Daemons, node| Ok(daemons.json(node, &["status", "--json"])?["quorum"]["quorate"] == true);
+    daemons.until("alpha has no quorum", || is_quorate(&daemons, "alpha").map(|is: bool| !is))?;
+    daemons.ask("alpha", &["quorum", "force", "--yes-the-others-are-off"])?;
+    lost.iter().try_for_each(|node| daemons.ask("alpha", &["node", "remove", node]).map(drop))?;
+    lost.iter().try_for_each(|node| daemons.start(node))?;
+    let has_no_state = |node: &&str| {
+        let stored = std::fs::read(daemons.home(node).join("state/cib.json")).unwrap_or_default();
+        serde_json::from_slice(&stored)
+            .is_ok_and(|it: serde_json::Value| it["durable"]["generation"]["term"]["view"] == 0)
+    };
+    daemons.until("both have given up their state", || Ok(lost.iter().all(has_no_state)))?;
+    NODES.iter().try_for_each(|node| daemons.stop(node))?;
+    lost.iter().try_for_each(|node| daemons.start(node))?;
+    daemons.until("they form a view without quorum", || {
+        let status = daemons.json("beta", &["status", "--json"])?;
+        Ok(watch::is_online(&status, "gamma") && status["quorum"]["quorate"] == false)
+    })
+}
+
 /// All nodes are restored from a backup. A certificate that was revoked before it stays revoked.
 pub fn revocations() -> Result<(), String> {
     with(&service("web", ""), |sandbox| {

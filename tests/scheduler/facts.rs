@@ -77,6 +77,7 @@ impl ClusterState {
             quorum: &self.quorum,
             wall_ms: self.wall_ms,
             waiting_for_nodes: self.waiting,
+            is_cold_start: false,
             looks_ahead: false,
         }
     }

@@ -116,7 +116,7 @@ fn on_event(event: RingEvent, heard: &AtomicU64) {
         RingEvent::Notice(notice) => print_line(&format!("said {notice:?}")),
         RingEvent::Link(event) => print_line(&format!("said {event:?}")),
         RingEvent::Warning(text) => print_line(&format!("said {text}")),
-        RingEvent::Introduction { .. } => {}
+        RingEvent::Introduction { .. } | RingEvent::Dismissal { .. } => {}
         RingEvent::Left => {
             print_line("left");
             std::process::exit(0);

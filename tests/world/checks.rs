@@ -13,6 +13,7 @@ pub(crate) use needless_fencing::{FailedStops, StopTarget};
 pub(crate) use quorate_partitions::QuoratePartitions;
 
 use crate::cluster::{MACHINES, RESOURCE_COUNT, RESOURCES};
+use crate::jobs::JobRuns;
 use crm::cib::Cib;
 use fingerprint::fingerprint;
 use membership::View;
@@ -69,9 +70,7 @@ pub(crate) struct Checks {
     /// Fingerprint of the CIB after each message, and the first node that had it.
     cibs: BTreeMap<(ViewId, u64), (u64, usize)>,
     dcs: BTreeMap<ViewId, (String, usize)>,
-    /// Scheduled times at which the job has run, and the nodes. `None` once quorum was forced: the partition that
-    /// continues may not know the last run.
-    pub(crate) job_runs: Option<BTreeMap<u64, usize>>,
+    pub(crate) jobs: JobRuns,
 }
 
 impl Checks {
@@ -89,7 +88,7 @@ impl Checks {
             up: Default::default(),
             cibs: BTreeMap::new(),
             dcs: BTreeMap::new(),
-            job_runs: Some(BTreeMap::new()),
+            jobs: JobRuns::default(),
         }
     }
 
@@ -227,14 +226,6 @@ impl Checks {
             "one_dc_per_view",
             format!("in view {ring} the DC is {first} for {} and {dc} for {}", MACHINES[*by], MACHINES[machine]),
         ))
-    }
-
-    /// Checks a start of the job: its scheduled time has no other run, and the job runs on no other node.
-    pub(crate) fn one_job_run(&mut self, machine: usize, due_ms: Option<u64>, other: Option<usize>) -> Verdict {
-        let former = self.job_runs.as_mut().zip(due_ms).and_then(|(runs, due)| runs.insert(due, machine));
-        let Some(other) = former.or(other) else { return Ok(()) };
-        let text = format!("the job for {due_ms:?} starts on {}, and ran on {}", MACHINES[machine], MACHINES[other]);
-        Err(Violation::new("one_job_run", text))
     }
 
     /// Returns `true` if the view contains more than half of all nodes. With two nodes or changing votes, one member is

@@ -9,6 +9,8 @@ use std::time::{Duration, Instant};
 pub const MS: u64 = 1_000;
 /// One second of virtual time, in microseconds.
 pub const SECOND: u64 = 1_000_000;
+/// Right wall clock at virtual time 0, milliseconds since 1970.
+pub(crate) const FIRST_WALL_MS: u64 = 1_700_000_000_000;
 
 /// Virtual clock with its event queue.
 #[derive(Debug)]

@@ -24,7 +24,7 @@ impl World {
         let given_up: BTreeSet<NodeId> = daemon.node.cib().nodes_to_give_up();
         self.operators.forces -= 1;
         let looks = self.rng.u32(0..3) > 0;
-        self.checks.job_runs = None;
+        self.checks.jobs.is_forced = true;
         note!(self, Some(at), "QUORUM forced without {given_up:?}, {}", if looks { "all off" } else { "unconfirmed" });
         if looks {
             let off: Vec<usize> = (0..self.machines.len()).filter(|it| given_up.contains(MACHINES[*it])).collect();

@@ -22,6 +22,7 @@ mod event;
 mod faults;
 mod forced_quorum;
 mod guest;
+mod jobs;
 mod lost_contact;
 mod lost_disk;
 mod machine;

@@ -164,7 +164,7 @@ impl World {
             release: self.install_release(at),
             boot: self.machines[at].boots.to_string(),
             durable,
-            may_found: self.machines[at].disk.may_found(),
+            founding: self.machines[at].disk.may_found().then_some(crm::node::Founding::Init),
             last_known: self.machines[at].last_known.clone(),
             executor: ExecutorOptions { ocf_root: PathBuf::from("/usr/lib/ocf"), parallel_invocations: 4 },
             fencer: FencerOptions { me, agent_directories: vec![PathBuf::from("/usr/sbin")] },

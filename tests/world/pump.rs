@@ -3,7 +3,7 @@
 
 use crate::arbiters::ARBITER_COUNT;
 use crate::checks::{StopTarget, ViewId};
-use crate::clock::{MS, SECOND};
+use crate::clock::{FIRST_WALL_MS, MS, SECOND};
 use crate::disk::WriteResult;
 use crate::drawn::DrawnFiles;
 use crate::event::WorldEvent;
@@ -193,6 +193,13 @@ impl World {
                 let input =
                     Box::new(Input::Introduction { from: self.machines[at].name.clone(), bytes: bytes.clone() });
                 self.clock.schedule_after(delay, WorldEvent::ToNode { at: to, life: daemon.life, input });
+                let sender = &self.machines[at];
+                let is_stranger = !daemon.told.config.nodes.contains_key(&sender.name);
+                let text = daemon.told.dismissals.get(&sender.name).filter(|_| is_stranger);
+                if let Some((sender, text)) = sender.daemon.as_ref().zip(text) {
+                    let input = Box::new(Input::Dismissal { from: name.clone(), bytes: text.clone().into() });
+                    self.clock.schedule_after(2 * delay, WorldEvent::ToNode { at, life: sender.life, input });
+                }
             }
         }
     }
@@ -343,6 +350,7 @@ impl World {
     fn check_partitions(&mut self, at: usize) {
         let Some(daemon) = &self.machines[at].daemon else { return };
         let (node, operates) = (&daemon.node, daemon.ring.status().phase == "operate");
+        self.checks.jobs.was_alone |= node.is_quorate() && daemon.view.as_ref().is_some_and(|it| it.members.len() == 1);
         if !node.is_quorate() || !operates {
             self.checks.sides.record_no_quorum(at);
             return;
@@ -386,6 +394,9 @@ impl World {
                 }
             }
             Effect::Introduce { to, bytes } => self.send_introduction(at, &to, &bytes),
+            Effect::Dismissals(dismissals) => {
+                self.machines[at].daemon.iter_mut().for_each(|daemon| daemon.told.dismissals.clone_from(&dismissals));
+            }
             Effect::Reserve(config) => self.start_ring_check(at, config),
             Effect::Reconfigure { config, .. } => {
                 self.activate_ring_config(at, &config);
@@ -615,7 +626,8 @@ impl World {
             daemon.flat_map(|daemon| daemon.invocations.values()).any(|running| running.call == AgentCall::Job)
         };
         let other = self.machines.iter().position(runs_job);
-        let verdict = self.checks.one_job_run(at, due, other);
+        let (jobs, true_ms) = (&mut self.checks.jobs, FIRST_WALL_MS + self.clock.now() / MS);
+        let verdict = jobs.one_job_run(at, due, other).and_then(|()| jobs.one_clock_starts_no_job(at, due, true_ms));
         self.record_violation(verdict);
     }
 

@@ -33,6 +33,7 @@ impl World {
         let by_ms = [-365, -3, 3, 365][self.rare_rng.usize(0..4)] * DAY_MS;
         let nodes = if self.rare_rng.bool() { one..one + 1 } else { 0..self.machines.len() };
         for at in nodes {
+            self.checks.jobs.ahead.extend((by_ms > 0).then_some(at));
             self.shift_clock(at, by_ms);
             let end = self.rare_rng.u64(SECOND..25 * SECOND);
             self.clock.schedule_after(end, WorldEvent::ClockReturns { at, by_ms: -by_ms });

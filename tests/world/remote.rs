@@ -8,7 +8,7 @@ mod fence;
 pub(crate) use fence::RemoteFencing;
 
 use crate::checks::{StopTarget, Violation};
-use crate::clock::{MS, SECOND};
+use crate::clock::{FIRST_WALL_MS, MS, SECOND};
 use crate::cluster::MACHINES;
 use crate::event::WorldEvent;
 use crate::services::{AgentCall, CallResult, EXIT_OFF, FENCE_AGENT, ServiceAction, draw_service_result, parameter};
@@ -390,7 +390,7 @@ impl World {
     }
 
     fn step_remote(&mut self, input: RemoteInput) {
-        let now = Moment { at: self.clock.instant(), wall_ms: 1_700_000_000_000 + self.clock.now() / MS };
+        let now = Moment { at: self.clock.instant(), wall_ms: FIRST_WALL_MS + self.clock.now() / MS };
         let Some(daemon) = self.remote.as_mut().and_then(|host| host.daemon.as_mut()) else { return };
         self.steps += 1;
         let effects = daemon.node.step(now, input);

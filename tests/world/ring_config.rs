@@ -9,8 +9,9 @@ use crate::machine::Daemon;
 use crate::mutation::Mutation;
 use crate::trace::note;
 use crate::world::World;
-use config::Config;
+use config::{Config, NodeId};
 use crm::node::Input;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Active and reserved configuration of a node's ring.
@@ -18,6 +19,8 @@ use std::sync::Arc;
 pub(crate) struct RingConfig {
     /// Active configuration.
     pub(crate) config: Arc<Config>,
+    /// Answer to the introductions of each removed node.
+    pub(crate) dismissals: BTreeMap<NodeId, String>,
     /// Id of the last check. Replies to earlier checks are ignored.
     question: u64,
     ready: Option<Arc<Config>>,
@@ -25,7 +28,7 @@ pub(crate) struct RingConfig {
 
 impl RingConfig {
     pub(crate) fn new(config: Arc<Config>) -> RingConfig {
-        RingConfig { config, question: 0, ready: None }
+        RingConfig { config, dismissals: BTreeMap::new(), question: 0, ready: None }
     }
 }
 

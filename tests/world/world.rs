@@ -2,7 +2,7 @@
 
 use crate::arbiters::{ARBITER_COUNT, ArbiterHost};
 use crate::checks::{Checks, Violation, one_active_instance};
-use crate::clock::{Clock, MS, SECOND};
+use crate::clock::{Clock, FIRST_WALL_MS, MS, SECOND};
 use crate::cluster::{ClusterFile, MACHINES, RESOURCE_COUNT, VotingOptions};
 use crate::device::FenceCapabilities;
 use crate::disk::Disk;
@@ -182,7 +182,6 @@ impl World {
         }
         let counting = file.counting.is_some() || file.arbiter.is_some() || moves || disasters;
         let text = drawn.as_mut().map_or_else(|| file.text(), DrawnFiles::write_file);
-        let wall = 1_700_000_000_000;
         let machines: Vec<Machine> = MACHINES[..machines]
             .iter()
             .enumerate()
@@ -200,7 +199,7 @@ impl World {
                 guest: false,
                 release: None,
                 watchdog: None,
-                wall_ms: wall + rng.u64(0..20_000),
+                wall_ms: FIRST_WALL_MS + rng.u64(0..20_000),
                 daemon: None,
                 paused: None,
                 file: (at < first).then(|| text.clone()),

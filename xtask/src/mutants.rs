@@ -97,7 +97,10 @@ pub fn run(options: &MutantsOptions) -> Result<bool> {
         replace_once(&copy.join(simulation.sources).join(mutant.file), mutant.from, mutant.to)?;
         let noticed = match mutant.case {
             Some(case) => run_case(&copy, case)?,
-            None => run_simulation(&copy, simulation.arguments, options.seeds.unwrap_or(simulation.seeds))?,
+            None => {
+                let command = cargo_in_copy(&copy, &[&["test", "--quiet"], simulation.arguments].concat());
+                run_simulation(command, options.seeds.unwrap_or(simulation.seeds))?
+            }
         };
         let after = began.elapsed().as_secs();
         match noticed {
@@ -167,9 +170,8 @@ fn run_case(copy: &Path, case: &str) -> Result<Option<(String, String)>> {
 }
 
 /// Runs the simulation. Returns the rule that detected the mutant, and the seed.
-fn run_simulation(copy: &Path, arguments: &[&str], seeds: u64) -> Result<Option<(String, String)>> {
-    let output = cargo_in_copy(copy, &["test", "--quiet"])
-        .args(arguments)
+fn run_simulation(mut command: Command, seeds: u64) -> Result<Option<(String, String)>> {
+    let output = command
         .args(["--stop", "--first", "0", "--seeds", &seeds.to_string()])
         .output()
         .context("cannot run the simulation")?;

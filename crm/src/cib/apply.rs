@@ -328,6 +328,7 @@ impl Cib {
         self.create_version(context);
         let (before, renames) = self.replace_config(text.to_owned(), config);
         self.set_roll(roll);
+        self.record_removals(&before);
         self.sync_nodes();
         self.drop_orphaned_overrides();
         self.drop_removed_jobs();

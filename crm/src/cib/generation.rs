@@ -36,6 +36,9 @@ impl Cib {
         if term.cluster == 0 {
             term.cluster = self.status.founding_ms.unwrap_or(term.epoch).max(1);
             self.start_with_newest_protocol();
+            // Of the removals, a backup has only the revoked certificates.
+            let removed = self.durable.revoked.values().map(|node| (node.clone(), Generation { term, index: 0 }));
+            self.durable.removals.extend(removed);
         }
         self.durable.generation = Generation { term, index: 0 };
         if !std::mem::replace(&mut self.status.had_quorum, true) {
@@ -60,6 +63,7 @@ impl Cib {
     /// Copies what needs no version of its own into one that is created anyway.
     fn copy_from_status(&mut self) {
         self.durable.stored_by = self.stored_by();
+        self.durable.strays.clone_from(&self.status.strays);
         self.store_incident_number();
     }
 }

@@ -5,6 +5,7 @@
 
 use super::{Controller, ControllerOutput, ControllerPhase, ViewContext};
 use crate::event::EventKind;
+use crate::node::Founding;
 use config::NodeId;
 
 impl Controller {
@@ -45,12 +46,13 @@ impl Controller {
             );
             self.outputs.push(ControllerOutput::Event(EventKind::Alert, None, text));
         }
+        self.has_started_cold |= !self.cib.status.had_quorum && self.founding != Some(Founding::Init);
         let ControllerPhase::Synced(synced) = &mut self.phase else { return };
         if self.cib.durable.generation.term.view != synced.view.ring.number {
             self.cib.begin_term(synced.view.ring.number);
         }
         (synced.roll_since, synced.joining_since) = (self.cib.durable.generation, self.cib.durable.generation);
-        (self.forgot, self.may_found) = (false, false);
+        (self.forgot, self.is_dismissed, self.founding) = (false, false, None);
     }
 
     /// Handles a member's report that it has stored a version. If it had lost its data, its vote counts again once it

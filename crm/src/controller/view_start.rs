@@ -30,7 +30,7 @@ impl Controller {
             ring: view.ring.clone(),
             lineage: self.cib.lineage(&view.members.keys().cloned().collect()),
             is_alone: self.cib.roll().settled.votes.keys().eq([&self.me]),
-            founding_ms: self.may_found.then_some(now.wall_ms),
+            founding_ms: self.founding.map(|_| now.wall_ms),
             revoked: durable.revoked.clone(),
             busy: self.cib.busy_nodes_outside(&view),
             file: membership::codec::checksum(durable.text.as_bytes()),

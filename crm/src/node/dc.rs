@@ -57,6 +57,8 @@ pub(super) struct DcState {
     idle: bool,
     /// Time at which the plan may change without an event: a failure expires, or the wait for nodes never seen ends.
     recheck: Option<Instant>,
+    /// End of the wait of a new cluster, as of the last request for a plan. It may have passed when the plan arrives.
+    wait_end: Option<Instant>,
     counting: ElectorateProposals,
     /// Nodes whose fencing this DC has requested for quorum.
     fenced: BTreeSet<NodeId>,
@@ -86,6 +88,7 @@ impl DcState {
             repeated: 0,
             idle: false,
             recheck: None,
+            wait_end: None,
             counting: ElectorateProposals::new(now),
             fenced: BTreeSet::new(),
             guests: Guests::default(),
@@ -143,10 +146,6 @@ impl DcState {
             // With the arbiter's votes, perhaps no resource has to be stopped.
             return None;
         }
-        if let Some(until) = member.introduction_wait_end(now) {
-            self.recheck = Some(until);
-            return None;
-        }
         // Every plan depends on which devices need unfencing. Each member soon reports which metadata it could read.
         if member.cib().unread_fence_agent().is_some() {
             return None;
@@ -200,7 +199,7 @@ impl DcState {
         let opponent = opponent.filter(|node| cib.config.resources.is_empty() && !cib.is_in_maintenance(node));
         let due = given_up
             .chain(opponent)
-            .filter(|node| !self.fenced.contains(*node) && member.unseen_wait_end(now).is_none());
+            .filter(|node| !self.fenced.contains(*node) && member.startup_wait_end(now).is_none());
         for target in due.cloned().collect::<Vec<_>>() {
             self.fenced.insert(target.clone());
             let incarnation = member.cib().status.nodes.last_incarnation(&target);
@@ -235,6 +234,7 @@ impl DcState {
         // The next plan would not know of orders that the current one still sends.
         self.engine.drop_graph();
         self.asked = Some((question.number(), self.stale.take().unwrap_or_default()));
+        self.wait_end = member.startup_wait_end(now);
         Some(question)
     }
 
@@ -333,9 +333,11 @@ impl DcState {
         if !schedule.refused.is_empty() {
             self.warned.push(omission_warning(&schedule.refused));
         }
-        let recheck = next_recheck(member, now, &schedule);
-        let quiet =
-            is_quiet(member, now) && !schedule.awaits_disks && !schedule.pauses.iter().any(RestartPause::is_short);
+        let recheck = next_recheck(self.wait_end, now, &schedule);
+        let quiet = is_quiet(member)
+            && self.wait_end.is_none()
+            && !schedule.awaits_disks
+            && !schedule.pauses.iter().any(RestartPause::is_short);
         let graph = schedule.graph.clone();
         let applied = member.controller.applied_count();
         self.planned = Some(Arc::new(schedule));
@@ -423,12 +425,12 @@ impl DcState {
 }
 
 /// Returns the next time at which the plan may change without an event.
-fn next_recheck(member: &Member, now: Moment, schedule: &Schedule) -> Option<Instant> {
+fn next_recheck(wait_end: Option<Instant>, now: Moment, schedule: &Schedule) -> Option<Instant> {
     // One millisecond more than needed, so that the time has certainly passed.
     let left = schedule.recheck_wall_ms.map(|wall_ms| wall_ms.saturating_sub(now.wall_ms) + 1);
     let recheck = left.map(|left| now.at + Duration::from_millis(left));
     let refused = (!schedule.refused.is_empty()).then(|| now.at + REPLAN_DELAY);
-    recheck.into_iter().chain(member.unseen_wait_end(now)).chain(refused).min()
+    recheck.into_iter().chain(wait_end).chain(refused).min()
 }
 
 /// Returns the warning that a part of the plan was omitted, with the causes.
@@ -438,11 +440,9 @@ fn omission_warning(refused: &[String]) -> String {
 }
 
 /// Returns `true` if no operation or fencing is pending and the cluster does not wait for nodes.
-fn is_quiet(member: &Member, now: Moment) -> bool {
+fn is_quiet(member: &Member) -> bool {
     let cib = member.cib();
     let pending = cib.status.nodes.iter().filter(|(name, _)| cib.online_incarnation(name).is_some());
     let mut histories = pending.flat_map(|(_, node)| node.resources.values());
-    histories.all(|history| history.pending.is_empty())
-        && cib.status.fencing.open.is_empty()
-        && member.unseen_wait_end(now).is_none()
+    histories.all(|history| history.pending.is_empty()) && cib.status.fencing.open.is_empty()
 }

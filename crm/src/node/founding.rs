@@ -4,9 +4,22 @@ use config::NodeId;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
+/// Command that has left the mark.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Founding {
+    /// The cluster is new, so no other nodes can belong to it.
+    #[default]
+    Init,
+    /// The cluster file is from a backup. The cluster may still run, with nodes that the backup does not have.
+    Restore,
+}
+
 /// Content of the mark. Commands that create or restore a cluster write it, and the first stored state consumes it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FoundingMark {
+    /// Command that has left the mark.
+    pub founding: Founding,
     /// Certificates that the cluster refuses from its start: the node of each, by fingerprint.
     pub revoked: BTreeMap<String, NodeId>,
 }

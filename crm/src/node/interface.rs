@@ -41,8 +41,8 @@ pub struct NodeOptions {
     pub boot: String,
     /// State found on disk, or the cluster file with which the node was set up.
     pub durable: Durable,
-    /// `true` if this node has no stored state, and has a [`super::FoundingMark`]: it may start a new cluster.
-    pub may_found: bool,
+    /// Set if this node has no stored state, and has a [`super::FoundingMark`]: it may start a new cluster.
+    pub founding: Option<super::Founding>,
     /// Last [`Effect::Remember`] of the previous incarnation, if the host has not booted since.
     pub last_known: LastKnown,
     /// Options of the executor, such as the location of resource agents.
@@ -72,6 +72,8 @@ impl NodeOptions {
             numbers: NodeNumbers::default(),
             roll: None,
             forced: None,
+            removals: BTreeMap::new(),
+            strays: BTreeSet::new(),
             revoked: BTreeMap::new(),
             fencings: fencing::History::default(),
             last_incident: 0,
@@ -121,6 +123,13 @@ pub enum Input {
         /// Name of the sender. The cluster file of this node need not have it.
         from: NodeId,
         /// Content of the introduction.
+        bytes: Bytes,
+    },
+    /// A node has answered an introduction with its entry for this node in [`Effect::Dismissals`].
+    Dismissal {
+        /// Node that got the introduction.
+        from: NodeId,
+        /// Content of the dismissal.
         bytes: Bytes,
     },
     /// The state of a network link changed. For the event log only.
@@ -253,11 +262,14 @@ pub enum Effect {
     /// Send this message outside the ring, as [`Input::Introduction`]. It must reach nodes that do not know this one.
     /// It may be lost or arrive twice.
     Introduce {
-        /// Nodes of the ring that are not in the view.
+        /// Nodes of the ring.
         to: Vec<NodeId>,
         /// Content of the introduction.
         bytes: Bytes,
     },
+    /// From now on, answer each introduction of these removed nodes with this text, as [`Input::Dismissal`], if the
+    /// node is not part of the ring or its certificate is revoked.
+    Dismissals(BTreeMap<NodeId, String>),
     /// Check that the installed program can read the state of this node, and reply with [`Input::ProgramChecked`].
     CheckProgram,
     /// Write a new credential for this guest, whose resource may start here next.

@@ -3,22 +3,20 @@
 //! A node with an old cluster file may not know the present members, and then cannot form a ring with them. An
 //! introduction changes only its ring. It gets the state like every member, when the next view is synchronised.
 
-use super::{Effect, Member, Moment};
-use crate::cib::{Generation, Lineage};
+use super::{Effect, Member, Moment, dismissal};
+use crate::cib::{Cib, Generation, Lineage};
+use bytes::Bytes;
 use config::{Config, NodeId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// Delay of the first introduction. Most nodes that start need none.
-const FIRST_DELAY: Duration = Duration::from_secs(1);
+/// Delay of the first introduction, and interval between them. Most nodes that start need none.
+const INTERVAL: Duration = Duration::from_secs(1);
 
-/// Interval between introductions.
-const INTERVAL: Duration = Duration::from_secs(2);
-
-/// Time in which a node that starts gets an introduction and joins the sender, if the network works.
-pub(super) const MAX_WAIT: Duration = Duration::from_secs(5);
+/// Time in which a node that starts gets an introduction or its dismissal, even if one is lost.
+pub(super) const MAX_WAIT: Duration = Duration::from_secs(3);
 
 /// Content of an introduction, as JSON.
 #[derive(Debug, Serialize, Deserialize)]
@@ -31,6 +29,8 @@ struct Introduction {
     file: String,
     /// Revoked certificates: the node of each, by fingerprint.
     revoked: BTreeMap<String, NodeId>,
+    /// Secured removals of nodes.
+    removals: BTreeMap<NodeId, Generation>,
     /// Active protocol version.
     protocol: u8,
 }
@@ -50,29 +50,64 @@ pub(super) struct IntroducedSettings {
 impl IntroducedSettings {
     /// Returns the settings in an introduction, if this node must use them. `held` are those of an earlier one. The
     /// links have checked that `from` has the certificate of a member.
-    pub(super) fn accept(member: &mut Member, held: Option<&Self>, from: NodeId, bytes: &[u8]) -> Option<Self> {
-        let own = &member.cib().config;
+    pub(super) fn accept(
+        member: &mut Member,
+        now: Moment,
+        held: Option<&Self>,
+        from: NodeId,
+        bytes: &Bytes,
+    ) -> Option<Self> {
         // A node that became a remote node, or was removed, may still have a valid certificate of a member.
-        let has_cluster = member.is_quorate() && member.view().is_some_and(|view| view.members.len() > 1);
-        let is_remote = own.is_remote(&from) || held.is_some_and(|held| held.config.is_remote(&from));
-        if from == member.me || is_remote || (has_cluster && !own.nodes.contains_key(&from)) {
+        let is_remote = member.cib().config.is_remote(&from) || held.is_some_and(|held| held.config.is_remote(&from));
+        if from == member.me || is_remote {
             return None;
         }
-        let Introduction { lineage, is_quorate, file, revoked, protocol } = serde_json::from_slice(bytes).ok()?;
+        let Introduction { lineage, is_quorate, file, revoked, removals, protocol } =
+            serde_json::from_slice(bytes).ok()?;
+        let Cib { config: own, durable, .. } = member.cib();
+        let is_known = own.nodes.contains_key(&from);
+        let was_removed = !is_known && durable.removals.contains_key(&from);
+        let overrules = lineage.generation.term.series() > durable.generation.term.series();
+        if was_removed && removals.get(&from) < durable.removals.get(&from) && !overrules {
+            return None;
+        }
         let (generation, mine) = (lineage.generation, member.cib().lineage(&[from.clone()].into()));
         // An old backup was restored on this host, although its cluster still runs.
-        let is_usurper =
-            is_quorate && generation.term.cluster < mine.generation.term.cluster && !own.nodes.contains_key(&from);
+        let is_usurper = is_quorate && generation.term.cluster < mine.generation.term.cluster && !is_known;
         let has_old_disk = is_usurper || lineage.shows_old_disk(&member.me, &mine);
         let is_newer = generation > mine.generation && !mine.shows_old_disk(&from, &lineage);
-        if !has_old_disk && !is_newer || held.is_some_and(|held| held.generation >= generation) {
+        let has_cluster = member.is_quorate()
+            && member.view().is_some_and(|view| view.members.len() > 1)
+            && member.introduction_wait_end(now).is_none();
+        if has_cluster && !is_known && (was_removed || !is_quorate || !has_old_disk) {
+            return None;
+        }
+        let is_wanted = (has_old_disk || is_newer) && held.is_none_or(|held| held.generation < generation);
+        let removal =
+            removals.get(&member.me).filter(|it| is_known && member.cib().is_unknown_removal(&member.me, **it));
+        if !is_wanted && removal.is_none() {
             return None;
         }
         let config = config::parse_stored(&file).config?;
-        if ![&member.me, &from].iter().all(|name| config.ring_nodes().any(|node| node.name == **name)) {
+        let has = |name: &NodeId| config.ring_nodes().any(|node| node.name == *name);
+        if let Some(removal) = removal.filter(|_| !has(&member.me)) {
+            dismissal::obey(member, now, &from, *removal);
+        }
+        if !is_wanted || !has(&member.me) || !has(&from) {
             return None;
         }
-        if is_usurper {
+        // Removed members of this view would fence this node when it leaves them.
+        let members = member.view().into_iter().flat_map(|view| view.members.keys());
+        let to: Vec<NodeId> = members.filter(|node| !has(node)).cloned().collect();
+        if !to.is_empty() {
+            member.effects.push(Effect::Introduce { to, bytes: bytes.clone() });
+        }
+        let known = &member.cib().durable.revoked;
+        let may_be_revoked = revoked.iter().any(|(key, node)| *node == member.me && !known.contains_key(key));
+        if has_old_disk && is_quorate && may_be_revoked && member.is_quorate() {
+            // With that key, this node could not join, and would continue as a second cluster.
+            member.controller.drop_state(None);
+        } else if is_usurper {
             member.controller.disown_state();
         }
         Some(IntroducedSettings { from, generation, has_old_disk, config: Arc::new(config), revoked, protocol })
@@ -101,7 +136,7 @@ impl Introductions {
 
     /// Starts or stops the timer.
     pub(super) fn update(&mut self, member: &Member, now: Moment) {
-        self.due = recipients(member).next().map(|_| self.due.unwrap_or(now.at + FIRST_DELAY));
+        self.due = recipients(member).next().map(|_| self.due.unwrap_or(now.at + INTERVAL));
     }
 
     /// Sends an introduction if one is due.
@@ -123,6 +158,7 @@ impl Introductions {
             is_quorate: member.is_quorate(),
             file: file.clone(),
             revoked: durable.revoked.clone(),
+            removals: member.cib().secured_removals().map(|(node, removal)| (node.clone(), *removal)).collect(),
             protocol: durable.protocol,
         };
         let bytes = serde_json::to_vec(&introduction).expect("an introduction can be written as JSON").into();

@@ -6,7 +6,7 @@ use super::journal::Journal;
 use super::scheduler_request::{OpenRequests, RequestSubject, Requester};
 use super::what_if::unsynced_refusal;
 use super::{ClientId, Effect, Moment, PartOutput, SchedulerRequest, StopKind, event_text};
-use crate::cib::{Author, Cib, CibChange, Generation, NodeState, RefusedChange, Revision};
+use crate::cib::{Author, Cib, CibChange, NodeState, RefusedChange, Revision};
 use crate::control::{ControlResponse, Refusal};
 use crate::controller::{Controller, SyncedView, WorkLeft};
 use crate::event::{Event, EventKind, ServiceChange};
@@ -37,8 +37,6 @@ pub(super) struct Member {
     pub(super) questions: OpenRequests,
     /// Time of the first synchronised quorate view. The wait for nodes not yet seen (`dc-deadtime`) starts then.
     pub(super) first_quorate: Option<Instant>,
-    /// `true` if the node has started with a stored state, and without evidence that it is the present one.
-    has_booted: bool,
     /// Set while this node leaves the cluster.
     pub(super) is_leaving: bool,
     /// Set when the state of the node has changed, so that the consequences must be checked.
@@ -55,9 +53,7 @@ pub(super) struct Member {
 impl Member {
     /// Creates a member that is not in a view yet, with the events of earlier incarnations.
     pub(super) fn new(me: NodeId, controller: Controller, events: Vec<Event>) -> Member {
-        let cib = controller.cib();
         Member {
-            has_booted: cib.durable.generation != Generation::default() && !cib.status.had_quorum,
             me,
             controller,
             journal: Journal::new(events),
@@ -131,7 +127,9 @@ impl Member {
         let waiting_for_nodes = self.unseen_wait_end(now).is_some();
         let dc = Some(&synced.dc);
         let (cib, wall_ms) = (self.cib(), now.wall_ms);
-        Ok(look(&Situation { cib, members: &members, dc, quorum, wall_ms, waiting_for_nodes, looks_ahead: false }))
+        let is_cold_start = self.introduction_wait_end(now).is_some();
+        let members = &members;
+        Ok(look(&Situation { cib, members, dc, quorum, wall_ms, waiting_for_nodes, is_cold_start, looks_ahead: false }))
     }
 
     /// Returns the time until which a newly started cluster waits for nodes not yet seen; `None` if it does not wait.
@@ -152,11 +150,16 @@ impl Member {
         (until > now.at).then_some(until)
     }
 
-    /// Returns the time until which the only node of a cluster waits after its boot; `None` if it does not wait. Its
-    /// disk may be older than the other nodes, which then introduce themselves.
+    /// Returns the time until which a cluster waits after a cold start; `None` if it does not wait. The disks of all
+    /// members may be old. The present members then introduce themselves, or dismiss these nodes.
     pub(super) fn introduction_wait_end(&self, now: Moment) -> Option<Instant> {
         let until = self.first_quorate? + super::introduction::MAX_WAIT;
-        (self.has_booted && until > now.at && self.cib().config.ring_nodes().count() == 1).then_some(until)
+        (self.controller.has_started_cold() && until > now.at).then_some(until)
+    }
+
+    /// Returns the next time at which a wait of a newly started cluster ends; `None` if it does not wait.
+    pub(super) fn startup_wait_end(&self, now: Moment) -> Option<Instant> {
+        self.unseen_wait_end(now).into_iter().chain(self.introduction_wait_end(now)).min()
     }
 
     /// Checks the conditions for any change: this node stays, its view is synchronised, and few changes are pending.

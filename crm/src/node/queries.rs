@@ -16,6 +16,7 @@ pub(super) fn summary_context(member: &Member, now: Moment, left: WorkLeft) -> S
         quorum: member.quorum(),
         left,
         waiting: member.unseen_wait_end(now).is_some(),
+        is_cold_start: member.introduction_wait_end(now).is_some(),
         awaited: member.controller.awaited_members(),
         wall_ms: now.wall_ms,
     }

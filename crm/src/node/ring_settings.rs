@@ -4,6 +4,7 @@ use super::introduction::IntroducedSettings;
 use super::{Effect, Member, Moment};
 use crate::cib::Cib;
 use crate::event::EventKind;
+use bytes::Bytes;
 use config::{Config, NodeId};
 use membership::VERSIONS;
 use std::collections::BTreeMap;
@@ -36,9 +37,9 @@ impl RingSettings {
     }
 
     /// Handles an introduction from another node.
-    pub(super) fn on_introduction(&mut self, member: &mut Member, now: Moment, from: NodeId, bytes: &[u8]) {
+    pub(super) fn on_introduction(&mut self, member: &mut Member, now: Moment, from: NodeId, bytes: &Bytes) {
         self.introduced.take_if(|held| held.is_obsolete(member));
-        let accepted = IntroducedSettings::accept(member, self.introduced.as_ref(), from, bytes);
+        let accepted = IntroducedSettings::accept(member, now, self.introduced.as_ref(), from, bytes);
         let Some(mut new) = accepted.filter(|new| !new.is_obsolete(member)) else { return };
         if new.config.has_same_ring(&self.told.0) {
             // The usual case of a node that returns: its ring needs no change.

@@ -148,6 +148,7 @@ impl Risks {
         };
         risks.extend(self.host.iter().filter(is_known).filter(matters).map(|problem| problem.to_risk(me)));
         risks.extend(alerts.risks(member));
+        risks.extend(super::dismissal::dismissal_risk(member));
         if let Some(dc_state) = dc_state {
             risks.extend(self.clock_risks(member));
             let warnings = Some(dc_state.warned.join("; ")).filter(|warnings| !warnings.is_empty());

@@ -116,6 +116,7 @@ pub struct SchedulerRequest {
     quorum: Quorum,
     wall_ms: u64,
     waiting_for_nodes: bool,
+    is_cold_start: bool,
 }
 
 /// Content of a [`SchedulerResult`].
@@ -160,6 +161,7 @@ impl SchedulerRequest {
             quorum: situation.quorum.clone(),
             wall_ms: situation.wall_ms,
             waiting_for_nodes: situation.waiting_for_nodes,
+            is_cold_start: situation.is_cold_start,
         }
     }
 
@@ -214,6 +216,7 @@ impl SchedulerRequest {
             quorum: &self.quorum,
             wall_ms: self.wall_ms,
             waiting_for_nodes: self.waiting_for_nodes,
+            is_cold_start: self.is_cold_start,
             looks_ahead: false,
         };
         let mut file = None;

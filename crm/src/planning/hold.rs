@@ -5,6 +5,7 @@
 //! - an order for the same or a related resource is in progress ([`scheduler::pending`]); its result triggers a plan.
 //! - nodes not yet seen may still join (`dc-deadtime`): they are not fenced, and no resources are started. A remote
 //!   node delays only the resources that are probed there.
+//! - it starts or fences in the first seconds after a cold start, when the disks of all members may be old.
 //! - it promotes an instance while a node is still being probed for the same service, which may be promoted there, for
 //!   example since boot. Pacemaker promotes without waiting for such a probe.
 //! - it stops, demotes or moves a service of which only the last known state is known. A probe confirms it first.
@@ -198,8 +199,11 @@ fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<Str
     if let Some(node) = situation.cib.status.strays.first().filter(|_| brings_up) {
         return Some(format!("{node} may run services, and cannot be fenced"));
     }
+    let is_dangerous = brings_up || matches!(kind, ActionKind::Fence { .. });
+    let cold_start =
+        (situation.is_cold_start && is_dangerous).then(|| "a node with a newer state may still answer".to_owned());
     if !situation.waiting_for_nodes {
-        return None;
+        return cold_start;
     }
     let unseen = situation.cib.status.nodes.iter().filter(|(_, status)| status.state == NodeState::Unseen);
     let definitions = &situation.cib.definitions;
@@ -214,5 +218,5 @@ fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<Str
         ActionKind::Fence { node, .. } => unseen.contains(&node.as_str()),
         _ => brings_up && !unseen.is_empty(),
     };
-    waits.then(|| format!("{} may still join", unseen.join(" and ")))
+    waits.then(|| format!("{} may still join", unseen.join(" and "))).or(cold_start)
 }

@@ -30,6 +30,8 @@ pub(crate) struct SummaryContext<'a> {
     pub(crate) left: WorkLeft,
     /// Set while a cluster that has just started waits for nodes not yet seen.
     pub(crate) waiting: bool,
+    /// Set while a cluster that has just started listens for nodes with a newer state.
+    pub(crate) is_cold_start: bool,
     /// Members that synchronisation is waiting for.
     pub(crate) awaited: Vec<NodeId>,
     /// Wall clock, milliseconds since 1970, for rules.
@@ -175,6 +177,8 @@ pub(crate) fn cluster_activity(cib: &Cib, context: &SummaryContext<'_>) -> Clust
         let unseen = cib.status.nodes.iter().filter(|(_, node)| node.state == NodeState::Unseen);
         let unseen = unseen.filter(|(name, _)| !cib.is_vote_only(name));
         parts.push(format!("waiting for {} to join", join_names(unseen.map(|(name, _)| name))));
+    } else if context.is_cold_start && context.left != WorkLeft::Nothing {
+        parts.push("listening for nodes with a newer state".to_owned());
     }
     match (parts.is_empty(), context.left) {
         (true, WorkLeft::Nothing) => ClusterActivity::Idle,

@@ -160,7 +160,8 @@ impl Client {
                 }
                 ClientInput::Ring(RingEvent::View(view)) => print_line(&format!("view {}", view.members.len())),
                 ClientInput::Ring(RingEvent::Failed(text)) => panic!("{text}"),
-                ClientInput::Ring(RingEvent::Link(_) | RingEvent::Introduction { .. } | RingEvent::Left) => {}
+                ClientInput::Ring(RingEvent::Link(_) | RingEvent::Left) => {}
+                ClientInput::Ring(RingEvent::Introduction { .. } | RingEvent::Dismissal { .. }) => {}
                 ClientInput::Ring(other) => eprintln!("{}: {other:?}", self.me),
             }
             news = self.events.try_recv().ok();

@@ -26,6 +26,13 @@ pub enum RingEvent {
         /// Content of the introduction.
         bytes: Bytes,
     },
+    /// A node has answered an introduction, see [`crate::RingHandle::set_dismissals`].
+    Dismissal {
+        /// Configured node that got the introduction.
+        from: NodeId,
+        /// Content of the dismissal.
+        bytes: Bytes,
+    },
     /// A problem on this host that does not stop the ring, as a complete sentence with a remedy.
     Warning(String),
     /// This node has left the cluster cleanly. This is the last event.

@@ -90,6 +90,8 @@ mod code {
     pub(super) const FAILED: u32 = 4;
     /// The introduction on this connection was received.
     pub(super) const RECEIVED: u32 = 5;
+    /// The sender of an introduction was removed from the cluster. Its dismissal is sent with the code.
+    pub(super) const REMOVED: u32 = 6;
 }
 
 /// Options of this node's links.
@@ -117,6 +119,11 @@ pub(crate) enum Arrival {
     },
     /// An introduction from a member of the cluster, which need not be a peer.
     Introduction {
+        from: NodeId,
+        bytes: Bytes,
+    },
+    /// A peer has answered an introduction with the dismissal of this node.
+    Dismissal {
         from: NodeId,
         bytes: Bytes,
     },
@@ -150,6 +157,8 @@ pub(crate) struct Links {
     passing: BTreeMap<IpAddr, u16>,
     /// Number of consecutive handshakes that failed, by peer address.
     stalled: BTreeMap<IpAddr, u32>,
+    /// Answer to the introductions of each removed node.
+    pub(crate) dismissals: BTreeMap<NodeId, String>,
     /// Size of the largest frame that fits all links in use, as of the last check.
     carries: usize,
     pace: LinkTimers,
@@ -189,6 +198,7 @@ impl Links {
             told_too_big: false,
             passing: BTreeMap::new(),
             stalled: BTreeMap::new(),
+            dismissals: BTreeMap::new(),
             carries,
             pace,
             next_look: now,

@@ -56,6 +56,8 @@ pub(crate) enum Note {
     Reconfigure { era: u64, accelerated_window: u16, change: Box<LinkChange> },
     /// Send an introduction to these peers.
     Introduce(Vec<NodeId>, bytes::Bytes),
+    /// Replace the answers to the introductions of removed nodes.
+    Dismissals(std::collections::BTreeMap<NodeId, String>),
     /// Save a recording of the ring's recent activity.
     Record(RecordingCallback),
     /// Replace this node's keys and certificates.

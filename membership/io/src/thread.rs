@@ -378,6 +378,12 @@ impl RingHandle {
         self.mailbox.post(Note::Introduce(to, bytes));
     }
 
+    /// Sets the answer to the introductions of each removed node, of up to 1,000 bytes. The node gets it as
+    /// [`RingEvent::Dismissal`] if it is not configured, or if its certificate is revoked.
+    pub fn set_dismissals(&self, dismissals: BTreeMap<NodeId, String>) {
+        self.mailbox.post(Note::Dismissals(dismissals));
+    }
+
     /// Leaves the cluster cleanly, after sending all queued messages. [`RingEvent::Left`] follows.
     pub fn leave(&self) {
         self.mailbox.post(Note::Leave);

@@ -1,8 +1,9 @@
 //! Rules of replication, each switched off in turn. All switches are built into one copy, and a variable selects one.
 
-use super::{cargo_in_copy, replace_once, update_copy};
+use super::{cargo_in_copy, replace_once, run_simulation, update_copy};
 use crate::workspace::{root, target_directory};
 use anyhow::{Context, Result, bail};
+use std::path::Path;
 use std::time::Instant;
 
 /// Rule that is switched off.
@@ -11,11 +12,21 @@ struct Rule {
     name: &'static str,
     /// File, original code, and its replacement, in which `OFF` is `true` while the rule is off.
     patches: &'static [(&'static str, &'static str, &'static str)],
-    /// Test of `crm` that must fail.
-    test: &'static str,
-    /// Bound, if the test is a search of the model checker.
-    bound: &'static str,
+    judge: Judge,
 }
+
+/// Check that must find a violation.
+enum Judge {
+    /// Search of the model checker, with its bound.
+    Model(&'static str, &'static str),
+    /// Simulated worlds with rare faults.
+    World,
+    /// Test of `crm`, for a history that is too long for both.
+    Test(&'static str),
+}
+
+/// Maximum number of worlds until a violation.
+const MAX_WORLDS: u64 = 300;
 
 const RULES: &[Rule] = &[
     Rule {
@@ -25,8 +36,7 @@ const RULES: &[Rule] = &[
             "self.status.joining.contains(node)",
             "!OFF && self.status.joining.contains(node)",
         )],
-        test: "model::vote_only_node",
-        bound: "3 2 Service Reboot SlowDisk",
+        judge: Judge::Model("model::vote_only_node", "3 2 Service Reboot SlowDisk"),
     },
     Rule {
         name: "2: a status wins against a newer version",
@@ -35,20 +45,17 @@ const RULES: &[Rule] = &[
             "change, *generation)",
             "change, if OFF && !hello.had_quorum { Generation::default() } else { *generation })",
         )],
-        test: "model::vote_only_node",
-        bound: "3 1 Service Reboot",
+        judge: Judge::Model("model::vote_only_node", "3 1 Service Reboot"),
     },
     Rule {
         name: "2: tickets survive a full stop",
         patches: &[("crm/src/cib/generation.rs", "tickets.clear()", "tickets.retain(|_, _| OFF)")],
-        test: "model::three_nodes",
-        bound: "1 2 Ticket FullStop",
+        judge: Judge::Model("model::three_nodes", "1 2 Ticket FullStop"),
     },
     Rule {
         name: "2: an incomplete status of a remote node is trusted",
         patches: &[("crm/src/cib/joining.rs", "|_| !is_complete", "|_| !OFF && !is_complete")],
-        test: "model::remote_node",
-        bound: "1 2 Service Reboot Deaf",
+        judge: Judge::Model("model::remote_node", "1 2 Service Reboot Deaf"),
     },
     Rule {
         name: "2: a fencing result names only a counter",
@@ -60,14 +67,12 @@ const RULES: &[Rule] = &[
             ),
             ("crm/src/cib/fence_request.rs", "if !is_meant ||", "if !OFF && !is_meant ||"),
         ],
-        test: "a_late_fencing_result",
-        bound: "",
+        judge: Judge::Test("a_late_fencing_result"),
     },
     Rule {
         name: "2: a late request is sent again",
         patches: &[("crm/src/controller/outbox.rs", "!entry.is_request ||", "OFF || !entry.is_request ||")],
-        test: "a_paused_node_does_not_grant",
-        bound: "",
+        judge: Judge::Test("a_paused_node_does_not_grant"),
     },
     Rule {
         name: "3: the arbiter compares only ring numbers",
@@ -75,8 +80,7 @@ const RULES: &[Rule] = &[
             ("arbiter/src/report.rs", "..self.term }", "..if OFF { Term::default() } else { self.term } }"),
             ("arbiter/src/arbitration.rs", "part.is_unanimous()", "!OFF && part.is_unanimous()"),
         ],
-        test: "model::arbiter",
-        bound: "3 3 Heal Force LostDisk Reboot",
+        judge: Judge::Model("model::arbiter", "3 3 Heal Force LostDisk Reboot"),
     },
     Rule {
         name: "3: a remote node compares only ring numbers",
@@ -85,8 +89,7 @@ const RULES: &[Rule] = &[
             "fold(self.term, Term::max)",
             "fold(self.term, |a, b| if OFF && b.view < a.view { a } else { a.max(b) })",
         )],
-        test: "model::remote_node",
-        bound: "3 1 Force",
+        judge: Judge::Model("model::remote_node", "3 1 Force"),
     },
     Rule {
         name: "3: one arbiter votes in the place of another",
@@ -98,20 +101,17 @@ const RULES: &[Rule] = &[
             ),
             ("crm/src/cib/electorate.rs", ".chain(voting)", ".chain(voting.filter(|_| !OFF))"),
         ],
-        test: "model::arbiter",
-        bound: "2 2 Reconfigure Deaf",
+        judge: Judge::Model("model::arbiter", "2 2 Reconfigure Deaf"),
     },
     Rule {
         name: "4: one of two nodes fences after its boot",
         patches: &[("crm/src/cib/two_node.rs", "|| !self.status.had_quorum", "|| !OFF && !self.status.had_quorum")],
-        test: "model::two_nodes",
-        bound: "2 1 Change",
+        judge: Judge::Model("model::two_nodes", "2 1 Change"),
     },
     Rule {
         name: "4: one of two nodes takes the other vote without fencing",
         patches: &[("crm/src/cib/two_node.rs", "let is_out = ", "let is_out = OFF || ")],
-        test: "model::remote_of_two",
-        bound: "2 0 Service",
+        judge: Judge::Model("model::remote_of_two", "2 0 Service"),
     },
     Rule {
         name: "4: a node has left although it does not know",
@@ -120,8 +120,7 @@ const RULES: &[Rule] = &[
             "&& self.config.is_remote(name);",
             "&& (OFF || self.config.is_remote(name));",
         )],
-        test: "model::two_nodes",
-        bound: "3 2 Leave Deaf",
+        judge: Judge::Model("model::two_nodes", "3 2 Leave Deaf"),
     },
     Rule {
         name: "5: forced quorum keeps the epoch",
@@ -130,8 +129,7 @@ const RULES: &[Rule] = &[
             "forced.wall_ms.max(*epoch + 1)",
             "if OFF { *epoch } else { forced.wall_ms.max(*epoch + 1) }",
         )],
-        test: "model::two_nodes",
-        bound: "3 2 Force Change",
+        judge: Judge::Model("model::two_nodes", "3 2 Force Change"),
     },
     Rule {
         name: "5: forced quorum reboots the other nodes",
@@ -140,8 +138,7 @@ const RULES: &[Rule] = &[
             "if self.is_given_up(node) {",
             "if !OFF && self.is_given_up(node) {",
         )],
-        test: "model::vote_only_node",
-        bound: "3 1 Service Force",
+        judge: Judge::Model("model::vote_only_node", "3 1 Service Force"),
     },
     Rule {
         name: "5: forced quorum keeps the tickets",
@@ -150,8 +147,7 @@ const RULES: &[Rule] = &[
             "self.durable.overrides.tickets.clear();",
             "self.durable.overrides.tickets.retain(|_, _| OFF);",
         )],
-        test: "forced_quorum_does_not_revive",
-        bound: "",
+        judge: Judge::Test("forced_quorum_does_not_revive"),
     },
     Rule {
         name: "6: a node without state founds a cluster",
@@ -160,8 +156,7 @@ const RULES: &[Rule] = &[
             "lacks_dropped || is_unfounded",
             "lacks_dropped || !OFF && is_unfounded",
         )],
-        test: "model::three_nodes",
-        bound: "1 1 LostDisk",
+        judge: Judge::Model("model::three_nodes", "1 1 LostDisk"),
     },
     Rule {
         name: "6: an old disk votes",
@@ -170,20 +165,27 @@ const RULES: &[Rule] = &[
             "theirs.generation < *stored || lacks_change",
             "!OFF && (theirs.generation < *stored || lacks_change)",
         )],
-        test: "model::three_nodes",
-        bound: "2 2 Change OldDisk",
+        judge: Judge::Model("model::three_nodes", "2 2 Change OldDisk"),
     },
     Rule {
         name: "6: services start while a stray may run",
         patches: &[("crm/src/cib/strays.rs", "if has_continued {", "if !OFF && has_continued {")],
-        test: "nothing_starts_while_a_removed_node",
-        bound: "",
+        judge: Judge::Test("nothing_starts_while_a_removed_node"),
     },
     Rule {
-        name: "6: the only node does not wait for introductions",
-        patches: &[("crm/src/node/member.rs", "(self.has_booted &&", "(!OFF && self.has_booted &&")],
-        test: "the_only_node_waits",
-        bound: "",
+        name: "6: a cold start does not wait for introductions",
+        patches: &[("crm/src/node/member.rs", "&& until > now.at)", "&& until > now.at && !OFF)")],
+        judge: Judge::Test("after_a_cold_start"),
+    },
+    Rule {
+        name: "6: a removed node keeps its state",
+        patches: &[("crm/src/controller.rs", "let has_state = ", "let has_state = !OFF && ")],
+        judge: Judge::Test("removed_nodes_that_have_quorum"),
+    },
+    Rule {
+        name: "6: a node is dismissed before its removal is secured",
+        patches: &[("crm/src/cib/removals.rs", "secured().any(", "OFF || secured().any(")],
+        judge: Judge::Test("a_removal_is_told_only"),
     },
     Rule {
         name: "7: the checksum omits a field",
@@ -192,8 +194,7 @@ const RULES: &[Rule] = &[
             "Generation::default(), ..self.clone() }",
             "Generation::default(), ..if OFF { crate::node::NodeOptions::first_durable(self.text.clone()) } else { self.clone() } }",
         )],
-        test: "model::three_nodes",
-        bound: "2 1 Change",
+        judge: Judge::Model("model::three_nodes", "2 1 Change"),
     },
     Rule {
         name: "7: revocations follow the winner",
@@ -202,14 +203,12 @@ const RULES: &[Rule] = &[
             "hello.revoked.clone())",
             "hello.revoked.clone()).filter(|_| !OFF)",
         )],
-        test: "model::two_nodes",
-        bound: "3 2 Revoke Force",
+        judge: Judge::Model("model::two_nodes", "3 2 Revoke Force"),
     },
     Rule {
         name: "7: a dropped change is not reported",
         patches: &[("crm/src/cib/lineage.rs", "if is_contained {", "if OFF || is_contained {")],
-        test: "model::two_nodes",
-        bound: "3 2 Change Force",
+        judge: Judge::Model("model::two_nodes", "3 2 Change Force"),
     },
     Rule {
         name: "8: jobs follow the clock of the DC",
@@ -218,8 +217,7 @@ const RULES: &[Rule] = &[
             "clocks[(clocks.len() - 1) / 2]",
             "if OFF { now.wall_ms } else { clocks[(clocks.len() - 1) / 2] }",
         )],
-        test: "the_clock_of_the_dc_alone",
-        bound: "",
+        judge: Judge::World,
     },
     Rule {
         name: "8: a job can get a time before its last run",
@@ -228,8 +226,7 @@ const RULES: &[Rule] = &[
             "run.due_ms.or(state.last_due_ms)",
             "run.due_ms.or(state.last_due_ms).filter(|_| !OFF)",
         )],
-        test: "if_all_clocks_go_back",
-        bound: "",
+        judge: Judge::World,
     },
 ];
 
@@ -243,25 +240,41 @@ pub(super) fn run(name: &str) -> Result<bool> {
             replace_once(&copy.join(file), from, &to.replace("OFF", &switch))?;
         }
     }
-    println!("| rule that is off | violation | steps | time |\n|---|---|---|---|");
+    println!("| rule that is off | violation | after | time |\n|---|---|---|---|");
     let mut good = true;
     for (number, rule) in RULES.iter().enumerate().filter(|(_, rule)| rule.name.contains(name)) {
         let began = Instant::now();
-        let mut command = cargo_in_copy(&copy, &["test", "--quiet", "--package", "crm", "--lib", "--", rule.test]);
-        command.env(format!("RULE_{number}"), "off").env("PACELINE_MODEL", rule.bound).env_remove("RUSTFLAGS");
-        let output = command.output().context("cannot run the tests of crm")?;
-        let text = String::from_utf8_lossy(&output.stdout);
-        let (violation, steps) = match text.split_once(", after:") {
-            Some((head, history)) => {
-                let steps = history.lines().filter(|line| line.starts_with("  Act") || line.starts_with("  Crash"));
-                (head.lines().last().unwrap_or_default(), steps.count().to_string())
+        let switch = format!("RULE_{number}");
+        let found = match rule.judge {
+            Judge::Model(test, bound) => run_test(&copy, &switch, test, bound)?,
+            Judge::Test(test) => run_test(&copy, &switch, test, "")?,
+            Judge::World => {
+                let mut command =
+                    cargo_in_copy(&copy, &["test", "--quiet", "-p", "tests", "--test", "sim", "--", "--rare"]);
+                command.env(&switch, "off").env_remove("RUSTFLAGS");
+                run_simulation(command, MAX_WORLDS)?.map(|(law, seed)| (law, format!("seed {seed}")))
             }
-            None if text.contains("0 passed; 1 failed") => (rule.test, String::new()),
-            None if text.contains("1 passed") => ("**not detected**", String::new()),
-            None => bail!("{} did not run:\n{text}\n{}", rule.test, String::from_utf8_lossy(&output.stderr)),
         };
-        good &= !output.status.success();
-        println!("| {} | {violation} | {steps} | {} s |", rule.name, began.elapsed().as_secs());
+        good &= found.is_some();
+        let (violation, after) = found.unwrap_or(("**not detected**".to_owned(), String::new()));
+        println!("| {} | {violation} | {after} | {} s |", rule.name, began.elapsed().as_secs());
     }
     Ok(good)
+}
+
+/// Runs a test of `crm` with one rule off. Returns the violation and the length of its history, if the test fails.
+fn run_test(copy: &Path, switch: &str, test: &str, bound: &str) -> Result<Option<(String, String)>> {
+    let mut command = cargo_in_copy(copy, &["test", "--quiet", "--package", "crm", "--lib", "--", test]);
+    command.env(switch, "off").env("PACELINE_MODEL", bound).env_remove("RUSTFLAGS");
+    let output = command.output().context("cannot run the tests of crm")?;
+    let text = String::from_utf8_lossy(&output.stdout);
+    Ok(match text.split_once(", after:") {
+        Some((head, history)) => {
+            let steps = history.lines().filter(|line| line.starts_with("  Act") || line.starts_with("  Crash"));
+            Some((head.lines().last().unwrap_or_default().to_owned(), format!("{} steps", steps.count())))
+        }
+        None if text.contains("0 passed; 1 failed") => Some((test.to_owned(), String::new())),
+        None if text.contains("1 passed") => None,
+        None => bail!("{test} did not run:\n{text}\n{}", String::from_utf8_lossy(&output.stderr)),
+    })
 }

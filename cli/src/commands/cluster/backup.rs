@@ -9,7 +9,7 @@ use crate::commands::Context;
 use crate::commands::fencing::confirm_by_name;
 use crate::failure::Failure;
 use crm::control::{ControlRequest, ControlResponse};
-use crm::node::FoundingMark;
+use crm::node::{Founding, FoundingMark};
 use membership_io::{Authority, CertificateRole};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -122,7 +122,7 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     let directory = machine.directory.join("ca");
     let authority = restore_authority(&directory, &files)?;
     let role = CertificateRole::in_config(&config, &node);
-    let mark = (role == CertificateRole::Member).then_some(FoundingMark { revoked });
+    let mark = (role == CertificateRole::Member).then_some(FoundingMark { founding: Founding::Restore, revoked });
     let keys =
         authority.issue_as(&node, role).map_err(|error| Failure::refused("cannot create the keys").because(error))?;
     machine.write_node_files(&node, &keys.key_files(), text, mark.as_ref())?;

@@ -38,7 +38,8 @@ impl Host {
     /// Returns a host that has booted with this disk.
     pub(super) fn boot(cluster: &Cluster, at: usize, disk: Durable, ring_number: u64, incarnation: u64) -> Host {
         let (me, cib) = (cluster.names[at].clone(), cluster.read(&disk));
-        let controller = Controller::new(me, Incarnation(incarnation), Release::current(), cib, incarnation == 0);
+        let founding = (incarnation == 0).then_some(crate::node::Founding::Init);
+        let controller = Controller::new(me, Incarnation(incarnation), Release::current(), cib, founding);
         let (is_slow, is_deaf, is_off) = (false, false, false);
         Host { controller, disk, writing: None, ring_number, runs: false, is_slow, is_deaf, is_off, result: None }
     }

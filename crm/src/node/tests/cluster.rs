@@ -8,7 +8,9 @@ use crate::cib::{Durable, Generation, JobRun, LastKnown};
 use crate::control::{ControlRequest, ControlResponse};
 use crate::event::{Event, EventKind};
 use crate::host_check::HostReport;
-use crate::node::{ClientId, Effect, Input, InvocationKey, Moment, Node, NodeOptions, SchedulerRequest, StopKind};
+use crate::node::{
+    ClientId, Effect, Founding, Input, InvocationKey, Moment, Node, NodeOptions, SchedulerRequest, StopKind,
+};
 use crate::planning::schedule;
 use crate::remote::RemoteInput;
 use bytes::Bytes;
@@ -159,6 +161,8 @@ pub(super) struct Cluster {
     pub(super) unable: BTreeMap<NodeId, Option<String>>,
     /// Cluster file for which each node has reserved resources.
     pub(super) reserved: BTreeMap<NodeId, Arc<Config>>,
+    /// Last [`Effect::Dismissals`] of each node.
+    pub(super) dismissals: BTreeMap<NodeId, BTreeMap<NodeId, String>>,
     /// Last cluster file applied to the ring of each node, and whether it had been reserved.
     pub(super) rings: BTreeMap<NodeId, (Arc<Config>, bool)>,
 }
@@ -216,6 +220,7 @@ impl Cluster {
             unable: BTreeMap::new(),
             reserved: BTreeMap::new(),
             rings: BTreeMap::new(),
+            dismissals: BTreeMap::new(),
         };
         for name in names {
             cluster.boot(name);
@@ -240,7 +245,11 @@ impl Cluster {
             release: self.releases.get(&node(name)).cloned().unwrap_or_else(Release::current),
             boot: self.boots.get(&node(name)).copied().unwrap_or_default().to_string(),
             durable: self.disks[&node(name)].clone(),
-            may_found: self.disks.values().all(|disk| disk.generation == Generation::default()),
+            founding: self
+                .disks
+                .values()
+                .all(|disk| disk.generation == Generation::default())
+                .then_some(Founding::Init),
             last_known: self.remembered.get(&node(name)).cloned().unwrap_or_default(),
             executor: ExecutorOptions { ocf_root: "/usr/lib/ocf".into(), parallel_invocations: 4 },
             fencer: FencerOptions { me: node(name), agent_directories: vec!["/usr/sbin".into()] },
@@ -347,6 +356,7 @@ impl Cluster {
     fn carry_out(&mut self, name: &NodeId, effect: Effect) {
         match effect {
             Effect::GuestCredential(_) | Effect::Introduce { .. } => {}
+            Effect::Dismissals(dismissals) => drop(self.dismissals.insert(name.clone(), dismissals)),
             Effect::Multicast(bytes) => {
                 if let Some(part) = self.parts.iter_mut().rev().find(|part| part.members.contains_key(name)) {
                     part.said.push_back((name.clone(), bytes));

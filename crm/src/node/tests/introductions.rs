@@ -1,7 +1,9 @@
-//! Introductions to nodes with an outdated cluster file.
+//! Introductions to nodes with an outdated cluster file, and dismissals of removed nodes.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node};
+use super::cluster::{Cluster, file, node, service};
+use crate::cib::{Durable, Generation};
+use crate::control::{ControlRequest, ControlResponse};
 use crate::event::EventKind;
 use crate::node::{Effect, Input, Moment, NodeOptions};
 use bytes::Bytes;
@@ -96,4 +98,172 @@ fn introductions_that_are_old_or_from_the_wrong_node_are_ignored() {
     assert_eq!(ring_nodes(&cluster, "alpha"), None);
     introduce(&mut cluster, "beta", "alpha", &forged.to_string().into());
     assert_eq!(ring_nodes(&cluster, "alpha").unwrap(), ["alpha", "beta", "delta"]);
+}
+
+fn apply(cluster: &mut Cluster, names: &[&str], rest: &str) {
+    let answer = cluster.ask(names[0], ControlRequest::Apply { text: file(names, rest), base: None });
+    assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
+    cluster.run();
+}
+
+/// Delivers the answer of alpha to an introduction.
+fn dismiss(cluster: &mut Cluster, name: &str) {
+    let bytes = cluster.dismissals[&node("alpha")][&node(name)].clone().into();
+    cluster.step(&node(name), Input::Dismissal { from: node("alpha"), bytes });
+    cluster.settle();
+}
+
+fn has_state(cluster: &Cluster, name: &str) -> bool {
+    cluster.disks[&node(name)].generation != Generation::default()
+}
+
+#[test]
+fn removed_nodes_that_have_quorum_together_are_dismissed() {
+    let (mut cluster, removed) = (Cluster::started(THREE, &service("web")), &THREE[1..]);
+    removed.iter().for_each(|name| cluster.power_off(name));
+    cluster.join(&[&["alpha"]]);
+    cluster.run();
+    cluster.ask("alpha", ControlRequest::ForceQuorum { given_up: [node("beta"), node("gamma")].into(), fence: false });
+    cluster.run();
+    apply(&mut cluster, &["alpha"], &service("web"));
+    removed.iter().for_each(|name| cluster.boot(name));
+    cluster.join(&[removed]);
+    cluster.pass(Duration::from_secs(1));
+    assert!(cluster.nodes[&node("beta")].is_quorate());
+
+    dismiss(&mut cluster, "beta");
+    assert!(cluster.stops[&node("beta")].contains("given up its state") && !has_state(&cluster, "beta"));
+    cluster.boot("beta");
+    cluster.join(&[removed]);
+    cluster.pass(Duration::from_secs(60));
+    assert!(!cluster.nodes[&node("beta")].is_quorate());
+    assert!(cluster.summary("beta").risks.iter().any(|risk| risk.text.contains("beta was removed")));
+    dismiss(&mut cluster, "gamma");
+    assert!(cluster.nodes.contains_key(&node("gamma")) && !has_state(&cluster, "gamma"));
+    assert!(cluster.told("gamma", EventKind::Alert).iter().any(|text| text.contains("gamma was removed")));
+    assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
+}
+
+#[test]
+fn a_removal_is_told_only_when_it_is_secured_and_until_the_node_is_added_again() {
+    let mut cluster = Cluster::started(THREE, &service("web"));
+    cluster.power_off("beta");
+    cluster.join(&[&["alpha", "gamma"]]);
+    cluster.pass(Duration::from_secs(5));
+    cluster.power_off("beta");
+    cluster.slow_disks.insert(node("gamma"));
+    cluster.request("alpha", ControlRequest::Apply { text: file(&["alpha", "gamma"], ""), base: None });
+    cluster.run();
+    assert_eq!(cluster.nodes[&node("alpha")].cib().config.nodes.len(), 2);
+    assert!(cluster.dismissals.is_empty());
+    cluster.slow_disks.clear();
+    cluster.run();
+
+    apply(&mut cluster, THREE, "");
+    cluster.boot("beta");
+    cluster.join(&[THREE]);
+    cluster.run();
+    dismiss(&mut cluster, "beta");
+    assert!(has_state(&cluster, "beta"), "beta was added again");
+}
+
+#[test]
+fn an_old_disk_leaves_its_removed_partner_and_tells_it() {
+    let (old, now) = (&THREE[..2], &["alpha", "delta", "gamma"]);
+    let mut cluster = Cluster::started(old, "");
+    let snapshot = cluster.disks[&node("alpha")].clone();
+    for (name, names) in [("gamma", THREE), ("delta", &["alpha", "beta", "delta", "gamma"])] {
+        apply(&mut cluster, names, "");
+        reinstall(&mut cluster, name, file(names, ""));
+        cluster.join(&[names]);
+        cluster.run();
+    }
+    let snapshots = [("alpha", snapshot.clone()), ("beta", snapshot)];
+    cluster.power_off("beta");
+    cluster.join(&[now]);
+    cluster.run();
+    cluster.ask("alpha", ControlRequest::ConfirmFenced { node: node("beta") });
+    apply(&mut cluster, now, "");
+    apply(&mut cluster, now, "# later\n");
+    cluster.power_off("alpha");
+    cluster.join(&[&now[1..]]);
+    cluster.pass(Duration::from_secs(5));
+    for (name, disk) in snapshots {
+        cluster.disks.insert(node(name), disk);
+        cluster.boot(name);
+    }
+    cluster.join(&[old]);
+    // The network is repaired long after the two have started.
+    cluster.pass(Duration::from_secs(60));
+    let (_, bytes) = next_introduction(&mut cluster, "gamma").unwrap();
+    let input = Input::Introduction { from: node("gamma"), bytes: bytes.clone() };
+    let effects = cluster.nodes.get_mut(&node("alpha")).unwrap().step(cluster.now, input);
+    assert!(matches!(&effects[..], [Effect::Introduce { to, .. }, ..] if *to == [node("beta")]), "{effects:?}");
+    assert!(effects.iter().any(|it| matches!(it, Effect::Reconfigure { config, .. } if config.nodes.len() == 3)));
+    introduce(&mut cluster, "alpha", "beta", &bytes);
+    cluster.settle();
+    assert!(!has_state(&cluster, "beta"));
+}
+
+/// Returns a cluster that has grown from `first` to five nodes and then lost these, and the first disk of alpha.
+fn grown_without(first: &[&str]) -> (Cluster, Durable) {
+    const FIVE: [&str; 5] = ["alpha", "beta", "gamma", "omega", "zeta"];
+    let mut cluster = Cluster::started(first, "");
+    let snapshot = cluster.disks[&node("alpha")].clone();
+    for count in first.len() + 1..=FIVE.len() {
+        let names = &FIVE[..count];
+        let rest = if count == 2 { "[quorum]\ntwo-node = true\n" } else { "" };
+        apply(&mut cluster, names, rest);
+        reinstall(&mut cluster, names[count - 1], file(names, rest));
+        cluster.join(&[names]);
+        cluster.run();
+    }
+    first.iter().for_each(|name| cluster.power_off(name));
+    cluster.join(&[&FIVE[first.len()..]]);
+    cluster.run();
+    (cluster, snapshot)
+}
+
+#[test]
+fn an_old_disk_whose_key_may_be_revoked_gives_up_its_state() {
+    let (mut cluster, snapshot) = grown_without(&["alpha"]);
+    cluster.disks.insert(node("alpha"), snapshot);
+    cluster.boot("alpha");
+    cluster.join(&[&["alpha"]]);
+    cluster.settle();
+    let mut introduction: serde_json::Value =
+        serde_json::from_slice(&next_introduction(&mut cluster, "zeta").unwrap().1).unwrap();
+    introduction["revoked"] = serde_json::json!({ "sha256:00": "alpha" });
+    introduce(&mut cluster, "zeta", "alpha", &introduction.to_string().into());
+    cluster.settle();
+    assert!(!has_state(&cluster, "alpha") && cluster.stops.contains_key(&node("alpha")));
+}
+
+#[test]
+fn restored_nodes_that_have_quorum_together_join_the_cluster_that_still_runs() {
+    let (mut cluster, mut restored) = grown_without(&THREE[..2]);
+    restored = Durable { generation: restored.generation, ..NodeOptions::first_durable(restored.text) };
+    restored.generation.term.cluster += 1;
+    for name in &THREE[..2] {
+        cluster.disks.insert(node(name), restored.clone());
+        cluster.boot(name);
+    }
+    cluster.join(&[&THREE[..2]]);
+    cluster.pass(Duration::from_secs(60));
+    cluster.rings.clear();
+    let (_, bytes) = next_introduction(&mut cluster, "zeta").unwrap();
+    introduce(&mut cluster, "zeta", "alpha", &bytes);
+    assert_eq!(ring_nodes(&cluster, "alpha").unwrap().len(), 5);
+}
+
+#[test]
+fn a_restored_cluster_dismisses_the_nodes_whose_certificates_are_revoked() {
+    let mut cluster = Cluster::started(&["alpha"], "");
+    cluster.power_off("alpha");
+    let revoked = [("sha256:00".to_owned(), node("beta"))].into();
+    cluster.disks.insert(node("alpha"), Durable { revoked, ..NodeOptions::first_durable(file(&["alpha"], "")) });
+    cluster.boot("alpha");
+    cluster.join(&[&["alpha"]]);
+    cluster.run();
+    assert!(cluster.dismissals[&node("alpha")].contains_key(&node("beta")));
 }

@@ -90,7 +90,8 @@ fn replay(record: &str, now: Instant) -> (String, Vec<String>) {
     let (mut written, mut names) = (first.to_owned() + "\n", Vec::new());
     for (line, seq) in lines.lines().zip(1..) {
         let (word, rest) = line.split_once(' ').unwrap_or((line, ""));
-        let controller_of = |life| Controller::new(node(ME), life, release.clone(), cib.clone(), true);
+        let controller_of =
+            |life| Controller::new(node(ME), life, release.clone(), cib.clone(), Some(crate::node::Founding::Init));
         match word {
             "view" => {
                 let (number, members) = rest.split_once(' ').unwrap();

@@ -236,19 +236,51 @@ fn nothing_starts_while_a_removed_node_may_run_services() {
     cluster.pass(Duration::from_secs(60));
     assert!(is_quorate(&cluster, "alpha"));
     cluster.power_off("beta");
+    let restart_all = |cluster: &mut Cluster| {
+        ["alpha", "gamma"].iter().for_each(|name| cluster.power_off(name));
+        ["alpha", "gamma"].iter().for_each(|name| cluster.boot(name));
+        cluster.join(&[&["alpha", "gamma"]]);
+        cluster.pass(Duration::from_secs(60));
+    };
+    assert_eq!(cluster.place("web"), None);
+    restart_all(&mut cluster);
     assert_eq!(cluster.place("web"), None);
     cluster.ask("alpha", ControlRequest::ConfirmFenced { node: node("beta") });
     cluster.run();
     assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
+    restart_all(&mut cluster);
+    assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
 }
 
 #[test]
-fn the_only_node_waits_for_introductions_after_its_boot() {
+fn nothing_starts_in_the_first_seconds_after_a_cold_start() {
+    for names in [&THREE[..1], THREE] {
+        let mut cluster = Cluster::started(names, &service("web"));
+        names.iter().for_each(|name| cluster.power_off(name));
+        names.iter().for_each(|name| cluster.boot(name));
+        cluster.join(&[names]);
+        cluster.pass(Duration::from_millis(2900));
+        assert_eq!(cluster.place("web"), None);
+        let activity = format!("{:?}", cluster.summary("alpha").activity);
+        assert!(activity.contains("listening for nodes with a newer state"), "{activity}");
+        cluster.pass(Duration::from_millis(200));
+        assert!(cluster.place("web").is_some());
+    }
+}
+
+#[test]
+fn a_plan_that_arrives_after_the_wait_is_replaced() {
     let mut cluster = Cluster::started(&["alpha"], &service("web"));
     reboot(&mut cluster, "alpha");
     cluster.join(&[&["alpha"]]);
-    cluster.pass(Duration::from_secs(4));
-    assert_eq!(cluster.place("web"), None);
-    cluster.pass(Duration::from_secs(2));
+    cluster.pass(Duration::from_secs(1));
+    cluster.plans_late = true;
+    cluster.request("alpha", ControlRequest::Apply { text: file(&["alpha"], &web_on("alpha")), base: None });
+    while cluster.deliver() {}
+    // No timer fires before the plan.
+    cluster.now.at += Duration::from_secs(3);
+    cluster.plans_late = false;
+    assert!(cluster.think());
+    cluster.pass(Duration::from_secs(1));
     assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
 }

@@ -19,8 +19,8 @@ pub(super) enum Stage {
     Greeting { peer: NodeId, heard: Vec<u8>, early: Vec<Bytes> },
     /// Frames can be exchanged.
     Open { peer: NodeId, incarnation: Incarnation, version: u8 },
-    /// This node sends an introduction. `stream` is set after the handshake.
-    Introducing { unsent: Bytes, stream: Option<StreamId> },
+    /// This node sends an introduction. `stream` is set after the handshake, and `peer` is cleared if it is revoked.
+    Introducing { peer: Option<NodeId>, unsent: Bytes, stream: Option<StreamId> },
     /// The certificate of a member is valid, but its introduction is incomplete.
     Listening { peer: NodeId, heard: Vec<u8> },
     /// The connection is closed, but QUIC still needs its state.

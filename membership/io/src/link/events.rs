@@ -212,6 +212,14 @@ impl Links {
         }
         let Some(connection) = self.connections.get_mut(handle) else { return };
         match std::mem::replace(&mut connection.stage, Stage::Closed) {
+            // The stream is opened after the peer's certificate was checked.
+            Stage::Introducing { peer: Some(peer), stream: Some(_), .. } => {
+                if let ConnectionError::ApplicationClosed(closed) = reason
+                    && closed.error_code == code::REMOVED.into()
+                {
+                    self.arrivals.push_back(Arrival::Dismissal { from: peer, bytes: closed.reason });
+                }
+            }
             // An introduction that fails is repeated, and the links report a peer that is unreachable or refuses.
             Stage::Closed | Stage::Introducing { .. } | Stage::Listening { .. } => {}
             Stage::Open { peer, .. } => self.link_lost(now, handle, (&peer, link), remote, &reason),

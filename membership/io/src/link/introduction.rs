@@ -7,6 +7,8 @@
 //! ```text
 //! length of the cluster name u64 LE | cluster name | content
 //! ```
+//!
+//! The receiver closes the connection. If the sender was removed from the cluster, the reason is its dismissal.
 
 use super::events::{first_stream, peer_certificate, read_stream};
 use super::*;
@@ -31,7 +33,7 @@ impl Links {
             else {
                 continue;
             };
-            let stage = Stage::Introducing { unsent: unsent.clone(), stream: None };
+            let stage = Stage::Introducing { peer: Some(to.clone()), unsent: unsent.clone(), stream: None };
             self.connections
                 .insert(handle, Connection { stage, ..Connection::new(now, quic, (socket, address), None) });
             self.process_events(now, handle);
@@ -50,16 +52,25 @@ impl Links {
             return self.refuse_connection(now, handle, "it presented no certificate".to_owned());
         };
         let objection = self.identity.rejection_reason(&certificate);
-        if let Stage::Introducing { stream, .. } = &mut connection.stage {
-            if let Some(reason) = objection {
-                return self.close(now, handle, code::REFUSED, &reason);
+        if let Stage::Introducing { peer, stream, .. } = &mut connection.stage {
+            // An old disk may have a key that was revoked since. Its node gets the introduction, but cannot dismiss.
+            if objection.is_some() {
+                *peer = None;
+                if let Some(reason) = self.identity.clone().with_revoked(BTreeSet::new()).rejection_reason(&certificate)
+                {
+                    return self.close(now, handle, code::REFUSED, &reason);
+                }
             }
             *stream = connection.quic.streams().open(Dir::Uni);
             return self.write_introduction(now, handle);
         }
         let member = name::certificate_node(&certificate).filter(|_| name::is_of_member(&certificate));
         match (objection, member) {
-            (Some(reason), _) => self.refuse_connection(now, handle, reason),
+            (Some(reason), member) => {
+                // The certificate of a removed node is usually revoked.
+                member.inspect(|peer| self.dismiss(now, handle, peer));
+                self.refuse_connection(now, handle, reason);
+            }
             (None, Some(peer)) => connection.stage = Stage::Listening { peer, heard: Vec::new() },
             (None, None) => {
                 let reason = "it sends a list of members, but its certificate is not that of a member";
@@ -71,7 +82,7 @@ impl Links {
     /// Sends as much of an introduction as the receiver accepts now. The receiver closes the connection.
     pub(super) fn write_introduction(&mut self, now: Instant, handle: ConnectionHandle) {
         let Some(connection) = self.connections.get_mut(handle) else { return };
-        let Stage::Introducing { unsent, stream: Some(stream) } = &mut connection.stage else { return };
+        let Stage::Introducing { unsent, stream: Some(stream), .. } = &mut connection.stage else { return };
         let mut stream = connection.quic.send_stream(*stream);
         while !unsent.is_empty() {
             match stream.write(unsent) {
@@ -100,8 +111,19 @@ impl Links {
             let reason = format!("{from} is in another cluster, this is {:?}", self.options.cluster);
             return self.refuse_connection(now, handle, reason);
         }
+        // A peer with a valid certificate was added again.
+        if self.peers.get(&from).is_none() {
+            self.dismiss(now, handle, &from);
+        }
         self.arrivals.push_back(Arrival::Introduction { from, bytes: bytes.slice(header.len()..) });
         self.close(now, handle, code::RECEIVED, "received");
+    }
+
+    /// Closes the connection with the dismissal of `peer`, if it has one. The first reason for closing is sent.
+    fn dismiss(&mut self, now: Instant, handle: ConnectionHandle, peer: &NodeId) {
+        if let Some(dismissal) = self.dismissals.get(peer).cloned() {
+            self.close(now, handle, code::REMOVED, &dismissal);
+        }
     }
 }
 

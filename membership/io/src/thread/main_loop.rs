@@ -217,6 +217,7 @@ impl Pump {
             match arrival {
                 Arrival::Frame { from, bytes } => self.step(now, Input::Frame { from, bytes }),
                 Arrival::Introduction { from, bytes } => (self.on_event)(RingEvent::Introduction { from, bytes }),
+                Arrival::Dismissal { from, bytes } => (self.on_event)(RingEvent::Dismissal { from, bytes }),
                 Arrival::Up(peer) => self.step(now, Input::LinkUp(peer)),
                 Arrival::Down(peer) => self.step(now, Input::LinkDown(peer)),
                 Arrival::Event(event) => {
@@ -260,6 +261,7 @@ impl Pump {
                         to.iter().for_each(|peer| self.links.introduce(now, peer, &bytes));
                     }
                 }
+                Note::Dismissals(dismissals) => self.links.dismissals = dismissals,
                 Note::Stored(number) => self.step(now, Input::RingNumberStored(number)),
                 Note::Warning(text) => (self.on_event)(RingEvent::Warning(text)),
                 Note::Record(answer) => self.flight.record_on_request(answer),

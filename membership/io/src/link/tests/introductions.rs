@@ -130,3 +130,35 @@ fn an_introduction_that_is_too_long_is_refused() {
     let reason = refusal(alpha, beta, &vec![0; MAX_INTRODUCTION]);
     assert!(reason.contains("too long"), "{reason}");
 }
+
+#[test]
+fn a_removed_node_gets_its_dismissal_even_with_a_revoked_certificate() {
+    for is_revoked in [false, true] {
+        let bed = TestCluster::new(&["alpha", "beta"]);
+        let keys = bed.identity("beta");
+        let revoked = is_revoked.then(|| keys.certificate_details().fingerprint).into_iter().collect();
+        let mut alpha = alone(&bed, "alpha", &bed.identity("alpha").with_revoked(revoked));
+        alpha.links.dismissals = [(node("beta"), "go".to_owned())].into();
+        let mut beta = quiet(&bed, "beta", &keys);
+        beta.links.introduce(now(), &node("alpha"), b"members");
+        run(&mut [&mut alpha, &mut beta], "the dismissal", |nodes| !nodes[1].seen.is_empty());
+        assert!(
+            matches!(&beta.seen[..], [Arrival::Dismissal { from, bytes }] if from.as_str() == "alpha" && bytes == "go")
+        );
+        assert_eq!((alpha.introductions().is_empty(), alpha.refusals().is_empty()), (is_revoked, !is_revoked));
+    }
+}
+
+#[test]
+fn a_node_with_a_revoked_certificate_gets_introductions_but_dismisses_nobody() {
+    let bed = TestCluster::new(&["alpha", "beta"]);
+    let old = bed.identity("alpha");
+    let mut beta =
+        quiet(&bed, "beta", &bed.identity("beta").with_revoked([old.certificate_details().fingerprint].into()));
+    let mut alpha = alone(&bed, "alpha", &old);
+    alpha.links.dismissals = [(node("beta"), "go".to_owned())].into();
+    beta.links.introduce(now(), &node("alpha"), b"members");
+    let is_over = |nodes: &[&mut Node]| nodes.iter().all(|node| node.links.connections.iter().count() == 0);
+    run(&mut [&mut alpha, &mut beta], "the end of the connection", is_over);
+    assert_eq!((alpha.introductions().len(), beta.seen.len()), (1, 0));
+}

@@ -1,0 +1,24 @@
+//! Removals of nodes from the ring. They tell a removed node from one that was added since a disk was written.
+
+use super::{Cib, Generation};
+use config::{Config, NodeId};
+
+impl Cib {
+    /// Records that the present version removes the nodes of the ring that only the cluster file `before` has.
+    pub(super) fn record_removals(&mut self, before: &Config) {
+        let removed = before.ring_nodes().filter(|node| !self.config.nodes.contains_key(&node.name));
+        self.durable.removals.extend(removed.map(|node| (node.name.clone(), self.durable.generation)));
+    }
+
+    /// Returns the last removal of each node, if a quorum is known to have stored it. Any other may still be lost.
+    pub(crate) fn secured_removals(&self) -> impl Iterator<Item = (&NodeId, &Generation)> {
+        let secured = || self.durable.stored_by.values().chain(self.status.stored_by.values());
+        self.durable.removals.iter().filter(move |(_, removal)| secured().any(|it| it >= *removal))
+    }
+
+    /// Returns `true` if this CIB lacks a removal of `node`, and no forced quorum or restore has overruled it.
+    pub(crate) fn is_unknown_removal(&self, node: &NodeId, removal: Generation) -> bool {
+        self.durable.removals.get(node) < Some(&removal)
+            && removal.term.series() >= self.durable.generation.term.series()
+    }
+}

@@ -55,7 +55,7 @@ impl Instances {
     fn configure(&self, node: &str) -> Result<(), String> {
         let hosts = NODES.map(|node| self.directory(node)).join(",");
         let settings = format!(
-            "listen_addresses = ''\nunix_socket_directories = '{}'\nfsync = off\n\
+            "listen_addresses = ''\nunix_socket_directories = '{}'\nfsync = off\nwal_keep_size = 128MB\n\
              primary_conninfo = 'host={hosts} user=postgres target_session_attrs=read-write application_name={node}'\n",
             self.directory(node)
         );

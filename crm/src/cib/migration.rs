@@ -12,6 +12,7 @@
 
 use super::{Activity, Cib, Definitions, History, NodeState, NodeStatus, Nodes, OperationRecord};
 use config::{NodeId, OperationName, ResourceId};
+use resource_agents::ActionReport;
 
 /// Service that was sent to another node by live migration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -129,6 +130,17 @@ impl Cib {
     pub(super) fn recheck_resources(&mut self, sent: &[ResourceId]) {
         let names: Vec<NodeId> = self.status.nodes.keys().cloned().collect();
         names.iter().for_each(|name| self.recheck_resources_on(name, sent));
+    }
+
+    /// Handles the result of a `migrate_to` whose target was confirmed as off while it ran. The host may have booted
+    /// since, and got the service without its daemon. So it must join or be fenced again.
+    pub(super) fn doubt_migration_target(&mut self, source: &NodeId, report: &ActionReport) {
+        let pending = report.order.and_then(|order| self.history(source, &report.resource)?.pending.get(&order));
+        let ends = pending.filter(|it| it.key.name == OperationName::MigrateTo).and_then(|it| it.migration.clone());
+        let target = ends.and_then(|(_, target)| self.status.nodes.get_mut(&target));
+        if let Some(target) = target.filter(|target| target.state == NodeState::Offline) {
+            target.state = NodeState::Unseen;
+        }
     }
 
     /// Requires probes on the targets of live migrations from a node that joins. If it comes from another partition,

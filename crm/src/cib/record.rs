@@ -171,6 +171,7 @@ impl Cib {
         if report.order.is_some_and(is_manual_order) && is_failure(report) {
             return Some(self.record_manual_failure(node, report));
         }
+        self.doubt_migration_target(node, report);
         let report = &self.doubt_probe(node, report.clone());
         let pending = report.order.and_then(|order| self.history(node, &report.resource)?.pending.get(&order));
         let without_quorum = !quorate || pending.is_some_and(|pending| pending.without_quorum);

@@ -160,6 +160,20 @@ fn a_node_leaves_when_the_machine_that_it_sent_has_arrived() {
 }
 
 #[test]
+fn a_target_that_was_fenced_during_the_migration_is_fenced_again() {
+    let (mut cluster, here, there) = on_its_way();
+    cluster.power_off(there);
+    let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != there).collect();
+    cluster.join(&[&others]);
+    cluster.pass(Duration::from_secs(5));
+    assert_eq!(cluster.fenced.len(), 1);
+    cluster.hanging.clear();
+    cluster.pass(Duration::from_secs(25));
+    rest(&mut cluster, &here);
+    assert_eq!(cluster.fenced.len(), 2, "{}", cluster.last_events(30));
+}
+
+#[test]
 fn a_machine_whose_sender_is_lost_is_looked_for_where_it_was_sent() {
     for answered in [false, true] {
         let (mut cluster, here, there) = on_its_way();

@@ -37,6 +37,11 @@ pub(super) fn force_quorum(
     fence: bool,
 ) -> Answer {
     member.check_change_allowed()?;
+    if member.controller.is_dismissed() {
+        let why = format!("quorum was not forced: {} was removed from the cluster, which may still run", member.me);
+        let hint = "to use this host again, run on it: paceline cluster destroy";
+        return Err(RefusedChange::new(Refusal::Invalid, why, Some(hint)));
+    }
     let Some(synced) = member.controller.synced() else {
         return Err(unsynced_refusal(&member.controller.awaited_members()));
     };

@@ -49,7 +49,7 @@ pub(super) fn dismissal_risk(member: &Member) -> Option<Risk> {
     let me = &member.me;
     member.controller.is_dismissed().then(|| {
         let text = format!(
-            "{me} was removed from the cluster: do not force quorum or restore a backup here. If quorum was forced \
+            "{me} was removed from the cluster: do not restore a backup here. If quorum was forced \
              without {me}, the cluster may lack the last changes in `paceline config log`. Save what you need, then run \
              on {me}: paceline cluster destroy"
         );

@@ -47,9 +47,27 @@ pub(super) struct IntroducedSettings {
     pub(super) protocol: u8,
 }
 
+/// Consequence of an introduction for its recipient.
+enum Verdict {
+    /// The recipient was removed from the cluster in this version.
+    Removed(Generation),
+    /// The recipient uses these settings, and its state has this fate.
+    Join(IntroducedSettings, StateFate),
+}
+
+/// Fate of the state of a node that follows an introduction.
+enum StateFate {
+    /// The next view decides whose state wins.
+    Kept,
+    /// The state belongs to a backup, although its cluster still runs.
+    Disowned,
+    /// The state has a key that may be revoked. With it, the node could not join, and would be a second cluster.
+    Dropped,
+}
+
 impl IntroducedSettings {
-    /// Returns the settings in an introduction, if this node must use them. `held` are those of an earlier one. The
-    /// links have checked that `from` has the certificate of a member.
+    /// Follows an introduction, and returns its settings if this node must use them. `held` are those of an earlier
+    /// one. The links have checked that `from` has the certificate of a member.
     pub(super) fn accept(
         member: &mut Member,
         now: Moment,
@@ -57,6 +75,30 @@ impl IntroducedSettings {
         from: NodeId,
         bytes: &Bytes,
     ) -> Option<Self> {
+        let (settings, fate) = match Self::judge(member, now, held, from.clone(), bytes)? {
+            Verdict::Removed(removal) => {
+                dismissal::obey(member, now, &from, removal);
+                return None;
+            }
+            Verdict::Join(settings, fate) => (settings, fate),
+        };
+        // Removed members of this view would fence this node when it leaves them.
+        let members = member.view().into_iter().flat_map(|view| view.members.keys());
+        let is_removed = |name: &&NodeId| settings.config.ring_nodes().all(|node| node.name != **name);
+        let to: Vec<NodeId> = members.filter(is_removed).cloned().collect();
+        if !to.is_empty() {
+            member.effects.push(Effect::Introduce { to, bytes: bytes.clone() });
+        }
+        match fate {
+            StateFate::Kept => {}
+            StateFate::Disowned => member.controller.disown_state(),
+            StateFate::Dropped => _ = member.controller.drop_state(None),
+        }
+        Some(settings)
+    }
+
+    /// Returns the consequence of an introduction; `None` if it has none.
+    fn judge(member: &Member, now: Moment, held: Option<&Self>, from: NodeId, bytes: &Bytes) -> Option<Verdict> {
         // A node that became a remote node, or was removed, may still have a valid certificate of a member.
         let is_remote = member.cib().config.is_remote(&from) || held.is_some_and(|held| held.config.is_remote(&from));
         if from == member.me || is_remote {
@@ -91,26 +133,23 @@ impl IntroducedSettings {
         let config = config::parse_stored(&file).config?;
         let has = |name: &NodeId| config.ring_nodes().any(|node| node.name == *name);
         if let Some(removal) = removal.filter(|_| !has(&member.me)) {
-            dismissal::obey(member, now, &from, *removal);
+            return Some(Verdict::Removed(*removal));
         }
         if !is_wanted || !has(&member.me) || !has(&from) {
             return None;
         }
-        // Removed members of this view would fence this node when it leaves them.
-        let members = member.view().into_iter().flat_map(|view| view.members.keys());
-        let to: Vec<NodeId> = members.filter(|node| !has(node)).cloned().collect();
-        if !to.is_empty() {
-            member.effects.push(Effect::Introduce { to, bytes: bytes.clone() });
-        }
         let known = &member.cib().durable.revoked;
         let may_be_revoked = revoked.iter().any(|(key, node)| *node == member.me && !known.contains_key(key));
-        if has_old_disk && is_quorate && may_be_revoked && member.is_quorate() {
-            // With that key, this node could not join, and would continue as a second cluster.
-            member.controller.drop_state(None);
+        let fate = if has_old_disk && is_quorate && may_be_revoked && member.is_quorate() {
+            StateFate::Dropped
         } else if is_usurper {
-            member.controller.disown_state();
-        }
-        Some(IntroducedSettings { from, generation, has_old_disk, config: Arc::new(config), revoked, protocol })
+            StateFate::Disowned
+        } else {
+            StateFate::Kept
+        };
+        let settings =
+            IntroducedSettings { from, generation, has_old_disk, config: Arc::new(config), revoked, protocol };
+        Some(Verdict::Join(settings, fate))
     }
 
     /// Returns `true` if the CIB has caught up, or was synchronised with that of the sender.

@@ -138,6 +138,8 @@ fn removed_nodes_that_have_quorum_together_are_dismissed() {
     cluster.pass(Duration::from_secs(60));
     assert!(!cluster.nodes[&node("beta")].is_quorate());
     assert!(cluster.summary("beta").risks.iter().any(|risk| risk.text.contains("beta was removed")));
+    let reply = cluster.ask("beta", super::quorum::force(&["alpha"], false));
+    assert!(format!("{reply:?}").contains("beta was removed"), "{reply:?}");
     dismiss(&mut cluster, "gamma");
     assert!(cluster.nodes.contains_key(&node("gamma")) && !has_state(&cluster, "gamma"));
     assert!(cluster.told("gamma", EventKind::Alert).iter().any(|text| text.contains("gamma was removed")));

@@ -581,7 +581,7 @@ impl Controller {
             self.push_responses(answer);
             self.respond_to_stored();
         }
-        if let Applied::Changed(ChangeNews::Fenced { entry, incarnation }) = &applied
+        if let Applied::Changed(ChangeNews::Fenced { entry, incarnation, .. }) = &applied
             && entry.target == self.me
             && *incarnation == Some(self.incarnation)
         {

@@ -105,6 +105,8 @@ pub enum ChangeNews {
         entry: HistoryEntry,
         /// Incarnation that was fenced; `None` if the node was never seen.
         incarnation: Option<Incarnation>,
+        /// Nodes that must be fenced again, because a live migration may have reached them after their fencing.
+        repeats: Vec<NodeId>,
     },
     /// A node started to leave the cluster.
     Leaving(NodeId),
@@ -204,6 +206,7 @@ impl Cib {
                 if is_logged(&news) {
                     self.log_change();
                 }
+                self.end_migrations();
                 self.release(&unmanaged);
                 self.drop_old_failures(&reactions);
                 self.drop_maintenance_watchdogs();

@@ -116,7 +116,7 @@ impl Cib {
         }
         let entry = history_entry(&request, attempt, wall_ms);
         self.add_fencing(entry.clone());
-        Some(ChangeNews::Fenced { entry, incarnation: request.incarnation })
+        Some(ChangeNews::Fenced { entry, incarnation: request.incarnation, repeats: self.end_migrations() })
     }
 
     /// Checks that an operator may confirm a node as off: it must not be online.

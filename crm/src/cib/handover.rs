@@ -89,6 +89,7 @@ impl Cib {
                 self.recheck_migrations_from(name);
             }
         }
+        self.end_migrations();
         // Members from another partition bring records that were numbered there. Later calls need higher numbers than
         // all of them.
         let histories = self.status.nodes.values().flat_map(|node| node.resources.values());

@@ -12,7 +12,6 @@
 
 use super::{Activity, Cib, Definitions, History, NodeState, NodeStatus, Nodes, OperationRecord};
 use config::{NodeId, OperationName, ResourceId};
-use resource_agents::ActionReport;
 
 /// Service that was sent to another node by live migration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -63,6 +62,13 @@ impl Nodes {
         let mut histories = all.filter(|(_, (id, _))| id.base_name() == resource.as_str());
         histories
             .any(|(source, (id, history))| sent_migrations(source, id, history).iter().any(|it| self.is_unanswered(it)))
+    }
+
+    /// Returns `true` while a `migrate_to` from `source` to `target` has no result.
+    fn is_sending(&self, source: &NodeId, target: &NodeId) -> bool {
+        let histories = self.0.get(source).into_iter().flat_map(|status| status.resources.values());
+        let sent = histories.flat_map(|it| it.pending.values()).filter(|it| it.key.name == OperationName::MigrateTo);
+        sent.filter_map(|it| it.migration.as_ref()).any(|(_, to)| to == target)
     }
 
     fn is_migrating(&self, sent: &SentMigration) -> bool {
@@ -132,15 +138,23 @@ impl Cib {
         names.iter().for_each(|name| self.recheck_resources_on(name, sent));
     }
 
-    /// Handles the result of a `migrate_to` whose target was confirmed as off while it ran. The host may have booted
-    /// since, and got the service without its daemon. So it must join or be fenced again.
-    pub(super) fn doubt_migration_target(&mut self, source: &NodeId, report: &ActionReport) {
-        let pending = report.order.and_then(|order| self.history(source, &report.resource)?.pending.get(&order));
-        let ends = pending.filter(|it| it.key.name == OperationName::MigrateTo).and_then(|it| it.migration.clone());
-        let target = ends.and_then(|(_, target)| self.status.nodes.get_mut(&target));
-        if let Some(target) = target.filter(|target| target.state == NodeState::Offline) {
-            target.state = NodeState::Unseen;
-        }
+    /// Ends the entries of [`super::Status::migrations`] that are over. If a target was fenced meanwhile, its host may
+    /// have booted, and got the service without its daemon. So it must join or be fenced again. Returns such targets.
+    pub(super) fn end_migrations(&mut self) -> Vec<NodeId> {
+        let super::Status { migrations, nodes, fencing, .. } = &mut self.status;
+        let mut repeats = Vec::new();
+        migrations.retain(|(source, target)| {
+            let is_being_fenced = fencing.open.values().any(|request| request.target == *target);
+            if is_being_fenced || nodes.is_sending(source, target) {
+                return true;
+            }
+            if let Some(status) = nodes.get_mut(target).filter(|status| status.state == NodeState::Offline) {
+                status.state = NodeState::Unseen;
+                repeats.push(target.clone());
+            }
+            false
+        });
+        repeats
     }
 
     /// Requires probes on the targets of live migrations from a node that joins. If it comes from another partition,

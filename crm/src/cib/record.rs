@@ -87,6 +87,7 @@ impl Cib {
         let key = OperationKey { name: *name, interval: operation.interval };
         let Operation { timeout, expect, .. } = *operation;
         let migration = migration_ends(operation);
+        self.status.migrations.extend(migration.clone().filter(|_| *name == OperationName::MigrateTo));
         let without_quorum = !quorate;
         let pending = PendingOrder { key, timeout, expect, fingerprint, migration, without_quorum, doubted: false };
         history.pending.insert(id, pending);
@@ -171,7 +172,6 @@ impl Cib {
         if report.order.is_some_and(is_manual_order) && is_failure(report) {
             return Some(self.record_manual_failure(node, report));
         }
-        self.doubt_migration_target(node, report);
         let report = &self.doubt_probe(node, report.clone());
         let pending = report.order.and_then(|order| self.history(node, &report.resource)?.pending.get(&order));
         let without_quorum = !quorate || pending.is_some_and(|pending| pending.without_quorum);

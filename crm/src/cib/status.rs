@@ -41,6 +41,9 @@ pub struct Status {
     /// Nodes that are not in the cluster file, but may run services. Nothing starts until they are confirmed as off.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub strays: BTreeSet<NodeId>,
+    /// Source and target of live migrations that run, or that ran while the target was being fenced.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub migrations: BTreeSet<(NodeId, NodeId)>,
     /// News for [`super::Durable::stored_by`], which the next version takes.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub stored_by: BTreeMap<NodeId, Generation>,

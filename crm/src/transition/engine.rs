@@ -253,6 +253,10 @@ impl Engine {
                     Some(_) | None => Progress::Unforeseen(what()),
                 }
             }
+            ChangeNews::Fenced { repeats, .. } if !repeats.is_empty() => Progress::Unforeseen(format!(
+                "{} must be fenced again: a live migration may have arrived after its boot",
+                repeats[0]
+            )),
             ChangeNews::Fenced { entry, .. } => {
                 let done =
                     self.finish_actions(|kind| matches!(kind, ActionKind::Fence { node, .. } if *node == entry.target));

@@ -531,8 +531,8 @@ impl Cluster {
 
     fn work_on(&mut self, mut choose: impl FnMut(usize) -> usize) -> bool {
         let hangs = |running: &Running, hanging: &BTreeSet<String>| {
-            let what = called(&running.invocation).map(|(action, name)| format!("{action} {name}"));
-            what.is_some_and(|what| hanging.contains(&what) || hanging.contains(&format!("{what} on {}", running.node)))
+            let what = called(&running.invocation).map_or("fence".into(), |(action, name)| format!("{action} {name}"));
+            hanging.contains(&what) || hanging.contains(&format!("{what} on {}", running.node))
         };
         let able = self.invocations.iter().enumerate().filter(|(_, running)| !hangs(running, &self.hanging));
         let able: Vec<usize> = able.map(|(place, _)| place).collect();

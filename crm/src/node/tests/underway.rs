@@ -174,6 +174,38 @@ fn a_target_that_was_fenced_during_the_migration_is_fenced_again() {
 }
 
 #[test]
+fn a_fencing_that_began_before_the_end_of_the_migration_is_repeated() {
+    let (mut cluster, here, there) = on_its_way();
+    cluster.hanging.insert("fence".to_owned());
+    cluster.power_off(there);
+    let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != there).collect();
+    cluster.join(&[&others]);
+    cluster.run();
+    cluster.hanging.remove("migrate_to vm");
+    cluster.run();
+    assert!(cluster.fenced.is_empty());
+    cluster.hanging.clear();
+    rest(&mut cluster, &here);
+    assert_eq!(cluster.fenced.len(), 2, "{}", cluster.last_events(30));
+}
+
+#[test]
+fn a_fenced_target_is_fenced_again_if_the_source_never_reports() {
+    let (mut cluster, here, there) = on_its_way();
+    let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != there).collect();
+    cluster.power_off(there);
+    cluster.join(&[&others]);
+    cluster.run();
+    assert_eq!(cluster.fenced.len(), 1);
+    cluster.power_off(&here);
+    cluster.hanging.clear();
+    cluster.boot(&here);
+    cluster.join(&[&others]);
+    rest(&mut cluster, &here);
+    assert_eq!(cluster.fenced.len(), 2, "{}", cluster.last_events(30));
+}
+
+#[test]
 fn a_machine_whose_sender_is_lost_is_looked_for_where_it_was_sent() {
     for answered in [false, true] {
         let (mut cluster, here, there) = on_its_way();

@@ -150,7 +150,7 @@ fn complete_schedule(
 
 /// Returns the nodes that are in standby because of a failure (`on-fail = "standby"`).
 fn standby_nodes(facts: &Facts<'_>) -> BTreeSet<NodeId> {
-    let nodes = facts.nodes.iter().filter(|node| node.standby_on_fail);
+    let nodes = facts.nodes.iter().filter(|node| !node.standby_for.is_empty());
     nodes.filter_map(|node| NodeId::new(&node.name).ok()).collect()
 }
 

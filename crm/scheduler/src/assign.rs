@@ -98,8 +98,8 @@ impl Outlook {
             (!self.online && node.is_remote(), NodeTrouble::NotConnected),
             (!self.online, NodeTrouble::Offline),
             (self.shutdown, NodeTrouble::Leaving),
-            (node.standby && !node.standby_on_fail, NodeTrouble::Standby),
-            (node.standby_on_fail, NodeTrouble::StandbyForFailure),
+            (!node.standby_for.is_empty(), NodeTrouble::StandbyForFailure),
+            (node.standby, NodeTrouble::Standby),
             (node.maintenance, NodeTrouble::Maintenance),
             (node.pending, NodeTrouble::Joining),
         ];

@@ -142,6 +142,7 @@ impl<'f, 'a> Simulation<'f, 'a> {
         let on = action.node.as_deref().and_then(|name| self.nodes.get(name)).copied();
         let lock = found.map(|at| &self.facts[at]).filter(|it| it.lock.is_some() && it.lock == on);
         let lock_since = lock.and_then(|it| it.lock_since);
+        let agent = found.and_then(|at| self.facts[at].agent.as_deref());
         let history = Arc::make_mut(self.history(status, found, name));
         let is_migration = |name| matches!(name, OperationName::MigrateTo | OperationName::MigrateFrom);
         // Earlier failures remain until they are cleaned up.
@@ -171,6 +172,9 @@ impl<'f, 'a> Simulation<'f, 'a> {
             ..OperationHistory::default()
         });
         if operation.brings_up() {
+            if let Some(agent) = agent.filter(|agent| !agent.is_same(&history.agent)) {
+                history.agent = Arc::new(agent.clone());
+            }
             self.mark_connected(found);
         }
         if operation == OperationName::Start {

@@ -151,6 +151,14 @@ impl Facts<'_> {
         }
     }
 
+    /// Returns `true` if a resource restarts with the first resource of an optional order (`restart-type`). The
+    /// setting of a group or clone has no effect if all its members override it.
+    #[must_use]
+    pub fn follows_restarts(&self, resource: ResourceIx) -> bool {
+        let restarts = |at: ResourceIx| self[at].meta.restart_type_restart;
+        restarts(resource) && self.primitives(resource).into_iter().any(restarts)
+    }
+
     /// Sets the recheck time to `moment_ms` if that is earlier.
     pub(crate) fn recheck_at(&mut self, moment_ms: Option<i64>) {
         self.recheck_ms = [self.recheck_ms, moment_ms].into_iter().flatten().min();

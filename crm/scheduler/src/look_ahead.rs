@@ -42,7 +42,9 @@ pub fn find_steady_plan<'a>(
     assignment: &Assignment,
     schedule: &Schedule,
 ) -> Option<SteadyPlan<'a>> {
-    if fenced_nodes(schedule).is_empty() && !schedule.actions.iter().any(changes_roles) {
+    // The failure of a monitor ends when the monitor is cancelled.
+    let has_effect = |it: &ScheduledAction| changes_roles(it) || it.operation == ScheduledOperation::CancelMonitor;
+    if fenced_nodes(schedule).is_empty() && !schedule.actions.iter().any(has_effect) {
         return None;
     }
     match simulation::look_ahead(facts, constraints, assignment, schedule) {

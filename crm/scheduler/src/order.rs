@@ -88,6 +88,7 @@ pub fn order_actions(
     guest::order_after_host_stop(facts, &graph, &mut edges);
     renamed::relate_renamed(facts, &graph, &mut edges);
     wholes.await_parts(facts, &graph, &mut edges);
+    wholes.delay_repeated_starts(facts, &graph, &mut edges);
     cycle::remove_cycles(&graph, &mut edges, |edge| firmness::firmness(facts, &graph, edge));
     OrderedGraph { graph, edges }
 }

@@ -63,7 +63,7 @@ impl Outcome {
             online: node.online,
             unclean: node.unclean,
             pending: node.pending,
-            standby: node.standby || node.standby_on_fail,
+            standby: node.is_in_standby(),
             maintenance: node.maintenance,
         });
         let mut outcome = Outcome { nodes: nodes.collect(), resources: Vec::new() };

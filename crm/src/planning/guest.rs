@@ -1,6 +1,6 @@
 //! Guests whose resource stops. Their services first stop in order, and move to other nodes if they can.
 
-use super::orders::comes_after;
+use super::orders::add_order;
 use crate::cib::Cib;
 use config::{NodeId, OperationName};
 use scheduler::schedule::{Schedule, ScheduledAction};
@@ -43,8 +43,7 @@ pub(super) fn add_orders(cib: &Cib, schedule: &mut Cow<'_, Schedule>) {
         let actions = &schedule.actions;
         let is_inside =
             |it: &ScheduledAction| it.calls_agent(OperationName::Stop) && it.node.as_deref() == Some(guest.as_str());
-        let inside = (0..actions.len()).filter(|&at| is_inside(&actions[at]) && !comes_after(actions, at, stop));
-        let inside: Vec<_> = inside.map(|at| actions[at].id).collect();
-        schedule.to_mut().actions[stop].after.extend(inside);
+        let inside: Vec<usize> = (0..actions.len()).filter(|&at| is_inside(&actions[at])).collect();
+        inside.into_iter().for_each(|at| add_order(schedule, at, stop));
     }
 }

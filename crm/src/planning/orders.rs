@@ -33,9 +33,8 @@ pub(super) fn build_graph(
     let kinds: Vec<Result<ActionKind, String>> =
         schedule.actions.iter().map(|action| convert_action(situation, facts, &calls, action)).collect();
     let mut schedule = Cow::Borrowed(schedule);
-    for (sent, stop) in find_return_migrations(&kinds, &schedule.actions) {
-        let stop = schedule.actions[stop].id;
-        schedule.to_mut().actions[sent].after.push(stop);
+    for (stop, sent) in find_return_migrations(&kinds) {
+        add_order(&mut schedule, stop, sent);
     }
     if !situation.cib.durable.removed.is_empty() {
         removed::delay_first_probes(situation.cib, &kinds, &mut schedule.to_mut().actions);
@@ -65,8 +64,8 @@ pub(super) fn build_graph(
 }
 
 /// Finds live migrations back to a node where a stop from an earlier migration is still due. Returns the indices of
-/// each migration and its stop. The stop must run first, or it could stop the service after its arrival.
-fn find_return_migrations(kinds: &[Result<ActionKind, String>], actions: &[ScheduledAction]) -> Vec<(usize, usize)> {
+/// each stop and its migration. The stop must run first, or it could stop the service after its arrival.
+fn find_return_migrations(kinds: &[Result<ActionKind, String>]) -> Vec<(usize, usize)> {
     let operation = |at: usize| match &kinds[at] {
         Ok(ActionKind::Perform { operation, .. }) => Some(operation),
         _ => None,
@@ -76,13 +75,21 @@ fn find_return_migrations(kinds: &[Result<ActionKind, String>], actions: &[Sched
         let target = sent.meta.get("migrate_target")?;
         let there = |stop: &Operation| stop.resource == sent.resource && stop.node.as_str() == target;
         let (stop, _) = all().find(|(_, stop)| stop.name == OperationName::Stop && there(stop))?;
-        (!comes_after(actions, stop, at)).then_some((at, stop))
+        Some((stop, at))
     });
     returns.collect()
 }
 
+/// Lets the action at `then` wait for that at `first`, unless this would close a cycle.
+pub(super) fn add_order(schedule: &mut Cow<'_, answer::Schedule>, first: usize, then: usize) {
+    if !comes_after(&schedule.actions, first, then) {
+        let first = schedule.actions[first].id;
+        schedule.to_mut().actions[then].after.push(first);
+    }
+}
+
 /// Returns `true` if one action waits for another, directly or indirectly.
-pub(super) fn comes_after(actions: &[ScheduledAction], later: usize, first: usize) -> bool {
+fn comes_after(actions: &[ScheduledAction], later: usize, first: usize) -> bool {
     let (mut seen, mut next) = (BTreeSet::from([later]), vec![later]);
     while let Some(at) = next.pop() {
         let before = actions[at].after.iter().filter_map(|id| usize::try_from(*id).ok());

@@ -4,7 +4,7 @@
 //! it would run twice, or the late stop of one resource would end what the other has started or found.
 
 use super::later::performed;
-use super::orders::comes_after;
+use super::orders::add_order;
 use crate::cib::{Cib, Definition, History};
 use crate::schedule::ActionKind;
 use config::{AgentRef, NodeId, OperationName, ResourceId};
@@ -59,10 +59,7 @@ impl<'s> Takeovers<'s> {
     pub(super) fn add_orders(&self, kinds: &'s [Result<ActionKind, String>], schedule: &mut Cow<'_, Schedule>) {
         for (at, operation) in operations(kinds) {
             for stop in self.stops_before(operation).filter_map(|stop| stop.at) {
-                if !comes_after(&schedule.actions, stop, at) {
-                    let stop = schedule.actions[stop].id;
-                    schedule.to_mut().actions[at].after.push(stop);
-                }
+                add_order(schedule, stop, at);
             }
         }
     }

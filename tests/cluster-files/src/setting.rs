@@ -1,4 +1,4 @@
-//! Options that a generated file sets, and their values. No value here changes what runs while nothing fails.
+//! Options that a generated file sets, and their values. Only a lower stickiness changes what runs while nothing fails.
 
 use fastrand::Rng;
 

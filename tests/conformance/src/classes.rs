@@ -111,12 +111,21 @@ struct ActionClass {
     holds: fn(&DifferingCluster<'_, '_>, &ActionDifference<'_>) -> bool,
 }
 
-const ACTION_CLASSES: [ActionClass; 4] = [
+const ACTION_CLASSES: [ActionClass; 6] = [
+    ActionClass { name: "probe next to a surplus instance", holds: instance::probe_next_to_surplus },
+    ActionClass { name: "probe with a new agent", holds: probe_with_new_agent },
     ActionClass { name: "monitor cancelled before a restart", holds: monitor_cancelled_before_stop },
     ActionClass { name: "other fence devices during unfencing", holds: device_restarted_by_unfencing },
     ActionClass { name: "unfencing of a joining node", holds: unfencing_of_joining_node },
     ActionClass { name: "history deleted for each instance", holds: instance::repeated_deletion },
 ];
+
+/// Returns `true` if only paceline probes a resource on a node whose history belongs to an earlier agent.
+fn probe_with_new_agent(case: &DifferingCluster<'_, '_>, line: &ActionDifference<'_>) -> bool {
+    let mut deleted = case.primitives_named(line.resource).into_iter().flat_map(|at| &case.facts[at].forget);
+    let is_there = deleted.any(|(node, why)| case.facts[*node].name == line.node && *why == Reason::AgentChanged);
+    line.ours && line.task == "monitor" && is_there
+}
 
 /// Returns the class of the differences for one cluster, or `None` if it is unknown.
 #[must_use]

@@ -157,7 +157,7 @@ pub fn check_idle(situation: &Situation, schedule: &Schedule) -> Vec<String> {
                 "unclean"
             } else if !on.online {
                 "offline"
-            } else if on.standby || on.standby_on_fail {
+            } else if on.is_in_standby() {
                 "in standby"
             } else if is_banned(&facts, at, node) {
                 "forbidden by a constraint"

@@ -70,8 +70,8 @@ pub fn check_audited_plan(situation: &Situation) -> Vec<String> {
     placement::check_transition(situation, &simulate_transition(&facts, &safe.schedule))
 }
 
-/// Removes everything from a CIB that is not needed for a violation that contains `words`. Resources with a history
-/// stay configured, because removed resources are handled differently.
+/// Removes everything from a CIB that is not needed for a violation that contains `words`, or for the [`FollowUp`] with
+/// this name. Resources with a history stay configured, because removed resources are handled differently.
 ///
 /// # Errors
 /// Returns an error if the CIB cannot be read, or if there is no such violation.
@@ -81,7 +81,8 @@ pub fn shrink_violation(xml: &str, now_ms: i64, words: &str) -> Result<String, S
         let facts = facts::read(&situation);
         let removed = facts.all_resources().filter(|&at| facts[at].removed).count();
         let found = check_situation(&situation, 0);
-        Some((removed, found.wrong.iter().chain(&found.doubts).any(|line| line.contains(words))))
+        let later = found.later.map(|later| format!("{later:?}"));
+        Some((removed, found.wrong.iter().chain(&found.doubts).chain(&later).any(|line| line.contains(words))))
     };
     let cib = Element::read(xml)?;
     let Some((removed, true)) = judge(&cib) else { return Err(format!("no violation contains {words:?}")) };

@@ -16,7 +16,7 @@ const PATIENCE: Duration = Duration::from_secs(5);
 
 /// Limits for the number of clusters that need another transition, by its kind. They are the measured numbers. Services
 /// are affected again only if the first transition had results that were not known before.
-const AFTERWARDS: [(FollowUp, usize); 2] = [(FollowUp::Untouched, 85), (FollowUp::Learned, 19)];
+const AFTERWARDS: [(FollowUp, usize); 2] = [(FollowUp::Untouched, 85), (FollowUp::Learned, 18)];
 
 #[test]
 fn every_answer_keeps_the_rules() {

@@ -27,7 +27,7 @@ pub fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
         if !facts[resource].on.contains(node) || !reached {
             continue;
         }
-        if facts[resource].agent.as_deref().is_some_and(|agent| !agent.is_same(&history.agent)) {
+        if facts[resource].has_other_agent(history) {
             plan.restart.insert(resource);
             if !is_in_maintenance(facts, resource, *node) {
                 continue;

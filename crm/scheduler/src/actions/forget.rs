@@ -1,31 +1,32 @@
 //! Histories to delete: of removed resources, after a change of the agent, and at the end of a shutdown lock.
 
 use super::Plan;
-use crate::graph::{Carrier, RelationPoint, Task, Terms};
-use crate::index::ResourceIx;
+use crate::graph::{ActionKey, Carrier, RelationPoint, Task, Terms};
+use crate::index::{NodeIx, ResourceIx};
 use crate::reason::Reason;
 
 /// Adds the actions that delete histories.
 pub fn plan(plan: &mut Plan<'_, '_>) {
     let facts = plan.facts;
-    // What restarts later keeps its history until then.
-    let now = |resource: &ResourceIx| facts[*resource].is_primitive() && !plan.graph.delayed.contains(resource);
-    for resource in facts.all_resources().filter(now).collect::<Vec<_>>() {
+    for resource in facts.all_resources().filter(|&resource| facts[resource].is_primitive()) {
         for (node, because) in &facts[resource].forget {
             let node = *node;
             // The node of an ended lock may be offline, so the cluster deletes its own copy of the history.
             let by_cluster = matches!(because, Reason::LockExpired | Reason::LockVoid);
-            // Without its history, the cluster would not stop an unmanaged resource when it is managed again.
-            let left_alone = !plan.is_managed(resource) && !facts[resource].on.is_empty();
-            let usable = facts[node].online && !facts[node].unclean && !left_alone;
-            if !usable && !by_cluster {
+            if !by_cluster && !can_forget(plan, resource, node) {
                 continue;
             }
             let forget = plan.add_action(resource, Task::Forget, node, true);
             plan.graph[forget].because.push(because.clone());
+            let probe = plan.graph.find(ActionKey::on_node(resource, Task::Monitor, node));
             if by_cluster {
                 plan.graph[forget].carrier = Carrier::Cluster;
                 plan.graph[forget].possible = true;
+            } else if let Some(probe) = probe.filter(|_| is_probed_again(plan, resource, node)) {
+                if let Some(stop) = plan.graph.find(ActionKey::on_node(resource, Task::Stop, node)) {
+                    plan.graph.relate_actions(stop, forget, Terms::ORDERED | Terms::THEN_WANTS_DONE);
+                }
+                plan.graph.relate_actions(forget, probe, Terms::ORDERED | Terms::THEN_WANTS_DONE);
             } else {
                 plan.graph.relate(
                     RelationPoint::Task(resource, Task::Stop),
@@ -40,4 +41,20 @@ pub fn plan(plan: &mut Plan<'_, '_>) {
             }
         }
     }
+}
+
+/// Returns `true` if a node can delete a history now. A resource that restarts later keeps its history until then.
+/// Without its history, the cluster would not stop an unmanaged resource when it is managed again.
+fn can_forget(plan: &Plan<'_, '_>, resource: ResourceIx, node: NodeIx) -> bool {
+    let facts = plan.facts;
+    let is_unmanaged = !plan.is_managed(resource) && !facts[resource].on.is_empty();
+    facts[node].online && !facts[node].unclean && !is_unmanaged && !plan.graph.delayed.contains(&resource)
+}
+
+/// Returns `true` if a node knows a resource only with an earlier agent, and does not start it. The service of the
+/// new agent may run there, so a probe must follow the deletion of the history.
+pub(super) fn is_probed_again(plan: &Plan<'_, '_>, resource: ResourceIx, node: NodeIx) -> bool {
+    let it = &plan.facts[resource];
+    let starts = plan.assignment.node(resource) == Some(node);
+    it.forget.contains(&(node, Reason::AgentChanged)) && !starts && can_forget(plan, resource, node)
 }

@@ -8,6 +8,7 @@
 //! run on the target, or if this one must restart with another.
 
 use super::Plan;
+use crate::facts::Facts;
 use crate::graph::{Carrier, Task, Terms};
 use crate::index::{NodeIx, ResourceIx};
 use crate::role::Role;
@@ -23,9 +24,11 @@ pub fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx, from: NodeIx, to: Nod
         || matches!(here.agent.as_deref(), Some(AgentRef::Command(_) | AgentRef::Service(_)))
         || here.failed
         || here.start_pending
+        || here.history.iter().any(|(node, history)| *node == from && here.has_other_agent(history))
         // It must be demoted first, and then it can as well stop.
         || here.role == Role::Promoted
         || plan.outlook(from).unclean
+        || begun.is_none() && has_twin(facts, resource, to)
         || !plan.is_managed(resource)
     {
         return;
@@ -59,4 +62,12 @@ pub fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx, from: NodeIx, to: Nod
     for probe in probes {
         plan.graph.relate_actions(probe, first, Terms::ORDERED);
     }
+}
+
+/// Returns `true` if another instance of an anonymous clone runs on a node. The agent cannot tell the two apart, so the
+/// stop of that instance would end one that has just arrived.
+fn has_twin(facts: &Facts<'_>, resource: ResourceIx, node: NodeIx) -> bool {
+    let clone = facts.clone_of(resource).filter(|_| !facts[resource].unique);
+    let is_twin = |it: ResourceIx| it != resource && facts[it].base == facts[resource].base;
+    clone.is_some_and(|clone| facts.any_part(clone, &|it| is_twin(it) && facts[it].on.contains(&node)))
 }

@@ -4,11 +4,11 @@
 //! probed on each node: the one that will run there, or the first. A resource starts only after all its probes are
 //! complete. Its dependents wait as well, because a probe may show that the resource must first be stopped somewhere.
 
-use super::Plan;
+use super::{Plan, forget};
 use crate::constraint::{Constraints, OrderSymmetry};
 use crate::facts::Facts;
 use crate::facts::resource::Kind;
-use crate::graph::{Carrier, Graph, RelationPoint, Task, Terms};
+use crate::graph::{ActionKey, Carrier, Graph, RelationPoint, Task, Terms};
 use crate::index::{ActionIx, NodeIx, ResourceIx};
 use crate::order::constraint::EdgeBuilder;
 use crate::reason::Reason;
@@ -122,6 +122,13 @@ fn probe_clone(plan: &mut Plan<'_, '_>, discoveries: &ProbeLimits, clone: Resour
     let known = || children.iter().find(|&&child| is_state_known(facts, child, node));
     let here = known().or_else(|| children.iter().find(|&&child| target_node(plan, child) == Some(node)));
     match here.or(children.first()) {
+        // Surplus instances are not probed, but the node may know only some members of their group.
+        Some(&child) if facts[child].removed && facts[child].is_group() => {
+            let all = facts.primitives(clone);
+            let is_known = |base: &str| all.iter().any(|&it| facts[it].base == base && is_state_known(facts, it, node));
+            let unknown = facts[children[0]].children.iter().filter(|&&member| !is_known(&facts[member].base));
+            unknown.fold(false, |any, &member| probe_primitive(plan, discoveries, member, node) | any)
+        }
         Some(&child) => probe_resource(plan, discoveries, child, node),
         None => false,
     }
@@ -155,7 +162,8 @@ fn probe_primitive(plan: &mut Plan<'_, '_>, discoveries: &ProbeLimits, resource:
     // nor to connections, which may run on a different node than their container.
     let leads_into_bundle = here.connects.is_some_and(|to| facts[to].bundle);
     let may_look = here.only_on.is_some() || leads_into_bundle || discoveries.allows_probe(facts, resource, node);
-    if here.removed || inside || here.known_on.contains(&node) || !may_look {
+    let is_repeated = forget::is_probed_again(plan, resource, node);
+    if here.removed || inside || (here.known_on.contains(&node) && !is_repeated) || !may_look {
         return false;
     }
     if on.is_remote() && (here.fence_device || here.connects.is_some() || hosts_node(facts, resource)) {
@@ -183,7 +191,7 @@ fn probe_primitive(plan: &mut Plan<'_, '_>, discoveries: &ProbeLimits, resource:
         return false;
     }
     let probe = plan.add_action(resource, Task::Monitor, node, true);
-    let runs = here.on.contains(&node);
+    let runs = here.on.contains(&node) && !is_repeated;
     plan.graph[probe].expected = match facts[resource].role {
         Role::Promoted if runs => ExpectedResult::Promoted,
         _ if runs => ExpectedResult::Ok,
@@ -197,10 +205,6 @@ fn probe_primitive(plan: &mut Plan<'_, '_>, discoveries: &ProbeLimits, resource:
         !plan.graph[probe].possible && facts.primitives(top).into_iter().all(|part| !facts[part].role.is_running());
     let terms = if holds_up { Terms::ORDERED | Terms::THEN_WANTS_POSSIBLE } else { Terms::ORDERED };
     plan.graph.relate(RelationPoint::Action(probe), RelationPoint::Task(top, Task::Start), terms);
-    if top != resource && facts[resource].start_pending {
-        // A repeated start is no start of the whole clone.
-        plan.graph.relate(RelationPoint::Action(probe), RelationPoint::Task(resource, Task::Start), Terms::ORDERED);
-    }
     plan.graph.relate(RelationPoint::Action(probe), RelationPoint::Task(resource, Task::Reload), Terms::ORDERED);
     true
 }
@@ -236,7 +240,8 @@ pub fn relate(relating: &mut EdgeBuilder<'_, '_>, constraints: &Constraints, sta
             stops[resource.at()].push(stop);
         }
     }
-    let mut probes = done(Task::Monitor).peekable();
+    let follows_stop = |key: ActionKey| graph.find(ActionKey { task: Task::Forget, ..key }).is_some();
+    let mut probes = done(Task::Monitor).filter(|&probe| !follows_stop(graph[probe].key)).peekable();
     if probes.peek().is_none() || stops.iter().all(Vec::is_empty) {
         return;
     }
@@ -343,7 +348,7 @@ impl<'d> Dependents<'d> {
 fn list_dependents(facts: &Facts<'_>, constraints: &Constraints, to: &[Option<NodeIx>]) -> Vec<Vec<Dependent>> {
     let mut then: Vec<Vec<Dependent>> = vec![Vec::new(); facts.resources.len()];
     for order in &constraints.orders {
-        let restarts = order.kind == OrderKind::Optional && facts[order.then].meta.restart_type_restart;
+        let restarts = order.kind == OrderKind::Optional && facts.follows_restarts(order.then);
         if (order.kind == OrderKind::Mandatory || restarts)
             && order.symmetry == OrderSymmetry::Symmetric
             && order.enough.is_none()

@@ -139,7 +139,9 @@ fn check_several_active(plan: &Plan<'_, '_>, change: &mut RoleChange) {
     if change.on.len() < 2 || running::counted_nodes(plan.facts, change.resource).count() < 2 {
         return;
     }
-    let is_healthy_on = |node: NodeIx| change.on.contains(&node) && !here.failed_on.contains(&node);
+    // After half of a migration, the resource runs well on neither node.
+    let is_healthy_on =
+        |node: NodeIx| change.on.contains(&node) && !here.failed_on.contains(&node) && here.partial_migration.is_none();
     match here.meta.multiple_active {
         MultipleActive::StopUnexpected if change.to.is_some_and(is_healthy_on) => {
             change.expected_on = change.to;

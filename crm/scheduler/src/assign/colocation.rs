@@ -43,6 +43,9 @@ impl<'d> Draft<'d> {
     /// Returns the colocations that have `resource` on this side, most important first: its own, and those of its
     /// parents that apply to it. Usually this is a single list, which is borrowed.
     pub fn colocations(&self, resource: ResourceIx, end: ColocationSide) -> Cow<'d, [u32]> {
+        if self.facts[resource].is_primitive() && self.facts[resource].parent.is_none() {
+            return Cow::Borrowed(self.own_colocations(resource, end));
+        }
         let mut list = Cow::default();
         self.collect_colocations(resource, resource, end, &mut list);
         list
@@ -143,11 +146,23 @@ impl<'d> Draft<'d> {
     }
 
     /// Returns `true` if the scores of the dependent affect the choice of the primary's node. A connection into a
-    /// bundle does not move a running container, because any node can establish it.
+    /// bundle does not move a running container, because any node can establish it. A disabled resource does not
+    /// push others away.
     pub fn has_influence(&self, of: &Colocation) -> bool {
+        if of.score.value() < 0 && self.is_disabled(of.dependent) {
+            return false;
+        }
         let active = || self.facts.active_on(of.primary).len();
         let travels = colocation::can_leave_container(self.facts, of.dependent) && !self.facts[of.primary].failed;
         !(travels && active() == 1) && (of.influence || active() == 0)
+    }
+
+    fn is_disabled(&self, resource: ResourceIx) -> bool {
+        let is_wanted = |part: ResourceIx| {
+            let it = &self.facts[part];
+            it.is_primitive() && (!it.managed || it.next_role.as_ref().is_none_or(|(role, _)| *role != Role::Stopped))
+        };
+        !self.facts.any_part(resource, &is_wanted)
     }
 
     /// Returns the location of `node` for a colocation of `resource`. For colocations with a bundle, a node inside the

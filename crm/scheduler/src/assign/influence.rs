@@ -92,14 +92,7 @@ impl Draft<'_> {
                 self.merge_scores(row, other, Some(next), merge);
             }
             if more && merge.end == ColocationSide::Primary {
-                let mut followed = self.scores.spare_row();
-                followed.copy_from_slice(row);
-                self.merge_primaries(&mut followed, source, merge);
-                // If `source` cannot run anywhere, the target need not stop with it.
-                if self.placed.has_usable_node(&followed) {
-                    row.copy_from_slice(&followed);
-                }
-                self.scores.return_row(followed);
+                self.merge_primaries(row, source, merge);
             }
         } else if merge.keep_usable {
             return false;
@@ -118,9 +111,11 @@ impl Draft<'_> {
         if target.is_collective() || self.facts.clone_of(merge.target).is_some() {
             return;
         }
+        let mut before = None;
         for &at in self.colocations(source, ColocationSide::Dependent).iter() {
             let of = self.colocation(at);
-            if !of.score.is_mandatory() || of.dependent_role.is_some() || of.primary_role.is_some() {
+            let is_plain = of.score.is_mandatory() && of.dependent_role.is_none() && of.primary_role.is_none();
+            if !is_plain || self.progress.is_merging(of.primary) {
                 continue;
             }
             let assigned = self.placed.is_assigned(of.primary);
@@ -128,6 +123,7 @@ impl Draft<'_> {
             if merge.factor < 1.0 && (assigned || !of.implied) {
                 continue;
             }
+            before.get_or_insert_with(|| row.to_vec());
             if assigned {
                 self.require_node_of(row, of, merge.target);
             } else if !self.progress.count_merge() {
@@ -144,11 +140,15 @@ impl Draft<'_> {
                 self.scores.return_row(of_primary);
             }
         }
+        // If `source` cannot run anywhere, the target need not stop with it.
+        if let Some(before) = before.filter(|_| !self.placed.has_usable_node(row)) {
+            row.copy_from_slice(&before);
+        }
     }
 
     /// Forbids all nodes except that of an assigned primary, if it is a primitive or group.
     fn require_node_of(&self, row: &mut [i32], of: &Colocation, target: ResourceIx) {
-        let single = !self.facts[of.primary].is_collective() && !self.progress.is_merging(of.primary);
+        let single = !self.facts[of.primary].is_collective();
         let Some(node) = self.placed.node(of.primary).filter(|_| single) else { return };
         for (other, total) in self.facts.all_nodes().zip(row).filter(|(_, total)| counts(**total)) {
             if !self.is_same_place(of, (other, target), (node, of.primary)) {
@@ -161,8 +161,9 @@ impl Draft<'_> {
     fn add_scores_of(&self, source: ResourceIx, row: &mut [i32], of: &Colocation, merge: ScoreMerge) {
         let scores = &self.heard_scores(source, of, merge)[..];
         let stickiness = self.facts[merge.target].meta.stickiness.map_or(0, |score| score.value());
-        let has_one_node = scores.iter().filter(|&&score| score >= 0).count() == 1;
-        let must_yield = has_one_node && scale(NEVER, merge.factor) > stickiness;
+        let has_one_node =
+            || scores.iter().filter(|&&score| score >= 0).count() == 1 && self.placed.has_usable_node(scores);
+        let must_yield = merge.factor < 0.0 && has_one_node() && scale(NEVER, merge.factor) > stickiness;
         let add_one = |total: &mut i32, score: i32| {
             // A node forbidden to `source` does not attract resources that avoid `source`, unless `source` has only one
             // node left and the target can move away from it.
@@ -228,7 +229,7 @@ impl Draft<'_> {
     }
 }
 
-/// Returns `true` if scores may still be added to a total.
+/// Returns `true` if scores may still change a total.
 fn counts(total: i32) -> bool {
-    total != ABSENT && total != TURNED_NEGATIVE
+    total != ABSENT && total != TURNED_NEGATIVE && total != NEVER
 }

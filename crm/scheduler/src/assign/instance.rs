@@ -22,12 +22,17 @@ impl Draft<'_> {
         let left_alone = instances.iter().zip(&held).filter(|(_, held)| held.is_some());
         let surplus: Vec<NodeIx> = left_alone.flat_map(|(&instance, _)| self.surplus_nodes(instance)).collect();
         let mut assigned = 0;
-        for (&instance, &held) in instances.iter().zip(&held) {
+        let facts = self.facts;
+        let healthy = instances.iter().zip(&held).filter(|(it, _)| !facts.any_failed(**it));
+        // A group with a failed member keeps its node for the sake of the other members.
+        let is_partly_failed = |it: ResourceIx| {
+            let runs_well = |&member: &ResourceIx| !facts[member].failed && facts[member].role.is_running();
+            facts[it].is_group() && facts.any_failed(it) && facts[it].children.first().is_some_and(runs_well)
+        };
+        let partly_failed = instances.iter().zip(&held).filter(|(it, held)| held.is_none() && is_partly_failed(**it));
+        for (&instance, &held) in healthy.chain(partly_failed) {
             if assigned >= most {
                 break;
-            }
-            if self.facts.any_failed(instance) {
-                continue;
             }
             self.release_place(collective, held);
             if let Some(current) = self.node_to_keep(collective, instance, share)

@@ -250,7 +250,10 @@ impl Draft<'_> {
             let free = i64::from(self.placed.instances_on(clone, node)) < per_node;
             self.priority[instance.at()] >= 0 && self.placed.is_usable(node) && has_host && free
         } else {
-            self.role_now(instance) == Role::Promoted
+            // The managed members of a group still follow its constraints.
+            let is_managed = |&member: &ResourceIx| self.is_managed(member);
+            let is_forbidden = self.priority[instance.at()] < 0 && self.facts[instance].children.iter().any(is_managed);
+            self.role_now(instance) == Role::Promoted && !is_forbidden
         };
         (possible && self.scores[(clone, node)] != ABSENT).then_some(node)
     }

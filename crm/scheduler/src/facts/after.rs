@@ -29,15 +29,13 @@ impl<'a> Facts<'a> {
                 _ => {}
             }
         }
-        // Starts come after all stops, so that a restarted resource runs.
-        for starts in [false, true] {
-            let actions = schedule.actions.iter().filter(|it| it.carrier != Carrier::Nobody && is_start(it) == starts);
-            for action in actions {
-                let resource = action.resource.as_deref().and_then(|name| self.resource_named(name));
-                let node = action.node.as_deref().and_then(|name| self.node_named(name));
-                if let (Some(resource), Some(node)) = (resource, node) {
-                    changed[resource.at()] |= next.run_action(action, resource, node, &mut changed);
-                }
+        let mut actions: Vec<_> = schedule.actions.iter().filter(|it| it.carrier != Carrier::Nobody).collect();
+        actions.sort_by_key(|it| Phase::of(it));
+        for action in actions {
+            let resource = action.resource.as_deref().and_then(|name| self.resource_named(name));
+            let node = action.node.as_deref().and_then(|name| self.node_named(name));
+            if let (Some(resource), Some(node)) = (resource, node) {
+                changed[resource.at()] |= next.run_action(action, resource, node, &mut changed);
             }
         }
         for resource in self.all_resources().filter(|it| changed[it.at()]) {
@@ -95,13 +93,13 @@ impl<'a> Facts<'a> {
                 it.bans.retain(|(on, _)| *on != node);
             }
             // A failure of this monitor is no longer recorded.
-            ScheduledOperation::CancelMonitor if it.blocked.is_none() && it.failed_on.contains(&node) => {
+            ScheduledOperation::CancelMonitor if it.blocked.is_none() && it.has_failed(node, action.interval_ms) => {
                 it.failed_on.retain(|on| *on != node);
-                it.stop_reason = None;
+                self.release(resource, node);
             }
             ScheduledOperation::ClearFailures => {
-                let is_released = !it.failed_on.contains(&node) && it.end_reactions(&self.nodes[node.at()].name);
                 let base = it.base.clone();
+                let is_released = !it.failed_on.contains(&node) && self.release(resource, node);
                 let resources = &self.resources;
                 self.failures.counts.retain(|(of, on), _| *on != node || resources[of.at()].base != base);
                 return is_released;
@@ -111,11 +109,25 @@ impl<'a> Facts<'a> {
         true
     }
 
+    /// Ends the reactions to the failures of a primitive on a node, including the bans of its clone. Returns `true` if
+    /// they had blocked or stopped the primitive.
+    fn release(&mut self, resource: ResourceIx, node: NodeIx) -> bool {
+        self.nodes[node.at()].standby_for.retain(|failed| *failed != resource);
+        if let Some(clone) = self.clone_of(resource) {
+            let (id, name) = (self[resource].id.clone(), &self.nodes[node.at()].name);
+            self.resources[clone.at()].bans.retain(|(_, reason)| {
+                !matches!(reason, Reason::OperationFailed { resource, node, .. } if *resource == id && node == name)
+            });
+        }
+        self.resources[resource.at()].end_reactions(&self.nodes[node.at()].name)
+    }
+
     /// Ends everything that runs on a node, with all effects of failures there. A member stays offline.
     fn fence_node(&mut self, node: NodeIx, changed: &mut [bool]) {
         let it = &mut self.nodes[node.at()];
         (it.online, it.speaks, it.pending, it.unclean) = (false, false, false, false);
-        (it.shutdown, it.standby_on_fail, it.remote_fenced) = (false, false, true);
+        (it.shutdown, it.remote_fenced) = (false, true);
+        it.standby_for.clear();
         it.fence.clear();
         let name = it.name.clone();
         self.failures.counts.retain(|(_, on), _| *on != node);
@@ -157,11 +169,24 @@ impl<'a> Facts<'a> {
     }
 }
 
-/// Returns `true` for actions that start or promote a resource.
-fn is_start(action: &ScheduledAction) -> bool {
-    [OperationName::Start, OperationName::MigrateFrom, OperationName::Promote]
-        .into_iter()
-        .any(|operation| action.is_operation(operation))
+/// Order in which actions are applied. A failure is over only after the stop, and a restarted resource runs in the end.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Phase {
+    Stop,
+    Clear,
+    Start,
+}
+
+impl Phase {
+    fn of(action: &ScheduledAction) -> Phase {
+        match action.operation {
+            ScheduledOperation::Agent(OperationName::Start | OperationName::MigrateFrom | OperationName::Promote) => {
+                Phase::Start
+            }
+            ScheduledOperation::ClearFailures => Phase::Clear,
+            _ => Phase::Stop,
+        }
+    }
 }
 
 impl Resource<'_> {
@@ -181,6 +206,12 @@ impl Resource<'_> {
         self.on.retain(|on| *on != node);
     }
 
+    /// Returns `true` if the resource counts as failed on `node`, and its last failure is that of this monitor.
+    fn has_failed(&self, node: NodeIx, interval_ms: u64) -> bool {
+        let mut operations = self.history.iter().filter(|(on, _)| *on == node).flat_map(|(_, it)| &it.operations);
+        self.failed_on.contains(&node) && operations.any(|it| it.is_last_failure && it.interval_ms == interval_ms)
+    }
+
     /// Ends the reactions to failures on a node. Returns `true` if they had blocked or stopped the resource.
     fn end_reactions(&mut self, node: &str) -> bool {
         let failed = |reason: &Reason| reason.failed_on().is_some_and(|on| on == node);
@@ -198,6 +229,15 @@ impl Resource<'_> {
 
     /// Completes the state after all actions: the role, and which reactions to failures remain.
     fn settle(&mut self, nodes: &[Node]) {
+        // A migration that was neither completed nor stopped on its target has failed there.
+        if let Some((_, target)) = self.partial_migration.take()
+            && self.on.contains(&target)
+            && self.roles_on.iter().all(|(on, _)| *on != target)
+        {
+            self.roles_on.push((target, Role::Started));
+            self.failed_on.push(target);
+            self.recover = Some(Reason::MigrationInterrupted.into());
+        }
         self.role = self.roles_on.iter().map(|(_, role)| *role).max().unwrap_or(Role::Stopped);
         self.failed = !self.failed_on.is_empty();
         if !self.failed {
@@ -206,7 +246,7 @@ impl Resource<'_> {
         if self.stop_reason.is_none() {
             self.next_role = None;
         }
-        (self.start_pending, self.pending, self.partial_migration) = (false, None, None);
+        (self.start_pending, self.pending) = (false, None);
         if self.on.len() < 2 {
             self.bans.retain(|(_, reason)| *reason != Reason::SeveralActive);
             self.blocked = self.blocked.take().filter(|reason| **reason != Reason::SeveralActive);

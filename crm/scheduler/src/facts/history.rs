@@ -194,13 +194,11 @@ fn mark_stale_histories(facts: &mut Facts<'_>) {
         }
         // Surplus instances of a clone share their histories with the configured ones.
         let removed = it.removed && it.parent.is_none();
-        let changed =
-            |history: &ResourceHistory| it.agent.as_deref().is_some_and(|agent| !agent.is_same(&history.agent));
         let stale = it.history.iter().filter(|(node, history)| {
             let left_alone = facts[*node].maintenance && it.on.contains(node);
             let node = &facts[*node];
-            let listens = node.online && !node.unclean && !node.shutdown && !node.standby && !left_alone;
-            listens && it.managed && (removed || changed(history))
+            let listens = node.online && !node.unclean && !node.shutdown && !node.is_in_standby() && !left_alone;
+            listens && it.managed && (removed || it.has_other_agent(history))
         });
         let because = if removed { Reason::NotConfigured } else { Reason::AgentChanged };
         let stale: Vec<_> = stale.map(|(node, _)| (*node, because.clone())).collect();

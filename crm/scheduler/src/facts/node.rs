@@ -44,10 +44,10 @@ pub struct Node {
     pub unseen: bool,
     /// `true` if the node is expected to be a member.
     pub expected_up: bool,
-    /// `true` if the node is in standby and runs no resources.
+    /// `true` if an operator put the node in standby, or if it is joining.
     pub standby: bool,
-    /// `true` if a failure put the node in standby (`on-fail = "standby"`).
-    pub standby_on_fail: bool,
+    /// Resources whose failures put the node in standby (`on-fail = "standby"`).
+    pub standby_for: Vec<ResourceIx>,
     /// `true` if the node is in maintenance mode: its resources are unmanaged.
     pub maintenance: bool,
     /// `true` if the node requests a shutdown.
@@ -106,6 +106,12 @@ impl Node {
     /// host of a guest node will run.
     #[must_use]
     pub fn is_usable(&self) -> bool {
-        self.online && !self.pending && !self.unclean && !self.standby && !self.shutdown && !self.maintenance
+        self.online && !self.pending && !self.unclean && !self.is_in_standby() && !self.shutdown && !self.maintenance
+    }
+
+    /// Returns `true` if the node is in standby, for any reason.
+    #[must_use]
+    pub fn is_in_standby(&self) -> bool {
+        self.standby || !self.standby_for.is_empty()
     }
 }

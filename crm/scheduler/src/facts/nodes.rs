@@ -99,7 +99,7 @@ fn from_written(written: &situation::Node, options: &ClusterOptions, context: &R
         unseen: true,
         expected_up: false,
         standby: false,
-        standby_on_fail: false,
+        standby_for: Vec::new(),
         maintenance: false,
         shutdown: false,
         discovery: true,

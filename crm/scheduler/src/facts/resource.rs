@@ -145,6 +145,11 @@ impl Resource<'_> {
         matches!(self.kind, Kind::Primitive)
     }
 
+    /// Returns `true` if the agent was changed since `history` was recorded.
+    pub(crate) fn has_other_agent(&self, history: &situation::ResourceHistory) -> bool {
+        self.agent.as_deref().is_some_and(|agent| !agent.is_same(&history.agent))
+    }
+
     /// Returns `true` for a group or an instance of one.
     #[must_use]
     pub fn is_group(&self) -> bool {

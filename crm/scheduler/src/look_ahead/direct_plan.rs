@@ -41,6 +41,9 @@ pub(super) fn plan_directly<'a>(
     for node in facts.all_nodes().filter(|&node| facts[node].is_remote() && !assignment.outlook[node.at()].unclean) {
         wanted.assignment.outlook[node.at()].online = end[node].online;
     }
+    for node in facts.all_nodes().filter(|&node| end[node].is_usable()) {
+        wanted.facts.nodes[node.at()].standby_for.clear();
+    }
     let schedule = crate::plan_assignment(&wanted.facts, constraints, &wanted.assignment);
     SteadyPlan { facts: wanted.facts, assignment: wanted.assignment, schedule }
 }

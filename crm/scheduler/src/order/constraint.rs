@@ -52,19 +52,22 @@ pub fn relate_constraints(constraints: &Constraints, relating: &mut EdgeBuilder<
 fn order_terms(facts: &Facts<'_>, order: &Order) -> Terms {
     let up = matches!(order.first_task, Task::Start | Task::Promote);
     let runs = |part: ResourceIx| facts[part].role.is_running();
-    let restarts = |dependent: ResourceIx| facts[dependent].meta.restart_type_restart;
+    let is_down =
+        |part: ResourceIx| !runs(part) || order.first_task == Task::Demote && facts[part].role == Role::Unpromoted;
     match (order.kind, order.symmetry) {
-        (OrderKind::Optional, OrderSymmetry::Inverse) if restarts(order.first) => {
+        (OrderKind::Optional, OrderSymmetry::Inverse) if facts.follows_restarts(order.first) => {
             Terms::ORDERED | Terms::THEN_NEEDS_FIRST
         }
-        (OrderKind::Optional, OrderSymmetry::Symmetric | OrderSymmetry::Asymmetric) if restarts(order.then) => {
+        (OrderKind::Optional, OrderSymmetry::Symmetric | OrderSymmetry::Asymmetric)
+            if facts.follows_restarts(order.then) =>
+        {
             Terms::ORDERED | Terms::FIRST_NEEDS_THEN
         }
         (OrderKind::Optional, _) if order.first_task == Task::Stop => Terms::ORDERED | Terms::UNLESS_MIGRATING,
         (OrderKind::Optional, _) => Terms::ORDERED,
         (OrderKind::Serialize, _) => Terms::ORDERED | Terms::NOT_TOGETHER,
         (OrderKind::Mandatory, OrderSymmetry::Asymmetric)
-            if !up && !facts.primitives(order.first).into_iter().any(runs) =>
+            if !up && facts.primitives(order.first).into_iter().all(is_down) =>
         {
             Terms::ORDERED
         }

@@ -160,6 +160,20 @@ impl Wholes {
         more.into_iter().for_each(|(first, then)| edges.add(first, then, Terms::ORDERED));
     }
 
+    /// Makes a repeated start wait for the actions before its group or clone, which does not start as a whole.
+    pub fn delay_repeated_starts(&self, facts: &Facts<'_>, graph: &Graph, edges: &mut Edges) {
+        for part in facts.all_resources().filter(|&part| facts[part].start_pending) {
+            let parents = std::iter::successors(facts[part].parent, |&parent| facts[parent].parent);
+            let begins = parents.filter_map(|parent| Some(self.get(parent, Verb::Start)?.begin));
+            let skipped: Vec<ActionIx> = begins.filter(|&begin| !is_in_transition(&graph[begin])).collect();
+            let precedes = |edge: &&Edge| skipped.contains(&edge.then) && edge.terms.contains(Terms::ORDERED);
+            let firsts: Vec<ActionIx> = edges.list.iter().filter(precedes).map(|edge| edge.first).collect();
+            for start in graph.tasks(part, Task::Start) {
+                firsts.iter().for_each(|&first| edges.add(first, start, Terms::ORDERED));
+            }
+        }
+    }
+
     /// Relates groups, clones and bundles to their parts.
     pub fn relate_parts(&self, facts: &Facts<'_>, graph: &mut Graph, edges: &mut Edges) {
         for resource in facts.all_resources() {

@@ -54,7 +54,10 @@ pub(super) fn edit(intent: &mut Intent, nodes: &[String], overridden: &BTreeSet<
             Edit::new(format!("{parameter} of {} is {value:?}", service.name), (!same && !reloads).then_some(name))
         }
         7 | 8 if !promotable => Edit::new(edit_operations(service, rng), None),
-        9 | 10 => Edit::new(edit_meta(service, rng), None),
+        9 | 10 => {
+            let (what, may_move) = edit_meta(service, rng);
+            Edit::new(what, may_move.then_some(name))
+        }
         11 => {
             unit.disabled = !unit.disabled;
             Edit::new(format!("{name} is disabled: {}", unit.disabled), [name])
@@ -110,12 +113,16 @@ fn edit_operations(service: &mut Service, rng: &mut Rng) -> String {
     format!("operations of {} are {:?}", service.name, service.operations)
 }
 
-fn edit_meta(service: &mut Service, rng: &mut Rng) -> String {
+/// Changes a meta attribute. Returns the description, and `true` if the stickiness is now lower: a preference for
+/// another node may then outweigh it.
+fn edit_meta(service: &mut Service, rng: &mut Rng) -> (String, bool) {
+    let stickiness = |service: &Service| service.meta.get("stickiness").and_then(|it| it.parse::<u32>().ok());
+    let before = stickiness(service);
     let option = META[rng.usize(..META.len())];
     let value = option.draw(rng);
     let what = format!("{} of {} is {value}", option.name, service.name);
     service.meta.insert(option.name, value);
-    what
+    (what, stickiness(service) < before)
 }
 
 /// Clones a unit, or replaces a clone with its resource.
@@ -141,7 +148,7 @@ fn toggle_order(intent: &mut Intent, at: usize, rng: &mut Rng) -> Edit {
     Edit::new(format!("{} starts after {first}: {adds}", unit.name), [unit.name.clone()])
 }
 
-/// Gives a service or a unit another name, and sometimes changes a setting too. This interrupts nothing.
+/// Gives a service or a unit another name, and sometimes changes a setting too. The new name interrupts nothing.
 fn rename(intent: &mut Intent, at: usize, member: usize, rng: &mut Rng) -> Edit {
     let unit = &intent.units[at];
     let (is_single, promotable) = (unit.name == unit.services[member].name, unit.is_promotable());
@@ -155,12 +162,13 @@ fn rename(intent: &mut Intent, at: usize, member: usize, rng: &mut Rng) -> Edit 
     if is_single || !of_unit {
         old = std::mem::replace(&mut service.name, new.clone());
     }
-    let also = match rng.u32(0..4) {
-        0 => format!(", and {}", edit_meta(service, rng)),
-        1 if !promotable => format!(", and {}", edit_operations(service, rng)),
-        _ => String::new(),
+    let (also, may_move) = match rng.u32(0..4) {
+        0 => edit_meta(service, rng),
+        1 if !promotable => (edit_operations(service, rng), false),
+        _ => ("nothing else changes".to_owned(), false),
     };
-    Edit { what: format!("{old} is renamed to {new}{also}"), touched: Vec::new(), renamed: Some((old, new)) }
+    let touched = may_move.then(|| intent.units[at].name.clone()).into_iter().collect();
+    Edit { what: format!("{old} is renamed to {new}, and {also}"), touched, renamed: Some((old, new)) }
 }
 
 /// Changes the name of a unit, in constraints too. Returns the old one.

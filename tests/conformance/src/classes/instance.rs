@@ -135,3 +135,11 @@ pub(super) fn promoted_on_new_node(case: &DifferingCluster<'_, '_>) -> bool {
     case.lines.iter().all(|line| line.task == "promote" || line.task.starts_with("monitor="))
         && case.lines.iter().any(|line| line.ours && line.task == "promote" && starts(line))
 }
+
+/// Returns `true` if only paceline probes a member of a cloned group on a node that knows a surplus instance.
+pub(super) fn probe_next_to_surplus(case: &DifferingCluster<'_, '_>, line: &ActionDifference<'_>) -> bool {
+    let clone = case.clone_of(line.resource).filter(|&clone| case.is_cloned_group(clone));
+    let mut surplus = clone.into_iter().flat_map(|clone| case.facts.primitives(clone)).map(|at| &case.facts[at]);
+    let is_here = |node: &_| case.facts.node_named(line.node) == Some(*node);
+    line.ours && line.task == "monitor" && surplus.any(|it| it.removed && it.known_on.iter().any(is_here))
+}

@@ -23,7 +23,7 @@ pub(super) struct OrderClass {
     holds: fn(&DifferingCluster<'_, '_>, &OrderDifference<'_>) -> bool,
 }
 
-pub(super) const ORDER_CLASSES: [OrderClass; 22] = [
+pub(super) const ORDER_CLASSES: [OrderClass; 23] = [
     OrderClass { name: "other fence devices during unfencing", holds: unfencing_before_devices },
     OrderClass { name: "duplicate order constraints", holds: duplicate_orders },
     OrderClass { name: "optional order after a clone with clone-min", holds: optional_after_clone_min },
@@ -40,6 +40,7 @@ pub(super) const ORDER_CLASSES: [OrderClass; 22] = [
     OrderClass { name: "migration of a promoted instance", holds: migration_of_promotable },
     OrderClass { name: "migration in a serialize order", holds: serialized_migration },
     OrderClass { name: "migration in a group or clone", holds: migration_of_member },
+    OrderClass { name: "stop after the migration of a member", holds: stop_after_migration_of_member },
     OrderClass { name: "pending start of an instance", holds: pending_start_of_instance },
     OrderClass { name: "cloned group that requires only quorum", holds: known_state_in_cloned_group },
     OrderClass { name: "changed connection to a remote node", holds: connection_changes },
@@ -220,6 +221,17 @@ fn migration_of_member(case: &DifferingCluster<'_, '_>, wait: &OrderDifference<'
     let is_constrained = case.constraints.orders.iter().any(|it| links(it.then, it.first))
         || apart.any(|of| links(of.dependent, of.primary) || links(of.primary, of.dependent));
     wait.then.ours && wait.then.task == "migrate_to" && is_constrained
+}
+
+/// Returns `true` if only Pacemaker applies an optional order to the stop that ends the migration of a member.
+fn stop_after_migration_of_member(case: &DifferingCluster<'_, '_>, wait: &OrderDifference<'_>) -> bool {
+    let links = |it: &Order| {
+        let is_whole = !case.facts[it.first].is_primitive() && case.contains_resource(it.first, &wait.first);
+        it.kind == OrderKind::Optional && is_whole && case.contains_resource(it.then, &wait.then)
+    };
+    let are_stops = (wait.first.task, wait.then.task) == ("stop", "stop");
+    let migrates = case.plans_operation("migrate_to", wait.first.resource);
+    !wait.then.ours && are_stops && migrates && case.constraints.orders.iter().any(links)
 }
 
 /// Returns `true` if only paceline orders the repeated start of an instance like any other start in its clone.

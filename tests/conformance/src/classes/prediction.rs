@@ -68,6 +68,8 @@ fn release_scattered_groups(facts: &Facts<'_>, situation: &mut Situation) {
         if let Some(member) = first_member(&it.dependent).filter(|_| it.score.is_mandatory() || it.score.is_never()) {
             it.dependent = member;
         }
+        let members = it.sets.iter_mut().flat_map(|set| &mut set.members).filter(|_| it.score.is_mandatory());
+        members.for_each(|name| *name = first_member(name).unwrap_or_else(|| name.clone()));
         !it.score.is_mandatory() || first_member(&it.primary).is_none()
     });
 }

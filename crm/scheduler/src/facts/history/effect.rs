@@ -191,11 +191,7 @@ fn apply_reaction(
             it.next_role = Some((Role::Stopped, because.clone().into()));
             it.stop_reason = Some(because.into());
         }
-        OnFail::Standby => {
-            let node = &mut facts.nodes[node.at()];
-            node.standby = true;
-            node.standby_on_fail = true;
-        }
+        OnFail::Standby => facts.nodes[node.at()].standby_for.push(resource),
         OnFail::Fence => fencing::require_fencing(facts, node, because),
         OnFail::RestartContainer => {
             it.failed = true;

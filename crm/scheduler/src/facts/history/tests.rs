@@ -214,7 +214,7 @@ fn on_fail_says_what_a_failure_leads_to() {
     assert_eq!(db(&facts).bans.len(), 2);
     let world = after("standby");
     let facts = facts::read(&world.0);
-    assert!(facts[N1].standby_on_fail && !facts[N2].standby);
+    assert!(facts[N1].is_in_standby() && !facts[N2].is_in_standby());
     let world = after("fence");
     assert!(facts::read(&world.0)[N1].unclean);
     let world = after("ban");

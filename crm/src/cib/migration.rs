@@ -138,7 +138,7 @@ impl Cib {
         names.iter().for_each(|name| self.recheck_resources_on(name, sent));
     }
 
-    /// Ends the entries of [`super::Status::migrations`] that are over. If a target was fenced meanwhile, its host may
+    /// Removes finished entries of [`super::Status::migrations`]. If a target was fenced meanwhile, its host may
     /// have booted, and got the service without its daemon. So it must join or be fenced again. Returns such targets.
     pub(super) fn end_migrations(&mut self) -> Vec<NodeId> {
         let super::Status { migrations, nodes, fencing, .. } = &mut self.status;

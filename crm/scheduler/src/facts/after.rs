@@ -169,7 +169,7 @@ impl<'a> Facts<'a> {
     }
 }
 
-/// Order in which actions are applied. A failure is over only after the stop, and a restarted resource runs in the end.
+/// Order in which actions are applied. A failure ends only after the stop, and a restarted resource runs in the end.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Phase {
     Stop,

@@ -66,9 +66,9 @@ impl Nodes {
 
     /// Returns `true` while a `migrate_to` from `source` to `target` has no result.
     fn is_sending(&self, source: &NodeId, target: &NodeId) -> bool {
-        let histories = self.0.get(source).into_iter().flat_map(|status| status.resources.values());
-        let sent = histories.flat_map(|it| it.pending.values()).filter(|it| it.key.name == OperationName::MigrateTo);
-        sent.filter_map(|it| it.migration.as_ref()).any(|(_, to)| to == target)
+        let resources = self.0.get(source).into_iter().flat_map(|status| &status.resources);
+        let mut sent = resources.flat_map(|(resource, history)| sent_migrations(source, resource, history));
+        sent.any(|sent| sent.call.is_none() && sent.target == *target)
     }
 
     fn is_migrating(&self, sent: &SentMigration) -> bool {

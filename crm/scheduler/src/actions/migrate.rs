@@ -28,7 +28,7 @@ pub fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx, from: NodeIx, to: Nod
         // It must be demoted first, and then it can as well stop.
         || here.role == Role::Promoted
         || plan.outlook(from).unclean
-        || begun.is_none() && has_twin(facts, resource, to)
+        || begun.is_none() && has_other_instance(facts, resource, to)
         || !plan.is_managed(resource)
     {
         return;
@@ -66,8 +66,8 @@ pub fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx, from: NodeIx, to: Nod
 
 /// Returns `true` if another instance of an anonymous clone runs on a node. The agent cannot tell the two apart, so the
 /// stop of that instance would end one that has just arrived.
-fn has_twin(facts: &Facts<'_>, resource: ResourceIx, node: NodeIx) -> bool {
+fn has_other_instance(facts: &Facts<'_>, resource: ResourceIx, node: NodeIx) -> bool {
     let clone = facts.clone_of(resource).filter(|_| !facts[resource].unique);
-    let is_twin = |it: ResourceIx| it != resource && facts[it].base == facts[resource].base;
-    clone.is_some_and(|clone| facts.any_part(clone, &|it| is_twin(it) && facts[it].on.contains(&node)))
+    let is_other = |it: ResourceIx| it != resource && facts[it].base == facts[resource].base;
+    clone.is_some_and(|clone| facts.any_part(clone, &|it| is_other(it) && facts[it].on.contains(&node)))
 }

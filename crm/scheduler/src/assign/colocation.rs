@@ -157,6 +157,7 @@ impl<'d> Draft<'d> {
         !(travels && active() == 1) && (of.influence || active() == 0)
     }
 
+    /// Returns `true` if all parts of a resource are managed and must stay stopped, whatever their scores are.
     fn is_disabled(&self, resource: ResourceIx) -> bool {
         let is_wanted = |part: ResourceIx| {
             let it = &self.facts[part];

@@ -166,6 +166,9 @@ impl Wholes {
             let parents = std::iter::successors(facts[part].parent, |&parent| facts[parent].parent);
             let begins = parents.filter_map(|parent| Some(self.get(parent, Verb::Start)?.begin));
             let skipped: Vec<ActionIx> = begins.filter(|&begin| !is_in_transition(&graph[begin])).collect();
+            if skipped.is_empty() {
+                continue;
+            }
             let precedes = |edge: &&Edge| skipped.contains(&edge.then) && edge.terms.contains(Terms::ORDERED);
             let firsts: Vec<ActionIx> = edges.list.iter().filter(precedes).map(|edge| edge.first).collect();
             for start in graph.tasks(part, Task::Start) {

@@ -68,8 +68,9 @@ pub(crate) struct MachineReply {
     pub(crate) killed: usize,
 }
 
-/// Time from a reboot by a fence agent to the start of the daemon. As with a real host, the agent ends first.
-const BOOT_TIME: Duration = Duration::from_millis(300);
+/// Time from a reboot by a fence agent to the start of the daemon. As with a real host, the fencing is confirmed
+/// first. That can need a new view, so this is longer than the default token timeout.
+const BOOT_TIME: Duration = Duration::from_millis(1_500);
 
 const SIGNALS: u64 = 0;
 const REQUESTS: u64 = 1;

@@ -75,7 +75,7 @@ impl TestProgram {
         for line in BufReader::new(child.stdout.take().expect("stdout was piped above")).split(b'\n') {
             let line = line.with_context(|| format!("cannot read the output of the {name}"))?;
             let line = String::from_utf8_lossy(&line);
-            count.add_summary(&line);
+            count.read_line(&line);
             writeln!(out, "{line}")?;
         }
         let status = child.wait().with_context(|| format!("cannot wait for the {name}"))?;

@@ -194,13 +194,25 @@ impl Draft<'_> {
 
     /// Returns the scores of `source` that others take into account. A resource that becomes unmanaged must not move
     /// others: the node that it keeps is mandatory only for mandatory colocations. One instance of a clone there is
-    /// enough.
+    /// enough, also for the stickiness of `source`.
     fn heard_scores(&self, source: ResourceIx, of: &Colocation, merge: ScoreMerge) -> Cow<'_, [i32]> {
         let mut scores = Cow::Borrowed(self.scores.row(source));
         for &(_, node, usual) in self.kept.iter().filter(|(resource, ..)| *resource == source) {
             let enough = merge.factor.abs() < 1.0 || self.has_other_instance(merge.target, node, of);
             if enough && scores[node.at()] >= MANDATORY {
                 scores.to_mut()[node.at()] = usual;
+            }
+        }
+        let shares_nodes = |clone: ResourceIx| self.facts[clone].meta.clone_node_max > 1;
+        if merge.factor > 0.0
+            && self.facts.clone_of(merge.target).is_some_and(shares_nodes)
+            && let &[node] = &self.facts[source].on[..]
+            && self.has_other_instance(merge.target, node, of)
+        {
+            let stickiness = self.facts[source].meta.stickiness.map_or(0, |score| score.value());
+            let score = scores[node.at()];
+            if stickiness > 0 && score > NEVER && (score < MANDATORY || stickiness >= MANDATORY) {
+                scores.to_mut()[node.at()] = score - stickiness;
             }
         }
         scores

@@ -120,6 +120,8 @@ fn apply_operation<'a>(now: &mut Activity<'a>, op: &'a OperationHistory) {
         }
         OperationName::Monitor => apply_monitor(now, op, answered, probe),
         OperationName::Promote if fine => set_running(now, Role::Promoted),
+        // A history keeps only the last of these operations, so the start can be missing.
+        OperationName::Demote if fine && now.doing == ActivityState::Unknown => set_running(now, Role::Unpromoted),
         OperationName::Demote if fine => now.role = Role::Unpromoted,
         OperationName::MigrateTo => {
             now.sent_to = op.migrate_target.as_deref();

@@ -41,6 +41,8 @@ impl Writer<'_> {
 
     pub(super) fn write_meta(&mut self) {
         let places = self.shared_places(true);
+        let mut templates = self.shared_places(true);
+        templates.retain(|place| place.header.starts_with("templates."));
         for option in META {
             let stopped = self.intent.units.iter().flat_map(|unit| unit.services.iter().map(|_| unit.disabled));
             let stopped: Vec<bool> = stopped.collect();
@@ -53,7 +55,10 @@ impl Writer<'_> {
             let setting = Setting { table: "meta", name: option.name, peer: option.peer };
             // These also apply to the group or clone itself, so places with several values are not equivalent.
             let uniform = [TARGET_ROLE.name, "managed", "maintenance"].contains(&option.name);
-            self.spread(setting, &wanted, &places, uniform, |rng| option.draw(rng));
+            // A group or clone has a priority of its own, which decides when it is placed. So this option must not
+            // move between a service and them, or the defaults that they inherit.
+            let places = if option.name == "priority" { &templates } else { &places };
+            self.spread(setting, &wanted, places, uniform, |rng| option.draw(rng));
         }
     }
 

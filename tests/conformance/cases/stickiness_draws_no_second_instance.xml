@@ -1,0 +1,64 @@
+<!-- A dependent with stickiness needs one instance on its node. The other instance stays where it is.
+-->
+<cib crm_feature_set="3.17.0" validate-with="pacemaker-3.8" epoch="1" num_updates="0" admin_epoch="0" have-quorum="1">
+  <configuration>
+    <crm_config>
+      <cluster_property_set id="options">
+        <nvpair id="fencing" name="stonith-enabled" value="false"/>
+      </cluster_property_set>
+    </crm_config>
+    <nodes>
+      <node id="n1" uname="n1"/>
+      <node id="n2" uname="n2"/>
+    </nodes>
+    <resources>
+      <clone id="c">
+        <meta_attributes id="m">
+          <nvpair id="m-globally_unique" name="globally-unique" value="true"/>
+          <nvpair id="m-clone_node_max" name="clone-node-max" value="2"/>
+        </meta_attributes>
+        <primitive id="a" class="ocf" provider="pacemaker" type="Dummy"/>
+      </clone>
+      <primitive id="b" class="ocf" provider="pacemaker" type="Dummy">
+        <meta_attributes id="s">
+          <nvpair id="s-resource_stickiness" name="resource-stickiness" value="7"/>
+        </meta_attributes>
+      </primitive>
+    </resources>
+    <constraints>
+      <rsc_colocation id="with" rsc="b" with-rsc="c" score="INFINITY"/>
+    </constraints>
+  </configuration>
+  <status>
+    <node_state id="n1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="n1">
+        <lrm_resources>
+          <lrm_resource id="a:0" class="ocf" provider="pacemaker" type="Dummy">
+            <lrm_rsc_op id="a:0_last_0" operation="start" call-id="1" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" transition-key="1:1:0:x"/>
+          </lrm_resource>
+          <lrm_resource id="a:1" class="ocf" provider="pacemaker" type="Dummy">
+            <lrm_rsc_op id="a:1_last_0" operation="monitor" call-id="2" rc-code="7" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" transition-key="1:1:0:x"/>
+          </lrm_resource>
+          <lrm_resource id="b" class="ocf" provider="pacemaker" type="Dummy">
+            <lrm_rsc_op id="b_last_0" operation="start" call-id="3" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" transition-key="1:1:0:x"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+    <node_state id="n2" uname="n2" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="n2">
+        <lrm_resources>
+          <lrm_resource id="a:0" class="ocf" provider="pacemaker" type="Dummy">
+            <lrm_rsc_op id="a:0_last_0" operation="monitor" call-id="1" rc-code="7" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" transition-key="1:1:0:x"/>
+          </lrm_resource>
+          <lrm_resource id="a:1" class="ocf" provider="pacemaker" type="Dummy">
+            <lrm_rsc_op id="a:1_last_0" operation="start" call-id="2" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" transition-key="1:1:0:x"/>
+          </lrm_resource>
+          <lrm_resource id="b" class="ocf" provider="pacemaker" type="Dummy">
+            <lrm_rsc_op id="b_last_0" operation="monitor" call-id="3" rc-code="7" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" transition-key="1:1:0:x"/>
+          </lrm_resource>
+        </lrm_resources>
+      </lrm>
+    </node_state>
+  </status>
+</cib>

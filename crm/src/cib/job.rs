@@ -19,9 +19,13 @@ use config::{Job, JobId, NodeId, OperationName, ResourceId, Schedule};
 use jiff::Timestamp;
 use membership::Incarnation;
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 
 /// Maximum number of runs to keep for each job.
 const MAX_RUNS: usize = 5;
+
+/// Maximum number of removed jobs whose last scheduled time is kept. Those that ran last are kept.
+const MAX_REMOVED_JOBS: usize = 100;
 
 /// Maximum length of the output that is kept of a run, in characters.
 pub(crate) const MAX_JOB_OUTPUT: usize = 2_000;
@@ -304,9 +308,20 @@ impl Cib {
         Ok(Some(ChangeNews::Job(name.clone(), change.clone())))
     }
 
-    /// Deletes the state of jobs that are no longer configured.
+    /// Deletes the state of jobs that are no longer configured, except for the scheduled time of the last run. A job
+    /// that is added again needs it if the clocks have gone back.
     pub(super) fn drop_removed_jobs(&mut self) {
-        self.durable.jobs.retain(|name, _| self.config.jobs.contains_key(name));
+        let mut removed = Vec::new();
+        for (name, state) in self.durable.jobs.iter_mut().filter(|(name, _)| !self.config.jobs.contains_key(*name)) {
+            *state = JobState { last_due_ms: state.last_due_ms, ..JobState::default() };
+            removed.push((Reverse(state.last_due_ms), name.clone()));
+        }
+        removed.sort();
+        for (at, (Reverse(last_due_ms), name)) in removed.into_iter().enumerate() {
+            if at >= MAX_REMOVED_JOBS || last_due_ms.is_none() {
+                self.durable.jobs.remove(&name);
+            }
+        }
     }
 
     /// Returns the next scheduled time of a job, milliseconds since 1970. It has passed if the run is late.

@@ -249,6 +249,18 @@ fn no_time_is_repeated_if_all_clocks_go_back_and_return() {
 }
 
 #[test]
+fn no_time_is_repeated_by_a_job_that_was_removed_while_the_clocks_went_back() {
+    let mut cluster = after_one_run();
+    cluster.ask("beta", ControlRequest::Apply { text: file(THREE, &service("db")), base: None });
+    set_clocks(&mut cluster, THREE, AHEAD - 600_000);
+    cluster.ask("beta", ControlRequest::Apply { text: file(THREE, &backup("00:20")), base: None });
+    cluster.pass(15 * MINUTE);
+    assert_eq!(due_times(&cluster), [AHEAD + DUE]);
+    let job = job(&mut cluster, "beta");
+    assert_eq!((job.runs.len(), job.next_ms), (0, Some(AHEAD + DUE + DAY)));
+}
+
+#[test]
 fn no_time_is_repeated_if_all_clocks_go_ahead_and_return() {
     let mut cluster = after_one_run();
     set_clocks(&mut cluster, THREE, 2 * AHEAD);

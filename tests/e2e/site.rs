@@ -407,6 +407,9 @@ pub fn everything() -> Result<(), String> {
     for service in TAKE_AWAY {
         holder = site.remove_service(holder, service)?;
     }
+    // If the group has moved, the failed start forbids its first node.
+    site.hosts.paceline(holder, &["resource", "cleanup", "db"])?;
+    let holder = site.check_services(holder, NODES.len())?;
     site.client.longest_pause(WAIT_TIMEOUT)?;
 
     let target = NODES.into_iter().find(|node| *node != holder).ok_or("there is no other node")?;

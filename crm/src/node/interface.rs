@@ -268,7 +268,8 @@ pub enum Effect {
         bytes: Bytes,
     },
     /// From now on, answer each introduction of these removed nodes with this text, as [`Input::Dismissal`], if the
-    /// node is not part of the ring or its certificate is revoked.
+    /// node is not part of the ring or its certificate is revoked. If a name is in use again, refuse and dismiss hosts
+    /// that do not have its address.
     Dismissals(BTreeMap<NodeId, String>),
     /// Check that the installed program can read the state of this node, and reply with [`Input::ProgramChecked`].
     CheckProgram,

@@ -121,7 +121,7 @@ impl IntroducedSettings {
         let has_cluster = member.is_quorate()
             && member.view().is_some_and(|view| view.members.len() > 1)
             && member.introduction_wait_end(now).is_none();
-        if has_cluster && !is_known && (was_removed || !is_quorate || !has_old_disk) {
+        if has_cluster && !is_known && (was_removed || !has_old_disk) {
             return None;
         }
         let is_wanted = (has_old_disk || is_newer) && held.is_none_or(|held| held.generation < generation);

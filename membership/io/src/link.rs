@@ -158,7 +158,7 @@ pub(crate) struct Links {
     /// Number of consecutive handshakes that failed, by peer address.
     stalled: BTreeMap<IpAddr, u32>,
     /// Answer to the introductions of each removed node.
-    pub(crate) dismissals: BTreeMap<NodeId, String>,
+    dismissals: BTreeMap<NodeId, String>,
     /// Size of the largest frame that fits all links in use, as of the last check.
     carries: usize,
     pace: LinkTimers,

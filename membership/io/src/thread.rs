@@ -379,7 +379,8 @@ impl RingHandle {
     }
 
     /// Sets the answer to the introductions of each removed node, of up to 1,000 bytes. The node gets it as
-    /// [`RingEvent::Dismissal`] if it is not configured, or if its certificate is revoked.
+    /// [`RingEvent::Dismissal`] if it is not configured, or if its certificate is revoked. A node that was added again
+    /// gets it, and no link, if it does not have its configured address.
     pub fn set_dismissals(&self, dismissals: BTreeMap<NodeId, String>) {
         self.mailbox.post(Note::Dismissals(dismissals));
     }

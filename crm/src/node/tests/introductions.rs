@@ -207,6 +207,40 @@ fn an_old_disk_leaves_its_removed_partner_and_tells_it() {
     assert!(!has_state(&cluster, "beta"));
 }
 
+#[test]
+fn a_node_without_quorum_repairs_the_only_other_one_that_joined_a_removed_node() {
+    let (old, now, two) = (&THREE[..2], &["alpha", "gamma"], "[quorum]\ntwo-node = true\n");
+    let mut cluster = Cluster::started(old, two);
+    cluster.power_off("beta");
+    cluster.join(&[&["alpha"]]);
+    cluster.pass(Duration::from_secs(5));
+    cluster.ask("alpha", ControlRequest::ConfirmFenced { node: node("beta") });
+    apply(&mut cluster, &["alpha"], "");
+    apply(&mut cluster, now, two);
+    reinstall(&mut cluster, "gamma", file(now, two));
+    cluster.join(&[now]);
+    cluster.run();
+    apply(&mut cluster, now, &format!("{two}# acknowledged\n"));
+    now.iter().for_each(|name| cluster.power_off(name));
+    reinstall(&mut cluster, "alpha", file(old, two));
+    cluster.boot("beta");
+    cluster.join(&[old]);
+    cluster.pass(Duration::from_secs(60));
+    assert!(cluster.nodes[&node("alpha")].is_quorate());
+
+    cluster.boot("gamma");
+    cluster.join(&[old, &["gamma"]]);
+    cluster.pass(Duration::from_secs(60));
+    let (_, bytes) = next_introduction(&mut cluster, "gamma").unwrap();
+    cluster.rings.clear();
+    introduce(&mut cluster, "gamma", "alpha", &bytes);
+    assert_eq!(ring_nodes(&cluster, "alpha").unwrap(), now);
+    cluster.power_off("beta");
+    cluster.join(&[now]);
+    cluster.run();
+    assert!(cluster.nodes[&node("alpha")].cib().durable.text.contains("acknowledged"));
+}
+
 /// Returns a cluster that has grown from `first` to five nodes and then lost these, and the first disk of alpha.
 fn grown_without(first: &[&str]) -> (Cluster, Durable) {
     const FIVE: [&str; 5] = ["alpha", "beta", "gamma", "omega", "zeta"];

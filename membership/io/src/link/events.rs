@@ -86,6 +86,10 @@ impl Links {
     }
 
     fn read_hello(&mut self, now: Instant, handle: ConnectionHandle) {
+        let is_former_host = matches!(
+            self.connections.get(handle).map(|connection| &connection.stage),
+            Some(Stage::Greeting { peer, .. }) if self.is_former_host(handle, peer)
+        );
         let Some(connection) = self.connections.get_mut(handle) else { return };
         let Stage::Greeting { peer, heard, .. } = &mut connection.stage else { return };
         let Some(stream) = first_stream(&mut connection.quic) else { return };
@@ -115,6 +119,9 @@ impl Links {
             let certificate = peer_certificate(&connection.quic).ok_or("it presented no certificate")?;
             if let Some(objection) = self.identity.rejection_reason(&certificate) {
                 return Err(objection);
+            }
+            if is_former_host {
+                return Err(introduction::former_host_reason(peer));
             }
             let link = usize::from(hello.link).min(MAX_LINKS - 1);
             let links = self.peers.get(peer).map_or(0, |peer| peer.paths.len());

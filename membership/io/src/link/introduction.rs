@@ -111,12 +111,35 @@ impl Links {
             let reason = format!("{from} is in another cluster, this is {:?}", self.options.cluster);
             return self.refuse_connection(now, handle, reason);
         }
-        // A peer with a valid certificate was added again.
-        if self.peers.get(&from).is_none() {
+        // Any other peer with a valid certificate was added again.
+        if self.peers.get(&from).is_none() || self.is_former_host(handle, &from) {
             self.dismiss(now, handle, &from);
         }
         self.arrivals.push_back(Arrival::Introduction { from, bytes: bytes.slice(header.len()..) });
         self.close(now, handle, code::RECEIVED, "received");
+    }
+
+    /// Sets the dismissals of all removed nodes. Former hosts that connected before are disconnected.
+    pub(crate) fn set_dismissals(&mut self, now: Instant, dismissals: BTreeMap<NodeId, String>) {
+        let before = std::mem::replace(&mut self.dismissals, dismissals);
+        for name in self.peers.names().iter().filter(|name| !before.contains_key(*name)) {
+            let open = self.connections.find(|connection| connection.peer() == Some(name));
+            if open.iter().any(|handle| self.is_former_host(*handle, name)) {
+                let reason = former_host_reason(name);
+                open.into_iter().for_each(|handle| self.refuse_connection(now, handle, reason.clone()));
+                self.end_incarnation(name, &reason);
+            }
+        }
+    }
+
+    /// Returns `true` if a connection may come from a host that had the name `peer` before its removal.
+    ///
+    /// Other peers may connect from any address, because their cluster file can be out of date. But a former host would
+    /// pass for the return of a lost node, which is then not fenced.
+    pub(super) fn is_former_host(&self, handle: ConnectionHandle, peer: &NodeId) -> bool {
+        let Some(connection) = self.connections.get(handle) else { return false };
+        let mut paths = self.peers.get(peer).into_iter().flat_map(|peer| &peer.paths);
+        self.dismissals.contains_key(peer) && !paths.any(|path| path.addresses.contains(&connection.remote))
     }
 
     /// Closes the connection with the dismissal of `peer`, if it has one. The first reason for closing is sent.
@@ -125,6 +148,14 @@ impl Links {
             self.close(now, handle, code::REMOVED, &dismissal);
         }
     }
+}
+
+/// Returns the reason why a former host is refused.
+pub(super) fn former_host_reason(name: &NodeId) -> String {
+    format!(
+        "{name} was removed and added again, and has another address now. On the host with this address, run: \
+         paceline cluster destroy"
+    )
 }
 
 impl Connection {

@@ -261,7 +261,10 @@ impl Pump {
                         to.iter().for_each(|peer| self.links.introduce(now, peer, &bytes));
                     }
                 }
-                Note::Dismissals(dismissals) => self.links.dismissals = dismissals,
+                Note::Dismissals(dismissals) => {
+                    self.links.set_dismissals(now, dismissals);
+                    self.process_arrivals(now);
+                }
                 Note::Stored(number) => self.step(now, Input::RingNumberStored(number)),
                 Note::Warning(text) => (self.on_event)(RingEvent::Warning(text)),
                 Note::Record(answer) => self.flight.record_on_request(answer),

@@ -150,6 +150,36 @@ fn a_removed_node_gets_its_dismissal_even_with_a_revoked_certificate() {
 }
 
 #[test]
+fn the_former_host_of_a_name_gets_its_dismissal_and_no_link() {
+    let orders = [("alpha", "beta"), ("beta", "alpha")];
+    for ((member, name), is_linked_first) in orders.into_iter().flat_map(|names| [(names, false), (names, true)]) {
+        let bed = TestCluster::new(&["alpha", "beta"]);
+        let mut cluster = bed.valid_node(member, 1);
+        let mut former = bed.node_on(name, 2, &bed.identity(name), free_socket());
+        let is_up = |nodes: &[&mut Node]| nodes[0].has_link(name) && nodes[1].has_link(member);
+        if is_linked_first {
+            run(&mut [&mut cluster, &mut former], "links", is_up);
+        }
+        cluster.links.set_dismissals(now(), [(node(name), "go".to_owned())].into());
+        cluster.run_turn();
+        cluster.seen.clear();
+        former.links.introduce(now(), &node(member), b"members");
+        let end = now() + 10 * TOKEN;
+        run(&mut [&mut cluster, &mut former], "time passes", |_| now() >= end);
+        assert!(!cluster.has_link(name) && !cluster.seen.iter().any(|it| matches!(it, Arrival::Up(_))));
+        assert!(former.seen.iter().any(|it| matches!(it, Arrival::Dismissal { .. })));
+
+        let mut present = bed.valid_node(name, 3);
+        run(&mut [&mut cluster, &mut present, &mut former], "links", is_up);
+        present.links.introduce(now(), &node(member), b"members");
+        let end = now() + 10 * TOKEN;
+        run(&mut [&mut cluster, &mut present, &mut former], "time passes", |_| now() >= end);
+        assert!(cluster.has_link(name));
+        assert!(!present.seen.iter().any(|it| matches!(it, Arrival::Dismissal { .. } | Arrival::Down(_))));
+    }
+}
+
+#[test]
 fn a_node_with_a_revoked_certificate_gets_introductions_but_dismisses_nobody() {
     let bed = TestCluster::new(&["alpha", "beta"]);
     let old = bed.identity("alpha");

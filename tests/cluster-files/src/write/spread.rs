@@ -56,8 +56,12 @@ impl Writer<'_> {
             // These also apply to the group or clone itself, so places with several values are not equivalent.
             let uniform = [TARGET_ROLE.name, "managed", "maintenance"].contains(&option.name);
             // A group or clone has a priority of its own, which decides when it is placed. So this option must not
-            // move between a service and them, or the defaults that they inherit.
-            let places = if option.name == "priority" { &templates } else { &places };
+            // move between a service and them. The defaults, which they inherit, only repeat the usual value.
+            let is_priority = option.name == "priority";
+            if is_priority && wanted.iter().all(Option::is_some) {
+                self.write_setting("defaults.resource", setting, Form::Plain, "0");
+            }
+            let places = if is_priority { &templates } else { &places };
             self.spread(setting, &wanted, places, uniform, |rng| option.draw(rng));
         }
     }

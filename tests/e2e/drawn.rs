@@ -99,7 +99,7 @@ impl DrawnRun<'_> {
             program: agent.display().to_string(),
             ..Site::default()
         };
-        let trial = Trial::new(nodes, &AGENTS, site, rng.fork());
+        let trial = Trial::new(watch::now_ms(), nodes, &AGENTS, site, rng.fork());
         Ok(DrawnRun { sandbox, nodes, trial, rng, calls: Vec::new(), reader: CallReader::default(), steps: Vec::new() })
     }
 

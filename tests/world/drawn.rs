@@ -44,7 +44,7 @@ impl DrawnFiles {
     /// Draws a scenario for these nodes.
     pub(crate) fn new(nodes: &[&str], rng: Rng) -> DrawnFiles {
         DrawnFiles {
-            trial: Trial::new(nodes, &Agent::ALL, site(nodes), rng),
+            trial: Trial::new(0, nodes, &Agent::ALL, site(nodes), rng),
             calls: Vec::new(),
             running: Vec::new(),
             parts: VecDeque::new(),

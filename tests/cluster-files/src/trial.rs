@@ -74,16 +74,16 @@ pub enum Progress {
 }
 
 impl Trial {
-    /// Draws a scenario for a cluster with these nodes and kinds of agents.
+    /// Draws a scenario for a cluster with these nodes and kinds of agents. The cluster starts at `now_ms`.
     #[must_use]
-    pub fn new(nodes: &[&str], agents: &[Agent], site: Site, mut rng: Rng) -> Trial {
+    pub fn new(now_ms: u64, nodes: &[&str], agents: &[Agent], site: Site, mut rng: Rng) -> Trial {
         Trial {
             scenario: Scenario::new(nodes, agents, rng.fork()),
             rng,
             style: 0,
             site,
             text: String::new(),
-            phase: Phase::Settling { since_ms: 0 },
+            phase: Phase::Settling { since_ms: now_ms },
             reaction_ms: REACTION_MS,
             steps_left: STEPS,
             first_call: 0,

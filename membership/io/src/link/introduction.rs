@@ -153,8 +153,9 @@ impl Links {
 /// Returns the reason why a former host is refused.
 pub(super) fn former_host_reason(name: &NodeId) -> String {
     format!(
-        "{name} was removed and added again, and has another address now. On the host with this address, run: \
-         paceline cluster destroy"
+        "{name} was once removed and added again, so only its configured addresses are accepted. If the host with \
+         this address is {name}, give it a configured address. If it was replaced, run on the old host: paceline \
+         cluster destroy"
     )
 }
 

@@ -109,7 +109,7 @@ impl Quorum {
 #[must_use]
 pub fn compute_quorum(view: &View, roll: &VoterRoll, options: &QuorumOptions, seen: &QuorumFacts) -> Quorum {
     let awaited = if options.waits_for_all() && !seen.all {
-        wait::missing_voters(&roll.nodes(), |node| view.contains(node))
+        wait::missing_voters(roll, |node| view.contains(node))
     } else {
         Vec::new()
     };

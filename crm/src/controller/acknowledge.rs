@@ -50,10 +50,7 @@ fn has_effect(cib: &Cib, wish: DurableChange<'_>) -> bool {
         DurableChange::File(text) => cib.durable.text == text,
         DurableChange::Override(edit) => !edit.apply_to(&mut cib.durable.overrides.clone()),
         DurableChange::Attribute(note) => cib.attribute(&note.subject, &note.name) == note.value.as_deref(),
-        DurableChange::Votes(nodes) => {
-            let roll = cib.roll();
-            roll.pending.as_ref().unwrap_or(&roll.settled).nodes() == *nodes
-        }
+        DurableChange::Votes(nodes) => cib.roll().latest().nodes() == *nodes,
         DurableChange::Quorum(forced) => cib.durable.forced.as_ref() == Some(forced),
         DurableChange::Protocol(version) => cib.durable.protocol >= version,
         DurableChange::Reboots(after) => cib.durable.reboots == *after,

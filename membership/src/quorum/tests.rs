@@ -164,6 +164,19 @@ fn who_lost_its_disk_does_not_count_before_it_was_taken_in() {
 }
 
 #[test]
+fn wait_for_all_does_not_wait_for_a_node_that_is_being_removed() {
+    let wait = options(false, Some(true), None);
+    let ask = |from: &str, to: &str, here: &str| {
+        let roll = VoterRoll { pending: Some(roll(to, &wait).settled), ..roll(from, &wait) };
+        let found = compute_quorum(&view(1, here.split_whitespace().map(node)), &roll, &wait, &QuorumFacts::default());
+        (found.quorate, found.awaited)
+    };
+    assert_eq!(ask("a1 b1 c1 d1", "a1 b1 c1", "a b c"), (true, vec![]));
+    assert_eq!(ask("a1 b1 c1 d1", "a1 b1 c1", "a b"), (false, vec![node("c")]));
+    assert_eq!(ask("a1 b1 c1 d1", "a1 b1", "a b"), (false, vec![]), "the old voters need quorum as well");
+}
+
+#[test]
 fn an_arbiter_counts_for_whom_it_says() {
     let plain = options(false, None, None);
     let mut pair = roll("a1 b1", &plain);

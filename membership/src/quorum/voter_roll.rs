@@ -46,6 +46,12 @@ impl VoterRoll {
         [Some(&self.settled), self.pending.as_ref()].into_iter().flatten()
     }
 
+    /// Returns the pending electorate, or else the settled one.
+    #[must_use]
+    pub fn latest(&self) -> &Electorate {
+        self.pending.as_ref().unwrap_or(&self.settled)
+    }
+
     /// Returns all nodes that vote in any electorate.
     #[must_use]
     pub fn nodes(&self) -> BTreeSet<NodeId> {

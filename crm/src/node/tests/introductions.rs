@@ -226,7 +226,8 @@ fn a_node_without_quorum_repairs_the_only_other_one_that_joined_a_removed_node()
     cluster.boot("beta");
     cluster.join(&[old]);
     cluster.pass(Duration::from_secs(60));
-    assert!(cluster.nodes[&node("alpha")].is_quorate());
+    apply(&mut cluster, old, &format!("{two}# in the past\n"));
+    let past = cluster.disks[&node("alpha")].clone();
 
     cluster.boot("gamma");
     cluster.join(&[old, &["gamma"]]);
@@ -239,6 +240,7 @@ fn a_node_without_quorum_repairs_the_only_other_one_that_joined_a_removed_node()
     cluster.join(&[now]);
     cluster.run();
     assert!(cluster.nodes[&node("alpha")].cib().durable.text.contains("acknowledged"));
+    assert!(!past.changes_missing_in(&cluster.disks[&node("alpha")]).is_empty(), "what alpha drops is reported");
 }
 
 /// Returns a cluster that has grown from `first` to five nodes and then lost these, and the first disk of alpha.

@@ -3,7 +3,7 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
-use crate::cib::{CibChange, JobChange, JobRun, NextTime, OverrideEdit};
+use crate::cib::{CibChange, JobChange, JobRun, JobState, NextTime, OverrideEdit};
 use crate::control::{ControlRequest, ControlResponse};
 use crate::event::EventKind;
 use crate::message::Message;
@@ -258,6 +258,20 @@ fn no_time_is_repeated_by_a_job_that_was_removed_while_the_clocks_went_back() {
     assert_eq!(due_times(&cluster), [AHEAD + DUE]);
     let job = job(&mut cluster, "beta");
     assert_eq!((job.runs.len(), job.next_ms), (0, Some(AHEAD + DUE + DAY)));
+}
+
+#[test]
+fn of_many_removed_jobs_those_that_ran_last_are_remembered() {
+    let mut cluster = Cluster::started(&["alpha"], &backup("00:20"));
+    cluster.power_off("alpha");
+    let ran =
+        |at| (JobId::new(&format!("job{at}")).unwrap(), JobState { last_due_ms: Some(at), ..JobState::default() });
+    cluster.disks.get_mut(&node("alpha")).unwrap().jobs = (1..=150).map(ran).collect();
+    cluster.boot("alpha");
+    cluster.join(&[&["alpha"]]);
+    cluster.run();
+    cluster.ask("alpha", ControlRequest::Apply { text: file(&["alpha"], &service("db")), base: None });
+    assert_eq!(cluster.disks[&node("alpha")].jobs, (51..=150).map(ran).collect());
 }
 
 #[test]

@@ -724,6 +724,10 @@ impl Node {
         self.member.moved = true;
         self.jobs.begin_view(&self.member, now);
         self.host_checks.begin_view(now.at);
+        if turns.iter().any(|turn| matches!(turn, MemberChange::Doubted(_))) {
+            // They may be booting to join, so the wait for unseen nodes begins again.
+            self.member.first_quorate = None;
+        }
         if self.quorum().is_some_and(Quorum::keeps_services) {
             self.member.first_quorate.get_or_insert(now.at);
         }

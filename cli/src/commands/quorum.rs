@@ -26,7 +26,8 @@ pub(crate) enum QuorumCommand {
     /// For disasters: more than half of the votes are lost, and you know that the lost nodes run nothing. Only the
     /// votes of this partition count from then on. If a lost node still runs, two copies of a service write to the same
     /// data and destroy it, and the changes of the other partition are dropped. The cluster records who forced quorum
-    /// and when, and ends this state when a majority of all nodes is online again.
+    /// and when, and ends this state when a majority of all nodes is online again. Switch the lost nodes on only when
+    /// they have a network to this partition: they do not know of the command, and may have quorum on their own.
     Force {
         /// Confirm without being asked that all offline nodes are off
         #[arg(long, conflicts_with = "fence_the_others")]
@@ -97,6 +98,7 @@ fn force_quorum(sworn: bool, fence: bool, context: &Context<'_>) -> Result<(), F
         ));
     }
     if !given_up.is_empty() {
+        meaning.push_str("Switch them on again only when they have a network to this partition.\n");
         meaning.push_str("This is recorded, and ends when a majority of all nodes is online again.\n");
     }
     let _ = std::io::stderr().write_all(meaning.as_bytes());

@@ -2,11 +2,11 @@
 //!
 //! It begins a new epoch, whose versions win over all others. The other nodes may have quorum in the old epoch, so what
 //! the partition knew about them is void, and a reboot would not stop them: they are switched off, or the operator
-//! confirms that they are off.
+//! confirms that they are off. If they boot without a network to this partition, they fence it in the same way.
 
-use super::{ChangeNews, Cib, NodeState, NodeStatus, RefusedChange, ViewContext};
+use super::{ChangeNews, Cib, MemberChange, NodeState, RefusedChange, ViewContext};
 use crate::control::Refusal;
-use config::{DeviceId, FencingAction, NodeId};
+use config::{DeviceId, FencingAction, Node, NodeId};
 use membership::{Electorate, VoterRoll};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -39,7 +39,7 @@ impl Cib {
         for (name, node) in self.status.nodes.iter_mut() {
             let is_void = forced.given_up.contains(name) || node.state == NodeState::Offline;
             if is_void {
-                *node = NodeStatus { release: std::mem::take(&mut node.release), ..NodeStatus::default() };
+                node.mark_unseen();
             }
         }
         for node in &forced.vouched {
@@ -94,11 +94,14 @@ impl Cib {
 
     /// Returns `true` if the cluster switches off a node that it has not seen. A watchdog does not reset a node that
     /// has quorum in another partition.
-    fn can_switch_off(&self, node: &NodeId) -> bool {
+    pub(crate) fn can_switch_off(&self, node: &NodeId) -> bool {
         let is_power = |device: &DeviceId| self.config.devices.get(device).is_some_and(|it| !it.needs_watchdog());
         let mut levels = self.config.levels.get(node).into_iter().flatten();
-        let properties = &self.config.properties;
-        properties.fencing_enabled && properties.startup_fencing && levels.any(|it| it.devices.iter().all(is_power))
+        self.fences_unseen_nodes() && levels.any(|it| it.devices.iter().all(is_power))
+    }
+
+    fn fences_unseen_nodes(&self) -> bool {
+        self.config.properties.fencing_enabled && self.config.properties.startup_fencing
     }
 
     /// Returns the nodes that would be given up if quorum were forced now.
@@ -126,7 +129,32 @@ impl Cib {
         given_up.filter(|node| {
             self.status.nodes.get(*node).is_some_and(|status| status.state == NodeState::Unseen)
                 && self.is_given_up(node)
-                && self.can_switch_off(node)
+                && self.fences_unseen_nodes()
         })
+    }
+
+    /// Drops the evidence about the nodes that were given up, because the `returned` nodes may have booted.
+    ///
+    /// The others may have got quorum again, and fence this partition node by node. A node that they have fenced must
+    /// not start a service with the evidence of one that they have not reached yet, or that only votes.
+    pub(crate) fn doubt_given_up_nodes(&mut self, returned: &BTreeSet<NodeId>, turns: &mut Vec<MemberChange>) {
+        let Some(forced) = self.durable.forced.as_ref().filter(|_| self.fences_unseen_nodes()) else { return };
+        let is_online = |node: &NodeId| self.online_incarnation(node).is_some();
+        let is_away = |node: &NodeId| self.is_given_up(node) && !is_online(node);
+        let is_target = |node: &NodeId| self.config.nodes.get(node).is_some_and(Node::needs_fence_device);
+        let all = Electorate::from_config(&self.config);
+        let may_have_quorum =
+            all.can_continue(is_away, true) || self.config.quorum.last_man_standing && !all.has_majority(is_online);
+        let mut stayed =
+            self.config.ring_nodes().map(|it| &it.name).filter(|it| is_online(it) && !returned.contains(*it));
+        // While a member lives that they had to fence, they have started nothing. Without quorum, they never will.
+        if !returned.iter().any(is_target) || stayed.any(is_target) && !may_have_quorum {
+            return;
+        }
+        let off = forced.given_up.iter().filter(|node| is_away(node) && self.status.nodes.is_off(node));
+        for node in off.cloned().collect::<Vec<_>>() {
+            self.status.nodes.get_mut(&node).expect("it is known to be off").mark_unseen();
+            turns.push(MemberChange::Doubted(node));
+        }
     }
 }

@@ -24,6 +24,8 @@ pub enum MemberChange {
     Ended(NodeId),
     /// The node returned before it was fenced; the request is closed.
     NoLongerFenced(NodeId),
+    /// Quorum was forced without the node, and it is no longer known to be off.
+    Doubted(NodeId),
 }
 
 impl Cib {
@@ -261,7 +263,12 @@ fn returned_entry(request: FencingRequest, life: Incarnation) -> HistoryEntry {
 impl NodeStatus {
     /// Marks the node as offline and deletes its histories: it is known to run nothing.
     pub(super) fn mark_offline(&mut self) {
-        let release = std::mem::take(&mut self.release);
-        *self = NodeStatus { state: NodeState::Offline, release, ..NodeStatus::default() };
+        self.mark_unseen();
+        self.state = NodeState::Offline;
+    }
+
+    /// Deletes all that is known of the node, except for its release.
+    pub(super) fn mark_unseen(&mut self) {
+        *self = NodeStatus { release: std::mem::take(&mut self.release), ..NodeStatus::default() };
     }
 }

@@ -310,10 +310,11 @@ impl Cib {
             (self.status.nodes.last_incarnation(node), self.status.nodes.possibly_migrated(&self.definitions, node));
         let Some(status) = self.status.nodes.get(node) else { return };
         if status.state != (NodeState::Online { incarnation: *incarnation }) {
+            let has_booted = self.status.nodes.last_incarnation(node).is_none() || status.boot != *boot;
             let known = match status.state {
                 NodeState::Lost { incarnation: lost } if lost == *incarnation => status.clone(),
                 // Only the daemon has restarted: the services continue to run, and probes confirm it.
-                NodeState::Online { .. } | NodeState::Lost { .. } if status.boot == *boot => status.last_known(),
+                _ if !has_booted => status.last_known(),
                 _ => NodeStatus::default(),
             };
             let known = self.by_service(NodeStatus { release: release.clone(), ..known });
@@ -322,6 +323,9 @@ impl Cib {
                 self.recheck_resources(&sent);
             }
             self.recheck_migrations_from(node);
+            if has_booted {
+                self.doubt_given_up_nodes(&[node.clone()].into(), turns);
+            }
         }
         if let Some(status) = self.status.nodes.get_mut(node) {
             if !turns.is_empty() {

@@ -148,7 +148,11 @@ impl Controller {
         let is_reunion = hellos.values().any(|hello| hello.progress.was_isolated());
         self.cib.status.founding_ms = hellos.values().filter_map(|hello| hello.founding_ms).max();
         let own = hellos.into_iter().map(|(name, hello)| (name, hello.own)).collect();
-        let turns = self.cib.begin_view(&view.members, &own);
+        // The evidence of the winner is not older than its boot.
+        let mut returned = view.members.clone();
+        returned.retain(|name, life| *name != winner && self.cib.status.nodes.last_incarnation(name) != Some(*life));
+        let mut turns = self.cib.begin_view(&view.members, &own);
+        self.cib.doubt_given_up_nodes(&returned.into_keys().collect(), &mut turns);
         self.forgot = blank.contains(&self.me);
         self.cib.status.blank = blank;
         // A result that a paused node sends much later must not match a new request.

@@ -182,6 +182,13 @@ fn announce_member_changes(member: &mut Member, now: Moment, returns: &ExpectedR
             MemberChange::NoLongerFenced(node) => {
                 (EventKind::Fenced, node, format!("{node} is online again; its fencing request was closed"))
             }
+            MemberChange::Doubted(node) => {
+                let text = format!(
+                    "{node} must be fenced or confirmed as off again: quorum was forced without it, and it may have \
+                     fenced the node that has returned"
+                );
+                (EventKind::Alert, node, text)
+            }
         };
         member.record_event(now, kind, Some(node.to_string()), text);
     }

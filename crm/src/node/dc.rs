@@ -194,7 +194,8 @@ impl DcState {
     /// Requests the fencings that quorum needs. The scheduler fences only for resources.
     fn fence_for_quorum(&mut self, member: &mut Member, now: Moment) {
         let cib = member.cib();
-        let given_up = cib.voters_to_switch_off().filter(|_| member.is_quorate());
+        self.fenced.retain(|node| !cib.status.nodes.is_off(node));
+        let given_up = cib.voters_to_switch_off().filter(|node| member.is_quorate() && cib.can_switch_off(node));
         let opponent = member.quorum().and_then(|quorum| quorum.opponent.as_ref());
         let opponent = opponent.filter(|node| cib.config.resources.is_empty() && !cib.is_in_maintenance(node));
         let due = given_up

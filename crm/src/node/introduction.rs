@@ -121,7 +121,9 @@ impl IntroducedSettings {
         let has_cluster = member.is_quorate()
             && member.view().is_some_and(|view| view.members.len() > 1)
             && member.introduction_wait_end(now).is_none();
-        if has_cluster && !is_known && (was_removed || !has_old_disk) {
+        // The sender was added after quorum was forced without this node.
+        let is_given_up = overrules && generation.term.cluster == mine.generation.term.cluster;
+        if has_cluster && !is_known && (was_removed || !has_old_disk && !is_given_up) {
             return None;
         }
         let is_wanted = (has_old_disk || is_newer) && held.is_none_or(|held| held.generation < generation);

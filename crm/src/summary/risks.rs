@@ -22,6 +22,13 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
         let text = format!("{forced}; this ends when a majority of all nodes is back");
         risks.push(Risk::new(RiskKind::Quorum, "forced", text));
     }
+    for node in cib.voters_to_switch_off().filter(|node| !cib.can_switch_off(node)) {
+        let text = format!(
+            "nothing is started: quorum was forced without {node}, and the cluster cannot switch it off. Switch {node} \
+             off, then run: paceline fencing confirm {node}"
+        );
+        risks.push(Risk::new(RiskKind::Quorum, format!("given up {node}"), text));
+    }
     for node in &cib.status.strays {
         let text = format!(
             "nothing is started: {node} is not in the cluster file, but has run services together with a node that had \

@@ -141,6 +141,11 @@ const RULES: &[Rule] = &[
         judge: Judge::Model("model::vote_only_node", "3 1 Service Force"),
     },
     Rule {
+        name: "5: the evidence of forced quorum survives the return of a node",
+        patches: &[("crm/src/cib/forced_quorum.rs", "if !returned.iter()", "if OFF || !returned.iter()")],
+        judge: Judge::Model("model::vote_only_node", "3 1 Service Force"),
+    },
+    Rule {
         name: "5: forced quorum keeps the tickets",
         patches: &[(
             "crm/src/cib/forced_quorum.rs",

@@ -205,10 +205,12 @@ impl Search {
     fn steps(&self, world: &World) -> Vec<Step> {
         let (all, facts) = (self.cluster.all(), &world.facts);
         let mut actions: Vec<(Members, Action)> = Vec::new();
-        // A host that is off for forced quorum is switched on only to join that partition.
+        // While a forced partition switches off the other hosts, they are switched on only to join it.
         let is_forced = |at: usize| !world.hosts[at].is_off && world.hosts[at].disk.generation.term.epoch > 0;
-        let can_form =
-            |members: &Members| !members.iter().any(|at| world.hosts[at].is_off) || members.iter().any(is_forced);
+        let is_switching_off = world.hosts().any(|host| host.controller.cib.voters_to_switch_off().next().is_some());
+        let can_form = |members: &Members| {
+            !is_switching_off || !members.iter().any(|at| world.hosts[at].is_off) || members.iter().any(is_forced)
+        };
         actions.extend(
             all.subsets().filter(can_form).filter(|_| facts.views < self.bound.views).map(|it| (it, Action::FormView)),
         );

@@ -243,6 +243,27 @@ fn a_node_without_quorum_repairs_the_only_other_one_that_joined_a_removed_node()
     assert!(!past.changes_missing_in(&cluster.disks[&node("alpha")]).is_empty(), "what alpha drops is reported");
 }
 
+#[test]
+fn nodes_that_were_given_up_follow_a_node_that_was_added_since() {
+    let (mut cluster, now) = (Cluster::started(THREE, ""), &["alpha", "beta", "gamma", "omega"]);
+    THREE[1..].iter().for_each(|name| cluster.power_off(name));
+    cluster.join(&[&["alpha"]]);
+    cluster.run();
+    cluster.ask("alpha", super::quorum::force(&THREE[1..], false));
+    let text = file(now, "").replace("[nodes.alpha]\n", "[nodes.alpha]\nvotes = 2\n");
+    cluster.ask("alpha", ControlRequest::Apply { text: text.clone(), base: None });
+    reinstall(&mut cluster, "omega", text);
+    cluster.join(&[&["alpha", "omega"]]);
+    cluster.run();
+    cluster.power_off("alpha");
+    THREE[1..].iter().for_each(|name| cluster.boot(name));
+    cluster.join(&[&THREE[1..], &["omega"]]);
+    cluster.pass(Duration::from_secs(60));
+    let (_, bytes) = next_introduction(&mut cluster, "omega").unwrap();
+    introduce(&mut cluster, "omega", "beta", &bytes);
+    assert_eq!(ring_nodes(&cluster, "beta").unwrap(), now);
+}
+
 /// Returns a cluster that has grown from `first` to five nodes and then lost these, and the first disk of alpha.
 fn grown_without(first: &[&str]) -> (Cluster, Durable) {
     const FIVE: [&str; 5] = ["alpha", "beta", "gamma", "omega", "zeta"];

@@ -97,6 +97,64 @@ fn forced_quorum_switches_off_all_other_nodes_before_it_starts_anything() {
     assert!(fencings.all(|entry| entry.action == config::FencingAction::Off));
 }
 
+const FIVE: &[&str] = &["alpha", "beta", "delta", "gamma", "omega"];
+
+/// Returns a cluster in which the first `count` nodes have forced quorum, and no fence device works.
+fn forced(names: &[&str], count: usize, text: &str) -> Cluster {
+    let (mut cluster, (left, lost)) = (Cluster::new(names, text), names.split_at(count));
+    cluster.join(&[names]);
+    cluster.pass(Duration::from_secs(60));
+    lost.iter().for_each(|name| cluster.power_off(name));
+    cluster.fencing_fails = u32::MAX;
+    cluster.join(&[left]);
+    cluster.run();
+    cluster.ask("alpha", super::quorum::force(lost, false));
+    cluster.run();
+    assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
+    cluster
+}
+
+#[test]
+fn after_forced_quorum_a_node_that_has_booted_does_not_trust_the_evidence_of_its_peer() {
+    let mut cluster = forced(FIVE, 2, &file(FIVE, &web_on("alpha")));
+    // The other three may have booted and fenced alpha, and be about to fence beta.
+    reboot(&mut cluster, "alpha");
+    cluster.fencing_fails = 0;
+    cluster.join(&[&FIVE[..2]]);
+    cluster.pass(Duration::from_secs(5));
+    assert_eq!((cluster.place("web"), cluster.fenced.len()), (None, 0), "they may be booting to join");
+    assert!(cluster.told("beta", EventKind::Alert).iter().any(|text| text.contains("omega must be fenced")));
+    cluster.pass(Duration::from_secs(60));
+    assert_eq!((cluster.place("web").as_deref(), cluster.fenced.len()), (Some("alpha"), 3));
+}
+
+#[test]
+fn the_evidence_of_forced_quorum_stays_if_the_others_cannot_have_quorum() {
+    for (names, returning) in [(&FIVE[..4], "alpha"), (FIVE, "delta")] {
+        let mut cluster = forced(names, 2, &file(names, &web_on("alpha")));
+        reboot(&mut cluster, returning);
+        cluster.join(&[&names[..if returning == "alpha" { 2 } else { 3 }]]);
+        cluster.run();
+        assert!(cluster.nodes[&node("beta")].cib().nodes_in_doubt().is_empty(), "{returning} has returned");
+    }
+}
+
+#[test]
+fn after_forced_quorum_and_a_boot_a_vote_only_node_without_a_device_must_be_confirmed() {
+    let text = file(THREE, &web_on("alpha")).replace("[nodes.gamma]\n", "[nodes.gamma]\nrole = \"arbiter\"\n");
+    let mut cluster = forced(THREE, 1, &text.replace(", \"gamma\"]", "]"));
+    // gamma may hold the evidence that alpha is off, and gives beta quorum when it boots.
+    reboot(&mut cluster, "alpha");
+    cluster.fencing_fails = 0;
+    cluster.join(&[&["alpha"]]);
+    cluster.pass(Duration::from_secs(60));
+    assert_eq!((cluster.place("web"), &cluster.fenced[..]), (None, &[node("beta")][..]));
+    assert!(format!("{:?}", cluster.summary("alpha")).contains("paceline fencing confirm gamma"));
+    cluster.ask("alpha", ControlRequest::ConfirmFenced { node: node("gamma") });
+    cluster.run();
+    assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
+}
+
 #[test]
 fn a_late_fencing_result_does_not_confirm_a_later_request() {
     let mut cluster = Cluster::started(THREE, &(web_on("gamma") + "[properties]\nstartup-fencing = false\n"));

@@ -47,6 +47,8 @@ impl Cib {
         }
         // Nothing is known of what the other nodes have ordered on remote nodes.
         self.status.joining.extend(forced.nodes.iter().cloned());
+        // They may keep a remote node from resetting itself, until it reports its watchdog in the new epoch.
+        self.status.fencing.armed.retain(|node, _| forced.nodes.contains(node));
         // They may have revoked a ticket, so that another site has it now.
         self.durable.overrides.tickets.clear();
         self.durable.forced = (!forced.given_up.is_empty()).then(|| forced.clone());

@@ -121,9 +121,7 @@ impl Cib {
     fn watchdog_timeout(&self, node: &NodeId) -> Option<Duration> {
         let is_decided = !self.roll().electorates().any(|it| it.two_node) || sbd::slot_of(&self.config, node).is_some();
         let (incarnation, timeout) = self.status.fencing.armed.get(node)?;
-        // Nodes that were given up may have quorum in their own partition, and then do not reset themselves.
-        let is_ours = self.durable.forced.as_ref().is_none_or(|forced| forced.nodes.contains(node));
-        (is_decided && is_ours && self.status.nodes.last_incarnation(node) == Some(*incarnation)).then_some(*timeout)
+        (is_decided && self.status.nodes.last_incarnation(node) == Some(*incarnation)).then_some(*timeout)
     }
 
     /// Records that a node armed or disarmed its watchdog.
@@ -170,9 +168,9 @@ impl Cib {
 
 #[cfg(test)]
 mod tests {
-    use super::super::tests::{cib_of, from};
+    use super::super::tests::{MINORITY, begin, cib_of, from, node};
     use super::*;
-    use crate::cib::{Applied, CibChange, OverrideEdit, ViewContext};
+    use crate::cib::{Applied, CibChange, ForcedQuorum, OverrideEdit, ViewContext};
     use config::NodeMode;
 
     const FILE: &str = "cluster.name = \"test\"\nnodes.alpha.addresses = [\"10.0.0.1\"]\n\
@@ -194,6 +192,20 @@ mod tests {
             assert!(matches!(applied, Applied::Changed(_)), "{applied:?}");
         }
         assert_eq!(cib.watchdog_timeout(&alpha), None, "it may have been isolated before maintenance mode ended");
+    }
+
+    #[test]
+    fn after_forced_quorum_the_watchdog_of_a_remote_node_counts_when_it_is_reported_again() {
+        let mut cib = cib_of(FILE.replace("nodes.gamma.", "nodes.gamma.role = \"remote\"\nnodes.gamma."));
+        let (alpha, gamma, timeout) = (node("alpha"), node("gamma"), Some(Duration::from_secs(10)));
+        begin(&mut cib, &[("alpha", 1), ("gamma", 3)]);
+        cib.record_watchdog(&gamma, Incarnation(3), timeout);
+        let (nodes, given_up) = ([alpha.clone()].into(), cib.nodes_to_give_up());
+        let forced = ForcedQuorum { view: 7, nodes, vouched: given_up.clone(), given_up, by: alpha, wall_ms: 1 };
+        cib.force_quorum(&forced, MINORITY).unwrap();
+        assert_eq!(cib.watchdog_timeout(&gamma), None);
+        cib.record_watchdog(&gamma, Incarnation(3), timeout);
+        assert_eq!(cib.watchdog_timeout(&gamma), timeout);
     }
 
     #[test]

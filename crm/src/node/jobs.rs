@@ -105,10 +105,13 @@ impl Jobs {
         let view = synced.map(|synced| synced.view.ring.number);
         let mut changes = Vec::new();
         self.ended.retain(|name, _| cib.config.jobs.contains_key(name));
+        // After forced quorum, a later run may be missing too. Its command must end first.
         let is_back = |name: &JobId, own: &mut OwnRun| {
-            cib.current_run(name).is_some_and(|run| (run.number, run.started_ms) == (own.number, own.started_ms))
+            let run = cib.current_run(name).filter(|_| !self.own.contains_key(name));
+            run.is_some_and(|run| (run.number, run.started_ms) == (own.number, own.started_ms))
         };
-        self.own.extend(self.ended.extract_if(.., is_back));
+        let back: Vec<_> = self.ended.extract_if(.., is_back).collect();
+        self.own.extend(back);
         self.own.retain(|name, own| {
             let is_current = cib.current_run(name).is_some_and(|run| is_own(run) && run.number == own.number);
             let can_continue = is_current && cib.can_continue_job(name, &member.me);

@@ -134,6 +134,29 @@ fn a_run_is_not_repeated_if_only_its_node_has_recorded_its_end() {
 }
 
 #[test]
+fn a_run_that_forced_quorum_has_dropped_ends_before_the_next_one() {
+    let mut cluster = Cluster::started(THREE, &backup("12:00"));
+    let begin_run = |cluster: &mut Cluster| {
+        cluster.hanging.insert("run backup".to_owned());
+        cluster.ask("alpha", run_now());
+        cluster.settle();
+    };
+    begin_run(&mut cluster);
+    cluster.fencing_fails = u32::MAX;
+    cluster.join(&[&["alpha", "beta"], &["gamma"]]);
+    cluster.hanging.clear();
+    cluster.settle();
+    begin_run(&mut cluster);
+    assert_eq!(cluster.job_runs.len(), 2);
+    // gamma knows only the first run, and not its end.
+    cluster.ask("gamma", super::quorum::force(&["alpha", "beta"], true));
+    cluster.join(&[THREE]);
+    cluster.settle();
+    begin_run(&mut cluster);
+    assert_eq!(cluster.job_runs.len(), 3);
+}
+
+#[test]
 fn an_interrupted_run_is_a_risk_and_is_not_repeated() {
     let mut cluster = daily(Duration::from_secs(1));
     cluster.hanging.insert("run backup".to_owned());

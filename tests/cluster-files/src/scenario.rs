@@ -119,6 +119,8 @@ pub struct Scenario {
     moved: BTreeSet<String>,
     /// Present pause. During a pause, no step stops, starts or moves anything.
     pause: Option<Pause>,
+    /// Number of failures for which a node was fenced.
+    fencings: u32,
 }
 
 impl Scenario {
@@ -129,7 +131,7 @@ impl Scenario {
         let all = all_units(&intent).into_iter().collect();
         let period = Period { what: "the cluster starts".to_owned(), intent, interrupts: all, ..Period::default() };
         let nodes = nodes.iter().map(|node| (*node).to_owned()).collect();
-        Scenario { nodes, rng, period, moved: BTreeSet::new(), pause: None }
+        Scenario { nodes, rng, period, moved: BTreeSet::new(), pause: None, fencings: 0 }
     }
 
     /// Returns the present period.
@@ -281,9 +283,10 @@ impl Scenario {
             9 | 10 => {
                 let monitored = unit.services.iter().filter(|it| !it.monitor_intervals(unit, Role::Started).is_empty());
                 match self.rng.choice(monitored.collect::<Vec<_>>()) {
-                    // All instances of a clone fail, and `fencing-limit` prevents a third fencing.
+                    // `fencing-limit` prevents a third fencing, and all instances of a clone fail.
                     Some(service)
-                        if unit.clone.is_some() && service.operations.iter().any(|it| it.on_fail == Some("fence")) =>
+                        if (unit.clone.is_some() || self.fencings >= 2)
+                            && service.operations.iter().any(|it| it.on_fail == Some("fence")) =>
                     {
                         (Step::ApplyAgain, Vec::new())
                     }
@@ -291,6 +294,7 @@ impl Scenario {
                         let on_fail = service.operations.iter().find_map(|operation| operation.on_fail);
                         let touched = if matches!(on_fail, Some("fence" | "standby")) { all } else { of_unit };
                         self.period.fences = on_fail == Some("fence");
+                        self.fencings += u32::from(self.period.fences);
                         if on_fail.is_some() && !self.period.fences {
                             self.period.failed = self.period.intent.with_related(touched.clone());
                         }

@@ -83,7 +83,10 @@ impl Histories {
         // A view starts with the content of one of its members: the latest earlier version with the same content, or at
         // least the same marker. If the start was never seen, because queued changes followed in the same step, the
         // latest earlier version is used.
-        let earlier = || self.versions.range(..generation).rev();
+        // Forced quorum on an old disk founds a cluster, whose id is lower if the clock is behind.
+        let of_later_cluster = |(known, _): &(&Generation, &Version)| known.term.cluster > generation.term.cluster;
+        let earlier =
+            || self.versions.range(..generation).rev().chain(self.versions.iter().rev().take_while(of_later_cluster));
         let same = earlier().find(|(_, version)| version.content == content || generation.index > 0);
         let parent =
             same.or_else(|| earlier().find(|(_, version)| version.marker == mine)).map(|(parent, _)| *parent)?;
@@ -92,13 +95,14 @@ impl Histories {
     }
 
     fn is_ancestor(&self, ancestor: Generation, of: Generation) -> bool {
+        let is_after = |one: Term, other: Term| one > other || one.cluster != other.cluster;
         let mut at = of;
         loop {
             if at.term == ancestor.term {
                 return ancestor.index <= at.index;
             }
             match self.roots.get(&at.term) {
-                Some(parent) if *parent < at && at.term > ancestor.term => at = *parent,
+                Some(parent) if is_after(at.term, parent.term) && is_after(at.term, ancestor.term) => at = *parent,
                 _ => return false,
             }
         }

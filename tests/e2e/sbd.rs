@@ -231,8 +231,8 @@ pub fn to_peer() -> Result<(), String> {
     Ok(())
 }
 
-/// Disconnects gamma. Its service may only start on another node after gamma is off.
-fn disconnect_gamma(hosts: &Hosts, what: &str) -> Result<(), String> {
+/// Disconnects gamma. Its service may only start on another node after gamma is off. Returns the time until it was.
+fn disconnect_gamma(hosts: &Hosts, what: &str) -> Result<Duration, String> {
     let runs_elsewhere = || {
         let status = hosts.paceline("alpha", &["status"]).unwrap_or_default();
         status.lines().any(|line| {
@@ -255,7 +255,7 @@ fn disconnect_gamma(hosts: &Hosts, what: &str) -> Result<(), String> {
         off.as_millis(),
         (off + again).as_millis()
     );
-    Ok(())
+    Ok(off)
 }
 
 /// Stops the processes that read gamma's disks, as if the disks hung.
@@ -287,9 +287,9 @@ pub fn faults() -> Result<(), String> {
     let cut = disconnect_gamma(&hosts, "one of three disks hangs");
     // Processes that read the disk cannot end before this.
     disks.hang("-CONT")?;
-    cut?;
-    if dogs.reset("gamma").is_some() {
-        return Err("gamma was reset by its watchdog, not by a message on its disks".to_owned());
+    // Its watchdog needs longer.
+    if cut? > OBEYED {
+        return Err(format!("gamma did not obey the message on its disks within {OBEYED:?}"));
     }
 
     hosts.cut_power("gamma")?;
@@ -297,6 +297,8 @@ pub fn faults() -> Result<(), String> {
     hosts.boot("gamma")?;
     hosts.wait_until_idle("alpha", NODES.len())?;
     all_ready(&hosts, &disks)?;
+    // The simulated watchdog also expires on a host that is off.
+    dogs.reset("gamma");
     disks.break_disk(1)?;
     hang_disks(&hosts)?;
     // Without quorum, gamma would be off after this time.

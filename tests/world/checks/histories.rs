@@ -84,9 +84,9 @@ impl Histories {
         // least the same marker. If the start was never seen, because queued changes followed in the same step, the
         // latest earlier version is used.
         // Forced quorum on an old disk founds a cluster, whose id is lower if the clock is behind.
-        let of_later_cluster = |(known, _): &(&Generation, &Version)| known.term.cluster > generation.term.cluster;
-        let earlier =
-            || self.versions.range(..generation).rev().chain(self.versions.iter().rev().take_while(of_later_cluster));
+        let is_own = |(known, _): &(&Generation, &Version)| known.term.cluster == generation.term.cluster;
+        let of_other_clusters = || self.versions.iter().rev().filter(|it| !is_own(it));
+        let earlier = || self.versions.range(..generation).rev().take_while(is_own).chain(of_other_clusters());
         let same = earlier().find(|(_, version)| version.content == content || generation.index > 0);
         let parent =
             same.or_else(|| earlier().find(|(_, version)| version.marker == mine)).map(|(parent, _)| *parent)?;

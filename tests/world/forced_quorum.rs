@@ -36,6 +36,21 @@ impl World {
         Some((RequestKind::Force, ControlRequest::ForceQuorum { given_up, fence: !looks }))
     }
 
+    /// Returns a request to force quorum if no other way is left: a removal was interrupted, so the removed node has a
+    /// vote but cannot join. All other nodes are in the view, and one of them has lost its disk.
+    pub(crate) fn force_without_removed_node(&mut self, at: usize) -> Option<ControlRequest> {
+        let daemon = self.machines[at].daemon.as_ref()?;
+        let (quorum, view) = (daemon.node.quorum()?, daemon.view.as_ref()?);
+        let all_are_online = quorum.next.as_ref()?.voters.keys().all(|node| view.contains(node));
+        if quorum.quorate || quorum.blank.is_empty() || !all_are_online {
+            return None;
+        }
+        let given_up = daemon.node.cib().nodes_to_give_up();
+        self.checks.jobs.is_forced = true;
+        note!(self, Some(at), "QUORUM forced without {given_up:?}, which were removed");
+        Some(ControlRequest::ForceQuorum { given_up, fence: false })
+    }
+
     /// Returns `true` if the node lacks quorum and belongs to the cluster, as far as operators know. Quorum is never
     /// forced on removed nodes, because the others do not fence them, or on a node whose file has only itself.
     fn lacks_quorum(&self, at: usize) -> bool {

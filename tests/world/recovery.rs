@@ -93,6 +93,11 @@ impl World {
         }
     }
 
+    /// Returns `true` if operators no longer expect quorum to return by itself.
+    fn is_long_after_faults(&self) -> bool {
+        self.settling.as_ref().is_some_and(|settling| self.clock.now() > settling.since + NO_QUORUM_TIMEOUT)
+    }
+
     /// Sets up nodes that a cluster without quorum waits for. There are such nodes if all nodes lost power while
     /// operators added or removed a node. A node that was being removed then stays in the cluster.
     fn set_up_awaited_nodes(&mut self) {
@@ -109,8 +114,7 @@ impl World {
             summaries.map(|summary| (summary.quorum.awaited.clone(), away(summary))).unzip();
         let (awaited, away) = (awaited.concat(), away.concat());
         // A removed node is brought back if the others cannot continue without it.
-        let stuck =
-            self.settling.as_ref().is_some_and(|settling| self.clock.now() > settling.since + NO_QUORUM_TIMEOUT);
+        let stuck = self.is_long_after_faults();
         let is_missed = |at: usize| {
             let wanted = stuck || self.operators.file.members[at];
             awaited.contains(&node_id(at)) || (wanted && away.contains(&node_id(at)))
@@ -159,6 +163,12 @@ impl World {
         let asked =
             if self.view_problems().is_empty() { self.installed_nodes().collect() } else { self.nodes_with_old_file() };
         if asked.is_empty() || self.has_pending_request() {
+            return;
+        }
+        if self.is_long_after_faults()
+            && let Some(request) = self.force_without_removed_node(asked[0])
+        {
+            self.send_request(asked[0], RequestKind::Force, request);
             return;
         }
         let Some(settling) = &self.settling else { return };

@@ -310,7 +310,7 @@ impl Cib {
             (self.status.nodes.last_incarnation(node), self.status.nodes.possibly_migrated(&self.definitions, node));
         let Some(status) = self.status.nodes.get(node) else { return };
         if status.state != (NodeState::Online { incarnation: *incarnation }) {
-            let has_booted = self.status.nodes.last_incarnation(node).is_none() || status.boot != *boot;
+            let has_booted = last.is_none() || status.boot != *boot;
             let known = match status.state {
                 NodeState::Lost { incarnation: lost } if lost == *incarnation => status.clone(),
                 // Only the daemon has restarted: the services continue to run, and probes confirm it.

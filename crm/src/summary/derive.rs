@@ -638,7 +638,16 @@ pub fn quorum_warning(quorum: &Quorum) -> Option<String> {
         )
     } else if quorum.awaited.is_empty() {
         let Quorum { votes, expected, needed, .. } = quorum;
-        format!("no quorum ({votes} of {expected} votes, {needed} needed): nothing is started")
+        let text = format!("no quorum ({votes} of {expected} votes, {needed} needed): nothing is started");
+        if quorum.blank.is_empty() {
+            text
+        } else {
+            format!(
+                "{text}. The state of the cluster is missing on {}, and a node without it has no vote. Start the other \
+                 nodes. If they are lost or were removed: paceline quorum force",
+                join_names(&quorum.blank)
+            )
+        }
     } else {
         format!("no quorum: waiting for {} to join (`wait-for-all`)", join_names(&quorum.awaited))
     };

@@ -101,7 +101,11 @@ const FIVE: &[&str] = &["alpha", "beta", "delta", "gamma", "omega"];
 
 /// Returns a cluster in which the first `count` nodes have forced quorum, and no fence device works.
 fn forced(names: &[&str], count: usize, text: &str) -> Cluster {
-    let (mut cluster, (left, lost)) = (Cluster::new(names, text), names.split_at(count));
+    force_in(Cluster::new(names, text), names, count)
+}
+
+fn force_in(mut cluster: Cluster, names: &[&str], count: usize) -> Cluster {
+    let (left, lost) = names.split_at(count);
     cluster.join(&[names]);
     cluster.pass(Duration::from_secs(60));
     lost.iter().for_each(|name| cluster.power_off(name));
@@ -126,6 +130,23 @@ fn after_forced_quorum_a_node_that_has_booted_does_not_trust_the_evidence_of_its
     assert!(cluster.told("beta", EventKind::Alert).iter().any(|text| text.contains("omega must be fenced")));
     cluster.pass(Duration::from_secs(60));
     assert_eq!((cluster.place("web").as_deref(), cluster.fenced.len()), (Some("alpha"), 3));
+}
+
+#[test]
+fn after_forced_quorum_the_boot_of_a_remote_node_ends_the_evidence() {
+    let mut cluster = Cluster::new(THREE, &file(THREE, &(super::remote::far() + &web_on("alpha"))));
+    cluster.boot_remote("far");
+    let mut cluster = force_in(cluster, THREE, 1);
+    let in_doubt = |cluster: &Cluster| cluster.nodes[&node("alpha")].cib().nodes_in_doubt().len();
+    cluster.kill_remote("far", false);
+    cluster.boot_remote("far");
+    cluster.pass(Duration::from_secs(1));
+    assert_eq!(in_doubt(&cluster), 0, "only its daemon has restarted");
+    // beta and gamma may have booted and fenced it.
+    cluster.power_off("far");
+    cluster.boot_remote("far");
+    cluster.pass(Duration::from_secs(1));
+    assert_eq!(in_doubt(&cluster), 2);
 }
 
 #[test]

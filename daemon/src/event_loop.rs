@@ -710,10 +710,14 @@ impl EventLoop {
                 let protocol = self.node.cib().durable.protocol;
                 self.ring.reserve(ring::settings(&config, protocol, BTreeSet::new()), answer);
             }
-            Effect::Reconfigure { config, revoked, protocol } => {
+            Effect::Reconfigure { config, revoked, protocol, keeps_reservation } => {
                 let settings = ring::settings(&config, protocol, keys::decode_fingerprints(revoked.iter()));
-                self.reserving = mpsc::unbounded_channel().1;
-                if let Err(error) = self.ring.reconfigure(settings, std::mem::take(&mut self.reserved)) {
+                let mut reserved = ReservedSockets::default();
+                if !keeps_reservation {
+                    self.reserving = mpsc::unbounded_channel().1;
+                    reserved = std::mem::take(&mut self.reserved);
+                }
+                if let Err(error) = self.ring.reconfigure(settings, reserved) {
                     tracing::error!("the ring cannot apply the new cluster file and keeps its settings: {error}");
                 }
             }

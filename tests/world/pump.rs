@@ -398,8 +398,8 @@ impl World {
                 self.machines[at].daemon.iter_mut().for_each(|daemon| daemon.told.dismissals.clone_from(&dismissals));
             }
             Effect::Reserve(config) => self.start_ring_check(at, config),
-            Effect::Reconfigure { config, .. } => {
-                self.activate_ring_config(at, &config);
+            Effect::Reconfigure { config, keeps_reservation, .. } => {
+                self.activate_ring_config(at, &config, keeps_reservation);
                 let to = membership::Reconfiguration {
                     nodes: config.ring_nodes().map(|node| node.name.clone()).collect(),
                     token: config.cluster.token,

@@ -55,10 +55,13 @@ impl World {
     }
 
     /// Activates this file for the ring.
-    pub(crate) fn activate_ring_config(&mut self, at: usize, config: &Arc<Config>) {
+    pub(crate) fn activate_ring_config(&mut self, at: usize, config: &Arc<Config>, keeps_reservation: bool) {
         let Some(daemon) = &mut self.machines[at].daemon else { return };
         let verdict = every_member_is_ready(at, daemon, config);
-        daemon.told = RingConfig::new(Arc::clone(config));
+        daemon.told.config = Arc::clone(config);
+        if !keeps_reservation {
+            (daemon.told.question, daemon.told.ready) = (0, None);
+        }
         self.record_violation(verdict);
     }
 }

@@ -122,16 +122,16 @@ impl Cib {
         Ok(Some(ChangeNews::Counting(nodes)))
     }
 
-    /// Activates the pending electorate if enough members have stored it (`stored`). Returns the nodes that count now.
+    /// Activates the pending electorate if enough of the view's `members` have stored it (`stored`). Returns the nodes
+    /// that count now.
     pub(crate) fn activate_electorate(
         &mut self,
         stored: impl Fn(&NodeId) -> bool,
+        members: &BTreeSet<NodeId>,
         context: ViewContext,
     ) -> Option<BTreeSet<NodeId>> {
-        let members =
-            self.status.nodes.keys().filter(|node| self.online_incarnation(node).is_some()).cloned().collect();
         let mut roll = self.roll();
-        if !context.quorate || !roll.activate_pending(stored, &members) {
+        if !context.quorate || !roll.activate_pending(stored, members) {
             return None;
         }
         let nodes = roll.settled.nodes();

@@ -82,9 +82,9 @@ impl Controller {
             return;
         }
         let (since, forced) = (synced.roll_since, self.cib.durable.forced.is_some());
-        let Some(nodes) = self.cib.activate_electorate(|node| self.acknowledge.has_stored(node, since), context) else {
-            return;
-        };
+        let members = synced.view.members.keys().cloned().collect();
+        let stored = |node: &NodeId| self.acknowledge.has_stored(node, since);
+        let Some(nodes) = self.cib.activate_electorate(stored, &members, context) else { return };
         let names: Vec<&str> = nodes.iter().map(NodeId::as_str).collect();
         self.push_event(EventKind::Quorum, None, format!("quorum now counts the votes of {}", names.join(", ")));
         if forced && self.cib.durable.forced.is_none() {

@@ -247,8 +247,8 @@ pub enum StopKind {
 pub enum Effect {
     /// Send this message over the ring.
     Multicast(Bytes),
-    /// Check whether the ring can apply this cluster file, and reserve what it needs until the next `Reserve` or
-    /// [`Effect::Reconfigure`]. Reply with [`Input::Reserved`], unless one of them comes first.
+    /// Check whether the ring can apply this cluster file, and reserve what it needs until the next `Reserve`, or an
+    /// [`Effect::Reconfigure`] that ends the reservation. Reply with [`Input::Reserved`], unless that comes first.
     Reserve(Arc<Config>),
     /// Apply this cluster file to the ring and its links: nodes, addresses, timeouts and sizes.
     Reconfigure {
@@ -258,6 +258,8 @@ pub enum Effect {
         revoked: BTreeSet<String>,
         /// Active protocol version: nodes that do not support it cannot connect.
         protocol: u8,
+        /// `true` if the last [`Effect::Reserve`] stays valid. Otherwise what it has reserved is used or released.
+        keeps_reservation: bool,
     },
     /// Send this message outside the ring, as [`Input::Introduction`]. It must reach nodes that do not know this one.
     /// It may be lost or arrive twice.

@@ -71,11 +71,12 @@ impl RingSettings {
             Some(held) => (&held.config, &held.revoked, held.protocol),
             None => (config, &durable.revoked, durable.protocol),
         };
-        if over || !Arc::ptr_eq(&self.told.0, config) || self.told.1 != *revoked || self.told.2 != protocol {
-            self.reserved = false;
+        let keeps_reservation = !over && Arc::ptr_eq(&self.told.0, config);
+        if !keeps_reservation || self.told.1 != *revoked || self.told.2 != protocol {
+            self.reserved &= keeps_reservation;
             self.told = (Arc::clone(config), revoked.clone(), protocol);
             let (config, revoked) = (Arc::clone(config), revoked.keys().cloned().collect());
-            member.effects.push(Effect::Reconfigure { config, revoked, protocol });
+            member.effects.push(Effect::Reconfigure { config, revoked, protocol, keeps_reservation });
         }
     }
 }

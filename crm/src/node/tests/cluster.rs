@@ -363,6 +363,7 @@ impl Cluster {
                 }
             }
             // The test cluster has no ring that could use the file.
+            Effect::Reconfigure { keeps_reservation: true, .. } => {}
             Effect::Reconfigure { config, .. } => {
                 let ready = self.reserved.remove(name).is_some_and(|reserved| reserved == config);
                 self.rings.insert(name.clone(), (config, ready));

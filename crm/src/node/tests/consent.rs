@@ -2,10 +2,11 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, service};
-use crate::cib::OverrideEdit;
+use crate::cib::{OverrideEdit, Revocation};
 use crate::control::{ControlRequest, ControlResponse, Refusal};
 use crate::event::EventKind;
 use crate::message::Message;
+use crate::node::Input;
 use config::NodeMode;
 use std::time::Duration;
 
@@ -44,6 +45,20 @@ fn another_address_comes_into_force_when_every_member_has_it_ready() {
         assert!(*ready && config.nodes[&node("beta")].addresses == ["10.0.7.2"], "{name}");
     }
     assert!(cluster.reserved.is_empty());
+}
+
+#[test]
+fn a_revocation_during_the_check_releases_nothing() {
+    let mut cluster = Cluster::started(THREE, "");
+    cluster.unable.insert(node("beta"), None);
+    cluster.request("gamma", apply(&moved("")));
+    cluster.settle();
+    let revocation = Revocation { node: node("gamma"), certificate: config::format_fingerprint(&[7; 32]) };
+    assert!(matches!(cluster.ask("alpha", ControlRequest::Revoke(revocation)), ControlResponse::Done { .. }));
+    cluster.step(&node("beta"), Input::Reserved(Ok(())));
+    cluster.settle();
+    let (config, ready) = &cluster.rings[&node("alpha")];
+    assert!(*ready && config.nodes[&node("beta")].addresses == ["10.0.7.2"]);
 }
 
 #[test]

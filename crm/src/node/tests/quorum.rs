@@ -66,6 +66,24 @@ fn pair_with_arbiter() -> Cluster {
 }
 
 #[test]
+fn a_change_of_the_voters_does_not_wait_for_a_remote_node_to_store_it() {
+    let arbiter = format!("address = \"10.0.9.9\"\nfingerprint = \"{}\"", fingerprint());
+    let rest = format!("{}[quorum.arbiter]\n{arbiter}\nalgorithm = \"last-man-standing\"\n", super::remote::far());
+    let mut cluster = Cluster::new(THREE, &file(THREE, &rest));
+    cluster.boot_remote("far");
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(10));
+    cluster.power_off("gamma");
+    cluster.join(&[&THREE[..2]]);
+    cluster.settle();
+    arbiter_says(&mut cluster, "alpha", true);
+    cluster.ask("alpha", ControlRequest::ConfirmFenced { node: node("gamma") });
+    let reply = cluster.ask("alpha", ControlRequest::Apply { text: file(&THREE[..2], &rest), base: None });
+    assert!(matches!(reply, ControlResponse::Done { .. }), "{reply:?}");
+    assert_eq!(quorum(&cluster, "alpha").next, None);
+}
+
+#[test]
 fn of_two_nodes_quorum_keeps_none_alive_before_the_other_is_off() {
     let mut cluster = Cluster::started(&["alpha", "beta"], &(service("web") + "[quorum]\ntwo-node = true\n"));
     cluster.pass(Duration::from_secs(60));

@@ -230,7 +230,8 @@ impl Controller {
 
     /// Returns the facts that the next incarnation may rely on.
     pub(crate) fn evidence(&self) -> Option<Evidence> {
-        self.cib.evidence().filter(|_| !self.is_leaving && !self.forgot)
+        // Until a blank node has stored the state of its view, its disk may still have an old one.
+        self.cib.evidence().filter(|_| !self.is_leaving && !self.forgot && !self.cib.status.blank.contains(&self.me))
     }
 
     /// Makes this node count as one without data from its next view on, so that the state of its peers wins.

@@ -117,7 +117,10 @@ impl Cib {
         let stored = self.durable.generation;
         let is_valid = |evidence: &Evidence| {
             let revives_ticket = self.durable.overrides.tickets.keys().any(|it| !evidence.tickets.contains(it));
-            evidence.generation >= stored && stored != Generation::default() && !revives_ticket
+            // Quorum that was forced, but not stored, is no quorum in the history on the disk.
+            let history = |version: Generation| (version.term.cluster, version.term.epoch);
+            let follows = evidence.generation >= stored && history(evidence.generation) == history(stored);
+            follows && stored != Generation::default() && !revives_ticket
         };
         if let Some(Evidence { offline, .. }) = known.evidence.filter(is_valid) {
             self.status.had_quorum = true;

@@ -70,6 +70,44 @@ fn the_last_of_two_nodes_keeps_its_services_and_tickets_when_its_daemon_restarts
     }
 }
 
+/// Returns two nodes, of which beta has booted with a disk that lacks a change, and whose writes hang.
+fn pair_with_old_disk() -> Cluster {
+    let mut cluster = Cluster::started(TWO, &(web_on("alpha") + "[quorum]\ntwo-node = true\n"));
+    let old = cluster.disks[&node("beta")].clone();
+    let edit = OverrideEdit::Node { node: node("alpha"), mode: Some(config::NodeMode::Standby) };
+    cluster.ask("alpha", ControlRequest::Override { edit });
+    cluster.run();
+    cluster.power_off("beta");
+    cluster.disks.insert(node("beta"), old);
+    cluster.slow_disks.insert(node("beta"));
+    cluster.boot("beta");
+    cluster
+}
+
+#[test]
+fn quorum_that_a_node_had_only_in_memory_does_not_apply_to_its_old_disk() {
+    for is_forced in [true, false] {
+        let mut cluster = pair_with_old_disk();
+        if is_forced {
+            cluster.power_off("alpha");
+            cluster.join(&[&["beta"]]);
+            cluster.settle();
+            cluster.request("beta", super::quorum::force(&["alpha"], false));
+        } else {
+            cluster.join(&[TWO]);
+        }
+        cluster.settle();
+        assert!(is_quorate(&cluster, "beta"), "forced: {is_forced}");
+        cluster.power_off("alpha");
+        cluster.kill_daemon("beta");
+        cluster.slow_disks.clear();
+        cluster.boot("beta");
+        cluster.join(&[&["beta"]]);
+        cluster.pass(Duration::from_secs(60));
+        assert!(!is_quorate(&cluster, "beta"), "forced: {is_forced}");
+    }
+}
+
 #[test]
 fn one_of_two_nodes_that_has_booted_fences_nobody() {
     let mut cluster = Cluster::started(TWO, &(web_on("alpha") + "[quorum]\ntwo-node = true\n"));

@@ -769,7 +769,7 @@ impl EventLoop {
                     bail!("the disk thread has ended");
                 }
             }
-            Effect::Remember(known) => self.last_known.write(&known),
+            Effect::Remember(known) => self.last_known.write(&known)?,
             Effect::Reply { client, response } => self.reply(client, response),
             Effect::Event(event) => {
                 self.news |= !matches!(event.kind, EventKind::Ordered | EventKind::Result);

@@ -39,7 +39,11 @@ impl LastKnownFile {
     }
 
     /// Replaces the content. It has to survive the daemon, not the host, so nothing is synced to a disk.
-    pub fn write(&self, known: &LastKnown) {
+    ///
+    /// # Errors
+    /// Returns an error if the old content stays. The daemon must then end at once, while that content is true: it may
+    /// allow the next daemon to fence a node that has continued alone.
+    pub fn write(&self, known: &LastKnown) -> anyhow::Result<()> {
         let temporary = self.0.with_extension("new");
         let attempt = || -> std::io::Result<()> {
             // Definitions of services may contain passwords.
@@ -47,10 +51,13 @@ impl LastKnownFile {
             file.write_all(&serde_json::to_vec(&(boot_id(), known)).map_err(std::io::Error::other)?)?;
             fs::rename(&temporary, &self.0)
         };
-        if let Err(error) = attempt() {
-            tracing::warn!("cannot write {}: {error}", self.0.display());
-            // An outdated state is worse than none. The file may not exist.
-            let _ = fs::remove_file(&self.0);
+        let Err(error) = attempt() else { return Ok(()) };
+        tracing::warn!("cannot write {}: {error}", self.0.display());
+        match fs::remove_file(&self.0) {
+            Err(error) if self.0.exists() => {
+                anyhow::bail!("cannot replace or delete {}: {error}; make its directory writable", self.0.display())
+            }
+            _ => Ok(()),
         }
     }
 }
@@ -68,7 +75,7 @@ mod tests {
         let mut known = LastKnown::default();
         for value in ["100", "50"] {
             known.node.attributes.insert("master-db".to_owned(), value.to_owned());
-            file.write(&known);
+            file.write(&known).unwrap();
             assert_eq!(file.read(), known);
         }
         let earlier = serde_json::to_string(&("earlier boot", &known)).unwrap();
@@ -76,6 +83,21 @@ mod tests {
         assert_eq!(file.read(), LastKnown::default());
         fs::write(directory.join("last-known.json"), "{").unwrap();
         assert_eq!(file.read(), LastKnown::default());
+        fs::remove_dir_all(&directory).unwrap();
+    }
+
+    #[test]
+    fn outdated_content_is_deleted_or_an_error() {
+        let directory = std::env::temp_dir().join(format!("paceline-last-known-stuck-{}", std::process::id()));
+        // A directory in the place of a file can be neither written nor deleted as one, even by root.
+        fs::create_dir_all(directory.join("last-known.new")).unwrap();
+        let file = LastKnownFile::new(&directory.join("control.sock"));
+        fs::write(&file.0, "outdated").unwrap();
+        file.write(&LastKnown::default()).unwrap();
+        assert!(!file.0.exists());
+        file.write(&LastKnown::default()).unwrap();
+        fs::create_dir(&file.0).unwrap();
+        assert!(file.write(&LastKnown::default()).is_err());
         fs::remove_dir_all(&directory).unwrap();
     }
 }

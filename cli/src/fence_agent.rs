@@ -20,8 +20,8 @@ pub(crate) type AgentResult = (u8, String, String);
 /// Runs the agent `name` with the parameters on standard input; returns the exit status.
 pub(crate) fn run(name: &str) -> u8 {
     match name {
-        "ipmi" => serve(ipmi::run_action),
-        "redfish" => serve(redfish::run_action),
+        "ipmi" => serve(power::run_action::<ipmi::Ipmi>),
+        "redfish" => serve(power::run_action::<redfish::Redfish>),
         "sbd" => serve(sbd::run_action),
         fencing::sbd::disk::PROGRAM => sbd::disk::run_disk_process(),
         "watchdog" => serve(watchdog::run_action),
@@ -61,9 +61,12 @@ fn first_value<'i>(given: &BTreeMap<String, &'i str>, names: &[&str]) -> Option<
 }
 
 /// Returns a parameter in seconds, or `standard` if it is not set.
-fn parse_seconds(given: &BTreeMap<String, &str>, name: &str, standard: u64) -> Result<Duration, String> {
+fn parse_seconds(given: &BTreeMap<String, &str>, name: &str, standard: u32) -> Result<Duration, String> {
     let seconds = first_value(given, &[name]).map_or(Ok(standard), str::parse);
-    seconds.map(Duration::from_secs).map_err(|_| format!("{} is not a number of seconds", name.replace('-', "_")))
+    seconds
+        .map(u64::from)
+        .map(Duration::from_secs)
+        .map_err(|_| format!("{} is not a number of seconds", name.replace('-', "_")))
 }
 
 #[cfg(test)]

@@ -72,6 +72,9 @@ fn untrusted(why: String) -> ureq::Error {
 fn describe_error(error: &Error) -> String {
     match error {
         Error::General(ours) => ours.clone(),
+        Error::InvalidCertificate(rustls::CertificateError::BadSignature) => {
+            "the server does not have the key of its certificate: the connection may be intercepted".to_owned()
+        }
         Error::InvalidMessage(_) => {
             "the server does not use TLS on this port: check that it is the HTTPS port".to_owned()
         }

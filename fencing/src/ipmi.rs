@@ -1,29 +1,37 @@
 //! Power control over IPMI 2.0 (RMCP+): a pure state machine for a session with a management controller (BMC).
 //!
 //! ```text
-//!  console                                   BMC
-//!    | Open Session: cipher suite             |      Opening
-//!    | RAKP 1: user and random number    -->  |      Naming
-//!    | RAKP 2: random number and proof   <--  |      detects a wrong password
-//!    | RAKP 3: proof of the console      -->  |      Proving
-//!    | Set Session Privilege Level            |      Asking, encrypted from here on
-//!    | Chassis Control, Get Chassis Status... |      until the power state is as requested
-//!    | Close Session                          |
+//!  console                                     BMC
+//!    | Get Channel Authentication Capabilities  |      login.rs
+//!    | Open Session: cipher suite               |
+//!    | RAKP 1: user and random number      -->  |
+//!    | RAKP 2: random number and proof     <--  |      detects a wrong password
+//!    | RAKP 3: proof of the console        -->  |
+//!    | Set Session Privilege Level              |      session.rs, encrypted from here on
+//!    | Chassis Control, Get Chassis Status...   |      until the power state is as requested
+//!    | Close Session                            |
 //! ```
 //!
-//! Section numbers in this module refer to the IPMI specification 2.0, revision 1.1. Lost datagrams are sent again:
-//! unchanged before the session begins, and with a new number in it, since a BMC ignores numbers that it has seen.
+//! Requests without a reply are repeated. But a BMC answers a repeated Open Session with another session, and a
+//! repeated RAKP 1 with another random number. If the first request was only late, this looks like a wrong password, or
+//! ends the session. So a login with repeated requests proves nothing by failing. The client then logs in once more,
+//! from another port, and repeats nothing.
+//!
+//! Section numbers in this module refer to the IPMI specification 2.0, revision 1.1.
 
 mod cipher;
 mod code;
+mod login;
 mod packet;
+mod session;
 #[cfg(test)]
 mod tests;
 
 use crate::power::{Power, PowerRequest};
-use cipher::{Handshake, Keys};
+use cipher::Handshake;
 pub use cipher::{Suite, UnknownSuite};
-use packet::{IpmiReply, IpmiRequest, PayloadType};
+use login::Login;
+use session::Session;
 use std::fmt;
 use std::time::{Duration, Instant};
 
@@ -41,12 +49,6 @@ const RESEND_PAUSE: Duration = Duration::from_millis(250);
 /// Maximum time without a reply after which a datagram is sent again.
 const MAX_RESEND_PAUSE: Duration = Duration::from_secs(1);
 
-/// Minimum interval between two readings of the power state after a request to switch it.
-const MIN_POLL_INTERVAL: Duration = Duration::from_millis(20);
-
-/// Maximum interval between two readings of the power state.
-const MAX_POLL_INTERVAL: Duration = Duration::from_millis(250);
-
 /// Credentials for the BMC, and privilege of the session.
 #[derive(Clone)]
 pub struct BmcCredentials {
@@ -54,7 +56,7 @@ pub struct BmcCredentials {
     pub username: String,
     /// Password, at most [`MAX_PASSWORD_LENGTH`] bytes.
     pub password: Vec<u8>,
-    /// K_g key of the BMC; empty if it has none.
+    /// K_g key of the BMC; empty or zero if it has none.
     pub bmc_key: Vec<u8>,
     /// Cipher suite; `None` selects the strongest that the BMC supports.
     pub suite: Option<Suite>,
@@ -82,7 +84,9 @@ pub enum Privilege {
 /// Timeouts for replies and actions of the BMC.
 #[derive(Clone, Copy, Debug)]
 pub struct BmcTimeouts {
-    /// Timeout for each reply of the BMC.
+    /// Timeout for each reply during the login.
+    pub login: Duration,
+    /// Timeout for each later reply.
     pub answer: Duration,
     /// Timeout for the power state to change after a request.
     pub power: Duration,
@@ -100,6 +104,8 @@ pub enum Input<'d> {
 /// Action requested by the IPMI client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Output {
+    /// Use a new local port from now on, and ignore what arrives at earlier ones.
+    Connect,
     /// Send a datagram to the BMC.
     Send(Vec<u8>),
     /// The client has finished: power state or error message.
@@ -111,72 +117,34 @@ pub enum Output {
 pub struct Client {
     access: BmcCredentials,
     wish: PowerRequest,
-    patience: BmcTimeouts,
-    handshake: Handshake,
+    timeouts: BmcTimeouts,
     phase: Phase,
-    /// Last datagram, until the BMC has replied to it.
-    sent: Option<PendingDatagram>,
-    /// Time at which the BMC replied to the request to switch the power.
-    ordered: Option<Instant>,
+    /// Handshake for one more login, if a request of this one was repeated.
+    second_login: Option<Handshake>,
 }
 
 #[derive(Debug)]
 enum Phase {
-    Begun,
-    Opening,
-    Naming,
-    Proving,
-    /// Waits for a reply in the session.
-    Asking(Session, SessionRequest),
-    /// Waits until this time, then reads the power state.
-    Pausing(Session, Instant),
+    New(Handshake),
+    Login(Login),
+    Session(Session),
     Over,
-}
-
-/// Session after successful authentication.
-#[derive(Debug)]
-struct Session {
-    keys: Keys,
-    /// Number of the last packet sent in the session.
-    number: u32,
-    /// Number of the last request sent in the session.
-    request: u8,
-}
-
-/// Request that the client sends in a session.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum SessionRequest {
-    Privilege,
-    Switch(Power),
-    Status,
-}
-
-#[derive(Debug)]
-struct PendingDatagram {
-    datagram: Vec<u8>,
-    first: Instant,
-    again: Instant,
-    pause: Duration,
 }
 
 impl Client {
     /// Returns a client that has not started yet. `entropy` must never be reused, since the session keys depend on it.
     #[must_use]
-    pub fn new(access: BmcCredentials, wish: PowerRequest, patience: BmcTimeouts, entropy: [u8; 32]) -> Client {
-        let suite = access.suite.unwrap_or(Suite::Sha256);
-        let handshake = Handshake::new(suite, entropy);
-        Client { access, wish, patience, handshake, phase: Phase::Begun, sent: None, ordered: None }
+    pub fn new(access: BmcCredentials, wish: PowerRequest, timeouts: BmcTimeouts, entropy: [u8; 32]) -> Client {
+        let handshake = Handshake::new(access.suite.unwrap_or(Suite::Sha256), entropy);
+        Client { access, wish, timeouts, phase: Phase::New(handshake), second_login: None }
     }
 
     /// Handles an input and returns the resulting actions.
     pub fn step(&mut self, now: Instant, input: Input<'_>) -> Vec<Output> {
         let mut out = Vec::new();
-        let result = match input {
-            Input::Datagram(datagram) => self.handle_datagram(now, datagram, &mut out),
-            Input::Wake => self.handle_wake(now, &mut out),
-        };
-        if let Err(why) = result {
-            self.finish(Err(why), &mut out);
+        if let Some(result) = self.advance(now, input, &mut out).transpose() {
+            self.close_session(&mut out);
+            out.push(Output::Done(result));
         }
         out
     }
@@ -185,218 +153,46 @@ impl Client {
     #[must_use]
     pub fn deadline(&self) -> Option<Instant> {
         match &self.phase {
-            Phase::Pausing(_, until) => Some(*until),
-            Phase::Over => None,
-            _ => self.sent.as_ref().map(|sent| sent.again.min(sent.first + self.patience.answer)),
+            Phase::Login(login) => Some(login.deadline()),
+            Phase::Session(session) => Some(session.deadline()),
+            Phase::New(_) | Phase::Over => None,
         }
     }
 
-    fn handle_wake(&mut self, now: Instant, out: &mut Vec<Output>) -> Result<(), String> {
-        match std::mem::replace(&mut self.phase, Phase::Over) {
-            Phase::Begun => {
-                self.open_session(now, out);
+    /// Passes an input to the current phase. Returns the power state once it is the result.
+    fn advance(&mut self, now: Instant, input: Input<'_>, out: &mut Vec<Output>) -> Result<Option<Power>, String> {
+        let result = match (&mut self.phase, input) {
+            (Phase::New(handshake), _) => {
+                self.phase = Phase::Login(Login::begin(now, handshake.clone(), self.timeouts.login, true, out));
                 Ok(())
             }
-            Phase::Pausing(session, until) if until <= now => {
-                self.send_request(now, session, SessionRequest::Status, out);
-                Ok(())
-            }
-            phase => {
-                self.phase = phase;
-                self.resend(now, out)
-            }
-        }
-    }
-
-    fn open_session(&mut self, now: Instant, out: &mut Vec<Output>) {
-        self.phase = Phase::Opening;
-        self.send(now, self.handshake.open_request(), out);
-    }
-
-    fn send(&mut self, now: Instant, datagram: Vec<u8>, out: &mut Vec<Output>) {
-        out.push(Output::Send(datagram.clone()));
-        self.sent = Some(PendingDatagram { datagram, first: now, again: now + RESEND_PAUSE, pause: RESEND_PAUSE });
-    }
-
-    fn resend(&mut self, now: Instant, out: &mut Vec<Output>) -> Result<(), String> {
-        let Some(mut sent) = self.sent.take_if(|sent| sent.again.min(sent.first + self.patience.answer) <= now) else {
-            return Ok(());
-        };
-        if sent.first + self.patience.answer <= now {
-            let seconds = self.patience.answer.as_secs_f32();
-            return Err(match &self.phase {
-                Phase::Opening => {
-                    format!("no reply within {seconds} s: check the address, and whether IPMI over LAN is enabled")
-                }
-                Phase::Naming | Phase::Proving => format!("no reply to the login within {seconds} s"),
-                _ => format!("no reply to a request for {seconds} s"),
-            });
-        }
-        if let Phase::Asking(session, question) = &mut self.phase {
-            sent.datagram = session.build_packet(*question, self.access.privilege);
-        }
-        out.push(Output::Send(sent.datagram.clone()));
-        sent.pause = (sent.pause * 2).min(MAX_RESEND_PAUSE);
-        sent.again = now + sent.pause;
-        self.sent = Some(sent);
-        Ok(())
-    }
-
-    fn send_request(&mut self, now: Instant, mut session: Session, question: SessionRequest, out: &mut Vec<Output>) {
-        session.request = (session.request + 1) % 64;
-        let datagram = session.build_packet(question, self.access.privilege);
-        self.phase = Phase::Asking(session, question);
-        self.send(now, datagram, out);
-    }
-
-    fn handle_datagram(&mut self, now: Instant, datagram: &[u8], out: &mut Vec<Output>) -> Result<(), String> {
-        match std::mem::replace(&mut self.phase, Phase::Over) {
-            Phase::Opening => match packet::plain_payload(datagram, PayloadType::OpenSessionResponse) {
-                Some(payload) if self.handshake.is_own_reply(payload) => self.handle_open_reply(now, payload, out),
-                _ => self.keep_phase(Phase::Opening),
-            },
-            Phase::Naming => match packet::plain_payload(datagram, PayloadType::Rakp2) {
-                Some(payload) if self.handshake.is_own_reply(payload) => {
-                    code::check_login_status(payload[1])?;
-                    let datagram = self.handshake.proof_message(payload, &self.access)?;
-                    self.phase = Phase::Proving;
-                    self.send(now, datagram, out);
-                    Ok(())
-                }
-                _ => self.keep_phase(Phase::Naming),
-            },
-            Phase::Proving => match packet::plain_payload(datagram, PayloadType::Rakp4) {
-                Some(payload) if self.handshake.is_own_reply(payload) => {
-                    code::check_login_status(payload[1])?;
-                    let keys = self.handshake.session_keys(payload)?;
-                    self.send_request(now, Session { keys, number: 0, request: 0 }, SessionRequest::Privilege, out);
-                    Ok(())
-                }
-                _ => self.keep_phase(Phase::Proving),
-            },
-            Phase::Asking(session, question) => match session.keys.decrypt(datagram) {
-                Some(message) if message.is_reply_to(session.request, question.command()) => {
-                    self.handle_reply(now, session, question, &message, out)
-                }
-                // The datagram is late, duplicated, or not from this BMC.
-                _ => self.keep_phase(Phase::Asking(session, question)),
-            },
-            phase => self.keep_phase(phase),
-        }
-    }
-
-    fn keep_phase(&mut self, phase: Phase) -> Result<(), String> {
-        self.phase = phase;
-        Ok(())
-    }
-
-    fn handle_open_reply(&mut self, now: Instant, payload: &[u8], out: &mut Vec<Output>) -> Result<(), String> {
-        if code::is_suite_unknown(payload[1])
-            && self.access.suite.is_none()
-            && let Some(weaker) = self.handshake.with_weaker_suite()
-        {
-            self.handshake = weaker;
-            self.open_session(now, out);
-            return Ok(());
-        }
-        code::check_login_status(payload[1])?;
-        let datagram = self.handshake.user_message(payload, &self.access)?;
-        self.phase = Phase::Naming;
-        self.send(now, datagram, out);
-        Ok(())
-    }
-
-    fn handle_reply(
-        &mut self,
-        now: Instant,
-        session: Session,
-        question: SessionRequest,
-        answer: &IpmiReply,
-        out: &mut Vec<Output>,
-    ) -> Result<(), String> {
-        self.sent = None;
-        match question {
-            SessionRequest::Privilege => {
-                code::check_completion_code(answer.code, "to set the privilege")?;
-                if answer.data.first().is_some_and(|level| *level < self.access.privilege as u8) {
-                    return Err("the user does not have this privilege".to_owned());
-                }
-                let next = match self.wish {
-                    PowerRequest::Look => SessionRequest::Status,
-                    PowerRequest::Be(power) => SessionRequest::Switch(power),
+            (Phase::Login(login), input) => {
+                let result = match input {
+                    Input::Wake => login.handle_wake(now, out).map(|()| None),
+                    Input::Datagram(datagram) => login.handle_datagram(now, datagram, &self.access, out),
                 };
-                self.send_request(now, session, next, out);
+                self.second_login = login.second_handshake();
+                result.map(|keys| {
+                    let Some(keys) = keys else { return };
+                    let session = Session::begin(now, keys, self.access.privilege, self.wish, self.timeouts, out);
+                    self.phase = Phase::Session(session);
+                })
             }
-            SessionRequest::Switch(power) => {
-                // Some BMCs reject a request to switch off a host that is already off.
-                if answer.code != code::WRONG_STATE {
-                    code::check_completion_code(
-                        answer.code,
-                        if power == Power::Off { "to switch off" } else { "to switch on" },
-                    )?;
-                }
-                self.ordered = Some(now);
-                self.phase = Phase::Pausing(session, now + MIN_POLL_INTERVAL);
-            }
-            SessionRequest::Status => {
-                code::check_completion_code(answer.code, "to report the power state")?;
-                let state = answer.data.first().ok_or("the reply does not contain the power state")?;
-                let power = if state & 1 == 1 { Power::On } else { Power::Off };
-                match (self.wish, self.ordered) {
-                    (PowerRequest::Be(wanted), Some(ordered)) if wanted != power => {
-                        let since = now.saturating_duration_since(ordered);
-                        if since >= self.patience.power {
-                            let kept = if power == Power::On { "is still on" } else { "is still off" };
-                            let seconds = self.patience.power.as_secs_f32();
-                            self.close_session(session, out);
-                            return Err(format!("the BMC accepted the request, but the host {kept} after {seconds} s"));
-                        }
-                        // The pause is as long as the time since the request, so that a slow BMC gets few requests.
-                        self.phase = Phase::Pausing(session, now + since.clamp(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL));
-                    }
-                    _ => {
-                        self.close_session(session, out);
-                        self.finish(Ok(power), out);
-                    }
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// Closes the session. A BMC allows few sessions, and keeps an unused one for a minute.
-    fn close_session(&mut self, mut session: Session, out: &mut Vec<Output>) {
-        session.request = (session.request + 1) % 64;
-        out.push(Output::Send(session.keys.close_request(&mut session.number, session.request)));
-    }
-
-    fn finish(&mut self, result: Result<Power, String>, out: &mut Vec<Output>) {
-        self.phase = Phase::Over;
-        self.sent = None;
-        out.push(Output::Done(result));
-    }
-}
-
-impl Session {
-    fn build_packet(&mut self, question: SessionRequest, privilege: Privilege) -> Vec<u8> {
-        let data = match question {
-            SessionRequest::Privilege => vec![privilege as u8],
-            SessionRequest::Switch(Power::Off) => vec![0],
-            SessionRequest::Switch(Power::On) => vec![1],
-            SessionRequest::Status => Vec::new(),
+            (Phase::Session(session), Input::Wake) => session.handle_wake(now, out),
+            (Phase::Session(session), Input::Datagram(datagram)) => return session.handle_datagram(now, datagram, out),
+            (Phase::Over, _) => Ok(()),
         };
-        let message = IpmiRequest { command: question.command(), request: self.request, data };
-        self.keys.encrypt(&mut self.number, &message)
+        if let Err(why) = result {
+            let handshake = self.second_login.take().ok_or(why)?;
+            self.close_session(out);
+            self.phase = Phase::Login(Login::begin(now, handshake, self.timeouts.login, false, out));
+        }
+        Ok(None)
     }
-}
 
-impl SessionRequest {
-    /// Returns the network function and the command of this request.
-    fn command(self) -> (u8, u8) {
-        match self {
-            SessionRequest::Privilege => (packet::APPLICATION, 0x3b),
-            SessionRequest::Switch(_) => (packet::CHASSIS, 0x02),
-            SessionRequest::Status => (packet::CHASSIS, 0x01),
+    fn close_session(&mut self, out: &mut Vec<Output>) {
+        if let Phase::Session(session) = std::mem::replace(&mut self.phase, Phase::Over) {
+            out.push(Output::Send(session.close()));
         }
     }
 }

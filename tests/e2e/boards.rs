@@ -19,7 +19,7 @@ const NOTICED: Duration = Duration::from_secs(60);
 const FASTER: u32 = 8;
 
 /// Configuration of a board, with `@...@` placeholders.
-const LAN: &str = r#"name "@NODE@"
+pub const LAN: &str = r#"name "@NODE@"
 set_working_mc 0x20
 startlan 1
   addr @ADDRESS@ 623
@@ -34,7 +34,7 @@ chassis_control "@DIRECTORY@/chassis @NODE@"
 user 2 true "admin" "secret" admin 10 none md2 md5 straight
 "#;
 
-const DEVICES: &str = "mc_setbmc 0x20\nmc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02 persist_sdr\n\
+pub const DEVICES: &str = "mc_setbmc 0x20\nmc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02 persist_sdr\n\
                        sel_enable 0x20 1000 0x0a\nmc_enable 0x20\n";
 
 /// Program through which a board controls its host. A broken board reports success and does nothing.

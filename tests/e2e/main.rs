@@ -41,6 +41,7 @@ mod hosts;
 mod incident;
 mod init;
 mod input;
+mod ipmi;
 mod jobs;
 mod joining;
 mod monitoring;
@@ -143,6 +144,8 @@ fn untimed_tests() -> Vec<Test> {
         ("hosts: the password of a fence device", Needs::Root(&["/usr/sbin/nft"]), secrets::kept),
         ("hosts: a password that is not in the cluster file", Needs::Root(&["/usr/sbin/nft"]), secrets::referred),
         ("hosts: Redfish management boards", Needs::Root(redfish::HOSTS), redfish::hosts),
+        ("fencing: two implementations of IPMI", Needs::Files(ipmi::FILES), ipmi::faults),
+        ("fencing: IPMI replies that are late or repeated", Needs::Files(ipmi::FILES), ipmi::late_replies),
         ("fencing: faults of a Redfish board", Needs::Files(redfish::FILES), redfish::faults),
         ("hosts: watchdogs as the only fence devices", Needs::Root(watchdogs::FILES), watchdogs::everything),
         ("sbd: the real sbd resets a paceline node", Needs::Root(sbd::FILES), sbd::from_peer),

@@ -156,6 +156,7 @@ def main():
     directory = pathlib.Path(sys.argv[1])
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.maximum_version = ssl.TLSVersion.TLSv1_2  # Like most boards.
+    context.set_ciphers("DEFAULT:@SECLEVEL=0")  # Old boards have short keys.
     context.load_cert_chain(directory / "board.pem", directory / "board.key")
     boards = []
     for argument in sys.argv[2:]:

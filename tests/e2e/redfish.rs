@@ -20,6 +20,9 @@ pub const HOSTS: &[&str] = &["/usr/bin/python3", "/usr/bin/openssl", "/usr/sbin/
 /// Public agent for comparison.
 const PUBLIC: &str = "/usr/sbin/fence_redfish";
 
+/// Options of `openssl req` for the certificate of a current board.
+const CERTIFICATE: &str = "-newkey rsa:2048 -addext subjectAltName=IP:127.0.0.1";
+
 /// Power control of a simulated host, whose power state is a file.
 const PAPER: &str = r#"#!/bin/sh
 case $1 in
@@ -45,15 +48,22 @@ struct RedfishBoards {
 }
 
 impl RedfishBoards {
-    /// Starts a board for each `NODE=ADDRESS:PORT` through `launcher`. `power` is the program that controls the power.
-    fn start(directory: &Path, mut launcher: Command, power: &str, boards: &[String]) -> Result<RedfishBoards, String> {
+    /// Starts a board for each `NODE=ADDRESS:PORT` through `launcher`. `power` is the program that controls the power,
+    /// and `certificate` has the options of `openssl req` for the certificate.
+    fn start(
+        directory: &Path,
+        mut launcher: Command,
+        power: &str,
+        certificate: &str,
+        boards: &[String],
+    ) -> Result<RedfishBoards, String> {
         fs::create_dir_all(directory).map_err(|error| error.to_string())?;
         let path = |name: &str| directory.join(name).display().to_string();
         let write = |name: &str, text: &str| fs::write(path(name), text).map_err(|error| format!("{name}: {error}"));
         write("power", power)?;
         fs::set_permissions(path("power"), fs::Permissions::from_mode(0o755)).map_err(|error| error.to_string())?;
         write("board.py", include_str!("redfish-board.py"))?;
-        let new = "req -x509 -newkey rsa:2048 -nodes -days 30 -subj /CN=board -addext subjectAltName=IP:127.0.0.1";
+        let new = format!("req -x509 -nodes -days 30 -subj /CN=board {certificate}");
         let files = [path("board.key"), path("board.pem")];
         let made = new.split(' ').chain(["-keyout", &files[0], "-out", &files[1]]).collect::<Vec<_>>();
         run("/usr/bin/openssl", &made)?;
@@ -90,7 +100,7 @@ impl Drop for RedfishBoards {
 }
 
 /// Runs a fence agent. Returns its exit status, its output and the time that it took.
-fn run_agent(agent: &mut Command, parameters: &str) -> Result<(i32, String, Duration), String> {
+pub fn run_agent(agent: &mut Command, parameters: &str) -> Result<(i32, String, Duration), String> {
     let began = Instant::now();
     let agent = agent.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = agent.spawn().map_err(|error| format!("{agent:?}: {error}"))?;
@@ -127,9 +137,10 @@ const FAULTS: [(&str, &str, Result<(), &str>); 19] = [
 pub fn faults() -> Result<(), String> {
     let place = std::env::temp_dir().join(format!("paceline-e2e-redfish-{}", std::process::id()));
     let power = PAPER.replace("@DIRECTORY@", &place.display().to_string());
-    let boards = RedfishBoards::start(&place, Command::new(FILES[0]), &power, &["alpha=127.0.0.1:0".to_owned()])?;
-    let result = every_fault(&boards).and_then(|()| certificates(&boards));
-    drop(boards);
+    let alpha = ["alpha=127.0.0.1:0".to_owned()];
+    let start = |certificate: &str| RedfishBoards::start(&place, Command::new(FILES[0]), &power, certificate, &alpha);
+    let result = start(CERTIFICATE).and_then(|boards| every_fault(&boards).and_then(|()| certificates(&boards)));
+    let result = result.and_then(|()| old_certificates(start));
     fs::remove_dir_all(&place).map_err(|error| error.to_string())?;
     result
 }
@@ -143,7 +154,7 @@ fn parameters(boards: &RedfishBoards, action: &str, trust: &str) -> String {
 }
 
 /// Returns `true` if slow tests are enabled.
-fn is_thorough() -> bool {
+pub fn is_thorough() -> bool {
     std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "all")
 }
 
@@ -206,6 +217,21 @@ fn certificates(boards: &RedfishBoards) -> Result<(), String> {
     Ok(())
 }
 
+/// A certificate of X.509 version 1 works with its fingerprint. For a key that is too short, none is advised.
+fn old_certificates(start: impl Fn(&str) -> Result<RedfishBoards, String>) -> Result<(), String> {
+    for (bits, unpinned, pinned) in [(2048, "set fingerprint", "Status: ON"), (1024, "too short", "too short")] {
+        // Without a configuration, OpenSSL 3.0 adds no extensions, and writes version 1.
+        let boards = start(&format!("-config /dev/null -newkey rsa:{bits}"))?;
+        for (trust, words) in [(String::new(), unpinned), (format!("fingerprint={}", boards.fingerprint), pinned)] {
+            let (_, said, _) = run_agent(&mut own_agent(), &parameters(&boards, "status", &trust))?;
+            if !said.contains(words) {
+                return Err(format!("{bits} bits, {trust:?}: {said:?}"));
+            }
+        }
+    }
+    Ok(())
+}
+
 /// Returns a fence device for each node, and the remaining tables of the cluster file.
 fn devices(agent: &str, trust: &str, password: &str) -> String {
     let device = |node: &str| {
@@ -229,7 +255,7 @@ pub fn hosts() -> Result<(), String> {
     }
     let places = NODES.map(|node| format!("{node}={}:443", address(node)));
     let power = HOST.replace("@HOSTS@", &hosts.directory.display().to_string());
-    let boards = RedfishBoards::start(&hosts.directory.join("boards"), switch, &power, &places)?;
+    let boards = RedfishBoards::start(&hosts.directory.join("boards"), switch, &power, CERTIFICATE, &places)?;
     hosts.wait_until_idle("alpha", NODES.len())?;
     let mut story = FencingTest { hosts };
     println!("all boards were ready after {} ms", story.wait_until_ready()?.as_millis());

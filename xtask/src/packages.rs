@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 /// Package, possible paths of a file that it contains, and the subject of the tests that need it.
 type Package = (&'static str, &'static str, &'static str);
 
-const NEEDED: [Package; 30] = [
+const NEEDED: [Package; 31] = [
     ("iproute2", "/usr/sbin/ip /sbin/ip /bin/ip", "network namespaces"),
     ("nftables", "/usr/sbin/nft", "partitions"),
     ("iputils-arping", "/usr/bin/arping", "address takeover"),
@@ -19,6 +19,7 @@ const NEEDED: [Package; 30] = [
     ("fence-agents", "/usr/sbin/fence_dummy", "real fence agents"),
     ("openipmi", "/usr/bin/ipmi_sim", "management boards"),
     ("ipmitool", "/usr/bin/ipmitool", "management boards"),
+    ("python3-pyghmi", "/usr/lib/python3/dist-packages/pyghmi", "a second implementation of IPMI"),
     ("sbd", "/usr/sbin/sbd", "messages on shared disks"),
     ("bindfs", "/usr/bin/bindfs", "disks that hang"),
     ("python3", "/usr/bin/python3", "Redfish boards"),

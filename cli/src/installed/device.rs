@@ -92,8 +92,11 @@ fn find_faults(device: &Device, installed: &[String], depth: AgentCheck) -> Vec<
         return faults;
     };
     let objections = match depth {
-        AgentCheck::Descriptions => Vec::new(),
-        AgentCheck::Parameters => validation_errors(device, &description, node),
+        // The agent would repeat an error that its metadata shows.
+        AgentCheck::Parameters if faults.iter().all(|fault| fault.severity != Severity::Error) => {
+            validation_errors(device, &description, node)
+        }
+        AgentCheck::Parameters | AgentCheck::Descriptions => Vec::new(),
     };
     if objections.is_empty() {
         // Some agents work without parameters that they call required; others do not check them.
@@ -127,7 +130,9 @@ fn invalid_parameters(device: &Device, metadata: &Metadata, hint: &str) -> Vec<D
     let mut params = BTreeMap::new();
     for (name, value) in device.params.iter().filter(|(name, _)| !CLUSTER_PARAMETERS.contains(&name.as_str())) {
         let parameter = known(name);
-        let is_old = parameter.is_none_or(|parameter| parameter.deprecated.is_some());
+        // The built-in agents accept old names, so that only the name of the agent has to change.
+        let is_old = parameter.is_none_or(|parameter| parameter.deprecated.is_some())
+            && !agent::BUILTIN_AGENTS.contains(&device.agent.as_str());
         if let Some(newer) = newer(name).filter(|_| is_old) {
             faults.push(DeviceFault {
                 parameter: Some(name.clone()),
@@ -140,12 +145,9 @@ fn invalid_parameters(device: &Device, metadata: &Metadata, hint: &str) -> Vec<D
         }
     }
     let wrong = metadata.validate(&params).into_iter().filter(|fault| params.contains_key(&fault.parameter));
-    // The built-in agents ignore parameters that only their public counterparts need.
-    let passes_over =
-        |name: &str| agent::BUILTIN_AGENTS.contains(&device.agent.as_str()) && metadata.parameter(name).is_none();
     faults.extend(wrong.map(|fault| DeviceFault {
         parameter: device.params.keys().find(|name| same(name, &fault.parameter)).cloned(),
-        severity: if passes_over(&fault.parameter) { Severity::Warning } else { Severity::Error },
+        severity: Severity::Error,
         message: fault.message,
         hint: hint.to_owned(),
     }));

@@ -4,13 +4,18 @@ use config::{format_fingerprint, parse_fingerprint};
 use membership_io::fingerprint;
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature};
+use rustls::crypto::{CryptoProvider, verify_tls13_signature_with_raw_key};
 use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
+use rustls::pki_types::{CertificateDer, ServerName, SubjectPublicKeyInfoDer, UnixTime};
 use rustls::{CertificateError, DigitallySignedStruct, Error, OtherError, RootCertStore, SignatureScheme};
 use std::sync::Arc;
+use x509_parser::prelude::{FromDer, X509Certificate};
+use x509_parser::public_key::PublicKey;
 
 const UNKNOWN: &str = "is not signed by a trusted CA";
+
+/// Minimum length of an RSA key, in bits. `ring` verifies no signatures of shorter ones.
+const MIN_RSA_BITS: usize = 2048;
 
 /// Certificates that are accepted from a server.
 #[derive(Clone, Debug)]
@@ -75,10 +80,29 @@ impl Verifier {
     /// Checks that the server has the key of its certificate, unless any certificate is accepted.
     fn check_signature(
         &self,
-        check: impl FnOnce() -> Result<HandshakeSignatureValid, Error>,
+        certificate: &CertificateDer<'_>,
+        check: impl FnOnce(&SubjectPublicKeyInfoDer<'_>) -> Result<HandshakeSignatureValid, Error>,
     ) -> Result<HandshakeSignatureValid, Error> {
-        if let Trust::Anybody = self.trust { Ok(HandshakeSignatureValid::assertion()) } else { check() }
+        match self.trust {
+            Trust::Anybody => Ok(HandshakeSignatureValid::assertion()),
+            Trust::Pinned(_) | Trust::Signed(_) => check(&public_key(certificate)?),
+        }
     }
+}
+
+/// Returns the key in a certificate. Old boards have certificates of X.509 version 1, which `webpki` does not read.
+fn public_key<'c>(certificate: &'c [u8]) -> Result<SubjectPublicKeyInfoDer<'c>, Error> {
+    let (_, parsed) = X509Certificate::from_der(certificate).map_err(|_| CertificateError::BadEncoding)?;
+    let key = parsed.tbs_certificate.subject_pki;
+    if let Ok(PublicKey::RSA(rsa)) = key.parsed()
+        && let bits @ ..MIN_RSA_BITS = 8 * rsa.modulus.iter().skip_while(|byte| **byte == 0).count()
+    {
+        return Err(Error::General(format!(
+            "the key of its certificate is too short ({bits} bits): create a new certificate on the board, with at \
+             least {MIN_RSA_BITS} bits"
+        )));
+    }
+    Ok(key.raw.into())
 }
 
 impl ServerCertVerifier for Verifier {
@@ -108,6 +132,8 @@ impl ServerCertVerifier for Verifier {
             (Trust::Signed(_), None) | (Trust::Anybody, _) => None,
         };
         let Some(fault) = fault else { return Ok(ServerCertVerified::assertion()) };
+        // The fingerprint would not help if the key is unusable.
+        public_key(end_entity)?;
         let fault = match fault {
             Error::InvalidCertificate(CertificateError::Expired | CertificateError::ExpiredContext { .. }) => {
                 "has expired".to_owned()
@@ -118,7 +144,10 @@ impl ServerCertVerifier for Verifier {
             Error::InvalidCertificate(CertificateError::UnknownIssuer) => UNKNOWN.to_owned(),
             // Most boards have self-signed certificates.
             Error::InvalidCertificate(CertificateError::Other(OtherError(other)))
-                if other.downcast_ref() == Some(&webpki::Error::CaUsedAsEndEntity) =>
+                if matches!(
+                    other.downcast_ref(),
+                    Some(webpki::Error::CaUsedAsEndEntity | webpki::Error::UnsupportedCertVersion)
+                ) =>
             {
                 UNKNOWN.to_owned()
             }
@@ -136,8 +165,15 @@ impl ServerCertVerifier for Verifier {
         cert: &CertificateDer<'_>,
         dss: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        let algorithms = &self.provider.signature_verification_algorithms;
-        self.check_signature(|| verify_tls12_signature(message, cert, dss, algorithms))
+        self.check_signature(cert, |key| {
+            let key = webpki::RawPublicKeyEntity::try_from(key).map_err(|_| CertificateError::BadEncoding)?;
+            // In TLS 1.2, a scheme does not name the curve, so it can mean several algorithms.
+            let schemes = self.provider.signature_verification_algorithms.mapping.iter();
+            let mut algorithms = schemes.filter(|(scheme, _)| *scheme == dss.scheme).flat_map(|(_, all)| *all);
+            let is_valid =
+                algorithms.any(|algorithm| key.verify_signature(*algorithm, message, dss.signature()).is_ok());
+            is_valid.then(HandshakeSignatureValid::assertion).ok_or(CertificateError::BadSignature.into())
+        })
     }
 
     fn verify_tls13_signature(
@@ -147,7 +183,7 @@ impl ServerCertVerifier for Verifier {
         dss: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
         let algorithms = &self.provider.signature_verification_algorithms;
-        self.check_signature(|| verify_tls13_signature(message, cert, dss, algorithms))
+        self.check_signature(cert, |key| verify_tls13_signature_with_raw_key(message, key, dss, algorithms))
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {

@@ -7,6 +7,7 @@
 use super::{Fencer, GRACE_PERIOD, Output};
 use crate::agent::Command;
 use crate::check::{self, DeviceCheck};
+use crate::power::LOGIN_FAILED;
 use config::{Config, Device, DeviceId, NodeId};
 use resource_agents::{Exit, InvocationId, InvocationResult};
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,10 +28,16 @@ const RETRY_PAUSE: Duration = Duration::from_secs(5);
 /// Interval at which an unchanged result is reported again, to show that it is still valid.
 const REPORT_INTERVAL: Duration = Duration::from_secs(300);
 
+/// Interval between two checks after a refused login. Boards lock a user after a few of them, often for five minutes,
+/// and each further attempt can start that time again.
+const REFUSED_LOGIN_INTERVAL: Duration = Duration::from_secs(15 * 60);
+
 /// Device checks by this member.
 #[derive(Debug, Default)]
 pub(super) struct Checks {
     paths: BTreeMap<(NodeId, DeviceId), DeviceStatus>,
+    /// Devices that have refused the login, and their next check. It outlasts changes of views and of other settings.
+    refused: BTreeMap<(NodeId, DeviceId), (Device, Instant)>,
 }
 
 /// Checks of one device for one node.
@@ -98,13 +105,9 @@ impl Fencer {
         let mut remote_nodes = 0;
         for key in wanted {
             remote_nodes += u32::from(!self.candidates.contains(&key.0));
-            let path = || DeviceStatus {
-                due: now + FIRST_CHECK_DELAY + MEMBER_DELAY * (turn + remote_nodes),
-                asking: None,
-                failures: 0,
-                told: None,
-            };
-            self.checks.paths.entry(key).or_insert_with(path);
+            let usual = now + FIRST_CHECK_DELAY + MEMBER_DELAY * (turn + remote_nodes);
+            let due = self.checks.refused.get(&key).map_or(usual, |(_, due)| usual.max(*due));
+            self.checks.paths.entry(key).or_insert(DeviceStatus { due, asking: None, failures: 0, told: None });
         }
     }
 
@@ -130,6 +133,8 @@ impl Fencer {
         for path in std::mem::take(&mut self.checks.paths).into_values() {
             out.extend(path.asking.map(|asking| Output::Kill(asking.invocation)));
         }
+        let current = |name: &DeviceId| self.config.as_ref()?.devices.get(name);
+        self.checks.refused.retain(|(_, name), (device, _)| current(name) == Some(device));
         self.update_checks(now, out);
     }
 
@@ -184,15 +189,20 @@ impl Fencer {
         let Some(device) = device else { return true };
         let (description, directories) = (self.descriptions.get(&device.agent), &self.options.agent_directories);
         let result = check::check_result(device, description, &key.0, true, finished, directories);
+        let is_refused = result.as_ref().is_err_and(|why| why.contains(LOGIN_FAILED));
+        let was_refused = self.checks.refused.remove(key).is_some();
+        let result =
+            result.map_err(|why| if is_refused { why + "; checks are rare now, to avoid a lock" } else { why });
         path.failures = if result.is_ok() { 0 } else { path.failures + 1 };
         let is_new = path.told.as_ref().is_none_or(|(told, _)| *told != result);
         let is_old = path.told.as_ref().is_some_and(|(_, at)| *at + REPORT_INTERVAL <= now);
         // A single failure may be temporary.
         let doubtful = device.retries_of(Command::Status).max(device.retries_of(Command::Monitor)).max(1);
-        let is_doubtful = (1..=doubtful).contains(&path.failures) && path.told.is_some();
+        let is_doubtful = (1..=doubtful).contains(&path.failures) && path.told.is_some() && !is_refused;
         path.due = now
             + match &path.told {
                 _ if is_doubtful => RETRY_PAUSE,
+                _ if is_refused => REFUSED_LOGIN_INTERVAL * if was_refused { others } else { 1 + turn % others },
                 // A cluster can have hundreds of remote nodes.
                 _ if !self.candidates.contains(&key.0) => {
                     if result.is_ok() {
@@ -205,6 +215,9 @@ impl Fencer {
                 None => CHECK_INTERVAL * (1 + turn % others),
                 Some(_) => CHECK_INTERVAL * others,
             };
+        if is_refused {
+            self.checks.refused.insert(key.clone(), (device.clone(), path.due));
+        }
         if (is_new || is_old) && !is_doubtful {
             path.told = Some((result.clone(), now));
             let (target, device) = key.clone();

@@ -186,7 +186,10 @@ impl Story {
     }
 
     fn exits(&mut self, invocation: u64, code: i32) -> Vec<String> {
-        let stderr = if code == 0 { "" } else { "it is broken\n" };
+        self.exits_with(invocation, code, if code == 0 { "" } else { "it is broken\n" })
+    }
+
+    fn exits_with(&mut self, invocation: u64, code: i32, stderr: &str) -> Vec<String> {
         let finished = InvocationResult {
             exit: Exit::Code(code),
             stdout: String::new(),
@@ -621,6 +624,30 @@ fn devices_are_asked_whether_they_would_cut_off_the_others() {
     assert_eq!((story.exits(5, 1), story.exits(6, 0)), (vec![], vec![]), "a single failure is not reported");
     assert_eq!(story.sleep(5 * SECOND), ["start 7 fence_ipmilan status b b"]);
     assert_eq!(story.exits(7, 1), ["slow for b: slow status: it is broken"]);
+}
+
+#[test]
+fn checks_pause_after_a_refused_login_until_the_device_changes() {
+    let configure =
+        |story: &mut Story, file: &str| story.step(Input::Configured(Arc::new(config::parse(file).config.unwrap())));
+    let mut story = Story::with("a", FILE, TELLING);
+    story.candidates = nodes("a b");
+    story.situation();
+    assert_eq!(story.sleep(2 * SECOND), ["start 1 fence_ipmilan status b b"]);
+    story.exits(1, 0);
+    story.sleep(20 * SECOND);
+    let reported = "slow for b: slow status: login failed; checks are rare now, to avoid a lock";
+    assert_eq!(story.exits_with(2, 1, "login failed"), [reported], "the first refusal is not repeated");
+    // Neither a new view nor another change ends the pause.
+    for candidates in ["", "a b"] {
+        story.candidates = nodes(candidates);
+        story.situation();
+    }
+    configure(&mut story, FILE);
+    assert_eq!(story.sleep(15 * 60 * SECOND), ["start 3 fence_ipmilan status b b"]);
+    story.exits_with(3, 1, "login failed");
+    configure(&mut story, &FILE.replace("delay = \"5s\"", "params = { password = \"new\" }"));
+    assert_eq!(story.sleep(2 * SECOND), ["start 4 fence_ipmilan status b b"]);
 }
 
 #[test]

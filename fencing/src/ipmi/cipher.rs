@@ -2,7 +2,8 @@
 //! (section 13.28).
 
 use super::packet::{self, IpmiReply, IpmiRequest, PayloadType};
-use super::{BmcCredentials, MAX_NAME_LENGTH};
+use super::{BmcCredentials, MAX_NAME_LENGTH, code};
+use crate::power::LOGIN_FAILED;
 use aes::Aes128;
 use cbc::cipher::{BlockDecryptMut, BlockEncryptMut, KeyIvInit, block_padding::NoPadding};
 use hmac::{Hmac, Mac};
@@ -47,11 +48,11 @@ impl FromStr for Suite {
 }
 
 impl Suite {
-    /// Returns the numbers of the algorithms for authentication and integrity.
-    fn algorithms(self) -> (u8, u8) {
+    /// Returns the numbers of the algorithms for authentication, integrity and encryption.
+    fn algorithms(self) -> [u8; 3] {
         match self {
-            Suite::Sha1 => (0x01, 0x01),
-            Suite::Sha256 => (0x03, 0x04),
+            Suite::Sha1 => [0x01, 0x01, 0x01],
+            Suite::Sha256 => [0x03, 0x04, 0x01],
         }
     }
 
@@ -77,8 +78,9 @@ impl Suite {
 }
 
 /// State of the authentication between console and BMC.
+#[derive(Clone)]
 pub(super) struct Handshake {
-    suite: Suite,
+    pub(super) suite: Suite,
     entropy: [u8; 32],
     console: u32,
     bmc: u32,
@@ -112,17 +114,17 @@ impl Handshake {
         }
     }
 
-    /// Returns a handshake with the next weaker suite, if there is one.
-    pub(super) fn with_weaker_suite(&self) -> Option<Handshake> {
-        (self.suite == Suite::Sha256).then(|| Handshake::new(Suite::Sha1, self.entropy))
+    /// Returns a handshake for another login, with other random numbers.
+    pub(super) fn next(&self, suite: Suite) -> Handshake {
+        let entropy = Suite::Sha256.mac(&self.entropy, &[b"next login"]);
+        Handshake::new(suite, entropy.try_into().expect("SHA-256 has 32 bytes"))
     }
 
-    /// Returns the Open Session Request, the first packet to the BMC.
+    /// Returns the Open Session Request.
     pub(super) fn open_request(&self) -> Vec<u8> {
-        let (proof, integrity) = self.suite.algorithms();
         let mut payload = vec![0, 0, 0, 0];
         payload.extend(self.console.to_le_bytes());
-        for (kind, algorithm) in [(0, proof), (1, integrity), (2, 1)] {
+        for (kind, algorithm) in (0..).zip(self.suite.algorithms()) {
             payload.extend([kind, 0, 0, 8, algorithm, 0, 0, 0]);
         }
         packet::before_session(PayloadType::OpenSessionRequest, &payload)
@@ -140,6 +142,11 @@ impl Handshake {
     pub(super) fn user_message(&mut self, opened: &[u8], access: &BmcCredentials) -> Result<Vec<u8>, String> {
         let session = opened.get(8..12).and_then(|bytes| bytes.try_into().ok());
         self.bmc = session.map(u32::from_le_bytes).ok_or("the BMC opened a session without an identifier")?;
+        // The BMC selects the algorithms (table 13-10). pyghmi accepts every proposal, and selects those of suite 3.
+        let selected = [16, 24, 32].map(|at| opened.get(at).map(|algorithm| algorithm & 0x3f));
+        let is_selected = |suite: &Suite| selected == suite.algorithms().map(Some);
+        let mut allowed = std::iter::once(self.suite).chain(access.suite.is_none().then_some(Suite::Sha1));
+        self.suite = allowed.find(is_selected).ok_or(code::UNKNOWN_SUITE)?;
         let mut payload = vec![0, 0, 0, 0];
         payload.extend(self.bmc.to_le_bytes());
         payload.extend(self.own_random);
@@ -160,15 +167,20 @@ impl Handshake {
         let password = access.password.as_slice();
         let theirs = self.suite.mac(password, &[&console, &bmc, &self.own_random, &random, &guid, &role, &name]);
         if !is_equal(&theirs, &rakp2[40..]) {
-            return Err("incorrect password for this user".to_owned());
+            return Err(format!("{LOGIN_FAILED}: incorrect password for this user"));
         }
         let ours = self.suite.mac(password, &[&random, &console, &role, &name]);
-        let key = if access.bmc_key.is_empty() { password } else { &access.bmc_key };
+        let key = if access.bmc_key.iter().all(|byte| *byte == 0) { password } else { &access.bmc_key };
         self.integrity_key = self.suite.mac(key, &[&self.own_random, &random, &role, &name]);
         let mut payload = vec![0, 0, 0, 0];
         payload.extend(bmc);
         payload.extend(ours);
         Ok(packet::before_session(PayloadType::Rakp3, &payload))
+    }
+
+    /// Returns RAKP 3 with the status "invalid integrity check value", so that the BMC frees the session.
+    pub(super) fn abort_message(&self) -> Vec<u8> {
+        packet::before_session(PayloadType::Rakp3, &[[0, 0x0f, 0, 0], self.bmc.to_le_bytes()].concat())
     }
 
     /// Returns the session keys, if the BMC has proved in RAKP 4 that it has the same ones.

@@ -82,6 +82,28 @@ fn checksum(bytes: &[u8]) -> u8 {
     bytes.iter().fold(0_u8, |sum, byte| sum.wrapping_add(*byte)).wrapping_neg()
 }
 
+/// Network function and command of Get Channel Authentication Capabilities.
+const CAPABILITIES: (u8, u8) = (APPLICATION, 0x38);
+
+/// Session header of IPMI 1.5 outside of a session: no authentication, packet number 0, session 0.
+const NO_SESSION: [u8; 9] = [0; 9];
+
+/// Returns the request for the capabilities of the current channel, with those of IPMI 2.0 (section 22.13).
+pub(super) fn capabilities_request() -> Vec<u8> {
+    let data = vec![0x8e, super::Privilege::Administrator as u8];
+    let message = IpmiRequest { command: CAPABILITIES, request: 0, data }.encode();
+    [&RMCP[..], &NO_SESSION, &[u8::try_from(message.len()).expect("it has 9 bytes")], &message].concat()
+}
+
+/// Returns the reply in a datagram, if it answers [`capabilities_request`].
+pub(super) fn capabilities_reply(datagram: &[u8]) -> Option<IpmiReply> {
+    let message = plain_payload(datagram, PayloadType::Message).or_else(|| {
+        let (length, rest) = datagram.get(SESSION + NO_SESSION.len()..)?.split_first()?;
+        rest.get(..usize::from(*length))
+    });
+    IpmiReply::parse(message?).filter(|reply| reply.is_reply_to(0, CAPABILITIES))
+}
+
 /// Returns an IPMI packet outside of a session.
 pub(super) fn before_session(kind: PayloadType, payload: &[u8]) -> Vec<u8> {
     build_packet(kind as u8, 0, 0, payload)

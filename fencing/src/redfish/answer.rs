@@ -42,14 +42,22 @@ impl BoardReply {
         self.status >= 400 && self.messages().iter().any(|message| text_member(message, "MessageId").contains(id))
     }
 
+    /// Returns `true` if the reply contains an error message.
+    pub(super) fn has_words(&self) -> bool {
+        !self.words().is_empty()
+    }
+
     /// Returns the status code, with the error messages of the board if there are any.
     pub(super) fn describe_error(&self) -> String {
+        if self.has_words() { format!("{} ({})", self.status, self.words()) } else { self.status.to_string() }
+    }
+
+    fn words(&self) -> String {
         let said = self.messages().into_iter().map(|message| {
             let (words, id) = (text_member(&message, "Message"), text_member(&message, "MessageId"));
             if words.is_empty() { id } else { words }
         });
-        let words: String = single_line(&said.collect::<Vec<_>>().join(" ")).chars().take(MAX_QUOTED).collect();
-        if words.is_empty() { self.status.to_string() } else { format!("{} ({words})", self.status) }
+        single_line(&said.collect::<Vec<_>>().join(" ")).chars().take(MAX_QUOTED).collect()
     }
 
     /// Returns the error messages. Old boards put them next to the member `error` and not into it.

@@ -6,7 +6,7 @@ use super::{
     Authentication, BoardCredentials, BoardReply, BoardRequest, BoardTimeouts, Input, Method, Output, RequestFailure,
     SystemAddress,
 };
-use crate::power::{Power, PowerRequest};
+use crate::power::{LOGIN_FAILED, Power, PowerRequest};
 use serde_json::json;
 use std::time::{Duration, Instant};
 
@@ -225,6 +225,9 @@ impl Client {
             }
             (_, RequestPurpose::Session(_)) => return self.handle_login(now, asked, answer, out),
             (200..=299, _) => return self.handle_success(now, asked, answer, out),
+            (400 | 403, _) if answer.has_message("UnauthorizedLoginAttempt") => {
+                return Err(format!("{LOGIN_FAILED} for the user {user}: check the password"));
+            }
             (401, _) if !answer.has_message("InsufficientPrivilege") => {
                 if self.login != Authentication::Password {
                     return Err(format!("the board ended the session before {asked}"));
@@ -233,6 +236,8 @@ impl Client {
                 let path = format!("{}/{SESSIONS}", self.place.root.trim_end_matches('/'));
                 self.send_request(self.new_request(now, RequestPurpose::Session(Box::new(asked)), path), out);
             }
+            // Such as a missing licence.
+            (403, _) if answer.has_words() && !answer.has_message("InsufficientPrivilege") => return Err(said()),
             (401 | 403, question) => {
                 let what = if let RequestPurpose::Reset(..) = question { "switch the power" } else { "read its state" };
                 return Err(format!("the user {user} may not {what}: it needs the role Operator on the board"));
@@ -261,6 +266,10 @@ impl Client {
                     "no Redfish service at {path}: enable it in the settings of the board, or use agent = \"ipmi\""
                 ));
             }
+            // iDRAC 9 rejects a `Host` header that is not its own name.
+            (400, _) if self.place.host.parse::<std::net::IpAddr>().is_err() => {
+                return Err(format!("{}: try the address of the board instead of its name", said()));
+            }
             _ => return Err(said()),
         }
         Ok(())
@@ -281,7 +290,7 @@ impl Client {
         }
         let (RequestPurpose::Session(before), Some(token)) = (asked.question, &answer.token) else {
             return Err(format!(
-                "login failed for the user {user}: check the password, and whether the board has locked the user"
+                "{LOGIN_FAILED} for the user {user}: check the password, and whether the board has locked the user"
             ));
         };
         let path = answer.location.as_ref().and_then(|path| self.place.local_path(path).ok());
@@ -314,6 +323,9 @@ impl Client {
             }
             RequestPurpose::Systems => {
                 self.listed = true;
+                if !document["Members@odata.nextLink"].is_null() {
+                    return Err("the board lists its systems on several pages: set systems_uri".to_owned());
+                }
                 let members = document["Members"].as_array().map(Vec::as_slice).unwrap_or_default();
                 let systems: Vec<String> = members.iter().filter_map(|it| link_target(it).map(str::to_owned)).collect();
                 (RequestPurpose::System, self.place.local_path(&self.place.select_system(&systems)?)?)

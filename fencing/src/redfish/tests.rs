@@ -247,13 +247,26 @@ fn a_wrong_password_and_a_small_privilege_are_told_for_what_they_are() {
     let why = failure(place(None), OFF, |request, _| error(401, "X", request.body.as_deref().unwrap_or("no")));
     assert!(why.starts_with("login failed for the user admin: check the password"), "{why}");
     let mut on = true;
-    for (status, id) in [(403, "InsufficientPrivilege"), (401, "InsufficientPrivilege"), (403, "Other")] {
+    for (status, id) in [(403, "InsufficientPrivilege"), (401, "InsufficientPrivilege")] {
         let why = failure(place(None), OFF, |request, _| match request.method {
             Method::Post => error(status, id, "No."),
             _ => obedient(request, &mut on),
         });
         assert_eq!(why, "the user admin may not switch the power: it needs the role Operator on the board");
     }
+    let why = failure(place(None), PowerRequest::Look, |_, _| error(403, "OemLicenseNotPassed", "Not licensed."));
+    assert_eq!(why, "GET /redfish/v1/ failed with 403 (Not licensed.)");
+    let why = failure(place(None), OFF, |_, _| error(400, "UnauthorizedLoginAttempt", ""));
+    assert!(why.starts_with("login failed"), "{why}");
+    let page = json!({ "Members": [{ "@odata.id": SYSTEM }], "Members@odata.nextLink": "/redfish/v1/Systems?$skip=1" });
+    let why = failure(place(None), OFF, |request, _| match request.path.as_str() {
+        "/redfish/v1/Systems" => answer(200, page.clone()),
+        _ => obedient(request, &mut true),
+    });
+    assert!(why.contains("several pages"), "{why}");
+    let named = SystemAddress { host: "idrac.example".to_owned(), ..place(None) };
+    let why = failure(named, PowerRequest::Look, |_, _| answer(400, Value::Null));
+    assert_eq!(why, "GET /redfish/v1/ failed with 400: try the address of the board instead of its name");
     let why = failure(place(None), PowerRequest::Look, |_, _| error(403, "PasswordChangeRequired", "Change it."));
     assert!(why.starts_with("the password of the user admin has expired"), "{why}");
 }

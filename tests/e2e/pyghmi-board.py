@@ -1,0 +1,45 @@
+"""Runs the BMC of pyghmi, on which VirtualBMC is built. The user admin has the password secret.
+
+    pyghmi-board.py DIRECTORY PORT
+
+The file `power` in DIRECTORY has the state of the host, 0 or 1. Each order adds a line to `orders`. If the files exist,
+`slow` has the seconds for which an order blocks the BMC, and `busy` the number of orders that it refuses as busy.
+"""
+
+import pathlib
+import sys
+import time
+
+from pyghmi.ipmi.bmc import Bmc
+
+DIRECTORY = pathlib.Path(sys.argv[1])
+BUSY = 0xC0
+
+
+def number(name):
+    file = DIRECTORY / name
+    return int(file.read_text()) if file.exists() else 0
+
+
+def switch(state):
+    with open(DIRECTORY / "orders", "a") as orders:
+        print(state, file=orders)
+    if number("busy"):
+        (DIRECTORY / "busy").write_text(str(number("busy") - 1))
+        return BUSY
+    time.sleep(number("slow"))
+    (DIRECTORY / "power").write_text(str(state))
+
+
+class Board(Bmc):
+    def get_power_state(self):
+        return number("power")
+
+    def power_off(self):
+        return switch(0)
+
+    def power_on(self):
+        return switch(1)
+
+
+Board({"admin": "secret"}, port=int(sys.argv[2]), address="127.0.0.1").listen()

@@ -23,6 +23,11 @@ fn lineage(durable: &Durable) -> Lineage {
     Lineage { generation: durable.generation, changes: durable.changes.clone(), stored_by: durable.stored_by.clone() }
 }
 
+fn roll_of(durable: &Durable) -> Option<VoterRoll> {
+    let of_file = || Some(VoterRoll::new(Electorate::from_config(&config::parse(&durable.text).config?)));
+    durable.roll.clone().or_else(of_file)
+}
+
 impl World {
     /// Gives a node an empty disk, with the cluster file of its installation. The first node may have been installed as
     /// a cluster of its own, which the other nodes have joined since.
@@ -68,13 +73,13 @@ impl World {
     }
 
     /// Returns `true` if the cluster must survive the loss of this disk. A node that has continued alone may have the
-    /// only copy of an acknowledged change.
+    /// only copy of an acknowledged change, until the vote of another node is settled again.
     fn may_lose_disk(&self, at: usize) -> bool {
         let me = &self.machines[at];
         let others = self.machines.iter().filter(|it| it.name != me.name).flat_map(|it| &it.disk.durable);
         let has_only_copy = |own: &Durable| {
             let is_shared = |certificate| others.clone().any(|it| it.revoked.contains_key(certificate));
-            self.is_quorate_alone(at, own)
+            roll_of(own).is_some_and(|roll| self.carries(at, &roll.settled))
                 && (others.clone().all(|it| it.generation < own.generation) || !own.revoked.keys().all(is_shared))
         };
         me.file.is_some()
@@ -85,8 +90,10 @@ impl World {
     /// Returns `true` if a node with this state needs no other node for quorum: it is the last man standing, has most
     /// of the votes, or can get them from the arbiter.
     fn is_quorate_alone(&self, at: usize, durable: &Durable) -> bool {
-        let of_file = || Some(VoterRoll::new(Electorate::from_config(&config::parse(&durable.text).config?)));
-        let carries = |it: &Electorate| it.tally(|node| *node == self.machines[at].name, true).has_quorum();
-        durable.roll.clone().or_else(of_file).is_some_and(|roll| roll.electorates().all(carries))
+        roll_of(durable).is_some_and(|roll| roll.electorates().all(|it| self.carries(at, it)))
+    }
+
+    fn carries(&self, at: usize, electorate: &Electorate) -> bool {
+        electorate.tally(|node| *node == self.machines[at].name, true).has_quorum()
     }
 }

@@ -25,13 +25,26 @@ pub(crate) struct Histories {
 struct Version {
     content: u64,
     marker: Option<u64>,
-    /// `true` if the content differs from that of the version from which this one was made.
+    /// Contents that follow when the cluster ends a one-time move, because the resource has arrived.
+    after_arrival: Vec<u64>,
+    /// `true` if an operator has changed the content of the version from which this one was made.
     is_change: bool,
 }
 
 /// Returns the fingerprint of what operators have set. Tickets are left out, because a new term may delete them.
 fn content(durable: &Durable) -> u64 {
     fingerprint(&(&durable.text, config::Overrides { tickets: BTreeMap::new(), ..durable.overrides.clone() }))
+}
+
+/// Returns [`Version::after_arrival`].
+fn contents_after_arrival(durable: &Durable) -> Vec<u64> {
+    let arrive = |resource: &config::ResourceId| {
+        let mut next = durable.clone();
+        next.overrides.moves.remove(resource);
+        next.overrides.passing_moves.remove(resource);
+        content(&next)
+    };
+    durable.overrides.passing_moves.iter().map(arrive).collect()
 }
 
 fn lost_change(text: String) -> Verdict {
@@ -65,13 +78,15 @@ impl Histories {
         let mine = parse_marker(&durable.text);
         let parent = self.parent(generation, content, mine);
         let parent = parent.and_then(|parent| self.versions.get(&parent));
-        let is_change = parent.is_some_and(|parent| parent.content != content);
+        let is_change =
+            parent.is_some_and(|parent| parent.content != content && !parent.after_arrival.contains(&content));
         if parent.and_then(|parent| parent.marker) != mine
             && let Some(mine) = mine
         {
             self.brought.entry(mine).or_default().push(generation);
         }
-        self.versions.insert(generation, Version { content, marker: mine, is_change });
+        let after_arrival = contents_after_arrival(durable);
+        self.versions.insert(generation, Version { content, marker: mine, after_arrival, is_change });
         self.descends_from_acknowledged(generation)
     }
 

@@ -32,9 +32,9 @@ pub struct Operation {
     pub meta: BTreeMap<String, String>,
 }
 
-/// Identifies an order of a DC. IDs are unique in the cluster.
+/// Identifies an order. An executor answers a known ID from its memory, so IDs must never repeat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct OrderId(pub u64);
+pub struct OrderId(pub u128);
 
 /// Result of an operation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -8,11 +8,11 @@ use config::{NodeId, ResourceId};
 use resource_agents::{Operation, OrderId};
 
 /// Bit that distinguishes the numbers of manual orders from those of the DC.
-const MANUAL_BIT: u64 = 1 << 31;
+const MANUAL_BIT: u128 = 1 << 31;
 
 /// Returns the id of a manual order, unique on its node.
 pub(crate) fn manual_order_id(view: u64, number: u32) -> OrderId {
-    OrderId(view << 32 | MANUAL_BIT | u64::from(number))
+    OrderId(u128::from(view) << 32 | MANUAL_BIT | u128::from(number))
 }
 
 /// Returns `true` for a manual order.

@@ -74,7 +74,7 @@ fn say_goodbye(cib: &mut Cib) {
 
 fn result(order: u64, name: OperationName, outcome: Outcome, wall_ms: u64) -> CibChange {
     let report = ActionReport {
-        order: (order > 0).then_some(OrderId(order)),
+        order: (order > 0).then_some(OrderId(order.into())),
         resource: web(),
         name,
         interval: None,

@@ -10,7 +10,7 @@ use crate::event::EventKind;
 use crate::schedule::{Graph, RestartPause, Schedule};
 use crate::transition::{Engine, OrderDeadlines, OwedNotifications, Progress, TransitionCommand};
 use config::{Config, NodeId};
-use membership::Quorum;
+use membership::{Quorum, Term};
 use resource_agents::{Operation, OrderId};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -116,9 +116,17 @@ impl DcState {
         self.asked.is_some()
     }
 
-    fn next_order_id(view: u64, orders: &mut u32) -> OrderId {
+    /// Returns the term in which orders are sent. Without quorum, the CIB still has an earlier view.
+    fn order_term(&self, member: &Member) -> Term {
+        Term { view: self.view, ..member.cib().durable.generation.term }
+    }
+
+    /// Returns the ID of the next order. Ring numbers repeat after forced quorum and in a restored cluster, and the
+    /// daemon of a remote node outlasts both.
+    fn next_order_id(term: Term, orders: &mut u32) -> OrderId {
         *orders += 1;
-        OrderId(view << 32 | u64::from(*orders))
+        let series = term.cluster.wrapping_add(term.epoch);
+        OrderId(u128::from(series) << 64 | u128::from(term.view) << 32 | u128::from(*orders))
     }
 
     /// Requests and runs plans. If this returns a request, the node must process it and call `run_plan` at once.
@@ -135,7 +143,8 @@ impl DcState {
             }
         }
         self.counting.propose(member, now);
-        self.guests.proceed(member, now, || DcState::next_order_id(self.view, &mut self.orders));
+        let term = self.order_term(member);
+        self.guests.proceed(member, now, || DcState::next_order_id(term, &mut self.orders));
         // Must precede the checks that only wait: a time that has passed would wake this node again and again.
         if self.recheck.is_some_and(|recheck| recheck <= now.at) {
             self.recheck = None;
@@ -218,8 +227,8 @@ impl DcState {
 
     /// Sends the notifications to clone instances that are left over from aborted transitions, as far as they are due.
     fn send_owed(&mut self, member: &mut Member) {
-        let (view, orders) = (self.view, &mut self.orders);
-        for command in self.engine.send_owed(&mut || DcState::next_order_id(view, orders)) {
+        let (term, orders) = (self.order_term(member), &mut self.orders);
+        for command in self.engine.send_owed(&mut || DcState::next_order_id(term, orders)) {
             if let TransitionCommand::Order(id, operation, fingerprint) = command {
                 member.controller.send_order(id, operation, fingerprint);
             }
@@ -385,8 +394,8 @@ impl DcState {
     }
 
     fn send_ready(&mut self, member: &mut Member, now: Moment) {
-        let (view, orders) = (self.view, &mut self.orders);
-        let commands = self.engine.start_ready(member.controller.cib(), &mut || DcState::next_order_id(view, orders));
+        let (view, term, orders) = (self.view, self.order_term(member), &mut self.orders);
+        let commands = self.engine.start_ready(member.controller.cib(), &mut || DcState::next_order_id(term, orders));
         let known = member.controller.cib().status.calls;
         for command in commands {
             match command {

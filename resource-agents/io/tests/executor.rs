@@ -53,7 +53,7 @@ impl Node {
     }
 
     fn perform(&mut self, order: u64, operation: &Operation) {
-        self.step(Input::Perform { order: OrderId(order), operation: operation.clone() });
+        self.step(Input::Perform { order: OrderId(order.into()), operation: operation.clone() });
     }
 
     /// Runs until the next report.
@@ -130,7 +130,7 @@ async fn an_instance_is_promoted_watched_demoted_and_told() {
         order += 1;
         node.perform(order, &wanted);
         let report = node.report().await;
-        assert_eq!((report.order, report.outcome), (Some(OrderId(order)), expected), "{wanted:?}: {report:?}");
+        assert_eq!((report.order, report.outcome), (Some(OrderId(order.into())), expected), "{wanted:?}: {report:?}");
     }
     assert_eq!(node.executor.running_monitors(), []);
     let scores = fs::read_to_string(path("scores")).unwrap();

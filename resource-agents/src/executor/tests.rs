@@ -42,7 +42,7 @@ impl Story {
     }
 
     fn perform(&mut self, order: u64, operation: Operation) -> Vec<String> {
-        self.step(Input::Perform { order: OrderId(order), operation })
+        self.step(Input::Perform { order: OrderId(order.into()), operation })
     }
 
     fn exits(&mut self, invocation: u64, code: i32) -> Vec<String> {
@@ -521,7 +521,7 @@ fn a_storm_of_orders_keeps_the_rules() {
             }
         }
         for resource in ["a", "b", "c", "d", "e"] {
-            let order = OrderId(1000 + u64::from(resource.as_bytes()[0]));
+            let order = OrderId(1000 + u128::from(resource.as_bytes()[0]));
             *world.asked.entry(order).or_default() += 1;
             let outputs = story.executor.step(story.now, Input::Perform { order, operation: stop(resource) });
             world.see(outputs, &mut names);

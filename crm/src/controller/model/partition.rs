@@ -194,7 +194,7 @@ impl<'c> Partition<'c> {
         let Some(dc) = self.dc() else { return };
         self.with(dc, |it| {
             let view = it.term().map_or(0, |term| term.view);
-            it.send_order(OrderId(view << 32 | (it.applied_count() + 1)), operation, String::new());
+            it.send_order(OrderId((view << 32 | (it.applied_count() + 1)).into()), operation, String::new());
         });
     }
 

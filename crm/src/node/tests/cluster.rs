@@ -96,7 +96,8 @@ pub(super) struct Cluster {
     pub(super) nodes: BTreeMap<NodeId, Node>,
     pub(super) now: Moment,
     parts: Vec<Part>,
-    number: u64,
+    /// Ring number of the last view.
+    pub(super) number: u64,
     incarnations: u64,
     /// Content of each node's disk, and writes in progress.
     pub(super) disks: BTreeMap<NodeId, Durable>,

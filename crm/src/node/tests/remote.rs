@@ -535,6 +535,36 @@ fn a_remote_node_that_returns_before_the_request_to_fence_it_is_not_fenced() {
 }
 
 #[test]
+fn a_remote_node_runs_the_orders_of_forced_quorum_in_a_view_with_an_old_number() {
+    let mut cluster = with_far();
+    cluster.power_off("gamma");
+    let number = cluster.number;
+    cluster.join(&[&["alpha", "beta"]]);
+    cluster.pass(Duration::from_secs(30));
+    // far remembers the results of many probes, which have not found db.
+    for _ in 0..30 {
+        cluster.ask("alpha", ControlRequest::Cleanup { resource: Some(resource("db")), node: Some(node("far")) });
+        cluster.run();
+    }
+    cluster.ask(
+        "alpha",
+        ControlRequest::Override { edit: OverrideEdit::Move { resource: resource("db"), to: Some(node("far")) } },
+    );
+    cluster.pass(Duration::from_secs(5));
+    assert_eq!(cluster.place("db").as_deref(), Some("far"));
+    cluster.boot("gamma");
+    cluster.number = number;
+    cluster.join(&[&["gamma"]]);
+    cluster.pass(Duration::from_secs(5));
+    ["alpha", "beta"].into_iter().for_each(|name| cluster.power_off(name));
+    cluster.ask("gamma", super::quorum::force(&["alpha", "beta"], false));
+    cluster.pass(Duration::from_secs(10));
+    let found = ["db", "web"].map(|name| cluster.nodes[&node("gamma")].cib().active_nodes(&resource(name)));
+    let places = ["db", "web"].map(|name| cluster.place(name).iter().map(|it| node(it)).collect::<Vec<_>>());
+    assert!(found == places && found.iter().all(|it| it.len() == 1), "{}", cluster.last_events(40));
+}
+
+#[test]
 fn a_remote_node_ends_with_the_whole_cluster() {
     let mut cluster = with_far();
     cluster.request("alpha", ControlRequest::Leave { nodes: ["alpha", "beta", "gamma", "far"].map(node).into() });

@@ -132,6 +132,8 @@ pub fn faults() -> Result<(), String> {
             board.expect(board.address, "off", more, expected).map_err(|why| format!("{implementation:?}: {why}"))?;
         }
     }
+    let board = Board::start(Implementation::OpenIpmi)?;
+    board.expect(repeat_user_name(board.address), "off", "", Ok(false))?;
     let board = Board::start(Implementation::Pyghmi)?;
     // The slow order takes longer than the timeout for a reply.
     for (fault, orders) in [("busy", 4), ("slow", 1)] {
@@ -142,6 +144,33 @@ pub fn faults() -> Result<(), String> {
         }
     }
     Ok(())
+}
+
+/// Starts a relay to `board` that repeats the user name (RAKP message 1) before the second request of the session.
+fn repeat_user_name(board: SocketAddr) -> SocketAddr {
+    let relay = bind();
+    let address = relay.local_addr().expect("it is bound");
+    thread::spawn(move || {
+        let (mut buffer, mut login, mut client, mut requests) = ([0; 1500], Vec::new(), board, 0);
+        while let Ok((length, from)) = relay.recv_from(&mut buffer) {
+            if from != board {
+                client = from;
+                requests += u32::from(is_in_session(&buffer));
+                match requests {
+                    0 if buffer[5] == 0x12 => login = buffer[..length].to_vec(),
+                    2 => drop(relay.send_to(&login, board)),
+                    _ => {}
+                }
+            }
+            let _ = relay.send_to(&buffer[..length], if from == board { client } else { board });
+        }
+    });
+    address
+}
+
+/// Returns `true` if a datagram is encrypted, as all are after the login.
+fn is_in_session(datagram: &[u8]) -> bool {
+    datagram[5] & 0x80 != 0
 }
 
 /// Starts a relay to `board`, and returns its address. It delays each reply by up to `most`, which also changes their
@@ -174,8 +203,7 @@ fn start_relay(board: SocketAddr, most: Duration) -> SocketAddr {
             });
             let request = buffer[..length].to_vec();
             thread::spawn(move || {
-                let is_in_session = request[5] & 0x80 != 0;
-                thread::sleep(if is_in_session { Duration::ZERO } else { most.mul_f64(fastrand::f64()) });
+                thread::sleep(if is_in_session(&request) { Duration::ZERO } else { most.mul_f64(fastrand::f64()) });
                 back.send_to(&request, board)
             });
         }

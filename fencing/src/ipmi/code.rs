@@ -8,6 +8,9 @@ pub(super) const UNKNOWN_SUITE: &str = "the BMC does not support this cipher sui
 /// Completion code of a command that is not possible in the current state.
 pub(super) const WRONG_STATE: u8 = 0xd5;
 
+/// Completion code for a request that needs a higher privilege than the session has.
+pub(super) const LOW_PRIVILEGE: u8 = 0xd4;
+
 /// Returns `true` if the status means that the BMC does not support the cipher suite.
 pub(super) fn is_suite_unknown(status: u8) -> bool {
     matches!(status, 0x04 | 0x05 | 0x10 | 0x11)
@@ -38,7 +41,7 @@ pub(super) fn check_login_status(status: u8) -> Result<(), String> {
 pub(super) fn check_completion_code(code: u8, what: &str) -> Result<(), String> {
     let why = match code {
         0x00 => return Ok(()),
-        0x80 | 0x81 | 0xd4 => "the privilege of the user is too low",
+        0x80 | 0x81 | LOW_PRIVILEGE => "the privilege of the user is too low",
         0xc0 => "it is busy",
         0xc1 | 0xc2 => "unknown command",
         0xc3 => "timeout",

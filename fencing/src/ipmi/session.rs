@@ -16,10 +16,15 @@ const MIN_POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Maximum interval between two readings of the power state.
 const MAX_POLL_INTERVAL: Duration = Duration::from_millis(250);
 
+/// Number of times that the privilege is set again. OpenIPMI lowers it if a request of the login arrives again late.
+const PRIVILEGE_RETRIES: u8 = 3;
+
 /// Session after a successful login.
 #[derive(Debug)]
 pub(super) struct Session {
     keys: Keys,
+    privilege: Privilege,
+    privilege_retries: u8,
     wish: PowerRequest,
     timeouts: BmcTimeouts,
     /// Number of the last packet. A repeated request gets a new one, since a BMC may ignore numbers that it has seen.
@@ -68,6 +73,8 @@ impl Session {
         let (request, pause) = ((Request::Privilege(privilege), 1), RESEND_PAUSE);
         let mut session = Session {
             keys,
+            privilege,
+            privilege_retries: 0,
             wish,
             timeouts,
             packet: 0,
@@ -113,6 +120,12 @@ impl Session {
         let Some(reply) = self.keys.decrypt(datagram) else { return Ok(None) };
         let is_reply_to = |(request, number): (Request, u8)| reply.is_reply_to(number, request.command());
         if let Some(order) = self.order.as_mut().filter(|order| order.result.is_err() && is_reply_to(order.request)) {
+            if reply.code == code::LOW_PRIVILEGE && self.privilege_retries < PRIVILEGE_RETRIES {
+                (self.privilege_retries, self.order) = (self.privilege_retries + 1, None);
+                self.schedule(Request::Privilege(self.privilege), now);
+                self.send(now, out);
+                return Ok(None);
+            }
             // Some BMCs reject an order for a host that is in this state already.
             order.result = if reply.code == code::WRONG_STATE { Ok(()) } else { order.request.0.check(&reply) };
             if !code::is_busy(reply.code) {

@@ -58,10 +58,12 @@ fn bind() -> UdpSocket {
 
 impl Board {
     fn start(implementation: Implementation) -> Result<Board, String> {
-        let (directory, address) = (TempDir::new(), bind().local_addr());
-        let (directory, address) = directory.and_then(|it| Ok((it, address?))).map_err(|error| error.to_string())?;
-        let (place, port) = (directory.path().display().to_string(), address.port().to_string());
-        let lan = LAN.replace("@ADDRESS@ 623", &format!("127.0.0.1 {port}")).replace("@DIRECTORY@", &place);
+        // A port that the kernel has assigned could be assigned again before the board binds it.
+        let address = SocketAddr::from(([127, fastrand::u8(1..), fastrand::u8(..), fastrand::u8(1..255)], 6230));
+        let directory = TempDir::new().map_err(|error| error.to_string())?;
+        let (place, ip, port) =
+            (directory.path().display().to_string(), address.ip().to_string(), address.port().to_string());
+        let lan = LAN.replace("@ADDRESS@ 623", &format!("{ip} {port}")).replace("@DIRECTORY@", &place);
         let (lan, script) = (lan.replace("@NODE@", "alpha"), include_str!("pyghmi-board.py"));
         for (name, text) in
             [("lan", &*lan), ("devices", DEVICES), ("chassis", CHASSIS), ("bmc.py", script), ("power", "1")]
@@ -73,7 +75,7 @@ impl Board {
         }
         let words = match implementation {
             Implementation::OpenIpmi => vec![FILES[0], "-n", "-c", "lan", "-f", "devices", "-s", "."],
-            Implementation::Pyghmi => vec![FILES[1], "bmc.py", ".", &port],
+            Implementation::Pyghmi => vec![FILES[1], "bmc.py", ".", &port, &ip],
         };
         let mut command = Command::new(words[0]);
         command.args(&words[1..]).current_dir(&place).stdin(Stdio::null()).stdout(Stdio::null());

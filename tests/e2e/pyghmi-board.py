@@ -1,6 +1,6 @@
 """Runs the BMC of pyghmi, on which VirtualBMC is built. The user admin has the password secret.
 
-    pyghmi-board.py DIRECTORY PORT
+    pyghmi-board.py DIRECTORY PORT ADDRESS
 
 The file `power` in DIRECTORY has the state of the host, 0 or 1. Each order adds a line to `orders`. If the files exist,
 `slow` has the seconds for which an order blocks the BMC, and `busy` the number of orders that it refuses as busy.
@@ -42,4 +42,4 @@ class Board(Bmc):
         return switch(1)
 
 
-Board({"admin": "secret"}, port=int(sys.argv[2]), address="127.0.0.1").listen()
+Board({"admin": "secret"}, port=int(sys.argv[2]), address=sys.argv[3]).listen()

@@ -95,3 +95,9 @@ fn equal_seeds_give_equal_clusters() {
     assert_eq!(random::cib(7), random::cib(7));
     assert_ne!(random::cib(7), random::cib(8));
 }
+
+#[test]
+fn no_instance_starts_in_the_place_of_a_failed_one_whose_stop_is_blocked() {
+    let situation = import::read(&random::cib(882_507_009_708)).expect("the generator writes valid CIBs");
+    assert_eq!(properties::check_audited_plan(&Situation { now_ms: random::NOW * 1000, ..situation }), [""; 0]);
+}

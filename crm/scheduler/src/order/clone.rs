@@ -3,7 +3,7 @@
 use super::edge::Edges;
 use super::pseudo_action::{Verb, Wholes};
 use crate::facts::Facts;
-use crate::graph::{Graph, Task, Terms};
+use crate::graph::{ActionKey, Graph, Task, Terms};
 use crate::index::{ActionIx, ResourceIx};
 use crate::schedule::is_in_transition;
 
@@ -15,6 +15,9 @@ pub fn relate_clones(facts: &Facts<'_>, graph: &Graph, wholes: &Wholes, edges: &
     for clone in facts.all_resources().filter(|&resource| facts[resource].is_clone()) {
         order_steps(clone, wholes, edges);
         block_promotion_before_demotion(facts, graph, wholes, edges, clone);
+        if facts[clone].meta.globally_unique && facts.any_failed(clone) {
+            keep_places_of_failed_instances(facts, graph, edges, clone);
+        }
         if facts[clone].meta.ordered && facts[clone].children.len() <= MAX_PAIRWISE_INSTANCES {
             order_instances(facts, graph, wholes, edges, clone);
         }
@@ -79,6 +82,24 @@ fn block_promotion_before_demotion(
     for primitive in facts.primitives(clone) {
         let demotions = graph.tasks(primitive, Task::Demote).filter(|&demote| graph[demote].possible);
         demotions.for_each(|demote| edges.add(demote, promote.demand, Terms::THEN_WANTS_DONE));
+    }
+}
+
+/// Blocks the start of an instance that needs the place of a failed one on its node, if that cannot be stopped.
+fn keep_places_of_failed_instances(facts: &Facts<'_>, graph: &Graph, edges: &mut Edges, clone: ResourceIx) {
+    let parts = facts.primitives(clone);
+    let name = |part: ResourceIx| facts[part].base.split(':').next();
+    for &failed in parts.iter().filter(|&&part| facts[part].failed) {
+        for stop in graph.tasks(failed, Task::Stop).filter(|&stop| graph[stop].possible) {
+            let Some(node) = graph[stop].key.node else { continue };
+            let others = parts.iter().filter(|&&part| part != failed && name(part) == name(failed));
+            let start = |&part: &ResourceIx| Some((part, graph.find(ActionKey::on_node(part, Task::Start, node))?));
+            let assigned: Vec<(ResourceIx, ActionIx)> = others.filter_map(start).collect();
+            let is_full = i64::try_from(assigned.len()).is_ok_and(|count| count >= facts[clone].meta.clone_node_max);
+            if let Some((_, start)) = assigned.iter().rfind(|(part, _)| is_full && !facts[*part].on.contains(&node)) {
+                edges.add(stop, *start, Terms::THEN_WANTS_DONE);
+            }
+        }
     }
 }
 

@@ -18,6 +18,7 @@ mod reserved;
 mod rule_name;
 mod stickiness;
 mod together;
+mod wiring;
 
 pub use reserved::moved_address;
 
@@ -55,7 +56,7 @@ pub(crate) fn check(config: &Config, spots: &Positions, report: &mut Report<'_>)
     check.check_operations();
     check.check_quorum();
     check.check_fencing();
-    check.check_devices();
+    check.check_wiring();
     check.check_certificates();
     check.check_watchdogs();
     check.check_order_loops();

@@ -10,6 +10,30 @@ use std::time::Duration;
 /// Built-in agent for nodes that reset themselves with a watchdog.
 pub const WATCHDOG: &str = "watchdog";
 
+/// Built-in agent for Redfish boards. If a board manages several hosts, the plug selects one.
+pub(crate) const REDFISH: &str = "redfish";
+
+/// Name prefixes of fence agents for the management board of a single host. Except for [`REDFISH`], these agents have
+/// no plugs: the address alone selects the host.
+const BOARD_AGENTS: [&str; 13] = [
+    "fence_alom",
+    "fence_amt",
+    "fence_idrac",
+    "fence_ilo",
+    "fence_imm",
+    "fence_ipmi",
+    "fence_rcd_serial",
+    "fence_redfish",
+    "fence_rsa",
+    "fence_rsb",
+    "fence_xcc",
+    "ipmi",
+    REDFISH,
+];
+
+/// Agents that match [`BOARD_AGENTS`] but have plugs.
+const CHASSIS_AGENTS: [&str; 1] = ["fence_ilo_moonshot"];
+
 /// Value of `plug-parameter` for agents that have no such parameter.
 pub const NO_PLUG: &str = "none";
 
@@ -31,6 +55,8 @@ pub struct Device {
     pub name: DeviceId,
     /// Fence agent: a program such as `fence_ipmilan`, or a built-in agent such as [`WATCHDOG`].
     pub agent: String,
+    /// `false` if the device is neither checked nor used to fence a node (default `true`).
+    pub enabled: bool,
     /// Parameters of the agent, written to it as `name=value` lines.
     pub params: BTreeMap<String, String>,
     /// Nodes that the device can fence, each with its plug. In TOML `nodes = ["alpha"]` (the plug is the node's name),
@@ -105,12 +131,16 @@ pub enum Confirm {
 }
 
 impl Device {
+    /// Default ports of IPMI and Redfish. A board has both, so they do not distinguish two boards.
+    pub const BOARD_PORTS: [&str; 2] = ["623", "443"];
+
     /// Returns a device with default options and no nodes.
     #[must_use]
     pub fn new(name: DeviceId, agent: &str) -> Device {
         Device {
             name,
             agent: agent.to_owned(),
+            enabled: true,
             params: BTreeMap::new(),
             plugs: BTreeMap::new(),
             plug_parameter: None,
@@ -139,6 +169,25 @@ impl Device {
     #[must_use]
     pub fn retries_of(&self, action: DeviceAction) -> u32 {
         self.actions.get(&action).map_or(0, |options| options.retries)
+    }
+
+    /// Returns the value of the first of these parameters that is set. Agents accept `-` for `_` in names.
+    #[must_use]
+    pub fn parameter(&self, names: &[&str]) -> Option<&str> {
+        let value = |name: &&str| self.params.iter().find(|(key, _)| key.replace('-', "_") == **name);
+        names.iter().find_map(value).map(|(_, value)| value.as_str())
+    }
+
+    /// Returns `true` if the agent is one for management boards.
+    #[must_use]
+    pub fn is_board(&self) -> bool {
+        BOARD_AGENTS.iter().any(|name| self.agent.starts_with(name)) && !CHASSIS_AGENTS.contains(&self.agent.as_str())
+    }
+
+    /// Returns `true` if the parameters select one host, whichever node is fenced.
+    #[must_use]
+    pub fn has_fixed_host(&self) -> bool {
+        self.parameter(&["plug", "port"]).is_some() || self.is_board() && self.parameter(&["port_as_ip"]).is_none()
     }
 
     /// Returns `true` if the nodes of the device reset themselves, which requires an armed watchdog.

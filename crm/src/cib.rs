@@ -28,9 +28,11 @@ mod manual_operation;
 mod migration;
 mod nodes;
 mod number;
+mod off_reports;
 mod old_failure;
 mod operation;
 mod outdated_copy;
+mod power_on;
 mod proposed_file;
 mod protocol;
 mod readiness;
@@ -51,13 +53,14 @@ mod status;
 mod strays;
 mod two_node;
 mod unfencing;
+mod unstable;
 
 pub use active_override::ActiveOverride;
 pub use advice::AgentAdvice;
 pub use apply::{Applied, ChangeNews, ChangeOrigin, RefusedChange, ViewContext};
 pub use attribute::{Attribute, AttributeTarget, Attributes, MAX_ATTRIBUTE_NAME, MAX_ATTRIBUTE_VALUE, MAX_ATTRIBUTES};
 pub use author::Author;
-pub use change::{CibChange, DurableChange, OverrideEdit, TicketEdit};
+pub use change::{CibChange, DeviceChange, DurableChange, OverrideEdit, TicketEdit};
 pub use definitions::Definitions;
 pub use electorate::ArbiterReply;
 pub use fencing_limit::{BlockedResource, FencedFor, FencingCauses};
@@ -72,7 +75,9 @@ pub use lineage::{ChangeId, ChangeLog, Lineage};
 pub(crate) use manual_operation::{is_manual_order, manual_order_id};
 pub use nodes::Nodes;
 pub use number::NodeNumbers;
+pub use off_reports::OpenReport;
 pub use outdated_copy::OUTDATED_COPY;
+pub use power_on::PowerOn;
 pub use proposed_file::ProposedFile;
 pub use readiness::{DeviceAnswer, DeviceReadiness, Readiness};
 pub use reboot::{RebootStage, RebootTurn, Reboots};
@@ -88,6 +93,7 @@ pub use status::{
     Activity, ChangeCounter, Definition, FailureCount, FencingStatus, History, NodeState, NodeStatus, OperationKey,
     OperationRecord, PendingOrder, RecordSlot, Status,
 };
+pub use unstable::Losses;
 
 use config::{Config, JobId, NodeId, Overrides, Problem, ResourceId};
 use membership::VoterRoll;
@@ -143,6 +149,9 @@ pub struct Durable {
     /// Last fencings and failed fencing attempts.
     #[serde(default)]
     pub fencings: fencing::History,
+    /// [`FencingStatus::wrong`] at the time of this version.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub wrong_reports: Vec<fencing::OffReport>,
     /// Number of the last incident; 0 if there was none.
     #[serde(default)]
     pub last_incident: u64,
@@ -218,7 +227,8 @@ impl Cib {
         let nodes = Nodes(config.nodes.keys().map(|node| (node.clone(), NodeStatus::default())).collect());
         durable.numbers.assign(config.nodes.keys());
         let config = Arc::new(config);
-        let status = Status { nodes, strays: durable.strays.clone(), ..Status::default() };
+        let fencing = FencingStatus { wrong: durable.wrong_reports.clone(), ..FencingStatus::default() };
+        let status = Status { nodes, fencing, strays: durable.strays.clone(), ..Status::default() };
         let mut cib = Cib { durable, definitions: Definitions::new(Arc::clone(&config)), config, status };
         cib.update_definitions();
         Ok(cib)
@@ -267,6 +277,7 @@ impl Cib {
         self.status.nodes.retain(|node, _| configured.contains_key(node));
         self.status.counters.retain(|node, _| configured.contains_key(node));
         self.status.stored_by.retain(|node, _| configured.contains_key(node));
+        self.status.losses.retain(|node, _| configured.contains_key(node));
         self.status.joining.retain(|node| configured.contains_key(node));
         self.status.strays.retain(|node| !configured.contains_key(node));
         for node in configured.keys() {

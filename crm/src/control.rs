@@ -20,7 +20,7 @@ use crate::host_check::HostReport;
 use crate::incident::Incident;
 use crate::summary::Summary;
 use config::{JobId, NodeId, NodeMode, OperationName, Problem, QuorumOptions, ResourceId};
-use fencing::{FencingRequest, HistoryEntry};
+use fencing::{FencingPurpose, FencingRequest, HistoryEntry};
 use membership::Quorum;
 use resource_agents::Outcome;
 use serde::{Deserialize, Serialize};
@@ -134,6 +134,9 @@ pub enum ControlRequest {
         text: String,
         /// File that the new one is based on: the request is refused if another one is active.
         base: Option<ConfigBase>,
+        /// `true` to skip the check of new fence devices and watchdogs (default `false`).
+        #[serde(default)]
+        force: bool,
     },
     /// Sets the node addresses of a cluster file on this node only, while it waits for an address of its own and cannot
     /// join. The node then tries to join again.
@@ -221,6 +224,14 @@ pub enum ControlRequest {
     /// Fences a node. The response comes as soon as the cluster has recorded the request.
     Fence {
         /// Node to fence.
+        node: NodeId,
+        /// Purpose of the request (default: `fence`).
+        #[serde(default)]
+        purpose: FencingPurpose,
+    },
+    /// Switches a node on with its fence devices. The response comes as soon as the cluster has recorded the request.
+    SwitchOn {
+        /// Node to switch on.
         node: NodeId,
     },
     /// Records the operator's confirmation that this node is off.
@@ -323,6 +334,14 @@ pub struct EventQuery {
     /// Kind of events, to get no others.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kind: Option<EventKind>,
+}
+
+impl ControlRequest {
+    /// Returns [`ControlRequest::Apply`] for a client that checks new fence devices by itself.
+    #[must_use]
+    pub fn apply(text: String, base: Option<ConfigBase>) -> ControlRequest {
+        ControlRequest::Apply { text, base, force: true }
+    }
 }
 
 impl EventQuery {

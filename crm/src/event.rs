@@ -111,6 +111,8 @@ pub enum EventKind {
     LinkFault,
     /// A node was unfenced, or must be.
     Unfenced,
+    /// A device has switched a node on, or has failed to.
+    SwitchedOn,
     /// An operator must act.
     Alert,
     /// A kind that was added in a later release.

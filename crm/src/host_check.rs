@@ -5,13 +5,15 @@
 //!   requesting node: Request --> each member: checks its host --> Report --> requesting node: replies to its client
 //! ```
 //!
-//! Unlike the consent to a file, these checks decide nothing. The client judges the reports.
+//! A client may request the reports and judge them. Otherwise the daemon checks the fence devices of a file.
 
-use crate::control::ControlResponse;
+use crate::cib::ConfigBase;
 use crate::node::ClientId;
 use config::{AgentRef, AlertId, AlertProgram, Config, Device, NodeId, ResourceId};
+use fencing::watchdog::watchdog_of;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 /// Timeout for the reports of all members. A check of a fence device or a container engine may take 20 seconds.
@@ -26,6 +28,10 @@ pub struct HostNeeds {
     pub alerts: BTreeMap<AlertId, String>,
     /// Fence devices, each with a node that it fences.
     pub devices: Vec<(Device, NodeId)>,
+    /// Nodes that are online, so that no device may report them as off.
+    pub online: BTreeSet<NodeId>,
+    /// Paths of the watchdogs that nodes must arm.
+    pub watchdogs: BTreeMap<NodeId, PathBuf>,
 }
 
 impl HostNeeds {
@@ -42,11 +48,15 @@ impl HostNeeds {
         });
         // Watchdogs are armed only after the file is applied.
         let devices = new.devices.values().filter(|device| new.properties.fencing_enabled && !device.needs_watchdog());
-        let devices = devices.filter(|device| old.devices.get(&device.name) != Some(*device));
+        let devices = devices.filter(|device| device.enabled && old.devices.get(&device.name) != Some(*device));
+        let path = |config: &Config, node: &NodeId| watchdog_of(config, node).map(|watchdog| watchdog.device);
+        let watchdogs = new.nodes.keys().filter(|node| path(new, node) != path(old, node));
         HostNeeds {
             agents: agents.map(|(resource, agent)| (resource.clone(), agent.clone())).collect(),
             alerts: alerts.collect(),
             devices: devices.flat_map(|it| it.plugs.keys().map(|node| (it.clone(), node.clone()))).collect(),
+            online: BTreeSet::new(),
+            watchdogs: watchdogs.filter_map(|node| Some((node.clone(), path(new, node)?))).collect(),
         }
     }
 
@@ -59,6 +69,7 @@ impl HostNeeds {
         members: impl Iterator<Item = &'m NodeId> + Clone,
     ) -> HostNeeds {
         self.devices.retain(|(_, target)| members.clone().find(|member| *member != target) == Some(me));
+        self.watchdogs.retain(|node, _| node == me);
         self
     }
 }
@@ -97,22 +108,37 @@ pub(crate) struct OpenChecks {
     open: Vec<OpenCheck>,
 }
 
+/// Cluster file that is applied if its fence devices pass a check.
 #[derive(Debug)]
-struct OpenCheck {
+pub(crate) struct CheckedFile {
+    pub(crate) text: String,
+    pub(crate) base: Option<ConfigBase>,
+}
+
+#[derive(Debug)]
+pub(crate) struct OpenCheck {
     id: CheckId,
-    client: ClientId,
     deadline: Instant,
-    reports: BTreeMap<NodeId, HostReport>,
-    silent: BTreeSet<NodeId>,
+    pub(crate) client: ClientId,
+    pub(crate) file: Option<CheckedFile>,
+    pub(crate) reports: BTreeMap<NodeId, HostReport>,
+    pub(crate) silent: BTreeSet<NodeId>,
 }
 
 impl OpenChecks {
     /// Begins to wait for the reports of these members.
-    pub(crate) fn begin(&mut self, now: Instant, me: &NodeId, client: ClientId, members: BTreeSet<NodeId>) -> CheckId {
+    pub(crate) fn begin(
+        &mut self,
+        now: Instant,
+        me: &NodeId,
+        client: ClientId,
+        members: BTreeSet<NodeId>,
+        file: Option<CheckedFile>,
+    ) -> CheckId {
         self.count += 1;
         let id = CheckId { node: me.clone(), number: self.count };
         let deadline = now + REPORT_TIMEOUT;
-        self.open.push(OpenCheck { id: id.clone(), client, deadline, reports: BTreeMap::new(), silent: members });
+        self.open.push(OpenCheck { id: id.clone(), client, deadline, file, reports: BTreeMap::new(), silent: members });
         id
     }
 
@@ -138,9 +164,8 @@ impl OpenChecks {
         self.open.iter().map(|check| check.deadline).min()
     }
 
-    /// Removes the checks that are complete or have timed out, and returns the replies to their clients.
-    pub(crate) fn take_replies(&mut self, now: Instant) -> Vec<(ClientId, ControlResponse)> {
-        let ended = self.open.extract_if(.., |check| check.silent.is_empty() || check.deadline <= now);
-        ended.map(|it| (it.client, ControlResponse::HostsChecked { reports: it.reports, silent: it.silent })).collect()
+    /// Removes and returns the checks that are complete or have timed out.
+    pub(crate) fn take_ended(&mut self, now: Instant) -> Vec<OpenCheck> {
+        self.open.extract_if(.., |check| check.silent.is_empty() || check.deadline <= now).collect()
     }
 }

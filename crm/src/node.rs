@@ -48,6 +48,7 @@ mod scheduler_request;
 mod self_fencing;
 mod stalled_shutdown;
 mod status_line;
+mod unstable;
 mod what_if;
 
 pub(crate) use event_text::{describe_blocked, describe_forced_quorum, format_count};
@@ -95,6 +96,7 @@ use self_fencing::WatchdogState;
 use stalled_shutdown::ShutdownStall;
 use std::collections::BTreeSet;
 use std::time::Instant;
+use unstable::UnstableNodes;
 use what_if::refusal_response;
 
 /// Maximum number of outputs of all parts in one step. More mean an endless loop.
@@ -111,6 +113,7 @@ pub struct Node {
     deferred: u32,
     executor: LocalExecutor,
     fencer: LocalFencer,
+    unstable: UnstableNodes,
     /// State of the DC; present while this node is DC of a synchronised view.
     dc_state: Option<DcState>,
     /// Notifications to clone instances that this node, as DC, had not sent when its last view ended.
@@ -154,6 +157,7 @@ impl Node {
     pub fn new(options: NodeOptions) -> Result<Node, Vec<config::Problem>> {
         let mut cib = Cib::new(options.durable)?;
         cib.restore_last_known(&options.me, options.last_known.clone());
+        cib.status.nodes.entry(options.me.clone()).and_modify(|own| own.boot.clone_from(&options.boot));
         let agents_root = options.executor.ocf_root.clone();
         let (executor, ring) = (LocalExecutor::new(Executor::new(options.executor), &cib), RingSettings::new(&cib));
         let controller =
@@ -164,6 +168,7 @@ impl Node {
             executor,
             alerts: Alerts::new(options.fencer.agent_directories.clone()),
             fencer: LocalFencer::new(Fencer::new(options.fencer, options.seed)),
+            unstable: UnstableNodes::default(),
             dc_state: None,
             owed: OwedNotifications::default(),
             agents: AgentMetadata::new(agents_root.clone()),
@@ -275,6 +280,7 @@ impl Node {
             self.risks.deadline(),
             self.reboots.deadline(),
             self.jobs.deadline(),
+            self.unstable.deadline(),
             self.remote.deadline(&self.member),
         ];
         parts.into_iter().flatten().min()
@@ -772,10 +778,11 @@ impl Node {
         let member = &mut self.member;
         self.reboots.proceed(member, now, self.dc_state.as_ref().is_some_and(DcState::is_idle));
         self.jobs.proceed(member, now);
+        self.unstable.proceed(member, now);
         if let Some(dc_state) = &self.dc_state {
             dc_state.report_outlook(member);
         }
-        self.leave.proceed(member, now, &mut self.unmanaged);
+        self.leave.proceed(member, now, &self.remote, &mut self.unmanaged);
         self.stall.report(member, now, &self.leave, &self.plans, self.dc_state.as_ref());
         clients::reply_to_waiters(member, now);
         self.announcer.announce_doubled(member, now);

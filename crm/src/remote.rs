@@ -60,7 +60,7 @@ pub enum ToRemote {
     },
     /// Confirmation that the CIB of the member contains the reports up to this number.
     Recorded(u64),
-    /// Permission to leave: nothing runs on the remote node any more.
+    /// Permission to end: the CIB has recorded that the remote node has left.
     MayLeave,
     /// Reply to a request of a local client.
     Reply {
@@ -102,6 +102,9 @@ pub struct ViewNotice {
     /// Timeout of this watchdog, if the CIB of the member shows it as armed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub armed: Option<Duration>,
+    /// Numbers of the reports of fence devices that the remote node is off.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub called_off: Vec<u64>,
     /// Runs of jobs on the remote node that have not ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub jobs: Vec<RemoteRun>,

@@ -2,7 +2,8 @@
 //! now, and not when the device is needed.
 
 use config::{Device, NodeId};
-use fencing::{Description, agent, check};
+use crm::host_check::HostNeeds;
+use fencing::{Description, agent, check, describe_wrong_state};
 use resource_agents_io::scan;
 use std::path::PathBuf;
 use std::thread;
@@ -10,13 +11,18 @@ use std::thread;
 /// Maximum number of devices checked at the same time.
 const MAX_PARALLEL: usize = 16;
 
-/// Checks that the devices can fence these nodes. Returns the errors.
-pub fn check_devices(devices: &[(Device, NodeId)], directories: &[PathBuf]) -> Vec<String> {
-    let mut refusals = Vec::new();
-    for some in devices.chunks(MAX_PARALLEL) {
+/// Checks that the devices can fence their nodes, and that this host has its watchdog. Returns the errors.
+pub fn check_devices(needs: &HostNeeds, directories: &[PathBuf]) -> Vec<String> {
+    let missing = needs.watchdogs.iter().filter(|(_, path)| !path.exists());
+    let mut refusals: Vec<String> =
+        missing.map(|(node, path)| format!("{node} has no watchdog {}", path.display())).collect();
+    let check = |(device, node): &(Device, NodeId)| match check_device(device, node, directories)? {
+        true if needs.online.contains(node) => Err(describe_wrong_state(device.name.as_str(), node)),
+        _ => Ok(()),
+    };
+    for some in needs.devices.chunks(MAX_PARALLEL) {
         thread::scope(|scope| {
-            let asked: Vec<_> =
-                some.iter().map(|(device, node)| scope.spawn(|| check_device(device, node, directories))).collect();
+            let asked: Vec<_> = some.iter().map(|it| scope.spawn(|| check(it))).collect();
             let answers = asked.into_iter().map(|asked| asked.join().expect("a panic ends the program"));
             refusals.extend(answers.filter_map(Result::err));
         });
@@ -24,13 +30,13 @@ pub fn check_devices(devices: &[(Device, NodeId)], directories: &[PathBuf]) -> V
     refusals
 }
 
-fn check_device(device: &Device, node: &NodeId, directories: &[PathBuf]) -> Result<(), String> {
+/// Returns `true` if the device reports that the node is off.
+fn check_device(device: &Device, node: &NodeId, directories: &[PathBuf]) -> Result<bool, String> {
     let metadata = scan::read_metadata_blocking(agent::metadata_invocation(&device.agent, directories)).ok();
     let description = metadata.as_ref().map(Description::from_metadata);
     let Some(invocation) = check::check_invocation(device, description.as_ref(), node, directories)? else {
-        return Ok(());
+        return Ok(false);
     };
     let finished = scan::run_blocking(invocation).map_err(|error| error.to_string())?;
-    // It is not known here if the node is running, so the reply "off" is accepted.
-    check::check_result(device, description.as_ref(), node, false, &finished, directories)
+    check::reports_off(device, description.as_ref(), &finished, directories)
 }

@@ -45,7 +45,7 @@ use membership_io::{AddressCheck, MissingAddress, ReservedSockets, RingHandle, R
 use nix::unistd::AccessFlags;
 use resource_agents_io::{InvocationRecords, Runner, RunnerOptions, ServiceOptions, Services, watch_pressure};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Once};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
@@ -97,8 +97,7 @@ struct EventLoop {
     unsent: VecDeque<Bytes>,
     /// `true` if further events were queued at the last step.
     has_backlog: bool,
-    /// Directory of this node's keys.
-    keys_directory: PathBuf,
+    keys: keys::StoredKeys,
     /// Time of the next certificate expiry check.
     next_look: Instant,
     /// Channel for the status of the ring thread.
@@ -263,7 +262,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         interrupt,
         hangup: signal(SignalKind::hangup()).context("cannot listen for SIGHUP")?,
     };
-    let keys_directory = local.keys_directory.clone();
+    let keys = keys::StoredKeys::new(&local.keys_directory, &local.node, &node.cib().durable)?;
     let events = EventStore::start(&local.state_directory)?;
     let incidents = MissedIncidents::start(events.reader(), local.node.clone(), door.own, door.path)?;
     let mut pump = EventLoop {
@@ -288,7 +287,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         steps: StepMonitor::default(),
         unsent: VecDeque::new(),
         has_backlog: false,
-        keys_directory,
+        keys,
         next_look: Instant::now(),
         ring_status: ring_status_sender,
         host_checks: HostChecks::start(local, problems_sender)?,
@@ -389,6 +388,7 @@ impl EventLoop {
                     let remote = &self.remote.certificates;
                     let mut risks =
                         find_risks(self.node.name(), *status, remote, &mut self.links_before, SystemTime::now());
+                    risks.extend(self.keys.risk(&self.node.cib().durable));
                     risks.extend(self.dropped.0.risks(self.node.name()));
                     Some(Input::RingRisks(risks))
                 }
@@ -661,7 +661,7 @@ impl EventLoop {
                 let _ = answers.try_send(response.into());
             }
         };
-        match keys::load(&self.keys_directory, &self.node.cib().durable) {
+        match self.keys.load(&self.node.cib().durable) {
             Ok(identity) => {
                 self.next_look = Instant::now();
                 self.ring.replace_identity(identity, tell);
@@ -736,8 +736,9 @@ impl EventLoop {
             }
             Effect::CheckProgram => {
                 let (results, is_managed) = (self.task_results.clone(), self.manager.is_present());
+                let keys = self.keys.problem(&self.node.cib().durable);
                 tokio::spawn(async move {
-                    let checked = check_installed_program(is_managed).await;
+                    let checked = check_installed_program(is_managed, keys).await;
                     // Sending fails only when the daemon ends.
                     drop(results.send(Input::ProgramChecked(checked)));
                 });
@@ -748,8 +749,9 @@ impl EventLoop {
             }
             Effect::Reboot => {
                 let (results, is_managed) = (self.task_results.clone(), self.manager.is_present());
+                let keys = self.keys.problem(&self.node.cib().durable);
                 tokio::spawn(async move {
-                    let result = power::reboot_host(is_managed).await;
+                    let result = power::reboot_host(is_managed, keys).await;
                     drop(results.send(result.map_or_else(Input::RebootFailed, |()| Input::Shutdown)));
                 });
             }

@@ -82,11 +82,12 @@ impl HostChecks {
                 return;
             };
             let problems = find_problems(&needs.agents, &ocf_root, &programs).into_iter();
+            let devices = check_devices(&needs, &directories);
             let alerts = needs.alerts.into_iter().filter(|(_, path)| !Path::new(path).exists());
             report(HostReport {
                 resources: problems.filter_map(|it| Some((it.resource, it.kind.describe_missing()?))).collect(),
                 alerts: alerts.map(|(alert, path)| (alert, format!("{path} is not installed"))).collect(),
-                devices: check_devices(&needs.devices, &directories),
+                devices,
             });
         };
         if let Err(error) = std::thread::Builder::new().name("file-check".into()).spawn(check) {

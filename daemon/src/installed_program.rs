@@ -18,7 +18,8 @@ pub fn is_in_sandbox() -> bool {
 }
 
 /// Returns the reason why this daemon must not be restarted, if there is one.
-pub async fn check_installed_program(has_service_manager: bool) -> Result<(), String> {
+pub async fn check_installed_program(has_service_manager: bool, key_problem: Option<String>) -> Result<(), String> {
+    key_problem.map_or(Ok(()), Err)?;
     if !has_service_manager && !is_in_sandbox() {
         return Err("no service manager would start it again".to_owned());
     }

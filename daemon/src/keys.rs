@@ -1,13 +1,13 @@
 //! Keys of this node: loads them at the start and after an operator replaced them, and warns before they expire.
 
 use crate::Misconfigured;
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, anyhow, ensure};
 use config::NodeId;
 use crm::cib::Durable;
 use crm::risk::{Risk, RiskKind};
 use membership_io::{Certificate, Identity, IdentityError, RingThreadStatus};
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
 /// A certificate that is valid for fewer days causes a warning.
@@ -16,18 +16,66 @@ const WARNING_DAYS: u64 = 60;
 /// Interval between certificate expiry checks. It is short because peers may present new certificates at any time.
 pub const CHECK_INTERVAL: Duration = Duration::from_secs(10);
 
-/// Loads this node's keys from `directory`, and the revoked certificates from `durable`.
+/// Loads the keys of the node `me` from `directory`, and the revoked certificates from `durable`.
 ///
 /// # Errors
 /// Fails if the keys cannot be read or are invalid. The message says how to fix this.
-pub fn load(directory: &Path, durable: &Durable) -> Result<Identity> {
+pub fn load(directory: &Path, me: &NodeId, durable: &Durable) -> Result<Identity> {
     let failed = || format!("cannot load the keys of this node from {}", directory.display());
     let identity = match Identity::load(directory) {
         // The clock may not be set yet.
         Err(early @ IdentityError::NotYetValid(_)) => return Err(early).with_context(failed),
         loaded => loaded.with_context(|| Misconfigured(failed()))?,
     };
+    if identity.node() != me {
+        let error = anyhow!("the keys belong to {}, but this node is {me}; install its own keys", identity.node());
+        return Err(error).with_context(|| Misconfigured(failed()));
+    }
     Ok(identity.with_revoked(decode_fingerprints(durable.revoked.keys())))
+}
+
+/// Keys on the disk of a running node, which its next daemon will load.
+pub struct StoredKeys {
+    directory: PathBuf,
+    me: NodeId,
+    /// Cluster ID in the certificate with which this daemon has started.
+    cluster: Option<String>,
+}
+
+impl StoredKeys {
+    /// Reads the keys at the start of a daemon.
+    ///
+    /// # Errors
+    /// See [`load`].
+    pub fn new(directory: &Path, me: &NodeId, durable: &Durable) -> Result<StoredKeys> {
+        let cluster = load(directory, me, durable)?.certificate_details().cluster.clone();
+        Ok(StoredKeys { directory: directory.to_owned(), me: me.clone(), cluster })
+    }
+
+    /// Loads the keys again.
+    ///
+    /// # Errors
+    /// Fails if the keys cannot be loaded, were revoked, or belong to another cluster.
+    pub fn load(&self, durable: &Durable) -> Result<Identity> {
+        let identity = load(&self.directory, &self.me, durable)?;
+        let (stored, directory) = (identity.certificate_details(), self.directory.display());
+        let is_revoked = decode_fingerprints(durable.revoked.keys()).contains(&stored.fingerprint);
+        ensure!(!is_revoked, "the certificate in {directory} was revoked");
+        ensure!(self.cluster == stored.cluster, "the certificate in {directory} belongs to another cluster");
+        Ok(identity)
+    }
+
+    /// Returns the reason why the members would refuse the next daemon of this node.
+    pub fn problem(&self, durable: &Durable) -> Option<String> {
+        self.load(durable).err().map(|error| format!("{error:#}"))
+    }
+
+    /// Returns [`StoredKeys::problem`] as a risk.
+    pub fn risk(&self, durable: &Durable) -> Option<Risk> {
+        let text =
+            format!("{} could not join again after a restart of its daemon: {}", self.me, self.problem(durable)?);
+        Some(Risk::new(RiskKind::Certificate, format!("keys of {}", self.me), text))
+    }
 }
 
 /// Decodes the fingerprints of revoked certificates. They were validated when the certificates were revoked.

@@ -7,8 +7,8 @@ use tokio::process::Command;
 
 /// Reboots this host in order: systemd first stops this daemon. Returns the reason if that is impossible, or if the
 /// daemon could not start afterwards. A sandbox reboots its node when the daemon has left.
-pub(crate) async fn reboot_host(has_service_manager: bool) -> Result<(), String> {
-    check_installed_program(has_service_manager).await?;
+pub(crate) async fn reboot_host(has_service_manager: bool, key_problem: Option<String>) -> Result<(), String> {
+    check_installed_program(has_service_manager, key_problem).await?;
     if is_in_sandbox() {
         return Ok(());
     }

@@ -32,7 +32,6 @@ use membership::{Incarnation, Release};
 use resource_agents::{InvocationId, InvocationResult};
 use resource_agents_io::{InvocationRecords, Runner, RunnerOptions, ServiceOptions, Services, watch_pressure};
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 use tokio::signal::unix::{SignalKind, signal};
@@ -61,7 +60,7 @@ struct RemoteDaemon {
     has_service_manager: bool,
     /// Channel for the results of [`RemoteEffect::CheckProgram`] and [`RemoteEffect::Reboot`].
     task_results: mpsc::UnboundedSender<RemoteInput>,
-    keys_directory: PathBuf,
+    keys: keys::StoredKeys,
     /// End of the validity of the certificate in use.
     expires: SystemTime,
 }
@@ -78,7 +77,8 @@ pub async fn run(
     config: Arc<Config>,
     incarnation: Incarnation,
 ) -> Result<RunEnd> {
-    let expires = keys::load(&local.keys_directory, &durable)?.certificate_details().expires;
+    let keys = keys::StoredKeys::new(&local.keys_directory, &local.node, &durable)?;
+    let expires = keys.load(&durable)?.certificate_details().expires;
     let listener = control::listen(&local.control_socket).await?;
     // Invocations of the previous incarnation must end first, or they could change services unnoticed.
     let (notes, leftovers) = InvocationRecords::open(&local.control_socket.with_file_name("invocations"))?;
@@ -109,7 +109,7 @@ pub async fn run(
     let mut daemon = RemoteDaemon {
         has_service_manager: manager.is_present(),
         task_results: task_sender,
-        keys_directory: local.keys_directory.clone(),
+        keys,
         expires,
         watchdog: WatchdogDriver::new(Arc::clone(&watchdog_news)),
         node,
@@ -199,8 +199,7 @@ impl RemoteDaemon {
         if self.time_until_leaving().is_some() || self.node.is_leaving() {
             return Ok(None);
         }
-        if keys::load(&self.keys_directory, &self.durable)
-            .is_ok_and(|it| it.certificate_details().expires > self.expires)
+        if self.keys.load(&self.durable).is_ok_and(|it| it.certificate_details().expires > self.expires)
             && self.reload_keys().is_ok()
         {
             return Ok(None);
@@ -211,7 +210,9 @@ impl RemoteDaemon {
 
     /// Connects to the members again, with the keys in the key directory.
     fn reload_keys(&mut self) -> Result<()> {
-        let identity = keys::load(&self.keys_directory, &self.durable)
+        let identity = self
+            .keys
+            .load(&self.durable)
             .inspect_err(|error| tracing::error!("key reload failed, the current connections stay open: {error:#}"))?;
         tracing::info!("reloaded the keys of this node; new connections replace the current ones");
         self.expires = identity.certificate_details().expires;
@@ -314,13 +315,16 @@ impl RemoteDaemon {
                 RemoteEffect::File(text) => self.store_file(text)?,
                 RemoteEffect::Disarm => self.watchdog.disarm(),
                 RemoteEffect::CheckProgram => {
-                    let check = check_installed_program(self.has_service_manager);
+                    let check = check_installed_program(self.has_service_manager, self.keys.problem(&self.durable));
                     let results = self.task_results.clone();
                     // Sending fails only when the daemon ends.
                     tokio::spawn(async move { drop(results.send(RemoteInput::ProgramChecked(check.await))) });
                 }
                 RemoteEffect::Reboot => {
-                    let (reboot, results) = (power::reboot_host(self.has_service_manager), self.task_results.clone());
+                    let (reboot, results) = (
+                        power::reboot_host(self.has_service_manager, self.keys.problem(&self.durable)),
+                        self.task_results.clone(),
+                    );
                     tokio::spawn(async move {
                         drop(
                             results

@@ -17,7 +17,7 @@ pub(crate) fn start(
     on_event: Box<dyn Fn(membership_io::RingEvent) + Send>,
 ) -> Result<RingHandle> {
     let config = &node.cib().config;
-    let identity = keys::load(&local.keys_directory, &node.cib().durable)?;
+    let identity = keys::load(&local.keys_directory, &local.node, &node.cib().durable)?;
     let RingSettings { nodes, port, token, accelerated_window, mtu, link_mode, versions, revoked: _ } =
         settings(config, node.cib().durable.protocol, BTreeSet::new());
     let options = membership_io::RingThreadOptions {

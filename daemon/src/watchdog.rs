@@ -4,10 +4,8 @@
 //! The device has a thread of its own, so that a device that hangs does not block the cluster. Without heartbeats, the
 //! device then resets the host.
 
-mod device;
-
-use device::Device;
 use fencing::watchdog::{Watchdog, WatchdogCommand, WatchdogKeeper};
+use resource_agents_io::watchdog::Device;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
@@ -186,7 +184,7 @@ fn handle_requests(tasks: &Receiver<WatchdogRequest>, is_busy: &AtomicBool, answ
     let mut device: Option<Device> = None;
     for task in tasks {
         match task {
-            WatchdogRequest::Arm(watchdog) => answer(match Device::arm(&watchdog) {
+            WatchdogRequest::Arm(watchdog) => answer(match Device::arm(&watchdog.device, watchdog.timeout) {
                 Ok(armed) => {
                     device = Some(armed);
                     WatchdogReply::Armed(watchdog)

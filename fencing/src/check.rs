@@ -26,6 +26,9 @@ pub struct DeviceCheck {
     pub result: Result<(), String>,
     /// Time from the request to the reply of the device.
     pub elapsed: Duration,
+    /// `true` if this is a failed call to fence the node, which outdates the checks of all members.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_attempt: bool,
 }
 
 /// Returns the invocation that requests the power state of `target`, or `None` if the agent has no action that only
@@ -49,26 +52,21 @@ pub fn check_invocation(
     }))
 }
 
-/// Checks the result of a power state request: whether the device is ready to fence `target`, as far as known.
+/// Checks the result of a power state request. Returns `true` if the device reports that the host is off.
 ///
 /// # Errors
-/// Returns the reason why it is not ready, without the secrets of the device.
-pub fn check_result(
+/// Returns the reason why the device is not ready, without its secrets.
+pub fn reports_off(
     device: &Device,
     description: Option<&Description>,
-    target: &NodeId,
-    is_running: bool,
     finished: &InvocationResult,
     directories: &[PathBuf],
-) -> Result<(), String> {
-    // Exit code 2 means that the node is off or, for devices that unfence nodes, not unfenced yet.
-    if finished.exit != Exit::Code(2) {
-        return agent::action_result(device, Command::Status, finished, directories);
+) -> Result<bool, String> {
+    let reads_power = description.is_none_or(|agent| agent.state_command == Some(Command::Status))
+        && device.agent_action(Command::Status) == Command::Status.as_str();
+    if finished.exit != Exit::Code(2) || !reads_power {
+        return agent::action_result(device, Command::Status, finished, directories).map(|()| false);
     }
-    let lets_in = description.is_some_and(|agent| agent.automatic_on.is_some());
-    if lets_in || !is_running {
-        return Ok(());
-    }
-    let name = &device.name;
-    Err(format!("{name} reports that {target} is off, but it is running: the plug may belong to another host"))
+    // For devices that unfence nodes, exit code 2 means that the node is not unfenced yet.
+    Ok(description.is_none_or(|agent| agent.automatic_on.is_none()))
 }

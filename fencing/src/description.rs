@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 /// Parameter that selects how a reboot works: `onoff` or `cycle`.
 const METHOD: &str = "method";
 
-/// Value of [`METHOD`] for which one `reboot` call switches the power off and on.
-const OFF_THEN_ON: &str = "onoff";
+/// Value of [`METHOD`] for which a reboot is one command of the device.
+const CYCLE: &str = "cycle";
 
 /// Capabilities of a fence agent that matter for fencing.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -21,6 +21,8 @@ pub struct Description {
     pub(crate) can_switch_off: bool,
     /// `true` if the agent supports `on`, or lists no actions.
     pub(crate) can_switch_on: bool,
+    /// `true` if the agent lists both `off` and `on`.
+    has_halves: bool,
     /// `true` if the agent supports `validate-all`, which checks parameters without contacting the device.
     pub can_validate: bool,
     /// `true` if the plug parameter has its older name, `port`.
@@ -60,6 +62,7 @@ impl Description {
             reboots: action("reboot").is_some() || action("off").is_none(),
             can_switch_off: action("off").is_some() || action("reboot").is_none(),
             can_switch_on: can("on"),
+            has_halves: action("off").is_some() && action("on").is_some(),
             can_validate: action("validate-all").is_some(),
             says_port: metadata.parameter("plug").is_none() && metadata.parameter("port").is_some(),
             method: metadata.parameter(METHOD).and_then(|method| method.default.clone()),
@@ -85,7 +88,8 @@ impl Description {
         let method = params.get(METHOD).or(self.method.as_ref());
         match method {
             _ if !self.reboots => RebootMethod::Off,
-            Some(method) if self.method.is_some() && method.eq_ignore_ascii_case(OFF_THEN_ON) => RebootMethod::Halves,
+            Some(method) if method.eq_ignore_ascii_case(CYCLE) => RebootMethod::Whole,
+            _ if self.has_halves => RebootMethod::Halves,
             _ => RebootMethod::Whole,
         }
     }
@@ -147,7 +151,7 @@ mod tests {
         assert_eq!(disk.automatic_on, Some(UnfencingMode::OnTarget));
         let all = "<action name=\"on\" automatic=\"0\"/><action name=\"off\"/><action name=\"reboot\"/>";
         let strip = described(all, "");
-        assert_eq!((strip.reboot_method(&none), strip.automatic_on), (RebootMethod::Whole, None));
+        assert_eq!((strip.reboot_method(&none), strip.automatic_on), (RebootMethod::Halves, None));
         let method = "<parameter name=\"method\"><content type=\"select\" default=\"onoff\"/></parameter>";
         let board = described(all, method);
         assert_eq!(board.reboot_method(&none), RebootMethod::Halves);

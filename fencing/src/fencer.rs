@@ -2,10 +2,10 @@
 //! determine which node makes the next attempt. They are the same on every member, so exactly one node acts.
 //!
 //! ```text
-//!         other node's turn                      the devices confirmed or failed
-//!   Watching <------> Pausing ---> Trying ----------------------------------------> Told
-//!      ^                  (Held)                                                      |
-//!      '----------------- the number of failed attempts has changed ------------------'
+//!         other node's turn                 all confirmed               the target is not online
+//!   Watching <------> Pausing ---> Trying -----------------> Confirming ------------------------> Told
+//!      ^                  (Held)      '------------------- a device failed ---------------------'  |
+//!      '----------------------------- the number of failed attempts has changed -------------------'
 //! ```
 //!
 //! The metadata of an agent ([`Description`](crate::Description)) determines how it is called. It is read in advance;
@@ -15,34 +15,39 @@
 //! device first; the others wait.
 //!
 //! Running agents are killed when the request is closed, when the attempt moves to another node, and when quorum is
-//! lost. With several devices, a reboot switches off all of them, which confirms fencing, and then switches them on
-//! again. A device that does not switch on causes a notice ([`Fencer::take_notices`]), not a failure, and delays
-//! nothing. The same applies to a single device whose agent would do both in one call. Devices that a failed level has
-//! switched off are switched on again when the request is closed, so that no host is left with a single power supply.
+//! lost. A reboot switches off all devices of a level, which confirms fencing. When the request is closed, the CIB
+//! assigns the [calls](OnCall) that switch them on again.
 //!
-//! **Invariant: no device switches on a node that must be fenced.** A new request for a node, whichever member runs it,
-//! cancels older `on` calls for that node, and waits until a running one has ended. A node without quorum does not see
-//! new requests, so it switches nothing on. Otherwise one device could restore power to a node that counts as fenced.
+//! **Invariant: no device confirms against the cluster's knowledge.** A device that was [wrong](OffReport) about a node
+//! is not called for it. If the target is still online after its devices have confirmed, the result waits until it
+//! is lost. If it stays, the attempt fails.
+//!
+//! **Invariant: no device switches on a node that must be fenced.** A new request for a node ends the `on` calls for
+//! it, and an attempt waits until a killed one has ended. Otherwise a device could give power to a node that counts
+//! as fenced.
 
 mod checks;
 mod descriptions;
 mod device_calls;
 mod plan;
 mod running_attempt;
+mod switch_on;
 #[cfg(test)]
 mod tests;
-mod unfencing;
 
 use crate::agent::{self, Command};
 use crate::check::DeviceCheck;
 use crate::level::{may_start_attempt, next_attempt};
-use crate::request::{FencingAttempt, FencingRequest, RequestId};
-use crate::unfencing::{UnfencingAttempt, UnfencingMode, UnfencingStep};
+use crate::off_report::{OffReport, barred_because, wiring};
+use crate::request::{FencingAttempt, FencingPurpose, FencingRequest, RequestId};
+use crate::switch_on::{OnAttempt, OnCall};
+use crate::unfencing::UnfencingMode;
 use checks::Checks;
-use config::{Config, Confirm, Device, DeviceId, FencingAction, Level, NodeId};
+use config::{Config, Confirm, Device, DeviceId, Level, NodeId};
 use descriptions::AgentDescriptions;
 use device_calls::{CallState, DeviceCalls};
 use fastrand::Rng;
+use membership::Incarnation;
 use plan::AttemptPlan;
 use resource_agents::{Exit, Invocation, InvocationId, InvocationResult};
 use running_attempt::{AttemptProgress, RunningAttempt};
@@ -50,29 +55,37 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
-use unfencing::UnfencingState;
+use switch_on::OnState;
 
 /// Time after the timeout of an agent until the fencer stops waiting for its result.
 const GRACE_PERIOD: Duration = Duration::from_secs(3);
 
-/// Maximum number of notices kept for [`Fencer::take_notices`].
-const MAX_NOTICES: usize = 64;
+/// Time in which a host must lose its power after its devices have confirmed, in addition to the time that the cluster
+/// needs to notice it.
+const POWER_DOWN_TIME: Duration = Duration::from_secs(5);
+
+/// State of the cluster, as far as it concerns the fencer.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Situation {
+    /// Open fencing requests.
+    pub open: Vec<FencingRequest>,
+    /// Members that may fence, the DC first. Without any (no quorum), running attempts are killed, and none starts.
+    pub candidates: Vec<NodeId>,
+    /// Members and remote nodes that are online.
+    pub online: BTreeMap<NodeId, Incarnation>,
+    /// Reports of devices that have turned out to be wrong.
+    pub wrong: Vec<OffReport>,
+    /// Calls of `on` that this node must make, at most one for each node.
+    pub on_calls: Vec<OnCall>,
+}
 
 /// Input event of the fencer.
 #[derive(Clone, Debug)]
 pub enum Input {
     /// The configuration of the cluster changed.
     Configured(Arc<Config>),
-    /// The requests, the candidates or the nodes to unfence changed. Without candidates (no quorum), the fencer kills
-    /// running agents and starts none.
-    Situation {
-        /// Open fencing requests.
-        open: Vec<FencingRequest>,
-        /// Members that may call fence devices, the DC first.
-        candidates: Vec<NodeId>,
-        /// Next unfencing action of each node that needs one.
-        entries: Vec<UnfencingStep>,
-    },
+    /// The state of the cluster changed.
+    Situation(Situation),
     /// An invocation of the fencer ended.
     InvocationDone {
         /// Identifier of the invocation.
@@ -99,8 +112,10 @@ pub enum Output {
     /// Report an attempt to the cluster. The report is repeated after a change of members, since the first one may have
     /// been lost with the old view.
     Attempted(FencingAttempt),
-    /// Report an attempt to unfence a node to the cluster; repeated like [`Output::Attempted`].
-    Unfenced(UnfencingAttempt),
+    /// Report the result of a call of `on` to the cluster.
+    SwitchedOn(OnAttempt),
+    /// Report that devices call a node off that is online. The node itself can prove them wrong.
+    CalledOff(OffReport),
     /// Report the result of a device check to the cluster.
     Checked(DeviceCheck),
 }
@@ -121,14 +136,13 @@ pub struct Fencer {
     config: Option<Arc<Config>>,
     candidates: Vec<NodeId>,
     cases: BTreeMap<RequestId, RequestState>,
-    /// Running and pending `on` calls after fencing, by request.
-    restoring: BTreeMap<RequestId, DeviceCalls>,
-    letting_in: BTreeMap<NodeId, UnfencingState>,
+    online: BTreeMap<NodeId, Incarnation>,
+    wrong: Vec<OffReport>,
+    switching_on: BTreeMap<NodeId, OnState>,
     /// Cancelled calls whose agents were killed and have not ended yet.
     ending: Vec<DeviceCalls>,
     descriptions: AgentDescriptions,
     checks: Checks,
-    notices: Vec<String>,
     last_invocation: u64,
     random: Rng,
 }
@@ -140,8 +154,6 @@ struct RequestState {
     /// Time at which this node learned of the current attempt.
     since: Instant,
     phase: AttemptPhase,
-    /// Devices to switch on again when the request is closed.
-    dark: Vec<Device>,
 }
 
 #[derive(Debug)]
@@ -158,8 +170,24 @@ enum AttemptPhase {
     Held,
     /// The fencing attempt is running on this node.
     Trying(RunningAttempt),
+    /// The devices have confirmed, but the target is still online.
+    Confirming {
+        attempt: FencingAttempt,
+        /// Time at which the attempt fails.
+        until: Instant,
+    },
     /// The attempt has ended and was reported to the cluster.
     Told(FencingAttempt),
+}
+
+impl AttemptPhase {
+    fn device_calls(&self) -> &[DeviceCalls] {
+        if let AttemptPhase::Trying(trial) = self { &trial.errands } else { &[] }
+    }
+
+    fn device_calls_mut(&mut self) -> &mut [DeviceCalls] {
+        if let AttemptPhase::Trying(trial) = self { &mut trial.errands } else { &mut [] }
+    }
 }
 
 impl Fencer {
@@ -171,12 +199,12 @@ impl Fencer {
             config: None,
             candidates: Vec::new(),
             cases: BTreeMap::new(),
-            restoring: BTreeMap::new(),
-            letting_in: BTreeMap::new(),
+            online: BTreeMap::new(),
+            wrong: Vec::new(),
+            switching_on: BTreeMap::new(),
             ending: Vec::new(),
             descriptions: AgentDescriptions::default(),
             checks: Checks::default(),
-            notices: Vec::new(),
             last_invocation: 0,
             random: Rng::with_seed(seed),
         }
@@ -191,10 +219,10 @@ impl Fencer {
                 self.config = Some(config);
                 self.restart_checks(now, &mut out);
             }
-            Input::Situation { open, candidates, entries } => {
-                let regrouped = self.candidates != candidates;
+            Input::Situation(Situation { open, candidates, online, wrong, on_calls }) => {
+                (self.online, self.wrong) = (online, wrong);
                 self.update_requests(now, open, candidates, &mut out);
-                self.update_unfencing(now, entries, regrouped, &mut out);
+                self.update_on_calls(now, on_calls, &mut out);
                 self.update_checks(now, &mut out);
             }
             Input::InvocationDone { invocation, finished } => {
@@ -208,7 +236,7 @@ impl Fencer {
         for id in ids {
             self.begin_next_attempt(now, id, &mut out);
         }
-        self.start_unfencing(now, &mut out);
+        self.begin_on_calls(now, &mut out);
         self.start_agents(now, &mut out);
         self.start_checks(now, &mut out);
         out
@@ -225,6 +253,7 @@ impl Fencer {
         let (busy, lit) = (self.running_calls(), self.nodes_switching_on());
         let pauses = self.cases.values().filter_map(|case| match case.phase {
             AttemptPhase::Pausing { until } => Some(until),
+            AttemptPhase::Confirming { until, .. } => (!self.candidates.is_empty()).then_some(until),
             AttemptPhase::Watching | AttemptPhase::Held | AttemptPhase::Trying(_) | AttemptPhase::Told(_) => None,
         });
         let steps = self.device_calls().filter_map(|errand| match errand.step {
@@ -237,24 +266,15 @@ impl Fencer {
         });
         pauses
             .chain(steps)
-            .chain(self.next_unfencing())
+            .chain(self.next_on_call())
             .chain(self.descriptions.deadline())
             .chain(self.next_check())
             .min()
     }
 
-    /// Returns the notices for operators since the last call: problems that did not make an attempt fail.
-    pub fn take_notices(&mut self) -> Vec<String> {
-        std::mem::take(&mut self.notices)
-    }
-
     fn device_calls(&self) -> impl Iterator<Item = &DeviceCalls> {
-        let trying = self.cases.values().flat_map(|case| match &case.phase {
-            AttemptPhase::Trying(trial) => trial.errands.as_slice(),
-            AttemptPhase::Watching | AttemptPhase::Pausing { .. } | AttemptPhase::Held | AttemptPhase::Told(_) => &[],
-        });
-        let letting_in = self.letting_in.values().filter_map(UnfencingState::device_calls);
-        trying.chain(self.restoring.values()).chain(letting_in).chain(&self.ending)
+        let trying = self.cases.values().flat_map(|case| case.phase.device_calls());
+        trying.chain(self.switching_on.values().filter_map(OnState::device_calls)).chain(&self.ending)
     }
 
     /// Returns the number of running agents for each device.
@@ -273,40 +293,13 @@ impl Fencer {
         asking.map(|errand| errand.target.clone()).collect()
     }
 
-    /// Cancels all `on` calls after fencing, since this node lost quorum: another partition may be fencing the same
-    /// nodes.
-    fn cancel_all_restores(&mut self, out: &mut Vec<Output>) {
-        let wanted = self.restoring.values().filter(|errand| !errand.revoked);
-        for target in wanted.map(|errand| errand.target.clone()).collect::<BTreeSet<NodeId>>() {
-            self.add_notice(format!(
-                "node {target} was fenced, but this node lost quorum before all devices had switched it on again"
-            ));
-            self.cancel_restores(&target, None, out);
+    /// Kills the running agent of these calls, if any. Its device counts as busy until it has ended.
+    fn kill_calls(&mut self, mut calls: DeviceCalls, out: &mut Vec<Output>) {
+        if let Some(invocation) = calls.running_invocation() {
+            out.push(Output::Kill(invocation));
+            calls.revoked = true;
+            self.ending.push(calls);
         }
-    }
-
-    fn add_notice(&mut self, text: String) {
-        if self.notices.len() < MAX_NOTICES {
-            self.notices.push(text);
-        }
-    }
-
-    /// Cancels the `on` calls for `target`, except those of `request`. Returns the devices that must still switch on.
-    fn cancel_restores(&mut self, target: &NodeId, request: Option<RequestId>, out: &mut Vec<Output>) -> Vec<Device> {
-        let mut dark = Vec::new();
-        self.restoring.retain(|id, errand| {
-            if errand.target != *target || Some(*id) == request {
-                return true;
-            }
-            if !errand.revoked {
-                dark.extend(errand.devices.iter().cloned());
-            }
-            let invocation = errand.running_invocation();
-            out.extend(invocation.filter(|_| !errand.revoked).map(Output::Kill));
-            errand.revoked = true;
-            invocation.is_some()
-        });
-        dark
     }
 
     fn update_requests(
@@ -318,20 +311,15 @@ impl Fencer {
     ) {
         let regrouped = self.candidates != candidates;
         self.candidates = candidates;
-        if self.candidates.is_empty() {
-            self.cancel_all_restores(out);
-        }
         let mut before = std::mem::take(&mut self.cases);
         for request in open {
-            let dark = self.cancel_restores(&request.target, Some(request.id), out);
-            let mut case = match before.remove(&request.id) {
+            let case = match before.remove(&request.id) {
                 Some(case) if case.request.failed_attempts == request.failed_attempts => {
                     RequestState { request, ..case }
                 }
                 Some(case) => RequestState { request, since: now, ..case },
-                None => RequestState { request, since: now, phase: AttemptPhase::Watching, dark: Vec::new() },
+                None => RequestState { request, since: now, phase: AttemptPhase::Watching },
             };
-            case.dark.extend(dark);
             if let AttemptPhase::Told(attempt) = &case.phase
                 && regrouped
                 && !self.candidates.is_empty()
@@ -344,54 +332,25 @@ impl Fencer {
         if !self.cases.is_empty() {
             self.checks.abort_checks(now, |_| true, out);
         }
-        for gone in before.into_values() {
-            self.close_request(now, gone, out);
-        }
-    }
-
-    /// Kills the agents of a closed request. After a reboot request, its devices are switched on again.
-    fn close_request(&mut self, now: Instant, case: RequestState, out: &mut Vec<Output>) {
-        let RequestState { request, phase, mut dark, .. } = case;
-        if let AttemptPhase::Trying(trial) = phase {
-            out.extend(trial.running_invocations().map(Output::Kill));
-            dark.extend(trial.finish().0);
-        }
-        // Without quorum, this node does not know whether the request is still open.
-        if !self.candidates.is_empty() {
-            self.restore_power(now, &request, dark);
-        }
-    }
-
-    /// Switches devices on again after a reboot request, or leaves that to an open request for the same target.
-    fn restore_power(&mut self, now: Instant, request: &FencingRequest, mut dark: Vec<Device>) {
-        let mut seen = BTreeSet::new();
-        dark.retain(|device| seen.insert(device.name.clone()));
-        let again =
-            self.cases.values_mut().find(|case| case.request.target == request.target && case.request.id != request.id);
-        if let Some(case) = again {
-            // The target must be fenced again, possibly by another node.
-            case.dark.extend(dark);
-        } else if request.action == FencingAction::Reboot
-            && let Some(on) = DeviceCalls::begin(now, request.target.clone(), Command::On, dark)
-        {
-            self.restoring.insert(request.id, on);
-        }
+        before.values().for_each(|closed| kill_attempt(&closed.phase, out));
     }
 
     /// Updates the phase of a request, and starts an attempt that is due.
     fn begin_next_attempt(&mut self, now: Instant, id: RequestId, out: &mut Vec<Output>) {
         let Some(config) = self.config.clone() else { return };
         let case = self.cases.get_mut(&id).expect("the caller took the ID from this map");
-        let (target, number) = (case.request.target.clone(), case.request.failed_attempts);
-        let assigned = next_attempt(&config, &self.candidates, &target, number).filter(|a| *a.by == self.options.me);
+        let number = case.request.failed_attempts;
+        let assigned = next_attempt(&config, &self.candidates, &case.request).filter(|a| *a.by == self.options.me);
         let stale = match &case.phase {
             AttemptPhase::Watching | AttemptPhase::Pausing { .. } | AttemptPhase::Held => false,
             AttemptPhase::Trying(trial) => assigned.is_none() || trial.number != number,
-            AttemptPhase::Told(attempt) => attempt.number != number,
+            AttemptPhase::Confirming { attempt, .. } | AttemptPhase::Told(attempt) => attempt.number != number,
         };
-        if stale && let AttemptPhase::Trying(trial) = std::mem::replace(&mut case.phase, AttemptPhase::Watching) {
-            out.extend(trial.running_invocations().map(Output::Kill));
-            case.dark.extend(trial.finish().0);
+        if stale {
+            kill_attempt(&std::mem::replace(&mut case.phase, AttemptPhase::Watching), out);
+        }
+        if matches!(case.phase, AttemptPhase::Confirming { .. }) {
+            return self.judge_confirmation(now, id, out);
         }
         if matches!(case.phase, AttemptPhase::Watching | AttemptPhase::Pausing { .. } | AttemptPhase::Held) {
             case.phase = match &assigned {
@@ -434,62 +393,87 @@ impl Fencer {
         out: &mut Vec<Output>,
     ) {
         let request = self.cases.get(&id).expect("the caller took the ID from this map").request.clone();
-        let (target, number) = (request.target.clone(), request.failed_attempts);
-        let names = level.map(|level| level.devices.clone()).unwrap_or_default();
-        let known = names.iter().filter_map(|name| config.devices.get(name));
-        let devices: Vec<Device> = known.map(|device| self.with_delay(device, &target)).collect();
-        if devices.len() == names.len() && !devices.is_empty() {
-            let confirm = level.map_or(Confirm::All, |level| level.confirm);
-            let plan = AttemptPlan::new(&self.descriptions, request.action, confirm, devices);
-            let trial = RunningAttempt::new(now, number, &target, plan);
-            let dark = self.cancel_restores(&target, None, out);
-            let case = self.cases.get_mut(&id).expect("the request is open");
-            case.phase = AttemptPhase::Trying(trial);
-            case.dark.extend(dark);
-            return;
+        let target = &request.target;
+        let Some(level) = level else {
+            let why = format!(
+                "no fence device for {target}; add one, or switch the node off and run: paceline fencing confirm {target}"
+            );
+            return self.report_attempt(
+                FencingAttempt { result: Err(why), ..request.attempt_by(self.options.me.clone()) },
+                out,
+            );
+        };
+        let reasons: Vec<Option<String>> =
+            level.devices.iter().map(|name| self.barred_because(&request, name)).collect();
+        let usable = level.devices.iter().zip(&reasons).filter(|(_, reason)| reason.is_none());
+        let devices: Vec<Device> = usable.map(|(name, _)| self.with_delay(&config.devices[name], target)).collect();
+        if let Some(why) =
+            reasons.into_iter().flatten().next().filter(|_| level.confirm == Confirm::All || devices.is_empty())
+        {
+            let (devices, by) = (level.devices.clone(), self.options.me.clone());
+            return self.report_attempt(FencingAttempt { devices, result: Err(why), ..request.attempt_by(by) }, out);
         }
-        let why = format!(
-            "no fence device for {target}; add one, or switch the node off and run: paceline fencing confirm {target}"
-        );
-        self.report_attempt(id, names, request.action, Err(why), Duration::ZERO, out);
+        let plan = AttemptPlan::new(&self.descriptions, request.action, level.confirm, devices);
+        let trial = RunningAttempt::new(now, request.failed_attempts, target, plan);
+        self.cases.get_mut(&id).expect("the request is open").phase = AttemptPhase::Trying(trial);
     }
 
-    fn report_attempt(
-        &mut self,
-        id: RequestId,
-        devices: Vec<DeviceId>,
-        action: FencingAction,
-        result: Result<(), String>,
-        elapsed: Duration,
-        out: &mut Vec<Output>,
-    ) {
-        let case = self.cases.get_mut(&id).expect("only open requests have attempts");
-        let number = case.request.failed_attempts;
-        let (target, incarnation, by) =
-            (case.request.target.clone(), case.request.incarnation, self.options.me.clone());
-        let attempt = FencingAttempt { request: id, target, incarnation, number, by, devices, action, result, elapsed };
+    /// Returns the reason why the current attempt of a request must not rely on a device.
+    fn barred_because(&self, request: &FencingRequest, device: &DeviceId) -> Option<String> {
+        let is_tested = request.purpose == FencingPurpose::Test && request.failed_attempts == 0;
+        barred_because(self.config.as_ref()?, if is_tested { &[] } else { &self.wrong }, &request.target, device)
+    }
+
+    /// Reports an attempt whose devices have confirmed, unless it must wait for the loss of its target.
+    fn judge_confirmation(&mut self, now: Instant, id: RequestId, out: &mut Vec<Output>) {
+        let RequestState { request, phase: AttemptPhase::Confirming { attempt, until }, .. } = &self.cases[&id] else {
+            return;
+        };
+        let online = self.online.get(&request.target).copied();
+        let running = online.filter(|_| online == request.incarnation && !attempt.wirings.is_empty());
+        let error = match running {
+            None => attempt.devices.iter().find_map(|device| self.barred_because(request, device)),
+            Some(_) if *until > now || self.candidates.is_empty() => return,
+            Some(incarnation) => {
+                let (target, devices) = (request.target.clone(), attempt.wirings.clone());
+                let report = OffReport { target, incarnation, devices, is_confirmation: true };
+                out.push(Output::CalledOff(report.clone()));
+                Some(report.describe_error())
+            }
+        };
+        let attempt = match error {
+            Some(why) => FencingAttempt { result: Err(why), wirings: BTreeMap::new(), ..attempt.clone() },
+            None => attempt.clone(),
+        };
+        self.report_attempt(attempt, out);
+    }
+
+    fn report_attempt(&mut self, attempt: FencingAttempt, out: &mut Vec<Output>) {
+        let case = self.cases.get_mut(&attempt.request).expect("only open requests have attempts");
         case.phase = AttemptPhase::Told(attempt.clone());
         out.push(Output::Attempted(attempt));
     }
 
     /// Starts the agents whose delay has ended and whose device accepts another call.
     fn start_agents(&mut self, now: Instant, out: &mut Vec<Output>) {
-        let (mut busy, lit) = (self.running_calls(), self.nodes_switching_on());
+        let busy = self.running_calls();
+        let waiting = self.cases.values().flat_map(|case| case.phase.device_calls()).filter(|calls| {
+            matches!(calls.step, CallState::Waiting { until } if until <= now)
+                && !accepts_call(calls.current_device(), &busy)
+        });
+        for device in waiting.map(|calls| calls.current_device().name.clone()).collect::<Vec<_>>() {
+            self.interrupt_on_calls(now, &device, out);
+        }
+        let (mut busy, lit) = (busy, self.nodes_switching_on());
         let mut refusals = Vec::new();
         let trying = self.cases.iter_mut().flat_map(|(id, case)| {
-            let errands = match &mut case.phase {
-                AttemptPhase::Trying(trial) => trial.errands.as_mut_slice(),
-                AttemptPhase::Watching | AttemptPhase::Pausing { .. } | AttemptPhase::Held | AttemptPhase::Told(_) => {
-                    &mut []
-                }
-            };
-            errands.iter_mut().map(move |errand| (CallPurpose::Case(*id, errand.current_device().name.clone()), errand))
+            let errands = case.phase.device_calls_mut().iter_mut();
+            errands.map(move |errand| (CallPurpose::Case(*id, errand.current_device().name.clone()), errand))
         });
-        let restoring = self.restoring.iter_mut().map(|(id, errand)| (CallPurpose::Restoring(*id), errand));
-        let entering = self.letting_in.iter_mut();
-        let entering = entering
-            .filter_map(|(node, it)| it.device_calls_mut().map(|errand| (CallPurpose::Entering(node.clone()), errand)));
-        for (owner, errand) in trying.chain(restoring).chain(entering) {
+        let switching_on = self.switching_on.iter_mut();
+        let switching_on =
+            switching_on.filter_map(|(node, it)| Some((CallPurpose::On(node.clone()), it.device_calls_mut()?)));
+        for (owner, errand) in trying.chain(switching_on) {
             if !matches!(errand.step, CallState::Waiting { until } if until <= now) || lit.contains(&errand.target) {
                 continue;
             }
@@ -554,36 +538,25 @@ impl Fencer {
 
     fn calls_by_purpose(&self) -> impl Iterator<Item = (CallPurpose, &DeviceCalls)> {
         let trying = self.cases.iter().flat_map(|(id, case)| {
-            let errands = match &case.phase {
-                AttemptPhase::Trying(trial) => trial.errands.as_slice(),
-                AttemptPhase::Watching | AttemptPhase::Pausing { .. } | AttemptPhase::Held | AttemptPhase::Told(_) => {
-                    &[]
-                }
-            };
-            errands.iter().map(move |errand| (CallPurpose::Case(*id, errand.current_device().name.clone()), errand))
+            let errands = case.phase.device_calls().iter();
+            errands.map(move |errand| (CallPurpose::Case(*id, errand.current_device().name.clone()), errand))
         });
-        let restoring = self.restoring.iter().map(|(id, errand)| (CallPurpose::Restoring(*id), errand));
-        let entering = self.letting_in.iter();
-        let entering = entering
-            .filter_map(|(node, it)| it.device_calls().map(|errand| (CallPurpose::Entering(node.clone()), errand)));
+        let switching_on = self.switching_on.iter();
+        let switching_on =
+            switching_on.filter_map(|(node, it)| Some((CallPurpose::On(node.clone()), it.device_calls()?)));
         let ending =
             self.ending.iter().filter_map(|errand| Some((CallPurpose::Ending(errand.running_invocation()?), errand)));
-        trying.chain(restoring).chain(entering).chain(ending)
+        trying.chain(switching_on).chain(ending)
     }
 
     /// Returns the device calls with this purpose, or `None` if they were cancelled.
     fn device_calls_mut(&mut self, owner: &CallPurpose) -> Option<&mut DeviceCalls> {
         match owner {
-            CallPurpose::Case(id, device) => match &mut self.cases.get_mut(id)?.phase {
-                AttemptPhase::Trying(trial) => {
-                    trial.errands.iter_mut().find(|errand| errand.current_device().name == *device)
-                }
-                AttemptPhase::Watching | AttemptPhase::Pausing { .. } | AttemptPhase::Held | AttemptPhase::Told(_) => {
-                    None
-                }
-            },
-            CallPurpose::Restoring(id) => self.restoring.get_mut(id),
-            CallPurpose::Entering(node) => self.letting_in.get_mut(node)?.device_calls_mut(),
+            CallPurpose::Case(id, device) => {
+                let mut errands = self.cases.get_mut(id)?.phase.device_calls_mut().iter_mut();
+                errands.find(|errand| errand.current_device().name == *device)
+            }
+            CallPurpose::On(node) => self.switching_on.get_mut(node)?.device_calls_mut(),
             CallPurpose::Ending(_) => None,
         }
     }
@@ -631,23 +604,9 @@ impl Fencer {
     fn handle_reply(&mut self, now: Instant, owner: CallPurpose, result: Result<(), String>, out: &mut Vec<Output>) {
         match owner {
             CallPurpose::Case(id, device) => self.handle_fencing_reply(now, id, &device, result, out),
-            CallPurpose::Entering(node) => self.report_unfencing(now, &node, result, out),
+            CallPurpose::On(node) => self.report_on_call(now, &node, result, out),
             CallPurpose::Ending(invocation) => {
                 self.ending.retain(|errand| errand.running_invocation() != Some(invocation))
-            }
-            CallPurpose::Restoring(id) => {
-                let errand = self.restoring.get_mut(&id).expect("the owner was found in this map");
-                let (target, revoked) = (errand.target.clone(), errand.revoked);
-                if !errand.select_next_device(now) {
-                    self.restoring.remove(&id);
-                }
-                if let Err(why) = result
-                    && !revoked
-                {
-                    self.add_notice(format!(
-                        "node {target} was fenced, but a device did not switch it on again: {why}"
-                    ));
-                }
             }
         }
         self.start_agents(now, out);
@@ -663,23 +622,38 @@ impl Fencer {
     ) {
         let case = self.cases.get_mut(&id).expect("the owner was found in this map");
         let AttemptPhase::Trying(trial) = &mut case.phase else { return };
+        let (target, by) = (case.request.target.clone(), self.options.me.clone());
+        let elapsed = now.saturating_duration_since(trial.started);
+        if result.is_err() {
+            let (target, device, by, result) = (target.clone(), device.clone(), by.clone(), result.clone());
+            out.push(Output::Checked(DeviceCheck { target, device, by, result, elapsed, is_attempt: true }));
+        }
+        let called = trial.errands.iter().find(|calls| calls.current_device().name == *device);
+        let called = called.map(|calls| calls.devices.clone()).unwrap_or_default();
         let AttemptProgress::Over { devices, result } = trial.handle_reply(now, device, result) else { return };
-        let (elapsed, action) = (now.saturating_duration_since(trial.started), trial.action);
         let AttemptPhase::Trying(trial) = std::mem::replace(&mut case.phase, AttemptPhase::Held) else { return };
-        let (dark, running) = trial.finish();
-        case.dark.extend(dark);
-        if result.is_ok() {
-            let (request, dark) = (case.request.clone(), std::mem::take(&mut case.dark));
-            self.restore_power(now, &request, dark);
-        }
+        let RunningAttempt { action, then_on, errands, .. } = trial;
+        let mut attempt = FencingAttempt { devices, action, result, elapsed, then_on, ..case.request.attempt_by(by) };
         // With `Confirm::Any`, one device is enough. The others may still switch off until their agents have ended.
-        for mut other in running {
-            out.extend(other.running_invocation().map(Output::Kill));
-            other.revoked = true;
-            self.ending.push(other);
+        errands.into_iter().for_each(|other| self.kill_calls(other, out));
+        if attempt.result.is_err() {
+            return self.report_attempt(attempt, out);
         }
-        self.report_attempt(id, devices, action, result, elapsed, out);
+        // A node keeps running if a device blocks its port or disk.
+        let blocks = |it: &Device| self.descriptions.get(&it.agent).is_some_and(|agent| agent.automatic_on.is_some());
+        if !called.iter().any(blocks) {
+            attempt.wirings = called.iter().filter_map(|it| Some((it.name.clone(), wiring(it, &target)?))).collect();
+        }
+        // The loss of a member is known after a token timeout and a consensus timeout.
+        let until = now + POWER_DOWN_TIME + self.config.as_ref().map_or(Duration::ZERO, |it| it.cluster.token * 3);
+        self.cases.get_mut(&id).expect("the request is open").phase = AttemptPhase::Confirming { attempt, until };
+        self.judge_confirmation(now, id, out);
     }
+}
+
+/// Kills the agents of an attempt, if it is running.
+fn kill_attempt(phase: &AttemptPhase, out: &mut Vec<Output>) {
+    out.extend(phase.device_calls().iter().filter_map(DeviceCalls::running_invocation).map(Output::Kill));
 }
 
 /// Returns `true` if the `call-limit` of the device allows another call.
@@ -692,7 +666,7 @@ fn accepts_call(device: &Device, busy: &BTreeMap<DeviceId, u32>) -> bool {
 enum CallPurpose {
     /// Fencing request and current device.
     Case(RequestId, DeviceId),
-    Restoring(RequestId),
-    Entering(NodeId),
+    /// Node to switch on.
+    On(NodeId),
     Ending(InvocationId),
 }

@@ -25,27 +25,31 @@ pub struct PlannedAttempt<'a> {
     pub pause: Duration,
 }
 
-/// Plans attempt `number` (from 0) to fence `target`. `candidates` are the members that may act, the DC first. Returns
-/// `None` if there is no candidate other than the target.
+/// Plans the current attempt of a request. `candidates` are the members that may act, the DC first. Returns `None` if
+/// there is no candidate other than the target.
 #[must_use]
 pub fn next_attempt<'a>(
     config: &'a Config,
     candidates: &'a [NodeId],
-    target: &NodeId,
-    number: u32,
+    request: &FencingRequest,
 ) -> Option<PlannedAttempt<'a>> {
-    let nodes: Vec<&NodeId> = candidates.iter().filter(|candidate| *candidate != target).collect();
-    let levels = config.levels.get(target).map_or(&[][..], Vec::as_slice);
-    let number = usize::try_from(number).unwrap_or(usize::MAX);
-    // If no device covers the target, the first node reports this after each pause. Other nodes could only repeat it.
-    let (turn, round) = match levels.len() {
-        0 => (0, 1),
-        levels => (number / levels, levels * nodes.len()),
-    };
+    let nodes: Vec<&NodeId> = candidates.iter().filter(|candidate| **candidate != request.target).collect();
+    let levels = config.levels.get(&request.target).map_or(&[][..], Vec::as_slice);
+    let number = usize::try_from(request.failed_attempts).unwrap_or(usize::MAX);
+    let turn = number.checked_div(levels.len()).unwrap_or(0);
     let by = nodes.get(turn % nodes.len().max(1))?;
-    let level = (!levels.is_empty()).then(|| &levels[number % levels.len()]);
+    let level = number.checked_rem(levels.len()).map(|at| &levels[(at + request.first_level) % levels.len()]);
+    let round = attempts_per_round(config, candidates, &request.target);
     let pause = if number > 0 && number.is_multiple_of(round) { pause_after(number / round) } else { Duration::ZERO };
     Some(PlannedAttempt { by, level, pause })
+}
+
+/// Returns the number of attempts in which each candidate tries each level once. If no device covers the target, the
+/// first candidate reports this after each pause. The others could only repeat it.
+#[must_use]
+pub fn attempts_per_round(config: &Config, candidates: &[NodeId], target: &NodeId) -> usize {
+    let others = candidates.iter().filter(|candidate| *candidate != target).count();
+    (config.levels.get(target).map_or(0, Vec::len) * others).max(1)
 }
 
 /// Returns `true` if the current attempt for request `id` may start now. The `call-limit` of a device applies to all
@@ -54,7 +58,7 @@ pub fn next_attempt<'a>(
 #[must_use]
 pub fn may_start_attempt(config: &Config, candidates: &[NodeId], open: &[&FencingRequest], id: RequestId) -> bool {
     let place = |request: &FencingRequest| (request.failed_attempts, request.id);
-    let turn = |request: &FencingRequest| next_attempt(config, candidates, &request.target, request.failed_attempts);
+    let turn = |request: &FencingRequest| next_attempt(config, candidates, request);
     let Some(request) = open.iter().find(|request| request.id == id) else { return false };
     let Some(PlannedAttempt { by, level: Some(level), .. }) = turn(request) else { return true };
     let has_room = |device: &DeviceId| {

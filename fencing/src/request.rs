@@ -3,6 +3,7 @@
 use config::{DeviceId, FencingAction, NodeId};
 use membership::Incarnation;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// Identifies a request in the cluster: the ring number of its view in the upper 32 bits, and a counter.
@@ -31,6 +32,72 @@ pub struct FencingRequest {
     pub last_failure: Option<FencingAttempt>,
     /// Delay before the first attempt. In a cluster of two nodes, a more important target can fence this node first.
     pub head_start: Duration,
+    /// Purpose of the request.
+    #[serde(default)]
+    pub purpose: FencingPurpose,
+    /// Index of the level for the first attempt. A test begins with a device that was wrong.
+    #[serde(default)]
+    pub first_level: usize,
+    /// Devices that may have switched off, and are switched on when the request is closed.
+    #[serde(default)]
+    pub then_on: Vec<DeviceId>,
+    /// Wall clock at the end of the last failed attempt, milliseconds since 1970; 0 if there was none.
+    #[serde(default)]
+    pub failed_ms: u64,
+}
+
+impl FencingRequest {
+    /// Returns a request without attempts, delay or special purpose.
+    #[must_use]
+    pub fn new(id: RequestId, target: NodeId, incarnation: Option<Incarnation>, action: FencingAction) -> Self {
+        FencingRequest {
+            id,
+            target,
+            incarnation,
+            action,
+            reason: String::new(),
+            wall_ms: 0,
+            failed_attempts: 0,
+            last_failure: None,
+            head_start: Duration::ZERO,
+            purpose: FencingPurpose::Fence,
+            first_level: 0,
+            then_on: Vec::new(),
+            failed_ms: 0,
+        }
+    }
+
+    /// Returns a successful attempt with the present number, for which no device was called.
+    #[must_use]
+    pub fn attempt_by(&self, by: NodeId) -> FencingAttempt {
+        FencingAttempt {
+            request: self.id,
+            target: self.target.clone(),
+            incarnation: self.incarnation,
+            number: self.failed_attempts,
+            by,
+            devices: Vec::new(),
+            action: self.action,
+            result: Ok(()),
+            elapsed: Duration::ZERO,
+            wirings: BTreeMap::new(),
+            then_on: Vec::new(),
+        }
+    }
+}
+
+/// Purpose of a fencing request.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum FencingPurpose {
+    /// The node must be fenced, with `fencing-action`.
+    #[default]
+    Fence,
+    /// An operator tests the devices. The first attempt may use one that was wrong. If all attempts of a round fail and
+    /// the node is still online, the request is closed.
+    Test,
+    /// An operator wants the node to stay off.
+    SwitchOff,
 }
 
 /// Result of one attempt: a node has tried one level of fence devices.
@@ -54,4 +121,11 @@ pub struct FencingAttempt {
     pub result: Result<(), String>,
     /// Duration of the fencing attempt.
     pub elapsed: Duration,
+    /// Devices that report the host as off, each with its [`wiring`](crate::wiring). Empty if the attempt failed, or
+    /// has only blocked a port or a disk.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub wirings: BTreeMap<DeviceId, u64>,
+    /// Devices that may have switched off, and must be switched on again to complete a reboot.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub then_on: Vec<DeviceId>,
 }

@@ -17,12 +17,13 @@ const HAS_TIMEOUT: [&str; 2] = ["fence_virt", "fence_xvm"];
 /// Number of attempts that Pacemaker makes by default.
 const DEFAULT_ATTEMPTS: u32 = 2;
 
-/// Creates a fence device for those of `nodes` that it covers. Parameters that are lost are added to `left_out`.
+/// Creates a fence device for those of `nodes` that it covers. `hints` are the nodes that have it in a level, or
+/// that it must avoid. Parameters that are lost are added to `left_out`.
 pub(crate) fn create_device(
     name: DeviceId,
     agent: &str,
     mut params: BTreeMap<String, String>,
-    nodes: &[NodeId],
+    (nodes, hints): (&[NodeId], &[NodeId]),
     left_out: &mut Vec<String>,
 ) -> Device {
     let mut take = |name: &str| params.remove(&format!("{PCMK_PREFIX}{name}"));
@@ -68,14 +69,24 @@ pub(crate) fn create_device(
     let plug_of = |node: &NodeId| named.iter().find(|(name, _)| name.as_str().eq_ignore_ascii_case(node.as_str()));
     device.plugs = nodes.iter().filter_map(|node| Some((node.clone(), plug_of(node)?.1.clone()))).collect();
     if named.is_empty() {
-        if check.as_deref() != Some("none") {
+        let has_fixed_host = Device { params: params.clone(), ..device.clone() }.has_fixed_host();
+        let targets = match (has_fixed_host, nodes, hints) {
+            (true, [one], _) | (true, _, [one]) => std::slice::from_ref(one),
+            (true, ..) => &[],
+            (false, ..) => nodes,
+        };
+        if !has_fixed_host && check.as_deref() != Some("none") {
             left_out.push(format!(
                 "the nodes of the fence device {}: Pacemaker requests them from the device; the file lists all nodes, \
                  check `nodes`",
                 device.name
             ));
         }
-        device.plugs = nodes.iter().map(|node| (node.clone(), node.to_string())).collect();
+        // A plug in the parameters is the name of a node in many clusters.
+        let plug = ["plug", "port"].iter().find_map(|name| params.get(*name));
+        let named = nodes.iter().find(|node| plug.is_some_and(|plug| plug.eq_ignore_ascii_case(node.as_str())));
+        let targets = named.map_or(targets, std::slice::from_ref);
+        device.plugs = targets.iter().map(|node| (node.clone(), node.to_string())).collect();
     }
     let by_node = base.as_deref().filter(|text| text.contains([':', '=']));
     for (node, delay) in by_node.into_iter().flat_map(parse_pairs) {
@@ -167,7 +178,7 @@ mod tests {
         let nodes = ["alpha", "beta"].map(|name| NodeId::new(name).unwrap());
         let params = params.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
         let mut left_out = Vec::new();
-        let device = create_device(DeviceId::new("pdu").unwrap(), "fence_apc", params, &nodes, &mut left_out);
+        let device = create_device(DeviceId::new("pdu").unwrap(), "fence_apc", params, (&nodes, &[]), &mut left_out);
         (device, left_out)
     }
 

@@ -1,5 +1,5 @@
 //! Converts fence devices, which are resources in Pacemaker, to devices of a cluster file. Constraints on them are
-//! dropped, because every node can use every device.
+//! dropped, because every node can use every device. But a device that must avoid one node is the device of this node.
 
 use crate::{attributes::retain_options, plugin, secret};
 use config::{Device, DeviceId, FencingSettings, Level, NodeId, WATCHDOG};
@@ -16,9 +16,20 @@ pub(crate) fn extract_fencing(configuration: &mut Configuration, left_out: &mut 
     let mut fencing = FencingSettings::default();
     let mut gone: BTreeSet<String> = BTreeSet::new();
     let templates = configuration.templates.clone();
+    let (locations, levels) = (configuration.constraints.locations.clone(), configuration.fencing_levels.clone());
+    let level_targets: Vec<Vec<NodeId>> =
+        levels.iter().map(|it| target_nodes(configuration, &nodes, &it.target)).collect();
     let mut take = |resource: &Resource| {
         let Some(agent) = fence_agent(resource, &templates) else { return false };
-        match convert_device(resource, &templates, agent, &nodes, timeout, left_out) {
+        let in_levels = levels.iter().zip(&level_targets).filter(|(level, _)| level.devices.contains(&resource.id));
+        let mut hints: BTreeSet<&NodeId> = in_levels.flat_map(|(_, targets)| targets).collect();
+        if hints.is_empty() {
+            let scores = locations.iter().filter_map(|it| it.unconditional_score());
+            let bans = scores.filter(|(name, on)| *name == resource.id && on.score.value() < 0);
+            hints.extend(bans.filter_map(|(_, on)| nodes.iter().find(|node| node.as_str() == on.node)));
+        }
+        let hints: Vec<NodeId> = hints.into_iter().cloned().collect();
+        match convert_device(resource, &templates, agent, (&nodes, &hints), timeout, left_out) {
             // A node has only one watchdog, even if the CIB has several devices for it.
             Ok(device) if device.agent == WATCHDOG && has_watchdog(&fencing) => {}
             Ok(device) => fencing.devices.push(device),
@@ -129,7 +140,7 @@ fn convert_device(
     resource: &Resource,
     templates: &[Resource],
     agent: String,
-    nodes: &[NodeId],
+    (nodes, hints): (&[NodeId], &[NodeId]),
     usual: Option<Duration>,
     left_out: &mut Vec<String>,
 ) -> Result<Device, String> {
@@ -145,11 +156,13 @@ fn convert_device(
     secret::replace_placeholders(&resource.id, params.iter_mut().map(|(name, text)| (name.as_str(), text)), left_out);
     let agent = plugin::replace_plugin(&agent, &mut params, nodes.len())?;
     let says_time = ["pcmk_reboot_timeout", "pcmk_off_timeout"].iter().any(|name| params.contains_key(*name));
-    let mut device = crate::device::create_device(name, &agent, params, nodes, left_out);
+    let mut device = crate::device::create_device(name, &agent, params, (nodes, hints), left_out);
     // If this device were used to fence another node, it would switch off the wrong host and report success.
     if device.plugs.is_empty() {
-        return Err("it fences none of the nodes in this file".to_owned());
+        return Err("the CIB does not show which node of this file it fences; create it with: paceline fencing create"
+            .to_owned());
     }
+    device.enabled = !resource.meta.iter().any(|set| set.values.target_role == Some(config::Role::Stopped));
     device.timeout = usual.filter(|_| !says_time).unwrap_or(device.timeout);
     Ok(device)
 }

@@ -235,7 +235,7 @@ fn a_fence_device_is_for_the_nodes_that_it_names_and_for_no_others() {
     let text = USUAL.replace("pcmk_host_list\" value=\"n1\"", "pcmk_host_list\" value=\"remote1\"");
     let written = super::convert_cib(&text.replace("n1:3;n2:4", "N1:3"), "other").expect("a CIB");
     let left_out = written.left_out.join("\n");
-    assert!(left_out.contains("it fences none of the nodes in this file"), "{left_out}");
+    assert!(left_out.contains("does not show which node of this file it fences"), "{left_out}");
     assert!(!written.text.contains("[fencing.bmc-n1]"), "{}", written.text);
     assert!(written.text.contains("nodes = { n1 = \"3\" }"), "{}", written.text);
 }

@@ -89,3 +89,32 @@ fn what_a_cluster_file_refuses_is_taken_out_with_a_word() {
     // The fence device is removed from its group.
     assert_eq!((config.devices.len(), config.written.resource("g").unwrap().parts().len()), (1, 1), "{}", written.text);
 }
+
+#[test]
+fn a_board_without_a_host_list_fences_only_the_node_that_it_avoids() {
+    let board = |at: u8| {
+        format!(
+            "<primitive id='bmc{at}' class='stonith' type='fence_ipmilan'><instance_attributes id='set{at}'>\
+             <nvpair id='ip{at}' name='ip' value='10.9.0.{at}'/></instance_attributes></primitive>"
+        )
+    };
+    let cib = format!(
+        "<cib><configuration><crm_config/><nodes><node id='1' uname='a'/><node id='2' uname='b'/></nodes>\
+         <resources>{}{}</resources><constraints><rsc_location id='ban' rsc='bmc2' node='b' score='-INFINITY'/>\
+         </constraints></configuration></cib>",
+        board(1),
+        board(2)
+    );
+    let written = import::convert_cib(&cib, "shop").expect("a CIB");
+    let config = config::parse(&written.text).config.expect("a valid file");
+    let wired = config.devices.values().flat_map(|it| it.plugs.keys().map(|node| format!("{} {node}", it.name)));
+    assert_eq!(wired.collect::<Vec<_>>(), ["bmc2 b"]);
+    assert!(written.left_out.iter().any(|it| it.contains("bmc1") && it.contains("does not show which node")));
+}
+
+#[test]
+fn several_plugs_for_an_agent_that_switches_only_the_first_are_reported() {
+    let cib = include_str!("cibs/nfs.xml").replace("fence_apc", "fence_apc_snmp");
+    let left_out = import::convert_cib(&cib, "nfs").expect("a CIB").left_out.join("\n");
+    assert!(left_out.contains("must be corrected") && left_out.contains("switches only the first"), "{left_out}");
+}

@@ -57,7 +57,7 @@ pub fn address(node: &str) -> String {
 
 /// Remaining tables of the cluster file. Without a service, lost nodes would not have to be fenced.
 pub const REST: &str = "[resources.web]\nstart = \"touch /run/web\"\nstop = \"rm -f /run/web\"\ncheck = \"test -e /run/web\"\n\
-                        prefer = { gamma = 100 }\n[properties]\nfencing-action = \"off\"\n";
+                        prefer = { gamma = 100 }\n[properties]\nfencing-action = \"off\"\nunstable-node-delay = \"0s\"\n";
 
 /// Public agent, installed under its own name in the hosts' agent directory.
 pub const PUBLIC_AGENT: (&str, &str) = ("fence_ipmilan", "#!/bin/sh\nexec /usr/sbin/fence_ipmilan\n");

@@ -111,7 +111,7 @@ pub fn run(words: impl Iterator<Item = String>) -> ExitCode {
 fn services(sandbox: &Sandbox) -> String {
     let [ocf, daemon] = [sandbox.base.join("ocf"), programs::directory().join("pacelined")];
     let guest = GUEST_TABLES.replace("@OCF@", &ocf.to_string_lossy()).replace("@DAEMON@", &daemon.to_string_lossy());
-    let mut text = format!("{}{guest}", REMOTE.1);
+    let mut text = format!("{}{guest}[properties]\nunstable-node-delay = \"0s\"\n", REMOTE.1);
     for (name, options) in [
         ("disk", ""),
         ("db", "monitor = \"2s\""),

@@ -97,7 +97,7 @@ impl DrawnRun<'_> {
             preamble: "[cluster]\nname = \"e2e\"\n".to_owned(),
             nodes: nodes.iter().zip(1..).map(|(node, at)| ((*node).to_owned(), format!("127.0.0.{at}"))).collect(),
             program: agent.display().to_string(),
-            ..Site::default()
+            properties: vec![("unstable-node-delay", "\"0s\"".to_owned())],
         };
         let trial = Trial::new(watch::now_ms(), nodes, &AGENTS, site, rng.fork());
         Ok(DrawnRun { sandbox, nodes, trial, rng, calls: Vec::new(), reader: CallReader::default(), steps: Vec::new() })

@@ -32,6 +32,7 @@ params = { directory = "@DIRECTORY@" }
 
 [properties]
 fencing-action = "off"
+unstable-node-delay = "0s"
 "#;
 
 /// Address that the cluster manages.

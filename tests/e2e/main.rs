@@ -27,12 +27,14 @@ mod command_errors;
 mod console;
 mod daemon_restart;
 mod database;
+mod devices;
 mod disk;
 mod documents;
 mod drawn;
 mod drbd;
 mod echo;
 mod edit;
+mod emulators;
 mod explain;
 mod failover;
 mod fence;
@@ -147,6 +149,10 @@ fn untimed_tests() -> Vec<Test> {
         ("fencing: two implementations of IPMI", Needs::Files(ipmi::FILES), ipmi::faults),
         ("fencing: IPMI replies that are late or repeated", Needs::Files(ipmi::FILES), ipmi::late_replies),
         ("fencing: faults of a Redfish board", Needs::Files(redfish::FILES), redfish::faults),
+        ("fencing: Redfish of sushy-tools", Needs::Long(emulators::FILES), emulators::sushy),
+        ("fencing: the example for AWS", Needs::Long(emulators::FILES), emulators::aws),
+        ("fencing: wrong wiring", Needs::Files(devices::FILES), devices::wrong_wiring),
+        ("fencing: commands of operators", Needs::Nothing, devices::commands),
         ("hosts: watchdogs as the only fence devices", Needs::Root(watchdogs::FILES), watchdogs::everything),
         ("sbd: the real sbd resets a paceline node", Needs::Root(sbd::FILES), sbd::from_peer),
         ("sbd: paceline resets a node with the real sbd", Needs::Root(sbd::FILES), sbd::to_peer),

@@ -25,7 +25,8 @@ fn survivor(sandbox: &Sandbox) -> Result<&'static str, String> {
 /// Disconnects the nodes repeatedly. The service `bank` has the higher priority, so its node must survive.
 pub fn right_one_is_left() -> Result<(), String> {
     let rest = service("bank", "priority = 10\nprefer = { beta = 10 }") + &service("blog", "prefer = { alpha = 10 }");
-    let rest = rest + "\n[quorum]\ntwo-node = true\n[properties]\nfencing-action = \"off\"\n";
+    let rest =
+        rest + "\n[quorum]\ntwo-node = true\n[properties]\nfencing-action = \"off\"\nunstable-node-delay = \"0s\"\n";
     sandbox::with_nodes(&PAIR, &rest, |sandbox| {
         for round in 0..TIMES {
             sandbox.sandbox("cut", "alpha")?;

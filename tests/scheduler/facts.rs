@@ -205,17 +205,8 @@ fn request_fencing(scene: &mut ClusterState, target: &NodeId) {
         NodeState::Unseen | NodeState::Offline => None,
     };
     let id = RequestId(scene.cib.status.fencing.next);
-    let request = FencingRequest {
-        id,
-        target: target.clone(),
-        incarnation,
-        action: config::FencingAction::Reboot,
-        reason: "requested before".to_owned(),
-        wall_ms: 0,
-        failed_attempts: 0,
-        last_failure: None,
-        head_start: Duration::ZERO,
-    };
+    let request = FencingRequest::new(id, target.clone(), incarnation, config::FencingAction::Reboot);
+    let request = FencingRequest { reason: "requested before".to_owned(), ..request };
     scene.cib.status.fencing.open.insert(id, request);
     scene.cib.status.fencing.next += 1;
 }

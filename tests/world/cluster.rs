@@ -51,6 +51,8 @@ pub(crate) struct ClusterFile {
     definition: [u32; RESOURCE_COUNT],
     /// Use of watchdog fencing.
     pub(crate) watchdogs: WatchdogUse,
+    /// Node with the [board of another host](crate::wiring).
+    pub(crate) miswired: Option<usize>,
     /// Fencing of the [remote node](crate::remote), in worlds that have one.
     pub(crate) remote: Option<RemoteFencing>,
     /// `true` in worlds in which two nodes lose contact.
@@ -94,6 +96,7 @@ impl ClusterFile {
             stopped: [false; RESOURCE_COUNT],
             definition: [0; RESOURCE_COUNT],
             watchdogs: WatchdogUse::None,
+            miswired: None,
             remote: None,
             duel: false,
             comments: if rng.u32(0..4) == 0 { rng.usize(0..400) } else { 0 },
@@ -170,6 +173,7 @@ impl ClusterFile {
             arbiter: None,
             vote_only: None,
             watchdogs: WatchdogUse::None,
+            miswired: None,
             remote: None,
             ..self.clone()
         }
@@ -213,6 +217,7 @@ impl ClusterFile {
         }
         let plugs: Vec<String> = self.members().map(|number| format!("\"{}\"", MACHINES[number])).collect();
         let plugs = plugs.join(", ");
+        text.extend(self.miswired.map(crate::wiring::board_config));
         if self.watchdogs != WatchdogUse::Alone {
             text.push_str("[fencing.power]\nagent = \"fence_world\"\ntimeout = \"5s\"\n");
             let remote =
@@ -225,7 +230,8 @@ impl ClusterFile {
         append(
             &mut text,
             format_args!(
-                "[properties]\ndc-deadtime = \"4s\"\nfencing-action = \"{action}\"\nfencing-reaction = \"{reaction}\"\n"
+                "[properties]\ndc-deadtime = \"4s\"\nunstable-node-delay = \"1s\"\n\
+                 fencing-action = \"{action}\"\nfencing-reaction = \"{reaction}\"\n"
             ),
         );
         append(&mut text, format_args!("[defaults.operation]\ntimeout = \"4s\"\n"));

@@ -11,6 +11,8 @@ use fastrand::Rng;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FenceCapabilities {
     reboots: bool,
+    /// `true` if a reboot is one command.
+    cycles: bool,
     /// `true` if nodes must be unfenced with `on` before they start services.
     lets_in: bool,
     /// `true` if `on` works only on the node that is unfenced.
@@ -23,15 +25,28 @@ impl FenceCapabilities {
         // Separate random numbers, so that the rest of the simulation does not depend on this.
         let mut rng = Rng::with_seed(seed ^ 0x6f6e_206f_6666);
         let lets_in = (lets_in || rng.u32(0..4) == 0) && watchdogs != WatchdogUse::Alone;
-        FenceCapabilities { reboots: !lets_in && rng.u32(0..4) > 0, lets_in, on_target: rng.bool() }
+        FenceCapabilities {
+            reboots: !lets_in && rng.u32(0..4) > 0,
+            lets_in,
+            on_target: rng.bool(),
+            cycles: rng.u32(0..3) == 0,
+        }
+    }
+
+    /// Returns `true` if the agent switches the power, and not only the access of a node.
+    pub(crate) fn switches_power(self) -> bool {
+        !self.lets_in
     }
 
     /// Returns the reply to `action=metadata`.
     pub(crate) fn metadata(self) -> String {
         let reboot = if self.reboots { "<action name=\"reboot\"/>" } else { "" };
         let (automatic, on_target) = (u8::from(self.lets_in), u8::from(self.on_target));
+        let method = if self.cycles { "cycle" } else { "onoff" };
         format!(
-            "<resource-agent name=\"fence_world\"><actions><action name=\"on\" automatic=\"{automatic}\" \
+            "<resource-agent name=\"fence_world\"><parameters><parameter name=\"method\"><content type=\"select\" \
+             default=\"{method}\"/></parameter></parameters><actions><action name=\"status\"/>\
+             <action name=\"on\" automatic=\"{automatic}\" \
              on_target=\"{on_target}\"/><action name=\"off\"/>{reboot}</actions></resource-agent>"
         )
     }

@@ -97,7 +97,7 @@ fn site(nodes: &[&str]) -> Site {
     Site {
         preamble: format!("[cluster]\nname = \"world\"\ntoken = \"1s\"\n{quorum}{device}"),
         nodes: nodes.iter().enumerate().map(address).collect(),
-        properties: vec![("dc-deadtime", "\"4s\"".to_owned())],
+        properties: vec![("dc-deadtime", "\"4s\"".to_owned()), ("unstable-node-delay", "\"0s\"".to_owned())],
         program: "drawn".to_owned(),
     }
 }
@@ -194,11 +194,11 @@ impl World {
             Step::Apply => {
                 let text = self.drawn.as_mut().map(DrawnFiles::write_file).unwrap_or_default();
                 note!(self, None, "FILE\n{text}");
-                request(ControlRequest::Apply { text, base: None })
+                request(ControlRequest::apply(text, None))
             }
             Step::ApplyAgain => {
                 let text = self.drawn.as_ref().map(|drawn| drawn.text().to_owned()).unwrap_or_default();
-                request(ControlRequest::Apply { text, base: None })
+                request(ControlRequest::apply(text, None))
             }
             Step::Restart(name) => request(ControlRequest::Restart { resource: resource(&name) }),
             Step::Disable(name, disables) => {

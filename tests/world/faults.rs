@@ -195,7 +195,13 @@ impl World {
                 self.schedule_end(6 * SECOND, FaultEnd::GoodManners);
             }
             FaultKind::BadDevice => {
-                let moods = [DeviceBehaviour::Refuses, DeviceBehaviour::Denies, DeviceBehaviour::Hangs];
+                let moods = [
+                    DeviceBehaviour::Refuses,
+                    DeviceBehaviour::Denies,
+                    DeviceBehaviour::Hangs,
+                    DeviceBehaviour::Slow,
+                    DeviceBehaviour::Locked,
+                ];
                 self.device = moods[self.faults.rng.usize(0..moods.len())];
                 note!(self, None, "FENCE DEVICE {:?}", self.device);
                 self.schedule_end(8 * SECOND, FaultEnd::ObedientDevice);

@@ -43,6 +43,7 @@ mod store;
 mod ticket;
 mod trace;
 mod watchdog;
+mod wiring;
 mod world;
 
 pub use checks::Violation;

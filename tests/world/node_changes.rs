@@ -83,7 +83,7 @@ impl World {
     pub(crate) fn apply_request(&mut self) -> ControlRequest {
         let file = self.operators.file.clone();
         self.operators.roster.asked.insert(file.marker, file.clone());
-        ControlRequest::Apply { text: file.text(), base: None }
+        ControlRequest::apply(file.text(), None)
     }
 
     /// Handles the reply to a request to apply a file. `generation` is the version that was acknowledged, if any.

@@ -560,6 +560,7 @@ impl World {
                     None => draw_fence_result(&mut self.rng, mood, invocation.timeout),
                 }
             }
+            AgentCall::Board(action) => self.call_board(action, invocation.timeout),
             AgentCall::Watchdog(verb) => self.watchdog_result(at, verb),
             AgentCall::Remote(call) => self.draw_remote_result(at, call, invocation.timeout),
             AgentCall::Job => services::CallResult { acts: None, ends: JOB_TIME, exit: Exit::Code(0) },
@@ -581,6 +582,7 @@ impl World {
             _ => {}
         }
         if let AgentCall::Off(target) | AgentCall::Reboot(target) = call {
+            self.only_the_target_loses_power(at, target);
             self.check_fencing(at, target);
         }
         self.schedule_invocation(at, key, call, fate);
@@ -678,6 +680,7 @@ impl World {
             }
             AgentCall::Service(ServiceAction::Check, _)
             | AgentCall::PowerStatus(_)
+            | AgentCall::Board(_)
             | AgentCall::Query
             | AgentCall::Metadata
             | AgentCall::Advice
@@ -701,7 +704,9 @@ impl World {
         if self.mutation == Some(Mutation::LosesAnswers) && self.settling.is_some() && at == 0 {
             return;
         }
-        let stderr = if exit == Exit::Code(1) { "simulated invocation error".to_owned() } else { String::new() };
+        let is_locked = self.device == services::DeviceBehaviour::Locked && matches!(key, InvocationKey::Fencer(_));
+        let error = if is_locked { "login failed" } else { "simulated invocation error" };
+        let stderr = if exit == Exit::Code(1) { error.to_owned() } else { String::new() };
         debug_assert!(stderr.len() < OUTPUT_LIMIT);
         let elapsed = Duration::from_micros(self.clock.now() - invocation.since);
         let stdout = match invocation.call {

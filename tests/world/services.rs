@@ -8,6 +8,7 @@ use crate::guest::GuestAction;
 use crate::remote::RemoteCall;
 use crate::store::StoreAction;
 use crate::watchdog::WatchdogAction;
+use config::DeviceAction;
 use fastrand::Rng;
 use resource_agents::{Exit, Invocation};
 use std::time::Duration;
@@ -47,6 +48,8 @@ pub(crate) enum AgentCall {
     Reboot(usize),
     /// Fence agent: switch this node on.
     On(usize),
+    /// Fence agent: action of the [board of another host](crate::wiring).
+    Board(DeviceAction),
     /// Fence agent: check the device or list its nodes.
     Query,
     /// Fence agent: print its metadata, which needs no device.
@@ -74,6 +77,12 @@ impl AgentCall {
         let program = invocation.program.file_name()?.to_str()?;
         if program == FENCE_AGENT {
             let value = |key: &str| parameter(invocation, key);
+            if value("plug") == Some(crate::wiring::BOARD) {
+                return DeviceAction::ALL
+                    .into_iter()
+                    .find(|it| Some(it.as_str()) == value("action"))
+                    .map(AgentCall::Board);
+            }
             let plug = value("plug").and_then(|plug| machines.iter().position(|name| *name == plug));
             return match (value("action")?, plug) {
                 ("off", Some(target)) => Some(AgentCall::Off(target)),
@@ -160,6 +169,10 @@ pub(crate) enum DeviceBehaviour {
     Denies,
     /// Times out. The request may or may not take effect.
     Hangs,
+    /// Does what is requested, and may take nearly the whole timeout.
+    Slow,
+    /// Refuses the login.
+    Locked,
 }
 
 /// Result of a call, drawn when the call begins.
@@ -231,11 +244,13 @@ fn draw_timeout(rng: &mut Rng, manners: FailureRates, timeout: Duration) -> Opti
 pub(crate) fn draw_fence_result(rng: &mut Rng, mood: DeviceBehaviour, timeout: Duration) -> CallResult {
     let limit = micros(timeout);
     match mood {
-        DeviceBehaviour::Obeys => {
-            let ends = rng.u64(100 * MS..1_500 * MS);
+        DeviceBehaviour::Obeys | DeviceBehaviour::Slow => {
+            let ends = rng.u64(100 * MS..if mood == DeviceBehaviour::Slow { limit } else { 1_500 * MS });
             CallResult { acts: Some(rng.u64(0..ends)), ends, exit: Exit::Code(0) }
         }
-        DeviceBehaviour::Refuses => CallResult { acts: None, ends: rng.u64(50 * MS..800 * MS), exit: Exit::Code(1) },
+        DeviceBehaviour::Refuses | DeviceBehaviour::Locked => {
+            CallResult { acts: None, ends: rng.u64(50 * MS..800 * MS), exit: Exit::Code(1) }
+        }
         DeviceBehaviour::Denies => {
             let ends = rng.u64(100 * MS..1_500 * MS);
             CallResult { acts: Some(rng.u64(0..ends)), ends, exit: Exit::Code(1) }

@@ -104,6 +104,8 @@ pub struct World {
     pub(crate) manners: FailureRates,
     pub(crate) device: DeviceBehaviour,
     pub(crate) talents: FenceCapabilities,
+    /// `true` since all nodes have stored evidence against the [board of another host](crate::wiring).
+    pub(crate) board_is_known: bool,
     /// `true` if the management boards of nodes lose power together with their nodes.
     pub(crate) boards_share_power: bool,
     pub(crate) duel: Option<Duel>,
@@ -181,6 +183,10 @@ impl World {
             file.counting.get_or_insert(VotingOptions::LAST_MAN);
         }
         let counting = file.counting.is_some() || file.arbiter.is_some() || moves || disasters;
+        let talents = FenceCapabilities::new(seed, wants(Mutation::EntryLies), watchdogs);
+        // Old disks and forced quorum may lose the evidence against a device.
+        let keeps_evidence = is_ordinary && !moves && !disasters && !has_rare_faults && talents.switches_power();
+        file.miswired = keeps_evidence.then(|| rare_rng.usize(0..first)).filter(|at| file.vote_only != Some(*at));
         let text = drawn.as_mut().map_or_else(|| file.text(), DrawnFiles::write_file);
         let machines: Vec<Machine> = MACHINES[..machines]
             .iter()
@@ -217,7 +223,8 @@ impl World {
             faults: Faults::new(rng.fork(), options.mutation),
             manners: FailureRates::default(),
             device: DeviceBehaviour::Obeys,
-            talents: FenceCapabilities::new(seed, wants(Mutation::EntryLies), watchdogs),
+            talents,
+            board_is_known: false,
             boards_share_power: !options.files && rng.u32(0..4) == 0,
             duel: options.duel.then(|| Duel::new(&mut rng)),
             drawn,
@@ -361,6 +368,7 @@ impl World {
 
     /// Checks that no service runs twice, if a service or the power of a node has changed.
     fn check_services(&mut self) {
+        self.honest_devices_are_trusted();
         if std::mem::take(&mut self.moved) {
             let known = |machine: &Machine| std::array::from_fn(|at| machine.running[at] && !machine.by_boot[at]);
             let known: Vec<[bool; RESOURCE_COUNT]> = self.machines.iter().map(known).collect();

@@ -41,7 +41,8 @@ const NEEDED: [Package; 31] = [
 ];
 
 /// Packages for tests that only run with `--all`.
-const NEEDED_FOR_ALL: [Package; 22] = [
+const NEEDED_FOR_ALL: [Package; 23] = [
+    ("python3-boto3", "/usr/lib/python3/dist-packages/boto3", "fencing in AWS"),
     ("rpm", "/usr/bin/rpmbuild", "the RPM"),
     ("gnupg", "/usr/bin/gpg", "the apt repository"),
     ("apt-utils", "/usr/bin/apt-ftparchive", "the apt repository"),

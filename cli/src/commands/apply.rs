@@ -50,6 +50,9 @@ pub(super) struct ApplyOptions {
     /// members stop with them
     #[arg(long)]
     force: bool,
+    /// Do not ask for confirmation if the file gets a node fenced
+    #[arg(long)]
+    yes: bool,
 }
 
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
@@ -109,7 +112,10 @@ pub(super) fn apply_file(
         return Err(failure.hint(format!("{}; to stop all of them: paceline apply --force", ways.join("; "))));
     }
     outage::report_outages(outages, context);
-    let done = client.request_change(&ControlRequest::Apply { text: text.clone(), base: Some(base) })?;
+    if !how.yes {
+        outage::confirm_fencings(&mut client, &plan.preview.actions)?;
+    }
+    let done = client.request_change(&ControlRequest::apply(text.clone(), Some(base)))?;
     file.renew_draft(done.revision, &text, context.output);
     if done.changed {
         plan.differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));

@@ -234,7 +234,7 @@ impl EditRequest<'_> {
                 check_environment(&mut client, (&text, file.valid_config(context.output)?), &plan, context)?;
             }
             let wish = if others.is_empty() { ExpectedResult::Well } else { ExpectedResult::Less };
-            match client.request(&ControlRequest::Apply { text, base: Some(base) }, CHANGE_TIMEOUT)? {
+            match client.request(&ControlRequest::apply(text, Some(base)), CHANGE_TIMEOUT)? {
                 ControlResponse::Done { revision, changed, only_copy } => {
                     differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));
                     let storage = ChangeResult { revision, changed, only_copy }.describe_storage();

@@ -4,6 +4,7 @@
 mod change;
 
 mod disk;
+mod watchdog;
 
 use super::{Context, name, outage};
 use crate::client::{Client, REPLY_TIMEOUT};
@@ -13,7 +14,7 @@ use config::NodeId;
 use crm::cib::Readiness;
 use crm::control::{ControlRequest, ControlResponse, EventQuery, PreviewCommand};
 use crm::event::EventKind;
-use fencing::{FencingRequest as Open, HistoryEntry};
+use fencing::{FencingPurpose, FencingRequest as Open, HistoryEntry};
 use std::io::{IsTerminal, Write};
 use std::time::{Duration, Instant};
 
@@ -32,7 +33,8 @@ pub(crate) enum FencingCommand {
     },
     /// Fence a node to test its devices, as if the node were lost
     ///
-    /// The node loses its power immediately. Its services fail over.
+    /// The node loses its power immediately. Its services fail over. The test also calls a device that has reported
+    /// the running node as off, so it may switch off another host.
     Test {
         /// Node to fence
         #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
@@ -58,6 +60,24 @@ pub(crate) enum FencingCommand {
         #[arg(long)]
         yes: bool,
     },
+    /// Fence a node, and leave it off
+    Off {
+        /// Node to switch off
+        #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
+        target: NodeId,
+        /// Only show what would be done
+        #[arg(long)]
+        dry_run: bool,
+        /// Do not ask for confirmation
+        #[arg(long)]
+        yes: bool,
+    },
+    /// Switch a node on with its fence devices
+    On {
+        /// Node to switch on
+        #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
+        target: NodeId,
+    },
     /// Show past and pending fencing
     History {
         /// Print JSON
@@ -67,6 +87,9 @@ pub(crate) enum FencingCommand {
     /// Prepare shared disks for `agent = "sbd"`, or show their content
     #[command(subcommand)]
     Disk(disk::DiskCommand),
+    /// List or test the watchdogs of this host
+    #[command(subcommand)]
+    Watchdog(watchdog::WatchdogCommand),
     /// Confirm that a node is off, if no device can fence it
     ///
     /// The cluster then starts the node's services on other nodes. If the node still runs, two copies of a service
@@ -87,6 +110,7 @@ pub(crate) enum FencingCommand {
 pub(crate) fn run(command: FencingCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
         FencingCommand::Change(command) => change::run(command, context),
+        FencingCommand::Watchdog(command) => watchdog::run(command, context),
         FencingCommand::Status { json } => {
             let state = FencingState::request(&mut context.connect()?)?;
             if json {
@@ -110,12 +134,18 @@ pub(crate) fn run(command: FencingCommand, context: &Context<'_>) -> Result<(), 
             if dry_run {
                 return outage::show_preview(&mut client, PreviewCommand::Fence(target), context);
             }
-            fence_node(&mut client, &target, yes, context)
+            fence_node(&mut client, &target, FencingPurpose::Test, yes, context)
         }
-        FencingCommand::Fence { target, dry_run: true, .. } => {
+        FencingCommand::Fence { target, dry_run: true, .. } | FencingCommand::Off { target, dry_run: true, .. } => {
             outage::show_preview(&mut context.connect()?, PreviewCommand::Fence(target), context)
         }
-        FencingCommand::Fence { target, yes, .. } => fence_node(&mut context.connect()?, &target, yes, context),
+        FencingCommand::Fence { target, yes, .. } => {
+            fence_node(&mut context.connect()?, &target, FencingPurpose::Fence, yes, context)
+        }
+        FencingCommand::Off { target, yes, .. } => {
+            fence_node(&mut context.connect()?, &target, FencingPurpose::SwitchOff, yes, context)
+        }
+        FencingCommand::On { target } => switch_on(&mut context.connect()?, &target, context),
         FencingCommand::History { json } => {
             let state = FencingState::request(&mut context.connect()?)?;
             if json {
@@ -168,7 +198,13 @@ impl FencingState {
 }
 
 /// Fences a node and waits for the result.
-fn fence_node(client: &mut Client, target: &NodeId, yes: bool, context: &Context<'_>) -> Result<(), Failure> {
+fn fence_node(
+    client: &mut Client,
+    target: &NodeId,
+    purpose: FencingPurpose,
+    yes: bool,
+    context: &Context<'_>,
+) -> Result<(), Failure> {
     if !yes {
         let danger = format!(
             "{target} will lose its power. Its services are interrupted and fail over.\n\
@@ -179,7 +215,7 @@ fn fence_node(client: &mut Client, target: &NodeId, yes: bool, context: &Context
     // Subscribe before the request, so that no event is missed.
     let mut events = context.connect()?;
     events.subscribe(EventQuery::default())?;
-    client.request_change(&ControlRequest::Fence { node: target.clone() })?;
+    client.request_change(&ControlRequest::Fence { node: target.clone(), purpose })?;
     context.output.note(&format!("fencing {target}"));
     let began = Instant::now();
     while let Some(patience) = FENCING_TIMEOUT.checked_sub(began.elapsed()) {
@@ -192,13 +228,47 @@ fn fence_node(client: &mut Client, target: &NodeId, yes: bool, context: &Context
                 context.output.line(&event.text);
                 return Ok(());
             }
-            EventKind::FencingFailed => context.output.note(&event.text),
+            EventKind::FencingFailed => {
+                context.output.note(&event.text);
+                let state = FencingState::request(client)?;
+                let has_failed =
+                    state.history.iter().rfind(|it| it.target == *target).is_some_and(|it| it.result.is_err());
+                if has_failed && state.open.iter().all(|request| request.target != *target) {
+                    let message = format!("{target} was not fenced, and keeps running");
+                    return Err(Failure::refused(message).hint("see: paceline fencing status"));
+                }
+            }
             _ => {}
         }
     }
     let message =
         format!("{target} was not fenced within {} s; the cluster continues to try", FENCING_TIMEOUT.as_secs());
     Err(Failure::refused(message).hint("see: paceline fencing history"))
+}
+
+/// Switches a node on and waits for the replies of its devices.
+fn switch_on(client: &mut Client, target: &NodeId, context: &Context<'_>) -> Result<(), Failure> {
+    let mut events = context.connect()?;
+    events.subscribe(EventQuery::default())?;
+    client.request_change(&ControlRequest::SwitchOn { node: target.clone() })?;
+    context.output.note(&format!("switching {target} on"));
+    let began = Instant::now();
+    while let Some(patience) = FENCING_TIMEOUT.checked_sub(began.elapsed()) {
+        let Some(event) = events.next_event(patience)? else { break };
+        if event.subject.as_deref() != Some(target.as_str()) {
+            continue;
+        }
+        context.output.line(&event.text);
+        match FencingState::request(client)?.readiness.into_iter().find(|it| it.node == *target) {
+            Some(Readiness { is_switching_on: true, .. }) => {}
+            Some(Readiness { on_failure: Some(why), .. }) => {
+                return Err(Failure::refused(format!("{target} was not switched on")).because(why));
+            }
+            _ => return Ok(()),
+        }
+    }
+    let message = format!("{target} was not switched on within {} s", FENCING_TIMEOUT.as_secs());
+    Err(Failure::refused(message).hint("see: paceline fencing status"))
 }
 
 /// Explains the danger of a confirmation that a node is off.

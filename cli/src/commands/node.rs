@@ -14,7 +14,7 @@ use crm::control::{ControlRequest, PreviewCommand};
 pub(crate) enum NodeCommand {
     /// Put a node in standby: its resources move away, and it keeps its vote
     Standby(Args),
-    /// End standby or maintenance mode
+    /// End standby, maintenance mode, or the wait of a node that was lost repeatedly
     Online(Args),
     /// Put a node in maintenance mode: its resources are not started, stopped or monitored
     Maintenance(Args),

@@ -3,11 +3,11 @@
 use super::Context;
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
-use crate::render;
+use crate::render::{self, text::wrap};
 use config::written::Resource;
-use config::{Config, ResourceId, Role};
+use config::{Config, NodeId, ResourceId, Role};
 use crm::cib::OverrideEdit;
-use crm::control::{ControlRequest, ControlResponse, Outage, Preview, PreviewCommand};
+use crm::control::{ControlRequest, ControlResponse, Outage, PlannedAction, Preview, PreviewCommand};
 use scheduler::facts::possible_values::possible_values;
 use std::collections::BTreeSet;
 
@@ -45,6 +45,23 @@ pub(super) fn report_others(client: &mut Client, intent: PreviewCommand, named: 
             .into_iter()
             .for_each(|name| context.output.note(&format!("{name} also restarts: it depends on a restarted resource")));
     }
+}
+
+/// Fails unless the user confirms the fencings that a command would cause. Those that are under way do not count.
+pub(super) fn confirm_fencings(client: &mut Client, actions: &[PlannedAction]) -> Result<(), Failure> {
+    let mut fencings: Vec<&PlannedAction> = actions.iter().filter(|action| action.fences.is_some()).collect();
+    if !fencings.is_empty() {
+        let summary = super::settle::request_status_once_joined(client)?;
+        let is_member = |node: &NodeId| summary.nodes.iter().any(|it| it.name == *node && it.state.is_member());
+        let is_new = |node: &NodeId| is_member(node) && summary.fencing.iter().all(|it| it.node != *node);
+        fencings.retain(|action| action.fences.as_ref().is_some_and(is_new));
+    }
+    if fencings.is_empty() {
+        return Ok(());
+    }
+    let line = |action: &&PlannedAction| wrap("  ", &action.what) + &wrap("      because ", &action.why);
+    let danger = format!("This switches off nodes:\n{}", fencings.iter().map(line).collect::<String>());
+    super::edit::confirm(&danger, "nothing was changed")
 }
 
 /// Shows the effects that a command would have.

@@ -131,6 +131,9 @@ pub(crate) struct RunOptions {
     /// Wait until the cluster is idle
     #[arg(long)]
     wait: bool,
+    /// Do not ask for confirmation
+    #[arg(long)]
+    pub(super) yes: bool,
 }
 
 impl RunOptions {
@@ -155,6 +158,10 @@ impl RunOptions {
         if let Some(intent) = intent {
             if self.dry_run {
                 return outage::show_preview(client, intent, context);
+            }
+            if !self.yes {
+                let actions = outage::request_preview(client, intent.clone()).unwrap_or_default().actions;
+                outage::confirm_fencings(client, &actions)?;
             }
             // For a disabled resource, other outages were already reported or refused.
             if !matches!(intent, PreviewCommand::Override(OverrideEdit::TargetRole { .. })) {

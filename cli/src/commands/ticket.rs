@@ -26,13 +26,7 @@ pub(crate) enum TicketCommand {
     /// The cluster then runs the resources that depend on the ticket. If two sites hold the same ticket, both write to
     /// the same data. Revoke it at the other site, and check that its resources have stopped there, before you grant it
     /// here.
-    Grant {
-        #[command(flatten)]
-        ticket: TicketArgs,
-        /// Do not ask for confirmation
-        #[arg(long)]
-        yes: bool,
-    },
+    Grant(TicketArgs),
     /// Revoke the ticket of this site; dependent resources are handled according to `loss-policy`
     Revoke(TicketArgs),
     /// Put a ticket in standby: dependent resources are stopped or demoted in order, regardless of `loss-policy`
@@ -52,8 +46,8 @@ pub(crate) struct TicketArgs {
 pub(crate) fn run(command: TicketCommand, context: &Context<'_>) -> Result<(), Failure> {
     let (TicketArgs { ticket, how }, edit, done) = match command {
         TicketCommand::List { json } => return list(json, context),
-        TicketCommand::Grant { ticket, yes } => {
-            if !yes && !ticket.how.is_dry_run() {
+        TicketCommand::Grant(ticket) => {
+            if !ticket.how.yes && !ticket.how.is_dry_run() {
                 confirm_grant(&ticket.ticket)?;
             }
             let done =

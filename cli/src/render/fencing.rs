@@ -10,7 +10,7 @@ use fencing::{FencingRequest, HistoryEntry};
 /// Formats the readiness of each node for fencing, with the replies of its devices.
 pub(crate) fn format_readiness(nodes: &[Readiness], clock: &Clock, paint: Paint) -> String {
     let mut out = String::new();
-    for Readiness { node, missing, proven, last_fenced_ms, levels, .. } in nodes {
+    for Readiness { node, missing, proven, last_fenced_ms, levels, next_attempt_ms, on_failure, armed, .. } in nodes {
         let verdict = match missing {
             Some(missing) => format!("{}: {missing}", paint.text(Style::Bad, "cannot be fenced now")),
             None if *proven => paint.text(Style::Good, "can be fenced now"),
@@ -18,16 +18,21 @@ pub(crate) fn format_readiness(nodes: &[Readiness], clock: &Clock, paint: Paint)
         };
         let last = last_fenced_ms.map(|at| format!("; last fenced {}", clock.ago(at))).unwrap_or_default();
         out += &wrap("", &format!("{node} {verdict}{last}"));
+        out.extend(next_attempt_ms.map(|at| format!("  next attempt: {}\n", clock.moment(at))));
+        out.extend(on_failure.as_ref().map(|why| wrap("  not switched on: ", why)));
+        out.extend(armed.map(|timeout| format!("  watchdog: armed, {}\n", format_span(timeout))));
         for (number, level) in levels.iter().enumerate() {
-            for DeviceReadiness { device, answers } in level {
+            for DeviceReadiness { device, problem, answers } in level {
                 out += &format!("  level {}: {device}\n", number + 1);
+                out.extend(problem.as_ref().filter(|_| answers.is_empty()).map(|why| wrap("    not used: ", why)));
                 for DeviceAnswer { check, wall_ms } in answers {
                     let when = format!("{} in {}", clock.ago(*wall_ms), format_span(check.elapsed));
                     let words = match &check.result {
                         Ok(()) => format!("{} ({when})", paint.text(Style::Good, "works")),
                         Err(why) => format!("{} ({when}): {why}", paint.text(Style::Bad, "fails")),
                     };
-                    out += &wrap(&format!("    checked by {}: ", check.by), &words);
+                    let how = if check.is_attempt { "tried" } else { "checked" };
+                    out += &wrap(&format!("    {how} by {}: ", check.by), &words);
                 }
             }
         }

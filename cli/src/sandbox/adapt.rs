@@ -103,18 +103,22 @@ impl ClusterText {
         if !devices.is_empty() {
             notes.push(format!("the sandbox has its own fence device; not used: {}", devices.join(", ")));
         }
-        self.document.insert("fencing", fencing_table(layout, fenced));
+        let enabled = removed.as_ref().and_then(|devices| devices.get(DEVICE_NAME)?.get("enabled")).cloned();
+        self.document.insert("fencing", fencing_table(layout, fenced, enabled));
         Ok((self.document.to_string(), notes))
     }
 }
 
-fn fencing_table(layout: &Layout, nodes: Array) -> Item {
+fn fencing_table(layout: &Layout, nodes: Array, enabled: Option<Item>) -> Item {
     let mut params = toml_edit::InlineTable::new();
     params.insert("socket-dir", layout.dir().to_string_lossy().into_owned().into());
     let mut power = Table::new();
     power.insert("agent", toml_edit::value(fence::AGENT_NAME));
     power.insert("params", toml_edit::value(params));
     power.insert("nodes", toml_edit::value(nodes));
+    if let Some(enabled) = enabled {
+        power.insert("enabled", enabled);
+    }
     let mut fencing = Table::new();
     fencing.set_implicit(true);
     fencing.insert(DEVICE_NAME, Item::Table(power));

@@ -60,6 +60,8 @@ pub enum FileChange {
     CreateDevice(Arguments),
     /// Requested by `fencing update`.
     UpdateDevice(Arguments),
+    /// `fencing enable|disable NAME ...`, with the new value of `enabled`.
+    EnableDevices(Vec<String>, bool),
     /// Requested by `fencing delete`.
     DeleteDevices(Arguments),
     /// Requested by `fencing level add`.
@@ -128,6 +130,7 @@ impl Editor {
             FileChange::DeleteConstraints(ids) => self.delete_constraints(ids),
             FileChange::CreateDevice(words) => self.create_device(words),
             FileChange::UpdateDevice(words) => self.update_device(words),
+            FileChange::EnableDevices(names, enabled) => self.enable_devices(names, *enabled),
             FileChange::DeleteDevices(names) => self.delete_devices(names),
             FileChange::AddLevel(words) => self.add_level(words),
             FileChange::DeleteLevel(words) => self.delete_level(words),

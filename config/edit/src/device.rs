@@ -69,6 +69,18 @@ impl Editor {
         Ok(())
     }
 
+    /// `fencing enable|disable NAME ...`
+    pub(crate) fn enable_devices(&mut self, names: &[String], enabled: bool) -> Result {
+        for name in names {
+            match self.table_mut("fencing", name) {
+                Some(table) if enabled => drop(table.remove("enabled")),
+                Some(table) => set_value(table, "enabled", Value::from(false)),
+                None => return Err(self.unknown_name("fence device", name, &["fencing"])),
+            }
+        }
+        Ok(())
+    }
+
     /// `fencing delete NAME ...`: also removes the devices from fencing levels.
     pub(crate) fn delete_devices(&mut self, names: &[String]) -> Result {
         for name in names {

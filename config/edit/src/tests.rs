@@ -358,12 +358,12 @@ fn fence_devices_know_their_nodes() {
     assert_eq!(apply_to(&levels, FileChange::DeleteDevices(words("pdu"))).matches("pdu").count(), 0);
     assert_eq!(apply_to(&levels, FileChange::DeleteLevel(words("2 alpha"))).matches("[\"pdu\"]").count(), 0);
     assert_changes(
-        FileChange::UpdateDevice(words("beta-bmc user= nodes=alpha,beta")),
+        FileChange::UpdateDevice(words("beta-bmc user= nodes=alpha")),
         &[
             "- params = { ip = \"10.9.0.2\", user = \"fence\" }",
             "- nodes = [\"beta\"]",
             "+ params = { ip = \"10.9.0.2\" }",
-            "+ nodes = [\"alpha\", \"beta\"]",
+            "+ nodes = [\"alpha\"]",
         ],
     );
     let for_all = apply_to(FILE, FileChange::CreateDevice(words("pdu fence_apc ip=10.9.0.9 nodes=all")));

@@ -79,6 +79,7 @@ pub(super) fn device(of: &Device) -> Fields {
     let Device {
         name: _,
         agent,
+        enabled,
         params,
         plugs,
         plug_parameter,
@@ -104,6 +105,7 @@ pub(super) fn device(of: &Device) -> Fields {
     }
     fields.set("random-delay", format_duration(*random_delay));
     fields.set("call-limit", call_limit);
+    fields.set("enabled", enabled);
     fields.set_some("plug-parameter", plug_parameter.as_ref());
     for (action, ActionOptions { call, timeout, retries }) in actions {
         fields.set_some(&format!("{action} call"), call.as_ref());

@@ -1,39 +1,10 @@
-//! Checks of fencing: nodes without a fence device, and devices that could fence the wrong node.
+//! Checks of fencing: nodes without a fence device, watchdogs and certificates.
 
 use super::Check;
-use crate::device::{Device, WATCHDOG};
+use crate::device::{Device, REDFISH, WATCHDOG};
 use crate::id::NodeId;
 use crate::position::ConfigPart;
 use std::collections::BTreeMap;
-
-/// Name prefixes of fence agents for the management board of a single host. Except for [`REDFISH`], these agents have
-/// no plugs: the address alone selects the host.
-const BOARD_AGENTS: [&str; 13] = [
-    "fence_alom",
-    "fence_amt",
-    "fence_idrac",
-    "fence_ilo",
-    "fence_imm",
-    "fence_ipmi",
-    "fence_rcd_serial",
-    "fence_redfish",
-    "fence_rsa",
-    "fence_rsb",
-    "fence_xcc",
-    "ipmi",
-    REDFISH,
-];
-
-/// Built-in agent for Redfish boards. If a board manages several hosts, the plug selects one.
-const REDFISH: &str = "redfish";
-
-/// Agents that match [`BOARD_AGENTS`] but have plugs.
-const CHASSIS_AGENTS: [&str; 1] = ["fence_ilo_moonshot"];
-
-const HINT_BOARDS: &str = "add a [fencing.NAME] for each node, with the address of its board";
-
-const HINT_SYSTEMS: &str = "add a [fencing.NAME] for each node, with the address of its board; if one board manages \
-                            all of them, set their system IDs: nodes = { NODE = \"ID\" }";
 
 impl Check<'_, '_, '_> {
     /// Warns if fencing is disabled or a node has no fence device.
@@ -100,68 +71,11 @@ impl Check<'_, '_, '_> {
             self.report.warning(self.spots.position(&ConfigPart::Device(name.clone())), message, Some(hint.to_owned()));
         }
     }
-
-    /// Warns of devices that cannot tell their nodes apart: they could switch off a healthy node instead of the lost
-    /// one.
-    pub(super) fn check_devices(&mut self) {
-        for (name, device) in &self.config.devices {
-            let nodes: Vec<&str> = device.plugs.keys().map(NodeId::as_str).collect();
-            let plug = common_plug(device);
-            let warning = match (nodes.as_slice(), plug) {
-                ([] | [_], _) => None,
-                (_, None) if is_board(device) => Some((
-                    format!(
-                        "[fencing.{name}] is the management board of a single host, but lists {}: fencing any of them \
-                         switches off the same host",
-                        join_names(&nodes)
-                    ),
-                    if device.agent == REDFISH { HINT_SYSTEMS } else { HINT_BOARDS }.to_owned(),
-                )),
-                (_, None) => None,
-                (_, Some(plug)) => Some((
-                    format!(
-                        "`{plug}` in `params` of [fencing.{name}] selects the same plug for {}",
-                        join_names(&nodes)
-                    ),
-                    format!("set it for each node: nodes = {{ {} = \"...\", {} = \"...\" }}", nodes[0], nodes[1]),
-                )),
-            };
-            if let Some((message, hint)) = warning {
-                self.report.warning(self.spots.position(&ConfigPart::Device(name.clone())), message, Some(hint));
-            }
-        }
-    }
-}
-
-/// Returns the parameter, if any, that selects one plug, or one system of a Redfish board, for all nodes.
-fn common_plug(device: &Device) -> Option<&str> {
-    let names = ["plug", "port", "systems_uri"];
-    let names = if device.agent == REDFISH { &names[..] } else { &names[..2] };
-    device.params.keys().map(String::as_str).find(|name| names.contains(&name.replace('-', "_").as_str()))
-}
-
-/// Returns `true` if the device is known to control only one host. With `port_as_ip`, each plug is another host.
-fn is_board(device: &Device) -> bool {
-    let board = BOARD_AGENTS.iter().any(|name| device.agent.starts_with(name))
-        && !CHASSIS_AGENTS.contains(&device.agent.as_str());
-    let addressed = device.params.keys().any(|name| name.replace('-', "_") == "port_as_ip");
-    let named = device.agent == REDFISH && device.plugs.iter().all(|(node, plug)| node.as_str() != plug);
-    board && !addressed && !named
 }
 
 /// Returns `true` if this is a built-in Redfish device that accepts any certificate.
 fn accepts_any_certificate(device: &Device) -> bool {
-    let value = |name: &str| device.params.iter().find(|(key, _)| key.replace('-', "_") == name).map(|(_, it)| it);
-    let is_on = |value: &String| !matches!(value.to_ascii_lowercase().as_str(), "" | "0" | "false" | "no" | "off");
-    let known = value("fingerprint").or(value("ca_file"));
-    device.agent == REDFISH && known.is_none() && value("ssl_insecure").is_some_and(is_on)
-}
-
-/// Formats names as `a, b and c`.
-fn join_names(names: &[&str]) -> String {
-    match names {
-        [] => String::new(),
-        [one] => (*one).to_owned(),
-        [first @ .., last] => format!("{} and {last}", first.join(", ")),
-    }
+    let is_on = |value: &str| !matches!(value.to_ascii_lowercase().as_str(), "" | "0" | "false" | "no" | "off");
+    let known = device.parameter(&["fingerprint", "ca_file"]);
+    device.agent == REDFISH && known.is_none() && device.parameter(&["ssl_insecure"]).is_some_and(is_on)
 }

@@ -434,6 +434,13 @@ pub(crate) static FENCING: Section = Section {
         .peer("pcmk_host_list, pcmk_host_map, pcmk_host_check")
         .also_tried(&["node", "hosts"]),
         Opt::new(
+            "enabled",
+            ValueKind::Bool,
+            OptionDefault::Bool(true),
+            "Whether the device is checked and used to fence nodes. It still unfences them, and watchdogs stay armed.",
+        )
+        .peer("target-role"),
+        Opt::new(
             "plug-parameter",
             ValueKind::Text,
             OptionDefault::Unset("`plug`, or `port` if the agent supports only that"),
@@ -642,6 +649,13 @@ pub(crate) static PROPERTIES: Section = Section {
             duration_between(1000, YEAR),
             seconds(3600),
             "Time window of `fencing-limit`.",
+        ),
+        Opt::new(
+            "unstable-node-delay",
+            duration_between(0, YEAR),
+            seconds(60),
+            "Time for which a node must stay online before it gets services, after its third loss in a row. It doubles \
+             with each further loss, up to five times. `\"0s\"` disables the wait.",
         ),
         Opt::new(
             "fencing-test-interval",

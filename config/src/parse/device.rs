@@ -42,6 +42,7 @@ pub(super) fn read(
             timeout: fields.duration("timeout"),
             delay: fields.duration("delay"),
             random_delay: fields.duration("random-delay"),
+            enabled: fields.bool("enabled"),
             call_limit: fields.integer("call-limit"),
             actions: read_actions(&fields, report),
             ..Device::new(id.clone(), &read_agent(&fields, report))

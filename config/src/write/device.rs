@@ -49,6 +49,9 @@ impl Writer {
         if !delay.is_zero() {
             table.push_line("delay", &quote(&format_duration(*delay)));
         }
+        if !device.enabled {
+            table.push_line("enabled", "false");
+        }
         push_call_options(device, &mut table);
         self.push_table(table);
     }

@@ -312,12 +312,20 @@ pub const BAN_CONSTRAINT: &str = "paceline resource ban";
 /// Name of the location constraint that bans the promotion of an outdated DRBD copy.
 pub const OUTDATED_CONSTRAINT: &str = "paceline drbd fence-peer";
 
+/// Name of the location constraint that bans resources from a node whose watchdog is not armed.
+pub const UNARMED_CONSTRAINT: &str = "paceline watchdog";
+
+/// Name of the location constraint that bans resources from a node that was lost repeatedly.
+pub const UNSTABLE_CONSTRAINT: &str = "paceline unstable node";
+
 /// Describes a constraint: by its section and line in the cluster file, or else by its name.
 pub(crate) fn describe_constraint(what: &str, name: &str) -> String {
     match Origin::parse(name) {
         Some(origin) => origin.to_string(),
         None if [MOVE_CONSTRAINT, BAN_CONSTRAINT].contains(&name) => format!("`{name}`"),
         None if name == OUTDATED_CONSTRAINT => "its outdated copy of the disk".to_owned(),
+        None if name == UNARMED_CONSTRAINT => "a watchdog that is not armed".to_owned(),
+        None if name == UNSTABLE_CONSTRAINT => "the repeated loss of the node".to_owned(),
         None => format!("{what} {name}"),
     }
 }

@@ -3,12 +3,12 @@
 
 use super::record::is_failure;
 use super::{
-    Attribute, Author, ChangeCounter, Cib, CibChange, ConfigBase, ForcedQuorum, JobChange, MemberChange, NodeState,
-    OverrideEdit, ProposedFile, Revocation, TicketEdit,
+    Attribute, Author, ChangeCounter, Cib, CibChange, ConfigBase, DeviceChange, ForcedQuorum, JobChange, MemberChange,
+    NodeState, OverrideEdit, ProposedFile, Revocation, TicketEdit,
 };
 use crate::control::Refusal;
 use config::{AgentRef, Config, JobId, NodeId, Renames, ResourceId, Ticket};
-use fencing::{FencingAttempt, FencingRequest, HistoryEntry, UnfencingAttempt, UnfencingMode};
+use fencing::{FencingAttempt, FencingRequest, HistoryEntry, OffReport, OnAttempt, OnPurpose, UnfencingMode};
 use membership::Incarnation;
 use resource_agents::ActionReport;
 use serde::{Deserialize, Serialize};
@@ -98,7 +98,15 @@ pub enum ChangeNews {
         target: NodeId,
         /// Attempt and its error.
         attempt: FencingAttempt,
+        /// `true` if this has ended a test.
+        is_closed: bool,
     },
+    /// A report that a node is off has turned out to be wrong.
+    DeviceWrong(OffReport),
+    /// The wait of an unstable node has ended.
+    Stable(NodeId),
+    /// A call to give a node power has ended.
+    SwitchedOn(OnAttempt),
     /// A node was fenced, or an operator confirmed that it is off.
     Fenced {
         /// Entry in the fencing history.
@@ -152,7 +160,7 @@ pub enum ChangeNews {
     /// An unfencing attempt ended.
     Unfenced {
         /// Attempt and its result.
-        attempt: UnfencingAttempt,
+        attempt: OnAttempt,
         /// `true` if no device still has to unfence the node.
         let_in: bool,
     },
@@ -249,16 +257,18 @@ impl Cib {
             CibChange::RequestFencing { target, is_lost: true, .. } if self.online_incarnation(target).is_some() => {
                 Ok(None)
             }
-            CibChange::RequestFencing { target, incarnation, failed, reason, wall_ms, .. } => {
+            CibChange::RequestFencing { target, incarnation, purpose, failed, reason, wall_ms, .. } => {
                 let may_fence = context.quorate || self.opponent() == Some(target);
-                let request = self.request_fencing(target, *incarnation, failed, reason, *wall_ms, may_fence);
+                let request =
+                    may_fence.then(|| self.request_fencing(target, *incarnation, *purpose, failed, reason, *wall_ms));
+                let request = request.flatten();
                 if request.is_some() {
                     self.status.fenced_for.record(&self.status.nodes, target, failed, reason, *wall_ms);
                 }
                 Ok(request)
             }
             CibChange::FencingAttempted { attempt, wall_ms } => {
-                let news = self.record_fencing_attempt(attempt, *wall_ms);
+                let news = self.record_fencing_attempt(attempt, *wall_ms, context.view);
                 self.store_attempt(attempt, context);
                 Ok(news)
             }
@@ -284,7 +294,16 @@ impl Cib {
             }
             CibChange::Unfence { view, .. } if *view != context.view => Ok(None),
             CibChange::Unfence { node, incarnation, .. } => Ok(self.start_unfencing(node, *incarnation)),
-            CibChange::Unfenced(attempt) => Ok(self.record_unfencing_attempt(attempt)),
+            CibChange::Device(DeviceChange::CalledOff(report)) => {
+                self.record_off_report(report);
+                Ok(None)
+            }
+            CibChange::Device(DeviceChange::Running(node, number)) => Ok(self.disprove_report(node, *number, context)),
+            CibChange::Device(DeviceChange::SwitchOn(node)) => self.switch_on(node, context),
+            CibChange::Device(DeviceChange::SwitchedOn(attempt)) => Ok(match attempt.call.purpose {
+                OnPurpose::Power(_) => self.record_power_on(attempt),
+                OnPurpose::Unfencing(incarnation) => self.record_unfencing_attempt(attempt, incarnation),
+            }),
             CibChange::Armed { node, incarnation, timeout } => Ok(self.record_watchdog(node, *incarnation, *timeout)),
             CibChange::Risks { node, incarnation, risks, wall_ms } => {
                 self.record_override_times(*wall_ms);
@@ -299,6 +318,7 @@ impl Cib {
                 self.record_device_check(check, *wall_ms);
                 Ok(None)
             }
+            CibChange::Stable { node, losses } => Ok(self.mark_stable(node, *losses)),
             CibChange::Remote { node, change } => Ok(self.change_remote_node(node, change, context)),
         }
     }
@@ -338,13 +358,15 @@ impl Cib {
         self.drop_removed_histories();
         self.status.fenced_for.update(&mut self.status.nodes, &before, &self.definitions);
         self.drop_outdated_answers(&before);
+        self.drop_outdated_reports();
+        self.drop_impossible_power_on();
         self.prepare_added_nodes(&before);
         if !self.config.properties.fencing_enabled {
             // With fencing disabled, open requests no longer block anything.
             self.status.fencing.open.clear();
         }
         let mut open = std::mem::take(&mut self.status.fencing.open);
-        open.values_mut().for_each(|request| request.action = self.fencing_action(&request.target));
+        open.values_mut().for_each(|request| request.action = self.fencing_action(&request.target, request.purpose));
         self.status.fencing.open = open;
         let used = |agent: &String| self.config.devices.values().any(|device| device.agent == *agent);
         self.status.fencing.agents.retain(|agent, _| used(agent));
@@ -400,8 +422,9 @@ impl Cib {
     ) -> Result<Option<ChangeNews>, RefusedChange> {
         require_quorum(context, "nothing was changed")?;
         self.check_override(edit)?;
+        let stable = self.clear_losses(edit);
         if !edit.apply_to(&mut self.durable.overrides) {
-            return Ok(None);
+            return Ok(stable);
         }
         self.create_version(context);
         Ok(Some(ChangeNews::Overridden(edit.clone())))

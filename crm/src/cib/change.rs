@@ -5,7 +5,7 @@ use crate::cib::{
 };
 use crate::risk::Risk;
 use config::{AgentRef, JobId, NodeId, NodeMode, Overrides, ResourceId, TargetRole, Ticket};
-use fencing::{DeviceCheck, FencingAttempt, UnfencingAttempt, UnfencingMode};
+use fencing::{DeviceCheck, FencingAttempt, FencingPurpose, OffReport, OnAttempt, UnfencingMode};
 use membership::Incarnation;
 use resource_agents::{ActionReport, Advice};
 use serde::{Deserialize, Serialize};
@@ -68,6 +68,9 @@ pub enum CibChange {
         /// `true` if the node is a lost remote node. Ignored if it is back: it returns without a new view.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         is_lost: bool,
+        /// Purpose of the request.
+        #[serde(default)]
+        purpose: FencingPurpose,
         /// Resources whose failures are the only reason; empty if the node itself is a reason.
         failed: BTreeSet<ResourceId>,
         /// Reason, as a sentence.
@@ -156,8 +159,8 @@ pub enum CibChange {
         /// Incarnation of the node.
         incarnation: Incarnation,
     },
-    /// Records the result of an unfencing attempt.
-    Unfenced(UnfencingAttempt),
+    /// Reports news of a fence device.
+    Device(DeviceChange),
     /// Reports that a node armed or disarmed its watchdog.
     Armed {
         /// Node that the watchdog resets.
@@ -206,6 +209,27 @@ pub enum CibChange {
         /// Change of its state.
         change: RemoteChange,
     },
+    /// Reports that an unstable node has stayed online for long enough.
+    Stable {
+        /// Name of the node.
+        node: NodeId,
+        /// Number of its losses when the wait began.
+        losses: u32,
+    },
+}
+
+/// News of a fence device, other than checks and attempts to fence a node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum DeviceChange {
+    /// Devices report a node as off that is online.
+    CalledOff(OffReport),
+    /// This member has seen the report with this number, so it is not off.
+    Running(NodeId, u64),
+    /// An operator wants a node switched on.
+    SwitchOn(NodeId),
+    /// A call of `on` has ended.
+    SwitchedOn(OnAttempt),
 }
 
 /// Effect of a change on the durable part of the CIB.
@@ -262,7 +286,8 @@ impl CibChange {
             | CibChange::Described { .. }
             | CibChange::Advised { .. }
             | CibChange::Unfence { .. }
-            | CibChange::Unfenced(_)
+            | CibChange::Device(_)
+            | CibChange::Stable { .. }
             | CibChange::Armed { .. }
             | CibChange::Risks { .. }
             | CibChange::Checked { .. }

@@ -3,8 +3,8 @@
 use super::apply::require_quorum;
 use super::{ChangeNews, Cib, NodeState, RefusedChange, ViewContext};
 use crate::control::Refusal;
-use config::{NodeId, ResourceId};
-use fencing::{FencingAttempt, FencingRequest, HistoryEntry, RequestId};
+use config::{DeviceId, Level, NodeId, ResourceId};
+use fencing::{FencingAttempt, FencingPurpose, FencingRequest, HistoryEntry, RequestId};
 use membership::Incarnation;
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -39,10 +39,10 @@ impl Cib {
         &mut self,
         target: &NodeId,
         incarnation: Option<Incarnation>,
+        purpose: FencingPurpose,
         failed: &BTreeSet<ResourceId>,
         reason: &str,
         wall_ms: u64,
-        may_fence: bool,
     ) -> Option<ChangeNews> {
         let state = self.status.nodes.get(target)?.state;
         let meant = match state {
@@ -53,42 +53,97 @@ impl Cib {
             NodeState::Offline => false,
         };
         let open = self.status.fencing.open.values().any(|request| request.target == *target);
-        if !may_fence || !meant || open || !self.config.properties.fencing_enabled {
+        if !meant || open || !self.config.properties.fencing_enabled {
             return None;
         }
         if !self.may_be_fenced_for(target, failed) {
             return None;
         }
+        // Only the loss of a node that is online can show that a device works again.
+        let is_void = purpose == FencingPurpose::Test && self.online_incarnation(target).is_none();
+        let purpose = if is_void { FencingPurpose::Fence } else { purpose };
+        let is_wrong =
+            |name: &DeviceId| self.config.devices[name].enabled && self.barred_because(target, name).is_some();
+        let was_wrong = |level: &Level| purpose == FencingPurpose::Test && level.devices.iter().any(is_wrong);
         let request = FencingRequest {
-            id: RequestId(self.status.fencing.next),
-            target: target.clone(),
-            incarnation,
-            action: self.fencing_action(target),
             reason: reason.to_owned(),
             wall_ms,
-            failed_attempts: 0,
-            last_failure: None,
             head_start: self.fencing_delay(target),
+            first_level: self.config.levels.get(target).and_then(|it| it.iter().position(was_wrong)).unwrap_or(0),
+            ..self.new_request(target, incarnation, purpose)
         };
-        self.status.fencing.next += 1;
         self.status.fencing.open.insert(request.id, request.clone());
+        if matches!(state, NodeState::Lost { .. }) {
+            self.count_loss(target, wall_ms);
+        }
         Some(ChangeNews::FencingRequested(request))
     }
 
-    pub(super) fn record_fencing_attempt(&mut self, attempt: &FencingAttempt, wall_ms: u64) -> Option<ChangeNews> {
+    fn new_request(
+        &mut self,
+        target: &NodeId,
+        incarnation: Option<Incarnation>,
+        purpose: FencingPurpose,
+    ) -> FencingRequest {
+        let id = RequestId(self.status.fencing.next);
+        self.status.fencing.next += 1;
+        let request = FencingRequest::new(id, target.clone(), incarnation, self.fencing_action(target, purpose));
+        FencingRequest { purpose, then_on: self.take_power_on(target), ..request }
+    }
+
+    /// Returns the members that may call fence devices, if their partition has quorum.
+    pub(crate) fn online_members(&self) -> Vec<NodeId> {
+        let members = self.config.ring_nodes().map(|node| &node.name);
+        members.filter(|node| self.online_incarnation(node).is_some()).cloned().collect()
+    }
+
+    /// Returns the wall clock at which the next attempt is due, if the request pauses before it.
+    pub(crate) fn next_attempt_ms(&self, request: &FencingRequest) -> Option<u64> {
+        let pause = fencing::next_attempt(&self.config, &self.online_members(), request)?.pause;
+        (!pause.is_zero()).then(|| request.failed_ms.saturating_add(pause.as_secs() * 1000))
+    }
+
+    /// Records an attempt that was delivered in the view with this ring number.
+    pub(super) fn record_fencing_attempt(
+        &mut self,
+        attempt: &FencingAttempt,
+        wall_ms: u64,
+        view: u64,
+    ) -> Option<ChangeNews> {
         let request = self.status.fencing.open.get_mut(&attempt.request)?;
         let is_meant = attempt.target == request.target && attempt.incarnation == request.incarnation;
         if !is_meant || attempt.number != request.failed_attempts {
             return None;
         }
+        request.then_on.retain(|device| !attempt.then_on.contains(device));
+        request.then_on.splice(..0, attempt.then_on.iter().cloned());
         if attempt.result.is_err() {
             request.failed_attempts = request.failed_attempts.saturating_add(1);
-            request.last_failure = Some(attempt.clone());
+            (request.last_failure, request.failed_ms) = (Some(attempt.clone()), wall_ms);
             let request = request.clone();
             self.add_fencing(history_entry(&request, Some(attempt), wall_ms));
-            return Some(ChangeNews::FencingFailed { target: request.target, attempt: attempt.clone() });
+            let is_closed = self.close_failed_test(&request, view);
+            return Some(ChangeNews::FencingFailed { target: request.target, attempt: attempt.clone(), is_closed });
         }
-        self.close_fencing_request(attempt.request, Some(attempt), wall_ms)
+        let request = request.clone();
+        self.record_confirmation(attempt, request.purpose == FencingPurpose::Test && attempt.number == 0);
+        self.drop_failed_answers(attempt);
+        let news = self.close_fencing_request(attempt.request, Some(attempt), wall_ms);
+        self.begin_power_on(&request, view);
+        news
+    }
+
+    /// Closes a test that has failed with all levels on all members, unless its node was lost. Returns `true` if so.
+    fn close_failed_test(&mut self, request: &FencingRequest, view: u64) -> bool {
+        let round = fencing::attempts_per_round(&self.config, &self.online_members(), &request.target);
+        let is_over = request.purpose == FencingPurpose::Test
+            && request.failed_attempts as usize >= round
+            && self.online_incarnation(&request.target).is_some();
+        if is_over {
+            self.status.fencing.open.remove(&request.id);
+            self.begin_power_on(request, view);
+        }
+        is_over
     }
 
     /// Closes the request for a node that was fenced or confirmed as off. The node becomes offline unless it has
@@ -158,19 +213,10 @@ impl Cib {
         let open =
             self.status.fencing.open.values().find(|request| request.target == *target).map(|request| request.id);
         let id = open.unwrap_or_else(|| {
-            let id = RequestId(self.status.fencing.next);
-            self.status.fencing.next += 1;
-            let request = FencingRequest {
-                id,
-                target: target.clone(),
-                incarnation,
-                action: self.fencing_action(target),
-                reason: "confirmed by an operator".to_owned(),
-                wall_ms,
-                failed_attempts: 0,
-                last_failure: None,
-                head_start: Duration::ZERO,
-            };
+            let reason = "confirmed by an operator".to_owned();
+            let request =
+                FencingRequest { reason, wall_ms, ..self.new_request(target, incarnation, FencingPurpose::Fence) };
+            let id = request.id;
             self.status.fencing.open.insert(id, request);
             id
         });

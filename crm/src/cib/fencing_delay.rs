@@ -79,7 +79,14 @@ mod tests {
         assert_eq!(cib.fencing_delay(&alpha), Duration::ZERO, "beta has the web server");
         assert_eq!(cib.fencing_delay(&beta), Duration::from_millis(3500), "its device has not answered yet");
         let (target, by, device) = (alpha.clone(), beta.clone(), config::DeviceId::new("pdu").unwrap());
-        let check = fencing::DeviceCheck { target, device, by, result: Ok(()), elapsed: Duration::from_millis(100) };
+        let check = fencing::DeviceCheck {
+            target,
+            device,
+            by,
+            result: Ok(()),
+            elapsed: Duration::from_millis(100),
+            is_attempt: false,
+        };
         cib.status.fencing.answers.push(crate::cib::DeviceAnswer { check, wall_ms: 0 });
         assert_eq!(cib.fencing_delay(&beta), Duration::from_millis(700));
         let mut alone = cib_of(file("quorum.auto-tie-breaker = \"lowest\"\n"));

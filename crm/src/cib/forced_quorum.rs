@@ -7,6 +7,7 @@
 use super::{ChangeNews, Cib, MemberChange, NodeState, RefusedChange, ViewContext};
 use crate::control::Refusal;
 use config::{DeviceId, FencingAction, Node, NodeId};
+use fencing::FencingPurpose;
 use membership::{Electorate, VoterRoll};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -36,6 +37,7 @@ impl Cib {
     ) -> Result<Option<ChangeNews>, RefusedChange> {
         self.check_forced_quorum(forced, context)?;
         self.status.fencing.open.clear();
+        self.status.fencing.power_on.retain(|node, _| !forced.given_up.contains(node));
         for (name, node) in self.status.nodes.iter_mut() {
             let is_void = forced.given_up.contains(name) || node.state == NodeState::Offline;
             if is_void {
@@ -120,8 +122,12 @@ impl Cib {
     }
 
     /// Returns the action with which a node is fenced.
-    pub(super) fn fencing_action(&self, node: &NodeId) -> FencingAction {
-        if self.is_given_up(node) { FencingAction::Off } else { self.config.properties.fencing_action }
+    pub(super) fn fencing_action(&self, node: &NodeId, purpose: FencingPurpose) -> FencingAction {
+        if self.is_given_up(node) || purpose == FencingPurpose::SwitchOff {
+            FencingAction::Off
+        } else {
+            self.config.properties.fencing_action
+        }
     }
 
     /// Returns the nodes that must be switched off before anything starts. Even a vote-only node could give

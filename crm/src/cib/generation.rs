@@ -64,6 +64,7 @@ impl Cib {
     fn copy_from_status(&mut self) {
         self.durable.stored_by = self.stored_by();
         self.durable.strays.clone_from(&self.status.strays);
+        self.durable.wrong_reports.clone_from(&self.status.fencing.wrong);
         self.store_incident_number();
     }
 }

@@ -95,17 +95,8 @@ impl Cib {
             self.status.nodes.get_mut(guest)?.mark_offline();
             return Some(ChangeNews::Remote { node: guest.clone(), turns: vec![MemberChange::Ended(guest.clone())] });
         };
-        let attempt = FencingAttempt {
-            request: request.id,
-            target: guest.clone(),
-            incarnation: request.incarnation,
-            number: request.failed_attempts,
-            by: by.clone(),
-            devices: Vec::new(),
-            action: FencingAction::Off,
-            result: Ok(()),
-            elapsed: Duration::from_millis(wall_ms.saturating_sub(request.wall_ms)),
-        };
-        self.record_fencing_attempt(&attempt, wall_ms)
+        let elapsed = Duration::from_millis(wall_ms.saturating_sub(request.wall_ms));
+        let attempt = FencingAttempt { action: FencingAction::Off, elapsed, ..request.attempt_by(by.clone()) };
+        self.record_fencing_attempt(&attempt, wall_ms, 0)
     }
 }

@@ -120,7 +120,8 @@ impl Cib {
         // Only the daemon has restarted: the host still knows its services.
         let same_boot = node.state != NodeState::Offline && !own.resources.is_empty();
         node.state = now;
-        node.release = own.release;
+        (node.release, node.left) = (own.release, None);
+        node.boot.clone_from(&own.boot);
         (node.leaving, node.has_said_goodbye) = (own.leaving, own.has_said_goodbye);
         node.attributes = own.attributes;
         node.resources = own.resources;
@@ -135,6 +136,7 @@ impl Cib {
         }
         turns.push(MemberChange::Joined(name.clone()));
         self.status.joining.insert(name.clone());
+        self.decide_reports(name, life, &own.boot);
         let open = self.status.fencing.open.values().find(|request| request.target == *name);
         // A device may have fenced the node while it was lost, even if only partly. Then it must be unfenced again.
         if same_boot && open.is_none() {
@@ -142,10 +144,18 @@ impl Cib {
         } else {
             self.status.fencing.unfencing.remove(name);
         }
-        if let Some(request) = open.map(|request| request.id).and_then(|id| self.status.fencing.open.remove(&id)) {
+        if let Some(mut request) = open.map(|request| request.id).and_then(|id| self.status.fencing.open.remove(&id)) {
+            // The devices of an attempt without a result may have switched off, too.
+            let members = self.online_members();
+            let level = fencing::next_attempt(&self.config, &members, &request).and_then(|it| it.level);
+            let called =
+                level.into_iter().flat_map(|it| &it.devices).filter(|it| self.barred_because(name, it).is_none());
+            request.then_on.extend(called.cloned());
+            self.begin_power_on(&request, 0);
             self.add_fencing(returned_entry(request, life));
             turns.push(MemberChange::NoLongerFenced(name.clone()));
         }
+        self.drop_needless_power_on(name);
     }
 
     pub(super) fn remove_member(&mut self, name: &NodeId, turns: &mut Vec<MemberChange>) {

@@ -186,7 +186,8 @@ impl Cib {
                 | CibChange::Described { .. }
                 | CibChange::Advised { .. }
                 | CibChange::Unfence { .. }
-                | CibChange::Unfenced(_)
+                | CibChange::Device(_)
+                | CibChange::Stable { .. }
                 | CibChange::Armed { .. }
                 | CibChange::Risks { .. }
                 | CibChange::Checked { .. }

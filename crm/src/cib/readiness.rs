@@ -1,8 +1,9 @@
-//! Readiness for fencing: checks if each node could be fenced now, based on the replies of its fence devices.
+//! Readiness for fencing: whether each node could be fenced now. [`Cib::device_problem`] judges each device from
+//! checks, attempts and wrong reports.
 
 use super::{ChangeNews, Cib};
 use config::{Config, Confirm, DeviceId, Level, NodeId};
-use fencing::{DeviceCheck, sbd, watchdog};
+use fencing::{DeviceCheck, FencingAttempt, sbd, watchdog};
 use membership::Incarnation;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -30,6 +31,15 @@ pub struct Readiness {
     pub last_fenced_ms: Option<u64>,
     /// Fencing levels, in the order in which they are tried.
     pub levels: Vec<Vec<DeviceReadiness>>,
+    /// Wall clock of the next attempt to fence the node, milliseconds since 1970, if there is a pause before it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next_attempt_ms: Option<u64>,
+    /// `true` while devices are switching the node on.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_switching_on: bool,
+    /// Error of a device that has not switched the node on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub on_failure: Option<String>,
     /// Timeout of the node's watchdog, if it is armed and resets the node when it loses contact.
     pub armed: Option<Duration>,
 }
@@ -39,6 +49,9 @@ pub struct Readiness {
 pub struct DeviceReadiness {
     /// Name of the device.
     pub device: DeviceId,
+    /// Reason why the device cannot fence this node now, as far as known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub problem: Option<String>,
     /// Replies of the device to the members that are online.
     pub answers: Vec<DeviceAnswer>,
 }
@@ -52,6 +65,7 @@ impl Cib {
             let levels = self.config.levels.get(node).into_iter().flatten();
             let device = |device: &DeviceId| DeviceReadiness {
                 device: device.clone(),
+                problem: self.device_problem(node, device),
                 answers: self.device_answers(node, device).cloned().collect(),
             };
             Readiness {
@@ -67,6 +81,10 @@ impl Cib {
                 }),
                 last_fenced_ms: self.last_fencing(node).map(|entry| entry.wall_ms),
                 levels: levels.map(|level| level.devices.iter().map(device).collect()).collect(),
+                next_attempt_ms: (self.status.fencing.open.values().find(|request| request.target == *node))
+                    .and_then(|request| self.next_attempt_ms(request)),
+                is_switching_on: self.is_switching_on(node),
+                on_failure: self.status.fencing.power_on.get(node).and_then(|it| it.last_failure.clone()),
                 armed: self.watchdog_timeout(node),
             }
         });
@@ -80,11 +98,7 @@ impl Cib {
         let Some(levels) = self.config.levels.get(node).filter(|levels| !levels.is_empty()) else {
             return Some("no fence device is configured for it".to_owned());
         };
-        let refusal = |device: &DeviceId| {
-            let mut answers = self.device_answers(node, device).map(|answer| &answer.check.result).peekable();
-            let first = answers.peek()?.as_ref().err()?.clone();
-            answers.all(Result::is_err).then_some(first)
-        };
+        let refusal = |device: &DeviceId| self.device_problem(node, device);
         let fails = |level: &Level| match level.confirm {
             Confirm::All => level.devices.iter().find_map(refusal),
             Confirm::Any => level.devices.iter().map(refusal).collect::<Option<Vec<String>>>()?.into_iter().next(),
@@ -93,8 +107,19 @@ impl Cib {
         missing?.into_iter().next()
     }
 
+    /// Returns the reason why a device cannot fence a node: it is not called for it, or has failed for all members.
+    fn device_problem(&self, node: &NodeId, device: &DeviceId) -> Option<String> {
+        self.barred_because(node, device).or_else(|| {
+            let mut answers = self.device_answers(node, device).map(|answer| &answer.check.result).peekable();
+            let first = answers.peek()?.as_ref().err()?.clone();
+            answers.all(Result::is_err).then_some(first)
+        })
+    }
+
+    /// Returns the replies of a device that still count.
     fn device_answers(&self, target: &NodeId, device: &DeviceId) -> impl Iterator<Item = &DeviceAnswer> {
-        let about = move |answer: &&DeviceAnswer| answer.check.target == *target && answer.check.device == *device;
+        let counts = self.barred_because(target, device).is_none();
+        let about = move |it: &&DeviceAnswer| counts && it.check.target == *target && it.check.device == *device;
         self.status
             .fencing
             .answers
@@ -109,10 +134,20 @@ impl Cib {
         if !covers || self.online_incarnation(&check.by).is_none() {
             return;
         }
-        let path = |of: &DeviceCheck| (of.target.clone(), of.device.clone(), of.by.clone());
+        let is_outdated = |old: &DeviceCheck| {
+            (&old.target, &old.device) == (&check.target, &check.device)
+                && (old.by == check.by || check.is_attempt && !old.is_attempt)
+        };
         let answers = &mut self.status.fencing.answers;
-        answers.retain(|answer| path(&answer.check) != path(check));
+        answers.retain(|answer| !is_outdated(&answer.check));
         answers.push(DeviceAnswer { check: check.clone(), wall_ms });
+    }
+
+    /// Drops the errors of devices that have just fenced a node.
+    pub(super) fn drop_failed_answers(&mut self, attempt: &FencingAttempt) {
+        let was_called =
+            |check: &DeviceCheck| check.target == attempt.target && attempt.devices.contains(&check.device);
+        self.status.fencing.answers.retain(|answer| answer.check.result.is_ok() || !was_called(&answer.check));
     }
 
     /// Returns the watchdog timeout of a node that resets itself when it loses contact. With `two-node`, an
@@ -122,6 +157,14 @@ impl Cib {
         let is_decided = !self.roll().electorates().any(|it| it.two_node) || sbd::slot_of(&self.config, node).is_some();
         let (incarnation, timeout) = self.status.fencing.armed.get(node)?;
         (is_decided && self.status.nodes.last_incarnation(node) == Some(*incarnation)).then_some(*timeout)
+    }
+
+    /// Returns `true` if an online node must arm a watchdog, and has not. Nothing may start there.
+    pub(crate) fn lacks_watchdog(&self, node: &NodeId) -> bool {
+        let armed_by = self.status.fencing.armed.get(node).map(|(incarnation, _)| *incarnation);
+        self.online_incarnation(node).is_some_and(|incarnation| armed_by != Some(incarnation))
+            && watchdog::watchdog_of(&self.config, node).is_some()
+            && !self.is_in_maintenance(node)
     }
 
     /// Records that a node armed or disarmed its watchdog.
@@ -237,7 +280,10 @@ mod tests {
         let mut missing_after = |by: &NodeId, result: Result<(), &str>| {
             let (target, device, by) = (gamma.clone(), device.clone(), by.clone());
             let result = result.map_err(str::to_owned);
-            cib.record_device_check(&DeviceCheck { target, device, by, result, elapsed: Duration::ZERO }, 0);
+            cib.record_device_check(
+                &DeviceCheck { target, device, by, result, elapsed: Duration::ZERO, is_attempt: false },
+                0,
+            );
             cib.missing_to_fence(&gamma)
         };
         assert_eq!(missing_after(&alpha, Err("wrong password")).as_deref(), Some("wrong password"));

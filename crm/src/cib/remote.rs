@@ -60,6 +60,8 @@ pub enum RemoteChange {
         /// Incarnation of the node that was connected.
         incarnation: Incarnation,
     },
+    /// The node is leaving, and runs nothing any more.
+    Emptied(Incarnation),
     /// The node has news.
     Report {
         /// Incarnation of the node.
@@ -106,6 +108,8 @@ pub enum RemoteReport {
     Leaving,
     /// Timeout of the node's watchdog; `None` if the members must not rely on it.
     Armed(Option<Duration>),
+    /// The node has seen the report of a fence device with this number, so it is not off.
+    Running(u64),
     /// End of a job's run.
     JobEnded {
         /// Name of the job.
@@ -139,8 +143,11 @@ impl RemoteReport {
                 end.wall_ms = MAX_WALL_MS.min(end.wall_ms);
             }
             RemoteReport::Reboot { result: Err(problem), .. } => *problem = single_line(problem),
-            RemoteReport::Dropped(_) | RemoteReport::Leaving | RemoteReport::Armed(_) | RemoteReport::Reboot { .. } => {
-            }
+            RemoteReport::Dropped(_)
+            | RemoteReport::Leaving
+            | RemoteReport::Armed(_)
+            | RemoteReport::Running(_)
+            | RemoteReport::Reboot { .. } => {}
         }
     }
 
@@ -151,6 +158,7 @@ impl RemoteReport {
             RemoteReport::Dropped(orders) => orders.contains(&order),
             RemoteReport::Leaving
             | RemoteReport::Armed(_)
+            | RemoteReport::Running(_)
             | RemoteReport::JobEnded { .. }
             | RemoteReport::Reboot { .. } => false,
         }
@@ -210,7 +218,8 @@ impl Cib {
         let mut turns = Vec::new();
         match change {
             RemoteChange::Connected { member, session } => {
-                self.online_incarnation(member).filter(|_| !self.is_stopped_guest(node))?;
+                let has_left = self.status.nodes.get(node)?.left == Some(session.incarnation);
+                self.online_incarnation(member).filter(|_| !self.is_stopped_guest(node) && !has_left)?;
                 self.connect_remote_node(node, member, session, &mut turns);
                 if context.quorate && !turns.is_empty() {
                     // The node is joining until a quorum has stored this version.
@@ -226,6 +235,17 @@ impl Cib {
                 if status.connected_to.is_empty() && !self.end_emptied_guest(node, &mut turns) {
                     self.remove_member(node, &mut turns);
                 }
+            }
+            RemoteChange::Emptied(incarnation) => {
+                let is_empty = self.runs_nothing_except(node, &self.definitions.possibly_unmanaged());
+                if self.online_incarnation(node) != Some(*incarnation) || !self.status.nodes[node].leaving || !is_empty
+                {
+                    return None;
+                }
+                self.remove_member(node, &mut turns);
+                let status = self.status.nodes.get_mut(node)?;
+                status.connected_to.clear();
+                status.left = Some(*incarnation);
             }
             RemoteChange::Report { incarnation, report } => {
                 return self.take_remote_report(node, *incarnation, report, context);
@@ -263,6 +283,7 @@ impl Cib {
                 self.drop_orders(node, orders).then_some(news)
             }
             RemoteReport::Leaving => self.mark_leaving(node),
+            RemoteReport::Running(number) => self.disprove_report(node, *number, context),
             RemoteReport::Armed(timeout) => {
                 // The members wait for twice this time, so the node must not choose it.
                 let configured = fencing::watchdog::watchdog_of(&self.config, node).map(|watchdog| watchdog.timeout);
@@ -317,7 +338,7 @@ impl Cib {
                 _ if !has_booted => status.last_known(),
                 _ => NodeStatus::default(),
             };
-            let known = self.by_service(NodeStatus { release: release.clone(), ..known });
+            let known = self.by_service(NodeStatus { release: release.clone(), boot: boot.clone(), ..known });
             self.add_member(node, *incarnation, Some(&known), turns);
             if last.is_some_and(|last| last != *incarnation) {
                 self.recheck_resources(&sent);
@@ -330,7 +351,6 @@ impl Cib {
         if let Some(status) = self.status.nodes.get_mut(node) {
             if !turns.is_empty() {
                 status.connected_to.clear();
-                status.boot.clone_from(boot);
             }
             status.connected_to.insert(member.clone());
         }

@@ -1,9 +1,12 @@
 //! Status of nodes and resources: operation histories, failures, pending orders and fencing.
 
-use super::{ActiveOverride, AgentAdvice, DeviceAnswer, FailureSeries, FencingCauses, Generation, Incidents, Nodes};
+use super::{
+    ActiveOverride, AgentAdvice, DeviceAnswer, FailureSeries, FencingCauses, Generation, Incidents, Losses, Nodes,
+    OpenReport, PowerOn,
+};
 use crate::risk::Risk;
 use config::{AgentRef, NodeId, OperationName, ResourceId};
-use fencing::{FencingRequest, RequestId, Unfencing, UnfencingMode};
+use fencing::{FencingRequest, OffReport, RequestId, Unfencing, UnfencingMode};
 use membership::{ArbiterReplies, Incarnation, Release};
 use resource_agents::{ActionReport, Operation, OrderId, Outcome};
 use serde::{Deserialize, Serialize};
@@ -20,6 +23,9 @@ pub struct Status {
     /// Fencings caused by failures of resources.
     #[serde(default, skip_serializing_if = "FencingCauses::is_empty")]
     pub fenced_for: FencingCauses,
+    /// Recent losses of each node.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub losses: BTreeMap<NodeId, Losses>,
     /// Settings that OCF agents recommend.
     #[serde(default, skip_serializing_if = "AgentAdvice::is_empty")]
     pub advice: AgentAdvice,
@@ -105,9 +111,12 @@ pub struct NodeStatus {
     /// Members that this remote node is connected to; empty for all other nodes.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub connected_to: BTreeSet<NodeId>,
-    /// Identity of the boot in which this remote node was last connected; empty for all other nodes.
+    /// Identity of the boot in which the node was last online; empty if it is off.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub boot: String,
+    /// Incarnation with which this remote node has left. Its daemon ends when it learns of that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub left: Option<Incarnation>,
     /// Number of this remote node's last report, with the incarnation that sent it; `None` for all other nodes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_report: Option<(Incarnation, u64)>,
@@ -126,6 +135,7 @@ impl Default for NodeStatus {
             risks: Vec::new(),
             connected_to: BTreeSet::new(),
             boot: String::new(),
+            left: None,
             last_report: None,
         }
     }
@@ -387,6 +397,15 @@ pub struct FencingStatus {
     /// Last replies of fence devices to checks if they could fence a node.
     #[serde(default)]
     pub answers: Vec<DeviceAnswer>,
+    /// Reports of devices that a node is off, by number, until it has booted or replied.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub off_reports: BTreeMap<u64, OpenReport>,
+    /// Reports that have turned out to be wrong. Their devices are not used for their nodes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub wrong: Vec<OffReport>,
+    /// Nodes that devices must switch on again.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub power_on: BTreeMap<NodeId, PowerOn>,
     /// Incarnation and timeout of each node that has armed its watchdog. The entry of a lost node is kept.
     #[serde(default)]
     pub armed: BTreeMap<NodeId, (Incarnation, Duration)>,

@@ -195,15 +195,35 @@ pub(crate) fn request(life: u64) -> CibChange {
     let incarnation = Some(Incarnation(life));
     let view = QUORATE.view;
     let (failed, reason) = (BTreeSet::new(), "lost".to_owned());
-    CibChange::RequestFencing { view, target: node("alpha"), incarnation, is_lost: false, failed, reason, wall_ms: 0 }
+    CibChange::RequestFencing {
+        view,
+        target: node("alpha"),
+        incarnation,
+        is_lost: false,
+        purpose: Default::default(),
+        failed,
+        reason,
+        wall_ms: 0,
+    }
 }
 
 pub(crate) fn attempt(number: u32, result: Result<(), String>) -> CibChange {
     let request = fencing::RequestId(0);
     let (by, action, elapsed) = (node("beta"), FencingAction::Reboot, Duration::ZERO);
     let (target, incarnation) = (node("alpha"), Some(Incarnation(1)));
-    let attempt =
-        FencingAttempt { request, target, incarnation, number, by, devices: Vec::new(), action, result, elapsed };
+    let attempt = FencingAttempt {
+        request,
+        target,
+        incarnation,
+        number,
+        by,
+        devices: Vec::new(),
+        action,
+        result,
+        elapsed,
+        wirings: [].into(),
+        then_on: Vec::new(),
+    };
     CibChange::FencingAttempted { attempt, wall_ms: 0 }
 }
 

@@ -6,7 +6,7 @@
 
 use super::{ChangeNews, Cib};
 use config::{Device, DeviceId, NodeId};
-use fencing::{Unfencing, UnfencingAttempt, UnfencingMode, UnfencingStep};
+use fencing::{OnAttempt, OnCall, OnPurpose, Unfencing, UnfencingMode};
 use membership::Incarnation;
 
 impl Cib {
@@ -42,16 +42,16 @@ impl Cib {
         self.current_unfencing(node)?.last_failure.as_deref()
     }
 
-    /// Returns the next unfencing action for each node that must be unfenced.
+    /// Returns the next call for each node that must be unfenced, and where its agent must run.
     #[must_use]
-    pub(crate) fn next_unfencings(&self) -> Vec<UnfencingStep> {
+    pub(crate) fn next_unfencings(&self) -> Vec<(OnCall, UnfencingMode)> {
         let fencing = &self.status.fencing;
         let wanted = fencing.unfencing.iter().filter(|(node, _)| fencing.open.values().all(|it| it.target != **node));
         let entries = wanted.filter_map(|(node, unfencing)| {
             let (device, automatic_on) = self.blocking_device(node)?;
             let incarnation = self.online_incarnation(node).filter(|life| *life == unfencing.incarnation)?;
             let (node, device, number) = (node.clone(), device.clone(), unfencing.failed_attempts);
-            Some(UnfencingStep { node, incarnation, device, automatic_on, number })
+            Some((OnCall { node, device, number, purpose: OnPurpose::Unfencing(incarnation) }, automatic_on))
         });
         entries.collect()
     }
@@ -99,14 +99,19 @@ impl Cib {
     }
 
     /// Records the result of an unfencing attempt.
-    pub(super) fn record_unfencing_attempt(&mut self, attempt: &UnfencingAttempt) -> Option<ChangeNews> {
-        let known = self.status.fencing.unfencing.get_mut(&attempt.node)?;
-        if known.incarnation != attempt.incarnation || known.failed_attempts != attempt.number {
+    pub(super) fn record_unfencing_attempt(
+        &mut self,
+        attempt: &OnAttempt,
+        incarnation: Incarnation,
+    ) -> Option<ChangeNews> {
+        let OnCall { node, device, number, .. } = &attempt.call;
+        let known = self.status.fencing.unfencing.get_mut(node)?;
+        if known.incarnation != incarnation || known.failed_attempts != *number {
             return None;
         }
         match &attempt.result {
             Ok(()) => {
-                known.done.insert(attempt.device.clone());
+                known.done.insert(device.clone());
                 (known.failed_attempts, known.last_failure) = (0, None);
             }
             Err(why) => {
@@ -114,7 +119,7 @@ impl Cib {
                 known.last_failure = Some(why.clone());
             }
         }
-        Some(ChangeNews::Unfenced { attempt: attempt.clone(), let_in: self.is_unfenced(&attempt.node) })
+        Some(ChangeNews::Unfenced { attempt: attempt.clone(), let_in: self.is_unfenced(node) })
     }
 }
 
@@ -122,7 +127,7 @@ impl Cib {
 mod tests {
     use super::*;
     use crate::cib::tests::{QUORATE, begin, cib, from, node, web};
-    use crate::cib::{Applied, CibChange, History};
+    use crate::cib::{Applied, CibChange, DeviceChange, History};
     use std::time::Duration;
 
     fn described(automatic_on: Option<UnfencingMode>) -> CibChange {
@@ -131,8 +136,8 @@ mod tests {
 
     fn attempt(number: u32, result: Result<(), String>) -> CibChange {
         let (node, device) = (node("alpha"), DeviceId::new("pdu").unwrap());
-        let (by, incarnation, elapsed) = (node.clone(), Incarnation(1), Duration::ZERO);
-        CibChange::Unfenced(UnfencingAttempt { node, incarnation, device, number, by, result, elapsed })
+        let call = OnCall { node: node.clone(), device, number, purpose: OnPurpose::Unfencing(Incarnation(1)) };
+        CibChange::Device(DeviceChange::SwitchedOn(OnAttempt { call, by: node, result, elapsed: Duration::ZERO }))
     }
 
     #[test]
@@ -159,7 +164,7 @@ mod tests {
         cib.apply(&from(3), &wanted(1), QUORATE);
         assert_eq!(cib.next_unfencings().len(), 1);
         cib.apply(&from(4), &attempt(0, Err("no answer".to_owned())), QUORATE);
-        assert_eq!((cib.unfencing_error(&alpha), cib.next_unfencings()[0].number), (Some("no answer"), 1));
+        assert_eq!((cib.unfencing_error(&alpha), cib.next_unfencings()[0].0.number), (Some("no answer"), 1));
         assert_eq!(cib.apply(&from(5), &attempt(0, Ok(())), QUORATE), Applied::Unchanged, "a late result");
         cib.apply(&from(6), &attempt(1, Ok(())), QUORATE);
         assert!(cib.is_unfenced(&alpha) && cib.unfencing_error(&alpha).is_none() && cib.next_unfencings().is_empty());

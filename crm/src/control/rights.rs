@@ -121,7 +121,9 @@ impl ControlRequest {
             }
             ControlRequest::ForceQuorum { .. } => Right::ForceQuorum,
             ControlRequest::Revoke(_) | ControlRequest::ReloadKeys => Right::Keys,
-            ControlRequest::Fence { .. } | ControlRequest::ConfirmFenced { .. } => Right::Fence,
+            ControlRequest::Fence { .. } | ControlRequest::SwitchOn { .. } | ControlRequest::ConfirmFenced { .. } => {
+                Right::Fence
+            }
             ControlRequest::Leave { .. }
             | ControlRequest::Shutdown
             | ControlRequest::RestartDaemon { .. }

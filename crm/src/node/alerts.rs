@@ -78,7 +78,7 @@ impl Alerts {
             ChangeNews::Fenced { entry, .. } if member.is_dc() => {
                 self.queue_alerts(member, now, AlertKind::Fencing, &entry.target, describe_fencing(entry));
             }
-            ChangeNews::FencingFailed { target, attempt } if member.is_dc() => {
+            ChangeNews::FencingFailed { target, attempt, .. } if member.is_dc() => {
                 let why = attempt.result.as_ref().err().map_or("", String::as_str);
                 let desc = format!("Operation of {target} by {}: {why}", attempt.by);
                 let about = vec![("desc", desc), ("rc", "1".to_owned()), ("task", FENCING_TASK.to_owned())];
@@ -116,6 +116,9 @@ impl Alerts {
             | ChangeNews::Job(..)
             | ChangeNews::Described { .. }
             | ChangeNews::Advised(_)
+            | ChangeNews::DeviceWrong(_)
+            | ChangeNews::SwitchedOn(_)
+            | ChangeNews::Stable(_)
             | ChangeNews::Unfencing(_)
             | ChangeNews::Unfenced { .. }
             | ChangeNews::Armed { .. }

@@ -5,11 +5,12 @@ use super::scheduler_request::RequestSubject;
 use super::what_if::unsynced_refusal;
 use super::{ClientId, Member, Moment};
 use crate::cib::{
-    Attribute, AttributeTarget, CibChange, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange, Revocation,
-    ViewContext,
+    Attribute, AttributeTarget, CibChange, ConfigBase, DeviceChange, ForcedQuorum, OverrideEdit, RefusedChange,
+    Revocation, ViewContext,
 };
 use crate::control::{ControlResponse, Refusal};
 use config::{NodeId, ResourceId};
+use fencing::FencingPurpose;
 use std::collections::BTreeSet;
 
 /// Makes nodes leave, all at the same time.
@@ -182,7 +183,13 @@ pub(super) fn restart(member: &mut Member, now: Moment, client: ClientId, resour
     member.submit(now, client, CibChange::Restart(resource))
 }
 
-pub(super) fn fence(member: &mut Member, now: Moment, client: ClientId, target: NodeId) -> Answer {
+pub(super) fn fence(
+    member: &mut Member,
+    now: Moment,
+    client: ClientId,
+    target: NodeId,
+    purpose: FencingPurpose,
+) -> Answer {
     member.check_fencing_change(Some(&target), &format!("{target} was not fenced"))?;
     let incarnation = member.cib().may_fence(&target)?;
     let Some(view) = member.controller.synced().map(|synced| synced.view.ring.number) else {
@@ -193,8 +200,13 @@ pub(super) fn fence(member: &mut Member, now: Moment, client: ClientId, target: 
     member.submit(
         now,
         client,
-        CibChange::RequestFencing { view, target, incarnation, is_lost: false, failed, reason, wall_ms },
+        CibChange::RequestFencing { view, target, incarnation, is_lost: false, purpose, failed, reason, wall_ms },
     )
+}
+
+pub(super) fn switch_on(member: &mut Member, now: Moment, client: ClientId, node: NodeId) -> Answer {
+    member.check_quorate_change(&format!("{node} was not switched on"))?;
+    member.submit(now, client, CibChange::Device(DeviceChange::SwitchOn(node)))
 }
 
 pub(super) fn confirm_fenced(member: &mut Member, now: Moment, client: ClientId, node: NodeId) -> Answer {

@@ -17,6 +17,7 @@ pub(super) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
     match intent {
         PreviewCommand::Override(edit) => {
             cib.check_override(edit)?;
+            cib.clear_losses(edit);
             edit.apply_to(&mut cib.durable.overrides);
         }
         PreviewCommand::Restart(resource) => {
@@ -40,14 +41,10 @@ pub(super) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
         PreviewCommand::Fence(node) => {
             let incarnation = cib.may_fence(node)?;
             let reason = "requested by an operator";
-            cib.request_fencing(
-                node,
-                incarnation,
-                &BTreeSet::new(),
-                reason,
-                situation.wall_ms,
-                situation.quorum.quorate,
-            );
+            if situation.quorum.quorate {
+                let purpose = fencing::FencingPurpose::Fence;
+                cib.request_fencing(node, incarnation, purpose, &BTreeSet::new(), reason, situation.wall_ms);
+            }
         }
     }
     let after = Situation { cib: &cib, ..*situation };

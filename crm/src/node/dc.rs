@@ -10,6 +10,7 @@ use crate::event::EventKind;
 use crate::schedule::{Graph, RestartPause, Schedule};
 use crate::transition::{Engine, OrderDeadlines, OwedNotifications, Progress, TransitionCommand};
 use config::{Config, NodeId};
+use fencing::FencingPurpose;
 use membership::{Quorum, Term};
 use resource_agents::{Operation, OrderId};
 use std::collections::BTreeSet;
@@ -214,6 +215,7 @@ impl DcState {
             self.fenced.insert(target.clone());
             let incarnation = member.cib().status.nodes.last_incarnation(&target);
             member.controller.submit_change(CibChange::RequestFencing {
+                purpose: FencingPurpose::Fence,
                 view: self.view,
                 target,
                 incarnation,
@@ -415,8 +417,16 @@ impl DcState {
                     let wall_ms = now.wall_ms;
                     let is_lost =
                         member.cib().config.is_remote(&target) && member.cib().online_incarnation(&target).is_none();
-                    let change =
-                        CibChange::RequestFencing { view, target, incarnation, is_lost, failed, reason, wall_ms };
+                    let change = CibChange::RequestFencing {
+                        view,
+                        target,
+                        incarnation,
+                        is_lost,
+                        purpose: FencingPurpose::Fence,
+                        failed,
+                        reason,
+                        wall_ms,
+                    };
                     member.controller.submit_change(change);
                 }
                 TransitionCommand::Unfence(node, incarnation) => {

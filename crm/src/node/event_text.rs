@@ -4,7 +4,7 @@ use crate::cib::{AttributeTarget, BlockedResource, ChangeNews, Cib, ForcedQuorum
 use crate::event::EventKind;
 use crate::schedule::ActionKind;
 use config::{JobId, NodeId, OperationName, ResourceId, format_duration};
-use fencing::UnfencingAttempt;
+use fencing::{OnAttempt, OnCall};
 use membership::{Notice, Quorum};
 use resource_agents::Operation;
 use std::collections::BTreeSet;
@@ -169,7 +169,7 @@ pub(super) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
             let text = format!("fencing of {} requested: {}", request.target, request.reason);
             (EventKind::FencingRequested, Some(request.target.to_string()), text)
         }
-        ChangeNews::FencingFailed { target, attempt } => {
+        ChangeNews::FencingFailed { target, attempt, .. } => {
             let why = attempt.result.as_ref().err().map_or("", String::as_str);
             let text = format!(
                 "fencing of {target} by {} with {} failed: {why} (attempt {})",
@@ -209,7 +209,7 @@ pub(super) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
             (EventKind::Unfenced, Some(node.to_string()), format!("unfencing of {node} requested"))
         }
         ChangeNews::Unfenced { attempt, .. } => {
-            let UnfencingAttempt { node, device, by, result, .. } = attempt;
+            let OnAttempt { call: OnCall { node, device, .. }, by, result, .. } = attempt;
             match result {
                 Ok(()) => {
                     let text = format!(
@@ -223,6 +223,19 @@ pub(super) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
                     (EventKind::Alert, Some(node.to_string()), text)
                 }
             }
+        }
+        ChangeNews::Stable(node) => {
+            (EventKind::Configuration, Some(node.to_string()), format!("{node} counts as stable again"))
+        }
+        ChangeNews::DeviceWrong(report) => {
+            (EventKind::Configuration, Some(report.target.to_string()), report.describe_error())
+        }
+        ChangeNews::SwitchedOn(OnAttempt { call: OnCall { node, device, .. }, by, result, elapsed }) => {
+            let text = match result {
+                Ok(()) => format!("{node} was switched on (by {by} with {device}, {})", format_elapsed(*elapsed)),
+                Err(why) => format!("{by} could not switch {node} on: {why}"),
+            };
+            (EventKind::SwitchedOn, Some(node.to_string()), text)
         }
         ChangeNews::Armed { node, armed } => {
             let text = if *armed { "has an armed watchdog" } else { "no longer has an armed watchdog" };

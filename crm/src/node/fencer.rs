@@ -2,11 +2,10 @@
 
 use super::daemon_grace::ExpectedReturns;
 use super::{Effect, InvocationKey, Member, Moment, PartOutput};
-use crate::cib::CibChange;
-use crate::event::EventKind;
+use crate::cib::{CibChange, DeviceChange, ViewContext};
 use config::{Config, NodeId};
-use fencing::{Fencer, FencingRequest, UnfencingMode, UnfencingStep};
-use std::collections::BTreeMap;
+use fencing::{Fencer, OnCall, Situation, UnfencingMode};
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -15,14 +14,22 @@ use std::time::Instant;
 pub(super) struct LocalFencer {
     fencer: Fencer,
     config: Option<Arc<Config>>,
-    situation: Option<(Vec<FencingRequest>, Vec<NodeId>, Vec<UnfencingStep>)>,
+    situation: Situation,
+    /// Reports of devices to which this node has replied, each with the view.
+    disproved: BTreeSet<(u64, u64)>,
     /// Metadata reported for each fence agent, and the view in which it was reported.
     agents: BTreeMap<String, (u64, Option<UnfencingMode>)>,
 }
 
 impl LocalFencer {
     pub(super) fn new(fencer: Fencer) -> LocalFencer {
-        LocalFencer { fencer, config: None, situation: None, agents: BTreeMap::new() }
+        LocalFencer {
+            fencer,
+            config: None,
+            situation: Situation::default(),
+            disproved: BTreeSet::new(),
+            agents: BTreeMap::new(),
+        }
     }
 
     pub(super) fn deadline(&self) -> Option<Instant> {
@@ -40,28 +47,47 @@ impl LocalFencer {
         }
         let synced = member.controller.synced();
         let opponent = synced.and_then(|synced| synced.quorum.opponent.as_ref());
-        let synced = synced.filter(|synced| synced.quorum.keeps_services() && !returns.awaits_network(member));
-        let candidates = synced.map_or_else(Vec::new, |synced| {
+        let members: Vec<NodeId> = synced.map_or_else(Vec::new, |synced| {
             let online = |node: &&NodeId| cib.online_incarnation(node).is_some();
             let others = synced.view.members.keys().filter(|node| **node != synced.dc);
             std::iter::once(&synced.dc).chain(others).filter(online).cloned().collect()
         });
-        // Requests stay open when quorum is lost. Otherwise the fencer would switch power outlets that it has switched
-        // off back on, while another partition continues to fence the node.
+        let may_fence = synced.is_some_and(|it| it.quorum.keeps_services() && !returns.awaits_network(member));
         let open = cib.status.fencing.open.values().filter(|request| cib.config.guest_of(&request.target).is_none());
         // Without quorum, the last of two nodes may do nothing but fence the other one.
         let open = open.filter(|request| opponent.is_none_or(|opponent| request.target == *opponent));
-        let unfencings = if opponent.is_some() { Vec::new() } else { cib.next_unfencings() };
-        let situation = (open.cloned().collect(), candidates, unfencings);
-        if self.situation.as_ref() != Some(&situation) {
-            let (open, candidates, entries) = situation.clone();
-            self.situation = Some(situation);
-            inputs.push(fencing::Input::Situation { open, candidates, entries });
+        let context = synced.map(|it| ViewContext { view: it.view.ring.number, quorate: it.quorum.quorate });
+        let power =
+            context.into_iter().flat_map(|it| cib.power_on_calls(it)).map(|call| (call, UnfencingMode::Anywhere));
+        let unfencings = if may_fence && opponent.is_none() { cib.next_unfencings() } else { Vec::new() };
+        let unfencings = unfencings.into_iter().filter(|(call, _)| !cib.is_switching_on(&call.node));
+        let on_calls = power.chain(unfencings).filter(|(call, mode)| caller(call, *mode, &members) == Some(&member.me));
+        let situation = Situation {
+            open: open.cloned().collect(),
+            on_calls: on_calls.map(|(call, _)| call).collect(),
+            candidates: if may_fence { members } else { Vec::new() },
+            online: cib.status.nodes.keys().filter_map(|it| Some((it.clone(), cib.online_incarnation(it)?))).collect(),
+            wrong: cib.wrong_reports().chain(cib.doubtful_confirmations()).cloned().collect(),
+        };
+        if self.situation != situation {
+            self.situation = situation.clone();
+            inputs.push(fencing::Input::Situation(situation));
         }
         for input in inputs {
             self.step(member, now, input);
         }
         self.report_agent_metadata(member);
+        self.disprove_reports(member);
+    }
+
+    /// Replies to reports of devices that this node is off.
+    fn disprove_reports(&mut self, member: &mut Member) {
+        let Some(view) = member.controller.synced().map(|synced| synced.view.ring.number) else { return };
+        let due: BTreeSet<(u64, u64)> = member.cib().reports_to_disprove(&member.me).map(|it| (it, view)).collect();
+        for (number, _) in due.difference(&self.disproved) {
+            member.controller.submit_change(CibChange::Device(DeviceChange::Running(member.me.clone(), *number)));
+        }
+        self.disproved = due;
     }
 
     /// Reports metadata of fence agents that this node has read and the cluster does not know.
@@ -81,10 +107,18 @@ impl LocalFencer {
     pub(super) fn step(&mut self, member: &mut Member, now: Moment, input: fencing::Input) {
         let outputs = self.fencer.step(now.at, input);
         member.outputs.extend(outputs.into_iter().map(PartOutput::Fencer));
-        for notice in self.fencer.take_notices() {
-            member.record_event(now, EventKind::Alert, None, notice);
-        }
     }
+}
+
+/// Returns the member that makes a call. Members take turns. The node itself comes last, unless the agent works only
+/// there: the others reached the device when they fenced it.
+fn caller<'m>(call: &OnCall, mode: UnfencingMode, members: &'m [NodeId]) -> Option<&'m NodeId> {
+    let (own, others): (Vec<&NodeId>, Vec<&NodeId>) = members.iter().partition(|node| **node == call.node);
+    let able = match mode {
+        UnfencingMode::OnTarget => own,
+        UnfencingMode::Anywhere => [others, own].concat(),
+    };
+    able.get((call.number as usize).checked_rem(able.len())?).copied()
 }
 
 /// Starts or kills a fence agent, or reports its result.
@@ -97,8 +131,11 @@ pub(super) fn on_output(member: &mut Member, now: Moment, output: fencing::Outpu
         fencing::Output::Attempted(attempt) => {
             member.controller.submit_change(CibChange::FencingAttempted { attempt, wall_ms: now.wall_ms });
         }
-        fencing::Output::Unfenced(attempt) => {
-            member.controller.submit_change(CibChange::Unfenced(attempt));
+        fencing::Output::SwitchedOn(attempt) => {
+            member.controller.submit_change(CibChange::Device(DeviceChange::SwitchedOn(attempt)));
+        }
+        fencing::Output::CalledOff(report) => {
+            member.controller.submit_change(CibChange::Device(DeviceChange::CalledOff(report)));
         }
         fencing::Output::Checked(check) => {
             member.controller.submit_change(CibChange::Checked { check, wall_ms: now.wall_ms });

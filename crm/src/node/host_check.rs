@@ -1,27 +1,38 @@
 //! Connects the [checks of hosts](crate::host_check) to clients and to the ring.
 
 use super::member::Answer;
-use super::{ClientId, Effect, Member, Moment};
-use crate::control::ControlResponse;
-use crate::host_check::{CheckId, CheckStep, HostNeeds, OpenChecks};
+use super::what_if::refusal_response;
+use super::{ClientId, Effect, Member, Moment, changes};
+use crate::cib::RefusedChange;
+use crate::control::{ControlResponse, Refusal};
+use crate::host_check::{CheckId, CheckStep, CheckedFile, HostNeeds, OpenCheck, OpenChecks};
 use config::NodeId;
 
-/// Requests the reports of all members for a cluster file. The client gets its reply when they have arrived.
+/// Requests the reports of all members for a cluster file. When they have arrived, the client gets them, or `file` is
+/// applied.
 pub(super) fn request(
     member: &mut Member,
     checks: &mut OpenChecks,
     now: Moment,
     client: ClientId,
     text: &str,
+    mut file: Option<CheckedFile>,
 ) -> Answer {
     member.check_change_allowed()?;
     let config = match member.controller.parse_file(text) {
         Ok(config) => config,
         Err(problems) => return Ok(Some(ControlResponse::Invalid { problems })),
     };
-    let needs = HostNeeds::added_by(&config, &member.cib().config);
+    let cib = member.cib();
+    let online = config.nodes.keys().filter(|node| cib.online_incarnation(node).is_some()).cloned().collect();
+    let needs = HostNeeds { online, ..HostNeeds::added_by(&config, &cib.config) };
+    // Masked passwords would count as failed logins, and the file is refused for them anyway.
+    let is_needless = needs.devices.is_empty() && needs.watchdogs.is_empty() || config::is_masked(text);
+    if let Some(CheckedFile { text, base }) = file.take_if(|_| is_needless) {
+        return changes::apply(member, now, client, text, base);
+    }
     let members = member.view().into_iter().flat_map(|view| view.members.keys().cloned()).collect();
-    let id = checks.begin(now.at, &member.me, client, members);
+    let id = checks.begin(now.at, &member.me, client, members, file);
     member.controller.send_host_check(id, CheckStep::Request(needs));
     Ok(None)
 }
@@ -50,7 +61,31 @@ pub(super) fn on_step(
 
 /// Replies to the clients whose checks have ended.
 pub(super) fn reply_to_clients(member: &mut Member, checks: &mut OpenChecks, now: Moment) {
-    for (client, response) in checks.take_replies(now.at) {
-        member.reply(client, response);
+    for check in checks.take_ended(now.at) {
+        let client = check.client;
+        if let Some(response) = finish_check(member, now, check).unwrap_or_else(|it| Some(refusal_response(it))) {
+            member.reply(client, response);
+        }
     }
+}
+
+fn finish_check(
+    member: &mut Member,
+    now: Moment,
+    OpenCheck { client, file, reports, silent, .. }: OpenCheck,
+) -> Answer {
+    let Some(CheckedFile { text, base }) = file else {
+        return Ok(Some(ControlResponse::HostsChecked { reports, silent }));
+    };
+    let errors: Vec<String> = reports.into_values().flat_map(|report| report.devices).collect();
+    let (kind, why) = match (errors.is_empty(), silent.first()) {
+        (true, None) => return changes::apply(member, now, client, text, base),
+        (true, Some(node)) => (Refusal::Unavailable, format!("{node} did not check the fence devices in time")),
+        (false, _) => (Refusal::Invalid, format!("a fence device does not work: {}", errors.join("; "))),
+    };
+    Err(RefusedChange::new(
+        kind,
+        format!("nothing was changed: {why}"),
+        Some("to skip this check, set \"force\": true"),
+    ))
 }

@@ -76,6 +76,7 @@ impl NodeOptions {
             strays: BTreeSet::new(),
             revoked: BTreeMap::new(),
             fencings: fencing::History::default(),
+            wrong_reports: Vec::new(),
             last_incident: 0,
             removed: Vec::new(),
             roll_backs: BTreeMap::new(),

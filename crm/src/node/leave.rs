@@ -1,6 +1,7 @@
 //! Leaving the cluster: the cluster stops the resources on this node, then the ring leaves. The time is limited: if
 //! resources cannot be stopped, the node leaves anyway with an alert, and the other nodes may fence it.
 
+use super::remote_nodes::RemoteNodes;
 use super::{ClientId, Effect, Member, Moment, StopKind};
 use crate::cib::{Activity, CibChange};
 use crate::control::ControlResponse;
@@ -74,7 +75,13 @@ impl LeaveProgress {
 
     /// Makes the ring leave as soon as all resources have stopped, or when the time is up. `unmanaged_then` gets
     /// the resources that rules make unmanaged at this time.
-    pub(super) fn proceed(&mut self, member: &mut Member, now: Moment, unmanaged_then: &mut BTreeSet<ResourceId>) {
+    pub(super) fn proceed(
+        &mut self,
+        member: &mut Member,
+        now: Moment,
+        remote: &RemoteNodes,
+        unmanaged_then: &mut BTreeSet<ResourceId>,
+    ) {
         match self {
             LeaveProgress::No => {}
             LeaveProgress::Emptying { deadline, clients } => {
@@ -95,7 +102,8 @@ impl LeaveProgress {
                 // A member that has just returned needs its vote to continue without this one.
                 let is_counting =
                     cib.roll().pending.is_some() || cib.wanted_electorate().is_some_and(|(_, grows)| grows);
-                let is_needed = empty && member.is_quorate() && (is_counting || cib.needs_leaving_members());
+                let is_needed =
+                    empty && member.is_quorate() && (is_counting || cib.needs_leaving_members() || remote.awaits_end());
                 if !(apart || empty && !is_needed || late) {
                     return;
                 }

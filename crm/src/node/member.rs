@@ -297,5 +297,6 @@ fn belongs_to_incident(kind: EventKind) -> bool {
             | EventKind::Configuration
             | EventKind::Attribute
             | EventKind::Unfenced
+            | EventKind::SwitchedOn
     )
 }

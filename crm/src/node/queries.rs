@@ -15,7 +15,7 @@ pub(super) fn summary_context(member: &Member, now: Moment, left: WorkLeft) -> S
         dc: member.dc(),
         quorum: member.quorum(),
         left,
-        waiting: member.unseen_wait_end(now).is_some(),
+        waiting: member.unseen_wait_end(now).map(|until| until - now.at),
         is_cold_start: member.introduction_wait_end(now).is_some(),
         awaited: member.controller.awaited_members(),
         wall_ms: now.wall_ms,

@@ -63,7 +63,10 @@ struct RemoteLink {
     recorded: u64,
     /// Cluster file that the node has.
     file: Option<Arc<Config>>,
-    may_leave: bool,
+    /// View in which this member has reported that the leaving node runs nothing, while that holds.
+    emptied_in: Option<u64>,
+    /// `true` if the node was notified that it has left.
+    may_end: bool,
     /// `true` if the daemon has announced its restart.
     is_restarting: bool,
 }
@@ -140,7 +143,8 @@ impl RemoteNodes {
                     notice: None,
                     recorded: 0,
                     file: None,
-                    may_leave: false,
+                    emptied_in: None,
+                    may_end: false,
                     is_restarting: false,
                 };
                 self.links.insert(node, link);
@@ -275,6 +279,11 @@ impl RemoteNodes {
         self.links.values().flat_map(|link| [link.lost_at, link.silent_until]).flatten().min()
     }
 
+    /// Returns `true` while a remote node that has left is still connected: it may not have learnt of that yet.
+    pub(super) fn awaits_end(&self) -> bool {
+        self.links.values().any(|link| link.may_end && link.lost_at.is_none())
+    }
+
     /// Reports connections that the CIB does not have, and sends remote nodes what has changed for them.
     pub(super) fn update(&mut self, member: &mut Member, now: Moment) {
         let Some(counting) = member.controller.view_notice().filter(|_| !self.links.is_empty()) else { return };
@@ -301,7 +310,14 @@ impl RemoteNodes {
             link.silent_until = link.silent_until.filter(|until| *until > now.at);
             // Another member may have a newer connection already: then this one is about to end.
             let is_outdated = link.reported.is_some() && present.is_some_and(|present| present != incarnation);
-            if !is_known && cib.is_stopped_guest(node) {
+            let has_left = status.is_some_and(|status| status.left == Some(incarnation));
+            let is_leaving = is_known && status.is_some_and(|status| status.leaving);
+            let is_emptied = is_leaving && cib.runs_nothing_except(node, &cib.unmanaged_at(now.wall_ms));
+            if is_emptied && link.emptied_in != Some(view) {
+                change(RemoteChange::Emptied(incarnation));
+            }
+            link.emptied_in = is_emptied.then_some(view);
+            if has_left || !is_known && cib.is_stopped_guest(node) {
                 link.reported = None;
             } else if !is_known && !is_outdated && link.silent_until.is_none() && link.reported != Some(view) {
                 link.reported = Some(view);
@@ -312,8 +328,16 @@ impl RemoteNodes {
             let watchdog = watchdog_of(&cib.config, node).filter(|_| !cib.is_in_maintenance(node));
             let armed = cib.status.fencing.armed.get(node).filter(|(by, _)| *by == incarnation).map(|(_, it)| *it);
             let (jobs, reboot) = (link.job_runs(member, node), cib.remote_reboot(node));
-            let notice = ViewNotice { watchdog, armed, jobs, reboot, ..counting.clone() };
-            if !is_known {
+            let called_off = cib.reports_to_disprove(node).collect();
+            let notice = ViewNotice { watchdog, armed, called_off, jobs, reboot, ..counting.clone() };
+            if has_left {
+                // The node obeys only a member whose term it knows.
+                if link.notice.replace(counting.clone()).as_ref() != Some(&counting) || !link.may_end {
+                    send(ToRemote::View(counting.clone()));
+                    send(ToRemote::MayLeave);
+                }
+                link.may_end = true;
+            } else if !is_known {
                 // Until then, the CIB takes no reports.
                 link.notice = None;
             } else if link.notice.as_ref() != Some(&notice) {
@@ -328,11 +352,6 @@ impl RemoteNodes {
             {
                 link.file = Some(Arc::clone(config));
                 send(ToRemote::File(text.clone()));
-            }
-            let is_leaving = is_known && status.is_some_and(|status| status.leaving);
-            if is_leaving && !link.may_leave && cib.runs_nothing_except(node, &cib.unmanaged_at(now.wall_ms)) {
-                link.may_leave = true;
-                send(ToRemote::MayLeave);
             }
             true
         });

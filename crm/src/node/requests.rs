@@ -6,6 +6,7 @@ use super::what_if::refusal_response;
 use super::{ClientId, Moment, Node, changes, clients, host_check, jobs, queries};
 use crate::cib::{Attribute, AttributeTarget, RefusedChange};
 use crate::control::{ControlRequest, ControlResponse, Refusal};
+use crate::host_check::CheckedFile;
 use crate::schedule::Schedule;
 use crate::summary::{Summary, cluster_risks};
 
@@ -41,9 +42,13 @@ impl Node {
             ControlRequest::Situation => queries::situation_response(member, now).map(Some),
             ControlRequest::Plan { text } => member.request_for_client(now, client, RequestSubject::File(text)),
             ControlRequest::CheckHosts { text } => {
-                host_check::request(member, &mut self.host_checks, now, client, &text)
+                host_check::request(member, &mut self.host_checks, now, client, &text, None)
             }
-            ControlRequest::Apply { text, base } => changes::apply(member, now, client, text, base),
+            ControlRequest::Apply { text, base, force: false } => {
+                let file = CheckedFile { text: text.clone(), base };
+                host_check::request(member, &mut self.host_checks, now, client, &text, Some(file))
+            }
+            ControlRequest::Apply { text, base, force: true } => changes::apply(member, now, client, text, base),
             ControlRequest::ApplyOffline { .. } => Err(RefusedChange::new(
                 Refusal::Unavailable,
                 "nothing was changed: this node is not waiting for an address",
@@ -72,7 +77,8 @@ impl Node {
             }
             ControlRequest::Cleanup { resource, node } => changes::cleanup(member, now, client, resource, node),
             ControlRequest::Restart { resource } => changes::restart(member, now, client, resource),
-            ControlRequest::Fence { node } => changes::fence(member, now, client, node),
+            ControlRequest::Fence { node, purpose } => changes::fence(member, now, client, node, purpose),
+            ControlRequest::SwitchOn { node } => changes::switch_on(member, now, client, node),
             ControlRequest::ConfirmFenced { node } => changes::confirm_fenced(member, now, client, node),
             ControlRequest::WaitIdle { timeout_ms } => clients::wait_idle(member, now, client, timeout_ms),
             ControlRequest::Events(query) => member.journal.add_follower(client, query, &mut member.effects),

@@ -9,6 +9,7 @@ mod cluster;
 mod consent;
 mod debug;
 mod decisions;
+mod devices;
 mod durable;
 mod guests;
 mod incidents;

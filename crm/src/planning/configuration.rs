@@ -2,10 +2,12 @@
 //! attributes, moves and bans become location constraints.
 
 use super::Situation;
-use crate::cib::{Cib, Durable};
+use crate::cib::{Activity, Cib, Durable};
 use config::{MetaAttributes, NodeId, NodeMode, PropertyOptions, ResourceId, Role, Score, TargetRole};
 use fencing::HistoryEntry;
-use scheduler::reason::{BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT};
+use scheduler::reason::{
+    BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT,
+};
 use scheduler::situation::{
     AdvisedTimeouts, AttributeSet, Configuration, Discovery, Location, LocationPreference, LocationScore,
     LocationSubject, LossPolicy, NodeKind, Resource, ResourceKind, Value,
@@ -20,6 +22,7 @@ const FENCING_REPEAT_MS: u64 = 600_000;
 pub(super) fn active_configuration(situation: &Situation<'_>) -> Configuration {
     let mut configuration = with_overrides(situation.cib);
     spare_fenced_nodes(&mut configuration, situation);
+    avoid_nodes(&mut configuration, situation.cib);
     set_properties(&mut configuration, situation);
     apply_advice(&mut configuration, situation.cib);
     configuration.unfencing = situation.cib.status.nodes.keys().any(|node| !situation.cib.is_unfenced(node));
@@ -54,14 +57,6 @@ fn with_overrides(cib: &Cib) -> Configuration {
             resource.utilization.insert(0, overriding_set("noted", attribute_values(noted)));
         }
     }
-    let place = |id: &str, subject: String, role: Option<Role>, node: &NodeId, score| Location {
-        id: id.to_owned(),
-        subject: LocationSubject::Resource(subject),
-        role,
-        discovery: Discovery::Always,
-        preference: LocationPreference::Node(LocationScore { node: node.to_string(), score }),
-        lifetime: None,
-    };
     let locations = &mut configuration.constraints.locations;
     for (name, node) in &cib.durable.overrides.moves {
         // For a promotable clone the promoted role moves, and only to a node where the agent offers promotion: an
@@ -83,6 +78,30 @@ fn with_overrides(cib: &Cib) -> Configuration {
         locations.extend(mirrors.map(ban));
     }
     configuration
+}
+
+/// Bans resources from nodes that are unstable, or whose watchdog is not armed. Those that run there may stay.
+fn avoid_nodes(configuration: &mut Configuration, cib: &Cib) {
+    for (node, status) in &cib.status.nodes {
+        let unarmed = cib.lacks_watchdog(node).then_some(UNARMED_CONSTRAINT);
+        let Some(id) = unarmed.or(cib.is_avoided(node).then_some(UNSTABLE_CONSTRAINT)) else { continue };
+        let stays = status.resources.iter().filter(|(_, it)| it.activity() == Activity::Active || it.is_starting());
+        let stays: BTreeSet<&str> = stays.map(|(id, _)| id.base_name()).collect();
+        let is_absent = |top: &&Resource| !top.with_contents().iter().any(|part| stays.contains(part.id.as_str()));
+        let ban = |top: &Resource| place(id, top.id.clone(), None, node, Score::NEVER);
+        configuration.constraints.locations.extend(configuration.resources.iter().filter(is_absent).map(ban));
+    }
+}
+
+fn place(id: &str, subject: String, role: Option<Role>, node: &NodeId, score: Score) -> Location {
+    Location {
+        id: id.to_owned(),
+        subject: LocationSubject::Resource(subject),
+        role,
+        discovery: Discovery::Always,
+        preference: LocationPreference::Node(LocationScore { node: node.to_string(), score }),
+        lifetime: None,
+    }
 }
 
 /// Changes the policy `fence` to `stop` for resources without their ticket that run only on nodes which were fenced

@@ -13,6 +13,7 @@
 //! - the last of two nodes has not fenced the other one yet, and it concerns a third node.
 //! - it starts something on a node whose return no quorum has stored yet, or before the nodes that forced quorum has
 //!   given up, or strays, are off.
+//! - it starts something on a node whose watchdog is not armed.
 //! - the metadata of its agent, which contains timeouts and monitors, is not loaded yet.
 //! - the daemon does not support it.
 //! - the resource failed several times in a row ([`super::pause`]).
@@ -195,6 +196,12 @@ fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<Str
     }
     if let Some(node) = situation.cib.voters_to_switch_off().next().filter(|_| brings_up) {
         return Some(format!("quorum was forced, and {node} is not off yet"));
+    }
+    if let ActionKind::Perform { operation: resource_agents::Operation { name, node, .. }, .. } = kind
+        && name.brings_up()
+        && situation.cib.lacks_watchdog(node)
+    {
+        return Some(format!("the watchdog of {node} is not armed"));
     }
     if let Some(node) = situation.cib.status.strays.first().filter(|_| brings_up) {
         return Some(format!("{node} may run services, and cannot be fenced"));

@@ -250,6 +250,7 @@ impl RemoteNode {
         missing.extend(notice.reboot.as_ref().and_then(|step| self.reboot.follow(step, &mut self.effects)));
         let armed = self.lease_timeout().filter(|_| self.armed == self.watchdog);
         missing.extend((notice.armed != armed).then_some(RemoteReport::Armed(armed)));
+        missing.extend(notice.called_off.iter().copied().map(RemoteReport::Running));
         // Until the member has recorded all reports, it may lack only those that are on their way.
         if notice.recorded == self.last_report() {
             missing.into_iter().for_each(|report| self.report(report));

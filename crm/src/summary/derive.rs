@@ -28,8 +28,8 @@ pub(crate) struct SummaryContext<'a> {
     pub(crate) quorum: Option<&'a Quorum>,
     /// Work that the DC has left to do.
     pub(crate) left: WorkLeft,
-    /// Set while a cluster that has just started waits for nodes not yet seen.
-    pub(crate) waiting: bool,
+    /// Time for which a cluster that has just started still waits for nodes not yet seen.
+    pub(crate) waiting: Option<std::time::Duration>,
     /// Set while a cluster that has just started listens for nodes with a newer state.
     pub(crate) is_cold_start: bool,
     /// Members that synchronisation is waiting for.
@@ -173,10 +173,13 @@ pub(crate) fn cluster_activity(cib: &Cib, context: &SummaryContext<'_>) -> Clust
         }
         _ => {}
     }
-    if context.waiting && context.left != WorkLeft::Nothing {
+    if let Some(left) = context.waiting.filter(|_| context.left != WorkLeft::Nothing) {
         let unseen = cib.status.nodes.iter().filter(|(_, node)| node.state == NodeState::Unseen);
         let unseen = unseen.filter(|(name, _)| !cib.is_vote_only(name));
-        parts.push(format!("waiting for {} to join", join_names(unseen.map(|(name, _)| name))));
+        // Without quorum, the time does not run yet.
+        let is_running = context.quorum.is_some_and(Quorum::keeps_services);
+        let end = if is_running { format!(" ({} s left)", left.as_secs() + 1) } else { String::new() };
+        parts.push(format!("waiting for {} to join{end}", join_names(unseen.map(|(name, _)| name))));
     } else if context.is_cold_start && context.left != WorkLeft::Nothing {
         parts.push("listening for nodes with a newer state".to_owned());
     }

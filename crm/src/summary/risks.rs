@@ -49,6 +49,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     }
     risks.append(&mut own);
     add_node_risks(cib, &mut risks);
+    risks.extend(cib.unstable_risks());
     add_fencing_risks(cib, &mut risks);
     add_agent_risks(cib, &mut risks);
     for (disk, node) in cib.durable.attributes.outdated_copies() {
@@ -181,6 +182,22 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
             let text = format!("{guest} cannot be fenced now: {resource}, which runs this guest, is unmanaged");
             risks.push(Risk::new(RiskKind::Fencing, guest, text));
         }
+    }
+    for report in cib.wrong_reports() {
+        let (devices, node) = (report.device_names(), &report.target);
+        let text = format!(
+            "{}. {node} is not fenced with {devices} until you correct the device, or this test succeeds: paceline \
+             fencing test {node}",
+            report.describe_error()
+        );
+        risks.push(Risk::new(RiskKind::Fencing, format!("{devices} for {node}"), text));
+    }
+    for (node, why) in
+        cib.status.fencing.power_on.iter().filter_map(|(node, it)| Some((node, it.last_failure.as_ref()?)))
+    {
+        let what = if cib.online_incarnation(node).is_some() { "a power supply of" } else { "the host of" };
+        let text = format!("{what} {node} may still be off: {why}; to try again: paceline fencing on {node}");
+        risks.push(Risk::new(RiskKind::Fencing, format!("power of {node}"), text));
     }
     for node in cib.config.levels.keys().filter(|node| cib.online_incarnation(node).is_some()) {
         if let Some(missing) = cib.missing_to_fence(node) {

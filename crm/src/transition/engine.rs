@@ -11,7 +11,7 @@ use super::stages::Stages;
 use crate::cib::{ChangeNews, Cib, CibChange};
 use crate::schedule::{ActionId, ActionKind, Graph};
 use config::{NodeId, ResourceId};
-use fencing::UnfencingAttempt;
+use fencing::{OnAttempt, OnCall};
 use membership::Incarnation;
 use resource_agents::{Operation, OrderId, Outcome};
 use std::collections::{BTreeMap, BTreeSet};
@@ -266,17 +266,18 @@ impl Engine {
                     Progress::Unforeseen(format!("{} is confirmed off", entry.target))
                 }
             }
-            ChangeNews::Unfenced { attempt: UnfencingAttempt { node, device, result: Err(_), .. }, .. } => {
-                Progress::Unforeseen(format!("unfencing of {node} by {device} failed"))
-            }
-            ChangeNews::Unfenced { let_in: false, .. } | ChangeNews::Unfencing(_) | ChangeNews::Armed { .. } => {
-                Progress::Foreseen
-            }
-            ChangeNews::Unfenced { attempt: UnfencingAttempt { node: let_in, .. }, .. } => {
+            ChangeNews::Unfenced {
+                attempt: OnAttempt { call: OnCall { node, device, .. }, result: Err(_), .. },
+                ..
+            } => Progress::Unforeseen(format!("unfencing of {node} by {device} failed")),
+            ChangeNews::Unfenced { let_in: false, .. } | ChangeNews::Unfencing(_) => Progress::Foreseen,
+            ChangeNews::Unfenced { attempt: OnAttempt { call: OnCall { node: let_in, .. }, .. }, .. } => {
                 let planned =
                     self.finish_actions(|kind| matches!(kind, ActionKind::Unfence { node, .. } if node == let_in));
                 progress_if(planned, || format!("{let_in} was unfenced"))
             }
+            ChangeNews::Stable(node) => Progress::Unforeseen(format!("{node} is stable")),
+            ChangeNews::Armed { node, .. } => Progress::Unforeseen(format!("the watchdog of {node} has changed")),
             ChangeNews::Described { automatic_on: None, .. } => Progress::Foreseen,
             ChangeNews::Advised(agent) => Progress::Unforeseen(format!("metadata of {agent} loaded")),
             ChangeNews::Described { agent, .. } => Progress::Unforeseen(format!("devices of {agent} unfence nodes")),
@@ -290,8 +291,13 @@ impl Engine {
                     Progress::Unforeseen(format!("fencing of {target} requested"))
                 }
             }
+            ChangeNews::FencingFailed { target, is_closed: true, .. } => {
+                Progress::Unforeseen(format!("the test of {target} failed"))
+            }
             // If one of these changes quorum, that triggers a new plan.
             ChangeNews::FencingFailed { .. }
+            | ChangeNews::DeviceWrong(_)
+            | ChangeNews::SwitchedOn(_)
             | ChangeNews::Granted(_)
             | ChangeNews::Counting(_)
             | ChangeNews::Revoked(_)
@@ -359,7 +365,8 @@ impl Engine {
             | CibChange::Described { .. }
             | CibChange::Advised { .. }
             | CibChange::Unfence { .. }
-            | CibChange::Unfenced(_)
+            | CibChange::Device(_)
+            | CibChange::Stable { .. }
             | CibChange::Armed { .. }
             | CibChange::Risks { .. }
             | CibChange::Checked { .. }

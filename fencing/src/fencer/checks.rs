@@ -7,8 +7,10 @@
 use super::{Fencer, GRACE_PERIOD, Output};
 use crate::agent::Command;
 use crate::check::{self, DeviceCheck};
+use crate::off_report::{OffReport, barred_because, wiring};
 use crate::power::LOGIN_FAILED;
 use config::{Config, Device, DeviceId, NodeId};
+use membership::Incarnation;
 use resource_agents::{Exit, InvocationId, InvocationResult};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -43,6 +45,8 @@ pub(super) struct Checks {
 /// Checks of one device for one node.
 #[derive(Debug)]
 struct DeviceStatus {
+    /// Incarnation of the node during all of these checks; `None` if it is not online.
+    incarnation: Option<Incarnation>,
     due: Instant,
     /// Running check of the device, if any.
     asking: Option<RunningCheck>,
@@ -92,13 +96,18 @@ impl Fencer {
             let remote = config.levels.keys().filter(|node| is_dc && config.is_remote(node));
             let levels = others.iter().copied().chain(remote).filter_map(|node| Some((node, config.levels.get(node)?)));
             let devices = levels.flat_map(|(node, levels)| levels.iter().map(move |level| (node, &level.devices)));
-            devices.flat_map(|(node, devices)| devices.iter().map(|name| (node.clone(), name.clone()))).collect()
+            let paths = devices.flat_map(|(node, devices)| devices.iter().map(|name| (node.clone(), name.clone())));
+            // After fencing, the checks of a node start again: failed attempts have replaced their results.
+            let is_fenced = |node: &NodeId| self.cases.values().any(|case| case.request.target == *node);
+            paths
+                .filter(|(node, name)| !is_fenced(node) && barred_because(config, &self.wrong, node, name).is_none())
+                .collect()
         };
         let config = self.config.as_ref().filter(|config| is_member && config.properties.fencing_enabled);
         let wanted: Vec<(NodeId, DeviceId)> = config.map(|config| wanted(config)).unwrap_or_default();
         let turn = self.member_index();
         self.checks.paths.retain(|key, path| {
-            let keep = wanted.contains(key);
+            let keep = wanted.contains(key) && path.incarnation == self.online.get(&key.0).copied();
             out.extend(path.asking.filter(|_| !keep).map(|asking| Output::Kill(asking.invocation)));
             keep
         });
@@ -107,7 +116,14 @@ impl Fencer {
             remote_nodes += u32::from(!self.candidates.contains(&key.0));
             let usual = now + FIRST_CHECK_DELAY + MEMBER_DELAY * (turn + remote_nodes);
             let due = self.checks.refused.get(&key).map_or(usual, |(_, due)| usual.max(*due));
-            self.checks.paths.entry(key).or_insert(DeviceStatus { due, asking: None, failures: 0, told: None });
+            let incarnation = self.online.get(&key.0).copied();
+            self.checks.paths.entry(key).or_insert(DeviceStatus {
+                incarnation,
+                due,
+                asking: None,
+                failures: 0,
+                told: None,
+            });
         }
     }
 
@@ -188,7 +204,12 @@ impl Fencer {
         let device = self.config.as_ref().and_then(|config| config.devices.get(&key.1));
         let Some(device) = device else { return true };
         let (description, directories) = (self.descriptions.get(&device.agent), &self.options.agent_directories);
-        let result = check::check_result(device, description, &key.0, true, finished, directories);
+        let is_off = check::reports_off(device, description, finished, directories);
+        if let (Ok(true), Some(incarnation), Some(wiring)) = (&is_off, path.incarnation, wiring(device, &key.0)) {
+            let (target, devices) = (key.0.clone(), [(key.1.clone(), wiring)].into());
+            out.push(Output::CalledOff(OffReport { target, incarnation, devices, is_confirmation: false }));
+        }
+        let result = is_off.map(drop);
         let is_refused = result.as_ref().is_err_and(|why| why.contains(LOGIN_FAILED));
         let was_refused = self.checks.refused.remove(key).is_some();
         let result =
@@ -222,7 +243,8 @@ impl Fencer {
             path.told = Some((result.clone(), now));
             let (target, device) = key.clone();
             let elapsed = now.saturating_duration_since(began);
-            out.push(Output::Checked(DeviceCheck { target, device, by: self.options.me.clone(), result, elapsed }));
+            let by = self.options.me.clone();
+            out.push(Output::Checked(DeviceCheck { target, device, by, result, elapsed, is_attempt: false }));
         }
         true
     }

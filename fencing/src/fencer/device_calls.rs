@@ -71,13 +71,6 @@ impl DeviceCalls {
         again
     }
 
-    /// Returns the devices that were called, including one that waits for a retry: its first call may have had an
-    /// effect.
-    pub(super) fn called_devices(&self) -> Vec<Device> {
-        let untouched = usize::from(matches!(self.step, CallState::Waiting { .. }) && self.failures == 0);
-        self.devices[..=self.at].iter().take(self.at + 1 - untouched).cloned().collect()
-    }
-
     /// Returns the names of the devices up to the current one.
     pub(super) fn device_names(&self) -> Vec<DeviceId> {
         self.devices[..=self.at].iter().map(|device| device.name.clone()).collect()

@@ -14,7 +14,7 @@ pub(super) struct AttemptPlan {
     /// Groups that are called at the same time. The first one that succeeds confirms fencing.
     pub(super) shares: Vec<DeviceGroup>,
     /// Devices that are switched on again after fencing was confirmed.
-    pub(super) then_on: BTreeSet<DeviceId>,
+    pub(super) then_on: Vec<DeviceId>,
 }
 
 /// Devices that must all confirm, called one after the other.
@@ -48,11 +48,9 @@ impl AttemptPlan {
         let rebooting: BTreeSet<DeviceId> =
             devices.iter().filter(|device| for_itself(device)).map(|device| device.name.clone()).collect();
         let comes_back = |device: &&Device| {
-            action == FencingAction::Reboot
-                && !rebooting.contains(&device.name)
-                && reboot_method(descriptions, device) != RebootMethod::Off
+            action == FencingAction::Reboot && !rebooting.contains(&device.name) && restores_power(descriptions, device)
         };
-        let then_on: BTreeSet<DeviceId> = devices.iter().filter(comes_back).map(|device| device.name.clone()).collect();
+        let then_on: Vec<DeviceId> = devices.iter().filter(comes_back).map(|device| device.name.clone()).collect();
         let stays_off = rebooting.is_empty() && then_on.is_empty();
         // If `call` makes `reboot` switch the node off, its own timeout and retries apply.
         let same_call = |of: &Device| of.agent_action(Command::Reboot) == of.agent_action(Command::Off);
@@ -72,6 +70,11 @@ impl AttemptPlan {
             then_on,
         }
     }
+}
+
+/// Returns `true` if `on` gives a node its power back after `off`.
+pub(super) fn restores_power(descriptions: &AgentDescriptions, device: &Device) -> bool {
+    can_switch_on(descriptions, device) && reboot_method(descriptions, device) != RebootMethod::Off
 }
 
 /// Returns the method by which the agent of a device reboots a node.

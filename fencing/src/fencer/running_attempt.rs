@@ -2,9 +2,7 @@
 
 use super::device_calls::DeviceCalls;
 use super::plan::AttemptPlan;
-use config::{Device, DeviceId, FencingAction, NodeId};
-use resource_agents::InvocationId;
-use std::collections::BTreeSet;
+use config::{DeviceId, FencingAction, NodeId};
 use std::time::Instant;
 
 /// State of a running fencing attempt.
@@ -16,13 +14,11 @@ pub(super) struct RunningAttempt {
     /// Combined effect of the devices on the node.
     pub(super) action: FencingAction,
     /// Devices that are switched on again after fencing was confirmed.
-    then_on: BTreeSet<DeviceId>,
+    pub(super) then_on: Vec<DeviceId>,
     /// Calls of each device group. The first group that succeeds confirms fencing. `Confirm::All` has one group.
     pub(super) errands: Vec<DeviceCalls>,
     /// Failed groups: the devices that were called, and the error.
     refusals: Vec<(Vec<DeviceId>, String)>,
-    /// Devices whose calls have ended and that may have switched off.
-    dark: Vec<Device>,
 }
 
 /// Progress of a fencing attempt.
@@ -46,12 +42,7 @@ impl RunningAttempt {
         let shares = shares.into_iter();
         let errands =
             shares.filter_map(|share| DeviceCalls::begin(now, target.clone(), share.command, share.devices)).collect();
-        RunningAttempt { number, started: now, action, then_on, errands, refusals: Vec::new(), dark: Vec::new() }
-    }
-
-    /// Returns the invocations of the running agents.
-    pub(super) fn running_invocations(&self) -> impl Iterator<Item = InvocationId> {
-        self.errands.iter().filter_map(DeviceCalls::running_invocation)
+        RunningAttempt { number, started: now, action, then_on, errands, refusals: Vec::new() }
     }
 
     /// Handles the result of the current device in one group.
@@ -68,8 +59,6 @@ impl RunningAttempt {
             return AttemptProgress::GoesOn;
         }
         let done = self.errands.remove(at);
-        // A device that has failed may still have switched off.
-        self.dark.extend(done.called_devices());
         match result {
             Ok(()) => AttemptProgress::Over { devices: done.device_names(), result },
             Err(why) => {
@@ -81,13 +70,5 @@ impl RunningAttempt {
                 AttemptProgress::Over { devices: devices.concat(), result: Err(reasons.join("; ")) }
             }
         }
-    }
-
-    /// Ends the attempt. Returns the devices that must be switched on again after fencing, and the calls whose agents
-    /// are still running.
-    pub(super) fn finish(self) -> (Vec<Device>, Vec<DeviceCalls>) {
-        let asked = self.errands.iter().flat_map(DeviceCalls::called_devices);
-        let dark = self.dark.iter().cloned().chain(asked).filter(|device| self.then_on.contains(&device.name));
-        (dark.collect(), self.errands.into_iter().filter(|errand| errand.running_invocation().is_some()).collect())
     }
 }

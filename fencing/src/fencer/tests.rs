@@ -1,6 +1,8 @@
 //! Tests on virtual time: each one passes inputs to a fencer and checks its outputs.
 
 use super::*;
+use crate::switch_on::OnPurpose;
+use config::FencingAction;
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 const SECOND: Duration = Duration::from_secs(1);
@@ -19,10 +21,10 @@ addresses = ["10.0.0.3"]
 addresses = ["10.0.0.4"]
 fencing = [["bmc"], ["left", "right"]]
 [fencing.bmc]
-agent = "fence_ipmilan"
+agent = "fence_chassis"
 nodes = ["c", "d"]
 [fencing.slow]
-agent = "fence_ipmilan"
+agent = "fence_chassis"
 nodes = ["b"]
 delay = "5s"
 [fencing.left]
@@ -55,8 +57,10 @@ agent = "fence_right"
 nodes = ["c", "d"]
 "#;
 
-/// Metadata of all agents, unless a test sets others.
-const METADATA: &str = "<resource-agent name=\"fence\"><actions><action name=\"on\" automatic=\"0\"/><action \
+/// Metadata of all agents, unless a test sets others. A reboot is one call.
+const METADATA: &str = "<resource-agent name=\"fence\"><parameters><parameter name=\"method\"><content \
+                        type=\"select\" default=\"cycle\"/></parameter></parameters><actions>\
+                        <action name=\"on\" automatic=\"0\"/><action \
                         name=\"off\"/><action name=\"reboot\"/></actions></resource-agent>";
 
 struct Story {
@@ -66,7 +70,9 @@ struct Story {
     now: Instant,
     open: Vec<FencingRequest>,
     candidates: Vec<NodeId>,
-    entries: Vec<UnfencingStep>,
+    online: BTreeMap<NodeId, Incarnation>,
+    wrong: Vec<OffReport>,
+    on_calls: Vec<OnCall>,
 }
 
 fn node(name: &str) -> NodeId {
@@ -113,7 +119,8 @@ impl Story {
         let parsed = config::parse(file);
         let config = parsed.config.unwrap_or_else(|| panic!("{:?}", parsed.problems));
         let read = fencer.step(now, Input::Configured(Arc::new(config))).len() as u64;
-        Story { fencer, read, now, open: Vec::new(), candidates: nodes("a b c"), entries: Vec::new() }
+        let Situation { open, online, wrong, on_calls, .. } = Situation::default();
+        Story { fencer, read, now, open, candidates: nodes("a b c"), online, wrong, on_calls }
     }
 
     /// Returns one line for each output.
@@ -122,6 +129,7 @@ impl Story {
         let read = self.read;
         outputs
             .into_iter()
+            .filter(|output| !matches!(output, Output::Checked(DeviceCheck { is_attempt: true, .. })))
             .map(|output| match output {
                 Output::Start { id, invocation } => {
                     let stdin = invocation.stdin.unwrap();
@@ -132,10 +140,11 @@ impl Story {
                 }
                 Output::Kill(id) if id.0 <= read => format!("kill metadata {}", id.0),
                 Output::Kill(id) => format!("kill {}", id.0 - read),
-                Output::Unfenced(attempt) => {
-                    let result = attempt.result.map_or_else(|why| why, |()| "ok".to_owned());
-                    format!("{} unfenced by {}, attempt {}: {result}", attempt.node, attempt.device, attempt.number)
+                Output::SwitchedOn(OnAttempt { call, result, .. }) => {
+                    let result = result.map_or_else(|why| why, |()| "ok".to_owned());
+                    format!("{} on by {}, call {}: {result}", call.node, call.device, call.number)
                 }
+                Output::CalledOff(report) => format!("{} calls {} off", report.device_names(), report.target),
                 Output::Checked(check) => {
                     let result = check.result.map_or_else(|why| why, |()| "ok".to_owned());
                     format!("{} for {}: {result}", check.device, check.target)
@@ -143,8 +152,9 @@ impl Story {
                 Output::Attempted(attempt) => {
                     let devices: Vec<&str> = attempt.devices.iter().map(DeviceId::as_str).collect();
                     let result = attempt.result.map_or_else(|why| why, |()| "ok".to_owned());
+                    let then_on: String = attempt.then_on.iter().map(|device| format!(" +{device}")).collect();
                     format!(
-                        "attempt {} of {} by {} with {devices:?}: {result}",
+                        "attempt {} of {} by {} with {devices:?}: {result}{then_on}",
                         attempt.number, attempt.request.0, attempt.by
                     )
                 }
@@ -153,22 +163,21 @@ impl Story {
     }
 
     fn situation(&mut self) -> Vec<String> {
-        let (open, candidates, entries) = (self.open.clone(), self.candidates.clone(), self.entries.clone());
-        self.step(Input::Situation { open, candidates, entries })
+        let (open, candidates, online) = (self.open.clone(), self.candidates.clone(), self.online.clone());
+        let (wrong, on_calls) = (self.wrong.clone(), self.on_calls.clone());
+        self.step(Input::Situation(Situation { open, candidates, online, wrong, on_calls }))
     }
 
     fn request(&mut self, id: u64, target: &str, action: FencingAction) -> Vec<String> {
-        self.open.push(FencingRequest {
-            id: RequestId(id),
-            target: node(target),
-            incarnation: None,
-            action,
-            reason: "lost".to_owned(),
-            wall_ms: 0,
-            failed_attempts: 0,
-            last_failure: None,
-            head_start: Duration::ZERO,
-        });
+        let incarnation = self.online.get(&node(target)).copied();
+        self.open.push(FencingRequest::new(RequestId(id), node(target), incarnation, action));
+        self.situation()
+    }
+
+    /// Assigns one call of `on` to this node.
+    fn switch_on(&mut self, target: &str, device: &str, number: u32) -> Vec<String> {
+        let (device, purpose) = (DeviceId::new(device).unwrap(), OnPurpose::Power(RequestId(0)));
+        self.on_calls = vec![OnCall { node: node(target), device, number, purpose }];
         self.situation()
     }
 
@@ -214,7 +223,7 @@ const NOTHING: [&str; 0] = [];
 fn the_first_candidate_acts_at_once_and_the_others_watch() {
     let mut dc = Story::new("a");
     let mut other = Story::new("b");
-    assert_eq!(dc.request(1, "d", FencingAction::Reboot), ["start 1 fence_ipmilan reboot d d"]);
+    assert_eq!(dc.request(1, "d", FencingAction::Reboot), ["start 1 fence_chassis reboot d d"]);
     assert_eq!(other.request(1, "d", FencingAction::Reboot), NOTHING);
     assert_eq!(other.fencer.deadline(), None);
     assert_eq!(dc.situation(), NOTHING, "the same situation again changes nothing");
@@ -228,7 +237,7 @@ fn the_first_candidate_acts_at_once_and_the_others_watch() {
 #[test]
 fn off_is_asked_when_off_is_wanted() {
     let mut story = Story::new("a");
-    assert_eq!(story.request(1, "c", FencingAction::Off), ["start 1 fence_ipmilan off c c"]);
+    assert_eq!(story.request(1, "c", FencingAction::Off), ["start 1 fence_chassis off c c"]);
 }
 
 #[test]
@@ -252,14 +261,14 @@ fn levels_then_nodes_take_their_turns_and_pauses_grow() {
     assert_eq!(story.failed(1, 2), NOTHING, "the other node's turn");
     assert_eq!(story.failed(1, 3), NOTHING);
     assert_eq!(story.failed(1, 4), NOTHING, "the first round has ended");
-    assert_eq!(story.sleep(SECOND), ["start 3 fence_ipmilan off d d"]);
+    assert_eq!(story.sleep(SECOND), ["start 3 fence_chassis off d d"]);
     story.exits(3, 1);
     story.failed(1, 7);
     assert_eq!(story.failed(1, 8), NOTHING);
-    assert_eq!(story.sleep(2 * SECOND), ["start 4 fence_ipmilan off d d"]);
+    assert_eq!(story.sleep(2 * SECOND), ["start 4 fence_chassis off d d"]);
     story.exits(4, 1);
     story.failed(1, 4 * 1000);
-    assert_eq!(story.sleep(30 * SECOND), ["start 5 fence_ipmilan off d d"]);
+    assert_eq!(story.sleep(30 * SECOND), ["start 5 fence_chassis off d d"]);
     story.exits(5, 1);
     story.failed(1, u32::MAX / 8 * 8);
     assert_eq!(story.sleep(30 * SECOND).len(), 1, "no number is too large");
@@ -272,18 +281,12 @@ fn several_devices_reboot_as_off_of_all_then_on_of_all() {
     story.exits(1, 1);
     assert_eq!(story.failed(1, 1), ["start 2 fence_apc off d 3"]);
     assert_eq!(story.exits(2, 0), ["start 3 fence_apc off d 4"]);
-    assert_eq!(
-        story.exits(3, 0),
-        ["attempt 1 of 1 by a with [\"left\", \"right\"]: ok", "start 4 fence_apc on d 3"],
-        "the report does not wait for the power to return"
-    );
-    assert_eq!(story.closed(1), NOTHING, "the devices are still switched on");
-    assert_eq!(story.exits(4, 1), ["start 5 fence_apc on d 4"]);
-    assert_eq!(story.exits(5, 0), NOTHING);
-    let notices = story.fencer.take_notices();
-    assert_eq!(notices, ["node d was fenced, but a device did not switch it on again: left on: it is broken"]);
-    assert!(story.fencer.take_notices().is_empty());
-    assert_eq!(story.fencer.deadline(), None);
+    assert_eq!(story.exits(3, 0), ["attempt 1 of 1 by a with [\"left\", \"right\"]: ok +left +right"]);
+    assert_eq!(story.closed(1), NOTHING);
+    assert_eq!(story.switch_on("d", "left", 0), ["start 4 fence_apc on d 3"]);
+    assert_eq!(story.exits(4, 1), ["d on by left, call 0: left on: it is broken"]);
+    assert_eq!((story.situation(), story.switch_on("d", "right", 1)), (vec![], vec![]));
+    assert_eq!(story.sleep(SECOND), ["start 5 fence_apc on d 4"]);
 }
 
 #[test]
@@ -294,14 +297,13 @@ fn all_devices_of_a_level_must_confirm() {
     story.failed(1, 1);
     story.exits(2, 0);
     assert_eq!(story.exits(3, 1), ["attempt 1 of 1 by a with [\"left\", \"right\"]: right off: it is broken"]);
-    assert!(story.fencer.restoring.is_empty(), "`off` was requested");
 }
 
 #[test]
 fn a_delay_is_waited_for() {
     let mut story = Story::new("a");
     assert_eq!(story.request(1, "b", FencingAction::Reboot), NOTHING);
-    assert_eq!(story.sleep(5 * SECOND), ["start 1 fence_ipmilan reboot b b"]);
+    assert_eq!(story.sleep(5 * SECOND), ["start 1 fence_chassis reboot b b"]);
     let mut story = Story::new("a");
     story.request(1, "b", FencingAction::Reboot);
     assert_eq!(story.closed(1), NOTHING);
@@ -317,86 +319,39 @@ fn a_request_that_disappears_kills_its_invocation() {
 }
 
 #[test]
-fn a_reboot_given_up_half_way_leaves_no_device_off() {
+fn a_node_that_must_be_fenced_again_waits_for_the_device_that_is_switching_it_on() {
+    let mut story = Story::of("a", RACK);
+    assert_eq!(story.switch_on("c", "right", 0), ["start 1 fence_right on c c"]);
+    story.on_calls.clear();
+    assert_eq!(story.request(2, "c", FencingAction::Reboot), ["kill 1"], "although the left strip is free");
+    assert_eq!(story.fencer.deadline(), Some(story.now + TIMEOUT + GRACE_PERIOD));
+    assert_eq!(story.exits(1, 1), ["start 2 fence_left off c c"]);
+}
+
+#[test]
+fn fencing_does_not_wait_for_a_device_that_is_switching_another_node_on() {
     let mut story = Story::new("a");
-    story.request(1, "d", FencingAction::Reboot);
-    story.exits(1, 1);
-    story.failed(1, 1);
-    story.exits(2, 0);
-    assert_eq!(story.closed(1), ["kill 3", "start 4 fence_apc on d 3"]);
-    assert_eq!(story.exits(4, 0), ["start 5 fence_apc on d 4"], "it may have switched off before the agent was killed");
+    assert_eq!(story.switch_on("d", "bmc", 0), ["start 1 fence_chassis on d d"]);
+    assert_eq!(story.request(1, "c", FencingAction::Off), ["kill 1"]);
+    assert_eq!(story.exits(1, 1), ["start 2 fence_chassis off c c"]);
+    assert_eq!(story.exits(2, 0), ["attempt 0 of 1 by a with [\"bmc\"]: ok", "start 3 fence_chassis on d d"]);
 }
 
 #[test]
-fn a_node_that_is_lost_again_gets_no_power_back_between_two_devices() {
-    let mut story = Story::of("a", RACK);
-    assert_eq!(story.request(1, "c", FencingAction::Reboot), ["start 1 fence_left off c c"]);
-    assert_eq!(story.request(2, "d", FencingAction::Reboot), NOTHING);
-    assert_eq!(story.exits(1, 0), ["start 2 fence_right off c c", "start 3 fence_left off d d"]);
-    assert_eq!(story.closed(1), ["kill 2"], "the node returned: the left strip must switch it on, but is busy");
-    assert_eq!(story.request(3, "c", FencingAction::Reboot), NOTHING);
-    assert_eq!(story.exits(3, 0), ["start 4 fence_right off d d", "start 5 fence_left off c c"]);
-    assert_eq!(story.exits(5, 0), NOTHING, "the left strip is free, but stays off until the right one has replied");
-    assert_eq!(
-        story.exits(4, 0),
-        [
-            "attempt 0 of 2 by a with [\"left\", \"right\"]: ok",
-            "start 6 fence_right off c c",
-            "start 7 fence_left on d d"
-        ]
-    );
-    assert_eq!(story.exits(6, 0), ["attempt 0 of 3 by a with [\"left\", \"right\"]: ok"]);
-    assert_eq!(story.exits(7, 0), ["start 8 fence_right on d d", "start 9 fence_left on c c"]);
-    assert_eq!(story.exits(8, 0), NOTHING);
-    assert_eq!(story.exits(9, 0), ["start 10 fence_right on c c"]);
-    assert_eq!(story.exits(10, 0), NOTHING);
-    assert!(story.fencer.restoring.is_empty() && story.fencer.take_notices().is_empty());
-}
-
-#[test]
-fn who_is_to_be_cut_off_again_waits_for_the_device_that_is_asked_to_switch_on() {
-    for (candidates, next) in [("a b", vec!["start 4 fence_left off c c"]), ("b a", vec![])] {
-        let mut story = Story::of("a", RACK);
-        story.request(1, "c", FencingAction::Reboot);
-        story.exits(1, 0);
-        assert_eq!(story.exits(2, 0).last().unwrap(), "start 3 fence_left on c c");
-        assert_eq!(story.closed(1), NOTHING);
-        story.candidates = nodes(candidates);
-        assert_eq!(story.request(2, "c", FencingAction::Reboot), ["kill 3"]);
-        assert_eq!(story.situation(), NOTHING);
-        assert_eq!(story.fencer.deadline(), Some(story.now + TIMEOUT + GRACE_PERIOD));
-        assert_eq!(story.exits(3, 1), next, "the right strip is not switched on");
-        assert!(story.fencer.restoring.is_empty() && story.fencer.take_notices().is_empty());
+fn a_confirmation_counts_when_the_node_is_no_longer_online() {
+    for is_lost in [true, false] {
+        let mut story = Story::new("a");
+        story.online.insert(node("c"), Incarnation(7));
+        story.request(1, "c", FencingAction::Off);
+        assert_eq!(story.exits(1, 0), NOTHING);
+        if is_lost {
+            story.online.clear();
+            assert_eq!(story.situation(), ["attempt 0 of 1 by a with [\"bmc\"]: ok"]);
+        } else {
+            let lines = story.sleep(8 * SECOND);
+            assert!(lines[0] == "bmc calls c off" && lines[1].contains("but it was running"), "{lines:?}");
+        }
     }
-    // The same applies if a different device is switching on, and the first one to switch off is free.
-    let mut story = Story::of("a", RACK);
-    story.request(1, "c", FencingAction::Reboot);
-    story.exits(1, 0);
-    story.exits(2, 0);
-    assert_eq!(story.exits(3, 0), ["start 4 fence_right on c c"]);
-    story.closed(1);
-    assert_eq!(story.request(2, "c", FencingAction::Reboot), ["kill 4"]);
-    assert_eq!(story.exits(4, 1), ["start 5 fence_left off c c"]);
-}
-
-#[test]
-fn without_quorum_nobody_gets_power() {
-    let mut story = Story::of("a", RACK);
-    story.request(1, "c", FencingAction::Reboot);
-    story.exits(1, 0);
-    assert_eq!(story.exits(2, 0).last().unwrap(), "start 3 fence_left on c c");
-    story.candidates.clear();
-    assert_eq!(story.situation(), ["kill 3"]);
-    assert_eq!(story.situation(), NOTHING);
-    assert_eq!(story.exits(3, 1), NOTHING);
-    assert_eq!(story.fencer.take_notices().len(), 1, "one notice for the operator");
-    assert!(story.fencer.restoring.is_empty());
-    let mut story = Story::of("a", RACK);
-    story.request(1, "c", FencingAction::Reboot);
-    story.exits(1, 0);
-    story.candidates.clear();
-    assert_eq!(story.closed(1), ["kill 2"], "the left strip stays off");
-    assert_eq!(story.fencer.deadline(), None);
 }
 
 #[test]
@@ -410,7 +365,7 @@ fn without_quorum_nothing_is_shot() {
     assert_eq!(story.situation(), ["kill 1"]);
     assert_eq!(story.fencer.deadline(), None);
     story.candidates = nodes("a b c");
-    assert_eq!(story.situation(), ["start 2 fence_ipmilan reboot d d"], "unreported attempts are repeated");
+    assert_eq!(story.situation(), ["start 2 fence_chassis reboot d d"], "unreported attempts are repeated");
 }
 
 #[test]
@@ -418,7 +373,7 @@ fn an_attempt_moves_to_another_node_with_the_members() {
     let mut story = Story::new("b");
     assert_eq!(story.request(1, "d", FencingAction::Reboot), NOTHING);
     story.candidates = nodes("b c");
-    assert_eq!(story.situation(), ["start 1 fence_ipmilan reboot d d"], "the first candidate was lost");
+    assert_eq!(story.situation(), ["start 1 fence_chassis reboot d d"], "the first candidate was lost");
     story.candidates = nodes("c b");
     assert_eq!(story.situation(), ["kill 1"], "exactly one node acts");
 }
@@ -458,17 +413,17 @@ fn an_agent_that_never_answers_is_given_up() {
     story.request(1, "c", FencingAction::Reboot);
     let lines = story.sleep(TIMEOUT + GRACE_PERIOD);
     assert_eq!(lines[0], "kill 1");
-    assert!(lines[1].ends_with("fence_ipmilan did not finish within 60s and was killed"), "{lines:?}");
+    assert!(lines[1].ends_with("fence_chassis did not finish within 60s and was killed"), "{lines:?}");
 }
 
 #[test]
 fn a_device_is_asked_one_thing_at_a_time() {
     let mut story = Story::new("a");
     story.candidates = nodes("a b");
-    assert_eq!(story.request(1, "c", FencingAction::Reboot), ["start 1 fence_ipmilan reboot c c"]);
+    assert_eq!(story.request(1, "c", FencingAction::Reboot), ["start 1 fence_chassis reboot c c"]);
     assert_eq!(story.request(2, "d", FencingAction::Reboot), NOTHING, "the same BMC");
     assert_eq!(story.fencer.deadline(), Some(story.now + TIMEOUT + GRACE_PERIOD), "no busy waiting");
-    assert_eq!(story.exits(1, 0), ["attempt 0 of 1 by a with [\"bmc\"]: ok", "start 2 fence_ipmilan reboot d d"]);
+    assert_eq!(story.exits(1, 0), ["attempt 0 of 1 by a with [\"bmc\"]: ok", "start 2 fence_chassis reboot d d"]);
 }
 
 #[test]
@@ -485,14 +440,16 @@ fn a_device_that_cannot_be_asked_is_a_failure_in_words() {
 #[test]
 fn exactly_one_node_acts_whatever_the_number() {
     let config = config::parse(FILE).config.unwrap();
+    let first = FencingRequest::new(RequestId(1), node("d"), None, FencingAction::Off);
+    let request = |failed_attempts| FencingRequest { failed_attempts, ..first.clone() };
     for candidates in ["a b c", "c a b d", "d c", "b"] {
         let candidates = nodes(candidates);
         for number in 0..40 {
-            let by = next_attempt(&config, &candidates, &node("d"), number).unwrap().by;
+            let by = next_attempt(&config, &candidates, &request(number)).unwrap().by;
             assert!(candidates.contains(by) && *by != node("d"));
         }
     }
-    assert_eq!(next_attempt(&config, &nodes("d"), &node("d"), 0), None);
+    assert_eq!(next_attempt(&config, &nodes("d"), &first), None);
 }
 
 /// Members that know the same requests and candidates never run an attempt at the same time.
@@ -537,23 +494,20 @@ const PORT: &str = "<resource-agent name=\"fence\"><parameters><parameter name=\
 #[test]
 fn an_agent_without_reboot_is_asked_for_off() {
     let mut story = Story::with("a", FILE, PORT);
-    assert_eq!(story.request(1, "c", FencingAction::Reboot), ["start 1 fence_ipmilan off c c"]);
+    assert_eq!(story.request(1, "c", FencingAction::Reboot), ["start 1 fence_chassis off c c"]);
     let finished =
         InvocationResult { exit: Exit::Code(0), stdout: String::new(), stderr: String::new(), elapsed: SECOND };
     let told =
         story.fencer.step(story.now, Input::InvocationDone { invocation: InvocationId(1 + story.read), finished });
     assert!(matches!(&told[..], [Output::Attempted(FencingAttempt { action: FencingAction::Off, .. })]), "{told:?}");
-    assert!(story.fencer.restoring.is_empty(), "it is unfenced when it joins, not before");
+    assert_eq!(story.switch_on("c", "bmc", 0), ["c on by bmc, call 0: ok"], "it is unfenced when it joins, not before");
 }
 
 #[test]
-fn an_agent_that_would_do_both_halves_of_a_reboot_confirms_after_the_first() {
-    let method = "<parameters><parameter name=\"method\"><content type=\"select\" default=\"onoff\"/></parameter>\
-                  </parameters><actions>";
-    let mut story = Story::with("a", FILE, &METADATA.replace("<actions>", method));
-    assert_eq!(story.request(1, "c", FencingAction::Reboot), ["start 1 fence_ipmilan off c c"]);
-    let on = ["attempt 0 of 1 by a with [\"bmc\"]: ok", "start 2 fence_ipmilan on c c"];
-    assert_eq!(story.exits(1, 0), on);
+fn an_agent_with_off_and_on_confirms_a_reboot_by_off() {
+    let mut story = Story::with("a", FILE, TELLING);
+    assert_eq!(story.request(1, "c", FencingAction::Reboot), ["start 1 fence_chassis off c c"]);
+    assert_eq!(story.exits(1, 0), ["attempt 0 of 1 by a with [\"bmc\"]: ok +bmc"]);
 }
 
 #[test]
@@ -562,47 +516,7 @@ fn an_attempt_waits_until_its_agent_has_described_itself_but_not_for_ever() {
     assert_eq!(story.request(1, "c", FencingAction::Reboot), NOTHING);
     let limit = agent::metadata_invocation("fence_apc", &[]).timeout + GRACE_PERIOD;
     let lines = story.sleep(limit);
-    assert_eq!(lines.last().unwrap(), "start 1 fence_ipmilan reboot c c", "as if there were no metadata");
-}
-
-fn entry(node: &str, automatic_on: UnfencingMode, number: u32) -> UnfencingStep {
-    let device = DeviceId::new("bmc").unwrap();
-    UnfencingStep { node: self::node(node), incarnation: membership::Incarnation(7), device, automatic_on, number }
-}
-
-#[test]
-fn a_node_is_let_in_by_one_member() {
-    let ask = |me: &str, automatic_on: UnfencingMode, number: u32| {
-        let mut story = Story::with(me, FILE, PORT);
-        story.entries = vec![entry("c", automatic_on, number)];
-        let at_once = story.situation();
-        if number == 0 { at_once } else { story.sleep(SECOND) }
-    };
-    let asked = ["start 1 fence_ipmilan on c c"];
-    assert_eq!(ask("a", UnfencingMode::Anywhere, 0), asked);
-    assert_eq!(ask("b", UnfencingMode::Anywhere, 0), NOTHING);
-    assert_eq!(ask("c", UnfencingMode::Anywhere, 0), NOTHING);
-    assert_eq!(ask("b", UnfencingMode::Anywhere, 1), asked, "after a pause, by the next node");
-    assert_eq!(ask("c", UnfencingMode::OnTarget, 0), asked);
-    assert_eq!(ask("a", UnfencingMode::OnTarget, 0), NOTHING);
-}
-
-#[test]
-fn who_is_cut_off_again_waits_for_the_device_that_is_letting_it_in() {
-    let mut story = Story::with("a", FILE, PORT);
-    story.entries = vec![entry("c", UnfencingMode::Anywhere, 0)];
-    assert_eq!(story.situation(), ["start 1 fence_ipmilan on c c"]);
-    story.entries.clear();
-    assert_eq!(story.request(1, "c", FencingAction::Off), ["kill 1"]);
-    assert_eq!(story.exits(1, 1), ["start 2 fence_ipmilan off c c"]);
-    assert_eq!(story.exits(2, 0).len(), 1);
-    story.closed(1);
-    story.entries = vec![entry("c", UnfencingMode::Anywhere, 0)];
-    assert_eq!(story.situation(), ["start 3 fence_ipmilan on c c"]);
-    assert_eq!(story.exits(3, 0), ["c unfenced by bmc, attempt 0: ok"]);
-    assert_eq!(story.situation(), NOTHING, "the result was already reported");
-    story.candidates = nodes("b a");
-    assert_eq!(story.situation(), ["c unfenced by bmc, attempt 0: ok"], "reported again to new members");
+    assert_eq!(lines.last().unwrap(), "start 1 fence_chassis reboot c c", "as if there were no metadata");
 }
 
 const TELLING: &str = "<resource-agent name=\"fence\"><actions><action name=\"on\" automatic=\"0\"/><action \
@@ -611,18 +525,18 @@ const TELLING: &str = "<resource-agent name=\"fence\"><actions><action name=\"on
 #[test]
 fn devices_are_asked_whether_they_would_cut_off_the_others() {
     let mut story = Story::with("a", FILE, TELLING);
+    story.online.insert(node("c"), Incarnation(7));
     assert_eq!(story.situation(), NOTHING);
-    assert_eq!(story.sleep(2 * SECOND), ["start 1 fence_ipmilan status b b", "start 2 fence_ipmilan status c c"]);
+    assert_eq!(story.sleep(2 * SECOND), ["start 1 fence_chassis status b b", "start 2 fence_chassis status c c"]);
     assert_eq!(story.exits(1, 0), ["slow for b: ok"]);
-    let other = "bmc reports that c is off, but it is running: the plug may belong to another host";
-    assert_eq!(story.exits(2, 2), [format!("bmc for c: {other}")]);
+    assert_eq!(story.exits(2, 2), ["bmc calls c off", "bmc for c: ok"]);
     // The members take turns: this one repeats its first check after one interval, and later ones after two.
     assert_eq!(story.sleep(20 * SECOND).len(), 2);
     assert_eq!(story.exits(3, 0), NOTHING, "the result has not changed");
-    assert_eq!(story.exits(4, 0), ["bmc for c: ok"]);
+    assert_eq!(story.exits(4, 0), NOTHING);
     assert_eq!(story.sleep(40 * SECOND).len(), 2);
     assert_eq!((story.exits(5, 1), story.exits(6, 0)), (vec![], vec![]), "a single failure is not reported");
-    assert_eq!(story.sleep(5 * SECOND), ["start 7 fence_ipmilan status b b"]);
+    assert_eq!(story.sleep(5 * SECOND), ["start 7 fence_chassis status b b"]);
     assert_eq!(story.exits(7, 1), ["slow for b: slow status: it is broken"]);
 }
 
@@ -633,7 +547,7 @@ fn checks_pause_after_a_refused_login_until_the_device_changes() {
     let mut story = Story::with("a", FILE, TELLING);
     story.candidates = nodes("a b");
     story.situation();
-    assert_eq!(story.sleep(2 * SECOND), ["start 1 fence_ipmilan status b b"]);
+    assert_eq!(story.sleep(2 * SECOND), ["start 1 fence_chassis status b b"]);
     story.exits(1, 0);
     story.sleep(20 * SECOND);
     let reported = "slow for b: slow status: login failed; checks are rare now, to avoid a lock";
@@ -644,10 +558,10 @@ fn checks_pause_after_a_refused_login_until_the_device_changes() {
         story.situation();
     }
     configure(&mut story, FILE);
-    assert_eq!(story.sleep(15 * 60 * SECOND), ["start 3 fence_ipmilan status b b"]);
+    assert_eq!(story.sleep(15 * 60 * SECOND), ["start 3 fence_chassis status b b"]);
     story.exits_with(3, 1, "login failed");
     configure(&mut story, &FILE.replace("delay = \"5s\"", "params = { password = \"new\" }"));
-    assert_eq!(story.sleep(2 * SECOND), ["start 4 fence_ipmilan status b b"]);
+    assert_eq!(story.sleep(2 * SECOND), ["start 4 fence_chassis status b b"]);
 }
 
 #[test]
@@ -655,7 +569,7 @@ fn a_device_that_is_needed_is_not_asked_for_anything_else() {
     let mut story = Story::with("a", FILE, TELLING);
     story.situation();
     story.sleep(2 * SECOND);
-    assert_eq!(story.request(1, "c", FencingAction::Off), ["kill 1", "kill 2", "start 3 fence_ipmilan off c c"]);
+    assert_eq!(story.request(1, "c", FencingAction::Off), ["kill 1", "kill 2", "start 3 fence_chassis off c c"]);
     assert_eq!((story.exits(2, 1), story.exits(1, 0)), (vec![], vec![]));
     assert_eq!(story.exits(3, 0), ["attempt 0 of 1 by a with [\"bmc\"]: ok"]);
     assert_eq!(story.fencer.deadline(), None, "no checks while a request is open");
@@ -669,21 +583,14 @@ fn the_first_device_that_confirms_is_enough_where_that_is_allowed() {
     let both = ["start 1 fence_left off c c", "start 2 fence_right off c c"];
     assert_eq!(story.request(1, "c", FencingAction::Reboot), both, "at the same time");
     assert_eq!(story.exits(1, 1), NOTHING, "the other device may still succeed");
-    assert_eq!(
-        story.exits(2, 0),
-        ["attempt 0 of 1 by a with [\"right\"]: ok", "start 3 fence_left on c c"],
-        "the left strip may have switched off despite its error"
-    );
-    assert_eq!(story.exits(3, 0), ["start 4 fence_right on c c"]);
+    assert_eq!(story.exits(2, 0), ["attempt 0 of 1 by a with [\"right\"]: ok +left +right"]);
 
     let mut story = Story::of("a", &file);
     story.request(1, "c", FencingAction::Reboot);
-    let told = ["attempt 0 of 1 by a with [\"left\"]: ok", "kill 2", "start 3 fence_left on c c"];
-    let mut answered = story.exits(1, 0);
-    answered.sort_unstable();
-    assert_eq!(answered, told);
-    assert_eq!(story.exits(3, 0), NOTHING, "the right strip is still switching off");
-    assert_eq!(story.exits(2, 1), ["start 4 fence_right on c c"]);
+    assert_eq!(story.exits(1, 0), ["kill 2", "attempt 0 of 1 by a with [\"left\"]: ok +left +right"]);
+    story.closed(1);
+    assert_eq!(story.switch_on("c", "right", 0), NOTHING, "the right strip is still switching off");
+    assert_eq!(story.exits(2, 1), ["start 3 fence_right on c c"]);
 
     let mut story = Story::of("a", &file);
     story.request(1, "c", FencingAction::Off);
@@ -708,44 +615,14 @@ fn a_node_comes_back_whichever_of_several_devices_confirms() {
     let both = ["start 1 fence_left off c c", "start 2 fence_right reboot c c"];
     let mut board_first = story();
     assert_eq!(board_first.request(1, "c", FencingAction::Reboot), both);
-    let told = ["attempt 0 of 1 by a with [\"left\"]: ok", "kill 2", "start 3 fence_left on c c"];
-    let mut answered = board_first.exits(1, 0);
-    answered.sort_unstable();
-    assert_eq!(answered, told);
-    assert_eq!((board_first.exits(2, 1), board_first.exits(3, 0)), (vec![], vec![]));
+    assert_eq!(board_first.exits(1, 0), ["kill 2", "attempt 0 of 1 by a with [\"left\"]: ok +left"]);
 
     let mut message_first = story();
     message_first.request(1, "c", FencingAction::Reboot);
-    let mut answered = message_first.exits(2, 0);
-    answered.sort_unstable();
-    assert_eq!(answered, ["attempt 0 of 1 by a with [\"right\"]: ok", "kill 1"]);
-    assert_eq!(message_first.exits(1, 1), ["start 3 fence_left on c c"], "it may have switched off despite its error");
+    assert_eq!(message_first.exits(2, 0), ["kill 1", "attempt 0 of 1 by a with [\"right\"]: ok +left"]);
 
     let off = ["start 1 fence_left off c c", "start 2 fence_right off c c"];
     assert_eq!(story().request(1, "c", FencingAction::Off), off, "the node must stay off");
-}
-
-#[test]
-fn what_a_failed_level_has_switched_off_gets_its_power_back() {
-    let file = RACK.replacen("[[\"left\", \"right\"]]", "[[\"left\", \"right\"], [\"bmc\"]]", 1)
-        + "[fencing.bmc]\nagent = \"fence_bmc\"\nnodes = [\"c\"]\n";
-    let mut story = Story::of("a", &file);
-    story.request(1, "c", FencingAction::Reboot);
-    assert_eq!(story.exits(1, 0), ["start 2 fence_right off c c"]);
-    assert_eq!(story.exits(2, 1).len(), 1);
-    assert_eq!(story.failed(1, 1), ["start 3 fence_bmc reboot c c"], "no power for a node that must be fenced");
-    assert_eq!(story.exits(3, 0), ["attempt 1 of 1 by a with [\"bmc\"]: ok", "start 4 fence_left on c c"]);
-    assert_eq!(story.exits(4, 0), ["start 5 fence_right on c c"], "it may have switched off despite its error");
-    assert_eq!((story.exits(5, 0), story.closed(1)), (vec![], vec![]));
-
-    // Another node has fenced the target.
-    let mut story = Story::of("a", &file);
-    story.request(1, "c", FencingAction::Reboot);
-    story.exits(1, 0);
-    story.exits(2, 1);
-    assert_eq!(story.failed(1, 2), NOTHING);
-    assert_eq!(story.closed(1), ["start 3 fence_left on c c"]);
-    assert_eq!(story.request(2, "c", FencingAction::Reboot), ["kill 3"]);
 }
 
 #[test]
@@ -754,8 +631,8 @@ fn a_call_that_failed_is_made_again_as_often_as_the_device_says() {
         let actions = format!("nodes = [\"c\", \"d\"]\nactions = [{{ name = \"reboot\", {call}retries = 2 }}]");
         let mut story = Story::of("a", &FILE.replacen("nodes = [\"c\", \"d\"]", &actions, 1));
         story.request(1, "c", FencingAction::Reboot);
-        assert_eq!(story.exits(1, 1), [format!("start 2 fence_ipmilan {action} c c")]);
-        assert_eq!(story.exits(2, 1), [format!("start 3 fence_ipmilan {action} c c")]);
+        assert_eq!(story.exits(1, 1), [format!("start 2 fence_chassis {action} c c")]);
+        assert_eq!(story.exits(2, 1), [format!("start 3 fence_chassis {action} c c")]);
         assert_eq!(story.exits(3, 1), ["attempt 0 of 1 by a with [\"bmc\"]: bmc reboot: it is broken"]);
     }
 }
@@ -781,7 +658,7 @@ fn a_device_gets_no_more_calls_than_it_takes() {
         Story::of("a", &FILE.replacen("nodes = [\"c\", \"d\"]", "nodes = [\"c\", \"d\"]\ncall-limit = 2", 1));
     story.candidates = nodes("a b");
     assert_eq!(story.request(1, "c", FencingAction::Reboot).len(), 1);
-    assert_eq!(story.request(2, "d", FencingAction::Reboot), ["start 2 fence_ipmilan reboot d d"]);
+    assert_eq!(story.request(2, "d", FencingAction::Reboot), ["start 2 fence_chassis reboot d d"]);
 }
 
 /// For any number of failed attempts, the calls of all nodes together stay within the limit, and at least one is made.
@@ -800,21 +677,14 @@ fn two_nodes_never_use_a_device_against_its_limit() {
         let candidates = nodes("a b c");
         for mix in 0..256_u32 {
             let request = |(at, target): (usize, &&str)| FencingRequest {
-                id: RequestId(at as u64),
-                target: node(target),
-                incarnation: None,
-                action: FencingAction::Off,
-                reason: String::new(),
-                wall_ms: 0,
                 failed_attempts: mix >> (2 * at) & 3,
-                last_failure: None,
-                head_start: Duration::ZERO,
+                ..FencingRequest::new(RequestId(at as u64), node(target), None, FencingAction::Off)
             };
             let open: Vec<FencingRequest> = targets.iter().enumerate().map(request).collect();
             let open: Vec<&FencingRequest> = open.iter().collect();
             let mut calls: BTreeMap<&NodeId, u32> = BTreeMap::new();
             for request in open.iter().filter(|request| may_start_attempt(&config, &candidates, &open, request.id)) {
-                let by = next_attempt(&config, &candidates, &request.target, request.failed_attempts).unwrap().by;
+                let by = next_attempt(&config, &candidates, request).unwrap().by;
                 *calls.entry(by).or_default() += 1;
             }
             // Each node also enforces the limit for its own calls.

@@ -11,7 +11,7 @@
     </crm_config>
     <nodes><node id="1" uname="nfs1.example.com"/><node id="2" uname="nfs2.example.com"/><node id="3" uname="nfs3.example.com"><instance_attributes id="nodes-3"><nvpair id="nodes-3-standby" name="standby" value="on"/></instance_attributes></node></nodes>
     <resources>
-      <primitive class="stonith" id="myapc" type="fence_apc_snmp">
+      <primitive class="stonith" id="myapc" type="fence_apc">
         <instance_attributes id="myapc-ia"><nvpair id="myapc1" name="ip" value="zapc.example.com"/><nvpair id="myapc2" name="username" value="apc"/><nvpair id="myapc3" name="password" value="apc"/><nvpair id="myapc4" name="pcmk_host_map" value="nfs1.example.com:1;nfs2.example.com:2;nfs3.example.com:3,4"/></instance_attributes>
         <operations><op id="myapc-m" interval="60s" name="monitor"/></operations>
       </primitive>

@@ -11,6 +11,7 @@ pub mod scan;
 mod secret;
 mod service;
 mod tail;
+pub mod watchdog;
 
 pub use leftover::{InvocationRecords, LeftoverError};
 pub use pressure::watch_pressure;

@@ -281,7 +281,9 @@ async fn attempt(
                 fencing::Output::Kill(id) => runner.kill(&id),
                 fencing::Output::Attempted(attempt) => return attempt,
                 fencing::Output::Checked(_) => {}
-                fencing::Output::Unfenced(attempt) => panic!("unexpected unfencing: {attempt:?}"),
+                other @ (fencing::Output::SwitchedOn(_) | fencing::Output::CalledOff(_)) => {
+                    panic!("unexpected: {other:?}")
+                }
             }
         }
         let wake = fencer.deadline().expect("a running attempt has a deadline").min(end);
@@ -323,21 +325,10 @@ async fn a_node_is_cut_off_by_the_second_level_after_the_first_failed() {
         let fencing::Output::Start { id, invocation } = output else { panic!("only metadata is expected: {output:?}") };
         invocations.runner.start(id, invocation);
     }
-    let request = |failed_attempts| FencingRequest {
-        id: RequestId(1),
-        target: NodeId::new("b").unwrap(),
-        incarnation: None,
-        action: FencingAction::Off,
-        reason: "lost".to_owned(),
-        wall_ms: 0,
-        failed_attempts,
-        last_failure: None,
-        head_start: Duration::ZERO,
-    };
-    let situation = |failed| fencing::Input::Situation {
-        open: vec![request(failed)],
-        candidates: vec![a.clone()],
-        entries: Vec::new(),
+    let request = FencingRequest::new(RequestId(1), NodeId::new("b").unwrap(), None, FencingAction::Off);
+    let situation = |failed_attempts| {
+        let open = vec![FencingRequest { failed_attempts, ..request.clone() }];
+        fencing::Input::Situation(fencing::Situation { open, candidates: vec![a.clone()], ..Default::default() })
     };
     let first = attempt(&mut fencer, &mut invocations, situation(0), Duration::from_secs(30)).await;
     let why = first.result.unwrap_err();

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use toml::{Table, Value};
 
 /// Options that the generator never writes, with the reason. `*` stands for all options of a table.
-const NEVER_WRITTEN: [(&str, &str, &str); 45] = [
+const NEVER_WRITTEN: [(&str, &str, &str); 46] = [
     ("[cluster]", "*", ENVIRONMENT),
     ("[quorum]", "*", ENVIRONMENT),
     ("[quorum.arbiter]", "*", ENVIRONMENT),
@@ -23,6 +23,7 @@ const NEVER_WRITTEN: [(&str, &str, &str); 45] = [
     ("[resources.NAME]", "on-failure", IMAGE),
     ("[clones.NAME]", "on-failure", "after a roll-back, the services do not follow the file, which the laws require"),
     ("[properties]", "dc-deadtime", ENVIRONMENT),
+    ("[properties]", "unstable-node-delay", ENVIRONMENT),
     ("[jobs.NAME]", "*", "jobs do not affect resources"),
     ("[[colocation]]", "influence", "its effect depends on `critical`"),
     ("[resources.NAME]", "user", "the user must exist on the host"),

@@ -182,6 +182,7 @@ fn cluster_file(nodes: &[&str], timing: &Timing) -> String {
     if let Some(timeout) = timing.operation {
         let _ = writeln!(text, "[defaults.operation]\ntimeout = \"{timeout:?}\"");
     }
+    text += "[properties]\nunstable-node-delay = \"0s\"\n";
     if nodes.len() == 2 {
         text += "[quorum]\ntwo-node = true\n";
     }

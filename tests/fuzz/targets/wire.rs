@@ -199,11 +199,7 @@ fn durable_examples() -> Vec<Vec<u8>> {
 fn request_examples() -> Vec<Vec<u8>> {
     let text = config::EXAMPLE.to_owned();
     let base = Some(ConfigBase::new(Revision(3), Some(7)));
-    to_json(&[
-        ControlRequest::Status,
-        ControlRequest::Plan { text: text.clone() },
-        ControlRequest::Apply { text, base },
-    ])
+    to_json(&[ControlRequest::Status, ControlRequest::Plan { text: text.clone() }, ControlRequest::apply(text, base)])
 }
 
 fn situation_examples() -> Vec<Vec<u8>> {

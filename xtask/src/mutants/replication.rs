@@ -19,8 +19,8 @@ struct Rule {
 enum Judge {
     /// Search of the model checker, with its bound.
     Model(&'static str, &'static str),
-    /// Simulated worlds with rare faults.
-    World,
+    /// Simulated worlds, with these options.
+    World(&'static [&'static str]),
     /// Test of `crm`, for a history that is too long for both.
     Test(&'static str),
 }
@@ -222,7 +222,7 @@ const RULES: &[Rule] = &[
             "clocks[(clocks.len() - 1) / 2]",
             "if OFF { now.wall_ms } else { clocks[(clocks.len() - 1) / 2] }",
         )],
-        judge: Judge::World,
+        judge: Judge::World(&["--rare"]),
     },
     Rule {
         name: "8: a job can get a time before its last run",
@@ -231,7 +231,25 @@ const RULES: &[Rule] = &[
             "run.due_ms.or(state.last_due_ms)",
             "run.due_ms.or(state.last_due_ms).filter(|_| !OFF)",
         )],
-        judge: Judge::World,
+        judge: Judge::World(&["--rare"]),
+    },
+    Rule {
+        name: "working fencing: a device that was wrong confirms",
+        patches: &[(
+            "fencing/src/fencer.rs",
+            "devices, result: Err(why),",
+            "devices, result: if OFF { Ok(()) } else { Err(why) },",
+        )],
+        judge: Judge::World(&[]),
+    },
+    Rule {
+        name: "working fencing: a device that was wrong is called",
+        patches: &[(
+            "fencing/src/fencer.rs",
+            "self.barred_because(&request, name)",
+            "self.barred_because(&request, name).filter(|_| !OFF)",
+        )],
+        judge: Judge::World(&[]),
     },
 ];
 
@@ -253,10 +271,9 @@ pub(super) fn run(name: &str) -> Result<bool> {
         let found = match rule.judge {
             Judge::Model(test, bound) => run_test(&copy, &switch, test, bound)?,
             Judge::Test(test) => run_test(&copy, &switch, test, "")?,
-            Judge::World => {
-                let mut command =
-                    cargo_in_copy(&copy, &["test", "--quiet", "-p", "tests", "--test", "sim", "--", "--rare"]);
-                command.env(&switch, "off").env_remove("RUSTFLAGS");
+            Judge::World(options) => {
+                let mut command = cargo_in_copy(&copy, &["test", "--quiet", "-p", "tests", "--test", "sim", "--"]);
+                command.args(options).env(&switch, "off").env_remove("RUSTFLAGS");
                 run_simulation(command, MAX_WORLDS)?.map(|(law, seed)| (law, format!("seed {seed}")))
             }
         };

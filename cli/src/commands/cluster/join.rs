@@ -192,7 +192,7 @@ fn admit_host(
             text
         } else {
             let file = with_node(&text, &node, address, is_remote)?;
-            client.request_change(&ControlRequest::Apply { text: file.clone(), base: Some(base) })?;
+            client.request_change(&ControlRequest::apply(file.clone(), Some(base)))?;
             file
         };
         let file = if is_remote { config::file_for_remote_nodes(&file) } else { file };
@@ -235,7 +235,7 @@ fn give_vote(node: &NodeId, client: &mut Client) -> Result<(), Failure> {
         if config.nodes.get(node).is_some_and(|node| node.votes > 0) {
             return Ok(());
         }
-        match client.request_change(&ControlRequest::Apply { text: with_vote(&text, node)?, base: Some(base) }) {
+        match client.request_change(&ControlRequest::apply(with_vote(&text, node)?, Some(base))) {
             // The change can fail while the members agree on a view or on the votes.
             Err(_) if began.elapsed() < JOIN_TIMEOUT => std::thread::sleep(RETRY_PAUSE),
             done => return done.map(drop),

@@ -1,4 +1,5 @@
-//! The commands that change fence devices and levels in the cluster file: `paceline fencing create|update|delete|level`
+//! Commands that change fence devices and levels in the cluster file: `paceline fencing create|update|delete|level`,
+//! `enable` and `disable`.
 
 use super::super::Context;
 use super::super::edit::{EditOptions, ShowOptions, edit_config};
@@ -29,6 +30,22 @@ pub(crate) enum DeviceCommand {
     /// Delete fence devices
     #[command(visible_alias = "remove")]
     Delete {
+        /// Names of the devices
+        #[arg(required = true, value_name = "DEVICE")]
+        names: Vec<String>,
+        #[command(flatten)]
+        how: EditOptions,
+    },
+    /// Stop checking and using fence devices, for example during their maintenance
+    Disable {
+        /// Names of the devices
+        #[arg(required = true, value_name = "DEVICE")]
+        names: Vec<String>,
+        #[command(flatten)]
+        how: EditOptions,
+    },
+    /// Use disabled fence devices again
+    Enable {
         /// Names of the devices
         #[arg(required = true, value_name = "DEVICE")]
         names: Vec<String>,
@@ -76,6 +93,12 @@ pub(crate) fn run(command: DeviceCommand, context: &Context<'_>) -> Result<(), F
         DeviceCommand::Create { words, how } => edit_config(FileChange::CreateDevice, words, &how, context),
         DeviceCommand::Update { words, how } => edit_config(FileChange::UpdateDevice, words, &how, context),
         DeviceCommand::Delete { names, how } => edit_config(FileChange::DeleteDevices, names, &how, context),
+        DeviceCommand::Disable { names, how } => {
+            edit_config(|it| FileChange::EnableDevices(it, false), names, &how, context)
+        }
+        DeviceCommand::Enable { names, how } => {
+            edit_config(|it| FileChange::EnableDevices(it, true), names, &how, context)
+        }
         DeviceCommand::Level(LevelCommand::Add { words, how }) => {
             edit_config(FileChange::AddLevel, words, &how, context)
         }

@@ -47,11 +47,11 @@ pub(super) fn add_fencing_metrics(page: &mut Page, reading: &Reading) {
     page.start_metric(
         "paceline_fencing_device_failing",
         MetricKind::State,
-        "1 if the device fails all checks for this node.",
+        "1 if the device cannot fence this node now.",
     );
     for readiness in &reading.readiness {
-        for DeviceReadiness { device, answers } in readiness.levels.iter().flatten() {
-            let is_failing = !answers.is_empty() && answers.iter().all(|answer| answer.check.result.is_err());
+        for DeviceReadiness { device, problem, .. } in readiness.levels.iter().flatten() {
+            let is_failing = problem.is_some();
             let labels = [("device", device.as_str()), ("node", readiness.node.as_str())];
             page.add_value("paceline_fencing_device_failing", &labels, u64::from(is_failing));
         }

@@ -4,7 +4,10 @@ use super::words::format_time;
 use super::{Explainer, Explanation, Remedy};
 use crate::assign::ledger::{ScoreCause, ScoreChange};
 use crate::index::ResourceIx;
-use crate::reason::{BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, Reason, describe_constraint};
+use crate::reason::{
+    BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, Reason, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT,
+    describe_constraint,
+};
 use crate::role::Role;
 use config::Score;
 use std::iter::successors;
@@ -83,6 +86,12 @@ impl Explainer<'_, '_> {
             }
             ScoreCause::Location(at) if self.constraints.locations[*at].id == OUTDATED_CONSTRAINT => {
                 Some(Remedy::new("drbdadm status".to_owned(), "shows the resync, after which it can be promoted"))
+            }
+            ScoreCause::Location(at) if self.constraints.locations[*at].id == UNARMED_CONSTRAINT => {
+                Some(Remedy::new("journalctl -u pacelined".to_owned(), "shows on that node why it is not armed"))
+            }
+            ScoreCause::Location(at) if self.constraints.locations[*at].id == UNSTABLE_CONSTRAINT => {
+                Some(Remedy::new("paceline status".to_owned(), "shows the wait of that node, and how to end it"))
             }
             ScoreCause::Location(at) => {
                 Some(self.edit_constraint("location constraint", &self.constraints.locations[*at].id))

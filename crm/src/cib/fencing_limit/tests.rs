@@ -64,6 +64,7 @@ impl Story {
         let (target, incarnation) = (node(NODES[at]), Some(Incarnation(at as u64 + 1)));
         let (failed, reason) = (failed.iter().cloned().collect(), "stop of web failed".to_owned());
         self.apply(&CibChange::RequestFencing {
+            purpose: Default::default(),
             view: QUORATE.view,
             target,
             incarnation,

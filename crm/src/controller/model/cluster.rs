@@ -42,7 +42,8 @@ fn arbiter(digit: &str) -> String {
 fn file(names: &[&str], rest: &str) -> String {
     let nodes = names.iter().zip(1..).map(|(name, number)| format!("nodes.{name}.addresses = [\"10.0.0.{number}\"]\n"));
     format!(
-        "cluster.name = \"test\"\n{}{rest}fencing.pdu = {{ agent = \"fence_pdu\", nodes = {names:?} }}\n\
+        "cluster.name = \"test\"\nproperties.unstable-node-delay = \"0s\"\n\
+         {}{rest}fencing.pdu = {{ agent = \"fence_pdu\", nodes = {names:?} }}\n\
          resources.web = {{ start = \"up\", stop = \"down\", check = \"check\" }}\n\
          [[ticket]]\nticket = \"site\"\nresource = \"web\"\n",
         nodes.collect::<String>()

@@ -15,7 +15,6 @@ use crate::remote::RemoteCommand;
 use arbiter::{Arbitration, ConnectionId, VoteDecision};
 use bytes::Bytes;
 use config::{FencingAction, NodeId, NodeMode, OperationName};
-use fencing::FencingAttempt;
 use membership::{Channel, Configuration, Delivery, Guarantee, Incarnation, Release, RingId, Term, View};
 use resource_agents::{ActionReport, Operation, OrderId, Outcome};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -158,8 +157,16 @@ impl<'c> Partition<'c> {
         let (dc, target) = (self.dc().expect("the step is possible"), self.name(at).clone());
         let incarnation = self.hosts[&dc].controller.cib.status.nodes.last_incarnation(&target);
         let (failed, reason, name) = (BTreeSet::new(), String::new(), target.clone());
-        let request =
-            CibChange::RequestFencing { view, target, incarnation, is_lost: false, failed, reason, wall_ms: 0 };
+        let request = CibChange::RequestFencing {
+            view,
+            target,
+            incarnation,
+            is_lost: false,
+            purpose: Default::default(),
+            failed,
+            reason,
+            wall_ms: 0,
+        };
         self.submit(dc, request);
         self.deliver();
         let mut open = self.hosts[&dc].controller.cib.status.fencing.open.values();
@@ -172,17 +179,7 @@ impl<'c> Partition<'c> {
             FencingAction::Off => self.effects.switched_off = Members::one(at),
             _ => self.effects.rebooted = Members::one(at),
         }
-        let attempt = FencingAttempt {
-            request: request.id,
-            target: name,
-            incarnation: request.incarnation,
-            number: 0,
-            by: self.name(dc).clone(),
-            devices: Vec::new(),
-            action: request.action,
-            result: Ok(()),
-            elapsed: Duration::ZERO,
-        };
+        let attempt = request.attempt_by(self.name(dc).clone());
         if is_late {
             self.host(dc).result = Some(attempt);
         } else {

@@ -38,10 +38,10 @@ fn a_service_is_monitored_and_may_take_its_time_to_stop() {
 
     cluster.hanging.insert("stop web".to_owned());
     let disabled = file(THREE, &(web("ip = 1") + "target-role = \"stopped\"\n"));
-    cluster.ask("alpha", ControlRequest::Apply { text: disabled, base: None });
+    cluster.ask("alpha", ControlRequest::apply(disabled, None));
     cluster.pass(Duration::from_secs(85));
     assert!(cluster.fenced.is_empty(), "with the default timeout of 20 s, the node would be fenced");
-    cluster.pass(Duration::from_secs(60));
+    cluster.pass_with_losses(Duration::from_secs(60));
     assert_eq!(cluster.fenced.len(), 1);
 }
 
@@ -69,7 +69,7 @@ fn monitors_do_not_depend_on_the_place_of_the_agent() {
     let mut cluster = started(&format!("[resources.web]\ntemplate = \"t\"\n{template}"));
     assert_eq!(ordered(&cluster, "monitor web on alpha every 30s"), 1, "as the agent advises");
     let often = format!("[resources.web]\ntemplate = \"t\"\n{template}monitor = \"5s\"\n");
-    cluster.ask("alpha", ControlRequest::Apply { text: file(THREE, &often), base: None });
+    cluster.ask("alpha", ControlRequest::apply(file(THREE, &often), None));
     cluster.pass(Duration::from_secs(5));
     assert_eq!(ordered(&cluster, "monitor web on alpha every 5s"), 1, "as the template sets");
 }
@@ -80,7 +80,7 @@ fn an_agent_that_never_says_anything_holds_up_its_own_services_alone() {
     assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
     cluster.hanging.insert("meta-data".to_owned());
     let more = web("ip = 1") + "[resources.mail]\nagent = \"ocf:test:Silent\"\n";
-    cluster.ask("beta", ControlRequest::Apply { text: file(THREE, &more), base: None });
+    cluster.ask("beta", ControlRequest::apply(file(THREE, &more), None));
     cluster.pass(Duration::from_secs(1));
     cluster.power_off("alpha");
     cluster.join(&[&["beta", "gamma"]]);
@@ -94,8 +94,8 @@ fn a_file_outranks_the_advice() {
     let mut cluster = started(&(web("ip = 1") + "[defaults.operation]\ntimeout = \"30s\"\n"));
     cluster.hanging.insert("stop web".to_owned());
     let disabled = web("ip = 1") + "target-role = \"stopped\"\n[defaults.operation]\ntimeout = \"30s\"\n";
-    cluster.ask("alpha", ControlRequest::Apply { text: file(THREE, &disabled), base: None });
-    cluster.pass(Duration::from_secs(60));
+    cluster.ask("alpha", ControlRequest::apply(file(THREE, &disabled), None));
+    cluster.pass_with_losses(Duration::from_secs(60));
     assert_eq!(cluster.fenced.len(), 1);
 }
 
@@ -103,7 +103,7 @@ fn a_file_outranks_the_advice() {
 fn what_an_agent_takes_over_needs_no_restart() {
     let mut cluster = started(&web("ip = 1, level = 1"));
     let mut apply = |params: &str| {
-        let answer = cluster.ask("alpha", ControlRequest::Apply { text: file(THREE, &web(params)), base: None });
+        let answer = cluster.ask("alpha", ControlRequest::apply(file(THREE, &web(params)), None));
         assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
         cluster.pass(Duration::from_secs(10));
         (ordered(&cluster, "reload web"), ordered(&cluster, "stop web"), ordered(&cluster, "start web"))

@@ -168,7 +168,7 @@ impl Story {
     fn rename(&mut self) {
         let name = node(self.anybody());
         let db = ["db--0", "db--1", "db--2"][self.random.usize(..3)];
-        let request = ControlRequest::Apply { text: text(db), base: None };
+        let request = ControlRequest::apply(text(db), None);
         self.cluster.step(&name, Input::Request { client: RENAMER, request });
     }
 

@@ -109,7 +109,7 @@ fn a_lower_number_of_instances_stops_only_one_that_nothing_needs() {
         rests(&mut cluster, "alpha");
         cluster.events.clear();
         let text = file(THREE, &format!("{clone}clone-max = 2\n{rest}"));
-        cluster.ask("alpha", ControlRequest::Apply { text, base: None });
+        cluster.ask("alpha", ControlRequest::apply(text, None));
         rests(&mut cluster, "alpha");
         let mut orders = cluster.told("alpha", EventKind::Ordered);
         orders.retain(|order| !order.starts_with("notify"));

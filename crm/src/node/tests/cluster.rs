@@ -143,6 +143,10 @@ pub(super) struct Cluster {
     pub(super) fencing_fails: u32,
     /// Input of the last call of a fence agent.
     pub(super) last_fence_input: String,
+    /// Plugs that belong to other hosts, which are off.
+    pub(super) foreign_plugs: BTreeSet<String>,
+    /// Successful calls that have switched the power, such as "off gamma", with the plug.
+    pub(super) switched: Vec<String>,
     /// Runs of the job that have started.
     pub(super) job_runs: Vec<JobRun>,
     pub(super) fenced: Vec<NodeId>,
@@ -208,6 +212,8 @@ impl Cluster {
             alerts: Vec::new(),
             fencing_fails: 0,
             last_fence_input: String::new(),
+            foreign_plugs: BTreeSet::new(),
+            switched: Vec::new(),
             job_runs: Vec::new(),
             fenced: Vec::new(),
             is_deceived: false,
@@ -631,11 +637,16 @@ impl Cluster {
             self.finish(running, Exit::Code(1), "the port does not open");
             return;
         }
-        if acts {
+        let value = |key: &str| stdin.lines().find_map(|line| line.strip_prefix(key)).unwrap_or_default();
+        let (action, is_foreign) = (value("action="), self.foreign_plugs.contains(value("plug=")));
+        if acts || action == "on" {
+            self.switched.push(format!("{action} {}", value("plug=")));
+        }
+        if acts && !is_foreign {
             self.power_off(&target);
             self.fenced.push(node(&target));
         }
-        self.finish(running, Exit::Code(0), "");
+        self.finish(running, Exit::Code(if is_foreign && action == "status" { 2 } else { 0 }), "");
     }
 
     /// Processes everything that needs no time to pass.
@@ -658,6 +669,18 @@ impl Cluster {
             let next = self.next_deadline().filter(|next| *next <= end).unwrap_or(end);
             self.advance(next.saturating_duration_since(self.now.at));
             self.settle();
+        }
+    }
+
+    /// Like [`Cluster::pass`], but the ring loses a member within a second after it was fenced.
+    pub(super) fn pass_with_losses(&mut self, time: Duration) {
+        let mut members = self.nodes.values().filter_map(|node| node.member.view()).map(|it| it.members.len()).max();
+        for _ in 0..time.as_secs() {
+            self.pass(Duration::from_secs(1));
+            if members.replace(self.nodes.len()) > Some(self.nodes.len()) {
+                let names: Vec<NodeId> = self.nodes.keys().cloned().collect();
+                self.join(&[&names.iter().map(NodeId::as_str).collect::<Vec<_>>()]);
+            }
         }
     }
 

@@ -16,7 +16,7 @@ fn moved(rest: &str) -> String {
 }
 
 fn apply(text: &str) -> ControlRequest {
-    ControlRequest::Apply { text: text.to_owned(), base: None }
+    ControlRequest::apply(text.to_owned(), None)
 }
 
 /// Checks that no member changed its cluster file or ring, or keeps a reservation.

@@ -14,7 +14,7 @@ const NO_FENCING: &str = "[properties]\nfencing-enabled = false\n";
 /// Applies a cluster file, and forgets the earlier calls of agents.
 fn change(cluster: &mut Cluster, rest: &str) {
     cluster.calls.clear();
-    cluster.ask("alpha", ControlRequest::Apply { text: file(THREE, rest), base: None });
+    cluster.ask("alpha", ControlRequest::apply(file(THREE, rest), None));
     come_to_rest(cluster);
 }
 

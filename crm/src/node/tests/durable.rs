@@ -9,7 +9,7 @@ use config::NodeMode;
 use std::time::Duration;
 
 fn apply(text: &str) -> ControlRequest {
-    ControlRequest::Apply { text: text.to_owned(), base: None }
+    ControlRequest::apply(text.to_owned(), None)
 }
 
 fn standby(name: &str) -> ControlRequest {
@@ -174,7 +174,7 @@ fn bad_requests_are_refused_with_the_nearest_name() {
 fn an_apply_with_an_outdated_base_is_a_conflict() {
     let mut cluster = Cluster::started(THREE, "");
     let base = cluster.disks[&node("alpha")].base();
-    let based_on = |base, name| ControlRequest::Apply { text: file(THREE, &service(name)), base: Some(base) };
+    let based_on = |base, name| ControlRequest::apply(file(THREE, &service(name)), Some(base));
     // Neither an override nor a new view is a change of the file.
     assert!(matches!(cluster.ask("beta", standby("beta")), ControlResponse::Done { .. }));
     cluster.join(&[THREE]);

@@ -77,7 +77,7 @@ fn a_guest_that_does_not_respond_is_restarted_by_its_resource() {
 #[test]
 fn an_operator_fences_a_guest() {
     let mut cluster = with_guest(&service(GUEST_RESOURCE));
-    let response = cluster.ask("gamma", ControlRequest::Fence { node: node(GUEST) });
+    let response = cluster.ask("gamma", ControlRequest::Fence { node: node(GUEST), purpose: Default::default() });
     assert!(!matches!(response, ControlResponse::Refused { .. }), "{response:?}");
     cluster.pass(SETTLING);
     expect_places(&cluster, "beta", GUEST);
@@ -117,7 +117,7 @@ fn the_host_is_fenced_if_the_resource_of_a_lost_guest_does_not_stop() {
 fn a_live_migration_of_the_guest_interrupts_no_service() {
     let mut cluster = with_guest("[resources.machine]\nagent = \"ocf:test:Machine\"\nallow-migrate = true\n");
     let text = cluster.disks[&node("alpha")].text.replace("beta = 100", "gamma = 1000");
-    cluster.ask("alpha", ControlRequest::Apply { text, base: None });
+    cluster.ask("alpha", ControlRequest::apply(text, None));
     cluster.pass(SETTLING);
     assert!(cluster.calls.contains_key("migrate_from machine"), "{}", cluster.last_events(80));
     assert!(!cluster.calls.contains_key("stop web") && !cluster.calls.contains_key("start web"));
@@ -128,7 +128,7 @@ fn a_live_migration_of_the_guest_interrupts_no_service() {
 fn a_guest_that_was_moved_by_hand_keeps_its_services() {
     let mut cluster = with_guest(&service(GUEST_RESOURCE));
     let text = cluster.disks[&node("alpha")].text.replace("prefer = { beta", "managed = false\nprefer = { beta");
-    cluster.ask("alpha", ControlRequest::Apply { text, base: None });
+    cluster.ask("alpha", ControlRequest::apply(text, None));
     cluster.running.remove(&(node("beta"), GUEST_RESOURCE.to_owned()));
     cluster.running.insert((node("gamma"), GUEST_RESOURCE.to_owned()));
     cluster.pass(SETTLING);
@@ -140,7 +140,7 @@ fn a_remote_node_that_became_a_guest_can_be_fenced() {
     let mut cluster = with_guest(&service(GUEST_RESOURCE));
     let as_guest = cluster.disks[&node("alpha")].text.clone();
     for text in [as_guest.replace("guest-of = \"machine\"\n", ""), as_guest] {
-        cluster.ask("alpha", ControlRequest::Apply { text, base: None });
+        cluster.ask("alpha", ControlRequest::apply(text, None));
         cluster.run();
     }
     cluster.kill_remote(GUEST, true);

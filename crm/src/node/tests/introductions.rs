@@ -101,7 +101,7 @@ fn introductions_that_are_old_or_from_the_wrong_node_are_ignored() {
 }
 
 fn apply(cluster: &mut Cluster, names: &[&str], rest: &str) {
-    let answer = cluster.ask(names[0], ControlRequest::Apply { text: file(names, rest), base: None });
+    let answer = cluster.ask(names[0], ControlRequest::apply(file(names, rest), None));
     assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
     cluster.run();
 }
@@ -154,7 +154,7 @@ fn a_removal_is_told_only_when_it_is_secured_and_until_the_node_is_added_again()
     cluster.pass(Duration::from_secs(5));
     cluster.power_off("beta");
     cluster.slow_disks.insert(node("gamma"));
-    cluster.request("alpha", ControlRequest::Apply { text: file(&["alpha", "gamma"], ""), base: None });
+    cluster.request("alpha", ControlRequest::apply(file(&["alpha", "gamma"], ""), None));
     cluster.run();
     assert_eq!(cluster.nodes[&node("alpha")].cib().config.nodes.len(), 2);
     assert!(cluster.dismissals.is_empty());
@@ -251,7 +251,7 @@ fn nodes_that_were_given_up_follow_a_node_that_was_added_since() {
     cluster.run();
     cluster.ask("alpha", super::quorum::force(&THREE[1..], false));
     let text = file(now, "").replace("[nodes.alpha]\n", "[nodes.alpha]\nvotes = 2\n");
-    cluster.ask("alpha", ControlRequest::Apply { text: text.clone(), base: None });
+    cluster.ask("alpha", ControlRequest::apply(text.clone(), None));
     reinstall(&mut cluster, "omega", text);
     cluster.join(&[&["alpha", "omega"]]);
     cluster.run();

@@ -232,7 +232,7 @@ fn set_clocks(cluster: &mut Cluster, names: &[&str], ahead: u64) {
 fn after_one_run() -> Cluster {
     let mut cluster = Cluster::started(THREE, &service("db"));
     set_clocks(&mut cluster, THREE, AHEAD);
-    cluster.ask("beta", ControlRequest::Apply { text: file(THREE, &backup("00:20")), base: None });
+    cluster.ask("beta", ControlRequest::apply(file(THREE, &backup("00:20")), None));
     cluster.pass(5 * MINUTE);
     assert_eq!(due_times(&cluster), [AHEAD + DUE]);
     cluster
@@ -267,16 +267,16 @@ fn no_time_is_repeated_if_all_clocks_go_back_and_return() {
     }
     // A new schedule has no time before the last run either.
     set_clocks(&mut cluster, THREE, 0);
-    cluster.ask("beta", ControlRequest::Apply { text: file(THREE, &backup("00:10")), base: None });
+    cluster.ask("beta", ControlRequest::apply(file(THREE, &backup("00:10")), None));
     assert_eq!(job(&mut cluster, "beta").next_ms, Some(AHEAD + DUE + DAY - 600_000));
 }
 
 #[test]
 fn no_time_is_repeated_by_a_job_that_was_removed_while_the_clocks_went_back() {
     let mut cluster = after_one_run();
-    cluster.ask("beta", ControlRequest::Apply { text: file(THREE, &service("db")), base: None });
+    cluster.ask("beta", ControlRequest::apply(file(THREE, &service("db")), None));
     set_clocks(&mut cluster, THREE, AHEAD - 600_000);
-    cluster.ask("beta", ControlRequest::Apply { text: file(THREE, &backup("00:20")), base: None });
+    cluster.ask("beta", ControlRequest::apply(file(THREE, &backup("00:20")), None));
     cluster.pass(15 * MINUTE);
     assert_eq!(due_times(&cluster), [AHEAD + DUE]);
     let job = job(&mut cluster, "beta");
@@ -293,7 +293,7 @@ fn of_many_removed_jobs_those_that_ran_last_are_remembered() {
     cluster.boot("alpha");
     cluster.join(&[&["alpha"]]);
     cluster.run();
-    cluster.ask("alpha", ControlRequest::Apply { text: file(&["alpha"], &service("db")), base: None });
+    cluster.ask("alpha", ControlRequest::apply(file(&["alpha"], &service("db")), None));
     assert_eq!(cluster.disks[&node("alpha")].jobs, (51..=150).map(ran).collect());
 }
 
@@ -399,6 +399,6 @@ fn a_run_is_refused_while_the_job_runs_and_a_misspelled_name_gets_a_hint() {
     cluster.settle();
     assert!(cluster.nodes[&node("beta")].generation() > generation);
     let text = file(THREE, &backup("00:30"));
-    let applied = cluster.ask("beta", ControlRequest::Apply { text, base: Some(base) });
+    let applied = cluster.ask("beta", ControlRequest::apply(text, Some(base)));
     assert!(matches!(applied, ControlResponse::Done { changed: true, .. }), "{applied:?}");
 }

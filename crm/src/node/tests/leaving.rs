@@ -17,7 +17,7 @@ fn stack(managed: bool) -> String {
 }
 
 fn apply(cluster: &mut Cluster, rest: &str) {
-    let answer = cluster.ask("alpha", ControlRequest::Apply { text: file(THREE, rest), base: None });
+    let answer = cluster.ask("alpha", ControlRequest::apply(file(THREE, rest), None));
     assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
 }
 

@@ -33,7 +33,7 @@ fn a_mistyped_unit_gets_nobody_fenced_and_stops_nothing_else() {
     assert_eq!((summary.resources[1].state, summary.failures.len()), (ResourceCondition::Failed, 3), "{summary:#?}");
     // cron runs nowhere, so it can be removed from the cluster file.
     let text = super::cluster::file(THREE, &service("web"));
-    let response = cluster.ask("alpha", ControlRequest::Apply { text, base: None });
+    let response = cluster.ask("alpha", ControlRequest::apply(text, None));
     assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
 }
 
@@ -102,7 +102,7 @@ fn the_fencing_limit_holds_when_the_service_leaves_the_cluster_file() {
     assert_eq!(cluster.fenced.len(), 2);
     for rest in [service("db"), service("db") + &service("other")] {
         let text = super::cluster::file(THREE, &rest);
-        cluster.ask("alpha", ControlRequest::Apply { text, base: None });
+        cluster.ask("alpha", ControlRequest::apply(text, None));
         cluster.pass(10 * MINUTE);
         assert_eq!(cluster.fenced.len(), 2, "{}", cluster.last_events(20));
         let risks = cluster.summary("alpha").risks;
@@ -122,7 +122,7 @@ fn the_failure_that_a_node_was_fenced_for_is_over_with_another_definition() {
     restart(&mut cluster);
     assert_eq!(cluster.summary("alpha").failures.len(), 1);
     cluster.failing.clear();
-    cluster.ask("alpha", ControlRequest::Apply { text: file("\"down --really\""), base: None });
+    cluster.ask("alpha", ControlRequest::apply(file("\"down --really\""), None));
     cluster.pass(MINUTE);
     assert_eq!((cluster.summary("alpha").failures.len(), cluster.fenced.len()), (0, 1));
 }

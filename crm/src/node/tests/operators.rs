@@ -16,7 +16,7 @@ fn started(rest: &str) -> Cluster {
 }
 
 fn apply(cluster: &mut Cluster, rest: &str) {
-    let response = cluster.ask("alpha", ControlRequest::Apply { text: file(THREE, rest), base: None });
+    let response = cluster.ask("alpha", ControlRequest::apply(file(THREE, rest), None));
     assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
     cluster.pass(Duration::from_secs(30));
 }
@@ -183,7 +183,7 @@ fn a_node_does_not_leave_with_a_service_that_is_not_in_the_file_any_more() {
     let mut cluster = started(&service("web"));
     let place = cluster.place("web").unwrap();
     cluster.hanging.insert("stop web".to_owned());
-    cluster.ask("alpha", ControlRequest::Apply { text: file(THREE, ""), base: None });
+    cluster.ask("alpha", ControlRequest::apply(file(THREE, ""), None));
     cluster.request(&place, ControlRequest::Shutdown);
     cluster.pass(Duration::from_secs(5));
     assert!(!cluster.stops.contains_key(&node(&place)), "it still runs there");
@@ -328,7 +328,7 @@ fn a_new_on_fail_applies_only_to_new_failures() {
         let monitor =
             format!("operations = [{{ name = \"monitor\", interval = \"10s\", on-fail = \"{reaction}\" }}]\n");
         let text = file(THREE, &web.replace("monitor = \"10s\"\n", &monitor));
-        cluster.ask("beta", ControlRequest::Apply { text, base: None });
+        cluster.ask("beta", ControlRequest::apply(text, None));
         cluster.pass(Duration::from_secs(30));
         assert_eq!(cluster.place("web").as_ref(), Some(&place), "{reaction}: {}", cluster.last_events(20));
         assert!(cluster.summary("beta").nodes.iter().all(|it| it.state == NodeCondition::Online), "{reaction}");

@@ -39,7 +39,7 @@ fn change(cluster: &mut Cluster, request: ControlRequest) {
 }
 
 fn apply(cluster: &mut Cluster, rest: &str) {
-    change(cluster, ControlRequest::Apply { text: file(THREE, rest), base: None });
+    change(cluster, ControlRequest::apply(file(THREE, rest), None));
 }
 
 /// Returns the number of orders that begin with these words.

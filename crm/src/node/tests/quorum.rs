@@ -14,7 +14,7 @@ const FIVE: &[&str] = &["alpha", "beta", "gamma", "delta", "epsilon"];
 const LAST_MAN: &str = "[quorum]\nlast-man-standing = true\nlast-man-standing-window = \"5s\"\nwait-for-all = true\nauto-tie-breaker = \"lowest\"\n";
 
 fn apply(text: &str) -> ControlRequest {
-    ControlRequest::Apply { text: text.to_owned(), base: None }
+    ControlRequest::apply(text.to_owned(), None)
 }
 
 fn quorum(cluster: &Cluster, name: &str) -> Quorum {
@@ -78,7 +78,7 @@ fn a_change_of_the_voters_does_not_wait_for_a_remote_node_to_store_it() {
     cluster.settle();
     arbiter_says(&mut cluster, "alpha", true);
     cluster.ask("alpha", ControlRequest::ConfirmFenced { node: node("gamma") });
-    let reply = cluster.ask("alpha", ControlRequest::Apply { text: file(&THREE[..2], &rest), base: None });
+    let reply = cluster.ask("alpha", ControlRequest::apply(file(&THREE[..2], &rest), None));
     assert!(matches!(reply, ControlResponse::Done { .. }), "{reply:?}");
     assert_eq!(quorum(&cluster, "alpha").next, None);
 }

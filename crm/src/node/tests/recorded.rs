@@ -206,7 +206,7 @@ fn record() -> String {
             ControlRequest::Upgrade { dry_run: false },
             ControlRequest::CheckHosts { text: file(THREE, &service("new")) },
             // The file without `db` deletes its history.
-            ControlRequest::Apply { text: file(THREE, &service("web")), base: None },
+            ControlRequest::apply(file(THREE, &service("web")), None),
         ]
     };
     for request in requests {
@@ -218,7 +218,7 @@ fn record() -> String {
     cluster.failing.insert("check web".to_owned());
     cluster.pass(Duration::from_secs(12));
     cluster.failing.clear();
-    cluster.request("beta", ControlRequest::Fence { node: node("gamma") });
+    cluster.request("beta", ControlRequest::Fence { node: node("gamma"), purpose: Default::default() });
     cluster.pass(Duration::from_secs(5));
     cluster.join(&[&["alpha", "beta"]]);
     cluster.pass(Duration::from_secs(5));
@@ -266,9 +266,11 @@ fn record() -> String {
                 by: node("alpha"),
                 result: Err("no route to host".to_owned()),
                 elapsed: Duration::from_millis(7),
+                is_attempt: false,
             },
             wall_ms: 7,
         },
+        CibChange::Stable { node: node("gamma"), losses: 3 },
         CibChange::Leaving { node: gamma.clone() },
         CibChange::Reboots {
             before: Box::default(),

@@ -223,6 +223,8 @@ fn with_tables(tables: &str) -> Cluster {
     let web = service("web") + "prefer = { far = 100 }\n";
     let mut cluster = Cluster::new(THREE, &file(THREE, &format!("{tables}{web}{}", service("db"))));
     cluster.boot_remote("far");
+    let watchdog = fencing::watchdog::watchdog_of(&cluster.nodes[&node("alpha")].cib().config, &node("far"));
+    cluster.step_remote(&node("far"), RemoteInput::Watchdog(watchdog));
     cluster.join(&[THREE]);
     cluster.pass(Duration::from_secs(30));
     assert_eq!(cluster.place("web").as_deref(), Some("far"), "{}", cluster.last_events(60));
@@ -441,7 +443,7 @@ fn programs_on_a_remote_node_see_the_status_and_change_only_their_own_node() {
     };
     let ControlResponse::Summary(summary) = ask(ControlRequest::Status) else { panic!("no status") };
     assert_eq!(summary.node, node("far"));
-    let refused = ask(ControlRequest::Fence { node: node("alpha") });
+    let refused = ask(ControlRequest::Fence { node: node("alpha"), purpose: Default::default() });
     assert!(matches!(refused, ControlResponse::Refused { .. }), "{refused:?}");
     assert!(matches!(ask(ControlRequest::Config), ControlResponse::Refused { .. }));
     assert!(cluster.told("alpha", EventKind::FencingRequested).is_empty());
@@ -462,7 +464,7 @@ fn the_lease_needs_members_with_quorum_and_ends_with_a_fencing_request() {
     cluster.set_path("far", "alpha", true);
     assert!(has_lease(&mut cluster));
     cluster.fencing_fails = 1_000;
-    cluster.request("alpha", ControlRequest::Fence { node: node("far") });
+    cluster.request("alpha", ControlRequest::Fence { node: node("far"), purpose: Default::default() });
     assert!(!has_lease(&mut cluster), "{}", cluster.last_events(40));
 }
 
@@ -562,6 +564,27 @@ fn a_remote_node_runs_the_orders_of_forced_quorum_in_a_view_with_an_old_number()
     let found = ["db", "web"].map(|name| cluster.nodes[&node("gamma")].cib().active_nodes(&resource(name)));
     let places = ["db", "web"].map(|name| cluster.place(name).iter().map(|it| node(it)).collect::<Vec<_>>());
     assert!(found == places && found.iter().all(|it| it.len() == 1), "{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_remote_node_has_left_when_its_daemon_ends() {
+    let mut cluster = with_far();
+    cluster.request("alpha", ControlRequest::Leave { nodes: [node("far")].into() });
+    cluster.settle();
+    assert!(cluster.stops.contains_key(&node("far")) && state(&mut cluster, "far") == NodeCondition::Offline);
+    cluster.ask("alpha", ControlRequest::Cleanup { resource: None, node: None });
+    cluster.pass(Duration::from_secs(60));
+    assert!(cluster.fenced.is_empty(), "{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_remote_node_disproves_a_device_that_calls_it_off() {
+    let mut cluster = with_far();
+    cluster.foreign_plugs.insert("far".to_owned());
+    cluster.pass(Duration::from_secs(400));
+    THREE.iter().for_each(|member| cluster.set_path("far", member, false));
+    cluster.pass(Duration::from_secs(30));
+    assert!(cluster.switched.is_empty() && cluster.place("web").as_deref() == Some("far"));
 }
 
 #[test]

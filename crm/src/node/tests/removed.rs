@@ -7,7 +7,7 @@ use crate::event::EventKind;
 use std::time::Duration;
 
 fn apply(cluster: &mut Cluster, rest: &str) {
-    let request = ControlRequest::Apply { text: file(THREE, rest), base: None };
+    let request = ControlRequest::apply(file(THREE, rest), None);
     let response = cluster.ask("beta", request);
     assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
 }
@@ -287,7 +287,7 @@ fn two_nodes_start_the_dependents_of_a_removed_resource_again() {
     cluster.join(&[TWO]);
     cluster.run();
     let text = text(&service("db"));
-    cluster.ask("beta", ControlRequest::Apply { text, base: None });
+    cluster.ask("beta", ControlRequest::apply(text, None));
     cluster.run();
     assert_eq!((runs(&cluster, "disk"), runs(&cluster, "db")), (false, true), "{}", cluster.last_events(20));
 }

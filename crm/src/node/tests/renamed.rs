@@ -10,7 +10,7 @@ use config::TargetRole;
 use std::time::Duration;
 
 fn apply(cluster: &mut Cluster, rest: &str) {
-    let request = ControlRequest::Apply { text: file(THREE, rest), base: None };
+    let request = ControlRequest::apply(file(THREE, rest), None);
     let response = cluster.ask("beta", request);
     assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
 }
@@ -101,7 +101,7 @@ fn a_node_that_missed_the_change_does_not_run_the_service_twice() {
                 cluster.settle();
                 for name in renames {
                     let text = file(THREE, &changed(name));
-                    let response = cluster.ask("gamma", ControlRequest::Apply { text, base: None });
+                    let response = cluster.ask("gamma", ControlRequest::apply(text, None));
                     assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
                 }
             }
@@ -170,7 +170,7 @@ fn a_renamed_resource_that_never_replies_has_a_deadline() {
     cluster.ask("beta", ControlRequest::Restart { resource: resource("disk") });
     cluster.run();
     apply(&mut cluster, &service("data"));
-    cluster.pass(Duration::from_secs(120));
+    cluster.pass_with_losses(Duration::from_secs(120));
     assert_eq!(cluster.fenced, [node(&place)]);
     cluster.join(&[&["beta", "gamma"]]);
     cluster.pass(Duration::from_secs(30));

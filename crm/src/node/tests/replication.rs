@@ -234,7 +234,7 @@ fn a_late_fencing_result_does_not_confirm_a_later_request() {
     cluster.fencing_fails = u32::MAX;
     cluster.join(&[&["beta", "gamma"]]);
     cluster.pass(Duration::from_secs(30));
-    cluster.request("beta", ControlRequest::Fence { node: node("gamma") });
+    cluster.request("beta", ControlRequest::Fence { node: node("gamma"), purpose: Default::default() });
     while cluster.deliver() {}
     cluster.join(&[&["alpha", "beta"]]);
     cluster.run();
@@ -282,7 +282,7 @@ fn forced_quorum_does_not_revive_a_ticket_that_the_others_have_revoked() {
 
 #[test]
 fn the_vote_of_an_old_disk_does_not_count_where_a_peer_knows_better() {
-    let apply = |comment: &str| ControlRequest::Apply { text: file(THREE, comment), base: None };
+    let apply = |comment: &str| ControlRequest::apply(file(THREE, comment), None);
     let mut cluster = Cluster::started(THREE, "");
     let snapshot = cluster.disks[&node("beta")].clone();
     for comment in ["# first\n", "# second\n"] {
@@ -316,7 +316,7 @@ fn an_old_disk_that_has_quorum_alone_does_not_win() {
     cluster.join(&[TWO]);
     cluster.run();
     let text = file(TWO, &format!("{rest}# changed\n"));
-    cluster.ask("alpha", ControlRequest::Apply { text: text.clone(), base: None });
+    cluster.ask("alpha", ControlRequest::apply(text.clone(), None));
     cluster.power_off("beta");
     cluster.disks.insert(node("beta"), snapshot);
     cluster.boot("beta");
@@ -337,7 +337,7 @@ fn nothing_starts_while_a_removed_node_may_run_services() {
     cluster.run();
     cluster.power_off("beta");
     for rest in [service("web"), service("web") + "# second\n"] {
-        let answer = cluster.ask("alpha", ControlRequest::Apply { text: file(&["alpha", "gamma"], &rest), base: None });
+        let answer = cluster.ask("alpha", ControlRequest::apply(file(&["alpha", "gamma"], &rest), None));
         assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
     }
     ["alpha", "gamma"].iter().for_each(|name| cluster.power_off(name));
@@ -392,7 +392,7 @@ fn a_plan_that_arrives_after_the_wait_is_replaced() {
     cluster.join(&[&["alpha"]]);
     cluster.pass(Duration::from_secs(1));
     cluster.plans_late = true;
-    cluster.request("alpha", ControlRequest::Apply { text: file(&["alpha"], &web_on("alpha")), base: None });
+    cluster.request("alpha", ControlRequest::apply(file(&["alpha"], &web_on("alpha")), None));
     while cluster.deliver() {}
     // No timer fires before the plan.
     cluster.now.at += Duration::from_secs(3);

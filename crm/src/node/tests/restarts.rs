@@ -169,7 +169,7 @@ fn an_old_failure_elsewhere_does_not_stop_a_service_that_is_managed_again() {
     cluster.failing.clear();
     for rest in ["", "managed = false\n", ""] {
         cluster.events.clear();
-        let request = ControlRequest::Apply { text: file(THREE, &web("gamma", rest)), base: None };
+        let request = ControlRequest::apply(file(THREE, &web("gamma", rest)), None);
         assert!(matches!(cluster.ask("beta", request), ControlResponse::Done { .. }));
         cluster.pass(Duration::from_secs(30));
         assert_eq!(cluster.place("web").as_deref(), Some("gamma"));

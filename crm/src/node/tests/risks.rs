@@ -129,8 +129,8 @@ fn a_node_whose_fencing_was_not_tested_is_a_risk_if_the_file_says_so() {
             .collect::<Vec<_>>()
     };
     assert_eq!(due(&mut cluster), THREE);
-    cluster.ask("beta", ControlRequest::Fence { node: node("gamma") });
-    cluster.pass(Duration::from_secs(60));
+    cluster.ask("beta", ControlRequest::Fence { node: node("gamma"), purpose: Default::default() });
+    cluster.pass_with_losses(Duration::from_secs(60));
     assert_eq!(due(&mut cluster), ["alpha", "beta"]);
     cluster.pass(Duration::from_secs(3 * 3600));
     assert_eq!(due(&mut cluster), THREE);

@@ -54,7 +54,7 @@ fn a_start_that_failed_is_tried_again_once_its_command_line_is_another() {
     assert_eq!(cluster.place("web"), None);
     assert_eq!(cluster.summary("alpha").failures.len(), 1);
     cluster.failing.clear();
-    let apply = |rest: &str| ControlRequest::Apply { text: file(THREE, rest), base: None };
+    let apply = |rest: &str| ControlRequest::apply(file(THREE, rest), None);
     // After an unrelated change the service stays away from the node where it failed.
     cluster.ask("alpha", apply(&(web.clone() + "[properties]\nstop-all-resources = false\n")));
     cluster.pass(Duration::from_secs(30));
@@ -311,7 +311,7 @@ fn what_was_asked_of_a_service_goes_with_it_when_it_is_removed_from_the_file() {
     let mut cluster = started();
     let place = cluster.place("web").unwrap();
     let to = Some(node(others(&place)[0]));
-    let apply = |text: &str| ControlRequest::Apply { text: text.to_owned(), base: None };
+    let apply = |text: &str| ControlRequest::apply(text.to_owned(), None);
     for edit in [
         OverrideEdit::Move { resource: resource("web"), to },
         OverrideEdit::TargetRole { resource: resource("web"), role: Some(TargetRole::Stopped) },
@@ -342,7 +342,7 @@ fn a_service_stops_with_its_first_parameters_and_those_of_the_stop() {
     let value = |cluster: &Cluster, call: &str, name: &str| cluster.calls[call][&format!("OCF_RESKEY_{name}")].clone();
     assert_eq!(value(&cluster, "start web", "how"), "fast");
     let text = file(THREE, &web("b", "at once"));
-    cluster.ask("beta", ControlRequest::Apply { text, base: None });
+    cluster.ask("beta", ControlRequest::apply(text, None));
     cluster.run();
     assert_eq!(["place", "how"].map(|name| value(&cluster, "stop web", name)), ["a", "at once"]);
     assert_eq!(["place", "how"].map(|name| value(&cluster, "start web", name)), ["b", "fast"]);
@@ -517,7 +517,7 @@ fn a_node_that_cannot_say_whether_a_service_runs_is_fenced_and_the_service_goes_
     let mut cluster = unable_on_beta("");
     cluster.failing.insert("stop web on beta".to_owned());
     cluster.join(&[THREE]);
-    cluster.pass(Duration::from_secs(60));
+    cluster.pass_with_losses(Duration::from_secs(60));
     assert_eq!((cluster.place("web").as_deref(), &*cluster.fenced), (Some("alpha"), &[node("beta")][..]));
     assert_eq!(cluster.told("alpha", EventKind::Ordered), ["probe web on beta", "stop web on beta"]);
 }
@@ -584,7 +584,7 @@ fn handled_by_hand(whole_cluster: bool, change: impl Fn(&mut Cluster, &str)) -> 
     for begins in [true, false] {
         let request = if whole_cluster {
             let text = file(THREE, &format!("{rest}[properties]\nmaintenance-mode = {begins}\n"));
-            ControlRequest::Apply { text, base: None }
+            ControlRequest::apply(text, None)
         } else {
             let mode = begins.then_some(NodeMode::Maintenance);
             ControlRequest::Override { edit: OverrideEdit::Node { node: node(&place), mode } }

@@ -96,7 +96,7 @@ fn fences_once(cluster: &mut Cluster) {
     let place = cluster.place("web").expect("the ticket is here");
     let answer = cluster.ask("beta", ControlRequest::Override { edit: ticket_edit("here", TicketEdit::Revoke) });
     assert!(changed(&answer));
-    cluster.pass(Duration::from_secs(60));
+    cluster.pass_with_losses(Duration::from_secs(60));
     assert!(cluster.fenced.iter().any(|node| node.as_str() == place), "{:?}", cluster.fenced);
     assert!(cluster.place("web").is_none());
 

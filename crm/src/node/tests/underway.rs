@@ -360,7 +360,7 @@ fn members_of_a_clone_are_told_although_an_agent_noted_something_while_it_starte
     let mut cluster = Cluster::started(THREE, "");
     cluster.hanging.insert("start many".to_owned());
     let text = super::cluster::file(THREE, file);
-    cluster.ask("alpha", ControlRequest::Apply { text, base: None });
+    cluster.ask("alpha", ControlRequest::apply(text, None));
     cluster.run();
     note(&mut cluster, "beta", "master-many", "10");
     cluster.hanging.clear();

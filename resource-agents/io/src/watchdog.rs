@@ -1,12 +1,11 @@
 //! Watchdog device of the kernel (`linux/watchdog.h`). Opening the device arms it.
 
-use fencing::watchdog::Watchdog;
 use nix::errno::Errno;
 use std::ffi::c_int;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
 use std::os::fd::AsRawFd;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// Data written to a device before it is closed, so that it does not reset the host.
@@ -51,7 +50,8 @@ mod kernel {
 }
 
 /// Armed watchdog.
-pub(super) struct Device {
+#[derive(Debug)]
+pub struct Device {
     file: File,
 }
 
@@ -60,22 +60,21 @@ impl Device {
     ///
     /// # Errors
     /// Fails if other nodes could not rely on the device. It is then disarmed again, if possible.
-    pub(super) fn arm(watchdog: &Watchdog) -> Result<Device, String> {
+    pub fn arm(path: &Path, timeout: Duration) -> Result<Device, String> {
         // Checked first, because opening the device would arm it.
-        if has_nowayout(&watchdog.device, Path::new(SYSFS_CLASS)) {
+        if has_nowayout(path, Path::new(SYSFS_CLASS)) {
             return Err("it cannot be disarmed, and would reset this host when the daemon stops and in maintenance \
              mode: load its kernel module with nowayout=0"
                 .to_owned());
         }
-        let file =
-            OpenOptions::new().write(true).open(&watchdog.device).map_err(|error| match error.raw_os_error() {
-                Some(code) if code == Errno::EBUSY as i32 => "another program uses it, such as sbd or systemd \
+        let file = OpenOptions::new().write(true).open(path).map_err(|error| match error.raw_os_error() {
+            Some(code) if code == Errno::EBUSY as i32 => "another program uses it, such as sbd or systemd \
                  (RuntimeWatchdogSec=): stop that program, or configure another watchdog"
-                    .to_owned(),
-                _ => format!("it cannot be opened: {error}"),
-            })?;
+                .to_owned(),
+            _ => format!("it cannot be opened: {error}"),
+        })?;
         let mut device = Device { file };
-        match device.set_timeout(watchdog.timeout) {
+        match device.set_timeout(timeout) {
             Ok(()) => {
                 device.send_heartbeat().map_err(|error| format!("it does not accept a heartbeat: {error}"))?;
                 Ok(device)
@@ -116,14 +115,52 @@ impl Device {
     }
 
     /// Sends a heartbeat.
-    pub(super) fn send_heartbeat(&mut self) -> io::Result<()> {
+    ///
+    /// # Errors
+    /// Fails if the device does not accept it.
+    pub fn send_heartbeat(&mut self) -> io::Result<()> {
         self.file.write_all(b".")
     }
 
     /// Closes the device in such a way that it does not reset the host.
-    pub(super) fn disarm(mut self) -> io::Result<()> {
+    ///
+    /// # Errors
+    /// Fails if the device stays armed.
+    pub fn disarm(mut self) -> io::Result<()> {
         self.file.write_all(DISARM)
     }
+}
+
+/// Watchdog of this host, as the kernel describes it.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Description {
+    /// Path of the device.
+    pub path: PathBuf,
+    /// Name that its driver reports; `None` if the kernel does not show it.
+    pub identity: Option<String>,
+    /// `true` if a program has armed it.
+    pub is_armed: bool,
+    /// `true` if the kernel never disarms it.
+    pub has_nowayout: bool,
+}
+
+/// Returns the watchdogs of this host. It opens none of them.
+#[must_use]
+pub fn list() -> Vec<Description> {
+    let describe = |entry: fs::DirEntry| {
+        let read = |name: &str| fs::read_to_string(entry.path().join(name)).ok().map(|text| text.trim().to_owned());
+        let path = Path::new("/dev").join(entry.file_name());
+        let has_nowayout = has_nowayout(&path, Path::new(SYSFS_CLASS));
+        Description {
+            path,
+            identity: read("identity"),
+            is_armed: read("state").as_deref() == Some("active"),
+            has_nowayout,
+        }
+    };
+    let mut found: Vec<Description> = fs::read_dir(SYSFS_CLASS).into_iter().flatten().flatten().map(describe).collect();
+    found.sort();
+    found
 }
 
 /// Returns `true` if the kernel never disarms the device (`nowayout` of its module).

@@ -1,0 +1,125 @@
+//! Reports of devices that a node is off. A report is wrong if the node replies to it, or returns without a boot.
+//!
+//! Only the node can prove this: that the cluster has not lost it yet shows nothing, because it may have lost its power
+//! a moment ago. Wrong reports are stored, so that they also count at a cold start.
+
+use super::{Activity, ChangeNews, Cib, ViewContext};
+use config::{Device, DeviceId, NodeId};
+use fencing::{FencingAttempt, OffReport};
+use membership::Incarnation;
+use serde::{Deserialize, Serialize};
+
+/// Maximum number of wrong reports whose wiring is no longer in the cluster file. A roll-back can bring it back.
+const MAX_UNUSED_REPORTS: usize = 32;
+
+/// Report that may still turn out to be wrong.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OpenReport {
+    report: OffReport,
+    /// Identity of the host's boot at that time; empty if it is not known.
+    boot: String,
+}
+
+impl OpenReport {
+    /// Returns `true` if the host was never off between the report and this run of its daemon.
+    fn is_disproved_by(&self, incarnation: Incarnation, boot: &str) -> bool {
+        self.report.incarnation == incarnation || !boot.is_empty() && self.boot == boot
+    }
+}
+
+impl Cib {
+    /// Returns the numbers of the reports that the present daemon of a node disproves by a reply.
+    pub(crate) fn reports_to_disprove(&self, node: &NodeId) -> impl Iterator<Item = u64> {
+        let reports = self.status.fencing.off_reports.iter();
+        let is_online = self.online_incarnation(node).is_some();
+        reports.filter(move |(_, open)| is_online && open.report.target == *node).map(|(number, _)| *number)
+    }
+
+    /// Returns the reason why a device is not called to fence a node.
+    pub(super) fn barred_because(&self, target: &NodeId, device: &DeviceId) -> Option<String> {
+        fencing::barred_because(&self.config, &self.status.fencing.wrong, target, device)
+    }
+
+    /// Records a report on a node that is still online or lost.
+    pub(super) fn record_off_report(&mut self, report: &OffReport) {
+        let (fencing, target) = (&self.status.fencing, &report.target);
+        // The cluster itself may have switched off one of several power supplies.
+        let is_expected =
+            fencing.open.values().any(|request| request.target == *target) || self.is_switching_on(target);
+        let is_known = fencing.wrong.contains(report) || fencing.off_reports.values().any(|it| it.report == *report);
+        if self.status.nodes.last_incarnation(target) != Some(report.incarnation)
+            || !report.applies_to(&self.config)
+            || is_known
+            || is_expected && !report.is_confirmation
+        {
+            return;
+        }
+        let open = OpenReport { report: report.clone(), boot: self.status.nodes[target].boot.clone() };
+        let fencing = &mut self.status.fencing;
+        fencing.off_reports.insert(fencing.next, open);
+        fencing.next += 1;
+    }
+
+    /// Records the report of a successful attempt. A test gives its devices their trust back.
+    pub(super) fn record_confirmation(&mut self, attempt: &FencingAttempt, is_test: bool) {
+        let was_tested = |report: &OffReport| attempt.wirings.values().any(|it| report.is_from(&attempt.target, *it));
+        self.status.fencing.wrong.retain(|report| !(is_test && was_tested(report)));
+        if let Some(incarnation) = attempt.incarnation.filter(|_| !attempt.wirings.is_empty()) {
+            let (target, devices) = (attempt.target.clone(), attempt.wirings.clone());
+            self.record_off_report(&OffReport { target, incarnation, devices, is_confirmation: true });
+        }
+    }
+
+    /// Records the reply of a node to a report.
+    pub(super) fn disprove_report(&mut self, node: &NodeId, number: u64, context: ViewContext) -> Option<ChangeNews> {
+        self.status.fencing.off_reports.get(&number).filter(|open| open.report.target == *node)?;
+        let OpenReport { report, .. } = self.status.fencing.off_reports.remove(&number)?;
+        self.distrust(report.clone());
+        if context.quorate {
+            self.create_version(context);
+        }
+        Some(ChangeNews::DeviceWrong(report))
+    }
+
+    /// Decides the reports on a node that joins. A member proves by its hello that it runs. A remote node must reply,
+    /// because a member may report a connection that has ended since.
+    pub(super) fn decide_reports(&mut self, node: &NodeId, incarnation: Incarnation, boot: &str) {
+        let has_services = self.status.nodes[node].resources.values().any(|it| it.activity() == Activity::Active);
+        // A watchdog spares a host that has stopped its services in time.
+        let spares =
+            |name: &DeviceId| !has_services && self.config.devices.get(name).is_some_and(Device::needs_watchdog);
+        let is_wrong = |it: &OpenReport| it.is_disproved_by(incarnation, boot) && !it.report.devices.keys().any(spares);
+        let reports = &mut self.status.fencing.off_reports;
+        reports.retain(|_, open| open.report.target != *node || is_wrong(open));
+        if !self.config.is_remote(node) {
+            let wrong: Vec<_> = reports.extract_if(.., |_, open| open.report.target == *node).collect();
+            wrong.into_iter().for_each(|(_, open)| self.distrust(open.report));
+        }
+    }
+
+    fn distrust(&mut self, report: OffReport) {
+        let wrong = &mut self.status.fencing.wrong;
+        wrong.retain(|known| (&known.target, &known.devices) != (&report.target, &report.devices));
+        wrong.push(report);
+    }
+
+    /// Returns the wrong reports of the devices in the cluster file.
+    pub(crate) fn wrong_reports(&self) -> impl Iterator<Item = &OffReport> {
+        self.status.fencing.wrong.iter().filter(|report| report.applies_to(&self.config))
+    }
+
+    /// Returns the confirmations for nodes that are still online. The next attempt is faster than their reply.
+    pub(crate) fn doubtful_confirmations(&self) -> impl Iterator<Item = &OffReport> {
+        let reports = self.status.fencing.off_reports.values().map(|open| &open.report);
+        reports.filter(|report| report.is_confirmation && self.online_incarnation(&report.target).is_some())
+    }
+
+    /// Drops the open reports of devices whose wiring has changed, and the oldest wrong ones.
+    pub(super) fn drop_outdated_reports(&mut self) {
+        let unused = self.status.fencing.wrong.len() - self.wrong_reports().count();
+        let fencing = &mut self.status.fencing;
+        fencing.off_reports.retain(|_, open| open.report.applies_to(&self.config));
+        let oldest = fencing.wrong.extract_if(.., |report| !report.applies_to(&self.config));
+        oldest.take(unused.saturating_sub(MAX_UNUSED_REPORTS)).for_each(drop);
+    }
+}

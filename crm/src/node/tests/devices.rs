@@ -1,0 +1,226 @@
+//! Fence devices that control another host, fail, or do not switch a node on again; nodes that are lost repeatedly.
+
+use super::THREE;
+use super::cluster::{Cluster, file, node, service};
+use crate::cib::OverrideEdit;
+use crate::control::{ControlRequest, ControlResponse};
+use fencing::FencingPurpose;
+use std::time::Duration;
+
+const STRIP: &str = "<resource-agent name=\"fence_pdu\"><actions><action name=\"on\"/><action name=\"off\"/>\
+                     <action name=\"reboot\"/><action name=\"status\"/></actions></resource-agent>";
+
+const LONG: Duration = Duration::from_secs(45);
+
+fn text() -> String {
+    file(THREE, &(service("web") + "prefer = { gamma = 100 }\n"))
+}
+
+/// Returns a cluster in which gamma runs `web`, and whose device has been checked.
+fn cluster() -> Cluster {
+    let mut cluster = Cluster::described(THREE, &text(), STRIP);
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(10));
+    assert_eq!(cluster.place("web").as_deref(), Some("gamma"));
+    cluster
+}
+
+/// Returns a cluster whose device has reported gamma as off. It still controls another host.
+fn miswired() -> Cluster {
+    let mut cluster = cluster();
+    cluster.foreign_plugs.insert("gamma".to_owned());
+    cluster.pass(LONG);
+    assert!(risks(&mut cluster).contains("gamma cannot be fenced now: pdu reports that gamma is off"));
+    cluster
+}
+
+fn risks(cluster: &mut Cluster) -> String {
+    cluster.summary("alpha").risks.into_iter().map(|risk| risk.text + "\n").collect()
+}
+
+fn isolate_gamma(cluster: &mut Cluster) {
+    cluster.join(&[&["alpha", "beta"]]);
+    cluster.pass(LONG);
+}
+
+fn request(cluster: &mut Cluster, purpose: FencingPurpose) {
+    cluster.request("alpha", ControlRequest::Fence { node: node("gamma"), purpose });
+    cluster.settle();
+}
+
+#[test]
+fn a_device_that_has_called_a_running_node_off_is_not_used_for_it() {
+    let mut cluster = miswired();
+    isolate_gamma(&mut cluster);
+    assert!(cluster.switched.is_empty() && cluster.place("web").as_deref() == Some("gamma"));
+    assert!(cluster.summary("alpha").fencing[0].last_failure.as_ref().unwrap().contains("but it is running"));
+}
+
+#[test]
+fn the_evidence_outlasts_a_later_on_a_new_password_and_a_cold_start() {
+    let mut cluster = miswired();
+    cluster.foreign_plugs.clear();
+    let text = text().replace("agent = \"fence_pdu\"", "agent = \"fence_pdu\"\nparams = { password = \"new\" }");
+    cluster.ask("alpha", ControlRequest::apply(text, None));
+    cluster.pass(LONG);
+    for name in ["alpha", "beta"] {
+        cluster.power_off(name);
+        cluster.boot(name);
+    }
+    isolate_gamma(&mut cluster);
+    assert!(cluster.switched.is_empty() && !cluster.summary("alpha").fencing.is_empty());
+}
+
+#[test]
+fn a_corrected_plug_is_used_at_once() {
+    let mut cluster = miswired();
+    isolate_gamma(&mut cluster);
+    let plugs = "nodes = { alpha = \"alpha\", beta = \"beta\", gamma = \"3\" }";
+    let text = text().replace("nodes = [\"alpha\", \"beta\", \"gamma\"]", plugs);
+    cluster.ask("alpha", ControlRequest::apply(text, None));
+    cluster.pass(LONG);
+    assert_eq!(cluster.switched, ["off 3", "on 3"]);
+}
+
+#[test]
+fn a_node_that_has_just_lost_its_power_is_no_evidence() {
+    let mut cluster = cluster();
+    cluster.power_off("gamma");
+    cluster.foreign_plugs.insert("gamma".to_owned());
+    cluster.pass(LONG);
+    isolate_gamma(&mut cluster);
+    assert!(cluster.place("web").is_some() && !risks(&mut cluster).contains("pdu"));
+}
+
+#[test]
+fn a_node_that_returns_without_a_boot_after_its_fencing_is_a_risk() {
+    for restarts in [false, true] {
+        let mut cluster = cluster();
+        cluster.foreign_plugs.insert("gamma".to_owned());
+        cluster.running.clear();
+        isolate_gamma(&mut cluster);
+        cluster.foreign_plugs.clear();
+        if restarts {
+            cluster.kill_daemon("gamma");
+            cluster.boot("gamma");
+        }
+        cluster.join(&[THREE]);
+        cluster.pass(LONG);
+        assert!(risks(&mut cluster).contains("gamma was confirmed off by pdu, but it was running"), "{restarts}");
+    }
+}
+
+#[test]
+fn a_test_of_a_wrong_device_starts_nothing_twice_and_ends() {
+    let mut cluster = cluster();
+    cluster.foreign_plugs.insert("gamma".to_owned());
+    request(&mut cluster, FencingPurpose::Test);
+    cluster.pass(LONG);
+    assert_eq!(cluster.switched, ["off gamma", "on gamma"]);
+    assert!(cluster.place("web").as_deref() == Some("gamma") && cluster.summary("alpha").fencing.is_empty());
+    assert!(risks(&mut cluster).contains("gamma was confirmed off by pdu"));
+}
+
+#[test]
+fn a_successful_test_gives_a_device_its_trust_back() {
+    let mut cluster = miswired();
+    cluster.foreign_plugs.clear();
+    request(&mut cluster, FencingPurpose::Test);
+    isolate_gamma(&mut cluster);
+    assert!(cluster.place("web").is_some() && !risks(&mut cluster).contains("pdu"));
+}
+
+#[test]
+fn a_failed_attempt_outdates_the_checks() {
+    let mut cluster = cluster();
+    cluster.fencing_fails = 1000;
+    isolate_gamma(&mut cluster);
+    let gamma = cluster.nodes[&node("alpha")].cib().readiness().pop().unwrap();
+    assert!(gamma.missing.is_some_and(|why| why.contains("does not answer")) && gamma.next_attempt_ms.is_some());
+}
+
+#[test]
+fn another_member_switches_the_node_on_if_the_first_is_lost() {
+    let mut cluster = cluster();
+    cluster.failing.insert("on gamma".to_owned());
+    cluster.join(&[&["alpha", "beta"]]);
+    cluster.pass(Duration::from_millis(500));
+    assert!(cluster.place("web").is_some_and(|place| place != "gamma"), "the failover does not wait");
+    assert!(risks(&mut cluster).contains("the host of gamma may still be off: pdu on: the port does not open"));
+    cluster.failing.clear();
+    cluster.kill_daemon("alpha");
+    cluster.boot("alpha");
+    isolate_gamma(&mut cluster);
+    assert!(cluster.switched == ["off gamma", "on gamma"] && !risks(&mut cluster).contains("may still be off"));
+}
+
+#[test]
+fn an_operator_switches_a_node_off_and_on() {
+    let mut cluster = cluster();
+    request(&mut cluster, FencingPurpose::SwitchOff);
+    isolate_gamma(&mut cluster);
+    assert_eq!(cluster.switched, ["off gamma"]);
+    cluster.ask("beta", ControlRequest::SwitchOn { node: node("gamma") });
+    assert_eq!(cluster.switched, ["off gamma", "on gamma"]);
+}
+
+#[test]
+fn a_disabled_device_is_not_called() {
+    let mut cluster = cluster();
+    let text = text().replace("agent = \"fence_pdu\"", "agent = \"fence_pdu\"\nenabled = false");
+    cluster.ask("alpha", ControlRequest::apply(text, None));
+    assert!(risks(&mut cluster).contains("gamma cannot be fenced now: pdu is disabled"));
+    isolate_gamma(&mut cluster);
+    assert!(cluster.switched.is_empty());
+}
+
+#[test]
+fn the_evidence_outlasts_a_roll_back_another_name_and_another_timeout() {
+    let mut cluster = miswired();
+    cluster.foreign_plugs.clear();
+    for params in ["ip = \"10.9.0.9\"", "power_timeout = 9, ipport = 623"] {
+        let text = text().replace("[fencing.pdu]", &format!("[fencing.strip]\nparams = {{ {params} }}"));
+        let reply = cluster.ask("alpha", ControlRequest::apply(text, None));
+        assert!(matches!(reply, ControlResponse::Done { changed: true, .. }), "{reply:?}");
+        assert_eq!(risks(&mut cluster).contains("but it is running"), params.contains("timeout"));
+    }
+    isolate_gamma(&mut cluster);
+    assert!(cluster.switched.is_empty());
+}
+
+/// Lets gamma be lost, fenced and join again. Returns the seconds until it runs `web`, up to `limit`.
+fn lose_gamma(cluster: &mut Cluster, limit: u64) -> u64 {
+    isolate_gamma(cluster);
+    cluster.boot("gamma");
+    cluster.join(&[THREE]);
+    let has_web = |_: &u64| {
+        cluster.pass(Duration::from_millis(1001));
+        cluster.place("web").as_deref() == Some("gamma")
+    };
+    (1..limit).find(has_web).unwrap_or(limit)
+}
+
+#[test]
+fn a_node_that_is_lost_repeatedly_waits_longer_each_time() {
+    let mut cluster = cluster();
+    assert_eq!([(); 4].map(|()| lose_gamma(&mut cluster, 200)), [1, 1, 60, 120]);
+    assert_eq!(risks(&mut cluster), "");
+    cluster.pass(Duration::from_secs(3600));
+    assert_eq!(lose_gamma(&mut cluster, 200), 1, "the series has ended");
+}
+
+#[test]
+fn an_unstable_node_gets_services_from_an_operator_or_as_the_last_node() {
+    let standby = Some(config::NodeMode::Standby);
+    for modes in [&[("gamma", None)][..], &[("alpha", standby), ("beta", standby)]] {
+        let mut cluster = cluster();
+        assert_eq!([(); 3].map(|()| lose_gamma(&mut cluster, 5)), [1, 1, 5]);
+        assert!(risks(&mut cluster).contains("gamma was lost 3 times in a row: check its host and its link (10."));
+        for (name, mode) in modes {
+            let edit = OverrideEdit::Node { node: node(name), mode: *mode };
+            let reply = cluster.ask("beta", ControlRequest::Override { edit });
+            assert!(matches!(reply, ControlResponse::Done { changed: true, .. }), "{reply:?}");
+        }
+        assert_eq!(cluster.place("web").as_deref(), Some("gamma"));
+    }
+}

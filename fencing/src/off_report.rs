@@ -1,0 +1,107 @@
+//! Reports of devices that a node is off, and what follows if the node turns out to run.
+//!
+//! Such a device probably controls another host. Its "off" would prove nothing, and would cost that host its power. So
+//! it is not called for this node until its wiring changes in the cluster file, or an operator's test succeeds. A later
+//! "on" does not suffice: the other host may have been switched on. Nor does another name of the device.
+
+use config::{Config, Device, DeviceId, NodeId};
+use membership::Incarnation;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// Parts of the names of parameters that select no host.
+const NO_WIRING: [&str; 14] = [
+    "ca_file",
+    "cipher",
+    "debug",
+    "delay",
+    "fingerprint",
+    "lanplus",
+    "login",
+    "privlvl",
+    "retry",
+    "ssl",
+    "timeout",
+    "username",
+    "verbose",
+    "wait",
+];
+
+/// Report of one or more devices that a node is off.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OffReport {
+    /// Node that was reported as off.
+    pub target: NodeId,
+    /// Incarnation of the node when the devices were called.
+    pub incarnation: Incarnation,
+    /// Devices that reported it together, each with its [`wiring`].
+    pub devices: BTreeMap<DeviceId, u64>,
+    /// `true` if the devices confirmed a fencing; `false` if a check read the power state.
+    pub is_confirmation: bool,
+}
+
+impl OffReport {
+    /// Returns `true` if the cluster file still wires all devices to the node as it did then.
+    #[must_use]
+    pub fn applies_to(&self, config: &Config) -> bool {
+        let exists = |then: &u64| config.devices.values().any(|device| wiring(device, &self.target) == Some(*then));
+        self.devices.values().all(exists)
+    }
+
+    /// Returns `true` if a device with this [`wiring`] for `target` has made the report.
+    #[must_use]
+    pub fn is_from(&self, target: &NodeId, wiring: u64) -> bool {
+        self.target == *target && self.devices.values().any(|known| *known == wiring)
+    }
+
+    /// Describes the error of the devices, if the node was running.
+    #[must_use]
+    pub fn describe_error(&self) -> String {
+        let (devices, target) = (self.device_names(), &self.target);
+        if self.is_confirmation {
+            format!("{target} was confirmed off by {devices}, but it was running: the plug may belong to another host")
+        } else {
+            describe_wrong_state(&devices, target)
+        }
+    }
+
+    /// Returns the names of the devices, joined with "and".
+    #[must_use]
+    pub fn device_names(&self) -> String {
+        self.devices.keys().map(DeviceId::as_str).collect::<Vec<_>>().join(" and ")
+    }
+}
+
+/// Describes a device that reports a running node as off.
+#[must_use]
+pub fn describe_wrong_state(device: &str, target: &NodeId) -> String {
+    format!("{device} reports that {target} is off, but it is running: the plug may belong to another host")
+}
+
+/// Returns a checksum of the settings that decide which host a device switches for `target`. Passwords and timeouts are
+/// not among them. Returns `None` if the device does not cover the node.
+#[must_use]
+pub fn wiring(device: &Device, target: &NodeId) -> Option<u64> {
+    let may_select = |name: &str| !config::is_secret(name) && !NO_WIRING.iter().any(|part| name.contains(part));
+    // The timeout of a watchdog decides whether it resets its host in time.
+    let params = device.params.iter().filter(|(name, _)| device.needs_watchdog() || may_select(name));
+    let params = params.filter(|(name, value)| *name != "ipport" || !Device::BOARD_PORTS.contains(&value.as_str()));
+    let mut words: Vec<&str> =
+        params.flat_map(|(name, value)| [if name == "ipaddr" { "ip" } else { name }, value.as_str()]).collect();
+    words.extend([&device.agent, device.plugs.get(target)?].map(String::as_str));
+    words.extend(device.plug_parameter.as_deref());
+    words.extend(config::DeviceAction::ALL.map(|action| device.agent_action(action)));
+    Some(membership::codec::checksum(words.join("\n").as_bytes()))
+}
+
+/// Returns the reason why a device must not be called to fence `target`. `wrong` are the reports that have turned out
+/// to be wrong.
+#[must_use]
+pub fn barred_because(config: &Config, wrong: &[OffReport], target: &NodeId, device: &DeviceId) -> Option<String> {
+    let device = config.devices.get(device)?;
+    if !device.enabled {
+        return Some(format!("{} is disabled", device.name));
+    }
+    let is_own = |report: &&OffReport| wiring(device, target).is_some_and(|it| report.is_from(target, it));
+    wrong.iter().filter(is_own).find(|report| report.applies_to(config)).map(OffReport::describe_error)
+}

@@ -197,13 +197,16 @@ pub fn without_members() -> Result<(), String> {
 /// Isolates a remote node whose only fence device is its watchdog.
 pub fn lease() -> Result<(), String> {
     let device = "[fencing.dog]\nagent = \"watchdog\"\nnodes = [\"far\"]\nparams = { device = \"@DIRECTORY@/far.dog\", timeout = 5 }\n";
-    let mut site = Site::start("remote-lease", &format!("{NODE}{device}"), FAR)?;
+    let mut site = Site(Hosts::with_systemd("remote-lease", &format!("{NODE}{device}{}", shop(FAR)), |_| Ok(()))?);
+    // Nothing starts on far until it has a watchdog.
+    site.wait_for_shop("alpha")?;
     fs::write(site.0.directory.join("far.dog"), "").map_err(|error| error.to_string())?;
     let dogs = Watchdogs::start(site.0.directory.clone(), site.0.directory.clone());
     let ready = |site: &Site| {
         site.0.paceline("alpha", &["fencing", "status"]).unwrap_or_default().matches("can be fenced now").count()
     };
     site.wait_for("the watchdog", || ready(&site) == 4)?;
+    site.wait_for_shop(FAR)?;
     let starts = site.starts();
     site.power_cycle("alpha", 4)?;
     site.expect_undisturbed(&starts, "the loss of the DC")?;

@@ -93,7 +93,8 @@ const STAGES: [&str; 4] =
 /// A node loses power at each stage of the reboots: the one that reboots, or the one on which they were started. At the
 /// latest when an operator continues, all nodes reboot.
 pub fn power_cuts() -> Result<(), String> {
-    sandbox::with(&service("web", "prefer = { beta = 100 }"), |sandbox| {
+    let tables = service("web", "prefer = { beta = 100 }") + "[properties]\nunstable-node-delay = \"0s\"\n";
+    sandbox::with(&tables, |sandbox| {
         for (stage, victim) in STAGES.into_iter().flat_map(|stage| [(stage, "beta"), (stage, "alpha")]) {
             let before = NODES.map(|node| sandbox.daemon_pid(node));
             let mark = watch::now_ms();

@@ -17,11 +17,13 @@ pub(crate) fn judge_reports(
     if !devices.is_empty() {
         return Err(refusal("a fence device does not work", devices));
     }
-    let hosts = || reports.iter().filter(|(node, _)| config.nodes.get(*node).is_some_and(|it| !it.is_vote_only()));
+    let is_host = |node: &NodeId| config.nodes.get(node).is_some_and(|it| !it.is_vote_only() && !it.is_remote());
+    let hosts = || reports.iter().filter(|(node, _)| is_host(node));
     let resources = group_nodes(hosts().flat_map(|(node, it)| it.resources.iter().map(move |found| (found, node))));
     let alerts = group_nodes(reports.iter().flat_map(|(node, it)| it.alerts.iter().map(move |found| (found, node))));
     // Silent members and remote nodes may have what the others lack.
-    let usable = hosts().count() + silent.len() + config.nodes.values().filter(|node| node.is_remote()).count();
+    let members = reports.keys().chain(silent).filter(|node| is_host(node)).count();
+    let usable = members + config.nodes.values().filter(|node| node.is_remote()).count();
     let nowhere = resources.iter().filter(|(_, nodes)| nodes.len() == usable);
     let nowhere: Vec<String> = nowhere.map(|((resource, why), _)| format!("{resource}: {why}")).collect();
     if interrupts && !nowhere.is_empty() {

@@ -131,9 +131,6 @@ pub enum Confirm {
 }
 
 impl Device {
-    /// Default ports of IPMI and Redfish. A board has both, so they do not distinguish two boards.
-    pub const BOARD_PORTS: [&str; 2] = ["623", "443"];
-
     /// Returns a device with default options and no nodes.
     #[must_use]
     pub fn new(name: DeviceId, agent: &str) -> Device {

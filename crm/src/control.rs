@@ -645,7 +645,13 @@ pub enum PreviewCommand {
     /// Clean departure of these nodes; see [`ControlRequest::Leave`].
     Leave(BTreeSet<NodeId>),
     /// Fencing of a node; see [`ControlRequest::Fence`].
-    Fence(NodeId),
+    Fence {
+        /// Node to fence.
+        node: NodeId,
+        /// Purpose of the fencing.
+        #[serde(default)]
+        purpose: FencingPurpose,
+    },
     /// Confirmation that a node is off; see [`ControlRequest::ConfirmFenced`].
     ConfirmFenced(NodeId),
     /// Cleanup of failures; see [`ControlRequest::Cleanup`].

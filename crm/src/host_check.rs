@@ -5,6 +5,8 @@
 //!   requesting node: Request --> each member: checks its host --> Report --> requesting node: replies to its client
 //! ```
 //!
+//! A remote node checks only its watchdog, and replies to the requesting node directly.
+//!
 //! A client may request the reports and judge them. Otherwise the daemon checks the fence devices of a file.
 
 use crate::cib::ConfigBase;

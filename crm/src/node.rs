@@ -449,7 +449,8 @@ impl Node {
             Input::Answered(answered) => self.on_scheduler_result(now, *answered),
             Input::Left => self.leave.on_left(&mut self.member),
             Input::Remote { node, event } => {
-                for input in self.remote.on_event(&mut self.member, now, node, event, &mut self.restarts) {
+                let (restarts, checks) = (&mut self.restarts, &mut self.host_checks);
+                for input in self.remote.on_event(&mut self.member, now, node, event, restarts, checks) {
                     self.handle_input(now, input);
                 }
             }

@@ -26,12 +26,14 @@ pub use node::{LEAVE_TIMEOUT, RemoteEffect, RemoteInput, RemoteNode, RemoteOptio
 pub use reboot::{RebootStep, RemoteReboot};
 
 use crate::control::{ControlRequest, ControlResponse};
+use crate::host_check::CheckId;
 use config::{Job, NodeId, ResourceId};
 use fencing::watchdog::Watchdog;
 use membership::Term;
 use resource_agents::{Operation, OrderId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use std::path::PathBuf;
 use std::time::Duration;
 
 /// Minimum time without any data after which a connection ends.
@@ -75,6 +77,8 @@ pub enum ToRemote {
     Renewed(u64),
     /// Request to restart the daemon with the installed program.
     Restart,
+    /// Request to check that the host has this watchdog, before a cluster file is applied.
+    CheckWatchdog(CheckId, PathBuf),
 }
 
 /// State of a member's view.
@@ -105,6 +109,9 @@ pub struct ViewNotice {
     /// Numbers of the reports of fence devices that the remote node is off.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub called_off: Vec<u64>,
+    /// `true` if the CIB of the member shows a problem with the keys of the remote node.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_key_problem: bool,
     /// Runs of jobs on the remote node that have not ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub jobs: Vec<RemoteRun>,
@@ -179,6 +186,8 @@ pub enum FromRemote {
     /// Reply to [`ToRemote::Restart`], sent to all members: the daemon ends now and returns, or continues for this
     /// reason.
     Restart(Result<(), String>),
+    /// Reply to [`ToRemote::CheckWatchdog`], with the problem if there is one.
+    WatchdogChecked(CheckId, Option<String>),
 }
 
 impl ControlResponse {

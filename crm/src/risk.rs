@@ -24,6 +24,13 @@ impl Risk {
         Risk { kind, subject: subject.to_string(), text: text.into() }
     }
 
+    /// Creates the risk of a node that has wrong keys on its disk.
+    #[must_use]
+    pub fn of_keys(node: &NodeId, problem: &str) -> Risk {
+        let text = format!("{node} could not join again after a restart of its daemon: {problem}");
+        Risk::new(RiskKind::Certificate, format!("keys of {node}"), text)
+    }
+
     /// Returns `true` if both are the same risk, even if its description has changed.
     #[must_use]
     pub fn is_same(&self, other: &Risk) -> bool {

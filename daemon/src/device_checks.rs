@@ -5,17 +5,20 @@ use config::{Device, NodeId};
 use crm::host_check::HostNeeds;
 use fencing::{Description, agent, check, describe_wrong_state};
 use resource_agents_io::scan;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::thread;
 
 /// Maximum number of devices checked at the same time.
 const MAX_PARALLEL: usize = 16;
 
+/// Returns an error if the host of this node lacks a watchdog.
+pub fn check_watchdog(me: &NodeId, path: &Path) -> Option<String> {
+    (!path.exists()).then(|| format!("{me} has no watchdog {}", path.display()))
+}
+
 /// Checks that the devices can fence their nodes, and that this host has its watchdog. Returns the errors.
 pub fn check_devices(needs: &HostNeeds, directories: &[PathBuf]) -> Vec<String> {
-    let missing = needs.watchdogs.iter().filter(|(_, path)| !path.exists());
-    let mut refusals: Vec<String> =
-        missing.map(|(node, path)| format!("{node} has no watchdog {}", path.display())).collect();
+    let mut refusals: Vec<String> = needs.watchdogs.iter().filter_map(|(me, path)| check_watchdog(me, path)).collect();
     let check = |(device, node): &(Device, NodeId)| match check_device(device, node, directories)? {
         true if needs.online.contains(node) => Err(describe_wrong_state(device.name.as_str(), node)),
         _ => Ok(()),

@@ -72,9 +72,7 @@ impl StoredKeys {
 
     /// Returns [`StoredKeys::problem`] as a risk.
     pub fn risk(&self, durable: &Durable) -> Option<Risk> {
-        let text =
-            format!("{} could not join again after a restart of its daemon: {}", self.me, self.problem(durable)?);
-        Some(Risk::new(RiskKind::Certificate, format!("keys of {}", self.me), text))
+        Some(Risk::of_keys(&self.me, &self.problem(durable)?))
     }
 }
 

@@ -14,6 +14,7 @@ use crate::addresses::Addresses;
 use crate::before_joining::Clients;
 use crate::boot::boot_id;
 use crate::control::{self, ClientEvent};
+use crate::device_checks::check_watchdog;
 use crate::disk::StateDirectory;
 use crate::event_loop::{RunEnd, agents_environment, current_moment};
 use crate::installed_program::check_installed_program;
@@ -128,6 +129,8 @@ pub async fn run(
     let mut addresses = Addresses::new(local, &daemon.config)?;
     daemon.apply_config();
     manager.report_ready();
+    let mut key_checks = tokio::time::interval(keys::CHECK_INTERVAL);
+    key_checks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     let (reason, kind) = loop {
         addresses.apply_config(&daemon.config);
         manager.report_status(daemon.node.status_line());
@@ -165,6 +168,7 @@ pub async fn run(
             _ = terminate.recv() => Some(RemoteInput::Shutdown),
             _ = interrupt.recv() => Some(RemoteInput::Shutdown),
             () = tokio::time::sleep_until(deadline.into()) => Some(RemoteInput::Wake),
+            _ = key_checks.tick() => Some(RemoteInput::KeyProblem(daemon.keys.problem(&daemon.durable))),
         };
         let Some(input) = input else { continue };
         if let Some(end) = daemon.step(input)? {
@@ -286,6 +290,13 @@ impl RemoteDaemon {
         }
     }
 
+    fn send(&self, member: &config::NodeId, message: FromRemote) {
+        if let Some(sender) = self.members.get(member) {
+            // The end of the connection is reported separately.
+            let _ = sender.send(message);
+        }
+    }
+
     fn reply(&mut self, client: crm::node::ClientId, response: ControlResponse) {
         if let Some(its) = self.clients.get(&client)
             && its.answers.try_send(response.into()).is_err()
@@ -299,11 +310,9 @@ impl RemoteDaemon {
     fn step(&mut self, input: RemoteInput) -> Result<Option<Stop>> {
         for effect in self.node.step(current_moment(), input) {
             match effect {
-                RemoteEffect::Send(member, message) => {
-                    if let Some(sender) = self.members.get(&member) {
-                        // The end of the connection is reported separately.
-                        let _ = sender.send(message);
-                    }
+                RemoteEffect::Send(member, message) => self.send(&member, message),
+                RemoteEffect::CheckWatchdog(member, id, path) => {
+                    self.send(&member, FromRemote::WatchdogChecked(id, check_watchdog(self.node.name(), &path)));
                 }
                 RemoteEffect::Start(id, invocation) => self.invocations.start(id, invocation),
                 RemoteEffect::Do(id, task) => self.services.start_task(id, task),

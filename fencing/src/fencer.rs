@@ -19,8 +19,8 @@
 //! assigns the [calls](OnCall) that switch them on again.
 //!
 //! **Invariant: no device confirms against the cluster's knowledge.** A device that was [wrong](OffReport) about a node
-//! is not called for it. If the target is still online after its devices have confirmed, the result waits until it
-//! is lost. If it stays, the attempt fails.
+//! is not called for it, except in an operator's test while the node runs nothing. If the target is still online after
+//! its devices have confirmed, the result waits until it is lost. If it stays, the attempt fails.
 //!
 //! **Invariant: no device switches on a node that must be fenced.** A new request for a node ends the `on` calls for
 //! it, and an attempt waits until a killed one has ended. Otherwise a device could give power to a node that counts
@@ -392,7 +392,11 @@ impl Fencer {
         level: Option<&Level>,
         out: &mut Vec<Output>,
     ) {
-        let request = self.cases.get(&id).expect("the caller took the ID from this map").request.clone();
+        let mut request = self.cases.get(&id).expect("the caller took the ID from this map").request.clone();
+        // Only the loss of a node that is online can show that a device works again.
+        if !self.online.contains_key(&request.target) {
+            request.purpose = FencingPurpose::Fence;
+        }
         let target = &request.target;
         let Some(level) = level else {
             let why = format!(

@@ -9,24 +9,6 @@ use membership::Incarnation;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Parts of the names of parameters that select no host.
-const NO_WIRING: [&str; 14] = [
-    "ca_file",
-    "cipher",
-    "debug",
-    "delay",
-    "fingerprint",
-    "lanplus",
-    "login",
-    "privlvl",
-    "retry",
-    "ssl",
-    "timeout",
-    "username",
-    "verbose",
-    "wait",
-];
-
 /// Report of one or more devices that a node is off.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OffReport {
@@ -78,19 +60,11 @@ pub fn describe_wrong_state(device: &str, target: &NodeId) -> String {
     format!("{device} reports that {target} is off, but it is running: the plug may belong to another host")
 }
 
-/// Returns a checksum of the settings that decide which host a device switches for `target`. Passwords and timeouts are
-/// not among them. Returns `None` if the device does not cover the node.
+/// Returns a checksum of what a device switches for `target`, and how. Returns `None` if it does not cover the node.
 #[must_use]
 pub fn wiring(device: &Device, target: &NodeId) -> Option<u64> {
-    let may_select = |name: &str| !config::is_secret(name) && !NO_WIRING.iter().any(|part| name.contains(part));
-    // The timeout of a watchdog decides whether it resets its host in time.
-    let params = device.params.iter().filter(|(name, _)| device.needs_watchdog() || may_select(name));
-    let params = params.filter(|(name, value)| *name != "ipport" || !Device::BOARD_PORTS.contains(&value.as_str()));
-    let mut words: Vec<&str> =
-        params.flat_map(|(name, value)| [if name == "ipaddr" { "ip" } else { name }, value.as_str()]).collect();
-    words.extend([&device.agent, device.plugs.get(target)?].map(String::as_str));
-    words.extend(device.plug_parameter.as_deref());
-    words.extend(config::DeviceAction::ALL.map(|action| device.agent_action(action)));
+    let mut words: Vec<String> = device.outlets(target)?.iter().map(ToString::to_string).collect();
+    words.extend(config::DeviceAction::ALL.map(|action| device.agent_action(action).to_owned()));
     Some(membership::codec::checksum(words.join("\n").as_bytes()))
 }
 

@@ -59,7 +59,9 @@ pub fn wrong_wiring() -> Result<(), String> {
         wait_for_gamma(sandbox)?;
         expect(sandbox, "paceline health", 1, error)?;
 
-        expect(sandbox, "paceline fencing test gamma --yes", 0, "gamma is confirmed off")?;
+        expect(sandbox, "paceline fencing test gamma --dry-run", 1, "could start its services twice")?;
+        expect(sandbox, "paceline node standby gamma --wait && paceline fencing test gamma --yes", 0, "confirmed off")?;
+        expect(sandbox, "paceline node online gamma", 0, "")?;
         wait_for_gamma(sandbox)?;
         expect(sandbox, "paceline health", 0, "OK")?;
 
@@ -92,5 +94,21 @@ pub fn commands() -> Result<(), String> {
         expect(sandbox, &format!("{test} --yes"), 1, "has not reset this host within 2 s")?;
         expect(sandbox, "cat dog", 0, ".V")?;
         expect(sandbox, "paceline fencing watchdog list", 0, "watchdog")
+    })
+}
+
+/// A remote node reports a missing watchdog and wrong keys, as members do.
+pub fn remote_node() -> Result<(), String> {
+    with(crate::remote::NODE, |sandbox| {
+        sandbox.wait_for_status("alpha", "web1", |status| is_online(status, "web1"))?;
+        expect(sandbox, "cp -a box/web1/keys own && cp box/gamma/keys/node.* box/web1/keys", 0, "")?;
+        wait_for(sandbox, "web1 could not join again")?;
+        expect(sandbox, "cp own/* box/web1/keys", 0, "")?;
+        sandbox.wait_for_status("alpha", "right keys", |status| !status.to_string().contains("could not join"))?;
+
+        let dog = "\n[fencing.dog]\nagent = \"watchdog\"\nnodes = [\"web1\"]\nparams = { device = \"/dev/none\" }\n";
+        let file = sandbox.paceline("alpha", &["config", "show"])? + dog;
+        apply_by_api(sandbox, &file, false, "web1 has no watchdog /dev/none")?;
+        apply_by_api(sandbox, &file.replace("/dev/none", "/dev/null"), false, "\"changed\":true")
     })
 }

@@ -153,6 +153,7 @@ fn untimed_tests() -> Vec<Test> {
         ("fencing: the example for AWS", Needs::Long(emulators::FILES), emulators::aws),
         ("fencing: wrong wiring", Needs::Files(devices::FILES), devices::wrong_wiring),
         ("fencing: commands of operators", Needs::Nothing, devices::commands),
+        ("fencing: watchdog and keys of a remote node", Needs::Files(devices::FILES), devices::remote_node),
         ("hosts: watchdogs as the only fence devices", Needs::Root(watchdogs::FILES), watchdogs::everything),
         ("sbd: the real sbd resets a paceline node", Needs::Root(sbd::FILES), sbd::from_peer),
         ("sbd: paceline resets a node with the real sbd", Needs::Root(sbd::FILES), sbd::to_peer),

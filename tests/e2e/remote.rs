@@ -6,7 +6,7 @@ use crate::watch::{self, node_state};
 use serde_json::Value;
 use std::time::Instant;
 
-const NODE: &str = "[nodes.web1]\naddresses = [\"127.0.0.9\"]\nrole = \"remote\"\n";
+pub const NODE: &str = "[nodes.web1]\naddresses = [\"127.0.0.9\"]\nrole = \"remote\"\n";
 
 fn wait_for_place(sandbox: &Sandbox, place: &str) -> Result<(), String> {
     let runs = |status: &Value| node_state(status, "web1") == "online" && sandbox.running_nodes("shop") == [place];

@@ -451,6 +451,8 @@ impl World {
             RemoteEffect::CheckProgram => self.step_remote(RemoteInput::ProgramChecked(Ok(()))),
             RemoteEffect::Reboot => self.step_remote(RemoteInput::RebootFailed("not simulated".to_owned())),
             RemoteEffect::Disarm => host.watchdog = None,
+            // The operators of these worlds add no watchdog.
+            RemoteEffect::CheckWatchdog(..) => {}
             // No resource of these worlds is without an agent, and no client is on the remote node.
             RemoteEffect::Do(..) | RemoteEffect::Reply(..) | RemoteEffect::File(_) => {}
         }

@@ -34,44 +34,14 @@ pub(crate) enum FencingCommand {
     /// Fence a node to test its devices, as if the node were lost
     ///
     /// The node loses its power immediately. Its services fail over. The test also calls a device that has reported
-    /// the running node as off, so it may switch off another host.
-    Test {
-        /// Node to fence
-        #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
-        target: NodeId,
-        /// Only show what would be done
-        #[arg(long)]
-        dry_run: bool,
-        /// Do not ask for confirmation
-        #[arg(long)]
-        yes: bool,
-    },
+    /// the running node as off, so it may switch off another host. In that case, the node must run no services.
+    Test(FenceArgs),
     /// Fence a node
     ///
     /// The node loses its power immediately. Its services fail over.
-    Fence {
-        /// Node to fence
-        #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
-        target: NodeId,
-        /// Only show what would be done
-        #[arg(long)]
-        dry_run: bool,
-        /// Do not ask for confirmation
-        #[arg(long)]
-        yes: bool,
-    },
+    Fence(FenceArgs),
     /// Fence a node, and leave it off
-    Off {
-        /// Node to switch off
-        #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
-        target: NodeId,
-        /// Only show what would be done
-        #[arg(long)]
-        dry_run: bool,
-        /// Do not ask for confirmation
-        #[arg(long)]
-        yes: bool,
-    },
+    Off(FenceArgs),
     /// Switch a node on with its fence devices
     On {
         /// Node to switch on
@@ -107,6 +77,19 @@ pub(crate) enum FencingCommand {
     },
 }
 
+#[derive(clap::Args, Debug)]
+pub(crate) struct FenceArgs {
+    /// Node to fence
+    #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
+    target: NodeId,
+    /// Only show what would be done
+    #[arg(long)]
+    dry_run: bool,
+    /// Do not ask for confirmation
+    #[arg(long)]
+    yes: bool,
+}
+
 pub(crate) fn run(command: FencingCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
         FencingCommand::Change(command) => change::run(command, context),
@@ -125,26 +108,16 @@ pub(crate) fn run(command: FencingCommand, context: &Context<'_>) -> Result<(), 
             }
             Ok(())
         }
-        FencingCommand::Test { target, dry_run, yes } => {
+        FencingCommand::Test(args) => {
             let mut client = context.connect()?;
             let mut readiness = FencingState::request(&mut client)?.readiness;
-            readiness.retain(|readiness| readiness.node == target);
+            readiness.retain(|readiness| readiness.node == args.target);
             let clock = render::time::Clock::system();
             context.output.print(&render::fencing::format_readiness(&readiness, &clock, context.output.paint));
-            if dry_run {
-                return outage::show_preview(&mut client, PreviewCommand::Fence(target), context);
-            }
-            fence_node(&mut client, &target, FencingPurpose::Test, yes, context)
+            fence_node(&mut client, &args, FencingPurpose::Test, context)
         }
-        FencingCommand::Fence { target, dry_run: true, .. } | FencingCommand::Off { target, dry_run: true, .. } => {
-            outage::show_preview(&mut context.connect()?, PreviewCommand::Fence(target), context)
-        }
-        FencingCommand::Fence { target, yes, .. } => {
-            fence_node(&mut context.connect()?, &target, FencingPurpose::Fence, yes, context)
-        }
-        FencingCommand::Off { target, yes, .. } => {
-            fence_node(&mut context.connect()?, &target, FencingPurpose::SwitchOff, yes, context)
-        }
+        FencingCommand::Fence(args) => fence_node(&mut context.connect()?, &args, FencingPurpose::Fence, context),
+        FencingCommand::Off(args) => fence_node(&mut context.connect()?, &args, FencingPurpose::SwitchOff, context),
         FencingCommand::On { target } => switch_on(&mut context.connect()?, &target, context),
         FencingCommand::History { json } => {
             let state = FencingState::request(&mut context.connect()?)?;
@@ -200,11 +173,13 @@ impl FencingState {
 /// Fences a node and waits for the result.
 fn fence_node(
     client: &mut Client,
-    target: &NodeId,
+    FenceArgs { target, dry_run, yes }: &FenceArgs,
     purpose: FencingPurpose,
-    yes: bool,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
+    if *dry_run {
+        return outage::show_preview(client, PreviewCommand::Fence { node: target.clone(), purpose }, context);
+    }
     if !yes {
         let danger = format!(
             "{target} will lose its power. Its services are interrupted and fail over.\n\

@@ -3,7 +3,7 @@
 use super::apply::require_quorum;
 use super::{ChangeNews, Cib, NodeState, RefusedChange, ViewContext};
 use crate::control::Refusal;
-use config::{DeviceId, Level, NodeId, ResourceId};
+use config::{NodeId, ResourceId};
 use fencing::{FencingAttempt, FencingPurpose, FencingRequest, HistoryEntry, RequestId};
 use membership::Incarnation;
 use std::collections::BTreeSet;
@@ -12,7 +12,11 @@ use std::time::Duration;
 impl Cib {
     /// Checks that an operator may fence a node. Returns the incarnation to fence, or `None` if the node was never
     /// seen.
-    pub(crate) fn may_fence(&self, target: &NodeId) -> Result<Option<Incarnation>, RefusedChange> {
+    pub(crate) fn may_fence(
+        &self,
+        target: &NodeId,
+        purpose: FencingPurpose,
+    ) -> Result<Option<Incarnation>, RefusedChange> {
         self.check_node(target)?;
         let refuse = |why: &str, hint: Option<&str>| {
             Err(RefusedChange::new(Refusal::Invalid, format!("{target} was not fenced: {why}"), hint))
@@ -25,6 +29,10 @@ impl Cib {
                 "to add a device: paceline fencing create NAME AGENT nodes={target}; until then, switch it off by hand"
             );
             return refuse("no fence device is configured for it", Some(&hint));
+        }
+        if self.level_to_retest(target, purpose).is_some() && !self.is_empty_node(target) {
+            let hint = format!("move them away first: paceline node standby {target} --wait");
+            return refuse("a device was wrong about it, so a test could start its services twice", Some(&hint));
         }
         match self.status.nodes.get(target).map(|node| node.state) {
             Some(NodeState::Online { incarnation } | NodeState::Lost { incarnation }) => Ok(Some(incarnation)),
@@ -59,17 +67,11 @@ impl Cib {
         if !self.may_be_fenced_for(target, failed) {
             return None;
         }
-        // Only the loss of a node that is online can show that a device works again.
-        let is_void = purpose == FencingPurpose::Test && self.online_incarnation(target).is_none();
-        let purpose = if is_void { FencingPurpose::Fence } else { purpose };
-        let is_wrong =
-            |name: &DeviceId| self.config.devices[name].enabled && self.barred_because(target, name).is_some();
-        let was_wrong = |level: &Level| purpose == FencingPurpose::Test && level.devices.iter().any(is_wrong);
         let request = FencingRequest {
             reason: reason.to_owned(),
             wall_ms,
             head_start: self.fencing_delay(target),
-            first_level: self.config.levels.get(target).and_then(|it| it.iter().position(was_wrong)).unwrap_or(0),
+            first_level: self.level_to_retest(target, purpose).unwrap_or(0),
             ..self.new_request(target, incarnation, purpose)
         };
         self.status.fencing.open.insert(request.id, request.clone());

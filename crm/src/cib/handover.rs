@@ -271,6 +271,11 @@ fn returned_entry(request: FencingRequest, life: Incarnation) -> HistoryEntry {
 }
 
 impl NodeStatus {
+    /// Returns `true` if no resource runs on this node, and no operation is pending.
+    pub(crate) fn is_idle(&self) -> bool {
+        self.resources.values().all(|history| history.activity() == Activity::Inactive && history.pending.is_empty())
+    }
+
     /// Marks the node as offline and deletes its histories: it is known to run nothing.
     pub(super) fn mark_offline(&mut self) {
         self.mark_unseen();

@@ -3,9 +3,9 @@
 //! Only the node can prove this: that the cluster has not lost it yet shows nothing, because it may have lost its power
 //! a moment ago. Wrong reports are stored, so that they also count at a cold start.
 
-use super::{Activity, ChangeNews, Cib, ViewContext};
+use super::{Activity, ChangeNews, Cib, NodeStatus, ViewContext};
 use config::{Device, DeviceId, NodeId};
-use fencing::{FencingAttempt, OffReport};
+use fencing::{FencingAttempt, FencingPurpose, FencingRequest, OffReport};
 use membership::Incarnation;
 use serde::{Deserialize, Serialize};
 
@@ -38,6 +38,29 @@ impl Cib {
     /// Returns the reason why a device is not called to fence a node.
     pub(super) fn barred_because(&self, target: &NodeId, device: &DeviceId) -> Option<String> {
         fencing::barred_because(&self.config, &self.status.fencing.wrong, target, device)
+    }
+
+    /// Returns the first level with a device that was wrong, if a fencing for this purpose would call it.
+    pub(super) fn level_to_retest(&self, target: &NodeId, purpose: FencingPurpose) -> Option<usize> {
+        self.online_incarnation(target).filter(|_| purpose == FencingPurpose::Test)?;
+        let is_wrong =
+            |name: &DeviceId| self.config.devices[name].enabled && self.barred_because(target, name).is_some();
+        self.config.levels.get(target)?.iter().position(|level| level.devices.iter().any(is_wrong))
+    }
+
+    /// Returns `true` if a false confirmation for this node would start nothing twice.
+    pub(super) fn is_empty_node(&self, node: &NodeId) -> bool {
+        self.runs_nothing(node) && self.status.nodes.get(node).is_none_or(NodeStatus::is_idle)
+    }
+
+    /// Returns the open requests for the fencer. A node can be lost for another reason during a test, so a device that
+    /// was wrong is tested only as long as the node is empty.
+    pub(crate) fn requests_to_run(&self) -> Vec<FencingRequest> {
+        let mut open: Vec<FencingRequest> = self.status.fencing.open.values().cloned().collect();
+        for test in open.iter_mut().filter(|it| it.purpose == FencingPurpose::Test && !self.is_empty_node(&it.target)) {
+            test.purpose = FencingPurpose::Fence;
+        }
+        open
     }
 
     /// Records a report on a node that is still online or lost.

@@ -18,6 +18,7 @@ use super::{
     ChangeNews, Cib, JobChange, JobEnd, MAX_JOB_OUTPUT, NodeState, NodeStatus, OperationKey, OperationRecord,
     ViewContext,
 };
+use crate::risk::Risk;
 use config::{JobId, NodeId};
 use membership::{Incarnation, Release};
 use resource_agents::{ActionReport, OrderId, Outcome, single_line};
@@ -126,6 +127,8 @@ pub enum RemoteReport {
         /// Success of the preparation, or the problem that stops the reboots.
         result: Result<(), String>,
     },
+    /// Reason why the members would refuse the keys on the node's disk; `None` if they are right again.
+    KeyProblem(Option<String>),
 }
 
 impl RemoteReport {
@@ -142,11 +145,14 @@ impl RemoteReport {
                 end.output = end.output.chars().take(MAX_JOB_OUTPUT).collect();
                 end.wall_ms = MAX_WALL_MS.min(end.wall_ms);
             }
-            RemoteReport::Reboot { result: Err(problem), .. } => *problem = single_line(problem),
+            RemoteReport::Reboot { result: Err(problem), .. } | RemoteReport::KeyProblem(Some(problem)) => {
+                *problem = single_line(problem)
+            }
             RemoteReport::Dropped(_)
             | RemoteReport::Leaving
             | RemoteReport::Armed(_)
             | RemoteReport::Running(_)
+            | RemoteReport::KeyProblem(None)
             | RemoteReport::Reboot { .. } => {}
         }
     }
@@ -160,6 +166,7 @@ impl RemoteReport {
             | RemoteReport::Armed(_)
             | RemoteReport::Running(_)
             | RemoteReport::JobEnded { .. }
+            | RemoteReport::KeyProblem(_)
             | RemoteReport::Reboot { .. } => false,
         }
     }
@@ -284,6 +291,10 @@ impl Cib {
             }
             RemoteReport::Leaving => self.mark_leaving(node),
             RemoteReport::Running(number) => self.disprove_report(node, *number, context),
+            RemoteReport::KeyProblem(problem) => {
+                self.status.nodes.get_mut(node)?.risks = problem.iter().map(|it| Risk::of_keys(node, it)).collect();
+                Some(ChangeNews::Remote { node: node.clone(), turns: Vec::new() })
+            }
             RemoteReport::Armed(timeout) => {
                 // The members wait for twice this time, so the node must not choose it.
                 let configured = fencing::watchdog::watchdog_of(&self.config, node).map(|watchdog| watchdog.timeout);

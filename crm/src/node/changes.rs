@@ -191,7 +191,7 @@ pub(super) fn fence(
     purpose: FencingPurpose,
 ) -> Answer {
     member.check_fencing_change(Some(&target), &format!("{target} was not fenced"))?;
-    let incarnation = member.cib().may_fence(&target)?;
+    let incarnation = member.cib().may_fence(&target, purpose)?;
     let Some(view) = member.controller.synced().map(|synced| synced.view.ring.number) else {
         return Err(unsynced_refusal(&member.controller.awaited_members()));
     };

@@ -38,12 +38,11 @@ pub(super) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
             cib.cleanup(resource.as_ref(), node.as_ref())?;
             restore_known_state(&mut cib, situation.cib);
         }
-        PreviewCommand::Fence(node) => {
-            let incarnation = cib.may_fence(node)?;
+        PreviewCommand::Fence { node, purpose } => {
+            let incarnation = cib.may_fence(node, *purpose)?;
             let reason = "requested by an operator";
             if situation.quorum.quorate {
-                let purpose = fencing::FencingPurpose::Fence;
-                cib.request_fencing(node, incarnation, purpose, &BTreeSet::new(), reason, situation.wall_ms);
+                cib.request_fencing(node, incarnation, *purpose, &BTreeSet::new(), reason, situation.wall_ms);
             }
         }
     }

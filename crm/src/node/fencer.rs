@@ -53,7 +53,7 @@ impl LocalFencer {
             std::iter::once(&synced.dc).chain(others).filter(online).cloned().collect()
         });
         let may_fence = synced.is_some_and(|it| it.quorum.keeps_services() && !returns.awaits_network(member));
-        let open = cib.status.fencing.open.values().filter(|request| cib.config.guest_of(&request.target).is_none());
+        let open = cib.requests_to_run().into_iter().filter(|request| cib.config.guest_of(&request.target).is_none());
         // Without quorum, the last of two nodes may do nothing but fence the other one.
         let open = open.filter(|request| opponent.is_none_or(|opponent| request.target == *opponent));
         let context = synced.map(|it| ViewContext { view: it.view.ring.number, quorate: it.quorum.quorate });
@@ -63,7 +63,7 @@ impl LocalFencer {
         let unfencings = unfencings.into_iter().filter(|(call, _)| !cib.is_switching_on(&call.node));
         let on_calls = power.chain(unfencings).filter(|(call, mode)| caller(call, *mode, &members) == Some(&member.me));
         let situation = Situation {
-            open: open.cloned().collect(),
+            open: open.collect(),
             on_calls: on_calls.map(|(call, _)| call).collect(),
             candidates: if may_fence { members } else { Vec::new() },
             online: cib.status.nodes.keys().filter_map(|it| Some((it.clone(), cib.online_incarnation(it)?))).collect(),

@@ -1,11 +1,13 @@
 //! Connects the [checks of hosts](crate::host_check) to clients and to the ring.
 
 use super::member::Answer;
+use super::remote_nodes::RemoteNodes;
 use super::what_if::refusal_response;
 use super::{ClientId, Effect, Member, Moment, changes};
 use crate::cib::RefusedChange;
 use crate::control::{ControlResponse, Refusal};
 use crate::host_check::{CheckId, CheckStep, CheckedFile, HostNeeds, OpenCheck, OpenChecks};
+use crate::remote::ToRemote;
 use config::NodeId;
 
 /// Requests the reports of all members for a cluster file. When they have arrived, the client gets them, or `file` is
@@ -13,6 +15,7 @@ use config::NodeId;
 pub(super) fn request(
     member: &mut Member,
     checks: &mut OpenChecks,
+    remote: &RemoteNodes,
     now: Moment,
     client: ClientId,
     text: &str,
@@ -31,8 +34,13 @@ pub(super) fn request(
     if let Some(CheckedFile { text, base }) = file.take_if(|_| is_needless) {
         return changes::apply(member, now, client, text, base);
     }
-    let members = member.view().into_iter().flat_map(|view| view.members.keys().cloned()).collect();
-    let id = checks.begin(now.at, &member.me, client, members, file);
+    let mut watchdogs = needs.watchdogs.clone();
+    watchdogs.retain(|node, _| cib.config.is_remote(node) && needs.online.contains(node));
+    let members = member.view().into_iter().flat_map(|view| view.members.keys());
+    let id = checks.begin(now.at, &member.me, client, members.chain(watchdogs.keys()).cloned().collect(), file);
+    for (node, path) in watchdogs {
+        remote.send(member, &node, ToRemote::CheckWatchdog(id.clone(), path));
+    }
     member.controller.send_host_check(id, CheckStep::Request(needs));
     Ok(None)
 }

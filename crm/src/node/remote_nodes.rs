@@ -5,6 +5,7 @@ use super::daemon_restart::{DaemonRestarts, RETURN_TIMEOUT};
 use super::{ClientId, Effect, Input, Member, Moment};
 use crate::cib::{Attribute, AttributeTarget, ChangeNews, CibChange, RemoteChange, RemoteSession};
 use crate::control::{ControlRequest, ControlResponse, Refusal};
+use crate::host_check::{CheckStep, HostReport, OpenChecks};
 use crate::remote::{FromRemote, RemoteCommand, RemoteRun, ToRemote, ViewNotice, silence_limit};
 use config::{Config, Job, NodeId};
 use fencing::watchdog::watchdog_of;
@@ -129,6 +130,7 @@ impl RemoteNodes {
         node: NodeId,
         event: RemoteEvent,
         restarts: &mut DaemonRestarts,
+        checks: &mut OpenChecks,
     ) -> Vec<Input> {
         // These are frequent. A lease changes nothing, and a report nothing until the ring delivers it.
         let is_routine = |message: &FromRemote| matches!(message, FromRemote::Renew(_) | FromRemote::Report(_));
@@ -183,6 +185,12 @@ impl RemoteNodes {
                 }
                 FromRemote::Restart(Err(why)) => {
                     restarts.on_refused(member, &node, &resource_agents::single_line(&why));
+                    Vec::new()
+                }
+                FromRemote::WatchdogChecked(id, problem) => {
+                    let devices = problem.iter().map(|problem| resource_agents::single_line(problem)).collect();
+                    let report = CheckStep::Report(HostReport { devices, ..HostReport::default() });
+                    super::host_check::on_step(member, checks, now, node, id, report);
                     Vec::new()
                 }
                 FromRemote::ClientGone(number) => self.remove_clients(|(of, its)| *of == node && *its == number),
@@ -329,7 +337,8 @@ impl RemoteNodes {
             let armed = cib.status.fencing.armed.get(node).filter(|(by, _)| *by == incarnation).map(|(_, it)| *it);
             let (jobs, reboot) = (link.job_runs(member, node), cib.remote_reboot(node));
             let called_off = cib.reports_to_disprove(node).collect();
-            let notice = ViewNotice { watchdog, armed, called_off, jobs, reboot, ..counting.clone() };
+            let has_key_problem = status.is_some_and(|status| !status.risks.is_empty());
+            let notice = ViewNotice { watchdog, armed, called_off, has_key_problem, jobs, reboot, ..counting.clone() };
             if has_left {
                 // The node obeys only a member whose term it knows.
                 if link.notice.replace(counting.clone()).as_ref() != Some(&counting) || !link.may_end {

@@ -42,11 +42,11 @@ impl Node {
             ControlRequest::Situation => queries::situation_response(member, now).map(Some),
             ControlRequest::Plan { text } => member.request_for_client(now, client, RequestSubject::File(text)),
             ControlRequest::CheckHosts { text } => {
-                host_check::request(member, &mut self.host_checks, now, client, &text, None)
+                host_check::request(member, &mut self.host_checks, &self.remote, now, client, &text, None)
             }
             ControlRequest::Apply { text, base, force: false } => {
                 let file = CheckedFile { text: text.clone(), base };
-                host_check::request(member, &mut self.host_checks, now, client, &text, Some(file))
+                host_check::request(member, &mut self.host_checks, &self.remote, now, client, &text, Some(file))
             }
             ControlRequest::Apply { text, base, force: true } => changes::apply(member, now, client, text, base),
             ControlRequest::ApplyOffline { .. } => Err(RefusedChange::new(

@@ -2,7 +2,7 @@
 //! (`agent = "watchdog"` and `"sbd"`).
 
 use super::{Effect, Member, Moment};
-use crate::cib::{Activity, CibChange};
+use crate::cib::{CibChange, NodeStatus};
 use config::{FencingReaction, NodeId};
 use fencing::watchdog::{Watchdog, watchdog_of};
 use membership::{Electorate, RingId};
@@ -47,7 +47,9 @@ pub(super) fn may_keep_running(member: &Member, ring: Option<&RingId>) -> bool {
     let mut open = member.cib().status.fencing.open.values().filter(|request| request.target == member.me);
     let is_condemned = open.any(|request| request.incarnation.is_none_or(|meant| meant == life));
     let is_present = ring.is_some() && ring == member.view().map(|view| &view.ring);
-    !is_condemned && (is_present && (has_quorum(member) || is_last_online(member)) || runs_nothing(member))
+    !is_condemned
+        && (is_present && (has_quorum(member) || is_last_online(member))
+            || member.cib().status.nodes.get(&member.me).is_none_or(NodeStatus::is_idle))
 }
 
 /// Returns `true` if every other node is known to be off, as when the whole cluster shuts down: then no other node
@@ -67,14 +69,6 @@ fn has_quorum(member: &Member) -> bool {
         Some(roll) => roll.electorates().all(carries),
         None => carries(&Electorate::from_config(&member.cib().config)),
     }
-}
-
-/// Returns `true` if no resource runs on this node, and no operation is pending.
-fn runs_nothing(member: &Member) -> bool {
-    let histories = member.cib().status.nodes.get(&member.me).into_iter().flat_map(|status| status.resources.values());
-    let mut running =
-        histories.filter(|history| history.activity() != Activity::Inactive || !history.pending.is_empty());
-    running.next().is_none()
 }
 
 /// Reacts if the cluster has recorded this node as fenced although it runs. `fencing-reaction = "panic"` resets the

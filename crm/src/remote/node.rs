@@ -6,6 +6,7 @@ use super::reboot::{OwnReboot, PREPARATION};
 use super::{Ballot, FromRemote, NumberedReport, RemoteCommand, RemoteReport, ToRemote, ViewNotice};
 use crate::cib::Revision;
 use crate::control::{ControlRequest, ControlResponse, Refusal};
+use crate::host_check::CheckId;
 use crate::node::{ClientId, Moment, StopKind};
 use config::{NodeId, ResourceId};
 use fencing::watchdog::Watchdog;
@@ -15,6 +16,7 @@ use resource_agents::{
 };
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::IpAddr;
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 /// Maximum time to wait until the cluster has stopped the services of a leaving node.
@@ -54,6 +56,8 @@ pub enum RemoteInput {
     Addresses(BTreeSet<IpAddr>),
     /// This watchdog was armed; `None` if it was disarmed.
     Watchdog(Option<Watchdog>),
+    /// The members would refuse the keys on the disk for this reason; `None` if they are right.
+    KeyProblem(Option<String>),
     /// A local client sent a request.
     Request(ClientId, ControlRequest),
     /// A local client disconnected.
@@ -85,6 +89,8 @@ pub enum RemoteEffect {
     File(String),
     /// Check the installed program, and reply with [`RemoteInput::ProgramChecked`].
     CheckProgram,
+    /// Check that this watchdog exists, and send the member [`FromRemote::WatchdogChecked`].
+    CheckWatchdog(NodeId, CheckId, PathBuf),
     /// Reboot the host in order, or reply with [`RemoteInput::RebootFailed`].
     Reboot,
     /// Stop the daemon, for this reason.
@@ -115,6 +121,7 @@ pub struct RemoteNode {
     watchdog: Option<Watchdog>,
     /// Watchdog that is armed. It stays so for a while after the members no longer require it.
     armed: Option<Watchdog>,
+    key_problem: Option<String>,
     lease: Lease,
     jobs: RemoteJobs,
     reboot: OwnReboot,
@@ -138,6 +145,7 @@ impl RemoteNode {
             leave_by: None,
             watchdog: None,
             armed: None,
+            key_problem: None,
             lease: Lease::default(),
             jobs: RemoteJobs::default(),
             reboot: OwnReboot::default(),
@@ -167,6 +175,7 @@ impl RemoteNode {
             RemoteInput::Strained => self.step_executor(now, resource_agents::Input::Strained),
             RemoteInput::Addresses(own) => self.executor.protect_addresses(own),
             RemoteInput::Watchdog(armed) => self.armed = armed,
+            RemoteInput::KeyProblem(problem) => self.key_problem = problem,
             RemoteInput::Request(client, request) => self.forward_request(now, client, request),
             RemoteInput::ClientGone(client) => {
                 self.waiting.retain(|waiting| *waiting != client);
@@ -251,6 +260,9 @@ impl RemoteNode {
         let armed = self.lease_timeout().filter(|_| self.armed == self.watchdog);
         missing.extend((notice.armed != armed).then_some(RemoteReport::Armed(armed)));
         missing.extend(notice.called_off.iter().copied().map(RemoteReport::Running));
+        if notice.has_key_problem != self.key_problem.is_some() {
+            missing.push(RemoteReport::KeyProblem(self.key_problem.clone()));
+        }
         // Until the member has recorded all reports, it may lack only those that are on their way.
         if notice.recorded == self.last_report() {
             missing.into_iter().for_each(|report| self.report(report));
@@ -310,6 +322,7 @@ impl RemoteNode {
                     self.effects.push(RemoteEffect::Reply(client, response));
                 }
             }
+            ToRemote::CheckWatchdog(id, path) => self.effects.push(RemoteEffect::CheckWatchdog(member, id, path)),
             ToRemote::File(text) => self.effects.push(RemoteEffect::File(text)),
         }
     }

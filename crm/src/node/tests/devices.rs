@@ -4,6 +4,7 @@ use super::THREE;
 use super::cluster::{Cluster, file, node, service};
 use crate::cib::OverrideEdit;
 use crate::control::{ControlRequest, ControlResponse};
+use config::NodeMode;
 use fencing::FencingPurpose;
 use std::time::Duration;
 
@@ -121,13 +122,45 @@ fn a_test_of_a_wrong_device_starts_nothing_twice_and_ends() {
     assert!(risks(&mut cluster).contains("gamma was confirmed off by pdu"));
 }
 
+fn set_mode(cluster: &mut Cluster, name: &str, mode: Option<NodeMode>) {
+    let reply = cluster.ask("beta", ControlRequest::Override { edit: OverrideEdit::Node { node: node(name), mode } });
+    assert!(matches!(reply, ControlResponse::Done { changed: true, .. }), "{reply:?}");
+}
+
 #[test]
 fn a_successful_test_gives_a_device_its_trust_back() {
     let mut cluster = miswired();
     cluster.foreign_plugs.clear();
+    set_mode(&mut cluster, "gamma", Some(NodeMode::Standby));
     request(&mut cluster, FencingPurpose::Test);
     isolate_gamma(&mut cluster);
-    assert!(cluster.place("web").is_some() && !risks(&mut cluster).contains("pdu"));
+    assert!(cluster.switched == ["off gamma", "on gamma"] && !risks(&mut cluster).contains("pdu"));
+}
+
+#[test]
+fn a_device_that_was_wrong_is_not_tested_while_its_node_runs_services() {
+    let mut cluster = miswired();
+    let reply = cluster.ask("alpha", ControlRequest::Fence { node: node("gamma"), purpose: FencingPurpose::Test });
+    isolate_gamma(&mut cluster);
+    assert!(cluster.switched.is_empty() && cluster.place("web").as_deref() == Some("gamma"));
+    assert!(format!("{reply:?}").contains("paceline node standby gamma"), "{reply:?}");
+}
+
+#[test]
+fn only_another_outlet_is_a_new_wiring() {
+    let wiring = |agent: &str, params: &str, plug: &str| {
+        let device =
+            format!("[fencing.x]\nagent = {agent:?}\nparams = {{ {params} }}\nnodes = {{ gamma = {plug:?} }}\n");
+        let config = config::parse_stored(&file(THREE, &device)).config.unwrap();
+        fencing::wiring(&config.devices["x"], &node("gamma")).unwrap()
+    };
+    let strip = wiring("fence_apc", "ip = 'fd00::1'", "1,2");
+    assert_eq!(strip, wiring("fence_apc", "ipaddr = 'FD00:0::1', eol = 'x'", "02, 1"));
+    assert_ne!(strip, wiring("fence_apc", "ip = 'fd00::1'", "1,3"));
+    assert_ne!(strip, wiring("fence_apc", "ip = 'fd00::1', switch = 2", "1,2"));
+    let board = wiring("fence_ipmilan", "ip = '10.9.0.1'", "gamma");
+    assert_eq!(board, wiring("fence_idrac", "ip = '10.9.0.1', ipport = 623, method = 'onoff'", "other"));
+    assert_ne!(board, wiring("fence_ipmilan", "ip = '10.9.0.1', ipport = 624", "gamma"));
 }
 
 #[test]
@@ -211,15 +244,13 @@ fn a_node_that_is_lost_repeatedly_waits_longer_each_time() {
 
 #[test]
 fn an_unstable_node_gets_services_from_an_operator_or_as_the_last_node() {
-    let standby = Some(config::NodeMode::Standby);
+    let standby = Some(NodeMode::Standby);
     for modes in [&[("gamma", None)][..], &[("alpha", standby), ("beta", standby)]] {
         let mut cluster = cluster();
         assert_eq!([(); 3].map(|()| lose_gamma(&mut cluster, 5)), [1, 1, 5]);
         assert!(risks(&mut cluster).contains("gamma was lost 3 times in a row: check its host and its link (10."));
         for (name, mode) in modes {
-            let edit = OverrideEdit::Node { node: node(name), mode: *mode };
-            let reply = cluster.ask("beta", ControlRequest::Override { edit });
-            assert!(matches!(reply, ControlResponse::Done { changed: true, .. }), "{reply:?}");
+            set_mode(&mut cluster, name, *mode);
         }
         assert_eq!(cluster.place("web").as_deref(), Some("gamma"));
     }

@@ -72,7 +72,8 @@ fn fencing_a_node_and_sending_it_away_can_be_looked_at_first() {
     let leave = foresee(&mut cluster, PreviewCommand::Leave([node(&place)].into()));
     assert!(told(&leave, &format!("stop web on {place}")) && told(&leave, "start web on"), "{leave:?}");
     assert_eq!(leave.interruptions, [away("web", 10, false)]);
-    let fence = foresee(&mut cluster, PreviewCommand::Fence(node(&place)));
+    let fence =
+        foresee(&mut cluster, PreviewCommand::Fence { node: node(&place), purpose: fencing::FencingPurpose::Fence });
     assert!(told(&fence, &format!("fence {place}")) && told(&fence, "start web on"), "{fence:?}");
     assert_eq!(fence.interruptions, [away("web", 5, true)], "the duration of fencing is not known yet");
     let all = foresee(&mut cluster, PreviewCommand::Leave(THREE.iter().map(|name| node(name)).collect()));

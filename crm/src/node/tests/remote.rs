@@ -192,7 +192,7 @@ impl Cluster {
                     }
                 }
                 RemoteEffect::Reply(client, response) => self.replies.push((name.clone(), client, response)),
-                RemoteEffect::File(_) | RemoteEffect::Disarm => {}
+                RemoteEffect::File(_) | RemoteEffect::Disarm | RemoteEffect::CheckWatchdog(..) => {}
                 RemoteEffect::CheckProgram => self.step_remote(name, RemoteInput::ProgramChecked(Ok(()))),
                 RemoteEffect::Reboot => self.step_remote(name, RemoteInput::Shutdown),
                 RemoteEffect::Stop(reason, kind) => {

@@ -150,6 +150,8 @@ pub(crate) struct Hello {
     pub(crate) revoked: BTreeMap<String, NodeId>,
     /// Nodes outside the view that may run services, as far as the sender knows.
     pub(crate) busy: BTreeSet<NodeId>,
+    /// Remote nodes of which the sender does not know whether they run services.
+    pub(crate) unprobed: BTreeSet<NodeId>,
     /// Checksum of the cluster file.
     pub(crate) file: u64,
     /// Checksum of the durable part.

@@ -13,7 +13,7 @@ const MAX_PARALLEL: usize = 16;
 
 /// Returns an error if the host of this node lacks a watchdog.
 pub fn check_watchdog(me: &NodeId, path: &Path) -> Option<String> {
-    (!path.exists()).then(|| format!("{me} has no watchdog {}", path.display()))
+    (!path.exists() || path.is_dir()).then(|| format!("{me} has no watchdog {}", path.display()))
 }
 
 /// Checks that the devices can fence their nodes, and that this host has its watchdog. Returns the errors.

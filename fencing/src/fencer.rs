@@ -20,7 +20,7 @@
 //!
 //! **Invariant: no device confirms against the cluster's knowledge.** A device that was [wrong](OffReport) about a node
 //! is not called for it, except in an operator's test while the node runs nothing. If the target is still online after
-//! its devices have confirmed, the result waits until it is lost. If it stays, the attempt fails.
+//! its devices have confirmed, the result waits until it is lost. If it stays or replies, the attempt fails.
 //!
 //! **Invariant: no device switches on a node that must be fenced.** A new request for a node ends the `on` calls for
 //! it, and an attempt waits until a killed one has ended. Otherwise a device could give power to a node that counts
@@ -39,7 +39,7 @@ use crate::agent::{self, Command};
 use crate::check::DeviceCheck;
 use crate::level::{may_start_attempt, next_attempt};
 use crate::off_report::{OffReport, barred_because, wiring};
-use crate::request::{FencingAttempt, FencingPurpose, FencingRequest, RequestId};
+use crate::request::{FencingAttempt, FencingRequest, RequestId};
 use crate::switch_on::{OnAttempt, OnCall};
 use crate::unfencing::UnfencingMode;
 use checks::Checks;
@@ -60,8 +60,7 @@ use switch_on::OnState;
 /// Time after the timeout of an agent until the fencer stops waiting for its result.
 const GRACE_PERIOD: Duration = Duration::from_secs(3);
 
-/// Time in which a host must lose its power after its devices have confirmed, in addition to the time that the cluster
-/// needs to notice it.
+/// Time in which a host must lose its power after its devices have confirmed. A later reply proves them wrong.
 const POWER_DOWN_TIME: Duration = Duration::from_secs(5);
 
 /// State of the cluster, as far as it concerns the fencer.
@@ -173,8 +172,9 @@ enum AttemptPhase {
     /// The devices have confirmed, but the target is still online.
     Confirming {
         attempt: FencingAttempt,
-        /// Time at which the attempt fails.
+        /// Time at which a reply of the target is requested, or after that, at which the attempt fails.
         until: Instant,
+        is_reported: bool,
     },
     /// The attempt has ended and was reported to the cluster.
     Told(FencingAttempt),
@@ -394,9 +394,7 @@ impl Fencer {
     ) {
         let mut request = self.cases.get(&id).expect("the caller took the ID from this map").request.clone();
         // Only the loss of a node that is online can show that a device works again.
-        if !self.online.contains_key(&request.target) {
-            request.purpose = FencingPurpose::Fence;
-        }
+        request.is_retest &= self.online.contains_key(&request.target);
         let target = &request.target;
         let Some(level) = level else {
             let why = format!(
@@ -424,15 +422,14 @@ impl Fencer {
 
     /// Returns the reason why the current attempt of a request must not rely on a device.
     fn barred_because(&self, request: &FencingRequest, device: &DeviceId) -> Option<String> {
-        let is_tested = request.purpose == FencingPurpose::Test && request.failed_attempts == 0;
-        barred_because(self.config.as_ref()?, if is_tested { &[] } else { &self.wrong }, &request.target, device)
+        let wrong: &[OffReport] = if request.is_retest { &[] } else { &self.wrong };
+        barred_because(self.config.as_ref()?, wrong, &request.target, device)
     }
 
     /// Reports an attempt whose devices have confirmed, unless it must wait for the loss of its target.
     fn judge_confirmation(&mut self, now: Instant, id: RequestId, out: &mut Vec<Output>) {
-        let RequestState { request, phase: AttemptPhase::Confirming { attempt, until }, .. } = &self.cases[&id] else {
-            return;
-        };
+        let RequestState { request, phase, .. } = &self.cases[&id];
+        let AttemptPhase::Confirming { attempt, until, is_reported } = phase else { return };
         let online = self.online.get(&request.target).copied();
         let running = online.filter(|_| online == request.incarnation && !attempt.wirings.is_empty());
         let error = match running {
@@ -442,6 +439,13 @@ impl Fencer {
                 let (target, devices) = (request.target.clone(), attempt.wirings.clone());
                 let report = OffReport { target, incarnation, devices, is_confirmation: true };
                 out.push(Output::CalledOff(report.clone()));
+                if !is_reported {
+                    // The loss of a member is known after a token timeout and a consensus timeout.
+                    let until = now + self.config.as_ref().map_or(Duration::ZERO, |it| it.cluster.token * 3);
+                    let phase = AttemptPhase::Confirming { attempt: attempt.clone(), until, is_reported: true };
+                    self.cases.get_mut(&id).expect("the request is open").phase = phase;
+                    return;
+                }
                 Some(report.describe_error())
             }
         };
@@ -648,9 +652,8 @@ impl Fencer {
         if !called.iter().any(blocks) {
             attempt.wirings = called.iter().filter_map(|it| Some((it.name.clone(), wiring(it, &target)?))).collect();
         }
-        // The loss of a member is known after a token timeout and a consensus timeout.
-        let until = now + POWER_DOWN_TIME + self.config.as_ref().map_or(Duration::ZERO, |it| it.cluster.token * 3);
-        self.cases.get_mut(&id).expect("the request is open").phase = AttemptPhase::Confirming { attempt, until };
+        let phase = AttemptPhase::Confirming { attempt, until: now + POWER_DOWN_TIME, is_reported: false };
+        self.cases.get_mut(&id).expect("the request is open").phase = phase;
         self.judge_confirmation(now, id, out);
     }
 }

@@ -38,6 +38,9 @@ pub struct FencingRequest {
     /// Index of the level for the first attempt. A test begins with a device that was wrong.
     #[serde(default)]
     pub first_level: usize,
+    /// `true` if the present attempt tests devices that were wrong, and may call them.
+    #[serde(default)]
+    pub is_retest: bool,
     /// Devices that may have switched off, and are switched on when the request is closed.
     #[serde(default)]
     pub then_on: Vec<DeviceId>,
@@ -62,6 +65,7 @@ impl FencingRequest {
             head_start: Duration::ZERO,
             purpose: FencingPurpose::Fence,
             first_level: 0,
+            is_retest: false,
             then_on: Vec::new(),
             failed_ms: 0,
         }

@@ -88,6 +88,12 @@ pub fn commands() -> Result<(), String> {
         expect(sandbox, "paceline fencing on gamma", 0, "gamma was switched on")?;
         wait_for_gamma(sandbox)?;
 
+        expect(sandbox, "paceline node maintenance beta --wait", 0, "")?;
+        sandbox.sandbox("kill", "beta")?;
+        sandbox.wait_for_status("alpha", "the loss of beta", |status| status.to_string().contains("unclean"))?;
+        expect(sandbox, "paceline node online beta", 2, "fence beta")?;
+        expect(sandbox, "paceline node online beta --yes", 0, "")?;
+
         // An empty file is a mock of a watchdog that never resets its host.
         let test = "paceline fencing watchdog test dog --timeout 1";
         expect(sandbox, &format!("touch dog; {test}"), 2, "will reset this host")?;

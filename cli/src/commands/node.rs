@@ -67,6 +67,9 @@ pub(crate) struct Args {
     /// Wait until the cluster is idle
     #[arg(long)]
     wait: bool,
+    /// Do not ask for confirmation if a node would be fenced
+    #[arg(long)]
+    yes: bool,
 }
 
 pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Failure> {
@@ -113,8 +116,12 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
     if args.dry_run {
         return outage::show_preview(&mut client, PreviewCommand::Override(edit), context);
     }
+    let preview = outage::request_preview(&mut client, PreviewCommand::Override(edit.clone())).unwrap_or_default();
+    if !args.yes {
+        outage::confirm_fencings(&mut client, &preview.actions)?;
+    }
     if mode == Some(NodeMode::Standby) {
-        outage::report_outages(&outage::other_outages(&mut client, &edit), context);
+        outage::report_outages(&preview.outages, context);
     }
     context.request_change_with(&mut client, &ControlRequest::Override { edit }, &done, args.wait.then_some(wish))
 }

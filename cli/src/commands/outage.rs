@@ -8,6 +8,7 @@ use config::written::Resource;
 use config::{Config, NodeId, ResourceId, Role};
 use crm::cib::OverrideEdit;
 use crm::control::{ControlRequest, ControlResponse, Outage, PlannedAction, Preview, PreviewCommand};
+use crm::summary::{NodeCondition, NodeSummary};
 use scheduler::facts::possible_values::possible_values;
 use std::collections::BTreeSet;
 
@@ -52,8 +53,16 @@ pub(super) fn confirm_fencings(client: &mut Client, actions: &[PlannedAction]) -
     let mut fencings: Vec<&PlannedAction> = actions.iter().filter(|action| action.fences.is_some()).collect();
     if !fencings.is_empty() {
         let summary = super::settle::request_status_once_joined(client)?;
-        let is_member = |node: &NodeId| summary.nodes.iter().any(|it| it.name == *node && it.state.is_member());
-        let is_new = |node: &NodeId| is_member(node) && summary.fencing.iter().all(|it| it.node != *node);
+        // If no node leaves, this is the plan without the command.
+        let planned = request_preview(client, PreviewCommand::Leave(BTreeSet::new()))?.actions;
+        let is_spared = |node: &NodeSummary| match node.state {
+            NodeCondition::Unclean => planned.iter().all(|action| action.fences.as_ref() != Some(&node.name)),
+            state => state.is_member(),
+        };
+        let is_new = |node: &NodeId| {
+            summary.nodes.iter().any(|it| it.name == *node && is_spared(it))
+                && summary.fencing.iter().all(|it| it.node != *node)
+        };
         fencings.retain(|action| action.fences.as_ref().is_some_and(is_new));
     }
     if fencings.is_empty() {

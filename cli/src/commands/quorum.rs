@@ -99,6 +99,7 @@ fn force_quorum(sworn: bool, fence: bool, context: &Context<'_>) -> Result<(), F
     }
     if !given_up.is_empty() {
         meaning.push_str("Switch them on again only when they have a network to this partition.\n");
+        meaning.push_str("Nodes that were added without this partition are unknown here: switch them off by hand.\n");
         meaning.push_str("This is recorded, and ends when a majority of all nodes is online again.\n");
     }
     let _ = std::io::stderr().write_all(meaning.as_bytes());

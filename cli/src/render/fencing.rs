@@ -25,7 +25,7 @@ pub(crate) fn format_readiness(nodes: &[Readiness], clock: &Clock, paint: Paint)
             for DeviceReadiness { device, problem, answers } in level {
                 out += &format!("  level {}: {device}\n", number + 1);
                 out.extend(problem.as_ref().filter(|_| answers.is_empty()).map(|why| wrap("    not used: ", why)));
-                for DeviceAnswer { check, wall_ms } in answers {
+                for DeviceAnswer { check, wall_ms, .. } in answers {
                     let when = format!("{} in {}", clock.ago(*wall_ms), format_span(check.elapsed));
                     let words = match &check.result {
                         Ok(()) => format!("{} ({when})", paint.text(Style::Good, "works")),

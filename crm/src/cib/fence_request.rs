@@ -37,6 +37,12 @@ impl Cib {
         match self.status.nodes.get(target).map(|node| node.state) {
             Some(NodeState::Online { incarnation } | NodeState::Lost { incarnation }) => Ok(Some(incarnation)),
             Some(NodeState::Unseen) | None => Ok(None),
+            // Its host may run without a daemon, or be about to boot.
+            Some(NodeState::Offline)
+                if purpose == FencingPurpose::SwitchOff && self.config.guest_of(target).is_none() =>
+            {
+                Ok(None)
+            }
             Some(NodeState::Offline) => refuse("it is off already", None),
         }
     }
@@ -58,7 +64,7 @@ impl Cib {
             NodeState::Online { incarnation: life } | NodeState::Lost { incarnation: life } => {
                 incarnation == Some(life)
             }
-            NodeState::Offline => false,
+            NodeState::Offline => purpose == FencingPurpose::SwitchOff && incarnation.is_none(),
         };
         let open = self.status.fencing.open.values().any(|request| request.target == *target);
         if !meant || open || !self.config.properties.fencing_enabled {
@@ -67,11 +73,13 @@ impl Cib {
         if !self.may_be_fenced_for(target, failed) {
             return None;
         }
+        let retested = self.level_to_retest(target, purpose);
         let request = FencingRequest {
             reason: reason.to_owned(),
             wall_ms,
             head_start: self.fencing_delay(target),
-            first_level: self.level_to_retest(target, purpose).unwrap_or(0),
+            first_level: retested.unwrap_or(0),
+            is_retest: retested.is_some(),
             ..self.new_request(target, incarnation, purpose)
         };
         self.status.fencing.open.insert(request.id, request.clone());
@@ -121,26 +129,30 @@ impl Cib {
         request.then_on.splice(..0, attempt.then_on.iter().cloned());
         if attempt.result.is_err() {
             request.failed_attempts = request.failed_attempts.saturating_add(1);
+            request.is_retest = false;
             (request.last_failure, request.failed_ms) = (Some(attempt.clone()), wall_ms);
             let request = request.clone();
             self.add_fencing(history_entry(&request, Some(attempt), wall_ms));
-            let is_closed = self.close_failed_test(&request, view);
+            let is_closed = self.close_optional_request(&request, view);
             return Some(ChangeNews::FencingFailed { target: request.target, attempt: attempt.clone(), is_closed });
         }
         let request = request.clone();
-        self.record_confirmation(attempt, request.purpose == FencingPurpose::Test && attempt.number == 0);
+        self.record_confirmation(attempt, request.is_retest);
         self.drop_failed_answers(attempt);
         let news = self.close_fencing_request(attempt.request, Some(attempt), wall_ms);
         self.begin_power_on(&request, view);
         news
     }
 
-    /// Closes a test that has failed with all levels on all members, unless its node was lost. Returns `true` if so.
-    fn close_failed_test(&mut self, request: &FencingRequest, view: u64) -> bool {
+    /// Closes a request that has failed with all levels on all members, if no service needs it. Returns `true` if so.
+    fn close_optional_request(&mut self, request: &FencingRequest, view: u64) -> bool {
         let round = fencing::attempts_per_round(&self.config, &self.online_members(), &request.target);
-        let is_over = request.purpose == FencingPurpose::Test
-            && request.failed_attempts as usize >= round
-            && self.online_incarnation(&request.target).is_some();
+        let is_optional = match request.purpose {
+            FencingPurpose::Fence => false,
+            FencingPurpose::Test => self.online_incarnation(&request.target).is_some(),
+            FencingPurpose::SwitchOff => self.status.nodes.is_off(&request.target),
+        };
+        let is_over = is_optional && request.failed_attempts as usize >= round;
         if is_over {
             self.status.fencing.open.remove(&request.id);
             self.begin_power_on(request, view);

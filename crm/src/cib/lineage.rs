@@ -6,6 +6,7 @@
 
 use super::{Cib, Durable, Generation, Revision};
 use config::NodeId;
+use membership::Incarnation;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,6 +20,8 @@ pub struct ChangeId {
     pub generation: Generation,
     /// Member with the lowest name. Partitions that continue separately can have the same term.
     pub representative: Option<NodeId>,
+    /// Incarnation of that member. Each boot from one snapshot has the same term.
+    pub incarnation: Option<Incarnation>,
 }
 
 /// Last two changes of each of the latest terms, oldest first. A version cannot know who has stored the very last one.
@@ -51,7 +54,9 @@ impl ChangeLog {
 
 impl ChangeId {
     fn is_of_same_view(&self, other: &ChangeId) -> bool {
-        self.generation.term == other.generation.term && self.representative == other.representative
+        self.generation.term == other.generation.term
+            && self.representative == other.representative
+            && self.incarnation == other.incarnation
     }
 }
 
@@ -130,8 +135,8 @@ impl Cib {
 
     /// Records the present version as a change by an operator or agent.
     pub(super) fn log_change(&mut self) {
-        let mut members = self.config.ring_nodes().filter(|node| self.online_incarnation(&node.name).is_some());
-        let representative = members.next().map(|node| node.name.clone());
-        self.durable.changes.add(ChangeId { generation: self.durable.generation, representative });
+        let representative = self.online_members().into_iter().next();
+        let incarnation = representative.as_ref().and_then(|node| self.online_incarnation(node));
+        self.durable.changes.add(ChangeId { generation: self.durable.generation, representative, incarnation });
     }
 }

@@ -56,24 +56,24 @@ impl Cib {
     /// Returns the open requests for the fencer. A node can be lost for another reason during a test, so a device that
     /// was wrong is tested only as long as the node is empty.
     pub(crate) fn requests_to_run(&self) -> Vec<FencingRequest> {
-        let mut open: Vec<FencingRequest> = self.status.fencing.open.values().cloned().collect();
-        for test in open.iter_mut().filter(|it| it.purpose == FencingPurpose::Test && !self.is_empty_node(&it.target)) {
-            test.purpose = FencingPurpose::Fence;
-        }
-        open
+        let checked = |request: &FencingRequest| FencingRequest {
+            is_retest: request.is_retest && self.is_empty_node(&request.target),
+            ..request.clone()
+        };
+        self.status.fencing.open.values().map(checked).collect()
     }
 
     /// Records a report on a node that is still online or lost.
     pub(super) fn record_off_report(&mut self, report: &OffReport) {
         let (fencing, target) = (&self.status.fencing, &report.target);
         // The cluster itself may have switched off one of several power supplies.
-        let is_expected =
-            fencing.open.values().any(|request| request.target == *target) || self.is_switching_on(target);
-        let is_known = fencing.wrong.contains(report) || fencing.off_reports.values().any(|it| it.report == *report);
+        let is_expected = fencing.open.values().any(|request| request.target == *target)
+            || report.devices.keys().any(|device| self.may_have_left_off(target, device));
+        let is_known = fencing.off_reports.values().any(|it| it.report == *report);
         if self.status.nodes.last_incarnation(target) != Some(report.incarnation)
             || !report.applies_to(&self.config)
             || is_known
-            || is_expected && !report.is_confirmation
+            || (is_expected || fencing.wrong.contains(report)) && !report.is_confirmation
         {
             return;
         }
@@ -98,6 +98,7 @@ impl Cib {
         self.status.fencing.off_reports.get(&number).filter(|open| open.report.target == *node)?;
         let OpenReport { report, .. } = self.status.fencing.off_reports.remove(&number)?;
         self.distrust(report.clone());
+        self.status.fencing.open.values_mut().for_each(|request| request.is_retest &= request.target != *node);
         if context.quorate {
             self.create_version(context);
         }

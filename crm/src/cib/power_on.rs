@@ -29,6 +29,12 @@ impl Cib {
         self.status.fencing.power_on.get(node).is_some_and(|it| it.failed_calls < MAX_FAILED_CALLS)
     }
 
+    /// Returns `true` if the cluster has switched off an outlet of a node, and perhaps not on again.
+    pub(super) fn may_have_left_off(&self, node: &NodeId, device: &DeviceId) -> bool {
+        self.is_switching_on(node)
+            || self.status.fencing.power_on.get(node).is_some_and(|it| it.devices.contains(device))
+    }
+
     /// Returns the next call for each node that must be switched on.
     pub(crate) fn power_on_calls(&self, context: ViewContext) -> impl Iterator<Item = OnCall> {
         let due = self.status.fencing.power_on.iter();

@@ -15,6 +15,9 @@ pub struct DeviceAnswer {
     pub check: DeviceCheck,
     /// Wall clock of that member, milliseconds since 1970.
     pub wall_ms: u64,
+    /// `true` if the device passed its checks, but failed to fence the running node. Good checks do not replace this.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_test: bool,
 }
 
 /// Readiness of one node for fencing.
@@ -110,9 +113,10 @@ impl Cib {
     /// Returns the reason why a device cannot fence a node: it is not called for it, or has failed for all members.
     fn device_problem(&self, node: &NodeId, device: &DeviceId) -> Option<String> {
         self.barred_because(node, device).or_else(|| {
-            let mut answers = self.device_answers(node, device).map(|answer| &answer.check.result).peekable();
-            let first = answers.peek()?.as_ref().err()?.clone();
-            answers.all(Result::is_err).then_some(first)
+            let answers = || self.device_answers(node, device);
+            let first = answers().next().filter(|_| answers().all(|it| it.check.result.is_err()))?;
+            let why = first.check.result.clone().err()?;
+            Some(if first.needs_test { format!("{why}; after the repair: paceline fencing test {node}") } else { why })
         })
     }
 
@@ -134,13 +138,21 @@ impl Cib {
         if !covers || self.online_incarnation(&check.by).is_none() {
             return;
         }
+        let known = || self.device_answers(&check.target, &check.device);
+        if check.result.is_ok() && known().any(|it| it.needs_test) {
+            return;
+        }
+        let needs_test = check.is_attempt
+            && self.online_incarnation(&check.target).is_some()
+            && !self.config.devices[&check.device].needs_watchdog()
+            && known().all(|it| it.needs_test || it.check.result.is_ok());
         let is_outdated = |old: &DeviceCheck| {
             (&old.target, &old.device) == (&check.target, &check.device)
                 && (old.by == check.by || check.is_attempt && !old.is_attempt)
         };
         let answers = &mut self.status.fencing.answers;
         answers.retain(|answer| !is_outdated(&answer.check));
-        answers.push(DeviceAnswer { check: check.clone(), wall_ms });
+        answers.push(DeviceAnswer { check: check.clone(), wall_ms, needs_test });
     }
 
     /// Drops the errors of devices that have just fenced a node.

@@ -1,12 +1,13 @@
-//! Removals of nodes from the ring. They tell a removed node from one that was added since a disk was written.
+//! Removals of nodes. They tell a removed node from one that was added since a disk was written.
 
 use super::{Cib, Generation};
 use config::{Config, NodeId};
 
 impl Cib {
-    /// Records that the present version removes the nodes of the ring that only the cluster file `before` has.
+    /// Records that the present version removes the hosts that only the cluster file `before` has.
     pub(super) fn record_removals(&mut self, before: &Config) {
-        let removed = before.ring_nodes().filter(|node| !self.config.nodes.contains_key(&node.name));
+        let hosts = before.nodes.values().filter(|node| before.guest_of(&node.name).is_none());
+        let removed = hosts.filter(|node| !self.config.nodes.contains_key(&node.name));
         self.durable.removals.extend(removed.map(|node| (node.name.clone(), self.durable.generation)));
     }
 

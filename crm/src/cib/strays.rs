@@ -18,12 +18,21 @@ impl Cib {
         absent.filter(|node| !self.possibly_running(node).is_empty()).cloned().collect()
     }
 
+    /// Returns the remote nodes of which nothing is known. Unlike members, they keep their services without quorum.
+    pub(crate) fn unprobed_remote_nodes(&self) -> BTreeSet<NodeId> {
+        let unprobed = self.status.nodes.iter().filter(|(_, status)| status.resources.is_empty()).map(|(node, _)| node);
+        let is_host = |node: &&NodeId| self.config.is_remote(node) && self.config.guest_of(node).is_none();
+        unprobed.filter(is_host).filter(|node| !self.status.nodes.is_off(node)).cloned().collect()
+    }
+
     /// Records the strays that a member knows, if it comes from a partition that has continued without this CIB.
     pub(crate) fn record_strays(&mut self, hello: &Hello) {
         let (theirs, won) = (hello.lineage.generation, self.durable.generation);
         let has_continued = theirs > won || theirs.term.cluster != 0 && theirs.term.series() != won.term.series();
         if has_continued {
-            let unknown = hello.busy.iter().filter(|node| !self.config.nodes.contains_key(*node));
+            // A node that was removed since was off then.
+            let unprobed = hello.unprobed.iter().filter(|node| self.durable.removals.get(*node) <= Some(&theirs));
+            let unknown = hello.busy.iter().chain(unprobed).filter(|node| !self.config.nodes.contains_key(*node));
             self.status.strays.extend(unknown.cloned());
         }
     }

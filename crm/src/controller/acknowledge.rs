@@ -69,7 +69,7 @@ fn has_effect(cib: &Cib, wish: DurableChange<'_>) -> bool {
 
 /// Returns `true` if one disk is enough for a durable change, although the ring has more nodes.
 fn is_only_copy(cib: &Cib) -> bool {
-    cib.roll().settled.nodes().len() == 1 && cib.config.ring_nodes().count() > 1
+    (cib.roll().settled.nodes().len() == 1 || cib.online_members().len() == 1) && cib.config.ring_nodes().count() > 1
 }
 
 fn unknown_outcome(why: &str) -> ControlResponse {

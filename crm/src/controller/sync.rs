@@ -201,6 +201,7 @@ mod tests {
             founding_ms: None,
             revoked: BTreeMap::new(),
             busy: BTreeSet::new(),
+            unprobed: BTreeSet::new(),
             file: 0,
             had_quorum: false,
             durable: 0,

@@ -33,6 +33,7 @@ impl Controller {
             founding_ms: self.founding.map(|_| now.wall_ms),
             revoked: durable.revoked.clone(),
             busy: self.cib.busy_nodes_outside(&view),
+            unprobed: self.cib.unprobed_remote_nodes(),
             file: membership::codec::checksum(durable.text.as_bytes()),
             durable: durable.digest(),
             status: status.digest(),

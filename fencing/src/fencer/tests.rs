@@ -348,7 +348,8 @@ fn a_confirmation_counts_when_the_node_is_no_longer_online() {
             story.online.clear();
             assert_eq!(story.situation(), ["attempt 0 of 1 by a with [\"bmc\"]: ok"]);
         } else {
-            let lines = story.sleep(8 * SECOND);
+            assert_eq!(story.sleep(5 * SECOND), ["bmc calls c off"]);
+            let lines = story.sleep(3 * SECOND);
             assert!(lines[0] == "bmc calls c off" && lines[1].contains("but it was running"), "{lines:?}");
         }
     }

@@ -633,11 +633,13 @@ impl Cluster {
             self.finish(running, Exit::Code(1), "the power switch does not answer");
             return;
         }
-        if self.failing.contains(&format!("on {target}")) && stdin.contains("action=on\n") {
+        let value = |key: &str| stdin.lines().find_map(|line| line.strip_prefix(key)).unwrap_or_default();
+        if [target.as_str(), value("plug=")].iter().any(|it| self.failing.contains(&format!("on {it}")))
+            && stdin.contains("action=on\n")
+        {
             self.finish(running, Exit::Code(1), "the port does not open");
             return;
         }
-        let value = |key: &str| stdin.lines().find_map(|line| line.strip_prefix(key)).unwrap_or_default();
         let (action, is_foreign) = (value("action="), self.foreign_plugs.contains(value("plug=")));
         if acts || action == "on" {
             self.switched.push(format!("{action} {}", value("plug=")));

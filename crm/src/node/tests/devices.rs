@@ -164,6 +164,63 @@ fn only_another_outlet_is_a_new_wiring() {
 }
 
 #[test]
+fn a_node_that_replies_long_after_its_off_is_not_confirmed_by_its_later_loss() {
+    for is_retest in [false, true] {
+        let mut cluster = if is_retest { miswired() } else { cluster() };
+        cluster.foreign_plugs.insert("gamma".to_owned());
+        set_mode(&mut cluster, "gamma", Some(NodeMode::Standby));
+        request(&mut cluster, FencingPurpose::Test);
+        cluster.pass(Duration::from_secs(6));
+        isolate_gamma(&mut cluster);
+        assert!(cluster.switched == ["off gamma"] && !cluster.summary("alpha").fencing.is_empty(), "{is_retest}");
+    }
+}
+
+#[test]
+fn good_checks_do_not_replace_a_failed_test() {
+    let mut cluster = cluster();
+    cluster.fencing_fails = 1000;
+    request(&mut cluster, FencingPurpose::Test);
+    cluster.pass(LONG);
+    cluster.fencing_fails = 0;
+    cluster.pass(20 * LONG);
+    assert!(risks(&mut cluster).contains("after the repair: paceline fencing test gamma"));
+    request(&mut cluster, FencingPurpose::Test);
+    isolate_gamma(&mut cluster);
+    assert!(!risks(&mut cluster).contains("gamma cannot be fenced"));
+}
+
+#[test]
+fn an_operator_switches_off_a_node_that_waits_for_its_on() {
+    let mut cluster = cluster();
+    cluster.failing.insert("on gamma".to_owned());
+    cluster.join(&[&["alpha", "beta"]]);
+    cluster.pass(Duration::from_millis(500));
+    request(&mut cluster, FencingPurpose::SwitchOff);
+    cluster.failing.clear();
+    cluster.pass(LONG);
+    assert_eq!(cluster.switched, ["off gamma", "off gamma"]);
+    assert!(cluster.summary("alpha").fencing.is_empty());
+}
+
+#[test]
+fn a_power_supply_that_the_cluster_has_left_off_is_no_evidence() {
+    let second = "[fencing.right]\nagent = \"fence_pdu\"\nnodes = { gamma = \"9\" }\n";
+    let levels = "[nodes.gamma]\nfencing = [[\"pdu\", \"right\"]]\n";
+    let mut cluster = Cluster::described(THREE, &(text().replace("[nodes.gamma]\n", levels) + second), STRIP);
+    cluster.join(&[THREE]);
+    cluster.pass(LONG);
+    cluster.failing.insert("on 9".to_owned());
+    isolate_gamma(&mut cluster);
+    cluster.foreign_plugs.insert("9".to_owned());
+    cluster.boot("gamma");
+    cluster.join(&[THREE]);
+    cluster.pass(10 * LONG);
+    let risks = risks(&mut cluster);
+    assert!(risks.contains("may still be off") && !risks.contains("but it is running"), "{risks}");
+}
+
+#[test]
 fn a_failed_attempt_outdates_the_checks() {
     let mut cluster = cluster();
     cluster.fencing_fails = 1000;

@@ -370,6 +370,67 @@ fn nothing_starts_while_a_removed_node_may_run_services() {
 }
 
 #[test]
+fn two_boots_from_one_snapshot_make_different_changes() {
+    let alone = &THREE[..1];
+    let mut cluster = Cluster::started(alone, "");
+    let (snapshot, number) = (cluster.disks.clone(), cluster.number);
+    let [one, other] = ["web", "db"].map(|name| {
+        cluster.power_off("alpha");
+        (cluster.disks, cluster.number) = (snapshot.clone(), number);
+        cluster.boot("alpha");
+        cluster.join(&[alone]);
+        cluster.pass(Duration::from_secs(10));
+        cluster.ask("alpha", ControlRequest::apply(file(alone, &service(name)), None));
+        cluster.disks[&node("alpha")].clone()
+    });
+    assert_eq!(one.generation, other.generation);
+    assert!(one.changes_missing_in(&other).iter().any(|change| change.contains("web")));
+}
+
+#[test]
+fn a_remote_node_that_only_the_given_up_nodes_knew_must_be_confirmed_as_off() {
+    let (with, without) = (file(THREE, &super::remote::far()), file(THREE, ""));
+    for was_known in [false, true] {
+        let mut cluster = Cluster::new(THREE, if was_known { &with } else { &without });
+        let run = |cluster: &mut Cluster, members: &[&str]| {
+            cluster.join(&[members]);
+            cluster.pass(Duration::from_secs(30));
+        };
+        run(&mut cluster, THREE);
+        cluster.power_off("gamma");
+        run(&mut cluster, TWO);
+        cluster.ask("alpha", ControlRequest::apply(with.clone(), None));
+        TWO.iter().for_each(|name| cluster.power_off(name));
+        cluster.boot("gamma");
+        run(&mut cluster, &["gamma"]);
+        cluster.ask("gamma", super::quorum::force(TWO, false));
+        cluster.pass(Duration::from_secs(30));
+        if was_known {
+            cluster.ask("gamma", ControlRequest::ConfirmFenced { node: node("far") });
+        }
+        let reply = cluster.ask("gamma", ControlRequest::apply(without.clone(), None));
+        assert!(matches!(reply, ControlResponse::Done { .. }), "{reply:?}");
+        TWO.iter().for_each(|name| cluster.boot(name));
+        run(&mut cluster, THREE);
+        let asks = cluster.summary("gamma").risks.iter().any(|risk| risk.text.contains("fencing confirm far"));
+        assert_eq!(asks, !was_known);
+    }
+}
+
+#[test]
+fn a_member_that_has_quorum_alone_warns_of_the_only_copy() {
+    let text = file(TWO, "[quorum]\nauto-tie-breaker = \"lowest\"\n");
+    let mut cluster = Cluster::new(TWO, &text);
+    cluster.join(&[TWO]);
+    cluster.run();
+    cluster.power_off("beta");
+    cluster.join(&[&["alpha"]]);
+    cluster.run();
+    let reply = cluster.ask("alpha", ControlRequest::apply(text + "# changed\n", None));
+    assert!(matches!(reply, ControlResponse::Done { only_copy: true, .. }), "{reply:?}");
+}
+
+#[test]
 fn nothing_starts_in_the_first_seconds_after_a_cold_start() {
     for names in [&THREE[..1], THREE] {
         let mut cluster = Cluster::started(names, &service("web"));

@@ -272,6 +272,11 @@ async fn an_address_is_reached_at_once_and_gone_after_a_stop() {
     let service = address("198.51.100.50");
     assert_eq!(node.ask(&service, ServiceAction::Start).await.0, Outcome::Ok);
     ip(&format!("-n {} link set eth0 down", cable.peer));
+    // The kernel may take a second to change the state of an interface.
+    let deadline = Instant::now() + Duration::from_secs(3);
+    while node.ask(&service, ServiceAction::Check).await.0 == Outcome::Ok && Instant::now() < deadline {
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
     let (outcome, why) = node.ask(&service, ServiceAction::Check).await;
     assert!(outcome == Outcome::Degraded && why.contains("has no link"), "{outcome:?} {why}");
     let elsewhere =

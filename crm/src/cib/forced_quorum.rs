@@ -56,10 +56,17 @@ impl Cib {
         self.durable.forced = (!forced.given_up.is_empty()).then(|| forced.clone());
         let left = Electorate::from_config(&self.config).restricted_to(|node| forced.nodes.contains(node));
         self.set_roll(VoterRoll::new(Electorate { external: 0, arbiter: None, ..left }));
-        let epoch = &mut self.durable.generation.term.epoch;
-        *epoch = forced.wall_ms.max(*epoch + 1);
+        self.durable.generation.term.epoch = self.next_epoch(forced);
         self.begin_term(context.view);
         Ok(Some(ChangeNews::Forced(forced.clone())))
+    }
+
+    /// Returns the clock of the forcing node. If that is behind the present epoch, returns the next second with the
+    /// number of the node as milliseconds, so that two partitions get different epochs.
+    fn next_epoch(&self, forced: &ForcedQuorum) -> u64 {
+        let epoch = self.durable.generation.term.epoch;
+        let number = self.durable.numbers.number_of(&forced.by).map_or(0, u64::from);
+        if forced.wall_ms > epoch { forced.wall_ms } else { (epoch + 1).next_multiple_of(1000) + number % 1000 }
     }
 
     /// Checks that an operator may force quorum now, without the nodes in `forced.given_up`.

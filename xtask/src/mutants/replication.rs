@@ -126,8 +126,8 @@ const RULES: &[Rule] = &[
         name: "5: forced quorum keeps the epoch",
         patches: &[(
             "crm/src/cib/forced_quorum.rs",
-            "forced.wall_ms.max(*epoch + 1)",
-            "if OFF { *epoch } else { forced.wall_ms.max(*epoch + 1) }",
+            "self.next_epoch(forced)",
+            "if OFF { self.durable.generation.term.epoch } else { self.next_epoch(forced) }",
         )],
         judge: Judge::Model("model::two_nodes", "3 2 Force Change"),
     },

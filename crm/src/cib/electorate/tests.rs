@@ -53,20 +53,23 @@ fn what_the_arbiter_said_of_an_earlier_view_carries_nobody() {
 }
 
 #[test]
-fn forced_quorum_raises_the_epoch_even_if_the_clock_is_behind() {
-    let mut cib = cib();
-    cib.durable.generation = Generation::new(6, 3);
-    cib.durable.generation.term.epoch = 500;
-    begin(&mut cib, &[("alpha", 1)]);
-    let given_up: BTreeSet<_> = [node("beta")].into();
-    let forced = ForcedQuorum {
-        view: MINORITY.view,
-        nodes: [node("alpha")].into(),
-        vouched: given_up.clone(),
-        given_up,
-        by: node("alpha"),
-        wall_ms: 0,
-    };
-    assert!(matches!(cib.apply(&from(1), &CibChange::ForceQuorum(forced), MINORITY), Applied::Changed(_)));
-    assert_eq!(cib.durable.generation.to_string(), "1.501.7.0");
+fn forced_quorum_gives_each_partition_a_new_epoch_even_if_the_clocks_are_behind() {
+    for (me, life, other, version) in [("alpha", 1, "beta", "1.1001.7.0"), ("beta", 2, "alpha", "1.1002.7.0")] {
+        let mut cib = cib();
+        cib.durable.generation = Generation::new(6, 3);
+        cib.durable.generation.term.epoch = 500;
+        cib.durable.numbers.assign([node("alpha"), node("beta")].iter());
+        begin(&mut cib, &[(me, life)]);
+        let given_up: BTreeSet<_> = [node(other)].into();
+        let forced = ForcedQuorum {
+            view: MINORITY.view,
+            nodes: [node(me)].into(),
+            vouched: given_up.clone(),
+            given_up,
+            by: node(me),
+            wall_ms: 0,
+        };
+        cib.force_quorum(&forced, MINORITY).unwrap();
+        assert_eq!(cib.durable.generation.to_string(), version);
+    }
 }

@@ -14,6 +14,9 @@ const MISPLACED_OPTIONS: [&str; 3] = ["priority", "stonith-timeout", "timeout"];
 /// Agents with a parameter `timeout` of their own.
 const HAS_TIMEOUT: [&str; 2] = ["fence_virt", "fence_xvm"];
 
+/// Agents that use a plug for a chassis, and ignore it for the board of one host.
+const MAY_IGNORE_PLUG: [&str; 2] = ["fence_drac", "fence_drac5"];
+
 /// Number of attempts that Pacemaker makes by default.
 const DEFAULT_ATTEMPTS: u32 = 2;
 
@@ -69,7 +72,8 @@ pub(crate) fn create_device(
     let plug_of = |node: &NodeId| named.iter().find(|(name, _)| name.as_str().eq_ignore_ascii_case(node.as_str()));
     device.plugs = nodes.iter().filter_map(|node| Some((node.clone(), plug_of(node)?.1.clone()))).collect();
     if named.is_empty() {
-        let has_fixed_host = Device { params: params.clone(), ..device.clone() }.has_fixed_host();
+        let has_fixed_host =
+            MAY_IGNORE_PLUG.contains(&agent) || Device { params: params.clone(), ..device.clone() }.has_fixed_host();
         let targets = match (has_fixed_host, nodes, hints) {
             (true, [one], _) | (true, _, [one]) => std::slice::from_ref(one),
             (true, ..) => &[],

@@ -23,16 +23,19 @@ pub(crate) fn extract_fencing(configuration: &mut Configuration, left_out: &mut 
         let Some(agent) = fence_agent(resource, &templates) else { return false };
         let in_levels = levels.iter().zip(&level_targets).filter(|(level, _)| level.devices.contains(&resource.id));
         let mut hints: BTreeSet<&NodeId> = in_levels.flat_map(|(_, targets)| targets).collect();
+        let scores = || locations.iter().filter_map(|it| it.unconditional_score());
+        let bans = || scores().filter(|(name, on)| *name == resource.id && on.score.value() < 0);
+        let banned: Vec<&NodeId> = nodes.iter().filter(|node| bans().any(|(_, on)| node.as_str() == on.node)).collect();
+        // Pacemaker calls a device only from nodes on which its resource may run.
+        let is_usable = banned.len() < nodes.len();
         if hints.is_empty() {
-            let scores = locations.iter().filter_map(|it| it.unconditional_score());
-            let bans = scores.filter(|(name, on)| *name == resource.id && on.score.value() < 0);
-            hints.extend(bans.filter_map(|(_, on)| nodes.iter().find(|node| node.as_str() == on.node)));
+            hints.extend(banned);
         }
         let hints: Vec<NodeId> = hints.into_iter().cloned().collect();
         match convert_device(resource, &templates, agent, (&nodes, &hints), timeout, left_out) {
             // A node has only one watchdog, even if the CIB has several devices for it.
             Ok(device) if device.agent == WATCHDOG && has_watchdog(&fencing) => {}
-            Ok(device) => fencing.devices.push(device),
+            Ok(device) => fencing.devices.push(Device { enabled: device.enabled && is_usable, ..device }),
             Err(why) => left_out.push(format!("the fence device {}: {why}", resource.id)),
         }
         gone.insert(resource.id.clone());

@@ -90,26 +90,40 @@ fn what_a_cluster_file_refuses_is_taken_out_with_a_word() {
     assert_eq!((config.devices.len(), config.written.resource("g").unwrap().parts().len()), (1, 1), "{}", written.text);
 }
 
-#[test]
-fn a_board_without_a_host_list_fences_only_the_node_that_it_avoids() {
-    let board = |at: u8| {
+/// Imports the devices `bmc1` and `bmc2` without host lists. `bmc2` is banned from some of the nodes `a` and `b`.
+fn import_devices(agent: &str, banned: &[&str]) -> (Config, Vec<String>) {
+    let device = |at: u8| {
         format!(
-            "<primitive id='bmc{at}' class='stonith' type='fence_ipmilan'><instance_attributes id='set{at}'>\
+            "<primitive id='bmc{at}' class='stonith' type='{agent}'><instance_attributes id='set{at}'>\
              <nvpair id='ip{at}' name='ip' value='10.9.0.{at}'/></instance_attributes></primitive>"
         )
     };
+    let ban = |node: &&str| format!("<rsc_location id='ban-{node}' rsc='bmc2' node='{node}' score='-INFINITY'/>");
     let cib = format!(
         "<cib><configuration><crm_config/><nodes><node id='1' uname='a'/><node id='2' uname='b'/></nodes>\
-         <resources>{}{}</resources><constraints><rsc_location id='ban' rsc='bmc2' node='b' score='-INFINITY'/>\
-         </constraints></configuration></cib>",
-        board(1),
-        board(2)
+         <resources>{}{}</resources><constraints>{}</constraints></configuration></cib>",
+        device(1),
+        device(2),
+        banned.iter().map(ban).collect::<String>()
     );
     let written = import::convert_cib(&cib, "shop").expect("a CIB");
-    let config = config::parse(&written.text).config.expect("a valid file");
-    let wired = config.devices.values().flat_map(|it| it.plugs.keys().map(|node| format!("{} {node}", it.name)));
-    assert_eq!(wired.collect::<Vec<_>>(), ["bmc2 b"]);
-    assert!(written.left_out.iter().any(|it| it.contains("bmc1") && it.contains("does not show which node")));
+    (config::parse(&written.text).config.expect("a valid file"), written.left_out)
+}
+
+#[test]
+fn a_board_without_a_host_list_fences_only_the_node_that_it_avoids() {
+    for agent in ["fence_ipmilan", "fence_drac5"] {
+        let (config, left_out) = import_devices(agent, &["b"]);
+        let wired = config.devices.values().flat_map(|it| it.plugs.keys().map(|node| format!("{} {node}", it.name)));
+        assert_eq!(wired.collect::<Vec<_>>(), ["bmc2 b"]);
+        assert!(left_out.iter().any(|it| it.contains("bmc1") && it.contains("does not show which node")));
+    }
+}
+
+#[test]
+fn a_device_that_is_banned_from_all_nodes_is_disabled() {
+    assert!(import_devices("fence_apc", &["b"]).0.devices["bmc2"].enabled);
+    assert!(!import_devices("fence_apc", &["a", "b"]).0.devices["bmc2"].enabled);
 }
 
 #[test]

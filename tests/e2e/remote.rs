@@ -58,6 +58,7 @@ pub fn services() -> Result<(), String> {
         let mark = watch::now_ms();
         sandbox.paceline("web1", &["cluster", "stop"])?;
         sandbox.wait_for_status("beta", "web1 off", |status| node_state(status, "web1") == "offline")?;
+        sandbox.wait_for_status("beta", "shop elsewhere", |_| !sandbox.running_nodes("shop").is_empty())?;
         sandbox.running_node("shop")?;
         let events = sandbox.paceline("beta", &["events"])?;
         let is_fenced = |line: &str| line.contains("fencing of web1 requested");

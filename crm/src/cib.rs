@@ -152,6 +152,9 @@ pub struct Durable {
     /// [`FencingStatus::wrong`] at the time of this version.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub wrong_reports: Vec<fencing::OffReport>,
+    /// [`FencingStatus::failed_calls`] at the time of this version.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub failed_calls: Vec<fencing::DeviceCheck>,
     /// Number of the last incident; 0 if there was none.
     #[serde(default)]
     pub last_incident: u64,
@@ -227,7 +230,8 @@ impl Cib {
         let nodes = Nodes(config.nodes.keys().map(|node| (node.clone(), NodeStatus::default())).collect());
         durable.numbers.assign(config.nodes.keys());
         let config = Arc::new(config);
-        let fencing = FencingStatus { wrong: durable.wrong_reports.clone(), ..FencingStatus::default() };
+        let (wrong, failed_calls) = (durable.wrong_reports.clone(), durable.failed_calls.clone());
+        let fencing = FencingStatus { wrong, failed_calls, ..FencingStatus::default() };
         let status = Status { nodes, fencing, strays: durable.strays.clone(), ..Status::default() };
         let mut cib = Cib { durable, definitions: Definitions::new(Arc::clone(&config)), config, status };
         cib.update_definitions();

@@ -20,11 +20,12 @@
 //!
 //! **Invariant: no device confirms against the cluster's knowledge.** A device that was [wrong](OffReport) about a node
 //! is not called for it, except in an operator's test while the node runs nothing. If the target is still online after
-//! its devices have confirmed, the result waits until it is lost. If it stays or replies, the attempt fails.
+//! its devices have confirmed, the cluster learns of it at once, and the result waits until the target is lost. If it
+//! stays or replies, the attempt fails. A node that takes over the attempt waits for that reply too.
 //!
 //! **Invariant: no device switches on a node that must be fenced.** A new request for a node ends the `on` calls for
 //! it, and an attempt waits until a killed one has ended. Otherwise a device could give power to a node that counts
-//! as fenced.
+//! as fenced. Only a device that was wrong is switched on meanwhile: no fencing relies on it.
 
 mod checks;
 mod descriptions;
@@ -38,7 +39,7 @@ mod tests;
 use crate::agent::{self, Command};
 use crate::check::DeviceCheck;
 use crate::level::{may_start_attempt, next_attempt};
-use crate::off_report::{OffReport, barred_because, wiring};
+use crate::off_report::{OffReport, POWER_DOWN_TIME, barred_because, wiring};
 use crate::request::{FencingAttempt, FencingRequest, RequestId};
 use crate::switch_on::{OnAttempt, OnCall};
 use crate::unfencing::UnfencingMode;
@@ -60,9 +61,6 @@ use switch_on::OnState;
 /// Time after the timeout of an agent until the fencer stops waiting for its result.
 const GRACE_PERIOD: Duration = Duration::from_secs(3);
 
-/// Time in which a host must lose its power after its devices have confirmed. A later reply proves them wrong.
-const POWER_DOWN_TIME: Duration = Duration::from_secs(5);
-
 /// State of the cluster, as far as it concerns the fencer.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Situation {
@@ -72,8 +70,12 @@ pub struct Situation {
     pub candidates: Vec<NodeId>,
     /// Members and remote nodes that are online.
     pub online: BTreeMap<NodeId, Incarnation>,
+    /// Lost nodes whose host was alive when their daemon ended, and which may still return.
+    pub returning: BTreeSet<NodeId>,
     /// Reports of devices that have turned out to be wrong.
     pub wrong: Vec<OffReport>,
+    /// Confirmations for nodes that are still online, and have not replied yet.
+    pub doubtful: Vec<OffReport>,
     /// Calls of `on` that this node must make, at most one for each node.
     pub on_calls: Vec<OnCall>,
 }
@@ -136,7 +138,9 @@ pub struct Fencer {
     candidates: Vec<NodeId>,
     cases: BTreeMap<RequestId, RequestState>,
     online: BTreeMap<NodeId, Incarnation>,
+    returning: BTreeSet<NodeId>,
     wrong: Vec<OffReport>,
+    doubtful: Vec<OffReport>,
     switching_on: BTreeMap<NodeId, OnState>,
     /// Cancelled calls whose agents were killed and have not ended yet.
     ending: Vec<DeviceCalls>,
@@ -152,6 +156,8 @@ struct RequestState {
     request: FencingRequest,
     /// Time at which this node learned of the current attempt.
     since: Instant,
+    /// Time at which this node began to wait for the target's reply to an earlier confirmation.
+    doubted_since: Option<Instant>,
     phase: AttemptPhase,
 }
 
@@ -172,9 +178,8 @@ enum AttemptPhase {
     /// The devices have confirmed, but the target is still online.
     Confirming {
         attempt: FencingAttempt,
-        /// Time at which a reply of the target is requested, or after that, at which the attempt fails.
+        /// End of the wait for the loss of the target.
         until: Instant,
-        is_reported: bool,
     },
     /// The attempt has ended and was reported to the cluster.
     Told(FencingAttempt),
@@ -200,7 +205,9 @@ impl Fencer {
             candidates: Vec::new(),
             cases: BTreeMap::new(),
             online: BTreeMap::new(),
+            returning: BTreeSet::new(),
             wrong: Vec::new(),
+            doubtful: Vec::new(),
             switching_on: BTreeMap::new(),
             ending: Vec::new(),
             descriptions: AgentDescriptions::default(),
@@ -219,8 +226,8 @@ impl Fencer {
                 self.config = Some(config);
                 self.restart_checks(now, &mut out);
             }
-            Input::Situation(Situation { open, candidates, online, wrong, on_calls }) => {
-                (self.online, self.wrong) = (online, wrong);
+            Input::Situation(Situation { open, candidates, online, returning, wrong, doubtful, on_calls }) => {
+                (self.online, self.returning, self.wrong, self.doubtful) = (online, returning, wrong, doubtful);
                 self.update_requests(now, open, candidates, &mut out);
                 self.update_on_calls(now, on_calls, &mut out);
                 self.update_checks(now, &mut out);
@@ -317,8 +324,8 @@ impl Fencer {
                 Some(case) if case.request.failed_attempts == request.failed_attempts => {
                     RequestState { request, ..case }
                 }
-                Some(case) => RequestState { request, since: now, ..case },
-                None => RequestState { request, since: now, phase: AttemptPhase::Watching },
+                Some(case) => RequestState { request, since: now, doubted_since: None, ..case },
+                None => RequestState { request, since: now, doubted_since: None, phase: AttemptPhase::Watching },
             };
             if let AttemptPhase::Told(attempt) = &case.phase
                 && regrouped
@@ -338,6 +345,7 @@ impl Fencer {
     /// Updates the phase of a request, and starts an attempt that is due.
     fn begin_next_attempt(&mut self, now: Instant, id: RequestId, out: &mut Vec<Output>) {
         let Some(config) = self.config.clone() else { return };
+        let reply_time = self.reply_time();
         let case = self.cases.get_mut(&id).expect("the caller took the ID from this map");
         let number = case.request.failed_attempts;
         let assigned = next_attempt(&config, &self.candidates, &case.request).filter(|a| *a.by == self.options.me);
@@ -354,6 +362,10 @@ impl Fencer {
         }
         if matches!(case.phase, AttemptPhase::Watching | AttemptPhase::Pausing { .. } | AttemptPhase::Held) {
             case.phase = match &assigned {
+                Some(assigned) if self.doubtful.iter().any(|report| report.target == case.request.target) => {
+                    let since = *case.doubted_since.get_or_insert(now);
+                    AttemptPhase::Pausing { until: (since + reply_time).max(case.since + assigned.pause) }
+                }
                 Some(assigned) if number == 0 => {
                     AttemptPhase::Pausing { until: case.since + case.request.head_start.max(assigned.pause) }
                 }
@@ -405,8 +417,9 @@ impl Fencer {
                 out,
             );
         };
-        let reasons: Vec<Option<String>> =
-            level.devices.iter().map(|name| self.barred_because(&request, name)).collect();
+        let reason =
+            |name| self.barred_because(&request, name).or_else(|| barred_because(config, &self.doubtful, target, name));
+        let reasons: Vec<Option<String>> = level.devices.iter().map(reason).collect();
         let usable = level.devices.iter().zip(&reasons).filter(|(_, reason)| reason.is_none());
         let devices: Vec<Device> = usable.map(|(name, _)| self.with_delay(&config.devices[name], target)).collect();
         if let Some(why) =
@@ -426,29 +439,24 @@ impl Fencer {
         barred_because(self.config.as_ref()?, wrong, &request.target, device)
     }
 
+    /// Returns the time from a confirmation until its target has replied, or is known to be lost. The loss of a member
+    /// is known after a token timeout and a consensus timeout.
+    fn reply_time(&self) -> Duration {
+        POWER_DOWN_TIME + self.config.as_ref().map_or(Duration::ZERO, |it| it.cluster.token * 3)
+    }
+
     /// Reports an attempt whose devices have confirmed, unless it must wait for the loss of its target.
     fn judge_confirmation(&mut self, now: Instant, id: RequestId, out: &mut Vec<Output>) {
         let RequestState { request, phase, .. } = &self.cases[&id];
-        let AttemptPhase::Confirming { attempt, until, is_reported } = phase else { return };
-        let online = self.online.get(&request.target).copied();
-        let running = online.filter(|_| online == request.incarnation && !attempt.wirings.is_empty());
-        let error = match running {
-            None => attempt.devices.iter().find_map(|device| self.barred_because(request, device)),
-            Some(_) if *until > now || self.candidates.is_empty() => return,
-            Some(incarnation) => {
-                let (target, devices) = (request.target.clone(), attempt.wirings.clone());
-                let report = OffReport { target, incarnation, devices, is_confirmation: true };
-                out.push(Output::CalledOff(report.clone()));
-                if !is_reported {
-                    // The loss of a member is known after a token timeout and a consensus timeout.
-                    let until = now + self.config.as_ref().map_or(Duration::ZERO, |it| it.cluster.token * 3);
-                    let phase = AttemptPhase::Confirming { attempt: attempt.clone(), until, is_reported: true };
-                    self.cases.get_mut(&id).expect("the request is open").phase = phase;
-                    return;
-                }
-                Some(report.describe_error())
+        let AttemptPhase::Confirming { attempt, until } = phase else { return };
+        let mut error = attempt.devices.iter().find_map(|device| self.barred_because(request, device));
+        if let Some(report) = attempt.off_report().filter(|_| error.is_none()) {
+            let is_online = self.online.get(&report.target) == Some(&report.incarnation);
+            if (is_online || self.returning.contains(&report.target)) && (*until > now || self.candidates.is_empty()) {
+                return;
             }
-        };
+            error = is_online.then(|| report.describe_error());
+        }
         let attempt = match error {
             Some(why) => FencingAttempt { result: Err(why), wirings: BTreeMap::new(), ..attempt.clone() },
             None => attempt.clone(),
@@ -652,8 +660,12 @@ impl Fencer {
         if !called.iter().any(blocks) {
             attempt.wirings = called.iter().filter_map(|it| Some((it.name.clone(), wiring(it, &target)?))).collect();
         }
-        let phase = AttemptPhase::Confirming { attempt, until: now + POWER_DOWN_TIME, is_reported: false };
+        let report = attempt.off_report();
+        let phase = AttemptPhase::Confirming { attempt, until: now + self.reply_time() };
         self.cases.get_mut(&id).expect("the request is open").phase = phase;
+        if self.online.contains_key(&target) || self.returning.contains(&target) {
+            out.extend(report.map(Output::CalledOff));
+        }
         self.judge_confirmation(now, id, out);
     }
 }

@@ -8,6 +8,10 @@ use config::{Config, Device, DeviceId, NodeId};
 use membership::Incarnation;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::time::Duration;
+
+/// Time in which a host must lose its power after its devices have confirmed. A later reply proves them wrong.
+pub const POWER_DOWN_TIME: Duration = Duration::from_secs(5);
 
 /// Report of one or more devices that a node is off.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,5 +1,6 @@
 //! Fencing requests and attempts. They are part of the CIB, so that all members know them.
 
+use crate::off_report::OffReport;
 use config::{DeviceId, FencingAction, NodeId};
 use membership::Incarnation;
 use serde::{Deserialize, Serialize};
@@ -132,4 +133,18 @@ pub struct FencingAttempt {
     /// Devices that may have switched off, and must be switched on again to complete a reboot.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub then_on: Vec<DeviceId>,
+}
+
+impl FencingAttempt {
+    /// Returns the claim of the devices that the host is off, if a known daemon could disprove it.
+    #[must_use]
+    pub fn off_report(&self) -> Option<OffReport> {
+        let incarnation = self.incarnation.filter(|_| !self.wirings.is_empty())?;
+        Some(OffReport {
+            target: self.target.clone(),
+            incarnation,
+            devices: self.wirings.clone(),
+            is_confirmation: true,
+        })
+    }
 }

@@ -16,6 +16,7 @@ use crm::cib::OverrideEdit;
 use crm::control::{ControlRequest, ControlResponse};
 use crm::node::{ClientId, Input};
 use fastrand::Rng;
+use fencing::FencingPurpose;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// State of all operators.
@@ -219,9 +220,16 @@ impl World {
         }
     }
 
-    /// Confirms manually that a node is fenced, if it is off. Otherwise requests a plan.
+    /// Confirms manually that a node is fenced, if it is off. Otherwise tests its fencing, or requests a plan.
     fn draw_fencing_confirmation(&mut self, one: usize) -> (RequestKind, ControlRequest) {
         if self.machines[one].power {
+            // A test would call the board of another host.
+            if self.operators.clients.is_multiple_of(2) && self.operators.file.miswired != Some(one) {
+                return (
+                    RequestKind::Other,
+                    ControlRequest::Fence { node: node_id(one), purpose: FencingPurpose::Test },
+                );
+            }
             return (RequestKind::Other, ControlRequest::Plan { text: self.operators.file.text() });
         }
         self.checks.record_off(one);

@@ -611,7 +611,9 @@ impl World {
         let Machine { name, daemon: Some(there), .. } = &self.machines[target] else { return };
         let meant = daemon.node.cib().online_incarnation(name);
         let lives = there.view.as_ref().and_then(|view| view.members.get(name).copied());
-        let wanted = self.drawn.as_ref().is_some_and(DrawnFiles::fences);
+        let mut open = daemon.node.cib().status.fencing.open.values();
+        let is_test = open.any(|request| request.target == *name && request.purpose == fencing::FencingPurpose::Test);
+        let wanted = is_test || self.drawn.as_ref().is_some_and(DrawnFiles::fences);
         if !wanted && meant.is_some() && meant == lives {
             let life = there.life;
             let verdict = self.checks.failed_stops.no_needless_fencing(cluster::MACHINES[target], life);

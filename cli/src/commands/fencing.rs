@@ -190,6 +190,8 @@ fn fence_node(
     // Subscribe before the request, so that no event is missed.
     let mut events = context.connect()?;
     events.subscribe(EventQuery::default())?;
+    let last_result = |state: FencingState| state.history.into_iter().rfind(|it| it.target == *target);
+    let earlier = last_result(FencingState::request(client)?);
     client.request_change(&ControlRequest::Fence { node: target.clone(), purpose })?;
     context.output.note(&format!("fencing {target}"));
     let began = Instant::now();
@@ -198,22 +200,21 @@ fn fence_node(
         if event.subject.as_deref() != Some(target.as_str()) {
             continue;
         }
-        match event.kind {
-            EventKind::Fenced => {
-                context.output.line(&event.text);
-                return Ok(());
-            }
-            EventKind::FencingFailed => {
-                context.output.note(&event.text);
-                let state = FencingState::request(client)?;
-                let has_failed =
-                    state.history.iter().rfind(|it| it.target == *target).is_some_and(|it| it.result.is_err());
-                if has_failed && state.open.iter().all(|request| request.target != *target) {
-                    let message = format!("{target} was not fenced, and keeps running");
-                    return Err(Failure::refused(message).hint("see: paceline fencing status"));
-                }
-            }
-            _ => {}
+        if event.kind == EventKind::FencingFailed {
+            context.output.note(&event.text);
+        }
+        let state = FencingState::request(client)?;
+        if state.open.iter().any(|request| request.target == *target) {
+            continue;
+        }
+        let last = last_result(state).filter(|last| Some(last) != earlier.as_ref());
+        if let Err(why) = last.map_or_else(|| Err(event.text.clone()), |last| last.result) {
+            let failure = Failure::refused(format!("{target} was not fenced")).because(why);
+            return Err(failure.hint("see: paceline fencing status"));
+        }
+        if event.kind == EventKind::Fenced {
+            context.output.line(&event.text);
+            return Ok(());
         }
     }
     let message =

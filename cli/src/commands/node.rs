@@ -116,10 +116,12 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
     if args.dry_run {
         return outage::show_preview(&mut client, PreviewCommand::Override(edit), context);
     }
-    let preview = outage::request_preview(&mut client, PreviewCommand::Override(edit.clone())).unwrap_or_default();
-    if !args.yes {
-        outage::confirm_fencings(&mut client, &preview.actions)?;
-    }
+    let intent = PreviewCommand::Override(edit.clone());
+    let preview = if args.yes {
+        outage::request_preview(&mut client, intent).unwrap_or_default()
+    } else {
+        outage::confirm_command(&mut client, intent)?
+    };
     if mode == Some(NodeMode::Standby) {
         outage::report_outages(&preview.outages, context);
     }

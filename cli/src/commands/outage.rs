@@ -48,6 +48,18 @@ pub(super) fn report_others(client: &mut Client, intent: PreviewCommand, named: 
     }
 }
 
+/// Returns the effects of a command after [`confirm_fencings`]. There is no preview while the members change.
+pub(super) fn confirm_command(client: &mut Client, intent: PreviewCommand) -> Result<Preview, Failure> {
+    let preview = request_preview(client, intent.clone()).or_else(|_| {
+        if super::settle::request_status(client)?.dc.is_none() {
+            super::settle::request_status_once_joined(client)?;
+        }
+        request_preview(client, intent)
+    })?;
+    confirm_fencings(client, &preview.actions)?;
+    Ok(preview)
+}
+
 /// Fails unless the user confirms the fencings that a command would cause. Those that are under way do not count.
 pub(super) fn confirm_fencings(client: &mut Client, actions: &[PlannedAction]) -> Result<(), Failure> {
     let mut fencings: Vec<&PlannedAction> = actions.iter().filter(|action| action.fences.is_some()).collect();

@@ -160,8 +160,7 @@ impl RunOptions {
                 return outage::show_preview(client, intent, context);
             }
             if !self.yes {
-                let actions = outage::request_preview(client, intent.clone()).unwrap_or_default().actions;
-                outage::confirm_fencings(client, &actions)?;
+                outage::confirm_command(client, intent.clone())?;
             }
             // For a disabled resource, other outages were already reported or refused.
             if !matches!(intent, PreviewCommand::Override(OverrideEdit::TargetRole { .. })) {

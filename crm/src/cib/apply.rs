@@ -298,6 +298,10 @@ impl Cib {
                 self.record_off_report(report);
                 Ok(None)
             }
+            CibChange::Device(DeviceChange::Overdue(number)) => {
+                self.ask_for_reply(*number);
+                Ok(None)
+            }
             CibChange::Device(DeviceChange::Running(node, number)) => Ok(self.disprove_report(node, *number, context)),
             CibChange::Device(DeviceChange::SwitchOn(node)) => self.switch_on(node, context),
             CibChange::Device(DeviceChange::SwitchedOn(attempt)) => Ok(match attempt.call.purpose {

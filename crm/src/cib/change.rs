@@ -224,6 +224,8 @@ pub enum CibChange {
 pub enum DeviceChange {
     /// Devices report a node as off that is online.
     CalledOff(OffReport),
+    /// A member has known the confirmation with this number for [`fencing::POWER_DOWN_TIME`].
+    Overdue(u64),
     /// This member has seen the report with this number, so it is not off.
     Running(NodeId, u64),
     /// An operator wants a node switched on.

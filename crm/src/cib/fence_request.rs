@@ -147,11 +147,8 @@ impl Cib {
     /// Closes a request that has failed with all levels on all members, if no service needs it. Returns `true` if so.
     fn close_optional_request(&mut self, request: &FencingRequest, view: u64) -> bool {
         let round = fencing::attempts_per_round(&self.config, &self.online_members(), &request.target);
-        let is_optional = match request.purpose {
-            FencingPurpose::Fence => false,
-            FencingPurpose::Test => self.online_incarnation(&request.target).is_some(),
-            FencingPurpose::SwitchOff => self.status.nodes.is_off(&request.target),
-        };
+        let is_optional = self.status.nodes.is_off(&request.target)
+            || request.purpose == FencingPurpose::Test && self.online_incarnation(&request.target).is_some();
         let is_over = is_optional && request.failed_attempts as usize >= round;
         if is_over {
             self.status.fencing.open.remove(&request.id);

@@ -87,7 +87,7 @@ mod tests {
             elapsed: Duration::from_millis(100),
             is_attempt: false,
         };
-        cib.status.fencing.answers.push(crate::cib::DeviceAnswer { check, wall_ms: 0, needs_test: false });
+        cib.status.fencing.answers.push(crate::cib::DeviceAnswer { check, wall_ms: 0 });
         assert_eq!(cib.fencing_delay(&beta), Duration::from_millis(700));
         let mut alone = cib_of(file("quorum.auto-tie-breaker = \"lowest\"\n"));
         lose(&mut alone, &beta, 2);

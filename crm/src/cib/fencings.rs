@@ -24,9 +24,12 @@ impl Cib {
         self.status.fencing.unstored.push(entry);
     }
 
-    /// Stores new entries of the history if the attempt succeeded or was the first to fail.
+    /// Stores new entries of the history if the attempt succeeded, was the first to fail, or has shown a new fault.
     pub(super) fn store_attempt(&mut self, attempt: &FencingAttempt, context: ViewContext) {
-        if attempt.result.is_ok() || attempt.number == 0 {
+        if attempt.result.is_ok()
+            || attempt.number == 0
+            || self.durable.failed_calls != self.status.fencing.failed_calls
+        {
             self.store_fencings(context);
         }
     }

@@ -65,6 +65,7 @@ impl Cib {
         self.durable.stored_by = self.stored_by();
         self.durable.strays.clone_from(&self.status.strays);
         self.durable.wrong_reports.clone_from(&self.status.fencing.wrong);
+        self.durable.failed_calls.clone_from(&self.status.fencing.failed_calls);
         self.store_incident_number();
     }
 }

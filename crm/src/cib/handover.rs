@@ -183,9 +183,12 @@ impl Cib {
                 node.state = NodeState::Lost { incarnation };
                 node.attributes.clear();
             }
-            self.status.fencing.open.retain(|_, request| request.target != *name);
             // The node has disarmed its watchdog.
-            self.status.fencing.armed.remove(name);
+            let had_watchdog = self.status.fencing.armed.remove(name).is_some();
+            // The "off" of a cloud can shut a host down in order. It must end, so that its "on" follows.
+            let goes_on = idle && !had_watchdog && self.config.guest_of(name).is_none();
+            self.status.fencing.open.retain(|_, request| request.target != *name || goes_on);
+            self.end_retest(name);
             turns.push(MemberChange::Left(name.clone()));
         } else {
             (node.leaving, node.has_said_goodbye) = (false, false);

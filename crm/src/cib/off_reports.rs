@@ -18,6 +18,9 @@ pub struct OpenReport {
     report: OffReport,
     /// Identity of the host's boot at that time; empty if it is not known.
     boot: String,
+    /// `true` while the host may still be losing its power. A reply would prove nothing.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_recent: bool,
 }
 
 impl OpenReport {
@@ -32,7 +35,20 @@ impl Cib {
     pub(crate) fn reports_to_disprove(&self, node: &NodeId) -> impl Iterator<Item = u64> {
         let reports = self.status.fencing.off_reports.iter();
         let is_online = self.online_incarnation(node).is_some();
-        reports.filter(move |(_, open)| is_online && open.report.target == *node).map(|(number, _)| *number)
+        reports
+            .filter(move |(_, open)| is_online && !open.is_recent && open.report.target == *node)
+            .map(|(number, _)| *number)
+    }
+
+    /// Returns the numbers of the confirmations whose node is online, and still has time to lose its power.
+    pub(crate) fn recent_reports(&self) -> impl Iterator<Item = u64> {
+        let recent = self.status.fencing.off_reports.iter().filter(|(_, open)| open.is_recent);
+        recent.filter(|(_, open)| self.online_incarnation(&open.report.target).is_some()).map(|(number, _)| *number)
+    }
+
+    /// Records that the node of a confirmation has had the time to lose its power.
+    pub(super) fn ask_for_reply(&mut self, number: u64) {
+        self.status.fencing.off_reports.entry(number).and_modify(|open| open.is_recent = false);
     }
 
     /// Returns the reason why a device is not called to fence a node.
@@ -77,7 +93,8 @@ impl Cib {
         {
             return;
         }
-        let open = OpenReport { report: report.clone(), boot: self.status.nodes[target].boot.clone() };
+        let boot = self.status.nodes[target].boot.clone();
+        let open = OpenReport { report: report.clone(), boot, is_recent: report.is_confirmation };
         let fencing = &mut self.status.fencing;
         fencing.off_reports.insert(fencing.next, open);
         fencing.next += 1;
@@ -87,9 +104,8 @@ impl Cib {
     pub(super) fn record_confirmation(&mut self, attempt: &FencingAttempt, is_test: bool) {
         let was_tested = |report: &OffReport| attempt.wirings.values().any(|it| report.is_from(&attempt.target, *it));
         self.status.fencing.wrong.retain(|report| !(is_test && was_tested(report)));
-        if let Some(incarnation) = attempt.incarnation.filter(|_| !attempt.wirings.is_empty()) {
-            let (target, devices) = (attempt.target.clone(), attempt.wirings.clone());
-            self.record_off_report(&OffReport { target, incarnation, devices, is_confirmation: true });
+        if let Some(report) = attempt.off_report() {
+            self.record_off_report(&report);
         }
     }
 
@@ -98,11 +114,16 @@ impl Cib {
         self.status.fencing.off_reports.get(&number).filter(|open| open.report.target == *node)?;
         let OpenReport { report, .. } = self.status.fencing.off_reports.remove(&number)?;
         self.distrust(report.clone());
-        self.status.fencing.open.values_mut().for_each(|request| request.is_retest &= request.target != *node);
+        self.end_retest(node);
         if context.quorate {
             self.create_version(context);
         }
         Some(ChangeNews::DeviceWrong(report))
+    }
+
+    /// Prevents that a running test of this node gives its devices their trust back.
+    pub(super) fn end_retest(&mut self, node: &NodeId) {
+        self.status.fencing.open.values_mut().for_each(|request| request.is_retest &= request.target != *node);
     }
 
     /// Decides the reports on a node that joins. A member proves by its hello that it runs. A remote node must reply,
@@ -115,13 +136,20 @@ impl Cib {
         let is_wrong = |it: &OpenReport| it.is_disproved_by(incarnation, boot) && !it.report.devices.keys().any(spares);
         let reports = &mut self.status.fencing.off_reports;
         reports.retain(|_, open| open.report.target != *node || is_wrong(open));
-        if !self.config.is_remote(node) {
+        if self.config.is_remote(node) {
+            reports.values_mut().for_each(|open| open.is_recent &= open.report.target != *node);
+        } else {
             let wrong: Vec<_> = reports.extract_if(.., |_, open| open.report.target == *node).collect();
             wrong.into_iter().for_each(|(_, open)| self.distrust(open.report));
         }
     }
 
+    /// Bars the devices of a report. If they have just switched off, another host may need its power back.
     fn distrust(&mut self, report: OffReport) {
+        let request = self.status.fencing.open.values().find(|request| request.target == report.target);
+        if let Some(request) = request.filter(|_| report.is_confirmation) {
+            self.add_power_on(&report.target, request.id, report.devices.keys().cloned().collect(), 0);
+        }
         let wrong = &mut self.status.fencing.wrong;
         wrong.retain(|known| (&known.target, &known.devices) != (&report.target, &report.devices));
         wrong.push(report);
@@ -132,7 +160,7 @@ impl Cib {
         self.status.fencing.wrong.iter().filter(|report| report.applies_to(&self.config))
     }
 
-    /// Returns the confirmations for nodes that are still online. The next attempt is faster than their reply.
+    /// Returns the confirmations for nodes that are still online.
     pub(crate) fn doubtful_confirmations(&self) -> impl Iterator<Item = &OffReport> {
         let reports = self.status.fencing.off_reports.values().map(|open| &open.report);
         reports.filter(|report| report.is_confirmation && self.online_incarnation(&report.target).is_some())

@@ -58,11 +58,13 @@ impl Cib {
         if request.action == FencingAction::Reboot
             || request.purpose == FencingPurpose::Test && self.online_incarnation(&request.target).is_some()
         {
-            self.set_power_on(&request.target, request.id, request.then_on.clone(), view);
+            self.add_power_on(&request.target, request.id, request.then_on.clone(), view);
         }
     }
 
-    fn set_power_on(&mut self, node: &NodeId, request: RequestId, mut devices: Vec<DeviceId>, view: u64) {
+    /// Adds calls of these devices, before those that are due already.
+    pub(super) fn add_power_on(&mut self, node: &NodeId, request: RequestId, mut devices: Vec<DeviceId>, view: u64) {
+        devices.extend(self.take_power_on(node));
         let mut seen = std::collections::BTreeSet::new();
         devices.retain(|device| seen.insert(device.clone()));
         let power_on = PowerOn { request, devices, failed_calls: 0, last_failure: None, view };
@@ -80,12 +82,16 @@ impl Cib {
         });
     }
 
-    /// Drops the devices that must be on, because a node runs. One of several power supplies may still be off.
+    /// Drops the devices that must be on, because a node runs. One of several power supplies may still be off, and so
+    /// may the host behind a device that was wrong.
     pub(super) fn drop_needless_power_on(&mut self, node: &NodeId) {
         let levels = self.config.levels.get(node).map_or(&[][..], Vec::as_slice);
         let is_one_of_several =
             |name: &DeviceId| levels.iter().any(|it| it.devices.len() > 1 && it.devices.contains(name));
-        self.status.fencing.power_on.get_mut(node).into_iter().for_each(|it| it.devices.retain(is_one_of_several));
+        let is_foreign = |name: &DeviceId| self.is_switching_on(node) && self.barred_because(node, name).is_some();
+        let Some(mut due) = self.status.fencing.power_on.get(node).cloned() else { return };
+        due.devices.retain(|name| is_one_of_several(name) || is_foreign(name));
+        self.status.fencing.power_on.insert(node.clone(), due);
         self.drop_impossible_power_on();
     }
 
@@ -110,7 +116,7 @@ impl Cib {
         } else {
             let request = RequestId(self.status.fencing.next);
             self.status.fencing.next += 1;
-            self.set_power_on(node, request, devices, context.view);
+            self.add_power_on(node, request, devices, context.view);
             return Ok(None);
         };
         let message = format!("{node} was not switched on: {why}");

@@ -15,9 +15,6 @@ pub struct DeviceAnswer {
     pub check: DeviceCheck,
     /// Wall clock of that member, milliseconds since 1970.
     pub wall_ms: u64,
-    /// `true` if the device passed its checks, but failed to fence the running node. Good checks do not replace this.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub needs_test: bool,
 }
 
 /// Readiness of one node for fencing.
@@ -75,8 +72,10 @@ impl Cib {
                 node: node.clone(),
                 missing: self.missing_to_fence(node),
                 proven: self.config.levels.get(node).into_iter().flatten().any(|level| {
-                    let answers =
-                        |device: &DeviceId| self.device_answers(node, device).any(|it| it.check.result.is_ok());
+                    let answers = |device: &DeviceId| {
+                        self.device_problem(node, device).is_none()
+                            && self.device_answers(node, device).next().is_some()
+                    };
                     match level.confirm {
                         Confirm::All => level.devices.iter().all(answers),
                         Confirm::Any => level.devices.iter().any(answers),
@@ -112,12 +111,19 @@ impl Cib {
 
     /// Returns the reason why a device cannot fence a node: it is not called for it, or has failed for all members.
     fn device_problem(&self, node: &NodeId, device: &DeviceId) -> Option<String> {
-        self.barred_because(node, device).or_else(|| {
+        let untested = || {
+            let why = self.failed_call(node, device)?.result.as_ref().err()?;
+            Some(format!("{why}; after the repair: paceline fencing test {node}"))
+        };
+        self.barred_because(node, device).or_else(untested).or_else(|| {
             let answers = || self.device_answers(node, device);
             let first = answers().next().filter(|_| answers().all(|it| it.check.result.is_err()))?;
-            let why = first.check.result.clone().err()?;
-            Some(if first.needs_test { format!("{why}; after the repair: paceline fencing test {node}") } else { why })
+            first.check.result.clone().err()
         })
+    }
+
+    fn failed_call(&self, node: &NodeId, device: &DeviceId) -> Option<&DeviceCheck> {
+        self.status.fencing.failed_calls.iter().find(|call| call.target == *node && call.device == *device)
     }
 
     /// Returns the replies of a device that still count.
@@ -138,21 +144,21 @@ impl Cib {
         if !covers || self.online_incarnation(&check.by).is_none() {
             return;
         }
-        let known = || self.device_answers(&check.target, &check.device);
-        if check.result.is_ok() && known().any(|it| it.needs_test) {
-            return;
-        }
-        let needs_test = check.is_attempt
+        if check.is_attempt
             && self.online_incarnation(&check.target).is_some()
             && !self.config.devices[&check.device].needs_watchdog()
-            && known().all(|it| it.needs_test || it.check.result.is_ok());
+            && self.failed_call(&check.target, &check.device).is_none()
+            && self.device_answers(&check.target, &check.device).all(|it| it.check.result.is_ok())
+        {
+            self.status.fencing.failed_calls.push(check.clone());
+        }
         let is_outdated = |old: &DeviceCheck| {
             (&old.target, &old.device) == (&check.target, &check.device)
                 && (old.by == check.by || check.is_attempt && !old.is_attempt)
         };
         let answers = &mut self.status.fencing.answers;
         answers.retain(|answer| !is_outdated(&answer.check));
-        answers.push(DeviceAnswer { check: check.clone(), wall_ms, needs_test });
+        answers.push(DeviceAnswer { check: check.clone(), wall_ms });
     }
 
     /// Drops the errors of devices that have just fenced a node.
@@ -160,6 +166,7 @@ impl Cib {
         let was_called =
             |check: &DeviceCheck| check.target == attempt.target && attempt.devices.contains(&check.device);
         self.status.fencing.answers.retain(|answer| answer.check.result.is_ok() || !was_called(&answer.check));
+        self.status.fencing.failed_calls.retain(|call| !was_called(call));
     }
 
     /// Returns the watchdog timeout of a node that resets itself when it loses contact. With `two-node`, an
@@ -212,12 +219,14 @@ impl Cib {
         let rule = |config: &Config, node: &NodeId| (watchdog::watchdog_of(config, node), sbd::slot_of(config, node));
         let is_same = |node: &NodeId| rule(&self.config, node) == rule(before, node);
         self.status.fencing.armed.retain(|node, _| is_same(node));
-        self.status.fencing.answers.retain(|answer| {
-            let DeviceCheck { device, target, .. } = &answer.check;
+        let applies = |DeviceCheck { device, target, .. }: &DeviceCheck| {
             nodes.contains_key(target)
                 && devices.contains_key(device)
                 && devices.get(device) == before.devices.get(device)
-        });
+        };
+        self.status.fencing.answers.retain(|answer| applies(&answer.check));
+        self.status.fencing.failed_calls.retain(applies);
+        self.durable.failed_calls.retain(applies);
     }
 }
 

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::risk::Risk;
 use config::{AgentRef, NodeId, OperationName, ResourceId};
-use fencing::{FencingRequest, OffReport, RequestId, Unfencing, UnfencingMode};
+use fencing::{DeviceCheck, FencingRequest, OffReport, RequestId, Unfencing, UnfencingMode};
 use membership::{ArbiterReplies, Incarnation, Release};
 use resource_agents::{ActionReport, Operation, OrderId, Outcome};
 use serde::{Deserialize, Serialize};
@@ -403,6 +403,9 @@ pub struct FencingStatus {
     /// Reports that have turned out to be wrong. Their devices are not used for their nodes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub wrong: Vec<OffReport>,
+    /// Calls that failed to fence a running node, although the checks had passed. Good checks do not replace them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub failed_calls: Vec<DeviceCheck>,
     /// Nodes that devices must switch on again.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub power_on: BTreeMap<NodeId, PowerOn>,

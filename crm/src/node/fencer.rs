@@ -4,7 +4,7 @@ use super::daemon_grace::ExpectedReturns;
 use super::{Effect, InvocationKey, Member, Moment, PartOutput};
 use crate::cib::{CibChange, DeviceChange, ViewContext};
 use config::{Config, NodeId};
-use fencing::{Fencer, OnCall, Situation, UnfencingMode};
+use fencing::{Fencer, OnCall, POWER_DOWN_TIME, Situation, UnfencingMode};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Instant;
@@ -15,6 +15,8 @@ pub(super) struct LocalFencer {
     fencer: Fencer,
     config: Option<Arc<Config>>,
     situation: Situation,
+    /// Time at which each recent confirmation is overdue. Every member keeps it, because any of them may be lost.
+    overdue_at: BTreeMap<u64, Instant>,
     /// Reports of devices to which this node has replied, each with the view.
     disproved: BTreeSet<(u64, u64)>,
     /// Metadata reported for each fence agent, and the view in which it was reported.
@@ -27,13 +29,14 @@ impl LocalFencer {
             fencer,
             config: None,
             situation: Situation::default(),
+            overdue_at: BTreeMap::new(),
             disproved: BTreeSet::new(),
             agents: BTreeMap::new(),
         }
     }
 
     pub(super) fn deadline(&self) -> Option<Instant> {
-        self.fencer.deadline()
+        self.overdue_at.values().copied().chain(self.fencer.deadline()).min()
     }
 
     /// Sends the fencer what has changed in the cluster.
@@ -67,8 +70,14 @@ impl LocalFencer {
             on_calls: on_calls.map(|(call, _)| call).collect(),
             candidates: if may_fence { members } else { Vec::new() },
             online: cib.status.nodes.keys().filter_map(|it| Some((it.clone(), cib.online_incarnation(it)?))).collect(),
-            wrong: cib.wrong_reports().chain(cib.doubtful_confirmations()).cloned().collect(),
+            returning: cib.status.nodes.keys().filter(|node| returns.is_restarting(node)).cloned().collect(),
+            wrong: cib.wrong_reports().cloned().collect(),
+            doubtful: cib.doubtful_confirmations().cloned().collect(),
         };
+        if synced.is_some() {
+            let time = |number| self.overdue_at.get(&number).copied().unwrap_or(now.at + POWER_DOWN_TIME);
+            self.overdue_at = cib.recent_reports().map(|number| (number, time(number))).collect();
+        }
         if self.situation != situation {
             self.situation = situation.clone();
             inputs.push(fencing::Input::Situation(situation));
@@ -105,6 +114,9 @@ impl LocalFencer {
     }
 
     pub(super) fn step(&mut self, member: &mut Member, now: Moment, input: fencing::Input) {
+        for (number, _) in self.overdue_at.extract_if(.., |_, at| *at <= now.at) {
+            member.controller.submit_change(CibChange::Device(DeviceChange::Overdue(number)));
+        }
         let outputs = self.fencer.step(now.at, input);
         member.outputs.extend(outputs.into_iter().map(PartOutput::Fencer));
     }

@@ -77,6 +77,7 @@ impl NodeOptions {
             revoked: BTreeMap::new(),
             fencings: fencing::History::default(),
             wrong_reports: Vec::new(),
+            failed_calls: Vec::new(),
             last_incident: 0,
             removed: Vec::new(),
             roll_backs: BTreeMap::new(),

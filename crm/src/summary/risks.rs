@@ -31,8 +31,8 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     }
     for node in &cib.status.strays {
         let text = format!(
-            "nothing is started: {node} is not in the cluster file, but may run services by another one that a member \
-             had. Switch {node} off, then run: paceline fencing confirm {node}"
+            "nothing is started: {node} is not in the cluster file, but was in a version that the cluster dropped. \
+             It may still run services. Switch {node} off, then run: paceline fencing confirm {node}"
         );
         risks.push(Risk::new(RiskKind::Quorum, format!("stray {node}"), text));
     }

@@ -210,6 +210,9 @@ impl Fencer {
             out.push(Output::CalledOff(OffReport { target, incarnation, devices, is_confirmation: false }));
         }
         let result = is_off.map(drop);
+        if result.is_ok() && path.told.as_ref().is_none_or(|(told, _)| told.is_err()) {
+            self.descriptions.retry_missing(&device.agent);
+        }
         let is_refused = result.as_ref().is_err_and(|why| why.contains(LOGIN_FAILED));
         let was_refused = self.checks.refused.remove(key).is_some();
         let result =

@@ -80,7 +80,7 @@ impl AgentDescriptions {
         }
     }
 
-    /// Schedules missing metadata to be read again after a failed call, since its absence may be the cause.
+    /// Schedules missing metadata to be read again: its absence may have failed a call, or the agent works only now.
     pub(super) fn retry_missing(&mut self, agent: &str) {
         if matches!(self.agents.get(agent), Some(MetadataState::Silent)) {
             self.agents.remove(agent);

@@ -165,7 +165,7 @@ impl Story {
     fn situation(&mut self) -> Vec<String> {
         let (open, candidates, online) = (self.open.clone(), self.candidates.clone(), self.online.clone());
         let (wrong, on_calls) = (self.wrong.clone(), self.on_calls.clone());
-        self.step(Input::Situation(Situation { open, candidates, online, wrong, on_calls }))
+        self.step(Input::Situation(Situation { open, candidates, online, wrong, on_calls, ..Situation::default() }))
     }
 
     fn request(&mut self, id: u64, target: &str, action: FencingAction) -> Vec<String> {
@@ -343,14 +343,13 @@ fn a_confirmation_counts_when_the_node_is_no_longer_online() {
         let mut story = Story::new("a");
         story.online.insert(node("c"), Incarnation(7));
         story.request(1, "c", FencingAction::Off);
-        assert_eq!(story.exits(1, 0), NOTHING);
+        assert_eq!(story.exits(1, 0), ["bmc calls c off"]);
         if is_lost {
             story.online.clear();
             assert_eq!(story.situation(), ["attempt 0 of 1 by a with [\"bmc\"]: ok"]);
         } else {
-            assert_eq!(story.sleep(5 * SECOND), ["bmc calls c off"]);
-            let lines = story.sleep(3 * SECOND);
-            assert!(lines[0] == "bmc calls c off" && lines[1].contains("but it was running"), "{lines:?}");
+            let lines = story.sleep(8 * SECOND);
+            assert!(lines[0].contains("but it was running"), "{lines:?}");
         }
     }
 }

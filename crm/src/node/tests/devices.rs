@@ -172,17 +172,71 @@ fn a_node_that_replies_long_after_its_off_is_not_confirmed_by_its_later_loss() {
         request(&mut cluster, FencingPurpose::Test);
         cluster.pass(Duration::from_secs(6));
         isolate_gamma(&mut cluster);
-        assert!(cluster.switched == ["off gamma"] && !cluster.summary("alpha").fencing.is_empty(), "{is_retest}");
+        assert!(!cluster.summary("alpha").fencing.is_empty(), "{is_retest}");
+        assert_eq!(cluster.switched, ["off gamma", "on gamma"]);
     }
 }
 
 #[test]
-fn good_checks_do_not_replace_a_failed_test() {
+fn no_restart_of_a_daemon_hides_that_an_off_did_nothing() {
+    let purposes = [FencingPurpose::Test, FencingPurpose::Fence, FencingPurpose::SwitchOff];
+    for (name, purpose) in THREE.iter().flat_map(|name| purposes.map(|purpose| (name, purpose))) {
+        for seconds in [0, 4] {
+            let mut cluster = cluster();
+            cluster.foreign_plugs.insert("gamma".to_owned());
+            request(&mut cluster, purpose);
+            cluster.pass(Duration::from_secs(seconds));
+            cluster.kill_daemon(name);
+            cluster.ended.insert(node(name));
+            cluster.join(&[&THREE.iter().copied().filter(|other| other != name).collect::<Vec<_>>()]);
+            cluster.boot(name);
+            cluster.join(&[THREE]);
+            cluster.pass(Duration::from_secs(6 - seconds));
+            isolate_gamma(&mut cluster);
+            let case = format!("{purpose:?}, {name} restarts after {seconds} s");
+            assert_eq!(cluster.place("web").as_deref(), Some("gamma"), "{case}");
+            assert!(cluster.nodes[&node("alpha")].cib().last_fencing(&node("gamma")).is_none(), "{case}");
+            assert_eq!(cluster.switched, ["off gamma", "on gamma"], "{case}");
+        }
+    }
+}
+
+#[test]
+fn a_good_device_keeps_its_trust_when_the_fencing_node_restarts() {
+    let mut cluster = cluster();
+    request(&mut cluster, FencingPurpose::Test);
+    cluster.kill_daemon("alpha");
+    cluster.boot("alpha");
+    isolate_gamma(&mut cluster);
+    assert!(cluster.place("web").is_some() && !risks(&mut cluster).contains("pdu"));
+    assert_eq!(cluster.switched.last().unwrap(), "on gamma");
+}
+
+#[test]
+fn a_node_that_shuts_down_in_order_for_its_off_is_switched_on() {
+    let mut cluster = cluster();
+    set_mode(&mut cluster, "gamma", Some(NodeMode::Standby));
+    cluster.foreign_plugs.insert("gamma".to_owned());
+    request(&mut cluster, FencingPurpose::Fence);
+    cluster.request("gamma", ControlRequest::Shutdown);
+    cluster.pass(Duration::from_secs(1));
+    assert!(cluster.stops.contains_key("gamma"));
+    isolate_gamma(&mut cluster);
+    assert_eq!(cluster.switched, ["off gamma", "on gamma"]);
+}
+
+#[test]
+fn good_checks_and_a_cold_start_do_not_replace_a_failed_test() {
     let mut cluster = cluster();
     cluster.fencing_fails = 1000;
     request(&mut cluster, FencingPurpose::Test);
     cluster.pass(LONG);
     cluster.fencing_fails = 0;
+    for name in THREE {
+        cluster.power_off(name);
+        cluster.boot(name);
+    }
+    cluster.join(&[THREE]);
     cluster.pass(20 * LONG);
     assert!(risks(&mut cluster).contains("after the repair: paceline fencing test gamma"));
     request(&mut cluster, FencingPurpose::Test);

@@ -60,14 +60,20 @@ pub fn check_transition(before: &Situation, after: &Situation) -> Vec<String> {
 }
 
 /// Returns the situation without old histories on nodes whose status was unreliable before. If such a node returns, the
-/// schedule did not start the resources on it.
+/// schedule did not start the resources on it, also if it changes their monitors.
 fn without_old_histories(before: &Facts<'_>, after: &Situation) -> Situation {
     let mut after = after.clone();
     for node in before.all_nodes().filter(|&node| !is_status_reliable(before, node)) {
         let named = |status: &&NodeStatus| status.name == before[node].name;
         let Some(then) = before.situation.status.iter().find(named) else { continue };
         for now in after.status.iter_mut().filter(|status| named(&&**status)) {
-            now.resources.retain(|history| !then.resources.contains(history));
+            now.resources.retain(|history| {
+                let Some(old) = then.resources.iter().find(|old| old.id == history.id) else { return true };
+                history
+                    .operations
+                    .iter()
+                    .any(|it| it.name != config::OperationName::Monitor && !old.operations.contains(it))
+            });
         }
     }
     after

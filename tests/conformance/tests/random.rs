@@ -101,3 +101,9 @@ fn no_instance_starts_in_the_place_of_a_failed_one_whose_stop_is_blocked() {
     let situation = import::read(&random::cib(882_507_009_708)).expect("the generator writes valid CIBs");
     assert_eq!(properties::check_audited_plan(&Situation { now_ms: random::NOW * 1000, ..situation }), [""; 0]);
 }
+
+#[test]
+fn an_old_instance_on_a_returning_node_does_not_count_as_promoted_by_the_plan() {
+    let situation = import::read(&random::cib(915_228_243_706)).expect("the generator writes valid CIBs");
+    assert_eq!(properties::check_audited_plan(&Situation { now_ms: random::NOW * 1000, ..situation }), [""; 0]);
+}

@@ -70,8 +70,10 @@ pub struct Situation {
     pub candidates: Vec<NodeId>,
     /// Members and remote nodes that are online.
     pub online: BTreeMap<NodeId, Incarnation>,
-    /// Lost nodes whose host was alive when their daemon ended, and which may still return.
-    pub returning: BTreeSet<NodeId>,
+    /// `true` while the members of a new view exchange their state. There are no candidates, but running agents go on.
+    pub is_syncing: bool,
+    /// Nodes whose daemon has just ended on a running host. It may return, or the host may be shutting down.
+    pub ended: BTreeSet<NodeId>,
     /// Reports of devices that have turned out to be wrong.
     pub wrong: Vec<OffReport>,
     /// Confirmations for nodes that are still online, and have not replied yet.
@@ -138,7 +140,8 @@ pub struct Fencer {
     candidates: Vec<NodeId>,
     cases: BTreeMap<RequestId, RequestState>,
     online: BTreeMap<NodeId, Incarnation>,
-    returning: BTreeSet<NodeId>,
+    is_syncing: bool,
+    ended: BTreeSet<NodeId>,
     wrong: Vec<OffReport>,
     doubtful: Vec<OffReport>,
     switching_on: BTreeMap<NodeId, OnState>,
@@ -205,7 +208,8 @@ impl Fencer {
             candidates: Vec::new(),
             cases: BTreeMap::new(),
             online: BTreeMap::new(),
-            returning: BTreeSet::new(),
+            is_syncing: false,
+            ended: BTreeSet::new(),
             wrong: Vec::new(),
             doubtful: Vec::new(),
             switching_on: BTreeMap::new(),
@@ -226,8 +230,9 @@ impl Fencer {
                 self.config = Some(config);
                 self.restart_checks(now, &mut out);
             }
-            Input::Situation(Situation { open, candidates, online, returning, wrong, doubtful, on_calls }) => {
-                (self.online, self.returning, self.wrong, self.doubtful) = (online, returning, wrong, doubtful);
+            Input::Situation(Situation { open, candidates, online, is_syncing, ended, wrong, doubtful, on_calls }) => {
+                self.is_syncing = is_syncing;
+                (self.online, self.ended, self.wrong, self.doubtful) = (online, ended, wrong, doubtful);
                 self.update_requests(now, open, candidates, &mut out);
                 self.update_on_calls(now, on_calls, &mut out);
                 self.update_checks(now, &mut out);
@@ -260,7 +265,7 @@ impl Fencer {
         let (busy, lit) = (self.running_calls(), self.nodes_switching_on());
         let pauses = self.cases.values().filter_map(|case| match case.phase {
             AttemptPhase::Pausing { until } => Some(until),
-            AttemptPhase::Confirming { until, .. } => (!self.candidates.is_empty()).then_some(until),
+            AttemptPhase::Confirming { until, .. } => self.may_time_out(&case.request).then_some(until),
             AttemptPhase::Watching | AttemptPhase::Held | AttemptPhase::Trying(_) | AttemptPhase::Told(_) => None,
         });
         let steps = self.device_calls().filter_map(|errand| match errand.step {
@@ -351,7 +356,10 @@ impl Fencer {
         let assigned = next_attempt(&config, &self.candidates, &case.request).filter(|a| *a.by == self.options.me);
         let stale = match &case.phase {
             AttemptPhase::Watching | AttemptPhase::Pausing { .. } | AttemptPhase::Held => false,
-            AttemptPhase::Trying(trial) => assigned.is_none() || trial.number != number,
+            AttemptPhase::Trying(trial) => {
+                let goes_on = self.is_syncing && trial.errands.iter().all(|it| it.running_invocation().is_some());
+                assigned.is_none() && !goes_on || trial.number != number
+            }
             AttemptPhase::Confirming { attempt, .. } | AttemptPhase::Told(attempt) => attempt.number != number,
         };
         if stale {
@@ -445,6 +453,11 @@ impl Fencer {
         POWER_DOWN_TIME + self.config.as_ref().map_or(Duration::ZERO, |it| it.cluster.token * 3)
     }
 
+    /// Returns `false` if this node may not know yet that the target of a request is lost.
+    fn may_time_out(&self, request: &FencingRequest) -> bool {
+        !self.candidates.is_empty() || !self.online.contains_key(&request.target)
+    }
+
     /// Reports an attempt whose devices have confirmed, unless it must wait for the loss of its target.
     fn judge_confirmation(&mut self, now: Instant, id: RequestId, out: &mut Vec<Output>) {
         let RequestState { request, phase, .. } = &self.cases[&id];
@@ -452,7 +465,7 @@ impl Fencer {
         let mut error = attempt.devices.iter().find_map(|device| self.barred_because(request, device));
         if let Some(report) = attempt.off_report().filter(|_| error.is_none()) {
             let is_online = self.online.get(&report.target) == Some(&report.incarnation);
-            if (is_online || self.returning.contains(&report.target)) && (*until > now || self.candidates.is_empty()) {
+            if (is_online || self.ended.contains(&report.target)) && (*until > now || !self.may_time_out(request)) {
                 return;
             }
             error = is_online.then(|| report.describe_error());
@@ -663,7 +676,7 @@ impl Fencer {
         let report = attempt.off_report();
         let phase = AttemptPhase::Confirming { attempt, until: now + self.reply_time() };
         self.cases.get_mut(&id).expect("the request is open").phase = phase;
-        if self.online.contains_key(&target) || self.returning.contains(&target) {
+        if self.online.contains_key(&target) || self.ended.contains(&target) {
             out.extend(report.map(Output::CalledOff));
         }
         self.judge_confirmation(now, id, out);

@@ -22,7 +22,7 @@ pub use description::{Description, RebootMethod};
 pub use fencer::{Fencer, FencerOptions, Input, Output, Situation};
 pub use history::{HISTORY_LIMIT, History, HistoryEntry};
 pub use level::{PlannedAttempt, attempts_per_round, may_start_attempt, next_attempt};
-pub use off_report::{OffReport, POWER_DOWN_TIME, barred_because, describe_wrong_state, wiring};
+pub use off_report::{OffReport, POWER_DOWN_TIME, ReportSource, barred_because, describe_wrong_state, wiring};
 pub use power::{Power, PowerRequest};
 pub use request::{FencingAttempt, FencingPurpose, FencingRequest, RequestId};
 pub use switch_on::{OnAttempt, OnCall, OnPurpose};

@@ -22,8 +22,20 @@ pub struct OffReport {
     pub incarnation: Incarnation,
     /// Devices that reported it together, each with its [`wiring`].
     pub devices: BTreeMap<DeviceId, u64>,
-    /// `true` if the devices confirmed a fencing; `false` if a check read the power state.
-    pub is_confirmation: bool,
+    /// Origin of the report.
+    pub source: ReportSource,
+}
+
+/// Origin of an [`OffReport`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ReportSource {
+    /// A check has read the power state.
+    Check,
+    /// The devices have confirmed a fencing.
+    Confirmation,
+    /// The devices were called to switch off, and the caller was lost instead of the target.
+    LostCaller,
 }
 
 impl OffReport {
@@ -44,11 +56,21 @@ impl OffReport {
     #[must_use]
     pub fn describe_error(&self) -> String {
         let (devices, target) = (self.device_names(), &self.target);
-        if self.is_confirmation {
-            format!("{target} was confirmed off by {devices}, but it was running: the plug may belong to another host")
-        } else {
-            describe_wrong_state(&devices, target)
+        match self.source {
+            ReportSource::Check => describe_wrong_state(&devices, target),
+            ReportSource::Confirmation => format!(
+                "{target} was confirmed off by {devices}, but it was running: the plug may belong to another host"
+            ),
+            ReportSource::LostCaller => {
+                format!("the node that fenced {target} with {devices} was lost twice: the plug may be its own")
+            }
         }
+    }
+
+    /// Returns `true` if the devices have confirmed a fencing.
+    #[must_use]
+    pub fn is_confirmation(&self) -> bool {
+        self.source == ReportSource::Confirmation
     }
 
     /// Returns the names of the devices, joined with "and".

@@ -1,6 +1,6 @@
 //! Fencing requests and attempts. They are part of the CIB, so that all members know them.
 
-use crate::off_report::OffReport;
+use crate::off_report::{OffReport, ReportSource};
 use config::{DeviceId, FencingAction, NodeId};
 use membership::Incarnation;
 use serde::{Deserialize, Serialize};
@@ -42,6 +42,9 @@ pub struct FencingRequest {
     /// `true` if the present attempt tests devices that were wrong, and may call them.
     #[serde(default)]
     pub is_retest: bool,
+    /// `true` if the only node that can make the present attempt was lost during it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_lost_caller: bool,
     /// Devices that may have switched off, and are switched on when the request is closed.
     #[serde(default)]
     pub then_on: Vec<DeviceId>,
@@ -67,6 +70,7 @@ impl FencingRequest {
             purpose: FencingPurpose::Fence,
             first_level: 0,
             is_retest: false,
+            has_lost_caller: false,
             then_on: Vec::new(),
             failed_ms: 0,
         }
@@ -144,7 +148,7 @@ impl FencingAttempt {
             target: self.target.clone(),
             incarnation,
             devices: self.wirings.clone(),
-            is_confirmation: true,
+            source: ReportSource::Confirmation,
         })
     }
 }

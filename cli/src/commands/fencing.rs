@@ -208,9 +208,14 @@ fn fence_node(
             continue;
         }
         let last = last_result(state).filter(|last| Some(last) != earlier.as_ref());
+        let is_reboot = last.as_ref().is_some_and(|last| last.action == config::FencingAction::Reboot);
         if let Err(why) = last.map_or_else(|| Err(event.text.clone()), |last| last.result) {
             let failure = Failure::refused(format!("{target} was not fenced")).because(why);
             return Err(failure.hint("see: paceline fencing status"));
+        }
+        if is_reboot && purpose == FencingPurpose::SwitchOff {
+            let failure = Failure::refused(format!("{target} does not stay off: its device has rebooted it"));
+            return Err(failure.hint("see: paceline fencing history"));
         }
         if event.kind == EventKind::Fenced {
             context.output.line(&event.text);

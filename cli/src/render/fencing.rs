@@ -24,7 +24,8 @@ pub(crate) fn format_readiness(nodes: &[Readiness], clock: &Clock, paint: Paint)
         for (number, level) in levels.iter().enumerate() {
             for DeviceReadiness { device, problem, answers } in level {
                 out += &format!("  level {}: {device}\n", number + 1);
-                out.extend(problem.as_ref().filter(|_| answers.is_empty()).map(|why| wrap("    not used: ", why)));
+                let is_shown = answers.iter().any(|answer| answer.check.result.is_err());
+                out.extend(problem.as_ref().filter(|_| !is_shown).map(|why| wrap("    problem: ", why)));
                 for DeviceAnswer { check, wall_ms, .. } in answers {
                     let when = format!("{} in {}", clock.ago(*wall_ms), format_span(check.elapsed));
                     let words = match &check.result {

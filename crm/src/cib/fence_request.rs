@@ -3,11 +3,15 @@
 use super::apply::require_quorum;
 use super::{ChangeNews, Cib, NodeState, RefusedChange, ViewContext};
 use crate::control::Refusal;
-use config::{NodeId, ResourceId};
+use config::{FencingAction, NodeId, ResourceId};
 use fencing::{FencingAttempt, FencingPurpose, FencingRequest, HistoryEntry, RequestId};
 use membership::Incarnation;
 use std::collections::BTreeSet;
 use std::time::Duration;
+
+/// Rounds of attempts for a node that has left during its fencing, about 150 s. The agent of a cloud fails while the
+/// host shuts down.
+const ROUNDS_AFTER_LEAVING: usize = 10;
 
 impl Cib {
     /// Checks that an operator may fence a node. Returns the incarnation to fence, or `None` if the node was never
@@ -48,7 +52,7 @@ impl Cib {
     }
 
     /// Requests fencing of a node. Returns `None` if it is not allowed, requested already, or for an earlier
-    /// incarnation.
+    /// incarnation. A request to switch off changes an open one.
     pub(crate) fn request_fencing(
         &mut self,
         target: &NodeId,
@@ -66,8 +70,13 @@ impl Cib {
             }
             NodeState::Offline => purpose == FencingPurpose::SwitchOff && incarnation.is_none(),
         };
-        let open = self.status.fencing.open.values().any(|request| request.target == *target);
-        if !meant || open || !self.config.properties.fencing_enabled {
+        if let Some(open) = self.status.fencing.open.values_mut().find(|request| request.target == *target) {
+            if purpose == FencingPurpose::SwitchOff {
+                (open.purpose, open.action) = (purpose, FencingAction::Off);
+            }
+            return None;
+        }
+        if !meant || !self.config.properties.fencing_enabled {
             return None;
         }
         if !self.may_be_fenced_for(target, failed) {
@@ -78,7 +87,9 @@ impl Cib {
             reason: reason.to_owned(),
             wall_ms,
             head_start: self.fencing_delay(target),
-            first_level: retested.unwrap_or(0),
+            first_level: retested
+                .or(self.failed_level(target).filter(|_| purpose == FencingPurpose::Test))
+                .unwrap_or(0),
             is_retest: retested.is_some(),
             ..self.new_request(target, incarnation, purpose)
         };
@@ -129,7 +140,7 @@ impl Cib {
         request.then_on.splice(..0, attempt.then_on.iter().cloned());
         if attempt.result.is_err() {
             request.failed_attempts = request.failed_attempts.saturating_add(1);
-            request.is_retest = false;
+            (request.is_retest, request.has_lost_caller) = (false, false);
             (request.last_failure, request.failed_ms) = (Some(attempt.clone()), wall_ms);
             let request = request.clone();
             self.add_fencing(history_entry(&request, Some(attempt), wall_ms));
@@ -139,6 +150,7 @@ impl Cib {
         let request = request.clone();
         self.record_confirmation(attempt, request.is_retest);
         self.drop_failed_answers(attempt);
+        self.record_lost_caller(attempt);
         let news = self.close_fencing_request(attempt.request, Some(attempt), wall_ms);
         self.begin_power_on(&request, view);
         news
@@ -149,7 +161,10 @@ impl Cib {
         let round = fencing::attempts_per_round(&self.config, &self.online_members(), &request.target);
         let is_optional = self.status.nodes.is_off(&request.target)
             || request.purpose == FencingPurpose::Test && self.online_incarnation(&request.target).is_some();
-        let is_over = is_optional && request.failed_attempts as usize >= round;
+        let has_left = self.status.nodes.is_off(&request.target) && request.incarnation.is_some();
+        let is_trusted = self.wrong_reports().all(|report| report.target != request.target);
+        let rounds = if has_left && is_trusted { ROUNDS_AFTER_LEAVING } else { 1 };
+        let is_over = is_optional && request.failed_attempts as usize >= rounds * round;
         if is_over {
             self.status.fencing.open.remove(&request.id);
             self.begin_power_on(request, view);
@@ -240,7 +255,8 @@ fn history_entry(request: &FencingRequest, attempt: Option<&FencingAttempt>, wal
     HistoryEntry {
         request: request.id,
         target: request.target.clone(),
-        action: attempt.map_or(request.action, |attempt| attempt.action),
+        // After an "off", the request decides if "on" follows.
+        action: attempt.filter(|it| it.then_on.is_empty()).map_or(request.action, |attempt| attempt.action),
         by: attempt.map(|attempt| attempt.by.clone()),
         devices: attempt.map(|attempt| attempt.devices.clone()).unwrap_or_default(),
         result: attempt.map_or(Ok(()), |attempt| attempt.result.clone()),

@@ -5,9 +5,10 @@
 
 use super::{Activity, ChangeNews, Cib, NodeStatus, ViewContext};
 use config::{Device, DeviceId, NodeId};
-use fencing::{FencingAttempt, FencingPurpose, FencingRequest, OffReport};
+use fencing::{FencingAttempt, FencingPurpose, FencingRequest, OffReport, ReportSource};
 use membership::Incarnation;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Maximum number of wrong reports whose wiring is no longer in the cluster file. A roll-back can bring it back.
 const MAX_UNUSED_REPORTS: usize = 32;
@@ -89,12 +90,12 @@ impl Cib {
         if self.status.nodes.last_incarnation(target) != Some(report.incarnation)
             || !report.applies_to(&self.config)
             || is_known
-            || (is_expected || fencing.wrong.contains(report)) && !report.is_confirmation
+            || (is_expected || fencing.wrong.contains(report)) && !report.is_confirmation()
         {
             return;
         }
         let boot = self.status.nodes[target].boot.clone();
-        let open = OpenReport { report: report.clone(), boot, is_recent: report.is_confirmation };
+        let open = OpenReport { report: report.clone(), boot, is_recent: report.is_confirmation() };
         let fencing = &mut self.status.fencing;
         fencing.off_reports.insert(fencing.next, open);
         fencing.next += 1;
@@ -114,7 +115,6 @@ impl Cib {
         self.status.fencing.off_reports.get(&number).filter(|open| open.report.target == *node)?;
         let OpenReport { report, .. } = self.status.fencing.off_reports.remove(&number)?;
         self.distrust(report.clone());
-        self.end_retest(node);
         if context.quorate {
             self.create_version(context);
         }
@@ -138,18 +138,45 @@ impl Cib {
         reports.retain(|_, open| open.report.target != *node || is_wrong(open));
         if self.config.is_remote(node) {
             reports.values_mut().for_each(|open| open.is_recent &= open.report.target != *node);
+            let own: Vec<OffReport> = self.doubtful_confirmations().filter(|it| it.target == *node).cloned().collect();
+            own.iter().for_each(|report| self.restore_power(report));
         } else {
             let wrong: Vec<_> = reports.extract_if(.., |_, open| open.report.target == *node).collect();
             wrong.into_iter().for_each(|(_, open)| self.distrust(open.report));
         }
     }
 
-    /// Bars the devices of a report. If they have just switched off, another host may need its power back.
-    fn distrust(&mut self, report: OffReport) {
+    /// Handles a fencing by the last member, if that one waits to be fenced itself. The lost node may have switched
+    /// itself off, and would do so after each boot. No third member can get a confirmation that proves it.
+    pub(super) fn record_lost_caller(&mut self, attempt: &FencingAttempt) {
+        let (target, callers) = (attempt.by.clone(), [attempt.target.clone()]);
+        if self.online_members() != [target.clone()] || self.config.is_remote(&attempt.target) {
+            return;
+        }
+        let Some(request) = self.status.fencing.open.values_mut().find(|it| it.target == target) else { return };
+        let level = fencing::next_attempt(&self.config, &callers, request).and_then(|it| it.level);
+        let devices = level.into_iter().flat_map(|it| &it.devices).map(|name| &self.config.devices[name]);
+        let switches = devices.filter(|device| !device.needs_watchdog());
+        let devices: BTreeMap<DeviceId, u64> =
+            switches.filter_map(|it| Some((it.name.clone(), fencing::wiring(it, &target)?))).collect();
+        if std::mem::replace(&mut request.has_lost_caller, true)
+            && let Some(incarnation) = request.incarnation.filter(|_| !devices.is_empty())
+        {
+            self.distrust(OffReport { target, incarnation, devices, source: ReportSource::LostCaller });
+        }
+    }
+
+    /// Switches on what the devices of an open request have switched off instead of their node.
+    fn restore_power(&mut self, report: &OffReport) {
         let request = self.status.fencing.open.values().find(|request| request.target == report.target);
-        if let Some(request) = request.filter(|_| report.is_confirmation) {
+        if let Some(request) = request.filter(|_| report.is_confirmation()) {
             self.add_power_on(&report.target, request.id, report.devices.keys().cloned().collect(), 0);
         }
+    }
+
+    fn distrust(&mut self, report: OffReport) {
+        self.restore_power(&report);
+        self.end_retest(&report.target);
         let wrong = &mut self.status.fencing.wrong;
         wrong.retain(|known| (&known.target, &known.devices) != (&report.target, &report.devices));
         wrong.push(report);
@@ -163,7 +190,7 @@ impl Cib {
     /// Returns the confirmations for nodes that are still online.
     pub(crate) fn doubtful_confirmations(&self) -> impl Iterator<Item = &OffReport> {
         let reports = self.status.fencing.off_reports.values().map(|open| &open.report);
-        reports.filter(|report| report.is_confirmation && self.online_incarnation(&report.target).is_some())
+        reports.filter(|report| report.is_confirmation() && self.online_incarnation(&report.target).is_some())
     }
 
     /// Drops the open reports of devices whose wiring has changed, and the oldest wrong ones.

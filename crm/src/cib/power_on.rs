@@ -29,6 +29,14 @@ impl Cib {
         self.status.fencing.power_on.get(node).is_some_and(|it| it.failed_calls < MAX_FAILED_CALLS)
     }
 
+    /// Returns `true` if a node is being rebooted, and no call has failed so far. A node that leaves does not count.
+    pub(super) fn is_rebooting_a_node(&self) -> bool {
+        let stays = |node: &NodeId| self.status.nodes.get(node).is_some_and(|status| !status.leaving);
+        let mut open = self.status.fencing.open.values();
+        open.any(|it| it.action == FencingAction::Reboot && it.failed_attempts == 0 && stays(&it.target))
+            || self.status.fencing.power_on.values().any(|it| it.failed_calls == 0)
+    }
+
     /// Returns `true` if the cluster has switched off an outlet of a node, and perhaps not on again.
     pub(super) fn may_have_left_off(&self, node: &NodeId, device: &DeviceId) -> bool {
         self.is_switching_on(node)
@@ -88,7 +96,10 @@ impl Cib {
         let levels = self.config.levels.get(node).map_or(&[][..], Vec::as_slice);
         let is_one_of_several =
             |name: &DeviceId| levels.iter().any(|it| it.devices.len() > 1 && it.devices.contains(name));
-        let is_foreign = |name: &DeviceId| self.is_switching_on(node) && self.barred_because(node, name).is_some();
+        let is_foreign = |name: &DeviceId| {
+            let mut reports = self.wrong_reports().chain(self.doubtful_confirmations());
+            self.is_switching_on(node) && reports.any(|it| it.target == *node && it.devices.contains_key(name))
+        };
         let Some(mut due) = self.status.fencing.power_on.get(node).cloned() else { return };
         due.devices.retain(|name| is_one_of_several(name) || is_foreign(name));
         self.status.fencing.power_on.insert(node.clone(), due);

@@ -110,7 +110,7 @@ impl Cib {
     }
 
     /// Returns the reason why a device cannot fence a node: it is not called for it, or has failed for all members.
-    fn device_problem(&self, node: &NodeId, device: &DeviceId) -> Option<String> {
+    pub(crate) fn device_problem(&self, node: &NodeId, device: &DeviceId) -> Option<String> {
         let untested = || {
             let why = self.failed_call(node, device)?.result.as_ref().err()?;
             Some(format!("{why}; after the repair: paceline fencing test {node}"))
@@ -120,6 +120,12 @@ impl Cib {
             let first = answers().next().filter(|_| answers().all(|it| it.check.result.is_err()))?;
             first.check.result.clone().err()
         })
+    }
+
+    /// Returns the first level with a device that has failed to fence the running node.
+    pub(super) fn failed_level(&self, node: &NodeId) -> Option<usize> {
+        let has_failed = |level: &Level| level.devices.iter().any(|device| self.failed_call(node, device).is_some());
+        self.config.levels.get(node)?.iter().position(has_failed)
     }
 
     fn failed_call(&self, node: &NodeId, device: &DeviceId) -> Option<&DeviceCheck> {

@@ -200,11 +200,13 @@ impl Cib {
             || connected.is_some_and(|members| self.sum_votes(|node| members.contains(node)) >= self.order_votes())
     }
 
-    /// Returns `true` if a remote node is leaving, and the members that stay could not stop its services.
+    /// Returns `true` if the members that stay could not stop the services of a leaving remote node, or could not
+    /// switch a fenced node on again.
     pub(crate) fn needs_leaving_members(&self) -> bool {
         let is_leaving = |node: &NodeId| self.status.nodes.get(node).is_some_and(|status| status.leaving);
         self.sum_votes(|node| self.online_incarnation(node).is_some() && !is_leaving(node)) < self.order_votes()
-            && self.online_remote_nodes().any(|node| is_leaving(node) && self.takes_orders(node))
+            && (self.is_rebooting_a_node()
+                || self.online_remote_nodes().any(|node| is_leaving(node) && self.takes_orders(node)))
     }
 
     /// Returns the remote nodes that are connected to a member.

@@ -65,12 +65,19 @@ impl LocalFencer {
         let unfencings = if may_fence && opponent.is_none() { cib.next_unfencings() } else { Vec::new() };
         let unfencings = unfencings.into_iter().filter(|(call, _)| !cib.is_switching_on(&call.node));
         let on_calls = power.chain(unfencings).filter(|(call, mode)| caller(call, *mode, &members) == Some(&member.me));
+        let targets = || cib.status.fencing.open.values().map(|request| &request.target);
+        // Agents are killed at once when a target returns.
+        let mut lost = targets().filter(|node| cib.online_incarnation(node).is_none());
         let situation = Situation {
             open: open.collect(),
             on_calls: on_calls.map(|(call, _)| call).collect(),
             candidates: if may_fence { members } else { Vec::new() },
             online: cib.status.nodes.keys().filter_map(|it| Some((it.clone(), cib.online_incarnation(it)?))).collect(),
-            returning: cib.status.nodes.keys().filter(|node| returns.is_restarting(node)).cloned().collect(),
+            is_syncing: synced.is_none() && member.view().is_some_and(|view| !lost.any(|node| view.contains(node))),
+            ended: targets()
+                .filter(|node| returns.is_restarting(node) || cib.status.nodes.is_off(node))
+                .cloned()
+                .collect(),
             wrong: cib.wrong_reports().cloned().collect(),
             doubtful: cib.doubtful_confirmations().cloned().collect(),
         };

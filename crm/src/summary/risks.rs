@@ -203,6 +203,11 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         if let Some(missing) = cib.missing_to_fence(node) {
             let text = format!("{node} cannot be fenced now: {missing}; see: paceline fencing status");
             risks.push(Risk::new(RiskKind::Fencing, node, text));
+            continue;
+        }
+        for device in cib.status.fencing.failed_calls.iter().filter(|it| it.target == *node).map(|it| &it.device) {
+            let text = cib.device_problem(node, device).map(|why| format!("{device} could not fence {node}: {why}"));
+            risks.extend(text.map(|text| Risk::new(RiskKind::Fencing, format!("call of {device} for {node}"), text)));
         }
     }
 }

@@ -7,7 +7,7 @@
 use super::{Fencer, GRACE_PERIOD, Output};
 use crate::agent::Command;
 use crate::check::{self, DeviceCheck};
-use crate::off_report::{OffReport, barred_because, wiring};
+use crate::off_report::{OffReport, ReportSource, barred_because, wiring};
 use crate::power::LOGIN_FAILED;
 use config::{Config, Device, DeviceId, NodeId};
 use membership::Incarnation;
@@ -207,7 +207,7 @@ impl Fencer {
         let is_off = check::reports_off(device, description, finished, directories);
         if let (Ok(true), Some(incarnation), Some(wiring)) = (&is_off, path.incarnation, wiring(device, &key.0)) {
             let (target, devices) = (key.0.clone(), [(key.1.clone(), wiring)].into());
-            out.push(Output::CalledOff(OffReport { target, incarnation, devices, is_confirmation: false }));
+            out.push(Output::CalledOff(OffReport { target, incarnation, devices, source: ReportSource::Check }));
         }
         let result = is_off.map(drop);
         if result.is_ok() && path.told.as_ref().is_none_or(|(told, _)| told.is_err()) {

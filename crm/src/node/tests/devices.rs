@@ -214,15 +214,95 @@ fn a_good_device_keeps_its_trust_when_the_fencing_node_restarts() {
 
 #[test]
 fn a_node_that_shuts_down_in_order_for_its_off_is_switched_on() {
+    for failures in [0, 6] {
+        let mut cluster = cluster();
+        cluster.hanging.insert("fence".to_owned());
+        request(&mut cluster, FencingPurpose::Fence);
+        let call = cluster.invocations[0].key;
+        cluster.request("gamma", ControlRequest::Shutdown);
+        cluster.pass(Duration::from_secs(1));
+        cluster.join(&[&["alpha", "beta"]]);
+        cluster.settle();
+        assert_eq!(cluster.invocations[0].key, call, "a new view does not end the call");
+        cluster.hanging.clear();
+        cluster.fencing_fails = failures;
+        cluster.pass(LONG);
+        assert_eq!(cluster.switched, ["off gamma", "on gamma"]);
+    }
+}
+
+#[test]
+fn a_host_that_shuts_down_after_its_off_has_time_to_lose_its_power() {
     let mut cluster = cluster();
     set_mode(&mut cluster, "gamma", Some(NodeMode::Standby));
     cluster.foreign_plugs.insert("gamma".to_owned());
     request(&mut cluster, FencingPurpose::Fence);
     cluster.request("gamma", ControlRequest::Shutdown);
     cluster.pass(Duration::from_secs(1));
-    assert!(cluster.stops.contains_key("gamma"));
-    isolate_gamma(&mut cluster);
+    cluster.join(&[&["alpha", "beta"]]);
+    cluster.pass(Duration::from_secs(4));
+    assert!(cluster.stops.contains_key("gamma") && cluster.switched == ["off gamma"]);
+    cluster.pass(LONG);
     assert_eq!(cluster.switched, ["off gamma", "on gamma"]);
+}
+
+#[test]
+fn one_of_two_nodes_switches_itself_off_at_most_twice() {
+    let two = ["alpha", "gamma"];
+    let mut cluster = Cluster::described(&two, &file(&two, "[quorum]\ntwo-node = true\n"), STRIP);
+    cluster.join(&[&two]);
+    cluster.pass(LONG);
+    cluster.hanging.insert("fence on alpha".to_owned());
+    request(&mut cluster, FencingPurpose::Fence);
+    for _ in 0..2 {
+        assert!(cluster.nodes[&node("gamma")].cib().status.fencing.wrong.is_empty());
+        cluster.power_off("alpha");
+        cluster.join(&[&["gamma"]]);
+        cluster.pass(LONG);
+        cluster.boot("alpha");
+        cluster.join(&[&two]);
+        cluster.settle();
+    }
+    cluster.hanging.clear();
+    cluster.pass(LONG);
+    assert!(!cluster.fenced.contains(&node("gamma")) && risks(&mut cluster).contains("the plug may be its own"));
+}
+
+#[test]
+fn a_member_that_is_needed_for_quorum_leaves_after_the_on() {
+    let mut cluster = cluster();
+    cluster.hanging.insert("fence".to_owned());
+    cluster.join(&[&["alpha", "beta"]]);
+    cluster.settle();
+    cluster.request("alpha", ControlRequest::Shutdown);
+    cluster.pass(Duration::from_secs(1));
+    cluster.hanging.clear();
+    cluster.pass(Duration::from_secs(1));
+    assert!(cluster.stops.contains_key("alpha") && cluster.switched == ["off gamma", "on gamma"]);
+}
+
+#[test]
+fn an_operator_switches_off_a_node_whose_reboot_is_open() {
+    let mut cluster = cluster();
+    cluster.fencing_fails = 1000;
+    isolate_gamma(&mut cluster);
+    request(&mut cluster, FencingPurpose::SwitchOff);
+    cluster.fencing_fails = 0;
+    cluster.pass(LONG);
+    assert_eq!(cluster.switched, ["off gamma"]);
+}
+
+#[test]
+fn a_device_that_fails_its_test_is_a_risk_although_the_next_level_works() {
+    let second = "[fencing.right]\nagent = \"fence_pdu\"\nnodes = { gamma = \"9\" }\n";
+    let mut cluster = Cluster::described(THREE, &(text() + second), STRIP);
+    cluster.join(&[THREE]);
+    cluster.pass(LONG);
+    cluster.fencing_fails = 1;
+    request(&mut cluster, FencingPurpose::Test);
+    lose_gamma(&mut cluster, 5);
+    cluster.pass(LONG);
+    assert!(risks(&mut cluster).contains("pdu could not fence gamma"));
 }
 
 #[test]

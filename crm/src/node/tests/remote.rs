@@ -588,6 +588,19 @@ fn a_remote_node_disproves_a_device_that_calls_it_off() {
 }
 
 #[test]
+fn a_wrong_plug_is_switched_on_when_the_daemon_of_its_remote_node_restarts() {
+    let mut cluster = with_far();
+    cluster.request("beta", ControlRequest::RestartDaemon { node: node("far") });
+    cluster.settle();
+    cluster.foreign_plugs.insert("far".to_owned());
+    cluster.request("alpha", ControlRequest::Fence { node: node("far"), purpose: fencing::FencingPurpose::SwitchOff });
+    cluster.settle();
+    cluster.boot_remote("far");
+    cluster.pass(Duration::from_secs(30));
+    assert_eq!(cluster.switched, ["off far", "on far"]);
+}
+
+#[test]
 fn a_remote_node_ends_with_the_whole_cluster() {
     let mut cluster = with_far();
     cluster.request("alpha", ControlRequest::Leave { nodes: ["alpha", "beta", "gamma", "far"].map(node).into() });

@@ -98,8 +98,10 @@ fn equal_seeds_give_equal_clusters() {
 
 #[test]
 fn no_instance_starts_in_the_place_of_a_failed_one_whose_stop_is_blocked() {
-    let situation = import::read(&random::cib(882_507_009_708)).expect("the generator writes valid CIBs");
-    assert_eq!(properties::check_audited_plan(&Situation { now_ms: random::NOW * 1000, ..situation }), [""; 0]);
+    for seed in [882_507_009_708, 228_167_229_215] {
+        let situation = import::read(&random::cib(seed)).expect("the generator writes valid CIBs");
+        assert_eq!(properties::check_audited_plan(&Situation { now_ms: random::NOW * 1000, ..situation }), [""; 0]);
+    }
 }
 
 #[test]

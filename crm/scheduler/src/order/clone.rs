@@ -3,7 +3,7 @@
 use super::edge::Edges;
 use super::pseudo_action::{Verb, Wholes};
 use crate::facts::Facts;
-use crate::graph::{ActionKey, Graph, Task, Terms};
+use crate::graph::{Graph, Task, Terms};
 use crate::index::{ActionIx, ResourceIx};
 use crate::schedule::is_in_transition;
 
@@ -15,7 +15,7 @@ pub fn relate_clones(facts: &Facts<'_>, graph: &Graph, wholes: &Wholes, edges: &
     for clone in facts.all_resources().filter(|&resource| facts[resource].is_clone()) {
         order_steps(clone, wholes, edges);
         block_promotion_before_demotion(facts, graph, wholes, edges, clone);
-        if facts[clone].meta.globally_unique && facts.any_failed(clone) {
+        if facts.any_failed(clone) {
             keep_places_of_failed_instances(facts, graph, edges, clone);
         }
         if facts[clone].meta.ordered && facts[clone].children.len() <= MAX_PAIRWISE_INSTANCES {
@@ -85,18 +85,30 @@ fn block_promotion_before_demotion(
     }
 }
 
-/// Blocks the start of an instance that needs the place of a failed one on its node, if that cannot be stopped.
+/// Blocks the start of an instance that needs the place of a failed one, if that cannot be stopped. The place is one
+/// of `clone-max`, or of `clone-node-max` on its node.
 fn keep_places_of_failed_instances(facts: &Facts<'_>, graph: &Graph, edges: &mut Edges, clone: ResourceIx) {
-    let parts = facts.primitives(clone);
+    let (parts, meta) = (facts.primitives(clone), &facts[clone].meta);
     let name = |part: ResourceIx| facts[part].base.split(':').next();
-    for &failed in parts.iter().filter(|&&part| facts[part].failed) {
+    // An anonymous instance that starts again has a place of its own.
+    let shares_place = |part: ResourceIx| {
+        meta.globally_unique || graph.tasks(part, Task::Start).all(|start| graph[start].key.node.is_none())
+    };
+    for &failed in parts.iter().filter(|&&part| facts[part].failed && shares_place(part)) {
         for stop in graph.tasks(failed, Task::Stop).filter(|&stop| graph[stop].possible) {
-            let Some(node) = graph[stop].key.node else { continue };
+            let starts = |&part: &ResourceIx| {
+                graph.tasks(part, Task::Start).filter_map(move |start| Some((part, start, graph[start].key.node?)))
+            };
             let others = parts.iter().filter(|&&part| part != failed && name(part) == name(failed));
-            let start = |&part: &ResourceIx| Some((part, graph.find(ActionKey::on_node(part, Task::Start, node))?));
-            let assigned: Vec<(ResourceIx, ActionIx)> = others.filter_map(start).collect();
-            let is_full = i64::try_from(assigned.len()).is_ok_and(|count| count >= facts[clone].meta.clone_node_max);
-            if let Some((_, start)) = assigned.iter().rfind(|(part, _)| is_full && !facts[*part].on.contains(&node)) {
+            let all: Vec<_> = others.flat_map(starts).collect();
+            let is_next_to_it = |node| meta.globally_unique && graph[stop].key.node == Some(node);
+            let here: Vec<_> = all.iter().copied().filter(|(_, _, node)| is_next_to_it(*node)).collect();
+            let is_full = |count: usize, limit| i64::try_from(count).is_ok_and(|count| count >= limit);
+            let new = all.iter().rfind(|(part, ..)| is_full(all.len(), meta.clone_max) && facts[*part].on.is_empty());
+            let arriving = here
+                .iter()
+                .rfind(|(part, _, node)| is_full(here.len(), meta.clone_node_max) && !facts[*part].on.contains(node));
+            if let Some((_, start, _)) = arriving.or(new) {
                 edges.add(stop, *start, Terms::THEN_WANTS_DONE);
             }
         }

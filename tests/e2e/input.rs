@@ -224,6 +224,8 @@ pub fn damaged_files() -> Result<(), String> {
         let good = fs::read_to_string(&local).map_err(text)?;
         fs::write(&local, good.replace("state-directory", "state-dir")).map_err(text)?;
         ends_with(sandbox, &["local.toml is not a valid local file", "state-dir"])?;
+        // The cluster still tries to switch gamma on.
+        sandbox.sandbox("kill", "gamma")?;
         fs::write(&local, good).map_err(text)?;
 
         let stored = sandbox.node_file("gamma", "state/cib.json");

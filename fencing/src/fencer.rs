@@ -70,7 +70,7 @@ pub struct Situation {
     pub candidates: Vec<NodeId>,
     /// Members and remote nodes that are online.
     pub online: BTreeMap<NodeId, Incarnation>,
-    /// `true` while the members of a new view exchange their state. There are no candidates, but running agents go on.
+    /// `true` while the members of a new view exchange their state. Running agents continue without candidates.
     pub is_syncing: bool,
     /// Nodes whose daemon has just ended on a running host. It may return, or the host may be shutting down.
     pub ended: BTreeSet<NodeId>,
@@ -357,8 +357,8 @@ impl Fencer {
         let stale = match &case.phase {
             AttemptPhase::Watching | AttemptPhase::Pausing { .. } | AttemptPhase::Held => false,
             AttemptPhase::Trying(trial) => {
-                let goes_on = self.is_syncing && trial.errands.iter().all(|it| it.running_invocation().is_some());
-                assigned.is_none() && !goes_on || trial.number != number
+                let continues = self.is_syncing && trial.errands.iter().all(|it| it.running_invocation().is_some());
+                assigned.is_none() && !continues || trial.number != number
             }
             AttemptPhase::Confirming { attempt, .. } | AttemptPhase::Told(attempt) => attempt.number != number,
         };

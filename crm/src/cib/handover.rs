@@ -186,8 +186,8 @@ impl Cib {
             // The node has disarmed its watchdog.
             let had_watchdog = self.status.fencing.armed.remove(name).is_some();
             // The "off" of a cloud can shut a host down in order. It must end, so that its "on" follows.
-            let goes_on = idle && !had_watchdog && self.config.guest_of(name).is_none();
-            self.status.fencing.open.retain(|_, request| request.target != *name || goes_on);
+            let continues = idle && !had_watchdog && self.config.guest_of(name).is_none();
+            self.status.fencing.open.retain(|_, request| request.target != *name || continues);
             self.end_retest(name);
             turns.push(MemberChange::Left(name.clone()));
         } else {

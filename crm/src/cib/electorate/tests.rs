@@ -73,3 +73,19 @@ fn forced_quorum_gives_each_partition_a_new_epoch_even_if_the_clocks_are_behind(
         assert_eq!(cib.durable.generation.to_string(), version);
     }
 }
+
+#[test]
+fn a_node_can_be_added_next_to_an_arbiter_with_votes_for_the_last_node() {
+    let arbiter = format!("sha256:{}", "00".repeat(32));
+    let table = format!("address = \"10.0.9.9\"\nfingerprint = \"{arbiter}\"\nalgorithm = \"last-man-standing\"\n");
+    let text = cib().durable.text + "[quorum.arbiter]\n" + &table;
+    let larger = config::parse(&(text.clone() + "[nodes.gamma]\naddresses = [\"10.0.0.3\"]\n")).config.unwrap();
+    let mut cib = Cib::new(crate::node::NodeOptions::first_durable(text)).unwrap();
+    for (counter, members) in [(1, &[("alpha", 1)][..]), (2, &[("alpha", 1), ("beta", 2)])] {
+        begin(&mut cib, members);
+        assert!(cib.roll_for(&larger).is_err(), "the arbiter has not replied");
+        let reply = ArbiterReply { arbiter: arbiter.clone(), view: QUORATE.view, granted: true };
+        cib.apply(&from(counter), &CibChange::Granted(reply), QUORATE);
+        assert_eq!(cib.roll_for(&larger).is_ok(), members.len() == 2);
+    }
+}

@@ -248,7 +248,15 @@ impl PendingResponses {
         let mut answers = Vec::new();
         let mut acknowledged = Vec::new();
         let mut rest = Vec::new();
-        for waiting in waiting {
+        for mut waiting in waiting {
+            // Forced quorum begins another history, and deletes tickets.
+            if waiting.applied.is_some_and(|applied| applied.term.epoch != cib.durable.generation.term.epoch) {
+                if !waiting.change.durable_change().is_some_and(|wish| has_effect(cib, wish)) {
+                    answers.push((waiting.client, unknown_outcome("quorum was forced while it was being stored")));
+                    continue;
+                }
+                waiting.applied = Some(cib.durable.generation);
+            }
             if safe(&waiting) {
                 let generation = waiting.applied.expect("safe() looked at it");
                 let WaitingClient { client, revision, changed, .. } = waiting;

@@ -242,6 +242,23 @@ fn a_late_fencing_result_does_not_confirm_a_later_request() {
 }
 
 #[test]
+fn a_grant_that_forced_quorum_has_deleted_is_not_acknowledged() {
+    let mut cluster =
+        Cluster::started(THREE, &(service("web") + "[[ticket]]\nticket = \"site\"\nresource = \"web\"\n"));
+    cluster.slow_disks = [node("alpha"), node("beta")].into();
+    let edit = OverrideEdit::Ticket { ticket: "site".to_owned(), edit: TicketEdit::Grant };
+    cluster.request("gamma", ControlRequest::Override { edit });
+    cluster.settle();
+    ["alpha", "beta"].into_iter().for_each(|name| cluster.power_off(name));
+    cluster.join(&[&["gamma"]]);
+    cluster.settle();
+    cluster.request("gamma", super::quorum::force(&["alpha", "beta"], false));
+    cluster.settle();
+    assert_eq!(cluster.nodes[&node("gamma")].cib().has_ticket("site"), None);
+    assert!(format!("{:?}", cluster.replies).contains("quorum was forced while"), "{:?}", cluster.replies);
+}
+
+#[test]
 fn a_paused_node_does_not_grant_a_ticket_that_was_revoked_meanwhile() {
     let ticket = |edit| ControlRequest::Override { edit: OverrideEdit::Ticket { ticket: "site".to_owned(), edit } };
     // A paused virtual machine does not see that time passes.

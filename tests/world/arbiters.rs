@@ -239,10 +239,15 @@ impl World {
 
     /// Sometimes draws a request to replace the arbiter.
     pub(crate) fn draw_arbiter_change(&mut self) -> Option<(RequestKind, ControlRequest)> {
-        let arbiter = self.operators.file.arbiter.filter(|_| self.rare_rng.u32(0..12) == 0)?;
-        let marker = self.operators.next_marker();
-        (self.operators.file.marker, self.operators.file.arbiter) = (marker, Some((arbiter + 1) % ARBITER_COUNT));
-        Some((RequestKind::File(marker), self.apply_request()))
+        self.operators.file.arbiter.filter(|_| self.rare_rng.u32(0..12) == 0)?;
+        self.switch_arbiter();
+        Some((RequestKind::File(self.operators.file.marker), self.apply_request()))
+    }
+
+    /// Puts the other arbiter into the file of the operators.
+    pub(crate) fn switch_arbiter(&mut self) {
+        self.operators.file.marker = self.operators.next_marker();
+        self.operators.file.arbiter = self.operators.file.arbiter.map(|arbiter| (arbiter + 1) % ARBITER_COUNT);
     }
 
     /// Returns the nodes that lack the arbiter's votes, as reasons why the cluster is not healthy.

@@ -113,6 +113,14 @@ impl World {
             ControlResponse::Refused { kind: Refusal::Unknown, .. } => {
                 self.operators.roster.record_unknown_result(marker)
             }
+            ControlResponse::Refused { hint: Some(hint), .. }
+                if hint.contains("change the arbiter when")
+                    && self.settling.is_some()
+                    && file.arbiter == self.operators.file.arbiter =>
+            {
+                self.switch_arbiter();
+                self.restart_final_requests();
+            }
             ControlResponse::Refused { .. } | ControlResponse::Invalid { .. } => self.handle_refused_file(file),
             _ => {}
         }

@@ -69,6 +69,12 @@ impl World {
         wishes
     }
 
+    /// Begins the final requests again, after operators have changed their file.
+    pub(crate) fn restart_final_requests(&mut self) {
+        let wishes = self.final_requests();
+        self.settling.iter_mut().for_each(|settling| (settling.wishes, settling.asked) = (wishes.clone(), None));
+    }
+
     fn start_all_request(&mut self) -> (RequestKind, ControlRequest) {
         let marker = self.operators.next_marker();
         self.operators.file = self.operators.file.with_all_started(marker);
@@ -124,10 +130,7 @@ impl World {
             if !self.operators.file.members[machine] {
                 let marker = self.operators.next_marker();
                 self.operators.file = self.operators.file.with_member(marker, machine, true);
-                let wishes = self.final_requests();
-                self.settling
-                    .iter_mut()
-                    .for_each(|settling| (settling.wishes, settling.asked) = (wishes.clone(), None));
+                self.restart_final_requests();
             }
             self.set_up_node(machine, self.operators.file.text());
         }

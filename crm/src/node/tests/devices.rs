@@ -189,6 +189,7 @@ fn no_restart_of_a_daemon_hides_that_an_off_did_nothing() {
             cluster.kill_daemon(name);
             cluster.ended.insert(node(name));
             cluster.join(&[&THREE.iter().copied().filter(|other| other != name).collect::<Vec<_>>()]);
+            cluster.settle();
             cluster.boot(name);
             cluster.join(&[THREE]);
             cluster.pass(Duration::from_secs(6 - seconds));

@@ -196,9 +196,9 @@ impl Cib {
             old.votes.contains_key(node) && !roll.settled.votes.contains_key(node) || new.two_node && is_out(node)
         };
         let target = new.restricted_to(|node| !dropped(node) || self.online_incarnation(node).is_some());
-        // The arbiter may refuse its votes in the next view, so they count only while no node is missing. Without them,
-        // its algorithm `last-man-standing` would allow no new node: that is offline at first.
-        let is_complete = old.votes.keys().all(|node| self.is_counted(node));
+        // The arbiter may refuse its votes in the next view, so they count only if all nodes that stay are here.
+        // Without them, its algorithm `last-man-standing` would allow no new node: that is offline at first.
+        let is_complete = old.votes.keys().all(|node| self.is_counted(node) || !new.votes.contains_key(node));
         let granted = is_complete && target.reply(&self.status.arbiter_replies) == Some(true);
         // Members that lost their stored data do not count while any node is offline.
         let tally = target.tally(|node| self.is_counted(node), granted);

@@ -87,5 +87,7 @@ fn a_node_can_be_added_next_to_an_arbiter_with_votes_for_the_last_node() {
         let reply = ArbiterReply { arbiter: arbiter.clone(), view: QUORATE.view, granted: true };
         cib.apply(&from(counter), &CibChange::Granted(reply), QUORATE);
         assert_eq!(cib.roll_for(&larger).is_ok(), members.len() == 2);
+        let replaced = config::parse(&cib.durable.text.replace("beta", "gamma")).config.unwrap();
+        assert!(cib.roll_for(&replaced).is_ok(), "a node that is removed may be missing");
     }
 }

@@ -100,7 +100,7 @@ struct KnownNode {
     round_trip: Duration,
     /// Set when the node reports, cleared when a contest between partitions starts.
     heard: bool,
-    told: Option<(RingId, VoteDecision)>,
+    reported: Option<(RingId, VoteDecision)>,
 }
 
 /// Decides which partition of one cluster has the arbiter's votes.
@@ -146,7 +146,7 @@ impl Arbitration {
         let standing = |known: &KnownNode| KnownNodeStatus {
             connected: known.seat.is_some(),
             ring: known.report.as_ref().map(|report| report.ring.to_string()),
-            answer: known.told.as_ref().map(|(_, answer)| match answer {
+            answer: known.reported.as_ref().map(|(_, answer)| match answer {
                 VoteDecision::Granted => "granted".to_owned(),
                 VoteDecision::Waiting(why) => format!("waiting: {why}"),
                 VoteDecision::Denied(why) => format!("denied: {why}"),
@@ -171,7 +171,7 @@ impl Arbitration {
                 }
                 let known = self.nodes.entry(node).or_default();
                 // After a change of its disk, the node has lower ring numbers than in its last report.
-                (known.seat, known.told, known.report) = (Some(seat), None, None);
+                (known.seat, known.reported, known.report) = (Some(seat), None, None);
             }
             Input::Said(seat, report, round_trip) => {
                 let Some(node) = self.connected_node(seat) else { return outputs };
@@ -183,7 +183,7 @@ impl Arbitration {
                 let Some(node) = self.connected_node(seat) else { return outputs };
                 let known = self.nodes.entry(node).or_default();
                 known.seat = None;
-                known.told = None;
+                known.reported = None;
             }
             Input::Wake => {}
         }
@@ -197,8 +197,10 @@ impl Arbitration {
     fn collect_revoked(&mut self, outputs: &mut Vec<Output>) {
         let parts = self.partitions();
         let members = parts.iter().filter(|part| self.has_votes(part)).flat_map(|part| part.reporters.keys());
-        let told = members.filter_map(|node| self.nodes.get(node)?.report.as_ref()).flat_map(|report| &report.revoked);
-        let news: BTreeSet<Fingerprint> = told.filter(|told| !self.revoked.contains(*told)).copied().collect();
+        let reported =
+            members.filter_map(|node| self.nodes.get(node)?.report.as_ref()).flat_map(|report| &report.revoked);
+        let news: BTreeSet<Fingerprint> =
+            reported.filter(|reported| !self.revoked.contains(*reported)).copied().collect();
         let room = MAX_REVOKED.saturating_sub(self.revoked.len());
         if !news.is_empty() && room > 0 {
             self.revoked.extend(news.into_iter().take(room));
@@ -408,12 +410,12 @@ impl Arbitration {
     fn send_decision(&mut self, part: &Partition, answer: &VoteDecision, outputs: &mut Vec<Output>) {
         for node in part.reporters.keys() {
             let Some(known) = self.nodes.get_mut(node) else { continue };
-            let told = (part.report.ring.clone(), answer.clone());
+            let reported = (part.report.ring.clone(), answer.clone());
             if let Some(seat) = known.seat
-                && known.told.as_ref() != Some(&told)
+                && known.reported.as_ref() != Some(&reported)
             {
-                outputs.push(Output::Tell(seat, told.0.clone(), told.1.clone()));
-                known.told = Some(told);
+                outputs.push(Output::Tell(seat, reported.0.clone(), reported.1.clone()));
+                known.reported = Some(reported);
             }
         }
     }

@@ -118,10 +118,10 @@ mod tests {
             revoked: (0..MAX_REVOKED).map(|n| std::array::from_fn(|i| (n >> (i % 8)) as u8)).collect(),
         };
         assert_eq!(report.revoked.len(), MAX_REVOKED);
-        let said = FromNode::Report(Box::new(report));
-        let bytes = encode(&said);
+        let message = FromNode::Report(Box::new(report));
+        let bytes = encode(&message);
         assert!(bytes.len() < MAX_MESSAGE, "{}", bytes.len());
-        assert_eq!(decode::<FromNode>(&bytes).unwrap(), said);
+        assert_eq!(decode::<FromNode>(&bytes).unwrap(), message);
         for end in (0..bytes.len()).step_by(17) {
             assert!(decode::<FromNode>(&bytes[..end]).is_err(), "{end}");
         }

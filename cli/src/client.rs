@@ -11,9 +11,9 @@ pub(crate) use follow::{News, follow_cluster};
 
 use crate::failure::Failure;
 use crate::report::Report;
+use api::control::{ControlRequest, ControlResponse, EventQuery};
+use api::event::Event;
 use connection::Connection;
-use crm::control::{ControlRequest, ControlResponse, EventQuery};
-use crm::event::Event;
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, UnixAddr, connect, getsockopt, setsockopt, socket, sockopt};
 use nix::sys::time::{TimeVal, TimeValLike};
 use nix::unistd::geteuid;
@@ -104,12 +104,16 @@ impl Client {
         &self.socket
     }
 
-    /// Sends a request and waits up to `patience` for the reply.
-    pub(crate) fn request(&mut self, request: &ControlRequest, patience: Duration) -> Result<ControlResponse, Failure> {
+    /// Sends a request and waits up to `time_limit` for the reply.
+    pub(crate) fn request(
+        &mut self,
+        request: &ControlRequest,
+        time_limit: Duration,
+    ) -> Result<ControlResponse, Failure> {
         self.send(request)?;
-        match self.receive(patience)? {
+        match self.receive(time_limit)? {
             Some(response) => Ok(response),
-            None => Err(self.timeout_failure(patience)),
+            None => Err(self.timeout_failure(time_limit)),
         }
     }
 
@@ -142,10 +146,10 @@ impl Client {
         sent.map_err(|error| self.connection_failure(&error))
     }
 
-    /// Returns the next reply, or `None` if there was none within `patience`.
-    pub(crate) fn receive(&mut self, patience: Duration) -> Result<Option<ControlResponse>, Failure> {
+    /// Returns the next reply, or `None` if there was none within `time_limit`.
+    pub(crate) fn receive(&mut self, time_limit: Duration) -> Result<Option<ControlResponse>, Failure> {
         let received = match &mut self.peer {
-            ReplySource::Daemon(connection) => connection.receive(patience),
+            ReplySource::Daemon(connection) => connection.receive(time_limit),
             ReplySource::Report(_, answers) => return Ok(answers.pop_front()),
         };
         let read = received.map(|text| text.map(serde_json::from_slice).transpose());
@@ -165,9 +169,9 @@ impl Client {
         }
     }
 
-    /// Returns the next event, or `None` if there was none within `patience`.
-    pub(crate) fn next_event(&mut self, patience: Duration) -> Result<Option<Event>, Failure> {
-        match self.receive(patience)? {
+    /// Returns the next event, or `None` if there was none within `time_limit`.
+    pub(crate) fn next_event(&mut self, time_limit: Duration) -> Result<Option<Event>, Failure> {
+        match self.receive(time_limit)? {
             None => Ok(None),
             Some(ControlResponse::Event(event)) => Ok(Some(event)),
             Some(other) => Err(Failure::unexpected(&other)),
@@ -188,11 +192,11 @@ impl Client {
         }
     }
 
-    fn timeout_failure(&self, patience: Duration) -> Failure {
+    fn timeout_failure(&self, time_limit: Duration) -> Failure {
         Failure::no_reply(format!(
             "no reply from the daemon at {} within {} s",
             self.socket.display(),
-            patience.as_secs_f32().round()
+            time_limit.as_secs_f32().round()
         ))
         .hint("the daemon may be suspended or overloaded: check its log, or connect to another node")
     }
@@ -208,7 +212,7 @@ impl Client {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ChangeResult {
     /// Revision of the cluster file after the change.
-    pub(crate) revision: crm::cib::Revision,
+    pub(crate) revision: api::Revision,
     /// `false` if the configuration was already like this.
     pub(crate) changed: bool,
     /// `true` if only one node has stored the change.

@@ -19,7 +19,6 @@ mod explain;
 mod fencing;
 mod generate;
 mod graph;
-mod group;
 mod health;
 mod incident;
 mod job;
@@ -49,8 +48,8 @@ pub(crate) use source::running_situation;
 use crate::client::{Client, DaemonOptions, REPLY_TIMEOUT};
 use crate::failure::{EXIT_CODES, Failure};
 use crate::output::Output;
+use ::api::control::{ControlRequest, ControlResponse};
 use clap::Parser;
-use crm::control::{ControlRequest, ControlResponse};
 use settle::ExpectedResult;
 use std::time::Duration;
 
@@ -157,9 +156,6 @@ enum Command {
     /// Show the network links to other nodes
     #[command(subcommand)]
     Link(link::LinkCommand),
-    /// Show process groups, or join one
-    #[command(subcommand)]
-    Group(group::ProcessGroupCommand),
     /// Show events
     Events(events::Args),
     /// Show failures: what happened on all nodes, and how long each service was down
@@ -218,9 +214,9 @@ impl Context<'_> {
         &self,
         request: &ControlRequest,
         done: &str,
-        wish: Option<ExpectedResult>,
+        expected: Option<ExpectedResult>,
     ) -> Result<(), Failure> {
-        self.request_change_with(&mut self.connect()?, request, done, wish)
+        self.request_change_with(&mut self.connect()?, request, done, expected)
     }
 
     /// Like [`Context::request_change`], with an existing connection.
@@ -229,12 +225,13 @@ impl Context<'_> {
         client: &mut Client,
         request: &ControlRequest,
         done: &str,
-        wish: Option<ExpectedResult>,
+        expected: Option<ExpectedResult>,
     ) -> Result<(), Failure> {
-        let wish = wish.map(|wish| Ok((wish, settle::request_status_once_joined(client)?))).transpose()?;
+        let expected =
+            expected.map(|expected| Ok((expected, settle::request_status_once_joined(client)?))).transpose()?;
         let answer = client.request_change(request)?;
         self.output.line(if answer.changed { done } else { "nothing changed: already up to date" });
-        wish.map_or(Ok(()), |(wish, before)| settle::wait_and_check(client, self, &wish, &before))
+        expected.map_or(Ok(()), |(expected, before)| settle::wait_and_check(client, self, &expected, &before))
     }
 }
 
@@ -268,7 +265,6 @@ pub(crate) fn run(line: CommandLine, output: &Output) -> Result<u8, Failure> {
         Command::Quorum(command) => quorum::run(&command, &context),
         Command::Ring(command) => ring::run(&command, &context),
         Command::Link(command) => link::run(&command, &context),
-        Command::Group(command) => group::run(command, &context),
         Command::Events(args) => events::run(&args, &context),
         Command::Incident(args) => incident::run(&args, &context),
         Command::Report(args) => report::run(&args, &context),

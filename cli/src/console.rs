@@ -12,7 +12,7 @@ use crate::overview::{Consent, Overview, run_paceline};
 use crate::picture::Picture;
 use crate::render::time::Clock;
 use access::{ConsoleAccess, is_local};
-use crm::incident::Incident;
+use api::incident::Incident;
 use futures_util::stream::unfold;
 use http_body_util::combinators::UnsyncBoxBody;
 use http_body_util::{BodyExt, Full, Limited, StreamBody};

@@ -1,7 +1,7 @@
 //! A draft is a cluster file that names the revision on which it is based, so that `apply` does not
 //! overwrite later changes. The last line contains this revision and is not sent to the cluster.
 
-use crm::cib::Revision;
+use api::Revision;
 use std::ops::Range;
 
 /// Prefix of the line that names the base, before the revision and the checksum.

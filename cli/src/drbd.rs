@@ -9,10 +9,10 @@
 use crate::client::{Client, DaemonOptions, REPLY_TIMEOUT};
 use crate::failure::Failure;
 use crate::output::Output;
+use api::control::{ControlRequest, ControlResponse};
+use api::summary::{NodeCondition, Summary};
+use api::{Attribute, AttributeTarget, OUTDATED_COPY};
 use config::NodeId;
-use crm::cib::{Attribute, AttributeTarget, OUTDATED_COPY};
-use crm::control::{ControlRequest, ControlResponse};
-use crm::summary::{NodeCondition, Summary};
 use std::collections::BTreeSet;
 use std::fs::File;
 use std::process::Command;
@@ -216,7 +216,7 @@ mod tests {
 
     #[test]
     fn drbd_waits_until_the_state_of_the_peer_is_known() {
-        let example = include_str!("../../crm/src/summary/examples/failover.json");
+        let example = include_str!("../../crm/api/src/summary/examples/failover.json");
         let mut summary: Summary = serde_json::from_str(example).unwrap();
         let status = |summary: &Summary, peers: &[&str]| {
             peer_status(summary, &peers.iter().map(|name| NodeId::new(name).unwrap()).collect())

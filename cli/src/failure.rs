@@ -1,7 +1,7 @@
 //! Errors of commands: a message, its causes, a hint, and the exit status.
 
 use crate::output::print_error_text;
-use crm::control::{ControlResponse, Refusal};
+use api::control::{ControlResponse, Refusal};
 use std::fmt;
 use std::io::Write;
 
@@ -167,7 +167,7 @@ mod tests {
         let conflict = Failure::unexpected(&refused(Refusal::Conflict));
         assert_eq!(conflict.exit, Exit::Refused);
         assert!(conflict.hint.unwrap().contains("paceline plan"));
-        let odd = Failure::unexpected(&ControlResponse::done(crm::cib::Revision(1), true));
+        let odd = Failure::unexpected(&ControlResponse::done(api::Revision(1), true));
         assert_eq!(odd.exit, Exit::Bug);
     }
 }

@@ -1,13 +1,13 @@
 //! Judges the reports of the members on a new cluster file: missing software, and fence devices that do not work.
 
 use crate::failure::Failure;
+use api::HostReport;
 use config::{Config, NodeId};
-use crm::host_check::HostReport;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the warnings for a file, or refuses it. It is refused if a fence device does not work, or if it interrupts
 /// services while one of its resources can run on no node: that is probably a typing error.
-pub(crate) fn judge_reports(
+pub(crate) fn check_reports(
     config: &Config,
     reports: &BTreeMap<NodeId, HostReport>,
     silent: &BTreeSet<NodeId>,

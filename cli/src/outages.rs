@@ -1,7 +1,7 @@
 //! Number and duration of the outages of each service, from the events of a node.
 
+use api::event::Event;
 use config::ResourceId;
-use crm::event::Event;
 use std::collections::BTreeMap;
 
 /// Outages of all services that a node knows of. Stops that an operator requested do not count.
@@ -92,8 +92,8 @@ impl Outages {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use api::event::{EventKind, ServiceChange};
     use config::NodeId;
-    use crm::event::{EventKind, ServiceChange};
 
     fn event(at_ms: u64, runs: bool, incident: Option<&str>) -> Event {
         let change = ServiceChange {
@@ -117,7 +117,7 @@ mod tests {
 
     #[test]
     fn each_outage_counts_once_and_what_an_operator_stops_does_not() {
-        let story = [
+        let causes = [
             event(1_000, false, Some("1")),
             event(1_500, true, Some("1")),
             event(2_000, false, None),
@@ -127,19 +127,19 @@ mod tests {
         ];
         let web = ResourceId::new("web").unwrap();
         let mut outages = Outages::default();
-        story.iter().for_each(|event| outages.add_event(event));
+        causes.iter().for_each(|event| outages.add_event(event));
         let known = outages.service_record(&web);
         assert_eq!((known.count, known.total_ms), (2, 900));
         assert_eq!((known.last_began_ms, known.last_took_ms), (1_002_900, 300));
-        story.iter().for_each(|event| outages.add_event(event));
+        causes.iter().for_each(|event| outages.add_event(event));
         assert_eq!(outages.service_record(&web), known, "the same events again");
         // The connection is lost while the service is down.
         outages.add_event(&event(4_000, false, Some("2")));
-        story.iter().chain(&[event(4_000, false, Some("2"))]).for_each(|event| outages.add_event(event));
+        causes.iter().chain(&[event(4_000, false, Some("2"))]).for_each(|event| outages.add_event(event));
         outages.add_event(&event(4_900, true, Some("2")));
         assert_eq!((outages.service_record(&web).count, outages.service_record(&web).last_took_ms), (3, 1_000));
         let mut outages = Outages::counted_since(1_002_000);
-        story.iter().for_each(|event| outages.add_event(event));
+        causes.iter().for_each(|event| outages.add_event(event));
         assert_eq!((outages.service_record(&web).count, outages.service_record(&web).total_ms), (1, 300));
         assert_eq!(outages.service_record(&ResourceId::new("db").unwrap()), OutageRecord::default());
     }

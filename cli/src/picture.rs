@@ -54,10 +54,8 @@ impl Picture {
     /// Draws the resources of a situation.
     pub(crate) fn new(situation: &Situation) -> Picture {
         let facts = &facts::read(situation);
-        let shown: Vec<ResourceIx> = facts
-            .all_resources()
-            .filter(|at| facts[*at].parent.is_none() && !facts[*at].removed && !facts[*at].implicit)
-            .collect();
+        let shown: Vec<ResourceIx> =
+            facts.all_resources().filter(|at| facts[*at].parent.is_none() && !facts[*at].removed).collect();
         let mut picture =
             Picture { boxes: shown.iter().map(|at| ResourceBox::new(facts, *at)).collect(), links: BTreeMap::new() };
         let ends = |from: ResourceIx, to: ResourceIx| {
@@ -155,7 +153,6 @@ impl ResourceBox {
             Kind::Primitive => "",
             Kind::Group => " (group)",
             Kind::Clone => " (clone)",
-            Kind::Bundle(_) => " (bundle)",
         };
         // Instances of a clone are one line.
         let mut members: Vec<(&str, Vec<String>)> = Vec::new();

@@ -3,7 +3,6 @@
 pub(crate) mod events;
 pub(crate) mod explanation;
 pub(crate) mod fencing;
-pub(crate) mod group;
 pub(crate) mod health;
 pub(crate) mod incident;
 pub(crate) mod job;

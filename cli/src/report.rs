@@ -7,8 +7,8 @@ pub(crate) use secrets::Secrets;
 
 use crate::archive::{MAX_ARCHIVE_SIZE, unpack};
 use crate::failure::Failure;
-use crm::control::{ControlRequest, ControlResponse};
-use crm::event::Event;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::Event;
 use std::collections::{BTreeMap, VecDeque};
 use std::fs::File;
 use std::io::{self, Read};

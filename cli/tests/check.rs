@@ -51,7 +51,7 @@ fn daemon(home: &Path, file: &str, what_if: &[&str]) -> std::thread::JoinHandle<
 fn the_running_cluster_is_checked_as_it_is() {
     let home = tempfile::tempdir().unwrap();
     let daemon = daemon(home.path(), FILE, &["--node-standby", "beta"]);
-    let told = text(&paceline(home.path(), &["check", "--losses", "2"]));
+    let printed = text(&paceline(home.path(), &["check", "--losses", "2"]));
     daemon.join().unwrap();
     let expected = "\
 Present nodes, when the cluster is idle
@@ -68,18 +68,18 @@ Without beta
 Without gamma
     db moves from gamma to alpha
 ";
-    assert!(told.starts_with(expected), "{told}");
-    assert!(told.contains("\nWithout alpha and gamma\n  the remaining nodes have no quorum\n"), "{told}");
+    assert!(printed.starts_with(expected), "{printed}");
+    assert!(printed.contains("\nWithout alpha and gamma\n  the remaining nodes have no quorum\n"), "{printed}");
 }
 
 /// Returns the output before "Present nodes", and the last line, for a cluster with this file after `what_if`.
 fn first_and_last(file: &str, what_if: &[&str]) -> (String, String) {
     let home = tempfile::tempdir().unwrap();
     let daemon = daemon(home.path(), file, what_if);
-    let told = text(&paceline(home.path(), &["check"]));
+    let printed = text(&paceline(home.path(), &["check"]));
     daemon.join().unwrap();
-    let first = told.split("Present nodes").next().unwrap().to_owned();
-    (first, told.lines().last().unwrap().to_owned())
+    let first = printed.split("Present nodes").next().unwrap().to_owned();
+    (first, printed.lines().last().unwrap().to_owned())
 }
 
 #[test]

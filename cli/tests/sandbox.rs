@@ -214,10 +214,10 @@ fn cut_and_heal_are_seen_and_a_second_sandbox_in_the_same_place_is_refused() {
 #[test]
 fn explain_asks_the_node_that_is_named_before_it() {
     let (sandbox, _) = Sandbox::up(false);
-    let told = |arguments: &[&str]| String::from_utf8_lossy(&sandbox.ask(arguments).stderr).into_owned();
-    let one = told(&["--node", "beta", "explain", "web", "--node", "gamma"]);
+    let printed = |arguments: &[&str]| String::from_utf8_lossy(&sandbox.ask(arguments).stderr).into_owned();
+    let one = printed(&["--node", "beta", "explain", "web", "--node", "gamma"]);
     assert!(one.contains("beta/control.sock"), "{one}");
-    let any = told(&["explain", "web", "--node", "beta"]);
+    let any = printed(&["explain", "web", "--node", "beta"]);
     assert!(any.contains("any node of the sandbox"), "{any}");
 }
 
@@ -229,6 +229,6 @@ fn a_file_that_is_not_valid_is_not_applied_to_a_sandbox_either() {
     fs::write(&file, format!("[cluster]\nname = \"two\"\n{nodes}")).unwrap();
     let _daemon = UnixListener::bind(sandbox.dir().join("alpha/control.sock")).unwrap();
     let refused = sandbox.ask(&["--node", "alpha", "apply", file.to_str().unwrap()]);
-    let told = String::from_utf8_lossy(&refused.stderr);
-    assert!(refused.status.code() == Some(1) && told.contains("is not a valid cluster file"), "{told}");
+    let printed = String::from_utf8_lossy(&refused.stderr);
+    assert!(refused.status.code() == Some(1) && printed.contains("is not a valid cluster file"), "{printed}");
 }

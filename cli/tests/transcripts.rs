@@ -39,11 +39,11 @@ fn run(command: &str, home: &Path) -> String {
 }
 
 /// Runs a transcript again and returns the new one.
-fn replay(story: &str) -> String {
+fn replay(scenario: &str) -> String {
     let home = tempfile::tempdir().unwrap();
     let mut now = String::new();
     let mut file: Option<PathBuf> = None;
-    for line in story.lines() {
+    for line in scenario.lines() {
         if let Some(name) = line.strip_prefix("== ") {
             file = Some(home.path().join(name));
             std::fs::write(file.as_ref().unwrap(), "").unwrap();
@@ -67,11 +67,11 @@ fn every_story_still_goes_as_it_is_told() {
     let stories = stories();
     assert!(!stories.is_empty());
     for path in stories {
-        let story = std::fs::read_to_string(&path).unwrap();
-        let now = replay(&story);
+        let scenario = std::fs::read_to_string(&path).unwrap();
+        let now = replay(&scenario);
         if std::env::var_os("UPDATE").is_some() {
             std::fs::write(&path, &now).unwrap();
-        } else if now != story {
+        } else if now != scenario {
             failed.push(format!("{}, now:\n{now}", path.display()));
         }
     }

@@ -213,12 +213,6 @@ impl AgentRef {
         matches!(self, AgentRef::Fencing(_))
     }
 
-    /// Returns `true` for the agent that connects to remote nodes.
-    #[must_use]
-    pub fn is_connection(&self) -> bool {
-        matches!(self, AgentRef::Ocf { provider, kind } if provider == "pacemaker" && kind == "remote")
-    }
-
     /// Returns the provider and name of the agent in its class, such as `heartbeat` and `IPaddr2`. Both can be empty.
     #[must_use]
     pub fn provider_and_name(&self) -> (&str, &str) {

@@ -61,7 +61,7 @@ pub(crate) type Definitions = BTreeMap<String, Definition>;
 
 /// Returns the definitions of all resources, groups and clones.
 pub(crate) fn definitions(config: &Config) -> Definitions {
-    let is_resource = |kind| (SubjectKind::Resource..=SubjectKind::Bundle).contains(&kind);
+    let is_resource = |kind| (SubjectKind::Resource..=SubjectKind::Clone).contains(&kind);
     let facts = collect_facts(config).0.into_iter().filter(|((kind, _), _)| is_resource(*kind));
     let name = |subject: &str| subject.split_once(' ').map_or("", |(_, name)| name).to_owned();
     facts.map(|((kind, subject), fields)| (name(&subject), Definition(kind, fields))).collect()
@@ -159,7 +159,6 @@ enum SubjectKind {
     Resource,
     Group,
     Clone,
-    Bundle,
     Device,
     Level,
     Location,

@@ -1,6 +1,6 @@
 //! Location, colocation, order and ticket constraints.
 //!
-//! Constraints refer to resources, groups, clones, bundles, templates and tags. The short forms of a cluster file
+//! Constraints refer to resources, groups, clones, templates and tags. The short forms of a cluster file
 //! (`prefer`, `avoid`, `with`, `after`) are stored like all others. Unset options have their defaults here.
 
 use crate::choice::choice;

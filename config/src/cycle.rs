@@ -1,5 +1,7 @@
 //! Shortest loops in a directed graph. Iterative, so that a long chain cannot exhaust the stack.
 
+use petgraph::algo::kosaraju_scc;
+use petgraph::graph::DiGraph;
 use std::collections::VecDeque;
 use std::collections::btree_map::{BTreeMap, Entry};
 
@@ -9,7 +11,10 @@ const MAX_LOOPS: usize = 50;
 /// Returns loops in the graph, at most [`MAX_LOOPS`]: for each edge in `rules` that is in no earlier result, the
 /// shortest loop through this edge. Each loop starts with its edge.
 pub(crate) fn shortest_loops(edges: &[Vec<usize>], rules: &[(usize, usize)]) -> Vec<Vec<usize>> {
-    let component = components(edges);
+    let component = strong_components(
+        edges.len(),
+        edges.iter().enumerate().flat_map(|(from, all)| all.iter().map(move |&to| (from, to))),
+    );
     let mut found: Vec<Vec<usize>> = Vec::new();
     let mut covered = std::collections::BTreeSet::new();
     for &(from, to) in rules {
@@ -52,49 +57,14 @@ fn shortest_path(from: usize, to: usize, edges: &[Vec<usize>], component: &[usiz
     path
 }
 
-/// Returns the number of each vertex's strongly connected component (Tarjan's algorithm).
-fn components(edges: &[Vec<usize>]) -> Vec<usize> {
-    const NEW: usize = usize::MAX;
-    let count = edges.len();
-    let (mut index, mut low, mut component) = (vec![NEW; count], vec![0; count], vec![NEW; count]);
-    let (mut open, mut work) = (Vec::new(), Vec::new());
-    let (mut next, mut components) = (0, 0);
-    for root in 0..count {
-        if index[root] != NEW {
-            continue;
-        }
-        work.push((root, 0));
-        while let Some((at, edge)) = work.pop() {
-            if edge == 0 {
-                index[at] = next;
-                low[at] = next;
-                next += 1;
-                open.push(at);
-            } else {
-                let child = edges[at][edge - 1];
-                if component[child] == NEW {
-                    low[at] = low[at].min(low[child]);
-                }
-            }
-            if let Some(&to) = edges[at].get(edge) {
-                work.push((at, edge + 1));
-                if index[to] == NEW {
-                    work.push((to, 0));
-                }
-                continue;
-            }
-            if low[at] == index[at] {
-                while let Some(member) = open.pop() {
-                    component[member] = components;
-                    if member == at {
-                        break;
-                    }
-                }
-                components += 1;
-            }
-        }
+/// Returns the number of the strongly connected component for each of `count` vertices. Vertices that reach each other
+/// have the same number.
+pub fn strong_components(count: usize, edges: impl IntoIterator<Item = (usize, usize)>) -> Vec<usize> {
+    let mut numbers: Vec<usize> = (0..count).collect();
+    for component in kosaraju_scc(&DiGraph::<(), (), usize>::from_edges(edges)) {
+        component.iter().for_each(|vertex| numbers[vertex.index()] = component[0].index());
     }
-    component
+    numbers
 }
 
 #[cfg(test)]

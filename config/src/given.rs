@@ -200,12 +200,12 @@ mod tests {
 
     #[test]
     fn what_is_wrong_is_told_with_what_would_be_right() {
-        let told = read(OptionTable::Properties, "stonith-enabled", "nope");
-        assert_eq!(told, "invalid value for stonith-enabled: \"nope\"; valid values: true or false");
-        let told = read(OptionTable::Properties, "no-quorum-polcy", "stop");
-        assert_eq!(told, "there is no property \"no-quorum-polcy\"; did you mean no-quorum-policy?");
-        let told = read(OptionTable::Meta, "target-role", "up");
-        assert!(told.ends_with("\"started\", \"stopped\", \"promoted\" or \"unpromoted\""), "{told}");
+        let message = read(OptionTable::Properties, "stonith-enabled", "nope");
+        assert_eq!(message, "invalid value for stonith-enabled: \"nope\"; valid values: true or false");
+        let message = read(OptionTable::Properties, "no-quorum-polcy", "stop");
+        assert_eq!(message, "there is no property \"no-quorum-polcy\"; did you mean no-quorum-policy?");
+        let message = read(OptionTable::Meta, "target-role", "up");
+        assert!(message.ends_with("\"started\", \"stopped\", \"promoted\" or \"unpromoted\""), "{message}");
         assert!(read(OptionTable::Clone, "sets", "x").starts_with("there is no clone option"));
     }
 }

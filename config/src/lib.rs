@@ -59,6 +59,7 @@ pub use constraint::{
     Colocation, Constraints, Discovery, Location, LocationPreference, LocationRule, LocationScore, LocationSubject,
     LossPolicy, OrderAction, OrderConstraint, OrderKind, ResourceSet, RuleScore, TicketConstraint,
 };
+pub use cycle::strong_components;
 pub use device::{ActionOptions, Confirm, Device, DeviceAction, Level, MAX_CALLS, NO_PLUG, SBD, WATCHDOG};
 pub use duration::{DurationError, format_duration, parse_duration};
 pub use given::{OptionError, OptionTable, ParsedOption};
@@ -73,7 +74,7 @@ pub use option::{Options, cluster_options};
 pub use order_loop::{DroppedOrder, OrderLoop};
 pub use outlet::Outlet;
 pub use overrides::{NodeMode, Overrides, TargetRole, Ticket};
-pub use parse::{MAX_FILE, ParsedFile, parse, parse_stored, replicated, supports_property};
+pub use parse::{MAX_FILE, ParsedFile, parse, parse_stored, replace_parts, replicated, supports_property};
 pub use position::Parameter;
 pub use problem::{Problem, Severity};
 pub use property::{

@@ -35,10 +35,6 @@ options! {
         allow_unhealthy_nodes: bool = "allow-unhealthy-nodes",
         /// `restart-type`: reaction to restarts of a resource that an optional order starts first.
         restart_type: RestartType = "restart-type",
-        /// `remote-node`: the guest node that this resource hosts.
-        remote_node: String = "remote-node",
-        /// Resource that contains this one. Set for connections to guest nodes.
-        container: String = "container",
         /// `promotable`: `true` if the instances of the clone can be promoted.
         promotable: bool = "promotable",
         /// `promoted-max`: maximum number of promoted instances.

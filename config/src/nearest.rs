@@ -19,7 +19,7 @@ pub fn nearest_name<'a>(text: &str, candidates: impl IntoIterator<Item = &'a str
         if name.len().abs_diff(wanted.len()) > allowed || name.len() > crate::MAX_NAME {
             continue;
         }
-        let distance = edit_distance(&wanted, &name);
+        let distance = strsim::osa_distance(&wanted, &name);
         if distance <= allowed && best.is_none_or(|(least, _)| distance < least) {
             best = Some((distance, candidate));
         }
@@ -27,28 +27,9 @@ pub fn nearest_name<'a>(text: &str, candidates: impl IntoIterator<Item = &'a str
     best.map(|(_, name)| name)
 }
 
-fn fold_chars(text: &str) -> Vec<char> {
+fn fold_chars(text: &str) -> String {
     let fold = |c: char| if c == '_' { '-' } else { c.to_ascii_lowercase() };
     text.chars().take(crate::MAX_NAME + 1).map(fold).collect()
-}
-
-/// Returns the edit distance of two words: insertions, deletions, substitutions and swapped neighbours.
-fn edit_distance(a: &[char], b: &[char]) -> usize {
-    let mut before: Vec<usize> = vec![0; b.len() + 1];
-    let mut row: Vec<usize> = (0..=b.len()).collect();
-    for i in 1..=a.len() {
-        let mut next = vec![i; b.len() + 1];
-        for j in 1..=b.len() {
-            let substitute = row[j - 1] + usize::from(a[i - 1] != b[j - 1]);
-            next[j] = substitute.min(row[j] + 1).min(next[j - 1] + 1);
-            if i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1] {
-                next[j] = next[j].min(before[j - 2] + 1);
-            }
-        }
-        before = row;
-        row = next;
-    }
-    row[b.len()]
 }
 
 #[cfg(test)]

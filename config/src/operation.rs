@@ -110,8 +110,6 @@ choice! {
         Demote = "demote",
         /// Move all resources off the node.
         Standby = "standby",
-        /// Restart the container of the resource.
-        RestartContainer = "restart-container",
     }
 }
 

@@ -18,10 +18,10 @@ pub(crate) use value::{OptionValue, options, read_into};
 pub(crate) use access::ACCESS;
 pub(crate) use constraint::{COLOCATION, FENCING_LEVEL, LOCATION, LOCATION_RULE, ORDER, RESOURCE_SET, TICKET};
 pub(crate) use fencing::{FENCING_ACTION, MAX_DELAY};
-pub(crate) use resource::{BUNDLE, CLONE, GROUP, META, META_ONLY, MOUNT, OPERATION, PORT, RESOURCE, SET, TEMPLATE};
+pub(crate) use resource::{CLONE, GROUP, META, META_ONLY, OPERATION, RESOURCE, SET, TEMPLATE};
 pub(crate) use table::{
     ALERT, ARBITER, CLUSTER, DEFAULTS, DEFAULTS_OPERATION, DEFAULTS_RESOURCE, FENCING, FILE, JOB, NODE, PROPERTIES,
-    QUORUM, REMOTE_NODE, SECTIONS,
+    QUORUM, SECTIONS,
 };
 
 /// Kind of object that a name refers to.

@@ -38,7 +38,9 @@ use std::collections::BTreeMap;
 use toml::de::DeTable;
 use value::Located;
 
+pub use clone_constraint::replace_parts;
 pub(crate) use value::join_choices;
+pub(crate) use written::is_only_simulated;
 pub use written::replicas::replicated;
 pub use written::supports_property;
 
@@ -111,7 +113,7 @@ impl ConfigDraft {
         let mut written = written::read(&file, &mut spots, report);
         spots.defined.extend(written.resources.iter().map(|it| it.id.clone()));
         written.constraints = constraint::read(&file, &mut spots, report);
-        clone_constraint::replace_parts(&mut written.constraints, &written.resources);
+        replace_parts(&mut written.constraints, &written.resources);
         written.constraints.locations.extend(guest::bans(&nodes));
         written.fencing_levels = shared.into_iter().map(|level| level.value).collect();
         let config = Config {

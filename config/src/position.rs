@@ -70,7 +70,7 @@ pub(crate) struct Positions {
     pub(crate) groups: BTreeMap<ResourceId, Vec<ResourceId>>,
     /// All agent parameters.
     pub(crate) parameters: Vec<Parameter>,
-    /// Names of resources, groups, clones, bundles, templates and tags.
+    /// Names of resources, groups, clones, templates and tags.
     pub(crate) defined: BTreeSet<String>,
     /// Positions of the location constraints, in the order of the configuration.
     pub(crate) locations: Vec<Range<usize>>,

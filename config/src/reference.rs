@@ -3,6 +3,7 @@
 use crate::duration::format_duration;
 use crate::option::{FILE, Opt, OptionDefault, ReferenceKind, SECTIONS, Section, ValueKind};
 use crate::parse::join_choices;
+use crate::parse::{is_only_simulated, supports_property};
 
 /// A complete, valid cluster file with comments.
 pub const EXAMPLE: &str = include_str!("reference/example.toml");
@@ -77,7 +78,7 @@ fn push_section(text: &mut String, section: &Section) {
     text.push_str(&format!("\n## {title}\n\n"));
     push_paragraph(text, "", section.meaning);
     text.push('\n');
-    for option in section.options {
+    for option in section.options.iter().filter(|option| !is_only_simulated(section, option.name)) {
         push_paragraph(text, "- ", &format_option(option));
         push_paragraph(text, "  ", option.meaning);
     }
@@ -85,8 +86,13 @@ fn push_section(text: &mut String, section: &Section) {
 }
 
 fn format_option(option: &Opt) -> String {
-    let mut line =
-        format!("**`{}`**: {}; {}.", option.name, describe_kind(option.kind), describe_default(option.standard));
+    let kind = match option.kind {
+        ValueKind::Choice(words) if option.name == "no-quorum-policy" => format_choices(
+            &words.iter().copied().filter(|word| supports_property(option.name, word)).collect::<Vec<_>>(),
+        ),
+        kind => describe_kind(kind),
+    };
+    let mut line = format!("**`{}`**: {kind}; {}.", option.name, describe_default(option.standard));
     if let Some(peer) = option.peer {
         line.push_str(&format!(" In Pacemaker or Corosync: `{}`.", peer.replace(", ", "`, `").replace("`...`", "...")));
     }

@@ -160,7 +160,6 @@ impl Resource {
                 ResourceKind::Group(Some(members).filter(|members| !members.is_empty())?)
             }
             ResourceKind::Clone(child) => ResourceKind::Clone(Box::new(child.reduced_to(names)?)),
-            ResourceKind::Bundle(_) => return None,
         };
         Some(Resource { kind, ..self.clone() })
     }

@@ -142,7 +142,6 @@ fn collect_names<'r>(resource: &'r mut Resource, names: &mut Vec<&'r mut String>
         ResourceKind::Primitive(_) => {}
         ResourceKind::Group(members) => members.iter_mut().for_each(|member| collect_names(member, names)),
         ResourceKind::Clone(child) => collect_names(child, names),
-        ResourceKind::Bundle(bundle) => bundle.primitive.iter_mut().for_each(|inner| collect_names(inner, names)),
     }
 }
 

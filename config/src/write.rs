@@ -112,7 +112,7 @@ struct Writer {
     devices: FencingSettings,
     /// Names of everything that constraints can use as a resource.
     names: BTreeSet<String>,
-    /// Names of nodes that a constraint can use, including nodes that resources define.
+    /// Names of the nodes.
     nodes: BTreeSet<String>,
     remote_nodes: BTreeMap<String, RemoteNodeSettings>,
 }
@@ -148,28 +148,25 @@ impl Writer {
                 continue;
             }
             match node.kind {
-                NodeKind::Member => self.write_node(node, "nodes"),
-                NodeKind::Remote => self.write_node(node, "remote-nodes"),
+                NodeKind::Member => self.write_node(node),
                 NodeKind::Ping => self.leave_out(format!("the ping node {}, which runs no resources", node.name)),
             }
         }
     }
 
-    fn write_node(&mut self, node: &Node, section: &str) {
-        let mut table = Table::new(&format!("[{section}.{}]", table::format_key(&node.name)));
-        if section == "nodes" {
-            let remote = self.remote_nodes.get(&node.name);
-            table.push_line("addresses", &format_array([quote(remote.map_or(&node.name, |it| &it.address))]));
-            if let Some(RemoteNodeSettings { guest_of, .. }) = remote {
-                table.push_line("role", &quote("remote"));
-                guest_of.iter().for_each(|resource| table.push_line("guest-of", &quote(resource)));
-            }
-            if let Some(levels) = self.devices.levels_text(&node.name) {
-                table.push_line("fencing", &levels);
-            }
-            if node.score != Score::ZERO {
-                table.push_line("score", &format_score(node.score));
-            }
+    fn write_node(&mut self, node: &Node) {
+        let mut table = Table::new(&format!("[nodes.{}]", table::format_key(&node.name)));
+        let remote = self.remote_nodes.get(&node.name);
+        table.push_line("addresses", &format_array([quote(remote.map_or(&node.name, |it| &it.address))]));
+        if let Some(RemoteNodeSettings { guest_of, .. }) = remote {
+            table.push_line("role", &quote("remote"));
+            guest_of.iter().for_each(|resource| table.push_line("guest-of", &quote(resource)));
+        }
+        if let Some(levels) = self.devices.levels_text(&node.name) {
+            table.push_line("fencing", &levels);
+        }
+        if node.score != Score::ZERO {
+            table.push_line("score", &format_score(node.score));
         }
         let (mut own, more) = split_sets(&node.attributes);
         for flag in ["standby", "maintenance"] {

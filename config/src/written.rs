@@ -9,6 +9,7 @@ mod expression;
 mod fencing;
 mod node;
 mod origin;
+mod possible_values;
 mod resource;
 mod rule;
 mod template;
@@ -18,7 +19,8 @@ pub use expression::ExpressionError;
 pub use fencing::{FencingLevel, FencingTarget};
 pub use node::{Node, NodeKind};
 pub use origin::Origin;
-pub use resource::{Bundle, BundleContainer, BundlePort, Mount, NetworkOptions, Resource, ResourceKind, Tag};
+pub use possible_values::{BOOTSTRAP_SET, certainly_applies, possible_values, strongest_first};
+pub use resource::{Resource, ResourceKind, Tag};
 pub use rule::{Combine, Comparison, Condition, DateParts, DateTest, Rule, ValueSource, ValueType};
 
 use crate::agent::AgentRef;
@@ -31,9 +33,6 @@ use crate::property::PropertyOptions;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
-
-/// Maximum number of replicas of a bundle for which node names are generated.
-const MAX_REPLICAS: usize = 10_000;
 
 /// Configuration for the scheduler.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -102,15 +101,10 @@ impl Configuration {
 }
 
 impl Configuration {
-    /// Returns every node name that a constraint can use: configured nodes, and the remote, guest and bundle nodes that
-    /// resources define.
+    /// Returns the names of all nodes.
     #[must_use]
     pub fn node_names(&self) -> BTreeSet<String> {
-        let mut names: BTreeSet<String> = self.nodes.iter().map(|node| node.name.clone()).collect();
-        for resource in self.resources.iter().flat_map(Resource::with_contents) {
-            names.extend(resource.node_names());
-        }
-        names
+        self.nodes.iter().map(|node| node.name.clone()).collect()
     }
 }
 
@@ -152,7 +146,6 @@ impl Resource {
             ResourceKind::Primitive(_) => Vec::new(),
             ResourceKind::Group(members) => members.iter().collect(),
             ResourceKind::Clone(child) => vec![child],
-            ResourceKind::Bundle(bundle) => bundle.primitive.iter().collect(),
         }
     }
 
@@ -162,7 +155,6 @@ impl Resource {
             ResourceKind::Primitive(_) => Vec::new(),
             ResourceKind::Group(members) => members.iter_mut().collect(),
             ResourceKind::Clone(child) => vec![child],
-            ResourceKind::Bundle(bundle) => bundle.primitive.iter_mut().collect(),
         }
     }
 
@@ -196,20 +188,6 @@ impl Resource {
         let mut below = self.parts().into_iter().find_map(|part| part.chain(name))?;
         below.insert(0, self);
         Some(below)
-    }
-
-    /// Returns the names of the nodes that the resource itself defines.
-    fn node_names(&self) -> Vec<String> {
-        match &self.kind {
-            ResourceKind::Primitive(Some(agent)) if agent.is_connection() => vec![self.id.clone()],
-            ResourceKind::Bundle(bundle) => {
-                let number = |text: &Option<String>| text.as_deref().and_then(|text| text.parse::<usize>().ok());
-                let container = &bundle.container;
-                let replicas = number(&container.replicas).or(number(&container.promoted_max)).unwrap_or(1);
-                (0..replicas.min(MAX_REPLICAS)).map(|index| format!("{}-{index}", self.id)).collect()
-            }
-            _ => self.meta.iter().filter_map(|set| set.values.remote_node.clone()).collect(),
-        }
     }
 
     /// Returns the rules of the resource's sets and of its operations, each with the identifier of its set.

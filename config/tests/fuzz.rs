@@ -6,13 +6,13 @@ use std::time::Duration;
 
 /// Returns the CPU time of this thread. Wall-clock time would depend on the load of the host.
 fn computed() -> Duration {
-    let told = std::fs::read_to_string("/proc/thread-self/schedstat").expect("schedstat is readable");
-    let nanos = told.split(' ').next().and_then(|word| word.parse().ok());
+    let schedstat = std::fs::read_to_string("/proc/thread-self/schedstat").expect("schedstat is readable");
+    let nanos = schedstat.split(' ').next().and_then(|word| word.parse().ok());
     Duration::from_nanos(nanos.expect("the first field is the CPU time in nanoseconds"))
 }
 
 /// Maximum CPU time for one file: far more than the files in `worst` need, far less than an operator would call a hang.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIME_LIMIT: Duration = Duration::from_secs(20);
 
 /// Parses a text, checks what must hold for every text, and returns the CPU time.
 fn look(text: &str) -> Duration {
@@ -174,7 +174,7 @@ fn the_worst_files_end_soon() {
             scope.spawn(move || {
                 for (name, text) in own {
                     let took = look(text);
-                    assert!(took < PATIENCE, "{name}: {} bytes in {took:?}", text.len());
+                    assert!(took < TIME_LIMIT, "{name}: {} bytes in {took:?}", text.len());
                 }
             });
         }

@@ -23,17 +23,19 @@ mod repair;
 mod sync;
 mod view_start;
 
-use crate::cib::{
+use crate::host_check::{CheckId, CheckStep};
+use crate::message::{Message, MessageError, RestartStep, ViewProgress};
+use crate::remote::{RemoteCommand, ViewNotice};
+use crate::shell::ClientId;
+use acknowledge::PendingResponses;
+use api::Founding;
+use api::control::ControlResponse;
+use api::event::EventKind;
+use api::incident::missed::AddressedMessage;
+use cib::{
     Applied, ChangeNews, ChangeOrigin, Cib, CibChange, Durable, Evidence, Generation, ProposedFile, ViewContext,
     is_manual_order,
 };
-use crate::control::ControlResponse;
-use crate::event::EventKind;
-use crate::host_check::{CheckId, CheckStep};
-use crate::message::{Message, MessageError, RestartStep, ViewProgress};
-use crate::node::{ClientId, Founding};
-use crate::remote::{RemoteCommand, ViewNotice};
-use acknowledge::PendingResponses;
 use config::{Config, NodeId, ResourceId};
 use consent::{ConsentInquiry, InquiryId};
 use membership::{Configuration, Delivery, Incarnation, Quorum, Release, RingId, Term, View};
@@ -47,7 +49,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use sync::Syncing;
 
-pub(crate) use crate::cib::MemberChange;
+pub(crate) use cib::MemberChange;
 
 /// Maximum number of invalid messages to report per view; further ones are only counted.
 const MAX_BAD_REPORTS: u64 = 10;
@@ -98,6 +100,8 @@ pub(crate) enum ControllerOutput {
     Restart(NodeId, RestartStep),
     /// This member has sent a message of a check of the hosts.
     HostCheck(NodeId, CheckId, CheckStep),
+    /// This member has sent a request or reply about missed incidents to this node, as JSON.
+    Incidents(NodeId, String),
     /// Send this response to a client.
     Answer(ClientId, ControlResponse),
     /// Log an event: kind, subject and text.
@@ -417,8 +421,8 @@ impl Controller {
                 synced.applied += 1;
                 synced.count_started_action();
                 self.record_progress();
-                let named = self.cib.named_by_service(&resource);
-                self.cib.cancel_monitor(&node, &named, interval);
+                let named = self.cib.durable.service_names.named_by_service(&resource);
+                self.cib.status.nodes.cancel_monitor(&node, &named, interval);
                 if node == self.me {
                     self.outputs.push(ControllerOutput::Cancel(resource, interval));
                 } else if self.cib.config.is_remote(&node) {
@@ -430,8 +434,8 @@ impl Controller {
                 self.on_persisted(from, generation, digest);
             }
             (ControllerPhase::Synced(_), Message::Ask { number, text, .. }) => self.on_ask(from, number, &text),
-            (ControllerPhase::Synced(_), Message::Reply { asker, number, refusal, .. }) => {
-                self.on_reply(from, &(asker, number), refusal);
+            (ControllerPhase::Synced(_), Message::Reply { requester, number, refusal, .. }) => {
+                self.on_reply(from, &(requester, number), refusal);
             }
             (ControllerPhase::Synced(_), Message::Asked { number, refusal, .. }) => {
                 self.on_inquiry_end(from, number, refusal)
@@ -447,6 +451,9 @@ impl Controller {
             }
             (ControllerPhase::Synced(_), Message::HostCheck { id, step, .. }) => {
                 self.outputs.push(ControllerOutput::HostCheck(from.clone(), id, step));
+            }
+            (ControllerPhase::Synced(_), Message::Incidents { to, json, .. }) => {
+                self.outputs.extend((to == self.me).then(|| ControllerOutput::Incidents(from.clone(), json)));
             }
             // Two members excluded the same late member, or an exclusion made a snapshot unnecessary.
             (ControllerPhase::Synced(_), Message::Exclude { .. } | Message::Snapshot { .. }) => {}
@@ -527,7 +534,7 @@ impl Controller {
     /// Sends an order of the DC. It is never repeated, because it is not valid in another view.
     pub(crate) fn send_order(&mut self, id: OrderId, operation: Operation, fingerprint: String) {
         if let Some(ring) = self.ring() {
-            let operation = self.cib.call_by_service(operation);
+            let operation = self.cib.durable.service_names.call_by_service(operation);
             self.multicast(&Message::Order { ring, id, operation, fingerprint });
         }
     }
@@ -546,10 +553,17 @@ impl Controller {
         }
     }
 
+    /// Sends a request or reply about missed incidents.
+    pub(crate) fn send_incidents(&mut self, AddressedMessage { to, json }: AddressedMessage) {
+        if let Some(ring) = self.ring() {
+            self.multicast(&Message::Incidents { ring, to, json });
+        }
+    }
+
     /// Sends the cancellation of a recurring monitor.
     pub(crate) fn send_cancellation(&mut self, node: NodeId, resource: ResourceId, interval: Duration) {
         if let Some(ring) = self.ring() {
-            let resource = self.cib.service_name(&resource);
+            let resource = self.cib.durable.service_names.service_name(&resource);
             self.multicast(&Message::CancelMonitor { ring, node, resource, interval });
         }
     }
@@ -594,7 +608,8 @@ impl Controller {
     /// Returns the part of a notice for remote nodes that decides which commands they run.
     pub(crate) fn view_notice(&self) -> Option<ViewNotice> {
         let Quorum { quorate, opponent, .. } = &self.synced()?.quorum;
-        let (votes, needed, has_opponent) = (self.cib.votes_of(&self.me), self.cib.order_votes(), opponent.is_some());
+        let (votes, needed, has_opponent) =
+            (self.cib.votes().votes_of(&self.me), self.cib.votes().order_votes(), opponent.is_some());
         Some(ViewNotice { term: self.term()?, quorate: *quorate, has_opponent, votes, needed, ..ViewNotice::default() })
     }
 
@@ -612,8 +627,11 @@ impl Controller {
         synced.count_started_action();
         let quorate = synced.quorum.quorate;
         self.record_progress();
-        let named = Operation { resource: self.cib.named_by_service(&operation.resource), ..operation.clone() };
-        let allowed = if is_manual_order(id) { self.cib.check_manual_action(&named) } else { Ok(()) };
+        let named = Operation {
+            resource: self.cib.durable.service_names.named_by_service(&operation.resource),
+            ..operation.clone()
+        };
+        let allowed = if is_manual_order(id) { self.cib.cluster().check_manual_action(&named) } else { Ok(()) };
         let taken = allowed.and_then(|()| self.cib.record_order(id, &named, Some(fingerprint), quorate));
         if taken.is_ok() && operation.node == self.me {
             self.outputs.push(ControllerOutput::Perform(id, operation));
@@ -688,10 +706,10 @@ impl Controller {
         self.exclude_late(now);
     }
 
-    /// Returns the electorate that the DC should propose; see [`Cib::wanted_electorate`].
+    /// Returns the electorate that the DC should propose; see [`Votes::wanted_electorate`].
     pub(crate) fn wanted_electorate(&self) -> Option<(BTreeSet<NodeId>, bool)> {
         self.synced().filter(|synced| synced.quorum.quorate)?;
-        self.cib.wanted_electorate()
+        self.cib.votes().wanted_electorate()
     }
 
     /// Drops the pending requests of a client that disconnected.

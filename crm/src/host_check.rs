@@ -9,17 +9,14 @@
 //!
 //! A client may request the reports and judge them. Otherwise the daemon checks the fence devices of a file.
 
-use crate::cib::ConfigBase;
-use crate::node::ClientId;
+use crate::shell::ClientId;
+use api::{ConfigBase, HostReport, REPORT_TIMEOUT};
 use config::{AgentRef, AlertId, AlertProgram, Config, Device, NodeId, ResourceId};
 use fencing::watchdog::watchdog_of;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
-
-/// Timeout for the reports of all members. A check of a fence device or a container engine may take 20 seconds.
-pub const REPORT_TIMEOUT: Duration = Duration::from_secs(30);
+use std::time::Instant;
 
 /// New and changed parts of a cluster file that depend on the hosts.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -74,17 +71,6 @@ impl HostNeeds {
         self.watchdogs.retain(|node, _| node == me);
         self
     }
-}
-
-/// Problems that one member found.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
-pub struct HostReport {
-    /// Resources whose agent, unit, program or image is missing, with a description.
-    pub resources: BTreeMap<ResourceId, String>,
-    /// Alerts whose program is missing, with a description.
-    pub alerts: BTreeMap<AlertId, String>,
-    /// Errors of fence devices, without secrets.
-    pub devices: Vec<String>,
 }
 
 /// Identifies a check: member that requested it, and sequence number.

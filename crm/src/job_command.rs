@@ -1,6 +1,7 @@
 //! Command of a job, and its result. Members and remote nodes run it in the same way.
 
-use crate::cib::{JobEnd, MAX_JOB_OUTPUT};
+use api::JobEnd;
+use cib::MAX_JOB_OUTPUT;
 use config::{Job, NodeId, mask_line, secrets_in_line};
 use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy, reason_of, redact_values};
 use std::path::PathBuf;
@@ -15,8 +16,8 @@ pub(crate) fn job_end(run: &str, finished: &InvocationResult, killed: Option<Str
     let failure = killed.or_else(|| match &finished.exit {
         Exit::Code(0) => None,
         exit => {
-            let said = reason_of(&finished.stderr).map(|said| format!(": {}", mask_line(&said)));
-            Some(format!("{exit}{}", said.unwrap_or_default()))
+            let text = reason_of(&finished.stderr).map(|text| format!(": {}", mask_line(&text)));
+            Some(format!("{exit}{}", text.unwrap_or_default()))
         }
     });
     JobEnd { wall_ms, failure, output: last_output(finished) }

@@ -1,26 +1,21 @@
-//! Cluster state, scheduling and a complete [`node::Node`].
+//! A complete [`node::Node`], and the daemon of a [`remote`] node.
 //!
-//! In reading order: [`cib`] holds the shared state and its changes, [`planning`] decides what to do ([`schedule`] is
-//! its result), [`node`] combines all parts, [`control`] defines client requests, [`remote`] has the nodes
-//! outside the ring, and [`summary`], [`event`] and
-//! [`incident`] are what operators see.
+//! In reading order: the package `cib` holds the shared state, `controller` replicates it, [`planning`] decides what to
+//! do ([`schedule`] is its result), `transition` runs that, and [`node`] combines all parts.
 
-pub mod alert;
-pub mod cib;
-pub mod control;
 mod controller;
-pub mod event;
+#[cfg(test)]
+mod examples;
 pub mod host_check;
-pub mod incident;
 mod job_command;
 mod message;
 pub mod node;
 pub mod planning;
 mod reboot_command;
 pub mod remote;
-pub mod risk;
 pub mod schedule;
-pub mod summary;
+pub mod shell;
+mod summary;
 mod transition;
 
 #[doc(hidden)]

@@ -5,8 +5,8 @@
 //! Every message names the view in which it was sent. The ring may deliver a queued message in a later view. There it
 //! is ignored, and its sender must send it again.
 
-use crate::cib::{CibChange, Generation, Lineage, NodeStatus};
 use crate::host_check::{CheckId, CheckStep};
+use cib::{CibChange, Generation, Lineage, NodeStatus};
 use config::{NodeId, ResourceId};
 use membership::RingId;
 use membership::codec::{self, as_json};
@@ -73,7 +73,7 @@ pub(crate) enum Message {
     Reply {
         ring: RingId,
         /// Member that sent the request.
-        asker: NodeId,
+        requester: NodeId,
         /// Sequence number of the request.
         number: u64,
         /// Reason why the sender cannot apply the file; `None` if it can and has reserved what it needs.
@@ -109,6 +109,8 @@ pub(crate) enum Message {
         #[serde(with = "as_json")]
         step: CheckStep,
     },
+    /// Request or reply about missed incidents. It can be long, so only the member `to` parses it.
+    Incidents { ring: RingId, to: NodeId, json: String },
 }
 
 /// Step of a daemon's restart. The member itself sends all but the first.
@@ -158,7 +160,7 @@ pub(crate) struct Hello {
     pub(crate) durable: u64,
     /// Checksum of the status.
     pub(crate) status: u64,
-    /// See [`crate::cib::Status::had_quorum`].
+    /// See [`cib::Status::had_quorum`].
     pub(crate) had_quorum: bool,
     /// Position in the agreed order up to which the status is complete.
     pub(crate) progress: ViewProgress,
@@ -241,7 +243,8 @@ impl Message {
             | Message::Planned { ring, .. }
             | Message::PrivateAttributes { ring, .. }
             | Message::Restart { ring, .. }
-            | Message::HostCheck { ring, .. } => ring,
+            | Message::HostCheck { ring, .. }
+            | Message::Incidents { ring, .. } => ring,
         }
     }
 }

@@ -9,95 +9,70 @@
 //! what follows from its new state as a whole (a new plan, new input for the fencer, a reply to a client), and repeats
 //! this until nothing changes.
 
-mod alerts;
-mod announcer;
-mod changes;
-mod clients;
+mod client;
 mod clocks;
-mod command_preview;
-mod daemon_grace;
-mod daemon_restart;
 mod dc;
-mod dismissal;
-mod electorate;
 mod event_text;
 mod executor;
-mod fencer;
-mod founding;
-mod guests;
-mod host_check;
+mod fence;
 mod interface;
-mod interruption;
-mod introduction;
 mod jobs;
-mod journal;
-mod last_known;
-mod leave;
-mod manual_operation;
 mod member;
 mod metadata;
+mod peers;
+mod plan;
 mod plan_cache;
-mod queries;
-mod reboot;
-mod remote_nodes;
+mod report;
 mod requests;
-mod ring_settings;
-mod risks;
-mod running_services;
-mod scheduler_request;
-mod self_fencing;
-mod stalled_shutdown;
-mod status_line;
-mod unstable;
-mod what_if;
+mod shutdown;
 
-pub(crate) use event_text::{describe_blocked, describe_forced_quorum, format_count};
-pub use founding::{Founding, FoundingMark};
-pub use interface::{ClientId, Effect, Input, InvocationKey, Moment, NodeOptions, StopKind};
-pub use remote_nodes::RemoteEvent;
-pub use scheduler_request::{SchedulerRequest, SchedulerResult};
-pub(crate) use what_if::format_reasons;
+pub use interface::{Effect, Input, InvocationKey, NodeOptions, RemoteEvent};
+pub use plan::scheduler_request::{SchedulerRequest, SchedulerResult};
 
-use crate::cib::{Applied, ChangeNews, ChangeOrigin, Cib, CibChange, Generation, MemberChange};
 use crate::controller::{Controller, ControllerOutput};
-use crate::event::EventKind;
 use crate::host_check::{CheckStep, OpenChecks};
 use crate::remote::FromRemote;
-use crate::risk::Risk;
+use crate::shell::{ClientId, Moment};
 use crate::transition::OwedNotifications;
-use alerts::Alerts;
-use announcer::Announcer;
+use api::event::EventKind;
+use api::risk::Risk;
+use cib::{Applied, ChangeNews, ChangeOrigin, Cib, CibChange, Generation, MemberChange};
+use client::host_check;
+use client::manual_operation::DebugCalls;
+use client::missed_incidents::MissedIncidents;
 use config::{NodeId, ResourceId};
-use daemon_grace::ExpectedReturns;
-use daemon_restart::DaemonRestarts;
 use dc::DcState;
-use dismissal::Dismissals;
 use executor::LocalExecutor;
-use fencer::LocalFencer;
+use fence::daemon_grace::ExpectedReturns;
+use fence::fencer::{self, LocalFencer};
+use fence::self_fencing::{self, WatchdogState};
 use fencing::Fencer;
 use fencing::sbd::{DiskSlot, slot_of};
 use fencing::watchdog::Watchdog;
-use introduction::Introductions;
 use jobs::Jobs;
-use last_known::Remembered;
-use leave::LeaveProgress;
-use manual_operation::DebugCalls;
-use member::Member;
-use membership::{Channel, Notice, Quorum, RingId, View};
+use member::{Member, clients};
+use membership::{Notice, Quorum, RingId, View};
 use metadata::AgentMetadata;
+use peers::dismissal::{self, Dismissals};
+use peers::introduction::Introductions;
+use peers::remote_nodes::RemoteNodes;
+use peers::ring_settings::RingSettings;
+use peers::unstable::UnstableNodes;
+use plan::scheduler_request::{Requester, ResultContent};
+use plan::what_if::refusal_response;
 use plan_cache::PlanCache;
-use reboot::RebootProgress;
-use remote_nodes::RemoteNodes;
+use report::alerts::Alerts;
+use report::announcer::{self, Announcer};
+use report::risks::Risks;
+use report::status_line;
 use resource_agents::{Executor, InvocationResult};
-use ring_settings::RingSettings;
-use risks::Risks;
-use scheduler_request::{Requester, ResultContent};
-use self_fencing::WatchdogState;
-use stalled_shutdown::ShutdownStall;
+use shutdown::daemon_restart::{self, DaemonRestarts};
+use shutdown::last_known::Remembered;
+use shutdown::leave::LeaveProgress;
+use shutdown::reboot::{self, RebootProgress};
+use shutdown::stalled_shutdown::ShutdownStall;
 use std::collections::BTreeSet;
 use std::time::Instant;
-use unstable::UnstableNodes;
-use what_if::refusal_response;
 
 /// Maximum number of outputs of all parts in one step. More mean an endless loop.
 const MAX_OUTPUTS: u32 = 100_000;
@@ -123,6 +98,7 @@ pub struct Node {
     announcer: Announcer,
     calls: DebugCalls,
     host_checks: OpenChecks,
+    incidents: MissedIncidents,
     introductions: Introductions,
     dismissals: Dismissals,
     jobs: Jobs,
@@ -175,6 +151,7 @@ impl Node {
             announcer: Announcer::default(),
             calls: DebugCalls::new(agents_root),
             host_checks: OpenChecks::default(),
+            incidents: MissedIncidents::default(),
             introductions: Introductions::default(),
             dismissals: Dismissals::default(),
             jobs: Jobs::default(),
@@ -266,7 +243,8 @@ impl Node {
             return None;
         }
         let own = [self.member.controller.deadline(), self.executor.deadline(), self.fencer.deadline()];
-        let waits = [self.returns.deadline(), self.restarts.deadline(), self.host_checks.deadline()];
+        let waits =
+            [self.returns.deadline(), self.restarts.deadline(), self.host_checks.deadline(), self.incidents.deadline()];
         own.into_iter().chain(waits).chain([self.introductions.deadline(), self.follow_up_deadline()]).flatten().min()
     }
 
@@ -401,7 +379,7 @@ impl Node {
     /// Returns `true` if the cluster has nothing left to stop on this node before it leaves.
     #[must_use]
     pub fn is_emptied(&self) -> bool {
-        self.cib().runs_nothing_except(self.name(), &self.unmanaged)
+        self.cib().cluster().runs_nothing_except(self.name(), &self.unmanaged)
     }
 
     /// Returns the status of this node in one line.
@@ -414,7 +392,8 @@ impl Node {
         match input {
             Input::View(view) => {
                 self.risks.ring_warning = None;
-                self.returns.wait_for_returns(&mut self.member, now, &view, &self.announcer.serving);
+                self.returns
+                    .wait_for_returns(&mut self.member, now, &view, |node| self.announcer.serving.is_silent(now, node));
                 announcer::announce_view(&mut self.member, now, &view);
                 self.member.controller.on_view(view, now);
             }
@@ -442,6 +421,7 @@ impl Node {
             Input::Reserved(able) => self.member.controller.send_consent(able),
             Input::ProgramChecked(checked) => daemon_restart::send_restart_result(&mut self.member, checked),
             Input::HostChecked(id, report) => self.member.controller.send_host_check(id, CheckStep::Report(report)),
+            Input::IncidentsRead(reply) => self.member.controller.send_incidents(reply),
             Input::RebootFailed(why) => {
                 let problem = format!("{} does not reboot: {why}", self.member.me);
                 reboot::stop_reboots(&mut self.member, problem);
@@ -449,10 +429,11 @@ impl Node {
             Input::Answered(answered) => self.on_scheduler_result(now, *answered),
             Input::Left => self.leave.on_left(&mut self.member),
             Input::Remote { node, event } => {
-                let (restarts, checks) = (&mut self.restarts, &mut self.host_checks);
-                for input in self.remote.on_event(&mut self.member, now, node, event, restarts, checks) {
+                let mut outputs = Vec::new();
+                for input in self.remote.on_event(&mut self.member, now, node, event, &mut outputs) {
                     self.handle_input(now, input);
                 }
+                outputs.into_iter().for_each(|output| self.on_controller(now, output));
             }
             Input::Request { client, request } => self.handle_request(now, client, request),
             Input::ClientKnown { client, user } => self.member.clients.record_user(client, user),
@@ -516,11 +497,11 @@ impl Node {
 
     /// Handles a result of the scheduler.
     fn on_scheduler_result(&mut self, now: Moment, answered: SchedulerResult) {
-        let Some(asker) = self.member.questions.close(&answered) else { return };
+        let Some(requester) = self.member.questions.close(&answered) else { return };
         if answered.file.is_some() {
             self.member.controller.proposed = answered.file;
         }
-        match (asker, answered.said) {
+        match (requester, answered.content) {
             (Requester::Dc, ResultContent::Schedule(schedule)) => {
                 if let Some(dc_state) = &mut self.dc_state {
                     dc_state.on_plan(&mut self.member, now, answered.number, schedule);
@@ -571,6 +552,7 @@ impl Node {
         self.member.moved |= self.returns.expire(now);
         self.restarts.expire(&mut self.member, now);
         self.introductions.send_due(&mut self.member, now);
+        self.incidents.expire(&mut self.member, now.at);
         host_check::reply_to_clients(&mut self.member, &mut self.host_checks, now);
         self.member.moved |= self.follow_up_deadline().is_some_and(|deadline| deadline <= now.at);
     }
@@ -668,6 +650,7 @@ impl Node {
             ControllerOutput::HostCheck(from, id, step) => {
                 host_check::on_step(&mut self.member, &mut self.host_checks, now, from, id, step)
             }
+            ControllerOutput::Incidents(from, json) => self.incidents.on_message(&mut self.member, now.at, from, &json),
             ControllerOutput::Answer(client, response) => self.member.reply(client, response),
             ControllerOutput::Event(kind, subject, text) => self.member.record_event(now, kind, subject, text),
             ControllerOutput::Stop(reason) => self.member.stop(now, reason),
@@ -810,7 +793,7 @@ impl Node {
     fn handle_notice(&mut self, now: Moment, notice: &Notice) {
         self.announcer.serving.record_silence(now, notice);
         let (kind, subject, text) = event_text::notice_event(notice);
-        if matches!(notice, Notice::Refused { channel: Channel::Cluster, .. }) {
+        if matches!(notice, Notice::Refused { .. }) {
             // The ring did not accept a message, and later messages of this node depend on it.
             self.member.stop(now, text);
         } else {

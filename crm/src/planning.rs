@@ -1,8 +1,7 @@
 //! Connects the cluster's CIB to the [scheduler](scheduler), which knows nothing about rings, orders and agents.
 //!
 //! ```text
-//! Cib, view -> configuration (with overrides), status -> scheduler -> audit, cut -> orders (hold, call, notify) ->
-//! Graph
+//! Cib, view -> configuration (with overrides), status -> scheduler -> further orders -> audit, cut -> hold -> Graph
 //! ```
 //!
 //! Placement and actions are decided by the scheduler. Each schedule is audited before use, and actions that the audit
@@ -10,6 +9,7 @@
 
 mod call;
 mod configuration;
+mod edge;
 mod guest;
 mod hold;
 mod later;
@@ -22,20 +22,19 @@ mod status;
 mod takeover;
 
 pub(crate) use call::build_single_call;
-pub(crate) use configuration::settings_at;
+pub(crate) use configuration::{settings_at, unmanaged_at};
 
-use crate::cib::Cib;
 use crate::schedule::{Schedule, TargetPlace};
+use cib::Cib;
 use config::{NodeId, ResourceId, Ticket};
+use later::plan_after_stops;
 use membership::Quorum;
 use scheduler::check::with_promotion_offered;
-use scheduler::cut::{SafeSchedule, remove_violations};
 use scheduler::explain::Obstacle;
 use scheduler::facts::Facts;
 use scheduler::reason::{Reason, ResourceEvent};
 use scheduler::role::Role;
-use scheduler::schedule as answer;
-use scheduler::situation as input;
+use scheduler::{schedule as answer, situation as input};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
@@ -115,14 +114,14 @@ fn complete_schedule(
     facts: &Facts<'_>,
     answer: answer::Schedule,
 ) -> Result<Schedule, UnsafePlan> {
-    let SafeSchedule { schedule: mut answer, refused } = remove_violations(facts.situation, facts, answer);
+    let orders::AuditedPlan { schedule: mut answer, mut graph, held, refused } =
+        orders::build_graph(situation, facts, answer);
     let refused: Vec<String> = refused.iter().take(MAX_VIOLATIONS).map(ToString::to_string).collect();
     if !refused.is_empty() && answer.is_idle() {
         return Err(UnsafePlan { violations: refused });
     }
-    let (mut graph, held) = orders::build_graph(situation, facts, &answer);
     if situation.looks_ahead && !situation.cib.durable.removed.is_empty() {
-        let (after, rest) = removed::plan_after_stops(situation, facts, &answer);
+        let (after, rest) = plan_after_stops(situation, facts, &answer);
         graph = later::append_graph(graph, rest, |it| removed::is_stop_of_removed(situation.cib, it));
         answer = after;
     } else if situation.looks_ahead {

@@ -15,18 +15,20 @@
 //! ```
 
 mod ballot;
+mod interface;
 mod jobs;
 mod lease;
 mod node;
 mod reboot;
 
-pub use crate::cib::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
 pub(crate) use ballot::Ballot;
-pub use node::{LEAVE_TIMEOUT, RemoteEffect, RemoteInput, RemoteNode, RemoteOptions};
-pub use reboot::{RebootStep, RemoteReboot};
+pub use cib::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
+pub use interface::{RemoteEffect, RemoteInput};
+pub use node::{LEAVE_TIMEOUT, RemoteNode, RemoteOptions};
 
-use crate::control::{ControlRequest, ControlResponse};
 use crate::host_check::CheckId;
+use api::control::{ControlRequest, ControlResponse};
+use cib::RemoteReboot;
 use config::{Job, NodeId, ResourceId};
 use fencing::watchdog::Watchdog;
 use membership::Term;
@@ -190,14 +192,12 @@ pub enum FromRemote {
     WatchdogChecked(CheckId, Option<String>),
 }
 
-impl ControlResponse {
-    /// Returns the response of a member for a client of a remote node, which is connected to `me`.
-    fn for_client_of(mut self, me: &NodeId) -> ControlResponse {
-        match &mut self {
-            ControlResponse::Summary(summary) => summary.node.clone_from(me),
-            ControlResponse::Attributes { node, .. } | ControlResponse::Nodes { node, .. } => node.clone_from(me),
-            _ => {}
-        }
-        self
+/// Returns the response of a member for a client of a remote node, which is connected to `me`.
+fn for_client_of(mut response: ControlResponse, me: &NodeId) -> ControlResponse {
+    match &mut response {
+        ControlResponse::Summary(summary) => summary.node.clone_from(me),
+        ControlResponse::Attributes { node, .. } | ControlResponse::Nodes { node, .. } => node.clone_from(me),
+        _ => {}
     }
+    response
 }

@@ -184,3 +184,17 @@ impl Graph {
         self.actions.iter().filter(|action| !matches!(action.kind, ActionKind::Mark { .. })).count()
     }
 }
+
+/// Returns the reasons for the placement of a resource, in one line.
+pub(crate) fn format_reasons(schedule: &Schedule, resource: &ResourceId) -> String {
+    let reasons = schedule.reasons.get(resource).map(|reasons| reasons.join("; ")).unwrap_or_default();
+    if reasons.is_empty() { "unknown reason".to_owned() } else { reasons }
+}
+
+/// Returns the operation of an action that calls an agent.
+pub(crate) fn performed(kind: &ActionKind) -> Option<&Operation> {
+    match kind {
+        ActionKind::Perform { operation, .. } => Some(operation),
+        _ => None,
+    }
+}

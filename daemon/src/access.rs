@@ -1,7 +1,7 @@
 //! Users of the control socket, and their rights according to `[access]` in the cluster file.
 
+use api::control::{ControlRequest, ControlResponse, Refusal};
 use config::{Access, AccessRole, Config};
-use crm::control::{ControlRequest, ControlResponse, Refusal};
 use nix::unistd::{Gid, Group, Uid, User, geteuid, getgrouplist};
 use std::ffi::CString;
 use std::os::unix::fs::PermissionsExt;
@@ -149,8 +149,8 @@ impl SocketPermissions {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use api::{OverrideEdit, TicketEdit};
     use config::Principal;
-    use crm::cib::{OverrideEdit, TicketEdit};
 
     #[test]
     fn everybody_may_do_what_their_role_says_and_no_more() {

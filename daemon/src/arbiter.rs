@@ -73,7 +73,7 @@ impl ArbiterClient {
 
     /// Connects to the node's arbiters, and reports changes of its state to them.
     pub fn report_changes(&mut self, node: &Node) {
-        let arbiters = node.cib().arbiters();
+        let arbiters = node.cib().votes().arbiters();
         self.links.retain(|link| arbiters.contains(&&link.arbiter));
         for arbiter in arbiters {
             if self.links.iter().all(|link| link.arbiter != *arbiter) {

@@ -6,10 +6,11 @@ use crate::control::{Client, ClientEvent};
 use crate::crash_backoff::FailureRecord;
 use crate::disk::StateDirectory;
 use crate::manager::ServiceManager;
+use api::RefusedChange;
+use api::control::{ControlRequest, ControlResponse, Refusal};
+use cib::Cib;
 use config::NodeId;
-use crm::cib::{Cib, RefusedChange};
-use crm::control::{ControlRequest, ControlResponse, Refusal};
-use crm::node::ClientId;
+use crm::shell::ClientId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 use tokio::signal::unix::Signal;
@@ -46,11 +47,11 @@ pub enum StartupEnd {
 impl StartupPhase<'_> {
     /// Waits until this node can join: its host has one of the node's addresses, and the pause after failures has
     /// ended.
-    pub async fn wait_until_ready(self, lives: &FailureRecord) -> StartupEnd {
+    pub async fn wait_until_ready(self, failures: &FailureRecord) -> StartupEnd {
         let StartupPhase { me, addresses, clients, terminate, interrupt, manager, cib, state } = self;
         let mut waiting = Clients::new();
-        let until = Instant::now() + lives.pause();
-        let mut told = String::new();
+        let until = Instant::now() + failures.pause();
+        let mut logged = String::new();
         loop {
             let paused = Instant::now() < until;
             let reason = match addresses.all_missing() {
@@ -62,17 +63,17 @@ impl StartupPhase<'_> {
                 _ if paused => format!(
                     "{me} joins its cluster after a pause of {} s, because its daemon failed {} times within 10 \
                      minutes; `systemctl restart pacelined` ends the pause",
-                    lives.pause().as_secs(),
-                    lives.failure_count()
+                    failures.pause().as_secs(),
+                    failures.failure_count()
                 ),
                 _ => format!("{me} is checking its addresses"),
             };
             // The first address check is not reported: it takes only a moment, unless a name server is slow.
-            if reason != told && (paused || addresses.all_missing().is_some()) {
+            if reason != logged && (paused || addresses.all_missing().is_some()) {
                 tracing::warn!("{reason}");
                 manager.report_status(reason.clone());
                 manager.report_ready();
-                told.clone_from(&reason);
+                logged.clone_from(&reason);
             }
             let beat = manager.deadline().unwrap_or_else(|| Instant::now() + Duration::from_secs(3600));
             let wake = if paused { beat.min(until) } else { beat };

@@ -2,8 +2,9 @@
 //! for users, and for the start of a node that has lost its state. The cluster does not depend on it.
 
 use anyhow::{Context, Result};
-use crm::cib::{Author, Durable, Revision};
-use crm::control::{ControlResponse, Refusal, VersionReport};
+use api::control::{ControlResponse, Refusal, VersionReport};
+use api::{Author, Revision};
+use cib::Durable;
 use serde::{Deserialize, Serialize};
 use std::fs;
 use std::io::Write;
@@ -92,7 +93,7 @@ impl ConfigHistory {
     /// Returns the newest version that can be read, as a state that has only a cluster file.
     pub fn newest(&self) -> Option<Durable> {
         let Version { revision, author, text } = self.files().iter().rev().find_map(|file| read_version(file).ok())?;
-        Some(Durable { revision, author, ..crm::node::NodeOptions::first_durable(text) })
+        Some(Durable { revision, author, ..Durable::first(text) })
     }
 
     /// Returns the text of one version.
@@ -118,7 +119,7 @@ mod tests {
     use super::*;
 
     fn durable(revision: u64, text: &str) -> Durable {
-        let first = crm::node::NodeOptions::first_durable(text.to_owned());
+        let first = Durable::first(text.to_owned());
         Durable { revision: Revision(revision), ..first }
     }
 

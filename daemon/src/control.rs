@@ -5,10 +5,10 @@
 use crate::access::{Caller, MAX_PREVIEW};
 use crate::places::Places;
 use anyhow::{Context, Result, bail};
+use api::control::{ControlRequest, ControlResponse, INTERFACE_VERSION, MAX_REQUEST, Refusal};
 use bytes::Bytes;
 use config::Access;
-use crm::control::{ControlRequest, ControlResponse, INTERFACE_VERSION, MAX_REQUEST, Refusal};
-use crm::node::ClientId;
+use crm::shell::ClientId;
 use futures_util::stream::unfold;
 use http_body_util::combinators::UnsyncBoxBody;
 use http_body_util::{BodyExt, Full, Limited, StreamBody};

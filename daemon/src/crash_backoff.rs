@@ -86,8 +86,8 @@ mod tests {
         let socket = directory.join("control.sock");
         let pauses: Vec<u64> = (0..9)
             .map(|_| {
-                let mut life = FailureRecord::read(&socket);
-                life.record_start();
+                let mut incarnation = FailureRecord::read(&socket);
+                incarnation.record_start();
                 FailureRecord::read(&socket).pause().as_secs()
             })
             .collect();

@@ -7,7 +7,7 @@ use crate::Misconfigured;
 use crate::config_history::ConfigHistory;
 use crate::dropped::DroppedChanges;
 use anyhow::{Context, Result, bail};
-use crm::cib::{Durable, Generation};
+use cib::{Durable, Generation};
 use crm::node::Input;
 use membership::VERSIONS;
 use serde::{Deserialize, Serialize};
@@ -294,7 +294,7 @@ impl From<StoreResult> for Input {
 mod tests {
     use super::{Damaged, StateDirectory, StoreResult, WRITE_TIMEOUT, WriteMonitor};
     use crate::Misconfigured;
-    use crm::cib::{Durable, Generation};
+    use cib::{Durable, Generation};
     use std::path::PathBuf;
     use std::sync::mpsc::channel;
     use std::time::Instant;
@@ -306,27 +306,27 @@ mod tests {
     }
 
     fn durable(index: u64) -> Durable {
-        let first = crm::node::NodeOptions::first_durable(format!("# version {index}\n"));
+        let first = Durable::first(format!("# version {index}\n"));
         Durable { generation: Generation::new(3, index), ..first }
     }
 
     #[test]
     fn what_was_stored_is_found_again() {
         let dir = scratch("round-trip");
-        let (tell, told) = channel();
+        let (tell, receiver) = channel();
         let state = StateDirectory::open(&dir).unwrap();
         assert!(state.load().unwrap().is_none());
         let writer = state.into_writer(move |written| tell.send(written).unwrap()).unwrap();
         let stamped = Durable { generation: Generation::new(4, 0), ..durable(2) };
         for version in [durable(1), durable(2), stamped.clone()] {
             writer.send(version.clone()).unwrap();
-            match told.recv().unwrap() {
+            match receiver.recv().unwrap() {
                 StoreResult::Stored(generation) => assert_eq!(generation, version.generation),
                 StoreResult::Failed { reason, .. } => panic!("{reason}"),
             }
         }
         drop(writer);
-        assert!(told.recv().is_err(), "the disk thread ends with its writer");
+        assert!(receiver.recv().is_err(), "the disk thread ends with its writer");
         let again = StateDirectory::open(&dir).unwrap();
         assert_eq!(again.load().unwrap().unwrap(), stamped);
         std::fs::remove_dir_all(&dir).unwrap();
@@ -363,11 +363,8 @@ mod tests {
     fn a_cluster_file_that_only_the_history_has_is_archived() {
         let dir = scratch("only-history");
         let state = StateDirectory::open(&dir).unwrap();
-        let version = |revision, text: &str| Durable {
-            revision: crm::cib::Revision(revision),
-            text: text.to_owned(),
-            ..durable(7)
-        };
+        let version =
+            |revision, text: &str| Durable { revision: api::Revision(revision), text: text.to_owned(), ..durable(7) };
         for (next, dropped) in [(version(4, "# newer"), 0), (version(3, "# lost"), 0), (version(2, "# older"), 1)] {
             state.store(&version(3, "# lost")).unwrap();
             std::fs::write(dir.join("cib.json"), "damaged").unwrap();

@@ -1,9 +1,9 @@
 //! Archive of changes that this node had stored, and that the cluster does not have: for example those of a partition
 //! that continued while quorum was forced elsewhere. Each is a risk until an operator moves its file away.
 
+use api::risk::{Risk, RiskKind};
+use cib::Durable;
 use config::NodeId;
-use crm::cib::Durable;
-use crm::risk::{Risk, RiskKind};
 use std::fs::{self, File, OpenOptions};
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::OpenOptionsExt;

@@ -6,8 +6,8 @@
 
 use crate::control::ClientReply;
 use anyhow::{Context, Result};
-use crm::control::ControlResponse;
-use crm::event::Event;
+use api::control::ControlResponse;
+use api::event::Event;
 use serde::de::IgnoredAny;
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Seek, SeekFrom, Write};
@@ -237,7 +237,7 @@ fn send_blocks(mut reader: impl BufRead, answers: &mpsc::Sender<ClientReply>) ->
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crm::event::EventKind;
+    use api::event::EventKind;
 
     fn scratch(name: &str) -> PathBuf {
         let directory = std::env::temp_dir().join(format!("paceline-events-{name}-{}", std::process::id()));
@@ -263,20 +263,20 @@ mod tests {
     fn events_outlive_the_daemon_and_a_torn_line_takes_no_other_with_it() {
         let directory = scratch("torn");
         assert_eq!(read_last_events(&directory), []);
-        for life in 0..3 {
+        for incarnation in 0..3 {
             let mut events = EventStore::start(&directory).unwrap();
-            events.keep(event(life, "said"));
+            events.keep(event(incarnation, "message"));
             events.flush();
             let mut file = OpenOptions::new().append(true).open(directory.join(FILE)).unwrap();
             file.write_all(br#"{"response":"event","wall_ms"#).unwrap();
         }
-        assert_eq!(read_last_events(&directory), [0, 1, 2].map(|life| event(life, "said")));
-        assert!(EventStore::start(&directory).unwrap().reader().events().eq([0, 1, 2].map(|life| event(life, "said"))));
-        let (answers, mut told) = mpsc::channel(8);
+        assert_eq!(read_last_events(&directory), [0, 1, 2].map(|at| event(at, "message")));
+        assert!(EventStore::start(&directory).unwrap().reader().events().eq([0, 1, 2].map(|at| event(at, "message"))));
+        let (answers, mut logged) = mpsc::channel(8);
         let events = EventStore::start(&directory).unwrap();
         events.send_all(answers);
         let mut text = Vec::new();
-        while let Some(answer) = told.blocking_recv() {
+        while let Some(answer) = logged.blocking_recv() {
             answer.write_to(&mut text).unwrap();
         }
         let lines = text.split(|byte| *byte == b'\n').filter(|line| !line.is_empty());

@@ -9,9 +9,11 @@
 use crate::device_checks::check_devices;
 use crate::local::LocalConfig;
 use anyhow::{Context, Result};
+use api::HostReport;
+use api::risk::{HostProblem, ProblemKind};
 use config::{AgentRef, Config, Container, Engine, ResourceId, Service};
-use crm::host_check::{HostNeeds, HostReport};
-use crm::risk::{HostProblem, ProblemKind};
+use crm::host_check::HostNeeds;
+use crm::node::Input;
 use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy, StartError};
 use resource_agents_io::RunnerOptions;
 use std::collections::BTreeMap;
@@ -55,7 +57,7 @@ pub struct HostChecks {
 
 impl HostChecks {
     /// Starts the thread. It sends all problems after each check.
-    pub fn start(local: &LocalConfig, problems: UnboundedSender<Vec<HostProblem>>) -> Result<HostChecks> {
+    pub fn start(local: &LocalConfig, problems: UnboundedSender<Input>) -> Result<HostChecks> {
         let ocf_root = local.ocf_root.clone();
         let (sender, requests) = channel();
         let programs = Programs::new(resource_agents_io::program_directories(), PROGRAM_TIMEOUT)?;
@@ -103,7 +105,7 @@ fn check_requests(
     ocf_root: &Path,
     programs: &Programs,
     requests: &Receiver<Arc<Config>>,
-    problems: &UnboundedSender<Vec<HostProblem>>,
+    problems: &UnboundedSender<Input>,
 ) {
     let mut last: Option<(Arc<Config>, Vec<Option<SystemTime>>)> = None;
     let mut found = Vec::new();
@@ -119,7 +121,7 @@ fn check_requests(
             last = is_known.then_some((Arc::clone(&config), times));
         }
         let units = active_units(&config, Path::new(ACTIVE_UNITS)).chain(bus_problems(&config));
-        let _ = problems.send(found.iter().cloned().chain(units).collect());
+        let _ = problems.send(Input::HostProblems(found.iter().cloned().chain(units).collect()));
     }
 }
 

@@ -4,18 +4,15 @@ use crate::addresses::Addresses;
 use crate::arbiter::ArbiterClient;
 use crate::control::ClientEvent;
 use crate::disk::StoreResult;
+use crate::host::HostEvents;
 use crate::remote::ConnectionEvent;
-use config::ResourceId;
 use crm::node::{Input, InvocationKey, SchedulerResult};
-use crm::risk::HostProblem;
 use membership::RingId;
 use membership_io::{ReservedSockets, RingThreadStatus, SpawnError};
-use resource_agents::InvocationResult;
 use std::sync::Arc;
 use std::sync::atomic::AtomicUsize;
 use std::time::Instant;
-use tokio::signal::unix::Signal;
-use tokio::sync::{Notify, mpsc};
+use tokio::sync::mpsc;
 
 /// Interval, in events, at which an event of a client comes before all other events.
 const CLIENT_PRIORITY_INTERVAL: u32 = 16;
@@ -25,35 +22,20 @@ pub(crate) struct Inbox {
     pub(crate) arbiter: ArbiterClient,
     pub(crate) ring: mpsc::UnboundedReceiver<membership_io::RingEvent>,
     pub(crate) backlog: Arc<AtomicUsize>,
-    pub(crate) results: mpsc::UnboundedReceiver<(InvocationKey, InvocationResult)>,
-    /// Resources that use no agent, and whose service may have changed.
-    pub(crate) changed: mpsc::UnboundedReceiver<ResourceId>,
+    pub(crate) host: HostEvents<InvocationKey, Input>,
     /// Notifications that the host is short of CPU time, memory or disk throughput.
     pub(crate) strained: mpsc::UnboundedReceiver<()>,
     pub(crate) answers: mpsc::UnboundedReceiver<SchedulerResult>,
     pub(crate) disk: mpsc::UnboundedReceiver<StoreResult>,
-    pub(crate) clients: mpsc::Receiver<ClientEvent>,
     pub(crate) addresses: Addresses,
     /// Heartbeats of the ring thread, with the current ring.
     pub(crate) pulses: mpsc::UnboundedReceiver<Option<RingId>>,
-    /// Notified when the watchdog thread has replied.
-    pub(crate) watchdog_news: Arc<Notify>,
-    /// Requests to leave the cluster, received through an SBD disk.
-    pub(crate) dismissed: mpsc::UnboundedReceiver<()>,
     /// Status of the ring thread, as requested regularly.
     pub(crate) ring_status: mpsc::UnboundedReceiver<RingThreadStatus>,
-    /// Problems of this host that concern resources.
-    pub(crate) problems: mpsc::UnboundedReceiver<Vec<HostProblem>>,
-    /// Results of tasks that the event loop has started.
-    pub(crate) task_results: mpsc::UnboundedReceiver<Input>,
     /// Events of the connections to remote nodes.
     pub(crate) remote: mpsc::UnboundedReceiver<ConnectionEvent>,
     /// Number of calls of [`Inbox::next_event`] so far.
     pub(crate) turn: u32,
-    pub(crate) departed: mpsc::UnboundedReceiver<()>,
-    pub(crate) terminate: Signal,
-    pub(crate) interrupt: Signal,
-    pub(crate) hangup: Signal,
 }
 
 /// Event that [`Inbox::next_event`] returns to the event loop.
@@ -64,8 +46,6 @@ pub(crate) enum NextEvent {
     Remote(ConnectionEvent),
     /// An operator replaced the keys and requested a reload (SIGHUP).
     Keys,
-    /// The goodbye of this node's process groups was delivered.
-    Departed,
     /// The set of missing addresses of this node changed.
     Addresses,
     /// Status of the ring thread, which may show risks.
@@ -91,7 +71,7 @@ impl Inbox {
         // Many cluster messages must not keep operators waiting.
         self.turn = self.turn.wrapping_add(1);
         if self.turn.is_multiple_of(CLIENT_PRIORITY_INTERVAL)
-            && let Ok(event) = self.clients.try_recv()
+            && let Ok(event) = self.host.clients.try_recv()
         {
             return NextEvent::Client(event);
         }
@@ -99,26 +79,25 @@ impl Inbox {
             biased;
             // These are rare, and the watchdog depends on them: high load must not cause a reset.
             Some(ring) = self.pulses.recv() => NextEvent::Pulse(ring),
-            () = self.watchdog_news.notified() => NextEvent::Input(Input::Wake),
+            () = self.host.watchdog_news.notified() => NextEvent::Input(Input::Wake),
             Some(event) = self.ring.recv() => NextEvent::Ring(event),
-            Some((key, finished)) = self.results.recv() => NextEvent::Input(Input::InvocationDone { key, finished }),
-            Some(resource) = self.changed.recv() => NextEvent::Input(Input::ServiceChanged(resource)),
+            Some((key, finished)) = self.host.results.recv() => {
+                NextEvent::Input(Input::InvocationDone { key, finished })
+            }
+            Some(resource) = self.host.changed.recv() => NextEvent::Input(Input::ServiceChanged(resource)),
             Some(()) = self.strained.recv() => NextEvent::Input(Input::Strained),
             Some(answered) = self.answers.recv() => NextEvent::Input(Input::Answered(Box::new(answered))),
             Some(written) = self.disk.recv() => NextEvent::Input(written.into()),
             Some(event) = self.remote.recv() => NextEvent::Remote(event),
             input = self.arbiter.next_input() => NextEvent::Input(input),
-            Some(event) = self.clients.recv() => NextEvent::Client(event),
+            Some(event) = self.host.clients.recv() => NextEvent::Client(event),
             Some(reserved) = reserving.recv() => NextEvent::Reserved(reserved),
-            Some(()) = self.departed.recv() => NextEvent::Departed,
             () = self.addresses.wait_for_change() => NextEvent::Addresses,
             Some(status) = self.ring_status.recv() => NextEvent::RingStatus(Box::new(status)),
-            Some(problems) = self.problems.recv() => NextEvent::Input(Input::HostProblems(problems)),
-            Some(result) = self.task_results.recv() => NextEvent::Input(result),
-            Some(()) = self.dismissed.recv() => NextEvent::Input(Input::Shutdown),
-            _ = self.terminate.recv() => NextEvent::Input(Input::Shutdown),
-            _ = self.hangup.recv() => NextEvent::Keys,
-            _ = self.interrupt.recv() => NextEvent::Input(Input::Shutdown),
+            Some(result) = self.host.inputs.recv() => NextEvent::Input(result),
+            _ = self.host.terminate.recv() => NextEvent::Input(Input::Shutdown),
+            _ = self.host.hangup.recv() => NextEvent::Keys,
+            _ = self.host.interrupt.recv() => NextEvent::Input(Input::Shutdown),
             () = tokio::time::sleep_until(deadline.into()) => NextEvent::Input(Input::Wake),
         }
     }

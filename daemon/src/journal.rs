@@ -3,7 +3,7 @@
 //! The format is a datagram of `NAME=value` lines (systemd, "Native Journal Protocol"). It is used only if the daemon's
 //! log goes to the journal. Otherwise, events are ordinary lines of the log.
 
-use crm::event::{Event, EventKind};
+use api::event::{Event, EventKind};
 use nix::sys::stat::fstat;
 use std::os::unix::net::UnixDatagram;
 use tracing::Level;

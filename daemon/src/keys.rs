@@ -2,9 +2,9 @@
 
 use crate::Misconfigured;
 use anyhow::{Context, Result, anyhow, ensure};
+use api::risk::{Risk, RiskKind};
+use cib::Durable;
 use config::NodeId;
-use crm::cib::Durable;
-use crm::risk::{Risk, RiskKind};
 use membership_io::{Certificate, Identity, IdentityError, RingThreadStatus};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -143,9 +143,9 @@ mod tests {
         };
         let nodes = [("alpha", 60), ("beta", 59), ("gamma", 0)];
         let nodes = nodes.map(|(name, days)| (NodeId::new(name).unwrap(), lasting(days))).into();
-        let told = KnownCertificates { nodes, authority: Some(lasting(1)) }.expiry_risks(now);
-        let told: Vec<String> = told.into_iter().map(|risk| risk.text).collect();
-        let [beta, gamma, authority] = &told[..] else { panic!("{told:#?}") };
+        let checked = KnownCertificates { nodes, authority: Some(lasting(1)) }.expiry_risks(now);
+        let checked: Vec<String> = checked.into_iter().map(|risk| risk.text).collect();
+        let [beta, gamma, authority] = &checked[..] else { panic!("{checked:#?}") };
         assert!(beta.contains("beta expires in 59 days") && beta.ends_with("keys issue beta"), "{beta}");
         assert!(gamma.contains("gamma has expired"), "{gamma}");
         assert!(authority.contains("expires in 1 day.") && authority.contains("keys roll"), "{authority}");

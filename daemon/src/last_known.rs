@@ -2,7 +2,7 @@
 //! services. It is next to the control socket, and counts only until the host boots.
 
 use crate::boot::boot_id;
-use crm::cib::LastKnown;
+use cib::LastKnown;
 use std::fs::{self, OpenOptions};
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;

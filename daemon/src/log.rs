@@ -96,13 +96,13 @@ mod tests {
     #[test]
     fn lines_and_the_word_that_they_are_written_keep_their_order() {
         let (pieces, queue) = sync_channel(QUEUE);
-        let (done, told) = channel();
+        let (done, receiver) = channel();
         pieces.send(LogItem::Line(b"one\n".to_vec())).unwrap();
         pieces.send(LogItem::Flush(done)).unwrap();
         drop(pieces);
         let mut written = Vec::new();
         write_all(&queue, &mut written);
         assert_eq!(written, b"one\n");
-        told.recv().unwrap();
+        receiver.recv().unwrap();
     }
 }

@@ -9,34 +9,29 @@ mod thread;
 
 pub use listener::{ConnectionEvent, RemoteConnections};
 
-use crate::access::SocketPermissions;
 use crate::addresses::Addresses;
-use crate::before_joining::Clients;
 use crate::boot::boot_id;
-use crate::control::{self, ClientEvent};
+use crate::control::ClientEvent;
 use crate::device_checks::check_watchdog;
 use crate::disk::StateDirectory;
-use crate::event_loop::{RunEnd, agents_environment, current_moment};
+use crate::host::{Host, RunEnd, current_moment};
 use crate::installed_program::check_installed_program;
 use crate::local::LocalConfig;
-use crate::manager::ServiceManager;
-use crate::watchdog::WatchdogDriver;
 use crate::{Misconfigured, keys, power};
 use anyhow::{Context, Result, bail};
+use api::control::{ControlRequest, ControlResponse, Refusal};
+use cib::Durable;
 use config::Config;
-use crm::cib::Durable;
-use crm::control::{ControlRequest, ControlResponse, Refusal};
-use crm::node::StopKind;
 use crm::remote::{FromRemote, LEAVE_TIMEOUT, RemoteEffect, RemoteInput, RemoteNode, RemoteSession};
+use crm::shell::StopKind;
 use members::{MemberConnections, MemberEvent};
 use membership::{Incarnation, Release};
-use resource_agents::{InvocationId, InvocationResult};
-use resource_agents_io::{InvocationRecords, Runner, RunnerOptions, ServiceOptions, Services, watch_pressure};
+use resource_agents::InvocationId;
+use resource_agents_io::watch_pressure;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
-use tokio::signal::unix::{SignalKind, signal};
-use tokio::sync::{Notify, mpsc};
+use tokio::sync::mpsc;
 
 /// Time for the last messages to members and clients when the daemon ends.
 const EXIT_PAUSE: Duration = Duration::from_millis(200);
@@ -50,17 +45,10 @@ struct RemoteDaemon {
     config: Arc<Config>,
     durable: Durable,
     disk: std::sync::mpsc::Sender<Durable>,
-    invocations: Runner<InvocationId>,
-    services: Services<InvocationId>,
+    host: Host<InvocationId, RemoteInput>,
     connections: MemberConnections,
     /// Queues of the connected members.
     members: BTreeMap<config::NodeId, mpsc::UnboundedSender<FromRemote>>,
-    clients: Clients,
-    gate: SocketPermissions,
-    watchdog: WatchdogDriver,
-    has_service_manager: bool,
-    /// Channel for the results of [`RemoteEffect::CheckProgram`] and [`RemoteEffect::Reboot`].
-    task_results: mpsc::UnboundedSender<RemoteInput>,
     keys: keys::StoredKeys,
     /// End of the validity of the certificate in use.
     expires: SystemTime,
@@ -80,66 +68,37 @@ pub async fn run(
 ) -> Result<RunEnd> {
     let keys = keys::StoredKeys::new(&local.keys_directory, &local.node, &durable)?;
     let expires = keys.load(&durable)?.certificate_details().expires;
-    let listener = control::listen(&local.control_socket).await?;
-    // Invocations of the previous incarnation must end first, or they could change services unnoticed.
-    let (notes, leftovers) = InvocationRecords::open(&local.control_socket.with_file_name("invocations"))?;
-    if leftovers > 0 {
-        tracing::warn!("killed {leftovers} agent processes that the previous incarnation of this daemon left running");
-    }
-    let (client_sender, mut client_events) = mpsc::channel(1024);
-    let gate = SocketPermissions::new(&local.control_socket, &config);
-    tokio::spawn(control::serve_clients(listener, client_sender, gate.access()));
-    let mut terminate = signal(SignalKind::terminate()).context("cannot listen for SIGTERM")?;
-    let mut interrupt = signal(SignalKind::interrupt()).context("cannot listen for SIGINT")?;
-    let mut hangup = signal(SignalKind::hangup()).context("cannot listen for SIGHUP")?;
-    let (task_sender, mut task_results) = mpsc::unbounded_channel();
-    let (result_sender, mut results) = mpsc::unbounded_channel::<(InvocationId, InvocationResult)>();
-    let (changed_sender, mut changed) = mpsc::unbounded_channel();
+    let (host, mut events) = Host::start(local, &config).await?;
     let (strained_sender, mut strained) = mpsc::unbounded_channel();
     let (member_sender, mut member_events) = mpsc::unbounded_channel();
     watch_pressure(&strained_sender);
-    let runner = RunnerOptions { env: agents_environment(local), notes: Some(notes), ..RunnerOptions::default() };
-    let services = ServiceOptions {
-        directory: local.control_socket.with_file_name("services"),
-        prefix: local.container_prefix.clone(),
-        runner: runner.clone(),
-    };
     let session = RemoteSession { incarnation, boot: boot_id(), release: Release::current() };
-    let watchdog_news = Arc::new(Notify::new());
-    let mut manager = ServiceManager::detect();
     let mut daemon = RemoteDaemon {
-        has_service_manager: manager.is_present(),
-        task_results: task_sender,
+        host,
         keys,
         expires,
-        watchdog: WatchdogDriver::new(Arc::clone(&watchdog_news)),
         node,
         // The disk repeats failed writes. Until then, the daemon starts with the previous members.
         disk: state.into_writer(drop)?,
-        invocations: Runner::new(runner, result_sender.clone()),
-        services: Services::new(services, result_sender, changed_sender),
         connections: MemberConnections::new(local.keys_directory.clone(), session, member_sender)
             .context("cannot start the thread of the connections")?,
         members: BTreeMap::new(),
-        clients: Clients::new(),
-        gate,
         durable,
         config,
     };
     let mut addresses = Addresses::new(local, &daemon.config)?;
     daemon.apply_config();
-    manager.report_ready();
+    daemon.host.manager.report_ready();
     let mut key_checks = tokio::time::interval(keys::CHECK_INTERVAL);
     key_checks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     let (reason, kind) = loop {
         addresses.apply_config(&daemon.config);
-        manager.report_status(daemon.node.status_line());
+        daemon.host.manager.report_status(daemon.node.status_line());
         if daemon.node.is_leaving() {
-            manager.report_stopping();
-            daemon.services.prepare_shutdown();
+            daemon.host.prepare_shutdown();
         }
-        if manager.is_heartbeat_due() {
-            manager.send_heartbeat();
+        if daemon.host.manager.is_heartbeat_due() {
+            daemon.host.manager.send_heartbeat();
         }
         if let Some(end) = daemon.update_watchdog()? {
             break end;
@@ -147,26 +106,26 @@ pub async fn run(
         if let Some(end) = daemon.check_certificate()? {
             break end;
         }
-        let deadlines = daemon.node.deadline().into_iter().chain(manager.deadline()).chain(daemon.watchdog.deadline());
+        let deadlines = daemon.node.deadline().into_iter().chain(daemon.host.deadline());
         let look = daemon.time_until_leaving().unwrap_or(Duration::MAX).min(Duration::from_secs(3600));
         let deadline = deadlines.fold(Instant::now() + look, Instant::min);
         let input = tokio::select! {
             biased;
             Some(event) = member_events.recv() => Some(daemon.convert_member_event(event)),
-            Some((id, finished)) = results.recv() => Some(RemoteInput::InvocationDone(id, finished)),
-            Some(resource) = changed.recv() => Some(RemoteInput::ServiceChanged(resource)),
+            Some((id, finished)) = events.results.recv() => Some(RemoteInput::InvocationDone(id, finished)),
+            Some(resource) = events.changed.recv() => Some(RemoteInput::ServiceChanged(resource)),
             Some(()) = strained.recv() => Some(RemoteInput::Strained),
-            Some(event) = client_events.recv() => daemon.on_client_event(event),
+            Some(event) = events.clients.recv() => daemon.on_client_event(event),
             () = addresses.wait_for_change() => Some(RemoteInput::Addresses(addresses.last_check().local)),
-            () = watchdog_news.notified() => None,
-            Some(result) = task_results.recv() => Some(result),
-            _ = hangup.recv() => {
+            () = events.watchdog_news.notified() => None,
+            Some(result) = events.inputs.recv() => Some(result),
+            _ = events.hangup.recv() => {
                 // The log has the error.
                 let _ = daemon.reload_keys();
                 None
             }
-            _ = terminate.recv() => Some(RemoteInput::Shutdown),
-            _ = interrupt.recv() => Some(RemoteInput::Shutdown),
+            _ = events.terminate.recv() => Some(RemoteInput::Shutdown),
+            _ = events.interrupt.recv() => Some(RemoteInput::Shutdown),
             () = tokio::time::sleep_until(deadline.into()) => Some(RemoteInput::Wake),
             _ = key_checks.tick() => Some(RemoteInput::KeyProblem(daemon.keys.problem(&daemon.durable))),
         };
@@ -176,7 +135,7 @@ pub async fn run(
         }
     };
     tracing::info!("pacelined ends: {reason}");
-    daemon.invocations.kill_all();
+    daemon.host.invocations.kill_all();
     tokio::time::sleep(EXIT_PAUSE).await;
     if daemon.time_until_leaving().is_none() {
         bail!(Misconfigured(expiry_error(&local.node)));
@@ -227,19 +186,18 @@ impl RemoteDaemon {
     /// Follows the present part of the cluster file.
     fn apply_config(&mut self) {
         self.connections.apply_config(&self.config);
-        self.gate.apply_config(&self.config);
-        self.services.apply_config(&self.config);
+        self.host.apply_config(&self.config);
     }
 
     /// Arms, feeds or disarms the watchdog. Returns `Some` if the node stops.
     fn update_watchdog(&mut self) -> Result<Option<Stop>> {
         let has_lease = self.node.has_lease(Instant::now());
-        let before = self.watchdog.armed().cloned();
-        self.watchdog.apply_config(self.node.watchdog(), has_lease);
-        if self.watchdog.is_heartbeat_due() && has_lease {
-            self.watchdog.send_heartbeat();
+        let before = self.host.watchdog.armed().cloned();
+        self.host.watchdog.apply_config(self.node.watchdog(), has_lease);
+        if self.host.watchdog.is_heartbeat_due() && has_lease {
+            self.host.watchdog.send_heartbeat();
         }
-        let armed = self.watchdog.armed().cloned();
+        let armed = self.host.watchdog.armed().cloned();
         if armed == before { Ok(None) } else { self.step(RemoteInput::Watchdog(armed)) }
     }
 
@@ -260,15 +218,11 @@ impl RemoteDaemon {
     fn on_client_event(&mut self, event: ClientEvent) -> Option<RemoteInput> {
         match event {
             ClientEvent::Connected(client, its) => {
-                self.clients.insert(client, its);
+                self.host.clients.insert(client, its);
                 None
             }
             ClientEvent::Request(client, ControlRequest::EndAgent { invocation, reason }) => {
-                if !self.invocations.refuse_invocation(&invocation, &reason) {
-                    let message = format!("no agent with the invocation ID {invocation:?} is running on this node");
-                    let refused = ControlResponse::Refused { kind: Refusal::NotFound, message, hint: None };
-                    self.reply(client, refused);
-                }
+                self.host.end_agent(client, &invocation, &reason);
                 None
             }
             ClientEvent::Request(client, ControlRequest::ReloadKeys) => {
@@ -279,12 +233,12 @@ impl RemoteDaemon {
                         ControlResponse::Refused { kind: Refusal::Invalid, message: format!("{error:#}"), hint }
                     }
                 };
-                self.reply(client, response);
+                self.host.reply(client, response);
                 None
             }
             ClientEvent::Request(client, request) => Some(RemoteInput::Request(client, request)),
             ClientEvent::Gone(client) => {
-                self.clients.remove(&client);
+                self.host.clients.remove(&client);
                 Some(RemoteInput::ClientGone(client))
             }
         }
@@ -297,15 +251,6 @@ impl RemoteDaemon {
         }
     }
 
-    fn reply(&mut self, client: crm::node::ClientId, response: ControlResponse) {
-        if let Some(its) = self.clients.get(&client)
-            && its.answers.try_send(response.into()).is_err()
-        {
-            tracing::warn!("closed the connection of a client that does not read its replies from the control socket");
-            self.clients.remove(&client);
-        }
-    }
-
     /// Runs one step of the node and the requested actions. Returns `Some` if the node stops.
     fn step(&mut self, input: RemoteInput) -> Result<Option<Stop>> {
         for effect in self.node.step(current_moment(), input) {
@@ -314,32 +259,21 @@ impl RemoteDaemon {
                 RemoteEffect::CheckWatchdog(member, id, path) => {
                     self.send(&member, FromRemote::WatchdogChecked(id, check_watchdog(self.node.name(), &path)));
                 }
-                RemoteEffect::Start(id, invocation) => self.invocations.start(id, invocation),
-                RemoteEffect::Do(id, task) => self.services.start_task(id, task),
-                RemoteEffect::Kill(id) => {
-                    self.invocations.kill(&id);
-                    self.services.cancel_task(&id);
-                }
-                RemoteEffect::Reply(client, response) => self.reply(client, response),
+                RemoteEffect::Start(id, invocation) => self.host.invocations.start(id, invocation),
+                RemoteEffect::Do(id, task) => self.host.services.start_task(id, task),
+                RemoteEffect::Kill(id) => self.host.kill(&id),
+                RemoteEffect::Reply(client, response) => self.host.reply(client, response),
                 RemoteEffect::File(text) => self.store_file(text)?,
-                RemoteEffect::Disarm => self.watchdog.disarm(),
+                RemoteEffect::Disarm => self.host.watchdog.disarm(),
                 RemoteEffect::CheckProgram => {
-                    let check = check_installed_program(self.has_service_manager, self.keys.problem(&self.durable));
-                    let results = self.task_results.clone();
-                    // Sending fails only when the daemon ends.
-                    tokio::spawn(async move { drop(results.send(RemoteInput::ProgramChecked(check.await))) });
+                    let check =
+                        check_installed_program(self.host.manager.is_present(), self.keys.problem(&self.durable));
+                    self.host.spawn(check, RemoteInput::ProgramChecked);
                 }
                 RemoteEffect::Reboot => {
-                    let (reboot, results) = (
-                        power::reboot_host(self.has_service_manager, self.keys.problem(&self.durable)),
-                        self.task_results.clone(),
-                    );
-                    tokio::spawn(async move {
-                        drop(
-                            results
-                                .send(reboot.await.map_or_else(RemoteInput::RebootFailed, |()| RemoteInput::Shutdown)),
-                        );
-                    });
+                    let reboot = power::reboot_host(self.host.manager.is_present(), self.keys.problem(&self.durable));
+                    self.host
+                        .spawn(reboot, |end| end.map_or_else(RemoteInput::RebootFailed, |()| RemoteInput::Shutdown));
                 }
                 RemoteEffect::Stop(reason, kind) => return Ok(Some((reason, kind))),
             }

@@ -1,7 +1,7 @@
 //! Converts data of the ring thread to types of the control interface.
 
+use api::control::{CertificateReport, ControlResponse, LinkReport, PeerLinks, Refusal, RingReport, TimeReport};
 use config::NodeId;
-use crm::control::{CertificateReport, ControlResponse, LinkReport, PeerLinks, Refusal, RingReport, TimeReport};
 use membership::DerivedTime;
 use membership_io::{Certificate, LinkStatus, PeerStatus, RingThreadStatus};
 use std::collections::BTreeMap;
@@ -66,7 +66,7 @@ fn time_report(of: &DerivedTime) -> TimeReport {
 fn peer_links(peer: &PeerStatus) -> PeerLinks {
     PeerLinks {
         version: peer.version,
-        incarnation: peer.incarnation.map(|life| life.to_string()),
+        incarnation: peer.incarnation.map(|incarnation| incarnation.to_string()),
         links: peer.links.iter().map(link_report).collect(),
         certificate: peer.certificate.as_ref().map(certificate_report),
     }

@@ -2,8 +2,8 @@
 //! that expire soon.
 
 use crate::keys::KnownCertificates;
+use api::risk::{Risk, RiskKind};
 use config::NodeId;
-use crm::risk::{Risk, RiskKind};
 use membership_io::{Certificate, PeerStatus, RingThreadStatus};
 use std::collections::BTreeMap;
 use std::time::SystemTime;

@@ -4,6 +4,7 @@
 mod reader;
 mod seen;
 
+use crm::node::Input;
 use fencing::sbd::{DiskSlot, reads_needed};
 use fencing::watchdog::time_until_off;
 use reader::DiskReader;
@@ -19,7 +20,7 @@ struct SharedState {
     /// Set after a request to stop this host. If the host continues to run, its watchdog must reset it.
     is_condemned: AtomicBool,
     /// Channel for requests to leave the cluster.
-    dismissed: UnboundedSender<()>,
+    dismissed: UnboundedSender<Input>,
     seen: SeenDisks,
 }
 
@@ -33,7 +34,7 @@ pub struct SbdDisks {
 impl SbdDisks {
     /// Starts without any disks. The record of disks read since the last boot is next to `socket`, the control socket.
     /// `dismissed` receives requests to leave the cluster.
-    pub fn new(socket: &Path, dismissed: UnboundedSender<()>) -> SbdDisks {
+    pub fn new(socket: &Path, dismissed: UnboundedSender<Input>) -> SbdDisks {
         let seen = SeenDisks::open(socket.with_file_name("disks-seen"));
         let node = SharedState { is_condemned: AtomicBool::new(false), dismissed, seen };
         SbdDisks { node: Arc::new(node), slot: None, readers: Vec::new() }

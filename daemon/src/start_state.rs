@@ -6,8 +6,8 @@ use crate::config_history::ConfigHistory;
 use crate::disk::{self, Damaged, StateDirectory};
 use crate::local::LocalConfig;
 use anyhow::{Context, Result};
-use crm::cib::{Durable, Generation};
-use crm::node::{Founding, FoundingMark, NodeOptions};
+use api::{Founding, FoundingMark};
+use cib::{Durable, Generation};
 use std::fs::{self, File};
 use std::io::ErrorKind;
 use std::path::Path;
@@ -69,7 +69,7 @@ impl StartState {
         let Some(FoundingMark { founding, revoked }) = read_mark(&local.keys_directory)? else {
             return StartState::without_state(local);
         };
-        let durable = Durable { revoked, ..NodeOptions::first_durable(read_cluster_file(local)?) };
+        let durable = Durable { revoked, ..Durable::first(read_cluster_file(local)?) };
         Ok(StartState { durable, founding: Some(founding) })
     }
 
@@ -79,7 +79,7 @@ impl StartState {
             |it: &Durable| config::parse_stored(&it.text).config.is_some_and(|it| it.nodes.contains_key(&local.node));
         let durable = match ConfigHistory::new(&local.state_directory).newest().filter(has_node) {
             Some(newest) => newest,
-            None => NodeOptions::first_durable(read_cluster_file(local)?),
+            None => Durable::first(read_cluster_file(local)?),
         };
         Ok(StartState { durable, founding: None })
     }
@@ -155,7 +155,7 @@ mod tests {
         assert!(StartState::read(&local).unwrap().founding.is_none() && dir.join("state/cib.json").exists());
         for start in [load(), load()] {
             assert!(start.founding.is_none());
-            assert_eq!(start.durable, NodeOptions::first_durable(later.clone()));
+            assert_eq!(start.durable, Durable::first(later.clone()));
         }
         assert!(dir.join("state/cib.damaged.json").exists());
         fs::remove_dir_all(&dir).unwrap();

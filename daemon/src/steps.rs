@@ -13,7 +13,7 @@ const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 /// Monitor for long steps.
 #[derive(Debug, Default)]
 pub struct StepMonitor {
-    told: Option<Instant>,
+    logged: Option<Instant>,
 }
 
 impl StepMonitor {
@@ -25,6 +25,7 @@ impl StepMonitor {
             Input::Notice(_) | Input::Link { .. } | Input::Warning(_) | Input::Left => "an event of the ring",
             Input::Introduction { .. } | Input::Dismissal { .. } => "the list of members from another node",
             Input::RingRisks(_) => "a check of links and certificates",
+            Input::IncidentsRead(_) => "a reply with old incidents",
             Input::HostProblems(_) | Input::HostChecked(..) => "a check of this host",
             Input::Addresses { .. } => "an address change",
             Input::Arbiter { .. } | Input::ArbiterConnection(_) => "a decision of the arbiter",
@@ -46,10 +47,10 @@ impl StepMonitor {
     /// Returns a warning if a step took at least half of its limit, at most once per [`WARNING_INTERVAL`].
     pub fn check_duration(&mut self, what: &str, start: Instant, end: Instant, token: Duration) -> Option<String> {
         let (took, allowed) = (end.saturating_duration_since(start), token / LIMIT_DIVISOR);
-        if took < allowed / 2 || self.told.is_some_and(|told| end < told + WARNING_INTERVAL) {
+        if took < allowed / 2 || self.logged.is_some_and(|logged| end < logged + WARNING_INTERVAL) {
             return None;
         }
-        self.told = Some(end);
+        self.logged = Some(end);
         let (took, allowed) = (took.as_millis(), allowed.as_millis());
         Some(format!("processing {what} blocked this node for {took} ms (must stay below {allowed} ms)"))
     }
@@ -67,8 +68,8 @@ mod tests {
             steps.check_duration("a deadline", start + ms(from), start + ms(from + time), Duration::from_secs(1))
         };
         assert_eq!(took(0, 49), None);
-        let told = took(100, 51).unwrap();
-        assert_eq!(told, "processing a deadline blocked this node for 51 ms (must stay below 100 ms)");
+        let logged = took(100, 51).unwrap();
+        assert_eq!(logged, "processing a deadline blocked this node for 51 ms (must stay below 100 ms)");
         assert_eq!(took(200, 90), None);
         assert!(took(70_000, 90).is_some());
     }

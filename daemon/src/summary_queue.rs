@@ -2,7 +2,7 @@
 //! cost, the longer the pause before the next one. Even in a large cluster, clients that request it continuously thus
 //! use little CPU time, and an occasional request gets its reply at once.
 
-use crm::node::ClientId;
+use crm::shell::ClientId;
 use std::time::{Duration, Instant};
 
 /// Client ID for requests on behalf of all waiting clients. No connection has this number.
@@ -68,20 +68,20 @@ mod tests {
     #[test]
     fn the_first_is_answered_at_once_and_many_together_after_a_pause() {
         let start = Instant::now();
-        let mut onlookers = SummaryQueue::new(start);
-        assert_eq!(onlookers.deadline(), None);
-        onlookers.add_client(ClientId(1));
-        assert_eq!(onlookers.deadline(), Some(start));
-        assert!(onlookers.start_summary(start) && !onlookers.start_summary(start), "asked once");
+        let mut summaries = SummaryQueue::new(start);
+        assert_eq!(summaries.deadline(), None);
+        summaries.add_client(ClientId(1));
+        assert_eq!(summaries.deadline(), Some(start));
+        assert!(summaries.start_summary(start) && !summaries.start_summary(start), "asked once");
         let cost = Duration::from_millis(1);
-        assert_eq!(onlookers.finish_summary(start + cost), [ClientId(1)]);
-        onlookers.add_client(ClientId(1));
-        onlookers.add_client(ClientId(2));
+        assert_eq!(summaries.finish_summary(start + cost), [ClientId(1)]);
+        summaries.add_client(ClientId(1));
+        summaries.add_client(ClientId(2));
         let next = start + cost + 2 * CPU_TIME_DIVISOR * cost;
-        assert!(!onlookers.start_summary(next - cost) && onlookers.start_summary(next));
-        onlookers.add_client(ClientId(3));
+        assert!(!summaries.start_summary(next - cost) && summaries.start_summary(next));
+        summaries.add_client(ClientId(3));
         let late = next + Duration::from_secs(9);
-        assert_eq!(onlookers.finish_summary(late), [ClientId(1), ClientId(2)], "client 3 gets the next summary");
-        assert_eq!(onlookers.deadline(), Some(late + MAX_PAUSE), "the pause is limited");
+        assert_eq!(summaries.finish_summary(late), [ClientId(1), ClientId(2)], "client 3 gets the next summary");
+        assert_eq!(summaries.deadline(), Some(late + MAX_PAUSE), "the pause is limited");
     }
 }

@@ -5,7 +5,7 @@
 //! such as `sm-notify`. That directory therefore also has links to all programs in `/usr/sbin`. It is not in `PATH`,
 //! because there these links would hide what an administrator has installed in `/usr/local`.
 
-use crm::control::AGENT_COMMANDS;
+use api::control::AGENT_COMMANDS;
 use std::collections::BTreeMap;
 use std::io;
 use std::os::unix::fs::symlink;

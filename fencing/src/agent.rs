@@ -85,9 +85,9 @@ pub fn parameter_errors(device: &Device, finished: &InvocationResult) -> Vec<Str
     let is_content = !matches!(finished.exit, Exit::Code(code) if code != 0);
     let text = redact(&finished.stderr, &device.params);
     // Agents print each error twice: with and without a timestamp.
-    let told = text.lines().filter_map(|line| line.split_once("Failed: ")).map(|(_, words)| single_line(words));
-    let told: BTreeSet<String> = told.filter(|_| !is_content).collect();
-    told.into_iter().collect()
+    let failures = text.lines().filter_map(|line| line.split_once("Failed: ")).map(|(_, words)| single_line(words));
+    let failures: BTreeSet<String> = failures.filter(|_| !is_content).collect();
+    failures.into_iter().collect()
 }
 
 /// Returns the invocation that prints the metadata of a fence agent, for [`resource_agents::Metadata::parse`].
@@ -116,7 +116,7 @@ pub fn action_result(
             let words = words.map(|words| format!("; last output: {words}")).unwrap_or_default();
             format!("{agent} did not finish within {:?} and was killed{words}", device.timeout_of(command))
         }
-        Exit::Refused(what) | Exit::Told(_, what) => format!("{agent}: {what}"),
+        Exit::Refused(what) | Exit::Reported(_, what) => format!("{agent}: {what}"),
         Exit::Cancelled => format!("{agent} was killed before it finished"),
         Exit::NotStarted(StartError::Missing(_)) => {
             let places: Vec<String> = directories.iter().map(|directory| directory.display().to_string()).collect();
@@ -233,18 +233,18 @@ mod tests {
 
     #[test]
     fn the_plug_has_the_name_that_the_agent_knows() {
-        let said = |device: &Device, parameters: &str| {
+        let message = |device: &Device, parameters: &str| {
             let text = format!("<resource-agent name=\"x\"><parameters>{parameters}</parameters></resource-agent>");
             let description = Description::from_metadata(&resource_agents::Metadata::parse(&text).unwrap());
             let alpha = NodeId::new("alpha").unwrap();
             action_invocation(device, Some(&description), &alpha, Command::Off, &[]).unwrap().stdin.unwrap()
         };
         let (port, both) = ("<parameter name=\"port\"/>", "<parameter name=\"port\"/><parameter name=\"plug\"/>");
-        assert!(said(&device(&[]), port).ends_with("\nport=outlet 3\n"));
-        assert!(said(&device(&[]), both).ends_with("\nplug=outlet 3\n"));
+        assert!(message(&device(&[]), port).ends_with("\nport=outlet 3\n"));
+        assert!(message(&device(&[]), both).ends_with("\nplug=outlet 3\n"));
         let named = |name: &str| Device { plug_parameter: Some(name.to_owned()), ..device(&[]) };
-        assert!(said(&named("domain"), both).ends_with("\ndomain=outlet 3\n"));
-        assert!(said(&named(NO_PLUG), both).ends_with("nodename=alpha\n"));
+        assert!(message(&named("domain"), both).ends_with("\ndomain=outlet 3\n"));
+        assert!(message(&named(NO_PLUG), both).ends_with("nodename=alpha\n"));
     }
 
     #[test]

@@ -185,7 +185,7 @@ enum AttemptPhase {
         until: Instant,
     },
     /// The attempt has ended and was reported to the cluster.
-    Told(FencingAttempt),
+    Reported(FencingAttempt),
 }
 
 impl AttemptPhase {
@@ -266,7 +266,7 @@ impl Fencer {
         let pauses = self.cases.values().filter_map(|case| match case.phase {
             AttemptPhase::Pausing { until } => Some(until),
             AttemptPhase::Confirming { until, .. } => self.may_time_out(&case.request).then_some(until),
-            AttemptPhase::Watching | AttemptPhase::Held | AttemptPhase::Trying(_) | AttemptPhase::Told(_) => None,
+            AttemptPhase::Watching | AttemptPhase::Held | AttemptPhase::Trying(_) | AttemptPhase::Reported(_) => None,
         });
         let steps = self.device_calls().filter_map(|errand| match errand.step {
             CallState::Waiting { until } => {
@@ -332,7 +332,7 @@ impl Fencer {
                 Some(case) => RequestState { request, since: now, doubted_since: None, ..case },
                 None => RequestState { request, since: now, doubted_since: None, phase: AttemptPhase::Watching },
             };
-            if let AttemptPhase::Told(attempt) = &case.phase
+            if let AttemptPhase::Reported(attempt) = &case.phase
                 && regrouped
                 && !self.candidates.is_empty()
                 && attempt.number == case.request.failed_attempts
@@ -360,13 +360,13 @@ impl Fencer {
                 let continues = self.is_syncing && trial.errands.iter().all(|it| it.running_invocation().is_some());
                 assigned.is_none() && !continues || trial.number != number
             }
-            AttemptPhase::Confirming { attempt, .. } | AttemptPhase::Told(attempt) => attempt.number != number,
+            AttemptPhase::Confirming { attempt, .. } | AttemptPhase::Reported(attempt) => attempt.number != number,
         };
         if stale {
             kill_attempt(&std::mem::replace(&mut case.phase, AttemptPhase::Watching), out);
         }
         if matches!(case.phase, AttemptPhase::Confirming { .. }) {
-            return self.judge_confirmation(now, id, out);
+            return self.check_confirmation(now, id, out);
         }
         if matches!(case.phase, AttemptPhase::Watching | AttemptPhase::Pausing { .. } | AttemptPhase::Held) {
             case.phase = match &assigned {
@@ -459,7 +459,7 @@ impl Fencer {
     }
 
     /// Reports an attempt whose devices have confirmed, unless it must wait for the loss of its target.
-    fn judge_confirmation(&mut self, now: Instant, id: RequestId, out: &mut Vec<Output>) {
+    fn check_confirmation(&mut self, now: Instant, id: RequestId, out: &mut Vec<Output>) {
         let RequestState { request, phase, .. } = &self.cases[&id];
         let AttemptPhase::Confirming { attempt, until } = phase else { return };
         let mut error = attempt.devices.iter().find_map(|device| self.barred_because(request, device));
@@ -479,7 +479,7 @@ impl Fencer {
 
     fn report_attempt(&mut self, attempt: FencingAttempt, out: &mut Vec<Output>) {
         let case = self.cases.get_mut(&attempt.request).expect("only open requests have attempts");
-        case.phase = AttemptPhase::Told(attempt.clone());
+        case.phase = AttemptPhase::Reported(attempt.clone());
         out.push(Output::Attempted(attempt));
     }
 
@@ -679,7 +679,7 @@ impl Fencer {
         if self.online.contains_key(&target) || self.ended.contains(&target) {
             out.extend(report.map(Output::CalledOff));
         }
-        self.judge_confirmation(now, id, out);
+        self.check_confirmation(now, id, out);
     }
 }
 

@@ -116,7 +116,7 @@ pub enum Output {
 #[derive(Debug)]
 pub struct Client {
     access: BmcCredentials,
-    wish: PowerRequest,
+    power_request: PowerRequest,
     timeouts: BmcTimeouts,
     phase: Phase,
     /// Handshake for one more login, if a request of this one was repeated.
@@ -134,9 +134,14 @@ enum Phase {
 impl Client {
     /// Returns a client that has not started yet. `entropy` must never be reused, since the session keys depend on it.
     #[must_use]
-    pub fn new(access: BmcCredentials, wish: PowerRequest, timeouts: BmcTimeouts, entropy: [u8; 32]) -> Client {
+    pub fn new(
+        access: BmcCredentials,
+        power_request: PowerRequest,
+        timeouts: BmcTimeouts,
+        entropy: [u8; 32],
+    ) -> Client {
         let handshake = Handshake::new(access.suite.unwrap_or(Suite::Sha256), entropy);
-        Client { access, wish, timeouts, phase: Phase::New(handshake), second_login: None }
+        Client { access, power_request, timeouts, phase: Phase::New(handshake), second_login: None }
     }
 
     /// Handles an input and returns the resulting actions.
@@ -174,7 +179,8 @@ impl Client {
                 self.second_login = login.second_handshake();
                 result.map(|keys| {
                     let Some(keys) = keys else { return };
-                    let session = Session::begin(now, keys, self.access.privilege, self.wish, self.timeouts, out);
+                    let session =
+                        Session::begin(now, keys, self.access.privilege, self.power_request, self.timeouts, out);
                     self.phase = Phase::Session(session);
                 })
             }

@@ -1,92 +1,156 @@
-//! Converts Pacemaker's bundles to containers with replicas.
+//! Reads Pacemaker's bundles, and converts them to containers with replicas.
 
+use crate::ReadError;
+use crate::attributes::{read_set, to_typed_sets};
+use crate::legacy::rename_options;
+use crate::resource::read_resource;
+use crate::xml::{Element, Xml};
 use config::{AgentRef, Container, Engine, MetaAttributes, REPLICA, Service, ServiceAddress};
-use scheduler::situation::{Bundle, BundlePort, Configuration, Mount, NetworkOptions, Resource, ResourceKind};
+use scheduler::situation::{AttributeSet, Configuration, Resource, ResourceKind};
 use std::collections::BTreeSet;
 
-/// Replaces the bundles that have an equivalent. The container gets the name of its bundle.
-pub(crate) fn convert_bundles(configuration: &mut Configuration, left_out: &mut Vec<String>) {
-    let mut gone = BTreeSet::new();
-    for top in &mut configuration.resources {
-        let ResourceKind::Bundle(bundle) = &top.kind else { continue };
-        let Some(container) = convert_container(&top.id, bundle) else { continue };
-        left_out.extend(
-            differences(bundle).map(|it| format!("the bundle {}, now a container with replicas: {it}", top.id)),
-        );
-        gone.extend(bundle.primitive.iter().map(|it| it.id.clone()));
-        let number = |text: &Option<String>| text.as_ref()?.parse::<i64>().ok().filter(|number| *number > 0);
-        let promoted_max = number(&bundle.container.promoted_max).filter(|_| container.agent.is_some());
-        let instances = MetaAttributes {
-            clone_max: number(&bundle.container.replicas).or(promoted_max).or(Some(1)),
-            clone_node_max: number(&bundle.container.replicas_per_host),
-            promoted_max,
-            ..MetaAttributes::default()
-        };
-        let mut inner = bundle.primitive.clone().unwrap_or_default();
-        inner.meta.extend(top.meta.iter().cloned());
-        crate::merge::merge(&mut inner.meta);
-        let kind = ResourceKind::Primitive(Some(AgentRef::Service(Service::Container(container))));
-        *top = config::replicated(Resource { id: top.id.clone(), kind, ..inner }, instances);
+/// Bundle without its primitive, which takes its place in the configuration until the conversion.
+#[derive(Default)]
+pub(crate) struct Bundle {
+    pub(crate) id: String,
+    /// Name of the primitive, or of the bundle if it has none.
+    pub(crate) inner: String,
+    /// Name of the container engine.
+    pub(crate) engine: String,
+    container: Container,
+    /// Numbers of replicas.
+    instances: MetaAttributes,
+    meta: Vec<AttributeSet>,
+    /// Descriptions of what the conversion changes.
+    differences: Vec<String>,
+}
+
+/// Reads a bundle. Adds its primitive, or an empty one, to `resources`.
+pub(crate) fn read_bundle<'a>(
+    xml: &mut Xml<'a>,
+    element: &Element<'a>,
+    resources: &mut Vec<Resource>,
+) -> Result<Bundle, ReadError> {
+    let mut it = Bundle { id: element.text("id"), ..Bundle::default() };
+    it.add_difference(
+        "its containers have other names, so Pacemaker must stop them first; pull the image on each node",
+    );
+    let mut inner = None;
+    xml.for_each_child(element, &mut |xml, child| {
+        match child.name {
+            "meta_attributes" => return read_set(xml, &child).map(|set| it.meta.push(set)),
+            "primitive" => return read_resource(xml, &child).map(|read| inner = read),
+            "docker" | "podman" | "rkt" => it.read_engine(&child),
+            "network" => it.read_network(&child),
+            _ => {}
+        }
+        xml.for_each_child(&child, &mut |xml, mapping| {
+            it.container.ports.extend(read_port(&mapping));
+            it.container.mounts.extend(read_mount(&it.id, &mapping));
+            xml.skip(&mapping)
+        })
+    })?;
+    rename_options(&mut it.meta);
+    if let Some(Resource { id, .. }) = &inner {
+        // The command is Pacemaker's executor.
+        it.container.run = None;
+        it.add_difference(&format!(
+            "the agent of {id} runs without a daemon in the container, and can set only its promotion score; \
+             constraints on it are dropped"
+        ));
     }
-    crate::references::remove_references(configuration, &gone);
+    let inner = inner.unwrap_or_else(|| Resource { id: it.id.clone(), ..Resource::default() });
+    it.inner.clone_from(&inner.id);
+    resources.push(inner);
+    Ok(it)
 }
 
-/// Returns `None` for other engines, and for other agents than those of OCF.
-fn convert_container(id: &str, bundle: &Bundle) -> Option<Container> {
-    let Bundle { container, network, storage, primitive } = bundle;
-    let engine = [Engine::Podman, Engine::Docker].into_iter().find(|it| it.as_str() == container.technology)?;
-    let agent = match primitive.as_ref().map(Resource::agent) {
-        None => None,
-        Some(Some(AgentRef::Ocf { provider, kind })) => Some((provider.clone(), kind.clone())),
-        Some(_) => return None,
-    };
-    let options = container.options.iter().flat_map(|text| text.split_whitespace()).map(str::to_owned);
-    Some(Container {
-        engine,
-        image: container.image.clone(),
-        // With a primitive, the command is Pacemaker's executor.
-        run: container.run_command.clone().filter(|_| agent.is_none()),
-        ports: network.iter().flat_map(|it| &it.ports).filter_map(convert_port).collect(),
-        mounts: storage.iter().filter_map(|mount| convert_mount(id, mount)).collect(),
-        options: container.network.iter().map(|name| format!("--network={name}")).chain(options).collect(),
-        address: network.as_ref().and_then(convert_address),
-        agent,
-        is_replicated: true,
-        ..Container::default()
-    })
+impl Bundle {
+    fn add_difference(&mut self, text: &str) {
+        self.differences.push(format!("the bundle {}, now a container with replicas: {text}", self.id));
+    }
+
+    fn read_engine(&mut self, element: &Element) {
+        let number = |name| element.get(name)?.parse::<i64>().ok().filter(|number| *number > 0);
+        self.instances.clone_max = number("replicas");
+        self.instances.clone_node_max = number("replicas-per-host");
+        self.instances.promoted_max = number("promoted-max").or_else(|| number("masters"));
+        self.engine = element.name.to_owned();
+        self.container.image = element.text("image");
+        self.container.run = element.owned("run-command");
+        let options = element.text("options");
+        self.container.options.extend(element.get("network").map(|name| format!("--network={name}")));
+        self.container.options.extend(options.split_whitespace().map(str::to_owned));
+        if options.contains(['"', '\'', '\\', '$']) {
+            self.add_difference("no shell reads `engine-options`, so correct the quotes and variables there");
+        }
+    }
+
+    fn read_network(&mut self, element: &Element) {
+        if let Some(name) = element.get("host-interface") {
+            self.add_difference(&format!("its addresses select the interface, not {name}"));
+        }
+        if let Some(ip) = element.get("ip-range-start") {
+            let prefix = element.get("host-netmask").and_then(|text| text.parse().ok());
+            self.container.address = ip.parse().ok().map(|ip| ServiceAddress { ip, prefix, interface: None });
+            self.add_difference("the replicas are not in each other's /etc/hosts");
+        }
+    }
+
+    /// Returns the clone of replicas. Returns `None` for other engines, and for other agents than those of OCF.
+    fn convert(&self, mut inner: Resource) -> Option<Resource> {
+        let engine = [Engine::Podman, Engine::Docker].into_iter().find(|it| it.as_str() == self.engine)?;
+        let agent = match inner.agent() {
+            Some(AgentRef::Ocf { provider, kind }) => Some((provider.clone(), kind.clone())),
+            None if self.inner == self.id => None,
+            _ => return None,
+        };
+        let mut meta = to_typed_sets::<MetaAttributes>(self.meta.clone());
+        let take_limit =
+            |values: &mut MetaAttributes| values.promotable.take()?.then(|| values.promoted_max.take().unwrap_or(1));
+        let of_meta = meta.iter_mut().find_map(|set| take_limit(&mut set.values));
+        let promoted_max = self.instances.promoted_max.or(of_meta).filter(|_| agent.is_some());
+        let clone_max = self.instances.clone_max.or(promoted_max).or(Some(1));
+        let instances = MetaAttributes { clone_max, promoted_max, ..self.instances.clone() };
+        inner.meta.extend(meta);
+        crate::merge::merge(&mut inner.meta);
+        let container = Container { engine, agent, is_replicated: true, ..self.container.clone() };
+        let kind = ResourceKind::Primitive(Some(AgentRef::Service(Service::Container(container))));
+        Some(config::replicated(Resource { id: self.id.clone(), kind, ..inner }, instances))
+    }
 }
 
-fn convert_port(port: &BundlePort) -> Option<String> {
-    let outer = port.port.as_ref().or(port.range.as_ref())?;
-    Some(format!("{outer}:{}", port.internal_port.as_ref().unwrap_or(outer)))
+/// Adds the bundles that have an equivalent. The container gets the name of its bundle.
+pub(crate) fn convert_bundles(configuration: &mut Configuration, bundles: &[Bundle], left_out: &mut Vec<String>) {
+    let mut gone = BTreeSet::new();
+    for bundle in bundles {
+        let Some(at) = configuration.resources.iter().position(|it| it.id == bundle.inner) else { continue };
+        gone.extend([bundle.inner.clone(), bundle.id.clone()]);
+        if let Some(replicas) = bundle.convert(configuration.resources.remove(at)) {
+            configuration.resources.insert(at, replicas);
+            gone.remove(&bundle.id);
+            left_out.extend(bundle.differences.iter().cloned());
+        } else {
+            left_out.push(format!(
+                "the bundle {}: its engine or agent is not supported; to run a container, add a [resources.NAME] with \
+                 image = {:?}",
+                bundle.id, bundle.container.image
+            ));
+        }
+    }
+    if !gone.is_empty() {
+        crate::references::remove_references(configuration, &gone);
+    }
+}
+
+fn read_port(mapping: &Element) -> Option<String> {
+    let outer = mapping.get("port").or(mapping.get("range"))?;
+    Some(format!("{outer}:{}", mapping.get("internal-port").unwrap_or(outer)))
 }
 
 /// Keeps the names of the directories that Pacemaker has created for the replicas, so that these find their data.
-fn convert_mount(id: &str, mount: &Mount) -> Option<String> {
-    let own = mount.source_dir_root.as_ref().map(|root| format!("{root}/{id}-{REPLICA}"));
-    let options = mount.options.as_ref().map(|it| format!(":{it}")).unwrap_or_default();
-    Some(format!("{}:{}{options}", mount.source_dir.clone().or(own)?, mount.target_dir))
-}
-
-fn convert_address(network: &NetworkOptions) -> Option<ServiceAddress> {
-    let prefix = network.host_netmask.as_ref().and_then(|text| text.parse().ok());
-    Some(ServiceAddress { ip: network.ip_range_start.as_ref()?.parse().ok()?, prefix, interface: None })
-}
-
-fn differences(bundle: &Bundle) -> impl Iterator<Item = String> {
-    let network = bundle.network.clone().unwrap_or_default();
-    let inner = bundle.primitive.as_ref().map(|it| {
-        format!(
-            "the agent of {} runs without a daemon in the container, and can set only its promotion score; \
-             constraints on it are dropped",
-            it.id
-        )
-    });
-    let interface = network.host_interface.map(|name| format!("its addresses select the interface, not {name}"));
-    let names = network.ip_range_start.map(|_| "the replicas are not in each other's /etc/hosts".to_owned());
-    let is_quoted = bundle.container.options.as_ref().is_some_and(|text| text.contains(['"', '\'', '\\', '$']));
-    let options =
-        is_quoted.then(|| "no shell reads `engine-options`, so correct the quotes and variables there".to_owned());
-    let always = "its containers have other names, so Pacemaker must stop them first; pull the image on each node";
-    [Some(always.to_owned()), inner, interface, names, options].into_iter().flatten()
+fn read_mount(id: &str, mapping: &Element) -> Option<String> {
+    let own = mapping.get("source-dir-root").map(|root| format!("{root}/{id}-{REPLICA}"));
+    let options = mapping.get("options").map(|it| format!(":{it}")).unwrap_or_default();
+    Some(format!("{}:{}{options}", mapping.owned("source-dir").or(own)?, mapping.text("target-dir")))
 }

@@ -27,22 +27,28 @@ const MAX_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 /// # Errors
 /// Returns the same errors as [`crate::read`].
 pub fn convert_cib(text: &str, name: &str) -> Result<WrittenFile, ReadError> {
-    let situation = crate::situation::read(text)?;
+    let (situation, forms) = crate::situation::read(text)?;
     let mut configuration = Configuration::clone(&situation.configuration);
     let mut left_out = ids::replace_node_ids(&mut configuration);
     // Merged sets have no invalid values.
     let resources = configuration.resources.iter_mut().chain(&mut configuration.templates);
     resources.for_each(|it| prepare_resource(it, &mut left_out));
     for set in &mut configuration.operation_defaults {
-        limit_timeout(&mut set.values, "all operations", &mut left_out);
+        replace_invalid(&mut set.values, "all operations", &mut left_out);
     }
     merge::merge_sets(&mut configuration);
+    let mut entries = configuration.nodes.extract_if(.., |node| forms.remote.contains(&node.name)).collect();
     let members = configuration.nodes.iter().filter(|node| node.kind == NodeKind::Member).count();
     let mut remote_nodes = remote::convert_connections(&mut configuration, &mut left_out);
+    remote::add_nodes(&mut configuration, &remote_nodes, &mut entries);
     let fencing = fencing::extract_fencing(&mut configuration, &mut left_out);
     // Guests have no fence devices.
     remote_nodes.extend(remote::convert_guests(&mut configuration, &mut left_out));
-    bundle::convert_bundles(&mut configuration, &mut left_out);
+    remote::add_nodes(&mut configuration, &remote_nodes, &mut entries);
+    left_out
+        .extend(entries.iter().map(|it| format!("the remote node {}, to which the CIB has no connection", it.name)));
+    bundle::convert_bundles(&mut configuration, &forms.bundles, &mut left_out);
+    remote::convert_contents(&mut configuration, &mut left_out);
     let has_access_control = filter_properties(&mut configuration, &mut left_out);
     unsupported::remove_unsupported(&mut configuration, &mut left_out);
     remove_order_loops(&mut configuration, &mut left_out);
@@ -117,8 +123,8 @@ fn prepare_resource(resource: &mut Resource, left_out: &mut Vec<String>) {
     let id = resource.id.clone();
     for operation in &mut resource.operations {
         let of = format!("{} of {id}", operation.name);
-        limit_timeout(&mut operation.options, &of, left_out);
-        operation.meta.iter_mut().for_each(|set| limit_timeout(&mut set.values, &of, left_out));
+        replace_invalid(&mut operation.options, &of, left_out);
+        operation.meta.iter_mut().for_each(|set| replace_invalid(&mut set.values, &of, left_out));
     }
     let is_device = resource.agent().is_some_and(AgentRef::is_fencing);
     let values = resource.params.iter_mut().flat_map(|set| &mut set.values);
@@ -131,8 +137,12 @@ fn prepare_resource(resource: &mut Resource, left_out: &mut Vec<String>) {
 }
 
 /// Replaces a timeout that is zero or invalid by the longest possible one. In Pacemaker, zero means no limit. For an
-/// invalid timeout it uses its default of 20 s, and fences the node if a stop takes longer.
-fn limit_timeout(options: &mut OperationOptions, of: &str, left_out: &mut Vec<String>) {
+/// invalid timeout it uses its default of 20 s, and fences the node if a stop takes longer. Lists an unknown
+/// `on-fail`, which gets its default.
+fn replace_invalid(options: &mut OperationOptions, of: &str, left_out: &mut Vec<String>) {
+    for value in options.refused.iter().filter(|value| value.name == "on-fail").filter_map(|it| it.value.as_ref()) {
+        left_out.push(format!("on-fail = {value:?} of {of}: this version does not support it"));
+    }
     let refused = options.refused.iter().find(|value| value.name == "timeout");
     let refused = refused.and_then(|value| value.value.clone());
     let (written, meant) = match (refused, options.timeout) {

@@ -65,7 +65,6 @@ fn extract_devices(
             members.is_empty()
         }
         ResourceKind::Clone(child) => extract_devices(child, take, wholes),
-        ResourceKind::Bundle(_) => false,
     };
     if gone {
         wholes.push(resource.id.clone());
@@ -79,17 +78,18 @@ fn has_watchdog(fencing: &FencingSettings) -> bool {
 
 /// Removes the cluster option `fencing-timeout` and returns its value, which is the default timeout of all devices.
 fn take_fencing_timeout(configuration: &mut Configuration, left_out: &mut Vec<String>) -> Option<Duration> {
-    let mut said = None;
+    let mut configured = None;
     for set in &mut configuration.properties {
         retain_options(&mut set.values, |value| {
             let is_it = value.name == "fencing-timeout";
             if is_it {
-                said = said.or(read_timeout(value.value.as_deref(), "the property stonith-timeout", left_out));
+                configured =
+                    configured.or(read_timeout(value.value.as_deref(), "the property stonith-timeout", left_out));
             }
             !is_it
         });
     }
-    said
+    configured
 }
 
 /// Returns a timeout of fencing. For an invalid one, Pacemaker uses its default.

@@ -2,7 +2,7 @@
 //!
 //! This package knows the CIB's format: elements, attributes, references, and names that Pacemaker has changed. If a
 //! CIB has an option under its old and its current name, the current one takes precedence. Scores, rules and options
-//! are kept as written.
+//! are kept as written. No other package knows Pacemaker's bundles, guests and connections.
 
 mod access;
 mod alert;
@@ -16,6 +16,7 @@ mod fencing;
 mod ids;
 mod legacy;
 mod merge;
+mod migrated;
 mod plugin;
 mod references;
 mod remote;
@@ -45,22 +46,26 @@ pub struct ReadError {
 }
 
 /// Reads a CIB: its configuration, its status, and the time at which it was valid (`execution-date`). Without that
-/// attribute, the time is 0, and the caller must set it.
+/// attribute, the time is 0, and the caller must set it. Bundles, guests and connections are converted with their
+/// status, so the result shows the cluster after a migration.
 ///
 /// # Errors
 ///
 /// Returns an error if the text is not well-formed XML, its root is not `<cib>`, or a reference has no target.
 pub fn read(text: &str) -> Result<Situation, ReadError> {
-    let mut situation = situation::read(text)?;
-    situation.configuration_mut().apply_templates(true);
-    Ok(situation)
+    read_converted(text).map(|(situation, _)| situation)
 }
 
-/// Completes a situation that an earlier release saved. It recorded failures only in node attributes.
-pub fn complete_saved(situation: &mut Situation) {
-    for node in situation.status.iter_mut().filter(|node| node.failures.is_empty()) {
-        node.failures = status::read_failures(&node.attributes);
-    }
+/// Like [`read`], and also returns `true` if bundles, guests or connections were converted.
+///
+/// # Errors
+///
+/// The same as for [`read`].
+pub fn read_converted(text: &str) -> Result<(Situation, bool), ReadError> {
+    let (mut situation, forms) = situation::read(text)?;
+    situation.configuration_mut().apply_templates(true);
+    let is_converted = migrated::convert_situation(&mut situation, forms);
+    Ok((situation, is_converted))
 }
 
 #[cfg(test)]

@@ -1,18 +1,23 @@
 //! Converts Pacemaker's remote nodes and guest nodes. Both become nodes with `role = "remote"`, without a connection
 //! resource.
 
-use config::{AgentRef, Options, RemoteNodeSettings};
-use scheduler::situation::{Configuration, Node, NodeKind, Resource, ResourceKind};
+use config::{AgentRef, MetaAttributes, Options, RemoteNodeSettings, Score};
+use scheduler::situation::{Colocation, Configuration, Node, OrderConstraint, Resource, ResourceKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Converted nodes by name.
 pub(crate) type RemoteNodes = BTreeMap<String, RemoteNodeSettings>;
 
-/// Replaces the connection resources by nodes.
+/// Returns `true` for Pacemaker's agent that connects to a remote node.
+pub(crate) fn is_connection(agent: &AgentRef) -> bool {
+    matches!(agent, AgentRef::Ocf { provider, kind } if provider == "pacemaker" && kind == "remote")
+}
+
+/// Removes the connection resources, and returns their nodes.
 pub(crate) fn convert_connections(configuration: &mut Configuration, left_out: &mut Vec<String>) -> RemoteNodes {
     let (mut nodes, mut gone) = (RemoteNodes::new(), BTreeSet::new());
     let mut take = |it: &Resource| {
-        let is_connection = it.agent().is_some_and(AgentRef::is_connection);
+        let is_connection = it.agent().is_some_and(is_connection);
         if is_connection {
             let address = it.params.iter().find_map(|set| set.values.text("server")).unwrap_or_else(|| it.id.clone());
             nodes.insert(it.id.clone(), RemoteNodeSettings { address, guest_of: None });
@@ -36,22 +41,18 @@ pub(crate) fn convert_connections(configuration: &mut Configuration, left_out: &
         !is_taken
     });
     gone.extend(nodes.keys().cloned());
-    crate::references::remove_references(configuration, &gone);
-    nodes.keys().for_each(|name| add_node(configuration, name));
+    if !gone.is_empty() {
+        crate::references::remove_references(configuration, &gone);
+    }
     nodes
 }
 
-/// Replaces the meta attributes that define guest nodes by nodes. Those of clones stay.
+/// Removes the meta attributes that define guest nodes, and returns these nodes. Those of clones stay.
 pub(crate) fn convert_guests(configuration: &mut Configuration, left_out: &mut Vec<String>) -> RemoteNodes {
     let mut nodes = RemoteNodes::new();
-    let primitives = configuration.resources.iter_mut().flat_map(|top| match top.kind {
-        ResourceKind::Primitive(_) => vec![top],
-        ResourceKind::Group(_) => top.parts_mut(),
-        ResourceKind::Clone(_) | ResourceKind::Bundle(_) => Vec::new(),
-    });
-    for it in primitives {
+    for it in single_primitives(&mut configuration.resources) {
         for values in it.meta.iter_mut().map(|set| &mut set.values) {
-            let Some(name) = values.remote_node.take() else { continue };
+            let Some(name) = take_meta(values, "remote-node") else { continue };
             let address = values.text("remote-addr").unwrap_or_else(|| name.clone());
             values.others.retain(|value| !value.name.starts_with("remote-"));
             left_out.push(format!(
@@ -62,14 +63,44 @@ pub(crate) fn convert_guests(configuration: &mut Configuration, left_out: &mut V
             nodes.insert(name, RemoteNodeSettings { address, guest_of: Some(it.id.clone()) });
         }
     }
-    nodes.keys().for_each(|name| add_node(configuration, name));
     nodes
 }
 
-/// Makes a node one of `[nodes]`. The CIB has an entry for it only if it has attributes.
-fn add_node(configuration: &mut Configuration, name: &str) {
-    match configuration.nodes.iter_mut().find(|node| node.name == name) {
-        Some(node) => node.kind = NodeKind::Member,
-        None => configuration.nodes.push(Node { id: name.to_owned(), name: name.to_owned(), ..Node::default() }),
+/// Replaces the meta attribute `container` by a colocation and an order. That of clones stays.
+pub(crate) fn convert_contents(configuration: &mut Configuration, left_out: &mut Vec<String>) {
+    let names: BTreeSet<String> = configuration.resource_names().map(str::to_owned).collect();
+    let Configuration { resources, constraints, .. } = configuration;
+    for it in single_primitives(resources) {
+        let Some(outer) = it.meta.iter_mut().find_map(|set| take_meta(&mut set.values, "container")) else { continue };
+        left_out.push(format!("the container {outer} of {}: it does not restart when this resource fails", it.id));
+        if outer != it.id && names.contains(&outer) {
+            let (id, first, then) = (format!("{}-after-container", it.id), outer.clone(), it.id.clone());
+            constraints.orders.push(OrderConstraint { id, first, then, ..OrderConstraint::default() });
+            let (id, dependent, score) = (format!("{}-with-container", it.id), it.id.clone(), Score::MANDATORY);
+            constraints.colocations.push(Colocation { id, score, dependent, primary: outer, ..Colocation::default() });
+        }
     }
+}
+
+/// Removes a meta attribute that only Pacemaker has, and returns its value.
+pub(crate) fn take_meta(values: &mut MetaAttributes, name: &str) -> Option<String> {
+    values.others.extract_if(.., |value| value.name == name).next()?.value
+}
+
+/// Returns the primitives outside of clones.
+fn single_primitives(resources: &mut [Resource]) -> impl Iterator<Item = &mut Resource> {
+    resources.iter_mut().flat_map(|top| match top.kind {
+        ResourceKind::Primitive(_) => vec![top],
+        ResourceKind::Group(_) => top.parts_mut(),
+        ResourceKind::Clone(_) => Vec::new(),
+    })
+}
+
+/// Adds the converted nodes that the configuration lacks. The CIB has one of the `entries` only for a node with
+/// attributes.
+pub(crate) fn add_nodes(configuration: &mut Configuration, nodes: &RemoteNodes, entries: &mut Vec<Node>) {
+    configuration.nodes.extend(entries.extract_if(.., |entry| nodes.contains_key(&entry.name)));
+    let known = configuration.node_names();
+    let missing = nodes.keys().filter(|name| !known.contains(*name));
+    configuration.nodes.extend(missing.map(|name| Node { id: name.clone(), name: name.clone(), ..Node::default() }));
 }

@@ -19,8 +19,8 @@ pub(crate) fn remove_refused(written: &mut WrittenFile) {
             .next();
         let Some((table, message)) = found else { return };
         let lines: Vec<&str> = written.text.lines().collect();
-        let says = lines[table.clone()].iter().filter(|line| !line.is_empty()).take(4).copied().collect::<Vec<_>>();
-        written.left_out.push(format!("{}: {message}", says.join(" ")));
+        let excerpt = lines[table.clone()].iter().filter(|line| !line.is_empty()).take(4).copied().collect::<Vec<_>>();
+        written.left_out.push(format!("{}: {message}", excerpt.join(" ")));
         let kept = lines.iter().enumerate().filter(|(at, _)| !table.contains(at)).map(|(_, line)| *line);
         written.text = kept.map(|line| format!("{line}\n")).collect();
     }

@@ -1,17 +1,15 @@
-//! Reads resources, templates and bundles.
+//! Reads resources and templates.
 
 use crate::attributes::{read_set, to_typed_sets};
 use crate::xml::{Element, Xml};
 use crate::{ReadError, legacy::rename_options};
 use config::{AgentRef, MetaAttributes, Options, Score};
-use scheduler::situation::{
-    AttributeSet, Bundle, BundlePort, Mount, NetworkOptions, Operation, Resource, ResourceKind,
-};
+use scheduler::situation::{AttributeSet, Operation, Resource, ResourceKind};
 use scheduler::word;
 
-/// Returns `true` if an element with this name is a resource.
+/// Returns `true` if an element with this name is a primitive, group or clone.
 pub(crate) fn is_resource(name: &str) -> bool {
-    matches!(name, "primitive" | "group" | "clone" | "master" | "bundle")
+    matches!(name, "primitive" | "group" | "clone" | "master")
 }
 
 /// Reads a resource of any kind. Returns `None` for a clone without a resource.
@@ -19,19 +17,12 @@ pub(crate) fn read_resource<'a>(xml: &mut Xml<'a>, element: &Element<'a>) -> Res
     let mut it = Resource { id: element.text("id"), ..Resource::default() };
     let mut meta = Vec::new();
     let mut members = Vec::new();
-    let mut bundle = Bundle::default();
     xml.for_each_child(element, &mut |xml, child| {
         match child.name {
             "meta_attributes" => meta.push(read_set(xml, &child)?),
             "instance_attributes" => it.params.push(read_set(xml, &child)?),
             "utilization" => it.utilization.push(read_set(xml, &child)?),
             "operations" => read_operations(xml, &child, &mut it.operations)?,
-            "docker" | "podman" | "rkt" => {
-                read_container(&child, &mut bundle);
-                xml.skip(&child)?;
-            }
-            "network" => bundle.network = Some(read_network(xml, &child)?),
-            "storage" => read_storage(xml, &child, &mut bundle.storage)?,
             name if is_resource(name) => members.extend(read_resource(xml, &child)?),
             _ => xml.skip(&child)?,
         }
@@ -41,10 +32,6 @@ pub(crate) fn read_resource<'a>(xml: &mut Xml<'a>, element: &Element<'a>) -> Res
     it.meta = to_typed_sets(meta);
     it.kind = match element.name {
         "group" => ResourceKind::Group(members),
-        "bundle" => {
-            bundle.primitive = members.into_iter().next();
-            ResourceKind::Bundle(Box::new(bundle))
-        }
         "clone" | "master" => {
             let Some(member) = members.into_iter().next() else { return Ok(None) };
             if element.name == "master" {
@@ -95,56 +82,6 @@ fn read_operations<'a>(xml: &mut Xml<'a>, element: &Element<'a>, into: &mut Vec<
         })?;
         into.push(operation);
         Ok(())
-    })
-}
-
-fn read_container(element: &Element, bundle: &mut Bundle) {
-    let it = &mut bundle.container;
-    it.technology = element.name.to_string();
-    it.image = element.text("image");
-    it.replicas = element.owned("replicas");
-    it.replicas_per_host = element.owned("replicas-per-host");
-    it.promoted_max = element.owned("promoted-max").or_else(|| element.owned("masters"));
-    it.network = element.owned("network");
-    it.options = element.owned("options");
-    it.run_command = element.owned("run-command");
-}
-
-fn read_network<'a>(xml: &mut Xml<'a>, element: &Element<'a>) -> Result<NetworkOptions, ReadError> {
-    let mut network = NetworkOptions {
-        ip_range_start: element.owned("ip-range-start"),
-        host_netmask: element.owned("host-netmask"),
-        host_interface: element.owned("host-interface"),
-        control_port: element.owned("control-port"),
-        add_host: element.owned("add-host"),
-        ports: Vec::new(),
-    };
-    xml.for_each_child(element, &mut |xml, child| {
-        if child.name == "port-mapping" {
-            network.ports.push(BundlePort {
-                id: child.text("id"),
-                port: child.owned("port"),
-                internal_port: child.owned("internal-port"),
-                range: child.owned("range"),
-            });
-        }
-        xml.skip(&child)
-    })?;
-    Ok(network)
-}
-
-fn read_storage<'a>(xml: &mut Xml<'a>, element: &Element<'a>, into: &mut Vec<Mount>) -> Result<(), ReadError> {
-    xml.for_each_child(element, &mut |xml, child| {
-        if child.name == "storage-mapping" {
-            into.push(Mount {
-                id: child.text("id"),
-                source_dir: child.owned("source-dir"),
-                source_dir_root: child.owned("source-dir-root"),
-                target_dir: child.text("target-dir"),
-                options: child.owned("options"),
-            });
-        }
-        xml.skip(&child)
     })
 }
 

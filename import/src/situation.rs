@@ -2,6 +2,7 @@
 
 use crate::ReadError;
 use crate::attributes::{read_set, to_typed_sets};
+use crate::bundle::{Bundle, read_bundle};
 use crate::constraint::{read_constraints, read_levels};
 use crate::legacy::rename_options;
 use crate::resource::{boolean_attribute, is_resource, read_agent, read_resource};
@@ -9,12 +10,18 @@ use crate::status::read_status;
 use crate::xml::{Element, References, Xml};
 use scheduler::situation::{AttributeSet, Configuration, Node, NodeKind, Resource, ResourceKind, Situation, Tag};
 use scheduler::word;
+use std::collections::BTreeSet;
 
-/// Id of the set of cluster options that takes precedence over all others.
-const FIRST_OPTIONS: &str = "cib-bootstrap-options";
+/// Parts of a CIB that a [`Situation`] cannot express, and that must be converted.
+#[derive(Default)]
+pub(crate) struct PacemakerForms {
+    pub(crate) bundles: Vec<Bundle>,
+    /// Names of the nodes behind connections. The situation has them as members.
+    pub(crate) remote: BTreeSet<String>,
+}
 
 /// Reads a CIB from its XML text.
-pub(crate) fn read(text: &str) -> Result<Situation, ReadError> {
+pub(crate) fn read(text: &str) -> Result<(Situation, PacemakerForms), ReadError> {
     let references = References::find(text)?;
     let mut xml = Xml::new(text, &references);
     let root = xml.root()?;
@@ -29,31 +36,35 @@ pub(crate) fn read(text: &str) -> Result<Situation, ReadError> {
         dc: root.owned("dc-uuid"),
         ..Situation::default()
     };
-    let mut written = Configuration::default();
+    let mut forms = PacemakerForms::default();
     let mut configured = false;
     xml.for_each_child(&root, &mut |xml, child| match child.name {
         "configuration" => {
             configured = true;
-            read_configuration(xml, &child, &mut written)
+            read_configuration(xml, &child, situation.configuration_mut(), &mut forms)
         }
-        "status" => read_status(xml, &child, &mut situation.status, &mut situation.tickets),
+        "status" => read_status(xml, &child, &mut situation, &mut forms.remote),
         _ => xml.skip(&child),
     })?;
     xml.expect_end()?;
     if !configured {
         return Err(xml.element_error(&root, "there is no <configuration> in it"));
     }
-    situation.configuration = written.into();
-    Ok(situation)
+    Ok((situation, forms))
 }
 
-fn read_configuration<'a>(xml: &mut Xml<'a>, parent: &Element<'a>, into: &mut Configuration) -> Result<(), ReadError> {
+fn read_configuration<'a>(
+    xml: &mut Xml<'a>,
+    parent: &Element<'a>,
+    into: &mut Configuration,
+    forms: &mut PacemakerForms,
+) -> Result<(), ReadError> {
     xml.for_each_child(parent, &mut |xml, section| match section.name {
         "crm_config" => {
             let mut properties = Vec::new();
             read_sets(xml, &section, &mut properties)?;
             rename_options(&mut properties);
-            properties.sort_by_key(|set| set.id != FIRST_OPTIONS);
+            properties.sort_by_key(|set| set.id != config::written::BOOTSTRAP_SET);
             into.properties = to_typed_sets(properties);
             Ok(())
         }
@@ -70,8 +81,8 @@ fn read_configuration<'a>(xml: &mut Xml<'a>, parent: &Element<'a>, into: &mut Co
             into.operation_defaults = to_typed_sets(defaults);
             Ok(())
         }
-        "nodes" => read_nodes(xml, &section, &mut into.nodes),
-        "resources" => read_resources(xml, &section, into),
+        "nodes" => read_nodes(xml, &section, &mut into.nodes, forms),
+        "resources" => read_resources(xml, &section, into, forms),
         "tags" => read_tags(xml, &section, &mut into.tags),
         "constraints" => read_constraints(xml, &section, &mut into.constraints),
         "fencing-topology" => {
@@ -92,16 +103,17 @@ fn read_sets<'a>(xml: &mut Xml<'a>, parent: &Element<'a>, into: &mut Vec<Attribu
     })
 }
 
-fn read_nodes<'a>(xml: &mut Xml<'a>, parent: &Element<'a>, into: &mut Vec<Node>) -> Result<(), ReadError> {
+fn read_nodes<'a>(
+    xml: &mut Xml<'a>,
+    parent: &Element<'a>,
+    into: &mut Vec<Node>,
+    forms: &mut PacemakerForms,
+) -> Result<(), ReadError> {
     xml.for_each_child(parent, &mut |xml, element| {
         if element.name != "node" {
             return xml.skip(&element);
         }
-        let kind = match element.get("type").unwrap_or_default() {
-            "remote" => NodeKind::Remote,
-            "ping" => NodeKind::Ping,
-            _ => NodeKind::Member,
-        };
+        let kind = if element.get("type") == Some("ping") { NodeKind::Ping } else { NodeKind::Member };
         let id = element.text("id");
         let mut node = Node {
             name: element.owned("uname").unwrap_or_else(|| id.clone()),
@@ -118,15 +130,22 @@ fn read_nodes<'a>(xml: &mut Xml<'a>, parent: &Element<'a>, into: &mut Vec<Node>)
             }
             Ok(())
         })?;
+        forms.remote.extend((element.get("type") == Some("remote")).then(|| node.name.clone()));
         into.push(node);
         Ok(())
     })
 }
 
-fn read_resources<'a>(xml: &mut Xml<'a>, parent: &Element<'a>, into: &mut Configuration) -> Result<(), ReadError> {
+fn read_resources<'a>(
+    xml: &mut Xml<'a>,
+    parent: &Element<'a>,
+    into: &mut Configuration,
+    forms: &mut PacemakerForms,
+) -> Result<(), ReadError> {
     xml.for_each_child(parent, &mut |xml, element| {
         match element.name {
             "template" => into.templates.extend(read_template(xml, &element)?),
+            "bundle" => forms.bundles.push(read_bundle(xml, &element, &mut into.resources)?),
             name if is_resource(name) => into.resources.extend(read_resource(xml, &element)?),
             _ => xml.skip(&element)?,
         }

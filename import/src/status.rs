@@ -6,22 +6,28 @@ use crate::resource::{boolean_attribute, read_agent};
 use crate::xml::{Element, Xml};
 use scheduler::facts::failure::INFINITE;
 use scheduler::situation::{
-    AttributeSet, FailureRecord, NodeStatus, OperationHistory, OperationStatus, ResourceHistory, Ticket, Value,
-    operation_named, sort_operations,
+    AttributeSet, Configuration, FailureRecord, NodeStatus, OperationHistory, OperationStatus, Presence,
+    ResourceHistory, Situation, Ticket, Value, operation_named, sort_operations,
 };
 use scheduler::word;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Reads the node states and tickets in the status section of a CIB.
+/// Reads the node states and tickets in the status section of a CIB. Adds the names of remote nodes to `remote`.
 pub(crate) fn read_status<'a>(
     xml: &mut Xml<'a>,
     parent: &Element<'a>,
-    nodes: &mut Vec<NodeStatus>,
-    tickets: &mut Vec<Ticket>,
+    Situation { configuration, status: nodes, tickets, .. }: &mut Situation,
+    remote: &mut BTreeSet<String>,
 ) -> Result<(), ReadError> {
     xml.for_each_child(parent, &mut |xml, element| {
         match element.name {
-            "node_state" => nodes.push(read_node_state(xml, &element)?),
+            "node_state" => {
+                remote.extend(
+                    element.owned("uname").filter(|_| boolean_attribute(&element, "remote_node") == Some(true)),
+                );
+                nodes.push(read_node_state(xml, &element, configuration)?);
+            }
             "tickets" => read_tickets(xml, &element, tickets)?,
             _ => xml.skip(&element)?,
         }
@@ -29,23 +35,12 @@ pub(crate) fn read_status<'a>(
     })
 }
 
-fn read_node_state<'a>(xml: &mut Xml<'a>, element: &Element<'a>) -> Result<NodeStatus, ReadError> {
-    let (member, member_since) = parse_since(element.get("in_ccm"), "true");
-    let (peer, peer_since) = parse_since(element.get("crmd"), "online");
-    let mut node = NodeStatus {
-        id: element.text("id"),
-        name: element.text("uname"),
-        remote: boolean_attribute(element, "remote_node").unwrap_or(false),
-        member,
-        member_since,
-        peer,
-        peer_since,
-        join: element.owned("join"),
-        expected: element.owned("expected"),
-        fenced: element.owned("node_fenced"),
-        in_maintenance: element.owned("node_in_maintenance"),
-        ..NodeStatus::default()
-    };
+fn read_node_state<'a>(
+    xml: &mut Xml<'a>,
+    element: &Element<'a>,
+    configuration: &Configuration,
+) -> Result<NodeStatus, ReadError> {
+    let mut node = NodeStatus { id: element.text("id"), name: element.text("uname"), ..NodeStatus::default() };
     xml.for_each_child(element, &mut |xml, child| match child.name {
         "transient_attributes" => xml.for_each_child(&child, &mut |xml, inner| {
             match inner.name {
@@ -62,12 +57,45 @@ fn read_node_state<'a>(xml: &mut Xml<'a>, element: &Element<'a>) -> Result<NodeS
         _ => xml.skip(&child),
     })?;
     node.failures = read_failures(&node.attributes);
+    let permanent = configuration.nodes.iter().filter(|it| it.id == node.id).flat_map(|it| &it.attributes);
+    let values = node.attributes.iter().chain(permanent).flat_map(|set| &set.values);
+    let value = |name: &str| values.clone().find(|it| it.name == name).and_then(|it| it.value.as_deref());
+    let shutdown = value("shutdown").filter(|since| !since.is_empty() && *since != "0");
+    node.shutdown = shutdown.map(|since| since.parse().unwrap_or(0));
+    // The value is a boolean or a time.
+    let is_time = |value: &str| value.starts_with(|first: char| first.is_ascii_digit());
+    node.terminate = value("terminate").is_some_and(|it| word::parse_boolean(it).unwrap_or(is_time(it)));
+    let fencing = configuration.properties.iter().find_map(|set| set.values.fencing_enabled) != Some(false);
+    node.presence = read_presence(element, &node, fencing);
     Ok(node)
+}
+
+/// Combines the four attributes in which Pacemaker records the state of a node. It reads them differently with fencing.
+fn read_presence(element: &Element<'_>, node: &NodeStatus, fencing: bool) -> Presence {
+    let (member, since) = parse_since(element.get("in_ccm"), "true");
+    let peer = parse_since(element.get("crmd"), "online").0 == Some(true);
+    let join = element.text("join").to_ascii_lowercase();
+    let expects_down = element.get("expected").is_none_or(|it| it.eq_ignore_ascii_case("down"));
+    let is_unexpected = expects_down && !node.terminate && join != "banned";
+    match (member, peer, join.as_str()) {
+        (_, true, _) if fencing && node.shutdown.is_some() => Presence::Online,
+        (None, ..) => Presence::Unseen,
+        (Some(false), true, _) if is_unexpected => Presence::Joining { since: None },
+        (Some(false), ..) if is_unexpected => Presence::Offline,
+        (Some(false), false, "down") if node.terminate => Presence::Offline,
+        (Some(false), ..) => Presence::Lost,
+        (_, true, "member") if !(fencing && is_unexpected) => Presence::Online,
+        (_, true, "member" | "pending" | "down") => Presence::Joining { since: None },
+        _ if is_unexpected || !fencing && (peer || expects_down) => {
+            Presence::Joining { since: since.filter(|_| !peer) }
+        }
+        _ => Presence::Unresponsive,
+    }
 }
 
 /// Returns the failures that node attributes contain. There is a count for each operation (`fail-count-db#start_0`),
 /// and the time of the last failure (`last-failure-db#start_0`). Older clusters wrote `fail-count-db`.
-pub(crate) fn read_failures(attributes: &[AttributeSet]) -> Vec<FailureRecord> {
+fn read_failures(attributes: &[AttributeSet]) -> Vec<FailureRecord> {
     let read = |(name, value): (&str, &str)| {
         let (of, count, last) = match name.strip_prefix("fail-count-") {
             Some(of) => (of, word::parse_score(value).map_or(0, |score| i64::from(score.value())).max(0), None),
@@ -103,7 +131,6 @@ fn read_histories<'a>(
         let mut history = ResourceHistory {
             id: element.text("id"),
             agent: Arc::new(read_agent(&element).unwrap_or_default()),
-            container: element.owned("container"),
             shutdown_lock: element.get("shutdown-lock").and_then(|moment| moment.trim().parse().ok()),
             restart: None,
             over_fencing_limit: false,

@@ -2,7 +2,9 @@
 
 use super::read;
 use config::{Role, Score};
-use scheduler::situation::{LocationPreference, LocationScore, LocationSubject, OperationStatus, ResourceKind};
+use scheduler::situation::{
+    LocationPreference, LocationScore, LocationSubject, OperationStatus, Presence, ResourceKind,
+};
 
 fn cib(configuration: &str, status: &str) -> String {
     format!(
@@ -130,8 +132,8 @@ fn a_history_says_the_same_in_old_and_new_words() {
     );
     let situation = read(&text).expect("well-formed");
     let node = &situation.status[0];
-    assert_eq!((node.member, node.member_since, node.peer), (Some(true), Some(1_676_981_697), Some(false)));
-    assert_eq!((situation.status[1].member, situation.status[1].peer), (Some(true), Some(true)));
+    assert_eq!(node.presence, Presence::Joining { since: Some(1_676_981_697) });
+    assert_eq!(situation.status[1].presence, Presence::Joining { since: None });
     let operation = &node.resources[0].operations[0];
     assert_eq!((operation.status, operation.exit_code), (OperationStatus::Pending, 193));
     assert_eq!((operation.expected_exit_code, operation.transition.clone()), (7, Some((2, "abc".to_owned()))));
@@ -289,4 +291,43 @@ fn no_invalid_timeout_and_no_misplaced_option_is_lost_silently() {
         assert!(left_out.contains(item), "{item} in {left_out}");
     }
     assert!(config::parse(&written.text).config.is_some(), "{}", written.text);
+}
+
+/// Returns the status of a node on which the start of each resource ended with `exit_code`.
+fn started_on(node: &str, resources: &[(&str, &str)], exit_code: i32) -> String {
+    let history = |(id, agent): &(&str, &str)| {
+        format!(
+            r#"<lrm_resource id="{id}" class="ocf" provider="pacemaker" type="{agent}"><lrm_rsc_op id="{id}_last_0"
+            operation="start" transition-magic="0:{exit_code};4:2:0:abc" call-id="5"/></lrm_resource>"#
+        )
+    };
+    format!(
+        r#"<node_state id="{node}" uname="{node}" in_ccm="true" crmd="online" join="member" expected="member">
+        <lrm id="{node}"><lrm_resources>{}</lrm_resources></lrm></node_state>"#,
+        resources.iter().map(history).collect::<String>()
+    )
+}
+
+#[test]
+fn the_connection_determines_the_state_of_a_remote_node() {
+    let configuration = r#"<nodes><node id="a" uname="a"/></nodes><resources>
+        <primitive id="far" class="ocf" provider="pacemaker" type="remote"/>
+        <primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/></resources>"#;
+    let web = [("web", "Dummy")];
+    for (exit_code, runs, presence) in [(0, 1, Presence::Online), (1, 1, Presence::Lost), (1, 0, Presence::Lost)] {
+        let status = started_on("a", &[("far", "remote")], exit_code) + &started_on("far", &web[..runs], 0);
+        let situation = read(&cib(configuration, &status)).expect("well-formed");
+        let nodes: Vec<_> = situation.status.iter().map(|it| (&*it.name, it.presence, it.resources.len())).collect();
+        assert_eq!(nodes, [("a", Presence::Online, 0), ("far", presence, runs)]);
+        assert_eq!(situation.configuration.resources.len(), 1);
+    }
+}
+
+#[test]
+fn a_meta_attribute_makes_a_bundle_promotable() {
+    let resources = r#"<resources><bundle id="b"><podman image="i" replicas="2"/>
+        <meta_attributes id="m"><nvpair id="n" name="promotable" value="true"/></meta_attributes>
+        <primitive id="db" class="ocf" provider="pacemaker" type="Stateful"/></bundle></resources>"#;
+    let situation = read(&cib(resources, "")).expect("well-formed");
+    assert!(situation.configuration.resources[0].meta.iter().any(|set| set.values.promotable == Some(true)));
 }

@@ -2,8 +2,9 @@
 //! that contain it. The removed parts are listed.
 
 use crate::attributes::retain_options;
+use crate::remote::{is_connection, take_meta};
 use config::{AgentRef, OnFail, OperationOptions, PropertyOptions, format_duration, supports_property};
-use scheduler::situation::{Configuration, NodeKind, Operation, Resource, ResourceKind, Value};
+use scheduler::situation::{Configuration, Operation, Resource, ResourceKind, Value};
 use std::collections::BTreeSet;
 
 /// Removes configuration that a running cluster does not support, and lists it in `left_out`.
@@ -17,17 +18,11 @@ pub(crate) fn remove_unsupported(configuration: &mut Configuration, left_out: &m
         set.values != PropertyOptions::default()
     });
     crate::merge::merge(&mut configuration.properties);
-    configuration.nodes.retain(|node| {
-        if node.kind == NodeKind::Remote {
-            left_out.push(format!("the remote node {}, to which the CIB has no connection", node.name));
-        }
-        node.kind != NodeKind::Remote
-    });
     for set in &mut configuration.operation_defaults {
         clean_options("every operation", "", &mut set.values, left_out);
     }
     for set in &mut configuration.resource_defaults {
-        set.values.remote_node = None;
+        set.values.others.retain(|value| !matches!(value.name.as_str(), "remote-node" | "container"));
     }
     let mut gone = BTreeSet::new();
     configuration.resources.retain_mut(|it| keep_resource(it, &mut gone, left_out));
@@ -52,7 +47,9 @@ fn keep_property(value: &Value, left_out: &mut Vec<String>) -> bool {
 /// Returns `false` if nothing of a resource remains. The ids of removed resources are added to `gone`.
 fn keep_resource(it: &mut Resource, gone: &mut BTreeSet<String>, left_out: &mut Vec<String>) -> bool {
     for set in &mut it.meta {
-        if let Some(node) = set.values.remote_node.take() {
+        left_out
+            .extend(take_meta(&mut set.values, "container").map(|outer| format!("the container {outer} of {}", it.id)));
+        if let Some(node) = take_meta(&mut set.values, "remote-node") {
             left_out.push(format!("the guest node {node} inside {}: a clone or template cannot run a guest", it.id));
             set.values.others.retain(|value| !value.name.starts_with("remote-"));
         }
@@ -61,7 +58,7 @@ fn keep_resource(it: &mut Resource, gone: &mut BTreeSet<String>, left_out: &mut 
     it.operations.iter_mut().for_each(|operation| clean_operation(&id, operation, left_out));
     let kept = match &mut it.kind {
         ResourceKind::Primitive(None) => true,
-        ResourceKind::Primitive(Some(agent)) if agent.is_connection() => {
+        ResourceKind::Primitive(Some(agent)) if is_connection(agent) => {
             left_out.push(format!("the remote node {id}, whose connection is a clone or template"));
             false
         }
@@ -83,13 +80,6 @@ fn keep_resource(it: &mut Resource, gone: &mut BTreeSet<String>, left_out: &mut 
             !members.is_empty()
         }
         ResourceKind::Clone(child) => keep_resource(child, gone, left_out),
-        ResourceKind::Bundle(bundle) => {
-            left_out.push(format!(
-                "the bundle {id}: its engine or agent is not supported; to run a container, add a [resources.NAME] with image = {:?}",
-                bundle.container.image
-            ));
-            false
-        }
     };
     if !kept {
         gone.extend(it.with_contents().iter().map(|part| part.id.clone()));
@@ -113,13 +103,9 @@ fn clean_options(of: &str, operation: &str, options: &mut OperationOptions, left
     if let Some(origin) = options.interval_origin.take() {
         left_out.push(format!("interval-origin = {origin:?} of {operation} of {of}"));
     }
-    let is_refused = |on_fail: &OnFail| match on_fail {
-        OnFail::RestartContainer => true,
-        // A resource that failed to stop may still be active, and would then run twice.
-        OnFail::Ignore => matches!(operation, "stop" | "demote"),
-        _ => false,
-    };
-    if let Some(on_fail) = options.on_fail.filter(is_refused) {
+    // A resource that failed to stop may still be active, and would then run twice.
+    if let Some(on_fail) = options.on_fail.filter(|it| *it == OnFail::Ignore && matches!(operation, "stop" | "demote"))
+    {
         let word = on_fail.as_str();
         left_out.push(format!("on-fail = {word:?} of {operation} of {of}: this version does not support it"));
         options.on_fail = None;

@@ -8,7 +8,6 @@
 pub(crate) mod blank;
 
 use crate::frame::CHUNK_OVERHEAD;
-use crate::message::{Channel, Guarantee, Message, MessageClass};
 use crate::ring::MAX_MESSAGE;
 use bytes::{Bytes, BytesMut};
 use serde::{Deserialize, Serialize};
@@ -17,7 +16,7 @@ use std::collections::VecDeque;
 /// Maximum number of chunks in a packet. The position of a delivery is the packet's position times this, plus the
 /// chunk's index.
 pub(crate) const MAX_CHUNKS: usize = 256;
-/// Maximum size of a channel's send queue in bytes, including the overhead.
+/// Maximum size of the send queue in bytes, including the overhead.
 pub(crate) const MAX_QUEUED: usize = 4 * (MAX_MESSAGE + MESSAGE_OVERHEAD);
 /// Approximate memory overhead of a queued message in bytes. Without it, short messages could fill the memory.
 const MESSAGE_OVERHEAD: usize = 64;
@@ -26,98 +25,51 @@ const MIN_PIECE: usize = 64;
 
 /// Part of a message that a chunk contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum ChunkPart {
+pub enum ChunkPart {
     /// The chunk contains the whole message.
     Whole,
-    /// The beginning of a message of `total` bytes.
+    /// The beginning of a message.
     First {
+        /// Length of the message in bytes.
         total: u32,
     },
+    /// A further piece.
     Middle,
+    /// The end of the message.
     Last,
-    /// A whole message of a class other than the default.
-    WholeOf(MessageClass),
-    /// The end of a message of a class other than the default.
-    LastOf(MessageClass),
-}
-
-impl ChunkPart {
-    /// Returns the class of the message if this chunk completes one.
-    pub(crate) fn completed_class(self) -> Option<MessageClass> {
-        match self {
-            ChunkPart::Whole | ChunkPart::Last => Some(MessageClass::default()),
-            ChunkPart::WholeOf(class) | ChunkPart::LastOf(class) => Some(class),
-            ChunkPart::First { .. } | ChunkPart::Middle => None,
-        }
-    }
 }
 
 /// Description of one piece of a packet's payload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Chunk {
-    pub(crate) part: ChunkPart,
-    pub(crate) len: u32,
+pub struct Chunk {
+    /// Position in its message.
+    pub part: ChunkPart,
+    /// Length in bytes.
+    pub len: u32,
 }
 
-/// Messages that wait to be sent on one channel, oldest first.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-struct Queue {
-    #[serde(with = "blank")]
-    messages: VecDeque<Bytes>,
-    /// Delivery guarantee of each message in `messages`.
-    guarantees: VecDeque<Guarantee>,
-    bytes: usize,
-}
-
-impl Queue {
-    fn pop(&mut self) {
-        if let Some(message) = self.messages.pop_front() {
-            self.bytes -= message.len();
-            self.guarantees.pop_front();
-        }
-    }
-}
-
-/// Messages that have not been sent completely. Messages of the cluster go before those of process groups, but a partly
-/// sent message is completed first.
+/// Messages that have not been sent completely, oldest first.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Outbox {
-    cluster: Queue,
-    groups: Queue,
-    /// Bytes of the first message of `channel` that are already in packets of the current view.
+    #[serde(with = "blank")]
+    messages: VecDeque<Bytes>,
+    bytes: usize,
+    /// Bytes of the first message that are already in packets of the current view.
     sent: usize,
-    channel: Channel,
 }
 
 impl Outbox {
-    fn queue(&self, channel: Channel) -> &Queue {
-        match channel {
-            Channel::Cluster => &self.cluster,
-            Channel::Groups => &self.groups,
-        }
+    pub(crate) fn has_room(&self, len: usize) -> bool {
+        len <= MAX_MESSAGE && self.bytes + self.messages.len() * MESSAGE_OVERHEAD + len <= MAX_QUEUED
     }
 
-    fn queue_mut(&mut self, channel: Channel) -> &mut Queue {
-        match channel {
-            Channel::Cluster => &mut self.cluster,
-            Channel::Groups => &mut self.groups,
-        }
-    }
-
-    pub(crate) fn has_room(&self, channel: Channel, len: usize) -> bool {
-        let Queue { messages, bytes, .. } = self.queue(channel);
-        len <= MAX_MESSAGE && bytes + messages.len() * MESSAGE_OVERHEAD + len <= MAX_QUEUED
-    }
-
-    pub(crate) fn push(&mut self, message: Message) {
-        let queue = self.queue_mut(message.channel);
-        queue.bytes += message.payload.len();
-        queue.messages.push_back(message.payload);
-        queue.guarantees.push_back(message.guarantee);
+    pub(crate) fn push(&mut self, message: Bytes) {
+        self.bytes += message.len();
+        self.messages.push_back(message);
     }
 
     pub(crate) fn len(&self) -> usize {
-        self.cluster.messages.len() + self.groups.messages.len()
+        self.messages.len()
     }
 
     /// Restarts a partly sent message because a new view begins.
@@ -125,20 +77,10 @@ impl Outbox {
         self.sent = 0;
     }
 
-    /// Returns the next message to send. A partly sent one comes first.
-    fn next_message(&mut self) -> Option<(Bytes, MessageClass)> {
-        if self.sent == 0 {
-            self.channel = if self.cluster.messages.is_empty() { Channel::Groups } else { Channel::Cluster };
-        }
-        let queue = self.queue(self.channel);
-        let guarantee = *queue.guarantees.front()?;
-        Some((queue.messages.front()?.clone(), MessageClass { channel: self.channel, guarantee }))
-    }
-
     /// Returns the next packet, with at most `room` bytes for payload and chunk list.
     pub(crate) fn next_packet(&mut self, room: usize) -> Option<(Vec<Chunk>, Vec<Bytes>)> {
         let (mut chunks, mut pieces, mut left) = (Vec::new(), Vec::new(), room);
-        while let Some((message, class)) = self.next_message() {
+        while let Some(message) = self.messages.front() {
             let rest = message.len() - self.sent;
             let Some(space) = left.checked_sub(CHUNK_OVERHEAD) else { break };
             let len = rest.min(space);
@@ -146,21 +88,19 @@ impl Outbox {
                 break;
             }
             let total = u32::try_from(message.len()).expect("the ring refuses longer messages");
-            let usual = class == MessageClass::default();
             let part = match (self.sent == 0, len == rest) {
-                (true, true) if usual => ChunkPart::Whole,
-                (true, true) => ChunkPart::WholeOf(class),
+                (true, true) => ChunkPart::Whole,
                 (true, false) => ChunkPart::First { total },
                 (false, false) => ChunkPart::Middle,
-                (false, true) if usual => ChunkPart::Last,
-                (false, true) => ChunkPart::LastOf(class),
+                (false, true) => ChunkPart::Last,
             };
             chunks.push(Chunk { part, len: u32::try_from(len).expect("a piece is no longer than its message") });
             pieces.push(message.slice(self.sent..self.sent + len));
             left -= len + CHUNK_OVERHEAD;
             if len == rest {
                 self.sent = 0;
-                self.queue_mut(class.channel).pop();
+                self.bytes -= message.len();
+                self.messages.pop_front();
             } else {
                 self.sent += len;
                 break;
@@ -197,18 +137,17 @@ impl PartialMessage {
 impl Assembly {
     /// Adds the next chunk of this sender. Returns the message that the chunk completes, if any. A piece that does not
     /// match the previous ones is dropped together with them; nodes of this version never send one.
-    pub(crate) fn add_chunk(&mut self, part: ChunkPart, bytes: Bytes) -> Option<Message> {
-        let class = part.completed_class().unwrap_or_default();
+    pub(crate) fn add_chunk(&mut self, part: ChunkPart, bytes: Bytes) -> Option<Bytes> {
         match part {
-            ChunkPart::Whole | ChunkPart::WholeOf(_) => {
+            ChunkPart::Whole => {
                 self.partial = None;
-                return Some(class.create_message(bytes));
+                return Some(bytes);
             }
             ChunkPart::First { total } => {
                 let total = (total as usize).min(MAX_MESSAGE);
                 self.partial = Some(PartialMessage { total, len: bytes.len(), pieces: vec![bytes] });
             }
-            ChunkPart::Middle | ChunkPart::Last | ChunkPart::LastOf(_) => match &mut self.partial {
+            ChunkPart::Middle | ChunkPart::Last => match &mut self.partial {
                 Some(partial) if !bytes.is_empty() && partial.len + bytes.len() <= partial.total => {
                     partial.len += bytes.len();
                     partial.pieces.push(bytes);
@@ -216,15 +155,8 @@ impl Assembly {
                 _ => self.partial = None,
             },
         }
-        match (part.completed_class(), self.partial.take()) {
-            (Some(_), Some(partial)) => {
-                (partial.len == partial.total).then(|| class.create_message(partial.join_pieces()))
-            }
-            (_, partial) => {
-                self.partial = partial;
-                None
-            }
-        }
+        let partial = self.partial.take_if(|_| part == ChunkPart::Last)?;
+        (partial.len == partial.total).then(|| partial.join_pieces())
     }
 }
 
@@ -239,7 +171,7 @@ mod tests {
     fn receive(packets: &[(Vec<Chunk>, Vec<Bytes>)]) -> Vec<Bytes> {
         let mut assembly = Assembly::default();
         let chunks = packets.iter().flat_map(|(chunks, pieces)| chunks.iter().zip(pieces));
-        chunks.filter_map(|(chunk, piece)| assembly.add_chunk(chunk.part, piece.clone())).map(|m| m.payload).collect()
+        chunks.filter_map(|(chunk, piece)| assembly.add_chunk(chunk.part, piece.clone())).collect()
     }
 
     #[test]
@@ -248,21 +180,21 @@ mod tests {
             [0, 1, 5, 999, 1000, 1001, 0, 7, 40_000, 3].iter().map(|len| vec![*len as u8; *len].into()).collect();
         for room in [100, 1000, 1011, 1012, 5000] {
             let mut outbox = Outbox::default();
-            messages.iter().for_each(|m| outbox.push(m.clone().into()));
+            messages.iter().for_each(|m| outbox.push(m.clone()));
             let packets = send_all(&mut outbox, room);
             assert_eq!(receive(&packets), messages, "room {room}");
             for (chunks, pieces) in &packets {
                 let size = pieces.iter().map(Bytes::len).sum::<usize>() + chunks.len() * CHUNK_OVERHEAD;
                 assert!(size <= room, "{size} > {room}");
             }
-            assert_eq!((outbox.cluster.bytes, outbox.len(), outbox.sent), (0, 0, 0));
+            assert_eq!((outbox.bytes, outbox.len(), outbox.sent), (0, 0, 0));
         }
     }
 
     #[test]
     fn short_messages_share_a_packet() {
         let mut outbox = Outbox::default();
-        (0..300).for_each(|_| outbox.push(Bytes::from_static(b"x").into()));
+        (0..300).for_each(|_| outbox.push(Bytes::from_static(b"x")));
         assert_eq!(send_all(&mut outbox, 60_000).len(), 2, "256 and the rest");
     }
 
@@ -270,7 +202,7 @@ mod tests {
     fn a_message_cut_by_a_view_change_starts_again() {
         let mut outbox = Outbox::default();
         let message = Bytes::from(vec![7; 3000]);
-        outbox.push(message.clone().into());
+        outbox.push(message.clone());
         let first = outbox.next_packet(1000).unwrap();
         outbox.restart_message();
         let packets = send_all(&mut outbox, 1000);
@@ -278,22 +210,6 @@ mod tests {
         // A receiver that also got the first attempt delivers the message once.
         let all: Vec<_> = [vec![first], packets].concat();
         assert_eq!(receive(&all), vec![message]);
-    }
-
-    #[test]
-    fn what_a_node_says_waits_for_one_message_of_its_clients_at_most() {
-        let mut outbox = Outbox::default();
-        let safe = MessageClass { channel: Channel::Groups, guarantee: Guarantee::Safe };
-        let client = |text: &'static [u8]| safe.create_message(Bytes::from_static(text));
-        outbox.push(client(&[1; 3000]));
-        outbox.push(client(b"second"));
-        let mut packets = vec![outbox.next_packet(1000).unwrap()];
-        outbox.push(Bytes::from_static(b"own").into());
-        packets.extend(send_all(&mut outbox, 1000));
-        let mut assembly = Assembly::default();
-        let chunks = packets.iter().flat_map(|(chunks, pieces)| chunks.iter().zip(pieces));
-        let came: Vec<_> = chunks.filter_map(|(chunk, piece)| assembly.add_chunk(chunk.part, piece.clone())).collect();
-        assert_eq!(came, [client(&[1; 3000]), Bytes::from_static(b"own").into(), client(b"second")]);
     }
 
     #[test]
@@ -305,6 +221,6 @@ mod tests {
         assert_eq!(assembly.add_chunk(ChunkPart::First { total: 2 }, Bytes::from_static(b"x")), None);
         assert_eq!(assembly.add_chunk(ChunkPart::Middle, Bytes::from_static(b"yz")), None, "more than announced");
         assert_eq!(assembly.add_chunk(ChunkPart::Last, Bytes::new()), None);
-        assert_eq!(assembly.add_chunk(ChunkPart::Whole, Bytes::from_static(b"ok")).unwrap().payload, "ok");
+        assert_eq!(assembly.add_chunk(ChunkPart::Whole, Bytes::from_static(b"ok")).unwrap(), "ok");
     }
 }

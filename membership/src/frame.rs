@@ -11,11 +11,12 @@
 mod names;
 mod segment;
 
-pub(crate) use names::{DecodedNames, EncodedNames};
+pub use crate::fragment::{Chunk, ChunkPart};
+pub(crate) use names::DecodedNames;
+pub use names::EncodedNames;
 pub(crate) use segment::{Segment, SegmentAssembly, split_into_packets};
 
 use crate::codec::{self, CodecError};
-use crate::fragment::Chunk;
 use crate::view::{Incarnation, RingId};
 use bytes::Bytes;
 use config::NodeId;
@@ -39,10 +40,10 @@ pub(crate) const DATA_OVERHEAD: usize = ENVELOPE + 9 + 9 + 3 + 3;
 pub(crate) const CHUNK_OVERHEAD: usize = 11;
 
 /// Index of a node in the sorted member list of a ring.
-pub(crate) type Rank = u16;
+pub type Rank = u16;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Frame {
+pub enum Frame {
     Join(Join),
     Commit(Commit),
     Token(Token),
@@ -56,7 +57,7 @@ pub(crate) enum Frame {
 
 /// Status of a node in the proposal of a [`Join`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum CandidateStatus {
+pub enum CandidateStatus {
     /// Proposed member of the next ring.
     Alive,
     /// Silent for at least the token timeout.
@@ -75,93 +76,95 @@ impl CandidateStatus {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Candidate {
-    pub(crate) node: NodeId,
-    pub(crate) incarnation: Incarnation,
-    pub(crate) standing: CandidateStatus,
+pub struct Candidate {
+    pub node: NodeId,
+    pub incarnation: Incarnation,
+    pub standing: CandidateStatus,
 }
 
 /// Proposal of members for the next ring, and the peers that the sender receives frames from.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Join {
-    pub(crate) incarnation: Incarnation,
+pub struct Join {
+    pub incarnation: Incarnation,
     /// Increases with every Join and heartbeat of this incarnation, so that late frames are recognized.
-    pub(crate) serial: u64,
+    pub serial: u64,
     /// Highest ring number that the sender has used.
-    pub(crate) number: u64,
+    pub number: u64,
     /// `true` if this incarnation of the sender has not been in any view.
-    pub(crate) fresh: bool,
+    pub fresh: bool,
     /// `true` if the sender requests the receiver's proposal.
-    pub(crate) asks: bool,
-    pub(crate) candidates: Vec<Candidate>,
-    pub(crate) hears: EncodedNames,
+    pub asks: bool,
+    pub candidates: Vec<Candidate>,
+    pub hears: EncodedNames,
     /// Token timeout of the sender in milliseconds.
-    pub(crate) pace_ms: u32,
+    pub pace_ms: u32,
 }
 
 impl Join {
     /// Returns `true` if the sender proposes this incarnation of the node for the next ring.
-    pub(crate) fn proposes(&self, node: &NodeId, life: Incarnation) -> bool {
-        let wanted = |c: &Candidate| c.node == *node && c.incarnation == life && c.standing == CandidateStatus::Alive;
+    pub(crate) fn proposes(&self, node: &NodeId, incarnation: Incarnation) -> bool {
+        let wanted =
+            |c: &Candidate| c.node == *node && c.incarnation == incarnation && c.standing == CandidateStatus::Alive;
         self.candidates.iter().any(wanted)
     }
 
     /// Returns `true` if the sender considers this incarnation of the node lost.
-    pub(crate) fn considers_lost(&self, node: &NodeId, life: Incarnation) -> bool {
-        let given_up = |c: &Candidate| c.node == *node && c.incarnation == life && c.standing.is_lost();
+    pub(crate) fn considers_lost(&self, node: &NodeId, incarnation: Incarnation) -> bool {
+        let given_up = |c: &Candidate| c.node == *node && c.incarnation == incarnation && c.standing.is_lost();
         self.candidates.iter().any(given_up)
     }
 
     /// Returns `true` if the sender excludes one of `members`, for any reason.
     pub(crate) fn excludes_any(&self, members: &[(NodeId, Incarnation)]) -> bool {
         let out = self.candidates.iter().filter(|c| c.standing != CandidateStatus::Alive);
-        out.into_iter().any(|c| members.iter().any(|(node, life)| *node == c.node && *life == c.incarnation))
+        out.into_iter()
+            .any(|c| members.iter().any(|(node, incarnation)| *node == c.node && *incarnation == c.incarnation))
     }
 }
 
 /// Token that passes all members three times before a ring starts: to collect their previous views, to distribute
 /// these, and to confirm that all members have recovered.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Commit {
-    pub(crate) ring: u64,
+pub struct Commit {
+    pub ring: u64,
     /// Number of times the token was passed on.
-    pub(crate) hop: u16,
-    pub(crate) members: Vec<CommitMember>,
+    pub hop: u16,
+    pub members: Vec<CommitMember>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct CommitMember {
-    pub(crate) node: NodeId,
-    pub(crate) incarnation: Incarnation,
+pub struct CommitMember {
+    pub node: NodeId,
+    pub incarnation: Incarnation,
     /// Previous view of the member. Each member fills in its own.
-    pub(crate) past: Option<RingId>,
+    pub past: Option<RingId>,
 }
 
 /// Permission to send, passed from member to member.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Token {
-    pub(crate) ring: u64,
+pub struct Token {
+    pub ring: u64,
     /// Increases each time the token is passed on. A token that is not newer than the last one is a duplicate.
-    pub(crate) number: u64,
+    pub number: u64,
     /// Highest sequence number of any packet in this ring.
-    pub(crate) seq: u64,
+    pub seq: u64,
     /// All members have all packets up to this number, provided that no member lowers it for one rotation.
-    pub(crate) aru: u64,
+    pub aru: u64,
     /// Member that lowered `aru`. Only this member may raise it again.
-    pub(crate) setter: Option<Rank>,
+    pub setter: Option<Rank>,
     /// Number of packets sent during the last rotation.
-    pub(crate) sent: u32,
+    pub sent: u32,
     /// Number of rotations without activity on the ring.
-    pub(crate) idle: u8,
+    pub idle: u8,
     /// Packets that members miss and request again.
-    pub(crate) requests: Vec<SeqRange>,
+    pub requests: Vec<SeqRange>,
 }
 
 /// Range of `len` sequence numbers from `start` on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct SeqRange {
-    pub(crate) start: u64,
-    pub(crate) len: u16,
+pub struct SeqRange {
+    pub start: u64,
+    pub len: u16,
 }
 
 impl SeqRange {
@@ -180,71 +183,69 @@ impl SeqRange {
 
 /// One packet with a position in the agreed order.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Data {
-    pub(crate) head: DataHeader,
-    pub(crate) payload: Bytes,
+pub struct Data {
+    pub head: DataHeader,
+    pub payload: Bytes,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct DataHeader {
-    pub(crate) ring: u64,
-    pub(crate) seq: u64,
-    pub(crate) sender: Rank,
-    pub(crate) chunks: Vec<Chunk>,
+pub struct DataHeader {
+    pub ring: u64,
+    pub seq: u64,
+    pub sender: Rank,
+    pub chunks: Vec<Chunk>,
 }
 
 /// Heartbeat. Lets peers detect silence, and shows nodes outside the ring which members a merge would add.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Heartbeat {
-    pub(crate) incarnation: Incarnation,
-    pub(crate) serial: u64,
+pub struct Heartbeat {
+    pub incarnation: Incarnation,
+    pub serial: u64,
     /// Highest ring number that the sender has used.
-    pub(crate) number: u64,
+    pub number: u64,
     /// Number of the newest token that the sender has seen in ring `number`; 0 if that ring is not running.
-    pub(crate) token: u64,
+    pub token: u64,
     /// Members of the ring that the sender is in or proposes.
-    pub(crate) members: EncodedNames,
-    pub(crate) hears: EncodedNames,
+    pub members: EncodedNames,
+    pub hears: EncodedNames,
     /// Token timeout of the sender in milliseconds.
-    pub(crate) pace_ms: u32,
+    pub pace_ms: u32,
 }
 
 /// Request to pass on the token that is held in an idle ring, because the sender has messages to send.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct TokenRequest {
-    pub(crate) ring: u64,
+pub struct TokenRequest {
+    pub ring: u64,
 }
 
 /// Announcement that the sender leaves, so that peers do not wait for it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct Leave {
-    pub(crate) incarnation: Incarnation,
+pub struct Leave {
+    pub incarnation: Incarnation,
 }
 
 /// Packets of its previous view that a member has, reported while the next ring forms.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct PacketReport {
+pub struct PacketReport {
     /// Number of the ring that forms.
-    pub(crate) ring: u64,
+    pub ring: u64,
     /// The sender has all packets up to this number.
-    pub(crate) aru: u64,
+    pub aru: u64,
     /// Highest packet number that `bits` covers.
-    pub(crate) high: u64,
+    pub high: u64,
     /// The sender has delivered the packets up to this number.
-    pub(crate) delivered: u64,
-    /// The sender knows that all members of its previous view have the packets up to this number.
-    pub(crate) safe: u64,
+    pub delivered: u64,
     /// `true` if the sender was paused, so that the other members may have ended the view without it.
-    pub(crate) estranged: bool,
+    pub estranged: bool,
     /// `true` if the sender still misses packets or reports, and requests the receiver's report.
-    pub(crate) asks: bool,
+    pub asks: bool,
     /// One bit for each packet from `aru + 1` to `high`, lowest bit first; set if the sender has the packet.
-    pub(crate) bits: Vec<u8>,
+    pub bits: Vec<u8>,
 }
 
 /// Error while decoding a frame.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum FrameError {
+pub enum FrameError {
     #[error("truncated ({0} bytes)")]
     Truncated(usize),
     #[error("no paceline marker at the start")]
@@ -266,8 +267,23 @@ pub(crate) enum FrameError {
 }
 
 impl Frame {
+    /// Returns the kind: "join", "commit", "token", "data", "beat", "wanted", "leave", "have" or "segment".
+    pub(crate) fn kind(&self) -> &'static str {
+        match self {
+            Frame::Join(_) => "join",
+            Frame::Commit(_) => "commit",
+            Frame::Token(_) => "token",
+            Frame::Data(_) => "data",
+            Frame::Beat(_) => "beat",
+            Frame::Wanted(_) => "wanted",
+            Frame::Leave(_) => "leave",
+            Frame::Have(_) => "have",
+            Frame::Segment(_) => "segment",
+        }
+    }
+
     /// Encodes the frame, including its envelope.
-    pub(crate) fn encode(&self) -> Bytes {
+    pub fn encode(&self) -> Bytes {
         let written = |kind, write: &dyn Fn(&mut Vec<u8>) -> Result<(), CodecError>| {
             let mut bytes = start_frame(kind, SMALL_FRAME);
             write(&mut bytes).expect(ALWAYS_ENCODABLE);
@@ -291,7 +307,7 @@ impl Frame {
     }
 
     /// Decodes a frame, including its envelope.
-    pub(crate) fn decode(bytes: &Bytes) -> Result<Frame, FrameError> {
+    pub fn decode(bytes: &Bytes) -> Result<Frame, FrameError> {
         let (kind, body) = split_envelope(bytes)?;
         Ok(match kind {
             1 => Frame::Join(codec::decode(&body, MAX_BODY)?),

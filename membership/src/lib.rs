@@ -1,10 +1,10 @@
-//! Cluster membership: agreed message order, views, quorum and process groups.
+//! Cluster membership: agreed message order, views and quorum.
 
 pub mod codec;
 mod fragment;
-mod frame;
-pub mod group;
-mod message;
+// Public only for simulations and fuzzing.
+#[doc(hidden)]
+pub mod frame;
 mod quorum;
 mod record;
 mod ring;
@@ -12,9 +12,7 @@ mod statistics;
 mod term;
 mod version;
 mod view;
-pub mod wire;
 
-pub use message::{Channel, Guarantee, Message};
 pub use quorum::{
     ArbiterReplies, ArbiterVotes, Electorate, PendingVoters, Quorum, QuorumFacts, Tally, VoterRoll, compute_quorum,
 };

@@ -45,7 +45,6 @@ pub(crate) use ring_time::Moment;
 pub use timers::DerivedTime;
 
 use crate::codec;
-use crate::message::Channel;
 use std::time::{Duration, Instant};
 
 /// The ring protocol on one node.
@@ -53,14 +52,14 @@ use std::time::{Duration, Instant};
 pub struct Ring {
     machine: RingMachine,
     /// Start time. The ring's own times count from here.
-    dawn: Instant,
+    start_time: Instant,
 }
 
 impl Ring {
     /// Creates a ring. It starts to look for members at the first step.
     #[must_use]
     pub fn new(options: RingOptions, now: Instant) -> Ring {
-        Ring { machine: RingMachine::new(options), dawn: now }
+        Ring { machine: RingMachine::new(options), start_time: now }
     }
 
     /// Processes one input and returns the resulting outputs, in order.
@@ -75,7 +74,7 @@ impl Ring {
 
     /// Returns the time from the start of the ring to `now`.
     pub(crate) fn elapsed(&self, now: Instant) -> Duration {
-        now.saturating_duration_since(self.dawn)
+        now.saturating_duration_since(self.start_time)
     }
 
     /// Returns the ring's age at the last step.
@@ -91,7 +90,7 @@ impl Ring {
     /// Returns the deadline of the next step: call [`step`](Ring::step) with [`Input::Wake`] no later than this.
     #[must_use]
     pub fn deadline(&self) -> Option<Instant> {
-        self.machine.deadline().map(|at| self.dawn + at.elapsed())
+        self.machine.deadline().map(|at| self.start_time + at.elapsed())
     }
 
     /// Returns the current phase and counters.
@@ -112,13 +111,10 @@ impl Ring {
         self.machine.core.outbox.len()
     }
 
-    /// Returns `true` if the queue of `channel` has room for a message of `len` bytes. Otherwise [`Input::Multicast`]
+    /// Returns `true` if the send queue has room for a message of `len` bytes. Otherwise [`Input::Multicast`]
     /// rejects the message with [`Notice::Refused`]. Try again after deliveries of this node's own messages.
     #[must_use]
-    pub fn can_accept(&self, channel: Channel, len: usize) -> bool {
-        self.machine.core.outbox.has_room(channel, len)
+    pub fn can_accept(&self, len: usize) -> bool {
+        self.machine.core.outbox.has_room(len)
     }
 }
-
-#[cfg(test)]
-mod tests;

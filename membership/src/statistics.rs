@@ -6,7 +6,6 @@ mod percentiles;
 pub use percentiles::Percentiles;
 
 use crate::frame;
-use crate::message::Channel;
 use crate::ring::{Input, Notice, Output};
 use crate::view::View;
 use config::NodeId;
@@ -161,8 +160,7 @@ impl StatisticsCollector {
     pub fn record_input(&mut self, now: Instant, input: &Input) {
         match input {
             Input::Frame { bytes, .. } if frame::is_token(bytes) => self.record_token_visit(now),
-            // The order between the two channels may change. Only messages of the cluster are measured.
-            Input::Multicast(message) if message.channel == Channel::Cluster => {
+            Input::Multicast(_) => {
                 self.measured.get_or_insert((self.sent, now));
                 self.sent += 1;
             }
@@ -194,7 +192,7 @@ impl StatisticsCollector {
             Output::Notice(notice) => self.record_notice(now, notice),
             Output::View(view) => self.record_view(now, view),
             // A node's own messages are all delivered to it, in the order of sending.
-            Output::Deliver(delivery) if delivery.from == self.me && delivery.channel == Channel::Cluster => {
+            Output::Deliver(delivery) if delivery.from == self.me => {
                 if let Some((_, given)) = self.measured.take_if(|(before, _)| *before == self.back) {
                     self.latency.add(micros(now.saturating_duration_since(given)));
                 }
@@ -257,8 +255,7 @@ impl StatisticsCollector {
                 self.leaving.push(peer.clone());
                 self.add_reason(now, format!("{peer} left"));
             }
-            Notice::Refused { channel: Channel::Groups, .. } => {}
-            Notice::Refused { channel: Channel::Cluster, .. } => {
+            Notice::Refused { .. } => {
                 self.sent = self.sent.saturating_sub(1);
                 self.measured.take_if(|(before, _)| *before == self.sent);
             }
@@ -346,25 +343,25 @@ mod tests {
 
     #[test]
     fn a_loss_is_told_with_reason_and_duration() {
-        let (mut chronicle, start) = (StatisticsCollector::new(node("alpha")), Instant::now());
-        chronicle.record_output(start, &view(1, &["alpha", "beta", "gamma"]));
+        let (mut collector, start) = (StatisticsCollector::new(node("alpha")), Instant::now());
+        collector.record_output(start, &view(1, &["alpha", "beta", "gamma"]));
         let silent = Notice::Quiet { peer: node("gamma"), silence: 750 * MS };
-        chronicle.record_output(start + 750 * MS, &Output::Notice(silent));
+        collector.record_output(start + 750 * MS, &Output::Notice(silent));
         let lost = Notice::TokenLost { silent: vec![node("gamma")], since: 1000 * MS };
-        chronicle.record_output(start + 1000 * MS, &Output::Notice(lost));
+        collector.record_output(start + 1000 * MS, &Output::Notice(lost));
         let gathering = Notice::Gathering { reason: "requested by beta".to_owned() };
-        chronicle.record_output(start + 1001 * MS, &Output::Notice(gathering));
-        chronicle.record_output(start + 1004 * MS, &view(2, &["alpha", "beta"]));
-        let insight = chronicle.statistics(start + 2004 * MS);
+        collector.record_output(start + 1001 * MS, &Output::Notice(gathering));
+        collector.record_output(start + 1004 * MS, &view(2, &["alpha", "beta"]));
+        let insight = collector.statistics(start + 2004 * MS);
         let change = &insight.changes[1];
         assert_eq!((change.took_us, change.ago_us), (4000, 1_000_000));
         assert_eq!(change.lost, [node("gamma")]);
         assert_eq!(change.reasons, ["nothing received from gamma", "requested by beta"]);
         assert!(change.unwanted && !insight.changes[0].unwanted);
-        let said = "view 2/alpha without gamma: nothing received from gamma; requested by beta";
+        let text = "view 2/alpha without gamma: nothing received from gamma; requested by beta";
         assert_eq!(
-            (chronicle.take_loss_description().as_deref(), chronicle.take_loss_description()),
-            (Some(said), None)
+            (collector.take_loss_description().as_deref(), collector.take_loss_description()),
+            (Some(text), None)
         );
         let gamma = insight.peers[&node("gamma")];
         assert_eq!((gamma.warnings, gamma.losses, gamma.longest_silence_us), (1, 1, 1_000_000));
@@ -372,92 +369,82 @@ mod tests {
 
     #[test]
     fn who_leaves_in_order_is_not_lost() {
-        let (mut chronicle, start) = (StatisticsCollector::new(node("alpha")), Instant::now());
-        chronicle.record_output(start, &view(1, &["alpha", "beta"]));
-        chronicle.record_output(start, &Output::Notice(Notice::PeerLeft { peer: node("beta") }));
-        chronicle.record_output(start, &view(2, &["alpha"]));
-        let beta = chronicle.statistics(start).peers[&node("beta")];
+        let (mut collector, start) = (StatisticsCollector::new(node("alpha")), Instant::now());
+        collector.record_output(start, &view(1, &["alpha", "beta"]));
+        collector.record_output(start, &Output::Notice(Notice::PeerLeft { peer: node("beta") }));
+        collector.record_output(start, &view(2, &["alpha"]));
+        let beta = collector.statistics(start).peers[&node("beta")];
         assert_eq!((beta.losses, beta.departures), (0, 1));
-        assert_eq!(chronicle.take_loss_description(), None);
+        assert_eq!(collector.take_loss_description(), None);
     }
 
     #[test]
     fn own_pauses_are_own() {
-        let (mut chronicle, start) = (StatisticsCollector::new(node("alpha")), Instant::now());
-        chronicle.record_output(start, &view(1, &["alpha", "beta"]));
-        chronicle.record_output(start, &Output::Notice(Notice::Paused { gap: 700 * MS }));
-        chronicle.record_late_wakeup(3 * MS);
-        let insight = chronicle.statistics(start);
+        let (mut collector, start) = (StatisticsCollector::new(node("alpha")), Instant::now());
+        collector.record_output(start, &view(1, &["alpha", "beta"]));
+        collector.record_output(start, &Output::Notice(Notice::Paused { gap: 700 * MS }));
+        collector.record_late_wakeup(3 * MS);
+        let insight = collector.statistics(start);
         assert_eq!(insight.own, ThreadDelays { worst_late_us: 3000, pauses: 1, longest_pause_us: 700_000 });
         assert!(insight.peers.is_empty());
     }
 
     #[test]
     fn the_token_is_timed_per_view() {
-        let (mut chronicle, start) = (StatisticsCollector::new(node("alpha")), Instant::now());
+        let (mut collector, start) = (StatisticsCollector::new(node("alpha")), Instant::now());
         let token = Input::Frame { from: node("beta"), bytes: Bytes::from_static(b"PL\x01\x03\0\0\0\0") };
         let other = Input::Frame { from: node("beta"), bytes: Bytes::from_static(b"PL\x01\x05\0\0\0\0") };
         for at in [0, 1, 3, 4] {
-            chronicle.record_input(start + at * MS, &token);
-            chronicle.record_input(start + at * MS, &other);
+            collector.record_input(start + at * MS, &token);
+            collector.record_input(start + at * MS, &other);
         }
-        let time = chronicle.statistics(start).token;
+        let time = collector.statistics(start).token;
         assert_eq!((time.visits, time.last_us, time.worst_us), (4, 1000, 2000));
         assert_eq!(time.most_us, 2000);
-        chronicle.record_output(start + 5 * MS, &view(2, &["alpha", "beta"]));
-        assert_eq!(chronicle.statistics(start).token, TokenTime::default());
+        collector.record_output(start + 5 * MS, &view(2, &["alpha", "beta"]));
+        assert_eq!(collector.statistics(start).token, TokenTime::default());
     }
 
     fn delivery(from: &str) -> Output {
         let ring = RingId { number: 1, representative: node("alpha") };
         let (configuration, payload) = (crate::ring::Configuration::Regular, Bytes::new());
         let (from, incarnation) = (node(from), Incarnation(1));
-        let (channel, guarantee) = (Channel::Cluster, crate::message::Guarantee::Agreed);
-        Output::Deliver(crate::ring::Delivery {
-            ring,
-            seq: 1,
-            from,
-            incarnation,
-            configuration,
-            channel,
-            guarantee,
-            payload,
-        })
+        Output::Deliver(crate::ring::Delivery { ring, seq: 1, from, incarnation, configuration, payload })
     }
 
     #[test]
     fn how_long_a_message_takes_is_measured_one_at_a_time() {
-        let (mut chronicle, start) = (StatisticsCollector::new(node("alpha")), Instant::now());
-        let send = Input::Multicast(Bytes::new().into());
-        chronicle.record_input(start, &send);
-        chronicle.record_input(start + MS, &send);
-        chronicle.record_output(start + 2 * MS, &delivery("beta"));
-        chronicle.record_output(start + 3 * MS, &delivery("alpha"));
-        chronicle.record_input(start + 4 * MS, &send);
+        let (mut collector, start) = (StatisticsCollector::new(node("alpha")), Instant::now());
+        let send = Input::Multicast(Bytes::new());
+        collector.record_input(start, &send);
+        collector.record_input(start + MS, &send);
+        collector.record_output(start + 2 * MS, &delivery("beta"));
+        collector.record_output(start + 3 * MS, &delivery("alpha"));
+        collector.record_input(start + 4 * MS, &send);
         // The second message is not measured. It is delivered before the third.
-        chronicle.record_output(start + 9 * MS, &delivery("alpha"));
-        chronicle.record_output(start + 10 * MS, &delivery("alpha"));
-        let refused = Notice::Refused { channel: Channel::Cluster, len: 1, reason: String::new() };
-        chronicle.record_input(start + 20 * MS, &send);
-        chronicle.record_output(start + 20 * MS, &Output::Notice(refused));
-        chronicle.record_input(start + 30 * MS, &send);
-        chronicle.record_output(start + 31 * MS, &delivery("alpha"));
-        let latency = chronicle.statistics(start).latency;
+        collector.record_output(start + 9 * MS, &delivery("alpha"));
+        collector.record_output(start + 10 * MS, &delivery("alpha"));
+        let refused = Notice::Refused { len: 1, reason: String::new() };
+        collector.record_input(start + 20 * MS, &send);
+        collector.record_output(start + 20 * MS, &Output::Notice(refused));
+        collector.record_input(start + 30 * MS, &send);
+        collector.record_output(start + 31 * MS, &delivery("alpha"));
+        let latency = collector.statistics(start).latency;
         assert_eq!((latency.count, latency.worst_us), (3, 6000));
         assert!((3000..3750).contains(&latency.half_us), "{latency:?}");
     }
 
     #[test]
     fn memory_is_bounded() {
-        let (mut chronicle, start) = (StatisticsCollector::new(node("alpha")), Instant::now());
+        let (mut collector, start) = (StatisticsCollector::new(node("alpha")), Instant::now());
         for number in 0..1000 {
             for n in 0..20 {
                 let reason = format!("reason {n}");
-                chronicle.record_output(start, &Output::Notice(Notice::Gathering { reason }));
+                collector.record_output(start, &Output::Notice(Notice::Gathering { reason }));
             }
-            chronicle.record_output(start, &view(number, &["alpha"]));
+            collector.record_output(start, &view(number, &["alpha"]));
         }
-        let insight = chronicle.statistics(start);
+        let insight = collector.statistics(start);
         assert_eq!((insight.changes.len(), insight.changes[0].reasons.len()), (MAX_CHANGES, MAX_REASONS));
         assert_eq!(insight.changes.last().map(|change| change.ring), Some(999));
     }

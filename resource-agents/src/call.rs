@@ -1,5 +1,5 @@
 //! Selects the program or task for an operation, and converts its end into an outcome. Services without an agent report
-//! their outcome themselves ([`Exit::Told`]). For programs, this table applies:
+//! their outcome themselves ([`Exit::Reported`]). For programs, this table applies:
 //!
 //! | end                       | OCF script            | command: start, stop    | command: check        |
 //! |---------------------------|-----------------------|-------------------------|-----------------------|
@@ -97,8 +97,8 @@ fn failure_reason(operation: &Operation, finished: &InvocationResult, outcome: O
         AgentRef::Command(lines) => vec![&lines.start, &lines.stop, &lines.check],
         _ => Vec::new(),
     };
-    let said = redact_values(&finished.stderr, lines.into_iter().flat_map(|line| secrets_in_line(line)));
-    let words = reason_of(&redact(&said, &operation.params));
+    let text = redact_values(&finished.stderr, lines.into_iter().flat_map(|line| secrets_in_line(line)));
+    let words = reason_of(&redact(&text, &operation.params));
     let reason = match (&finished.exit, words) {
         (Exit::TimedOut, None) => Some(format!("did not finish within {:?} and was killed", operation.timeout)),
         (Exit::TimedOut, Some(words)) => {
@@ -109,7 +109,7 @@ fn failure_reason(operation: &Operation, finished: &InvocationResult, outcome: O
         (Exit::NotStarted(StartError::Missing(why) | StartError::Forbidden(why) | StartError::Other(why)), _) => {
             Some(why.clone())
         }
-        (Exit::Refused(why) | Exit::Told(_, why), _) => Some(why.clone()),
+        (Exit::Refused(why) | Exit::Reported(_, why), _) => Some(why.clone()),
         (Exit::Cancelled, _) => Some("killed before it finished".to_owned()),
         (Exit::Code(_), Some(words)) => Some(words),
         (Exit::Code(_), None) if matches!(outcome, Outcome::NotRunning | Outcome::Promoted) => None,
@@ -124,7 +124,7 @@ fn outcome(operation: &Operation, exit: &Exit) -> Outcome {
             AgentRef::Ocf { .. } => ocf_outcome(operation.name, *code),
             _ => command_outcome(operation.name, *code),
         },
-        Exit::Told(outcome, _) => *outcome,
+        Exit::Reported(outcome, _) => *outcome,
         Exit::TimedOut => Outcome::TimedOut,
         // A retry does not help, and after a probe there is no reason to assume that the service is running.
         Exit::Refused(_) => Outcome::Unimplemented,
@@ -305,8 +305,8 @@ mod tests {
         let refused = task(OperationName::Promote).unwrap_err();
         assert_eq!(refused.outcome, Outcome::Unimplemented);
         assert!(refused.why.contains("a systemd unit"), "{}", refused.why);
-        let told = ended(Exit::Told(Outcome::Error, "nginx.service failed: exit-code".to_owned()), "");
-        let (outcome, reason) = verdict(&operation(unit, OperationName::Start), &told);
+        let reported = ended(Exit::Reported(Outcome::Error, "nginx.service failed: exit-code".to_owned()), "");
+        let (outcome, reason) = verdict(&operation(unit, OperationName::Start), &reported);
         assert_eq!((outcome, reason.as_deref()), (Outcome::Error, Some("nginx.service failed: exit-code")));
     }
 }

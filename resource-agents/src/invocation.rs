@@ -96,7 +96,7 @@ pub enum Exit {
     /// The program could not be started.
     NotStarted(StartError),
     /// Result of a [`crate::ServiceTask`]: the outcome and its reason, which may be empty.
-    Told(Outcome, String),
+    Reported(Outcome, String),
 }
 
 impl fmt::Display for Exit {
@@ -110,8 +110,8 @@ impl fmt::Display for Exit {
             Exit::NotStarted(StartError::Missing(why) | StartError::Forbidden(why) | StartError::Other(why)) => {
                 f.write_str(why)
             }
-            Exit::Told(outcome, why) if why.is_empty() => outcome.fmt(f),
-            Exit::Told(outcome, why) => write!(f, "{outcome}: {why}"),
+            Exit::Reported(outcome, why) if why.is_empty() => outcome.fmt(f),
+            Exit::Reported(outcome, why) => write!(f, "{outcome}: {why}"),
         }
     }
 }

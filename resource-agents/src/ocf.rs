@@ -51,9 +51,9 @@ pub fn invocation(ocf_root: &Path, provider: &str, kind: &str, operation: &Opera
     // Parameters cannot override values from the cluster.
     let own = operation.params.iter().filter(|(name, _)| !name.starts_with(META_PREFIX) && *name != CHECK_LEVEL);
     env.extend(own.map(|(name, value)| (format!("OCF_RESKEY_{name}"), value.clone())));
-    let told = operation.meta.iter();
+    let passed = operation.meta.iter();
     env.extend(
-        told.map(|(name, value)| (format!("OCF_RESKEY_{META_PREFIX}{}", name.replace('-', "_")), value.clone())),
+        passed.map(|(name, value)| (format!("OCF_RESKEY_{META_PREFIX}{}", name.replace('-', "_")), value.clone())),
     );
     let interval = operation.interval.unwrap_or_default();
     let node = operation.node.as_str();

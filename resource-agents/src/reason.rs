@@ -24,7 +24,7 @@ pub fn reason_of(stderr: &str) -> Option<String> {
 /// Returns the lines without usage information, which many programs print before or after an error message.
 fn without_usage(text: &str) -> Vec<&str> {
     let mut synopsis = false;
-    let told = text.lines().filter(|line| {
+    let messages = text.lines().filter(|line| {
         let words = without_stamp(line).trim().to_ascii_lowercase();
         // A synopsis continues in indented lines.
         synopsis = words.starts_with("usage:") || synopsis && line.starts_with([' ', '\t']) && !words.is_empty();
@@ -33,7 +33,7 @@ fn without_usage(text: &str) -> Vec<&str> {
             || words.contains("--help") && (words.starts_with("try ") || words.starts_with("for more information"));
         !synopsis && !advice
     });
-    told.collect()
+    messages.collect()
 }
 
 /// Removes the timestamp and `ERROR:` with which fence agents start a line (`2024-05-01 12:00:00,123 ERROR: `).

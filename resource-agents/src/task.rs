@@ -12,7 +12,7 @@ use std::time::Duration;
 /// Directory of the OCF agents in an image.
 const OCF_ROOT_IN_IMAGE: &str = "/usr/lib/ocf";
 
-/// An action on one service. Its result is [`crate::Exit::Told`].
+/// An action on one service. Its result is [`crate::Exit::Reported`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ServiceTask {
     /// Name of the resource. It also identifies the processes and containers of the service.

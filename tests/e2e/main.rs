@@ -8,87 +8,32 @@
 // These tests use real clocks, sockets and processes, and print results.
 #![allow(clippy::disallowed_methods, clippy::disallowed_types, clippy::print_stdout, clippy::print_stderr)]
 
-mod access;
-mod addresses;
-mod agent_calls;
-mod agents;
-mod alerts;
-mod api;
-mod arbiter;
-mod blackout;
-mod boards;
-mod broker;
-mod calls;
-mod change;
-mod chaos;
-mod client;
-mod command;
-mod command_errors;
-mod console;
-mod daemon_restart;
-mod database;
-mod devices;
-mod disk;
-mod documents;
-mod drawn;
-mod drbd;
-mod echo;
-mod edit;
-mod emulators;
-mod explain;
-mod failover;
-mod fence;
-mod groups;
-mod hosts;
-mod incident;
-mod init;
-mod input;
-mod ipmi;
-mod jobs;
-mod joining;
-mod monitoring;
-mod observer;
-mod operations;
-mod operator;
-mod pacemaker;
-mod package;
-mod page;
-mod pause;
-mod pcs;
-mod port;
-mod programs;
-mod quickstart;
-mod reboot;
-mod recovery;
-mod redfish;
-mod releases;
-mod remote;
-mod remote_hosts;
-mod remote_speed;
-mod renamed;
-mod replicas;
-mod replication;
-mod ring;
-mod risks;
-mod runner;
-mod sandbox;
-mod sbd;
-mod secrets;
-mod security;
-mod site;
-mod speed;
-mod stacks;
-mod status;
-mod systemd;
-mod systemd_host;
-mod takeover;
-mod terminal;
-mod terms;
-mod two_nodes;
-mod watch;
-mod watchdogs;
+mod benchmarks;
+mod fencing;
+mod guides;
+mod harness;
+mod interfaces;
+mod nodes;
+mod random;
+mod services;
 
-use runner::{Needs, Test};
+use benchmarks::{remote_speed, speed, status};
+use fencing::{devices, emulators, ipmi, port, redfish, sbd, two_nodes, watchdogs};
+use guides::{documents, operations, package, pcs, quickstart, stacks, takeover};
+use harness::runner::{self, Needs, Test};
+use harness::{boards, echo, fence, init, page};
+use interfaces::{
+    access, alerts, api, command, command_errors, console, edit, explain, incident, input, monitoring, operator, risks,
+    secrets, security, terminal,
+};
+use nodes::{
+    addresses, arbiter, blackout, change, daemon_restart, disk, failover, joining, pause, reboot, recovery, releases,
+    remote, remote_hosts, ring, terms,
+};
+use random::{chaos, drawn};
+use services::{
+    agent_calls, agents, broker, calls, database, drbd, jobs, renamed, replicas, replication, site, systemd,
+};
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
@@ -255,8 +200,6 @@ fn untimed_tests() -> Vec<Test> {
         ("arbiter: a wrong fingerprint", Needs::Nothing, arbiter::keys::another_fingerprint),
         ("arbiter: every command in docs/arbiter.md", Needs::Long(page::FILES), arbiter::installation::every_command),
         ("arbiter: heuristics", Needs::Nothing, arbiter::keys::heuristics),
-        ("groups: join and leave", Needs::Nothing, groups::come_and_go),
-        ("groups: the client in the documentation", Needs::Files(&["/usr/bin/python3"]), groups::python),
         ("blackout: all nodes at once", Needs::Nothing, blackout::everything),
         ("change: other names of running resources", Needs::Files(renamed::FILES), renamed::unnoticed),
         ("change: on all members or on none", Needs::Nothing, change::on_all_or_none),
@@ -281,7 +224,6 @@ fn timed_tests() -> Vec<Test> {
         ("duel: partition of two running nodes", Needs::Nothing, two_nodes::right_one_is_left),
         ("command: the same file twice, and speed", Needs::Nothing, command::twice_and_fast),
         ("security: hundreds of clients of one user", Needs::Root(security::FILES), security::many_clients),
-        ("groups: a slow reader", Needs::Nothing, groups::slow_reader),
         ("documents: every command in a console block", Needs::Nothing, documents::every_command),
         ("change: timeouts and addresses", Needs::Nothing, change::times_and_addresses),
     ]

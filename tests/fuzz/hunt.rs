@@ -74,7 +74,8 @@ pub fn print_failure(target: &Target, input: &[u8]) {
     println!("    {} bytes: {shown}", input.len());
     match corpus::save_failed(target, input) {
         Ok(path) => println!(
-            "    reproduce: cargo xtask fuzz {} --input {}\n    after the fix, move this file to tests/fuzz/corpus/{}/",
+            "    reproduce: cargo xtask fuzz --target {} --input {}\n    after the fix, \
+             move this file to tests/fuzz/corpus/{}/",
             target.name,
             path.display(),
             target.name

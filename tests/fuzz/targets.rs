@@ -7,8 +7,6 @@
 //! | `ring` | a sequence of frames, sent to a ring that has a view | a peer |
 //! | `record` | a recording of a ring, which is also replayed | any node, perhaps of another cluster |
 //! | `hello` | the first message on a connection | a peer |
-//! | `group-frame` | messages about process groups between programs and the daemon | a program; the daemon |
-//! | `group-speech` | messages about process groups between members | a peer |
 //! | `message` | messages of the cluster manager on the ring | a peer |
 //! | `arbiter` | messages between nodes and the arbiter | a node; the arbiter |
 //! | `ring-number` | the stored ring number | this node, earlier |
@@ -28,7 +26,6 @@
 //! Data that arrives before a peer is authenticated (UDP datagrams, TLS) is read by quinn-proto and rustls, which are
 //! fuzzed in their own projects. The daemon's local file is read by the `toml` crate into plain fields.
 
-mod groups;
 mod record;
 mod ring;
 mod text;
@@ -92,7 +89,6 @@ const TEXT: Target = Target { longest: 8 * KIB, memory: (256 * KIB, 256), time: 
 pub fn all() -> Vec<Target> {
     let mut all = wire::targets();
     all.push(ring::target());
-    all.extend(groups::targets());
     all.push(record::target());
     all.extend(text::targets());
     all

@@ -1,6 +1,6 @@
 //! Command line of the ring simulation.
 
-use crate::world::Detail;
+use rings::world::Detail;
 use std::path::PathBuf;
 
 /// Parsed command line.

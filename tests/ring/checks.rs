@@ -6,7 +6,6 @@
 //! - senders: [`senders_are_members`](Checks::senders_are_members), [`first_in_first_out`], [`own_come_back`];
 //! - views: [`one_set_of_members`](Checks::one_set_of_members), [`numbers_grow`](Checks::numbers_grow),
 //!   [`who_came_along`], [`same_before_the_view`](Checks::same_before_the_view);
-//! - safe messages: [`safe_delivery`](Checks::safe_delivery);
 //! - paused nodes: [`own_gaps_blame_nobody`], [`the_awake_stay_together`];
 //! - quorum: [`quorum`].
 
@@ -17,7 +16,7 @@ pub use gaps::own_gaps_blame_nobody;
 
 use config::NodeId;
 use gaps::the_awake_stay_together;
-use membership::{Configuration, Delivery, Guarantee, Incarnation, RingId, View};
+use membership::{Configuration, Delivery, Incarnation, RingId, View};
 use quorum::QuorateViews;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,7 +29,8 @@ pub struct Violation {
     pub text: String,
 }
 
-type Verdict = Result<(), Violation>;
+/// Result of a check.
+pub type Verdict = Result<(), Violation>;
 
 fn violation<T>(rule: &'static str, text: String) -> Result<T, Violation> {
     Err(Violation { rule, text })
@@ -51,7 +51,7 @@ pub struct MessageId {
 /// State that the rules for the rings need.
 #[derive(Clone, Debug, Default)]
 pub struct Checks {
-    lives: BTreeMap<DaemonId, History>,
+    daemons: BTreeMap<DaemonId, History>,
     /// Number of messages that each daemon has sent.
     sent: BTreeMap<DaemonId, u64>,
     /// Highest ring number of each node, also from before restarts.
@@ -77,10 +77,6 @@ struct ViewOrder {
     places: BTreeMap<u64, MessageId>,
     /// Sequence numbers delivered in the regular configuration, in the order of the member that is furthest ahead.
     regular: Vec<u64>,
-    /// Sequence numbers of the safe messages among them.
-    safe: BTreeSet<u64>,
-    /// Members that have left for another view, with the safe messages that they had delivered.
-    left: BTreeMap<DaemonId, BTreeSet<u64>>,
 }
 
 /// Current view and deliveries of one daemon.
@@ -91,8 +87,6 @@ struct History {
     last: Option<(u64, Configuration)>,
     /// Number of regular deliveries in this view.
     regular: usize,
-    /// Sequence numbers of the safe messages delivered in this view.
-    safe: BTreeSet<u64>,
     sum: DeliveryHash,
     /// Last message number of each sender, and the view in which it was delivered.
     heard: BTreeMap<DaemonId, (u64, RingId)>,
@@ -120,42 +114,42 @@ impl Checks {
         Checks { quorate: QuorateViews::new(nodes), ..Checks::default() }
     }
 
-    /// Counts a message that is passed to the ring of `life`. Returns its number.
-    pub fn record_sent(&mut self, life: &DaemonId) -> u64 {
-        let count = self.sent.entry(life.clone()).or_default();
+    /// Counts a message that is passed to the ring of `daemon`. Returns its number.
+    pub fn record_sent(&mut self, daemon: &DaemonId) -> u64 {
+        let count = self.sent.entry(daemon.clone()).or_default();
         *count += 1;
         *count
     }
 
     /// Returns the number of own messages that a daemon has sent, but that have not been delivered back to it.
-    pub fn outstanding(&self, life: &DaemonId) -> u64 {
-        self.sent.get(life).copied().unwrap_or(0) - self.lives.get(life).map_or(0, |history| history.own)
+    pub fn outstanding(&self, daemon: &DaemonId) -> u64 {
+        self.sent.get(daemon).copied().unwrap_or(0) - self.daemons.get(daemon).map_or(0, |history| history.own)
     }
 
     /// Returns the current view of a daemon.
-    pub fn view(&self, life: &DaemonId) -> Option<&View> {
-        self.lives.get(life)?.view.as_ref()
+    pub fn view(&self, daemon: &DaemonId) -> Option<&View> {
+        self.daemons.get(daemon)?.view.as_ref()
     }
 
-    /// Checks a delivery to `life`. Fails with the first violation.
-    pub fn check_delivery(&mut self, life: &DaemonId, delivery: &Delivery, stamp: &MessageId) -> Verdict {
+    /// Checks a delivery to `daemon`. Fails with the first violation.
+    pub fn check_delivery(&mut self, daemon: &DaemonId, delivery: &Delivery, stamp: &MessageId) -> Verdict {
         self.deliveries += 1;
         self.transitional += u64::from(delivery.configuration == Configuration::Transitional);
-        let mut history = self.lives.remove(life).unwrap_or_default();
-        let judged = self.apply_delivery_rules(life, &mut history, delivery, stamp);
-        self.lives.insert(life.clone(), history);
-        judged.map_err(|Violation { rule, text }| {
+        let mut history = self.daemons.remove(daemon).unwrap_or_default();
+        let checked = self.apply_delivery_rules(daemon, &mut history, delivery, stamp);
+        self.daemons.insert(daemon.clone(), history);
+        checked.map_err(|Violation { rule, text }| {
             let Delivery { ring, seq, from, configuration, .. } = delivery;
             Violation {
                 rule,
-                text: format!("{} delivers {seq} of {ring} from {from}, {configuration:?}: {text}", life.0),
+                text: format!("{} delivers {seq} of {ring} from {from}, {configuration:?}: {text}", daemon.0),
             }
         })
     }
 
     fn apply_delivery_rules(
         &mut self,
-        life: &DaemonId,
+        daemon: &DaemonId,
         history: &mut History,
         delivery: &Delivery,
         stamp: &MessageId,
@@ -164,9 +158,8 @@ impl Checks {
         places_grow(history, delivery)?;
         self.one_order(delivery, stamp)?;
         self.nothing_left_out(history, delivery)?;
-        self.safe_delivery(history, delivery)?;
         first_in_first_out(history, delivery, stamp)?;
-        own_come_back(life, history, stamp)?;
+        own_come_back(daemon, history, stamp)?;
         history.last = Some((delivery.seq, delivery.configuration));
         history.sum.add(delivery.seq, delivery.configuration);
         Ok(())
@@ -225,66 +218,32 @@ impl Checks {
         Ok(())
     }
 
-    /// Checks safe messages. If one is delivered in the regular configuration, all members have received it. So each
-    /// member that changes to another view must have delivered it before.
-    fn safe_delivery(&mut self, history: &mut History, delivery: &Delivery) -> Verdict {
-        if delivery.guarantee != Guarantee::Safe {
-            return Ok(());
-        }
-        history.safe.insert(delivery.seq);
-        if delivery.configuration != Configuration::Regular {
-            return Ok(());
-        }
-        let order = self.rings.entry(delivery.ring.clone()).or_default();
-        order.safe.insert(delivery.seq);
-        match order.left.iter().find(|(_, safe)| !safe.contains(&delivery.seq)) {
-            Some((life, _)) => violation("safe_delivery", format!("{life:?} changed to another view without it")),
-            None => Ok(()),
-        }
-    }
-
-    /// Checks the same rule as [`Checks::safe_delivery`] when a member changes to another view.
-    fn safe_before_change(&mut self, life: &DaemonId, history: &History) -> Verdict {
-        let Some(old) = &history.view else { return Ok(()) };
-        let order = self.rings.entry(old.ring.clone()).or_default();
-        if let Some(place) = order.safe.difference(&history.safe).next() {
-            return violation(
-                "safe_delivery",
-                format!("it left the old view without message {place} of {}, which others delivered", old.ring),
-            );
-        }
-        order.left.insert(life.clone(), history.safe.clone());
-        Ok(())
-    }
-
-    /// Checks a view that `life` installs. Fails with the first violation.
-    pub fn check_view(&mut self, life: &DaemonId, view: &View) -> Verdict {
+    /// Checks a view that `daemon` installs. Fails with the first violation.
+    pub fn check_view(&mut self, daemon: &DaemonId, view: &View) -> Verdict {
         self.views += 1;
-        let mut history = self.lives.remove(life).unwrap_or_default();
-        let judged = self.apply_view_rules(life, &history, view);
+        let mut history = self.daemons.remove(daemon).unwrap_or_default();
+        let checked = self.apply_view_rules(daemon, &history, view);
         history.view = Some(view.clone());
         (history.last, history.regular, history.sum) = (None, 0, DeliveryHash::default());
-        history.safe = BTreeSet::new();
-        self.lives.insert(life.clone(), history);
-        judged.map_err(|Violation { rule, text }| Violation {
+        self.daemons.insert(daemon.clone(), history);
+        checked.map_err(|Violation { rule, text }| Violation {
             rule,
-            text: format!("{} installs {} with {:?}: {text}", life.0, view.ring, names(view)),
+            text: format!("{} installs {} with {:?}: {text}", daemon.0, view.ring, names(view)),
         })
     }
 
-    fn apply_view_rules(&mut self, life: &DaemonId, history: &History, view: &View) -> Verdict {
-        self.numbers_grow(life, view)?;
-        self.one_set_of_members(life, view)?;
-        who_came_along(history, life, view)?;
+    fn apply_view_rules(&mut self, daemon: &DaemonId, history: &History, view: &View) -> Verdict {
+        self.numbers_grow(daemon, view)?;
+        self.one_set_of_members(daemon, view)?;
+        who_came_along(history, daemon, view)?;
         self.same_before_the_view(history, view)?;
-        self.safe_before_change(life, history)?;
-        the_awake_stay_together(&self.awake, &life.0, view)?;
-        self.quorate.one_side_acts(life, view)
+        the_awake_stay_together(&self.awake, &daemon.0, view)?;
+        self.quorate.one_side_acts(daemon, view)
     }
 
     /// Checks that ring numbers grow on each node, also across restarts.
-    fn numbers_grow(&mut self, life: &DaemonId, view: &View) -> Verdict {
-        let highest = self.numbers.entry(life.0.clone()).or_default();
+    fn numbers_grow(&mut self, daemon: &DaemonId, view: &View) -> Verdict {
+        let highest = self.numbers.entry(daemon.0.clone()).or_default();
         if view.ring.number <= *highest {
             return violation("numbers_grow", format!("this node was in ring {highest} before"));
         }
@@ -294,7 +253,7 @@ impl Checks {
 
     /// Checks that all nodes see the same members in a view, that the node itself is one, and that the representative
     /// is the first.
-    fn one_set_of_members(&mut self, life: &DaemonId, view: &View) -> Verdict {
+    fn one_set_of_members(&mut self, daemon: &DaemonId, view: &View) -> Verdict {
         const RULE: &str = "one_set_of_members";
         let order = self.rings.entry(view.ring.clone()).or_default();
         if order.members.is_empty() {
@@ -303,7 +262,7 @@ impl Checks {
         if order.members != view.members {
             return violation(RULE, format!("others see {:?}, this node {:?}", order.members, view.members));
         }
-        if view.members.get(&life.0) != Some(&life.1) {
+        if view.members.get(&daemon.0) != Some(&daemon.1) {
             return violation(RULE, "the node is not a member of its own view".to_owned());
         }
         match view.members.keys().next() == Some(&view.ring.representative) {
@@ -360,8 +319,8 @@ fn first_in_first_out(history: &mut History, delivery: &Delivery, stamp: &Messag
 }
 
 /// Checks that a node delivers all its own messages, in order.
-fn own_come_back(life: &DaemonId, history: &mut History, stamp: &MessageId) -> Verdict {
-    if stamp.sender != *life {
+fn own_come_back(daemon: &DaemonId, history: &mut History, stamp: &MessageId) -> Verdict {
+    if stamp.sender != *daemon {
         return Ok(());
     }
     history.own += 1;
@@ -372,12 +331,12 @@ fn own_come_back(life: &DaemonId, history: &mut History, stamp: &MessageId) -> V
 }
 
 /// Checks that the node itself came along, and only members that were in its previous view in the same incarnation.
-fn who_came_along(history: &History, life: &DaemonId, view: &View) -> Verdict {
+fn who_came_along(history: &History, daemon: &DaemonId, view: &View) -> Verdict {
     const RULE: &str = "who_came_along";
-    if !view.came_along.contains(&life.0) {
+    if !view.came_along.contains(&daemon.0) {
         return violation(RULE, "the node itself did not come along".to_owned());
     }
-    for node in view.came_along.iter().filter(|node| **node != life.0) {
+    for node in view.came_along.iter().filter(|node| **node != daemon.0) {
         let before = history.view.as_ref().and_then(|old| old.members.get(node));
         if before.is_none() || before != view.members.get(node) {
             return violation(RULE, format!("{node} did not come along: it was restarted, or is not in both views"));

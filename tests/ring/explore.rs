@@ -6,8 +6,8 @@
 
 mod model;
 
-use crate::checks::Violation;
 use model::{Action, Budget, Model};
+use rings::checks::Violation;
 use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::{Duration, Instant};
@@ -82,7 +82,7 @@ struct SearchResult {
 }
 
 /// Searches all scenarios, `deeper` steps further than usual. Returns `true` if there is no violation.
-pub fn search_all(deeper: usize, dawn: Instant) -> bool {
+pub fn search_all(deeper: usize, start_time: Instant) -> bool {
     let next = std::sync::atomic::AtomicUsize::new(0);
     let good = std::sync::atomic::AtomicBool::new(true);
     std::thread::scope(|scope| {
@@ -91,7 +91,7 @@ pub fn search_all(deeper: usize, dawn: Instant) -> bool {
                 loop {
                     let at = next.fetch_add(1, std::sync::atomic::Ordering::Relaxed);
                     let Some(scenario) = SCENARIOS.get(at) else { return };
-                    if !search_scenario(scenario, scenario.depth + deeper, dawn) {
+                    if !search_scenario(scenario, scenario.depth + deeper, start_time) {
                         good.store(false, std::sync::atomic::Ordering::Relaxed);
                     }
                 }
@@ -101,9 +101,9 @@ pub fn search_all(deeper: usize, dawn: Instant) -> bool {
     good.into_inner()
 }
 
-fn search_scenario(scenario: &Scenario, depth: usize, dawn: Instant) -> bool {
+fn search_scenario(scenario: &Scenario, depth: usize, start_time: Instant) -> bool {
     let began = Instant::now();
-    let found = match start_state(scenario, dawn) {
+    let found = match start_state(scenario, start_time) {
         Ok(model) => search(model, depth),
         Err(violation) => {
             SearchResult { states: 0, transitions: 0, settled: 0, violation: Some((violation, Vec::new())) }
@@ -121,9 +121,9 @@ fn search_scenario(scenario: &Scenario, depth: usize, dawn: Instant) -> bool {
     false
 }
 
-fn start_state(scenario: &Scenario, dawn: Instant) -> Result<Model, Violation> {
+fn start_state(scenario: &Scenario, start_time: Instant) -> Result<Model, Violation> {
     let nothing = Budget { faults: 0, crashes: 0, messages: 0 };
-    Model::new(scenario.nodes, nothing, dawn)?.run_for(scenario.after, scenario.budget)
+    Model::new(scenario.nodes, nothing, start_time)?.run_for(scenario.after, scenario.budget)
 }
 
 /// Visits every state within `depth` steps once, the nearest first.

@@ -77,8 +77,8 @@ pub fn write_files<'a>(
 /// Replays the recording in a file. Returns `true` if all outputs are the same as in the recording.
 pub fn replay_file(path: &Path, every_step: bool) -> bool {
     match compare_replay(path, every_step) {
-        Ok(said) => {
-            println!("{said}");
+        Ok(text) => {
+            println!("{text}");
             true
         }
         Err(why) => {

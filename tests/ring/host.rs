@@ -2,7 +2,7 @@
 
 use crate::checks::DaemonId;
 use config::NodeId;
-use membership::{Incarnation, Recorder, Ring};
+use membership::{Incarnation, Reconfiguration, Recorder, Ring};
 
 /// Host of one node.
 pub struct Host {
@@ -14,6 +14,8 @@ pub struct Host {
     pub recorder: Option<Recorder>,
     /// Incarnation of the current or the last daemon.
     pub incarnation: Incarnation,
+    /// Options of the ring, also for its next start.
+    pub options: Reconfiguration,
     /// Highest ring number on the disk.
     pub floor: u64,
     /// Time until which the host is paused.
@@ -42,12 +44,13 @@ struct Disk {
 
 impl Host {
     /// Creates a host on which no daemon runs.
-    pub fn new(name: NodeId) -> Host {
+    pub fn new(name: NodeId, options: Reconfiguration) -> Host {
         Host {
             name,
             ring: None,
             recorder: None,
             incarnation: Incarnation(0),
+            options,
             floor: 0,
             frozen: 0,
             stepped: 0,
@@ -61,8 +64,8 @@ impl Host {
     }
 
     /// Starts the daemon.
-    pub fn start_daemon(&mut self, ring: Ring, life: Incarnation, now: u64) {
-        (self.ring, self.incarnation, self.wake) = (Some(ring), life, None);
+    pub fn start_daemon(&mut self, ring: Ring, incarnation: Incarnation, now: u64) {
+        (self.ring, self.incarnation, self.wake) = (Some(ring), incarnation, None);
         (self.frozen, self.busy, self.waiting) = (0, 0, 0);
         (self.stepped, self.woke) = (now, now);
     }

@@ -15,19 +15,14 @@
 #![expect(clippy::disallowed_methods, reason = "simulations need a start instant, and the duration is printed")]
 
 mod args;
-mod checks;
 mod explore;
-mod flight;
-mod host;
-mod network;
 mod plan;
 mod play;
-mod programs;
 mod sizes;
-mod world;
 
 use args::Arguments;
 use libtest_mimic::Trial;
+use rings::{flight, world};
 use std::process::ExitCode;
 use std::time::{Instant, SystemTime};
 

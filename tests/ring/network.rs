@@ -36,9 +36,11 @@ pub struct FrameArrival {
 #[derive(Clone, Debug)]
 pub struct Network {
     /// Quality of all connections.
-    pub weather: NetworkQuality,
+    pub quality: NetworkQuality,
     /// Additional delay of every frame, in microseconds.
     pub spike: u64,
+    /// Host whose data packets are lost. Its other frames arrive.
+    pub loses_data: Option<usize>,
     nodes: usize,
     cut: Vec<bool>,
 }
@@ -46,12 +48,12 @@ pub struct Network {
 impl Network {
     /// Creates a network without faults.
     pub fn new(nodes: usize) -> Network {
-        Network { weather: WITHOUT_FAULTS, spike: 0, nodes, cut: vec![false; nodes * nodes] }
+        Network { quality: WITHOUT_FAULTS, spike: 0, loses_data: None, nodes, cut: vec![false; nodes * nodes] }
     }
 
     /// Returns the arrivals of a frame that is sent now: none, one or two.
     pub fn draw_arrivals(&self, rng: &mut Rng, from: usize, to: usize) -> [Option<FrameArrival>; 2] {
-        let NetworkQuality { loss, twice, .. } = self.weather;
+        let NetworkQuality { loss, twice, .. } = self.quality;
         if !self.is_open(from, to) || happens(rng, loss) {
             return [None, None];
         }
@@ -60,7 +62,7 @@ impl Network {
     }
 
     fn draw_arrival(&self, rng: &mut Rng) -> FrameArrival {
-        let NetworkQuality { delay, jitter, late, damaged, .. } = self.weather;
+        let NetworkQuality { delay, jitter, late, damaged, .. } = self.quality;
         let time = delay + rng.u64(0..=jitter);
         let slow = if happens(rng, late) { rng.u64(1..=20) } else { 1 };
         FrameArrival { after: time * slow + self.spike, damaged: happens(rng, damaged) }

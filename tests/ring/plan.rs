@@ -1,18 +1,15 @@
 //! Scenario for a seed: size and network quality, then a series of faults. When they stop, [`settle`] requires one view
 //! in bounded time.
 
-mod nights;
+mod pauses;
 mod settle;
 
-use crate::checks::Violation;
-use crate::network::NetworkQuality;
-use crate::programs::Programs;
-use crate::world::{Detail, MS, RingWorldOptions, World};
 use fastrand::Rng;
+use rings::checks::Violation;
+use rings::network::NetworkQuality;
+use rings::world::{Detail, MS, NAME_SUFFIX, RingWorldOptions, World};
 use std::time::{Duration, Instant};
 
-/// Suffix that makes node names long, so that a list of all members takes several packets.
-const NAME_SUFFIX: &str = "-in-the-second-rack-of-the-third-row.datacenter.example.org";
 /// Interval between seeds that pause nodes and have no other faults.
 const PAUSE_INTERVAL: u64 = 8;
 /// Maximum number of nodes for these seeds. With more nodes they would take minutes.
@@ -35,8 +32,6 @@ pub struct SeedOutcome {
     pub views: u64,
     /// Number of delivered messages, and how many of these were delivered in a transitional configuration.
     pub deliveries: (u64, u64),
-    /// Number of messages from daemons to programs in process groups.
-    pub heard: u64,
     /// Time from the end of the faults until all nodes were in one view, as a share of the limit.
     pub settled: f64,
 }
@@ -49,12 +44,14 @@ pub struct Plan {
     token: u64,
     settled: f64,
     /// `true` if there are no faults except paused nodes.
-    nights: bool,
+    only_pauses: bool,
+    /// `true` if options change between the faults.
+    changes_options: bool,
 }
 
 impl Plan {
     /// Creates the scenario for a seed. `nodes` overrides the number of nodes.
-    pub fn new(seed: u64, nodes: Option<usize>, dawn: Instant, detail: Detail, lines: usize) -> Plan {
+    pub fn new(seed: u64, nodes: Option<usize>, start_time: Instant, detail: Detail, lines: usize) -> Plan {
         let mut rng = Rng::with_seed(seed ^ 0x5eed);
         // Many small clusters find more bugs than a few large ones, which take long.
         let drawn = match rng.u16(..1000) {
@@ -64,23 +61,24 @@ impl Plan {
             _ => rng.usize(21..=64),
         };
         let small = rng.u8(..3) == 0;
+        let token = [300, 500, 1000, 1000][rng.usize(..4)] * MS;
         let shape = RingWorldOptions {
             nodes: nodes.unwrap_or(drawn),
             tail: if small { NAME_SUFFIX } else { "" },
-            token: Duration::from_millis([300, 500, 1000, 1000][rng.usize(..4)]),
+            token: Duration::from_micros(token),
             frame_limit: if small { 512 } else { 1200 },
+            accelerated_window: [config::ACCELERATED_WINDOW, 0, 32][(seed % 3) as usize],
         };
-        let mut world = World::new(&shape, seed, dawn, detail, lines);
-        world.network.weather = draw_quality(&mut rng);
-        world.disk_delay = rng.u64(MS..40 * MS);
-        let token = world.token();
-        let nights = seed % PAUSE_INTERVAL == PAUSE_INTERVAL - 1 && (3..=MAX_PAUSE_NODES).contains(&shape.nodes);
-        Plan { rng, world, token, settled: 0.0, nights }
+        let mut world = World::new(&shape, seed, start_time, detail, lines);
+        world.network.quality = draw_quality(&mut rng);
+        world.disk_delay = MS / 2..rng.u64(MS..40 * MS);
+        let only_pauses = seed % PAUSE_INTERVAL == PAUSE_INTERVAL - 1 && (3..=MAX_PAUSE_NODES).contains(&shape.nodes);
+        Plan { rng, world, token, settled: 0.0, only_pauses, changes_options: seed % 4 == 1 }
     }
 
     /// Runs the scenario. Fails with the first violation.
     pub fn run_scenario(&mut self) -> Result<(), Violation> {
-        if self.nights {
+        if self.only_pauses {
             self.run_pauses()?
         } else {
             self.run_faults()?
@@ -96,8 +94,10 @@ impl Plan {
             }
         }
         for _ in 0..self.rng.usize(10..40) {
+            if self.changes_options && self.rng.u8(..4) == 0 {
+                self.change_options()?;
+            }
             self.cause_fault()?;
-            self.run_programs()?;
             let pause = match self.rng.u8(..4) {
                 0 => self.rng.u64(..5 * MS),
                 1 => self.rng.u64(..200 * MS),
@@ -112,6 +112,22 @@ impl Plan {
                 break;
             }
         }
+        if self.changes_options {
+            let all: Vec<usize> = (0..self.world.hosts.len()).collect();
+            all.iter().for_each(|at| self.world.configure(*at, &all, self.token));
+        }
+        Ok(())
+    }
+
+    /// Changes the token timeout and the nodes. Hosts get the change one after another, and stopped ones not at all.
+    fn change_options(&mut self) -> Result<(), Violation> {
+        self.token = [300, 1000, 3000][self.rng.usize(..3)] * MS;
+        for at in self.world.running_hosts() {
+            let nodes: Vec<usize> =
+                (0..self.world.hosts.len()).filter(|it| *it == at || self.rng.u8(..8) > 0).collect();
+            self.world.configure(at, &nodes, self.token);
+            self.world.run(self.rng.u64(..20 * MS))?;
+        }
         Ok(())
     }
 
@@ -125,7 +141,6 @@ impl Plan {
             steps: *steps,
             views: checks.views,
             deliveries: (checks.deliveries, checks.transitional),
-            heard: self.world.programs.as_ref().map_or(0, |programs| programs.heard),
             settled: self.settled,
         }
     }
@@ -167,20 +182,10 @@ impl Plan {
                 self.world.set_disk_full(at, full);
             }
             26 => return self.delay_frames(),
-            27 => self.world.network.weather = draw_quality(&mut self.rng),
+            27 => self.world.network.quality = draw_quality(&mut self.rng),
             28 | 29 if up && self.rng.bool() => return self.world.leave(at),
             30 | 31 => return self.crash_while_sending(at),
             _ => {}
-        }
-        Ok(())
-    }
-
-    /// Runs random actions of programs. They have their own random numbers, so the faults are the same without them.
-    fn run_programs(&mut self) -> Result<(), Violation> {
-        for at in self.world.running_hosts() {
-            for _ in 0..3 {
-                self.world.run_program(at, Programs::run_random_action)?;
-            }
         }
         Ok(())
     }

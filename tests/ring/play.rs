@@ -1,11 +1,11 @@
 //! Runs seeds, and prints a trace of those that fail.
 
 use crate::args::Arguments;
-use crate::checks::Violation;
-use crate::flight;
 use crate::plan::{Plan, SeedOutcome};
-use crate::world::Detail;
 use membership::DEFAULT_RECORD_LIMIT;
+use rings::checks::Violation;
+use rings::flight;
+use rings::world::Detail;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc;
@@ -29,14 +29,14 @@ pub fn run_seed(seed: u64, arguments: &Arguments) -> bool {
 }
 
 fn describe(seed: u64, outcome: &SeedOutcome) -> String {
-    let SeedOutcome { nodes, violation, time, steps, views, deliveries: (all, transitional), heard, settled } = outcome;
+    let SeedOutcome { nodes, violation, time, steps, views, deliveries: (all, transitional), settled } = outcome;
     let verdict = match violation {
         None => "ok".to_owned(),
         Some(Violation { rule, text }) => format!("{rule} does not hold: {text}"),
     };
     format!(
         "seed {seed}: {verdict} ({nodes} nodes, {time} ms, {steps} steps, {views} views, {all} deliveries, \
-         {transitional} transitional, {heard} messages to programs, one view after {:.0} % of the time limit)",
+         {transitional} transitional, one view after {:.0} % of the time limit)",
         settled * 100.0
     )
 }
@@ -72,7 +72,6 @@ struct SeedTotals {
     views: u64,
     deliveries: u64,
     transitional: u64,
-    heard: u64,
     slowest: (f64, u64),
     largest: usize,
     failed: Vec<u64>,
@@ -85,7 +84,6 @@ impl SeedTotals {
         self.views += outcome.views;
         self.deliveries += outcome.deliveries.0;
         self.transitional += outcome.deliveries.1;
-        self.heard += outcome.heard;
         self.largest = self.largest.max(outcome.nodes);
         if outcome.settled > self.slowest.0 {
             self.slowest = (outcome.settled, seed);
@@ -101,18 +99,18 @@ impl SeedTotals {
 pub fn run_seeds(seeds: Vec<u64>, arguments: &Arguments) -> bool {
     let (began, next, mut sums) = (Instant::now(), AtomicUsize::new(0), SeedTotals::default());
     std::thread::scope(|scope| {
-        let (told, hear) = mpsc::channel();
+        let (sender, hear) = mpsc::channel();
         for _ in 0..2 {
-            let (told, next, seeds) = (told.clone(), &next, &seeds);
+            let (sender, next, seeds) = (sender.clone(), &next, &seeds);
             scope.spawn(move || {
                 while let Some(seed) = seeds.get(next.fetch_add(1, Ordering::Relaxed)) {
-                    if told.send((*seed, simulate_seed(*seed, arguments, Detail::Nothing, 1).0)).is_err() {
+                    if sender.send((*seed, simulate_seed(*seed, arguments, Detail::Nothing, 1).0)).is_err() {
                         break;
                     }
                 }
             });
         }
-        drop(told);
+        drop(sender);
         // After enough failures the receiver is dropped, and the threads stop at their next send.
         for (seed, outcome) in hear {
             sums.add(seed, &outcome);
@@ -125,7 +123,7 @@ pub fn run_seeds(seeds: Vec<u64>, arguments: &Arguments) -> bool {
             }
         }
     });
-    let SeedTotals { played, steps, views, deliveries, transitional, heard, slowest, largest, mut failed } = sums;
+    let SeedTotals { played, steps, views, deliveries, transitional, slowest, largest, mut failed } = sums;
     failed.sort_unstable();
     if let Some(seed) = failed.first() {
         let (outcome, lines) = simulate_seed(*seed, arguments, Detail::Events, MAX_TRACE_LINES);
@@ -135,7 +133,7 @@ pub fn run_seeds(seeds: Vec<u64>, arguments: &Arguments) -> bool {
         println!("rings: failed seeds {failed:?}");
     }
     println!(
-        "rings: {views} views, {deliveries} deliveries ({transitional} transitional), {heard} messages to programs, \
+        "rings: {views} views, {deliveries} deliveries ({transitional} transitional), \
          up to {largest} nodes; one view within {:.0} % of the time limit (seed {})",
         slowest.0 * 100.0,
         slowest.1

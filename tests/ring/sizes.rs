@@ -1,9 +1,9 @@
 //! Measures how times grow with the number of nodes.
 
-use crate::checks::Violation;
-use crate::network::NetworkQuality;
-use crate::world::{Detail, MS, RingWorldOptions, World};
-use std::time::{Duration, Instant};
+use rings::checks::Violation;
+use rings::network::NetworkQuality;
+use rings::world::{Detail, MS, RingWorldOptions, World};
+use std::time::Instant;
 
 /// Duration of a ring step in this table, in microseconds.
 const STEP_TIME: u64 = 5;
@@ -29,7 +29,7 @@ struct Row {
 }
 
 /// Prints a table of times by number of nodes. Returns `false` if the nodes of a size do not get into one view.
-pub fn print_table(dawn: Instant) -> bool {
+pub fn print_table(start_time: Instant) -> bool {
     println!(
         "| nodes | start to view | on busy hosts | token round, loaded | message, idle ring | crash to view | rejoin | frames/s, idle |"
     );
@@ -38,7 +38,7 @@ pub fn print_table(dawn: Instant) -> bool {
     );
     let ms = |micros: u64| format!("{:.1} ms", micros as f64 / MS as f64);
     for nodes in [2, 3, 4, 5, 8, 12, 16, 24, 32, 48, 64] {
-        match measure(nodes, dawn) {
+        match measure(nodes, start_time) {
             Ok(Row { nodes, formed, busy, token, message, lost, back, idle }) => println!(
                 "| {nodes} | {} | {} | {} | {} | {} | {} | {idle} |",
                 ms(formed),
@@ -59,8 +59,8 @@ pub fn print_table(dawn: Instant) -> bool {
 
 /// Returns `true` if 64 nodes, the maximum, get into one view even on busy hosts. Delays must not increase the number
 /// of messages between the nodes.
-pub fn check_busy_hosts(dawn: Instant) -> bool {
-    let met = start_nodes(64, BUSY_STEP_TIME, dawn).and_then(|mut world| {
+pub fn check_busy_hosts(start_time: Instant) -> bool {
+    let met = start_nodes(64, BUSY_STEP_TIME, start_time).and_then(|mut world| {
         while !world.is_one_view() && world.now < MAX_TIME && world.frames < MAX_FRAMES {
             world.run(MS)?;
         }
@@ -75,10 +75,9 @@ pub fn check_busy_hosts(dawn: Instant) -> bool {
 }
 
 /// Creates a cluster in which all nodes start at the same time.
-fn start_nodes(nodes: usize, cost: u64, dawn: Instant) -> Result<World, Violation> {
-    let shape = RingWorldOptions { nodes, tail: "", token: Duration::from_millis(1000), frame_limit: 1200 };
-    let mut world = World::new(&shape, 1, dawn, Detail::Nothing, 1);
-    world.network.weather = SWITCHED_NETWORK;
+fn start_nodes(nodes: usize, cost: u64, start_time: Instant) -> Result<World, Violation> {
+    let mut world = World::new(&RingWorldOptions::new(nodes), 1, start_time, Detail::Nothing, 1);
+    world.network.quality = SWITCHED_NETWORK;
     for at in 0..nodes {
         world.start(at)?;
         world.hosts[at].cost = cost;
@@ -86,9 +85,9 @@ fn start_nodes(nodes: usize, cost: u64, dawn: Instant) -> Result<World, Violatio
     Ok(world)
 }
 
-fn measure(nodes: usize, dawn: Instant) -> Result<Row, Violation> {
-    let busy = run_until(&mut start_nodes(nodes, BUSY_STEP_TIME, dawn)?, World::is_one_view)?;
-    let mut world = start_nodes(nodes, STEP_TIME, dawn)?;
+fn measure(nodes: usize, start_time: Instant) -> Result<Row, Violation> {
+    let busy = run_until(&mut start_nodes(nodes, BUSY_STEP_TIME, start_time)?, World::is_one_view)?;
+    let mut world = start_nodes(nodes, STEP_TIME, start_time)?;
     let formed = run_until(&mut world, World::is_one_view)?;
     world.run(2_000 * MS)?;
     let before = world.frames;
@@ -136,12 +135,6 @@ fn fill_queues(world: &mut World) -> Result<(), Violation> {
 }
 
 fn run_until(world: &mut World, done: impl Fn(&World) -> bool) -> Result<u64, Violation> {
-    let began = world.now;
-    while !done(world) {
-        world.run(MS / 10)?;
-        if world.now > began + 30_000 * MS {
-            return Err(Violation { rule: "sizes", text: "not finished within 30 s".to_owned() });
-        }
-    }
-    Ok(world.now - began)
+    let late = Violation { rule: "sizes", text: "not finished within 30 s".to_owned() };
+    world.run_until(30_000 * MS, done)?.ok_or(late)
 }

@@ -7,25 +7,22 @@ use crate::checks::{Checks, MessageId, Violation, own_gaps_blame_nobody};
 use crate::flight::Recordings;
 use crate::host::Host;
 use crate::network::Network;
-use crate::programs::Programs;
 use bytes::Bytes;
 use config::NodeId;
 use fastrand::Rng;
-use membership::group;
-use membership::wire::DecodedFrame;
-use membership::{
-    Channel, Delivery, Guarantee, Incarnation, Input, Message, Output, Recorder, Ring, RingOptions, View,
-};
+use membership::frame::Frame;
+use membership::{Delivery, Incarnation, Input, Notice, Output, Reconfiguration, Recorder, Ring, RingOptions, View};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap, VecDeque};
+use std::ops::Range;
 use std::time::{Duration, Instant};
 
 /// Number of microseconds in a millisecond.
 pub const MS: u64 = 1_000;
+/// Suffix that makes node names long, so that a list of all members takes several packets.
+pub const NAME_SUFFIX: &str = "-in-the-second-rack-of-the-third-row.datacenter.example.org";
 /// Number of bytes at the start of a message that identify it.
 const STAMP: usize = 24;
-/// Delay between the process groups of a daemon and its ring, in microseconds.
-const GROUPS_DELAY: u64 = 30;
 /// Maximum number of frames in the socket of a busy host. Further frames are lost.
 const SOCKET_CAPACITY: usize = 4096;
 
@@ -55,21 +52,22 @@ pub struct World {
     pub rng: Rng,
     /// Number of ring steps so far.
     pub steps: u64,
-    /// Programs that use process groups, in some simulations.
-    pub programs: Option<Programs>,
     /// Recordings of the rings.
     pub flights: Recordings,
     /// Number of frames sent so far.
     pub frames: u64,
-    dawn: Instant,
+    start_time: Instant,
     places: BTreeMap<NodeId, usize>,
-    token: Duration,
-    frame_limit: usize,
-    /// Maximum duration of a write to disk, in microseconds.
-    pub disk_delay: u64,
+    /// Notices of the rings, with the index of the host.
+    pub notices: Vec<(usize, Notice)>,
+    /// `true` if a member sends false frames, so that deliveries and views may break the rules.
+    pub has_false_frames: bool,
+    /// Duration of a write to disk, in microseconds.
+    pub disk_delay: Range<u64>,
     queue: BinaryHeap<Reverse<HostEvent>>,
     counter: u64,
-    detail: Detail,
+    /// Detail of the trace.
+    pub detail: Detail,
     limit: usize,
     lines: VecDeque<String>,
 }
@@ -80,7 +78,7 @@ struct HostEvent {
     at: u64,
     order: u64,
     host: usize,
-    life: Incarnation,
+    incarnation: Incarnation,
     input: Option<Input>,
     /// Set while a frame waits in the socket of a busy host.
     waits: bool,
@@ -123,29 +121,40 @@ pub struct RingWorldOptions {
     pub token: Duration,
     /// Maximum packet length, in bytes.
     pub frame_limit: usize,
+    /// Maximum number of packets that follow the token at each visit.
+    pub accelerated_window: u16,
+}
+
+impl RingWorldOptions {
+    /// Returns the usual options for a number of nodes.
+    pub fn new(nodes: usize) -> RingWorldOptions {
+        let token = Duration::from_secs(1);
+        RingWorldOptions { nodes, tail: "", token, frame_limit: 1200, accelerated_window: config::ACCELERATED_WINDOW }
+    }
 }
 
 impl World {
     /// Creates a cluster in which no daemon runs yet.
-    pub fn new(shape: &RingWorldOptions, seed: u64, dawn: Instant, detail: Detail, limit: usize) -> World {
+    pub fn new(shape: &RingWorldOptions, seed: u64, start_time: Instant, detail: Detail, limit: usize) -> World {
         let name = |at: usize| NodeId::new(&format!("n{:02}{}", at + 1, shape.tail)).expect("a valid name");
         let names: Vec<NodeId> = (0..shape.nodes).map(name).collect();
+        let RingWorldOptions { token, frame_limit, accelerated_window, .. } = *shape;
+        let options =
+            Reconfiguration { nodes: names.iter().cloned().collect(), token, accelerated_window, frame_limit };
         World {
             now: 0,
             checks: Checks::new(names.iter().cloned()),
             network: Network::new(shape.nodes),
             places: names.iter().enumerate().map(|(at, name)| (name.clone(), at)).collect(),
-            hosts: names.into_iter().map(Host::new).collect(),
+            hosts: names.into_iter().map(|name| Host::new(name, options.clone())).collect(),
             rng: Rng::with_seed(seed),
             steps: 0,
-            // One simulation in three also has process groups.
-            programs: seed.is_multiple_of(3).then(|| Programs::new(seed)),
             flights: Recordings::for_seed(seed),
             frames: 0,
-            dawn,
-            token: shape.token,
-            frame_limit: shape.frame_limit,
-            disk_delay: 4 * MS,
+            start_time,
+            notices: Vec::new(),
+            has_false_frames: false,
+            disk_delay: MS / 2..4 * MS,
             queue: BinaryHeap::new(),
             counter: 0,
             detail,
@@ -159,11 +168,6 @@ impl World {
         self.lines.iter().map(String::as_str)
     }
 
-    /// Returns the token timeout in microseconds.
-    pub fn token(&self) -> u64 {
-        micros(self.token)
-    }
-
     // ---- events at hosts ----
 
     /// Returns the indices of hosts with a running daemon.
@@ -173,27 +177,24 @@ impl World {
 
     /// Starts a daemon with a new incarnation.
     pub fn start(&mut self, at: usize) -> Result<(), Violation> {
-        let life = Incarnation(self.rng.u64(1..));
-        let nodes = self.places.keys().cloned().collect();
+        let incarnation = Incarnation(self.rng.u64(1..));
         let seed = self.rng.u64(..);
         let host = &mut self.hosts[at];
+        let Reconfiguration { nodes, token, accelerated_window, frame_limit } = host.options.clone();
         let options = RingOptions {
             me: host.name.clone(),
-            incarnation: life,
+            incarnation,
             nodes,
-            token: self.token,
-            accelerated_window: config::ACCELERATED_WINDOW,
-            frame_limit: self.frame_limit,
+            token,
+            accelerated_window,
+            frame_limit,
             ring_number_floor: host.floor,
             seed,
         };
-        let ring = Ring::new(options, self.dawn + Duration::from_micros(self.now));
+        let ring = Ring::new(options, self.start_time + Duration::from_micros(self.now));
         host.recorder = self.flights.limit.map(|limit| Recorder::new(&ring, limit));
-        host.start_daemon(ring, life, self.now);
-        if let Some(programs) = &mut self.programs {
-            programs.start_daemon(at, &self.hosts[at].name, life);
-        }
-        self.add_host_line(at, || format!("starts as {life}"));
+        host.start_daemon(ring, incarnation, self.now);
+        self.add_host_line(at, || format!("starts as {incarnation}"));
         self.step(at, Input::Wake)?;
         for other in self.running_hosts() {
             if other != at && self.network.is_open(at, other) && self.network.is_open(other, at) {
@@ -203,6 +204,14 @@ impl World {
             }
         }
         Ok(())
+    }
+
+    /// Changes the nodes and the token timeout that a host knows, also for the next start of its daemon.
+    pub fn configure(&mut self, at: usize, nodes: &[usize], token: u64) {
+        self.add_host_line(at, || format!("has {} nodes and a token timeout of {} ms", nodes.len(), token / MS));
+        self.hosts[at].options.nodes = nodes.iter().map(|at| self.hosts[*at].name.clone()).collect();
+        self.hosts[at].options.token = Duration::from_micros(token);
+        self.schedule_input(0, at, Input::Reconfigure(self.hosts[at].options.clone()));
     }
 
     /// Crashes a daemon. If `noticed` is set, its peers are notified that the link is down.
@@ -226,9 +235,6 @@ impl World {
     }
 
     fn stop_daemon(&mut self, at: usize) {
-        if let Some(programs) = &mut self.programs {
-            programs.stop_daemon(at);
-        }
         let host = &mut self.hosts[at];
         if let Some(recorder) = host.stop_daemon() {
             self.flights.add_ended(&host.name, recorder);
@@ -266,39 +272,48 @@ impl World {
     /// Passes a message of `len` bytes from a client to the ring, unless the host is busy or the queue is full.
     pub fn multicast(&mut self, at: usize, len: usize) -> Result<(), Violation> {
         let (host, len) = (&self.hosts[at], len.max(STAMP));
-        if host.free_at() > self.now || host.ring.as_ref().is_none_or(|ring| !ring.can_accept(Channel::Cluster, len)) {
+        if host.free_at() > self.now || host.ring.as_ref().is_none_or(|ring| !ring.can_accept(len)) {
             return Ok(());
         }
-        let life = host.daemon_id();
-        let number = self.checks.record_sent(&life);
+        let incarnation = host.daemon_id();
+        let number = self.checks.record_sent(&incarnation);
         let mut message = vec![fill_byte(number); len];
-        for (place, value) in [at as u64, life.1.0, number].into_iter().enumerate() {
+        for (place, value) in [at as u64, incarnation.1.0, number].into_iter().enumerate() {
             message[place * 8..place * 8 + 8].copy_from_slice(&value.to_be_bytes());
         }
-        let message = Message { payload: message.into(), channel: Channel::Cluster, guarantee: guarantee(number) };
-        self.step(at, Input::Multicast(message))
+        self.step(at, Input::Multicast(message.into()))
     }
 
     // ---- time ----
 
     /// Runs the simulation for `time`.
     pub fn run(&mut self, time: u64) -> Result<(), Violation> {
-        let end = self.now + time;
-        while let Some(Reverse(event)) = self.queue.peek() {
-            if event.at > end {
-                break;
+        self.run_until(time, |_| false).map(drop)
+    }
+
+    /// Runs until `done` returns `true`. Returns the time that this took, or `None` after `limit`.
+    pub fn run_until(&mut self, limit: u64, done: impl Fn(&World) -> bool) -> Result<Option<u64>, Violation> {
+        let began = self.now;
+        while !done(self) {
+            if self.queue.peek().is_none_or(|Reverse(event)| event.at > began + limit) {
+                self.now = began + limit;
+                return Ok(None);
             }
             let Reverse(event) = self.queue.pop().expect("just seen");
             self.now = self.now.max(event.at);
             self.handle_event(event)?;
         }
-        self.now = end;
-        Ok(())
+        Ok(Some(self.now - began))
+    }
+
+    /// Runs until no host is paused.
+    pub fn end_pauses(&mut self) -> Result<(), Violation> {
+        self.run(self.hosts.iter().map(|host| host.frozen.saturating_sub(self.now)).max().unwrap_or(0))
     }
 
     fn handle_event(&mut self, mut event: HostEvent) -> Result<(), Violation> {
         let host = &mut self.hosts[event.host];
-        if host.incarnation != event.life || host.ring.is_none() {
+        if host.incarnation != event.incarnation || host.ring.is_none() {
             return Ok(());
         }
         let free = host.free_at();
@@ -331,16 +346,17 @@ impl World {
 
     fn push(&mut self, at: u64, host: usize, input: Option<Input>) {
         self.counter += 1;
-        let life = self.hosts[host].incarnation;
-        self.queue.push(Reverse(HostEvent { at, order: self.counter, host, life, input, waits: false }));
+        let incarnation = self.hosts[host].incarnation;
+        self.queue.push(Reverse(HostEvent { at, order: self.counter, host, incarnation, input, waits: false }));
     }
 
     fn schedule_input(&mut self, delay: u64, host: usize, input: Input) {
         self.push(self.now + delay, host, Some(input));
     }
 
-    fn step(&mut self, at: usize, input: Input) -> Result<(), Violation> {
-        let now = self.dawn + Duration::from_micros(self.now);
+    /// Passes an input to the ring of a host at once.
+    pub fn step(&mut self, at: usize, input: Input) -> Result<(), Violation> {
+        let now = self.start_time + Duration::from_micros(self.now);
         let leaves = matches!(input, Input::Leave);
         let host = &mut self.hosts[at];
         let Some(ring) = host.ring.as_mut() else { return Ok(()) };
@@ -350,12 +366,12 @@ impl World {
             None => ring.step(now, input),
         };
         let wake = ring.deadline();
-        host.start_step(self.now, micros(self.token) / 2);
+        host.start_step(self.now, micros(host.options.token) / 2);
         if !leaves && wake.is_none_or(|wake| wake <= now) {
             let text = format!("the ring of {} has no deadline, or one that has passed already", host.name);
             return Err(Violation { rule: "asks_to_be_called", text });
         }
-        let wake = wake.map(|wake| micros(wake.saturating_duration_since(self.dawn)));
+        let wake = wake.map(|wake| micros(wake.saturating_duration_since(self.start_time)));
         if wake != host.wake {
             host.wake = wake;
             if let Some(wake) = wake {
@@ -373,9 +389,7 @@ impl World {
             Output::Broadcast(bytes) => {
                 (0..self.hosts.len()).filter(|to| *to != at).try_for_each(|to| self.send(at, to, &bytes))
             }
-            Output::Deliver(delivery) if delivery.channel == Channel::Groups => {
-                self.step_groups(at, group::Input::Delivered(delivery))
-            }
+            Output::Deliver(_) if self.has_false_frames => Ok(()),
             Output::Deliver(delivery) => self.deliver(at, &delivery),
             Output::View(view) => {
                 self.add_host_line(at, || {
@@ -383,8 +397,8 @@ impl World {
                     let (all, along) = (view.members.keys().collect(), view.came_along.iter().collect());
                     format!("installs {}: {}; came along: {}", view.ring, names(all), names(along))
                 });
-                self.checks.check_view(&self.hosts[at].daemon_id(), &view)?;
-                self.step_groups(at, group::Input::View(view))
+                let checked = self.checks.check_view(&self.hosts[at].daemon_id(), &view);
+                if self.has_false_frames { Ok(()) } else { checked }
             }
             Output::StoreRingNumber(number) => {
                 let stored = self.hosts[at].store_number(number);
@@ -393,7 +407,7 @@ impl World {
                     self.hosts[at].floor = self.hosts[at].floor.max(number);
                 }
                 if stored {
-                    let delay = self.rng.u64(MS / 2..self.disk_delay.max(MS));
+                    let delay = self.rng.u64(self.disk_delay.clone());
                     self.schedule_input(delay, at, Input::RingNumberStored(number));
                 }
                 Ok(())
@@ -402,36 +416,10 @@ impl World {
                 self.add_host_line(at, || format!("notices {notice:?}"));
                 let host = &self.hosts[at];
                 let awake = Duration::from_micros(self.now - host.woke);
-                own_gaps_blame_nobody(&host.name, awake, &notice)
+                own_gaps_blame_nobody(&host.name, awake, &notice).map(|()| self.notices.push((at, notice)))
             }
             Output::Left => Ok(()),
         }
-    }
-
-    /// Passes an input to the process groups of a host. Their messages reach the ring after [`GROUPS_DELAY`].
-    fn step_groups(&mut self, at: usize, input: group::Input) -> Result<(), Violation> {
-        let Some(programs) = &mut self.programs else { return Ok(()) };
-        let messages = programs.step(at, input)?;
-        self.schedule_messages(at, messages);
-        Ok(())
-    }
-
-    /// Runs an action of a program, unless its host is busy.
-    pub fn run_program(
-        &mut self,
-        at: usize,
-        act: impl Fn(&mut Programs, usize) -> Result<Vec<Message>, Violation>,
-    ) -> Result<(), Violation> {
-        let Some(programs) = self.programs.as_mut().filter(|_| self.hosts[at].free_at() <= self.now) else {
-            return Ok(());
-        };
-        let messages = act(programs, at)?;
-        self.schedule_messages(at, messages);
-        Ok(())
-    }
-
-    fn schedule_messages(&mut self, at: usize, messages: Vec<Message>) {
-        messages.into_iter().for_each(|message| self.schedule_input(GROUPS_DELAY, at, Input::Multicast(message)));
     }
 
     fn deliver(&mut self, at: usize, delivery: &Delivery) -> Result<(), Violation> {
@@ -442,28 +430,30 @@ impl World {
             rule: RULE,
             text: format!("{} received the damaged message {:?}", self.hosts[at].name, delivery.payload),
         };
-        let (Some(sender), Some(life), Some(number)) = (field(0), field(1), field(2)) else { return Err(broken()) };
+        let (Some(sender), Some(incarnation), Some(number)) = (field(0), field(1), field(2)) else {
+            return Err(broken());
+        };
         let torn = delivery.payload[STAMP..].iter().any(|byte| *byte != fill_byte(number));
-        if torn || delivery.guarantee != guarantee(number) {
+        if torn {
             return Err(broken());
         }
         let sender = usize::try_from(sender).ok().and_then(|at| self.hosts.get(at)).ok_or_else(broken)?;
-        let stamp = MessageId { sender: (sender.name.clone(), Incarnation(life)), number };
+        let stamp = MessageId { sender: (sender.name.clone(), Incarnation(incarnation)), number };
         self.checks.check_delivery(&self.hosts[at].daemon_id(), delivery, &stamp)
     }
 
     fn send(&mut self, from: usize, to: usize, bytes: &Bytes) -> Result<(), Violation> {
         self.frames += 1;
-        if bytes.len() > self.frame_limit || from == to {
+        if bytes.len() > self.hosts[from].options.frame_limit || from == to {
             let text = format!("{} sends {} bytes to {}", self.hosts[from].name, bytes.len(), self.hosts[to].name);
             return Err(Violation { rule: "packets_fit", text });
         }
         if self.detail >= Detail::Frames {
-            let line =
-                format!("    {} to {}: {:?}", self.hosts[from].name, self.hosts[to].name, DecodedFrame::decode(bytes));
+            let line = format!("    {} to {}: {:?}", self.hosts[from].name, self.hosts[to].name, Frame::decode(bytes));
             self.add_line(&line);
         }
-        if self.hosts[to].ring.is_none() {
+        let is_lost = self.network.loses_data == Some(from) && matches!(Frame::decode(bytes), Ok(Frame::Data(_)));
+        if is_lost || self.hosts[to].ring.is_none() {
             return Ok(());
         }
         for copy in self.network.draw_arrivals(&mut self.rng, from, to).into_iter().flatten() {
@@ -485,14 +475,20 @@ impl World {
 
     /// Returns `true` if exactly the running nodes are in one view, all of them in the Operate phase.
     pub fn is_one_view(&self) -> bool {
-        let running = self.running_hosts();
-        let views: Vec<Option<&View>> =
-            running.iter().map(|at| self.checks.view(&self.hosts[*at].daemon_id())).collect();
-        let Some(Some(first)) = views.first() else { return false };
-        let whole = first.members.keys().eq(running.iter().map(|at| &self.hosts[*at].name));
-        whole
-            && views.iter().all(|view| view.is_some_and(|view| view.ring == first.ring))
-            && running.iter().all(|at| self.is_operating(*at))
+        self.is_view_of(&self.running_hosts())
+    }
+
+    /// Returns `true` if exactly these hosts are in one view, all of them in the Operate phase.
+    pub fn is_view_of(&self, hosts: &[usize]) -> bool {
+        let Some(first) = hosts.first().and_then(|at| self.view(*at)) else { return false };
+        first.members.keys().eq(hosts.iter().map(|at| &self.hosts[*at].name))
+            && hosts.iter().all(|at| self.view(*at).is_some_and(|view| view.ring == first.ring))
+            && hosts.iter().all(|at| self.is_operating(*at))
+    }
+
+    /// Returns the view of the last daemon of a host.
+    pub fn view(&self, at: usize) -> Option<&View> {
+        self.checks.view(&self.hosts[at].daemon_id())
     }
 
     /// Returns `true` if the ring of this host is in the Operate phase.
@@ -537,12 +533,7 @@ fn damage_frame(rng: &mut Rng, bytes: &Bytes) -> Option<Bytes> {
         damaged[at] ^= rng.u8(1..);
     }
     let damaged = Bytes::from(damaged);
-    DecodedFrame::decode(&damaged).is_err().then_some(damaged)
-}
-
-/// Returns the guarantee of a message: every third one is safe.
-fn guarantee(number: u64) -> Guarantee {
-    if number.is_multiple_of(3) { Guarantee::Safe } else { Guarantee::Agreed }
+    Frame::decode(&damaged).is_err().then_some(damaged)
 }
 
 fn fill_byte(number: u64) -> u8 {

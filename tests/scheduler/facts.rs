@@ -18,10 +18,10 @@
 //!
 //! `old` marks an operation of an earlier definition of the resource. `forget` deletes the history so far.
 
-use config::{AgentRef, Config, NodeId, NodeMode, OperationName, ResourceId, TargetRole, parse_duration};
-use crm::cib::{
+use cib::{
     Cib, Definition, FailureCount, History, NodeState, NodeStatus, OperationKey, OperationRecord, PendingOrder, Status,
 };
+use config::{AgentRef, Config, NodeId, NodeMode, OperationName, ResourceId, TargetRole, parse_duration};
 use fencing::{FencingRequest, RequestId};
 use membership::{Incarnation, Quorum};
 use resource_agents::{ActionReport, OrderId, Outcome};
@@ -48,12 +48,11 @@ impl ClusterState {
         // The metadata of all agents was requested, but no member could read it.
         let advice = config.resources.values().map(|agent| (agent.to_string(), None)).collect();
         let nodes = config.nodes.keys().enumerate().map(node).collect();
-        let status =
-            Status { nodes: crm::cib::Nodes(nodes), advice: crm::cib::AgentAdvice(advice), ..Status::default() };
-        let durable = crm::node::NodeOptions::first_durable(text.to_owned());
+        let status = Status { nodes: cib::Nodes(nodes), advice: cib::AgentAdvice(advice), ..Status::default() };
+        let durable = cib::Durable::first(text.to_owned());
         let config = Arc::new(config);
         ClusterState {
-            cib: Cib { durable, definitions: crm::cib::Definitions::new(Arc::clone(&config)), config, status },
+            cib: Cib { durable, definitions: cib::Definitions::new(Arc::clone(&config)), config, status },
             members: BTreeSet::new(),
             quorum: Quorum { quorate: true, votes: 1, expected: 1, needed: 1, ..Quorum::default() },
             wall_ms: 1_000_000,
@@ -103,8 +102,8 @@ impl ClusterState {
 
     /// Adds the result "probed, not running" wherever there is no history.
     pub(crate) fn with_probes(mut self) -> ClusterState {
-        let told = |state| matches!(state, NodeState::Online { .. } | NodeState::Lost { .. });
-        let nodes = self.cib.status.nodes.iter().filter(|(_, status)| told(status.state));
+        let is_known = |state| matches!(state, NodeState::Online { .. } | NodeState::Lost { .. });
+        let nodes = self.cib.status.nodes.iter().filter(|(_, status)| is_known(status.state));
         let nodes: Vec<NodeId> = nodes.map(|(name, _)| name.clone()).collect();
         let resources: Vec<ResourceId> = self.cib.config.resources.keys().cloned().collect();
         let probe = OperationKey { name: OperationName::Monitor, interval: None };

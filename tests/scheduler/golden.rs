@@ -1,8 +1,7 @@
 //! Golden cases for the scheduler as the daemon runs it, one file per rule.
 #![allow(clippy::disallowed_methods)] // reads, and with UPDATE=1 rewrites, the case files
 
-use crate::audited_plan;
-use crate::{facts, render, walk};
+use crate::{audited_plan, facts, render, walk};
 use config::OperationName;
 use crm::schedule::{Action, ActionKind};
 use libtest_mimic::{Failed, Trial};

@@ -24,9 +24,9 @@ fn main() {
     trials.extend(what_if::trials());
     trials.extend(places::trials());
     let measured = libtest_mimic::run(&arguments, random::timed_trials());
-    let judged = libtest_mimic::run(&arguments, trials);
+    let checked = libtest_mimic::run(&arguments, trials);
     measured.exit_if_failed();
-    judged.exit();
+    checked.exit();
 }
 
 /// Returns the scheduler's plan. Panics if the scheduler's own audit rejects it.

@@ -5,7 +5,7 @@
 use crate::audited_plan;
 use crate::facts::ClusterState;
 use crate::walk::execute_graph;
-use crm::cib::Activity;
+use cib::Activity;
 use crm::schedule::ActionKind;
 use libtest_mimic::{Failed, Trial};
 use resource_agents::{Advice, AdvisedMonitor};

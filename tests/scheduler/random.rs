@@ -4,11 +4,10 @@
 //! executed in a random permitted order, sometimes only in part or with a failure. No resource may start while it runs
 //! elsewhere. Once nothing fails any more, the cluster must become idle.
 
-use crate::audited_plan;
 use crate::facts::{self, ClusterState};
-use crate::{render, walk};
+use crate::{audited_plan, render, walk};
+use cib::{FailureCount, NodeState, NodeStatus, OperationKey};
 use config::{NodeId, OperationName, ResourceId};
-use crm::cib::{FailureCount, NodeState, NodeStatus, OperationKey};
 use crm::schedule::{ActionKind, Schedule};
 use fastrand::Rng;
 use libtest_mimic::{Failed, Trial};
@@ -290,8 +289,8 @@ impl RandomCluster {
             let ready: Vec<usize> = (0..actions.len()).filter(may_begin).collect();
             let at = ready[self.rng.usize(0..ready.len())];
             done[at] = true;
-            let told = |problem| format!("{problem}\n{}", render::render(answer));
-            expected = self.execute_action(&actions[at].kind).map_err(told)?;
+            let describe = |problem| format!("{problem}\n{}", render::render(answer));
+            expected = self.execute_action(&actions[at].kind).map_err(describe)?;
             if !expected {
                 break;
             }

@@ -1,8 +1,8 @@
 //! Executes a graph with the expected results, in any order that it permits.
 
 use crate::facts::ClusterState;
+use cib::{Definition, NodeState, OperationKey};
 use config::OperationName;
-use crm::cib::{Definition, NodeState, OperationKey};
 use crm::schedule::{ActionKind, Graph};
 use resource_agents::{ActionReport, OrderId, Outcome};
 use std::time::Duration;

@@ -3,8 +3,8 @@
 //!
 //! The cluster is idle before the first event, unless the first line is `fresh`. If a file begins with `nodes: a b`, it
 //! has those nodes and a fence device for them. Events are written like options of `paceline simulate`, without the
-//! dashes. There are three more: `attribute NODE:NAME=VALUE` sets a node attribute until the node leaves, `rest`
-//! executes plans until the cluster is idle, and `line TEXT` adds a line to the cluster file.
+//! dashes. There are four more: `attribute NODE:NAME=VALUE` sets a node attribute until the node leaves, `rest`
+//! executes plans until the cluster is idle, `shutdown NODE` requests one, and `line TEXT` extends the cluster file.
 #![allow(clippy::disallowed_methods)] // reads, and with UPDATE=1 rewrites, the case files
 
 use crate::golden::{SEPARATOR, case_files};
@@ -116,6 +116,10 @@ fn apply_event(situation: &mut Situation, line: &str) -> Result<(), Failed> {
     match word {
         "rest" => {
             *situation = simulate_until_idle(situation).ok_or("the cluster does not become idle")?;
+            Ok(())
+        }
+        "shutdown" => {
+            situation.status.iter_mut().find(|status| status.name == value).ok_or("no such node")?.shutdown = Some(0);
             Ok(())
         }
         "attribute" => {

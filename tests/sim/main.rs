@@ -231,21 +231,21 @@ fn run_until(seeds: Vec<u64>, options: WorldOptions, max_failures: usize) -> boo
     let (mut acknowledged, mut recounted, mut fenced, mut reset, mut started, mut slowest) = (0, 0, 0, 0, 0, (0, 0));
     let (mut moved, mut forced, mut dropped, mut restored, mut upgraded) = (0, 0, 0, 0, 0);
     std::thread::scope(|scope| {
-        let (told, hear) = mpsc::channel();
+        let (sender, hear) = mpsc::channel();
         for _ in 0..2 {
-            let told = told.clone();
+            let sender = sender.clone();
             let (next, stop, seeds) = (&next, &stop, &seeds);
             scope.spawn(move || {
                 while !stop.load(Ordering::Relaxed) {
                     let place = usize::try_from(next.fetch_add(1, Ordering::Relaxed)).unwrap_or(usize::MAX);
                     let Some(seed) = seeds.get(place) else { break };
-                    if told.send((*seed, run(*seed, options))).is_err() {
+                    if sender.send((*seed, run(*seed, options))).is_err() {
                         break;
                     }
                 }
             });
         }
-        drop(told);
+        drop(sender);
         for (seed, outcome) in hear {
             steps += outcome.steps;
             acknowledged += outcome.acknowledged;

@@ -18,7 +18,7 @@ const NAMES: [&str; 3] = ["alpha", "beta", "gamma"];
 const RESTARTED: usize = 0;
 const TOKEN: Duration = Duration::from_millis(300);
 /// Timeout for each new view.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIME_LIMIT: Duration = Duration::from_secs(20);
 /// Number of views until all buffers have their final size. The flight recorders take the longest.
 const WARM_UP_VIEWS: u64 = 5000;
 /// Number of views between two lines of the report.
@@ -36,22 +36,22 @@ struct ResourceUsage {
 
 impl ResourceUsage {
     fn now() -> Result<ResourceUsage, String> {
-        let said = |error: std::io::Error| error.to_string();
-        let status = std::fs::read_to_string("/proc/self/status").map_err(said)?;
+        let printed = |error: std::io::Error| error.to_string();
+        let status = std::fs::read_to_string("/proc/self/status").map_err(printed)?;
         let field = |name: &str| {
             let line = status.lines().find_map(|line| line.strip_prefix(name))?;
             line.split_whitespace().next()?.parse().ok()
         };
         Ok(ResourceUsage {
             memory: field("VmRSS:").ok_or("no VmRSS")?,
-            descriptors: std::fs::read_dir("/proc/self/fd").map_err(said)?.count(),
+            descriptors: std::fs::read_dir("/proc/self/fd").map_err(printed)?.count(),
             threads: field("Threads:").ok_or("no Threads")?,
         })
     }
 
     /// Returns the resources in use, after waiting for threads of ended members to finish.
     fn after_cleanup(first: ResourceUsage) -> Result<ResourceUsage, String> {
-        let end = Instant::now() + PATIENCE;
+        let end = Instant::now() + TIME_LIMIT;
         loop {
             let holds = ResourceUsage::now()?;
             let more = holds.descriptors > first.descriptors || holds.threads > first.threads;
@@ -73,7 +73,7 @@ struct TestCluster {
     authority: Authority,
     addresses: Vec<SocketAddr>,
     states: TempDir,
-    life: u64,
+    run_id: u64,
 }
 
 /// A running ring and its events.
@@ -91,7 +91,7 @@ impl TestCluster {
             authority: Authority::create("churn").map_err(|error| error.to_string())?,
             addresses: addresses.map_err(|error| error.to_string())?,
             states: tempfile::tempdir().map_err(|error| error.to_string())?,
-            life: 0,
+            run_id: 0,
         })
     }
 
@@ -104,7 +104,7 @@ impl TestCluster {
     }
 
     fn start(&mut self, rank: usize, identity: Identity) -> Result<RunningRing, String> {
-        self.life += 1;
+        self.run_id += 1;
         let name = |rank: usize| NodeId::new(NAMES[rank]).map_err(|error| error.to_string());
         let mut nodes = BTreeMap::new();
         for (other, address) in self.addresses.iter().enumerate() {
@@ -113,12 +113,12 @@ impl TestCluster {
         let me = name(rank)?;
         let options = RingThreadOptions {
             cluster: "churn".to_owned(),
-            incarnation: Incarnation(self.life),
+            incarnation: Incarnation(self.run_id),
             nodes,
             port: 5405,
             token: TOKEN,
             mtu: Some(1452),
-            seed: self.life,
+            seed: self.run_id,
             identity,
             bind: SocketSource::Configured,
             state_dir: self.state(&me),
@@ -142,7 +142,7 @@ impl TestCluster {
 impl RunningRing {
     /// Waits for a view with this many members. Returns the number of views installed until then.
     fn wait_for_view(&self, members: usize) -> Result<u64, String> {
-        let (end, mut views) = (Instant::now() + PATIENCE, 0);
+        let (end, mut views) = (Instant::now() + TIME_LIMIT, 0);
         loop {
             let left = end.saturating_duration_since(Instant::now());
             match self.events.recv_timeout(left) {
@@ -154,7 +154,7 @@ impl RunningRing {
                 }
                 Ok(RingEvent::Failed(reason)) => return Err(reason),
                 Ok(_) => {}
-                Err(_) => return Err(format!("no view of {members} within {PATIENCE:?}")),
+                Err(_) => return Err(format!("no view of {members} within {TIME_LIMIT:?}")),
             }
         }
     }
@@ -176,7 +176,7 @@ pub fn restart_until(wanted: u64) -> Result<String, String> {
         (stay.iter().map(|guest| guest.wait_for_view(2)).next().transpose()?.unwrap_or(0), true);
     let mut first = None;
     let mut report = String::new();
-    let (begin, mut told) = (Instant::now(), 0);
+    let (begin, mut reported) = (Instant::now(), 0);
     while views < wanted {
         let own = identity(&home, RESTARTED)?;
         let guest = home.start(RESTARTED, own)?;
@@ -200,8 +200,8 @@ pub fn restart_until(wanted: u64) -> Result<String, String> {
             report += &holds.line(views);
             first = Some(holds);
         }
-        if views / REPORT_INTERVAL > told {
-            told = views / REPORT_INTERVAL;
+        if views / REPORT_INTERVAL > reported {
+            reported = views / REPORT_INTERVAL;
             print!("{}", ResourceUsage::now()?.line(views));
         }
     }

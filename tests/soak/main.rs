@@ -10,7 +10,6 @@
 mod churn;
 mod member;
 mod members;
-mod network;
 mod network_failures;
 mod scenarios;
 
@@ -19,8 +18,8 @@ use scenarios::ScenarioOptions;
 use std::process::ExitCode;
 use std::time::Duration;
 
-const USAGE: &str = "play loss|pause|crash|oneway|links|hop|views [--nodes N] [--token MS] [--seconds S] [--loss PERCENT] \
-    [--saturated] [--rounds N] [--views N]";
+const USAGE: &str = "usage: cargo xtask soak loss|pause|crash|oneway|links|hop|views [--nodes N] [--token MS] \
+    [--seconds S] [--loss PERCENT] [--saturated] [--rounds N] [--views N]";
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
@@ -53,7 +52,7 @@ fn skip_reason() -> Option<String> {
 }
 
 fn run_scenario(arguments: &[String]) -> Result<(), String> {
-    let (mut setting, mut rounds, mut views) = (ScenarioOptions::new("p"), 5, 10_000);
+    let (mut setting, mut rounds, mut views) = (ScenarioOptions::new(), 5, 10_000);
     let mut words = arguments.iter();
     let name = words.next().ok_or(USAGE)?;
     if let Some(reason) = skip_reason().filter(|_| name != "views") {
@@ -90,32 +89,32 @@ fn run_scenario(arguments: &[String]) -> Result<(), String> {
 }
 
 fn run_tests() -> ExitCode {
-    type Story = fn() -> Result<String, String>;
-    let all: &[(&str, Story)] = &[
-        ("three nodes: a fifth of all packets is lost", || packet_loss(3, "l")),
-        ("five nodes: a fifth of all packets is lost", || packet_loss(5, "m")),
+    type Scenario = fn() -> Result<String, String>;
+    let all: &[(&str, Scenario)] = &[
+        ("three nodes: a fifth of all packets is lost", || packet_loss(3)),
+        ("five nodes: a fifth of all packets is lost", || packet_loss(5)),
         ("short token timeout: all CPUs are busy", busy_cpus),
         ("pauses, shorter and longer than the timeout", || {
-            scenarios::pauses(&ScenarioOptions { token: Duration::from_millis(500), ..ScenarioOptions::new("z") })
+            scenarios::pauses(&ScenarioOptions { token: Duration::from_millis(500), ..ScenarioOptions::new() })
         }),
         ("crashes are noticed in time", crash_detection),
         ("memory and descriptors do not grow over many views", || churn::restart_until(100)),
         ("one-way failures lead to one view", || {
             network_failures::one_way_failure(&ScenarioOptions {
                 token: Duration::from_millis(300),
-                ..ScenarioOptions::new("o")
+                ..ScenarioOptions::new()
             })
         }),
         ("a hop that takes smaller packets", || {
             network_failures::narrow_hop(&ScenarioOptions {
                 token: Duration::from_millis(300),
-                ..ScenarioOptions::new("h")
+                ..ScenarioOptions::new()
             })
         }),
         ("one of two links is enough", || {
             network_failures::redundant_links(&ScenarioOptions {
                 token: Duration::from_millis(300),
-                ..ScenarioOptions::new("k")
+                ..ScenarioOptions::new()
             })
         }),
     ];
@@ -130,12 +129,12 @@ fn run_tests() -> ExitCode {
         println!("skipped: {} scenarios (to run them: cargo xtask test --all)", all.len() - usual.len());
     }
     let all = all.iter().filter(|(name, _)| thorough || usual.contains(name));
-    let trials = all.map(|&(name, story)| {
-        let told = move || {
-            print!("{}", story().map_err(Failed::from)?);
+    let trials = all.map(|&(name, scenario)| {
+        let describe = move || {
+            print!("{}", scenario().map_err(Failed::from)?);
             Ok(())
         };
-        Trial::test(name, told).with_ignored_flag(missing.is_some())
+        Trial::test(name, describe).with_ignored_flag(missing.is_some())
     });
     let mut arguments = Arguments::from_args();
     // Run one test at a time, since each of them keeps the host busy.
@@ -143,13 +142,8 @@ fn run_tests() -> ExitCode {
     libtest_mimic::run(&arguments, trials.collect()).exit_code()
 }
 
-fn packet_loss(nodes: usize, label: &'static str) -> Result<String, String> {
-    scenarios::stable_view(&ScenarioOptions {
-        nodes,
-        loss: 20,
-        time: Duration::from_secs(5),
-        ..ScenarioOptions::new(label)
-    })
+fn packet_loss(nodes: usize) -> Result<String, String> {
+    scenarios::stable_view(&ScenarioOptions { nodes, loss: 20, time: Duration::from_secs(5), ..ScenarioOptions::new() })
 }
 
 fn busy_cpus() -> Result<String, String> {
@@ -158,12 +152,12 @@ fn busy_cpus() -> Result<String, String> {
         token,
         saturated: true,
         time: Duration::from_secs(5),
-        ..ScenarioOptions::new("s")
+        ..ScenarioOptions::new()
     })
 }
 
 fn crash_detection() -> Result<String, String> {
-    let setting = ScenarioOptions { token: Duration::from_millis(500), ..ScenarioOptions::new("c") };
+    let setting = ScenarioOptions { token: Duration::from_millis(500), ..ScenarioOptions::new() };
     let times = scenarios::crash(&setting, 2)?;
     let worst = times.power_cut.iter().max().copied().unwrap_or_default();
     let report = times.report(&setting);

@@ -1,7 +1,6 @@
 //! Members of one ring, as processes in a [`Network`], and their output.
 
 use crate::member::wall_clock_nanos;
-use crate::network::Network;
 use config::NodeId;
 use membership_io::Authority;
 use nix::sys::signal::{Signal, kill};
@@ -12,9 +11,10 @@ use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
+use test_network::Network;
 
 /// Timeout for everything that has no time limit of its own.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIME_LIMIT: Duration = Duration::from_secs(20);
 
 /// Maximum number of hosts in a test network.
 pub const MAX_HOSTS: usize = 32;
@@ -68,14 +68,14 @@ pub struct RingMembers {
     sender: Sender<OutputLine>,
     lines: Receiver<OutputLine>,
     /// All lines received so far.
-    pub said: Vec<OutputLine>,
+    pub printed: Vec<OutputLine>,
 }
 
 impl RingMembers {
     /// Creates the network and the keys, but starts no member.
-    pub fn new(label: &str, count: usize, links: usize, token: Duration) -> Result<RingMembers, String> {
+    pub fn new(count: usize, links: usize, token: Duration) -> Result<RingMembers, String> {
         let names = names(count);
-        let network = Network::create(label, &names, links)?;
+        let network = Network::create(&names, links)?;
         let home = tempfile::tempdir().map_err(|error| error.to_string())?;
         let authority = Authority::create("soak").map_err(|error| error.to_string())?;
         let mut table = String::new();
@@ -100,19 +100,19 @@ impl RingMembers {
             processes: BTreeMap::new(),
             sender,
             lines,
-            said: Vec::new(),
+            printed: Vec::new(),
         })
     }
 
     /// Starts all members and waits for a common view.
-    pub fn with_common_view(label: &str, count: usize, links: usize, token: Duration) -> Result<RingMembers, String> {
-        let mut herd = RingMembers::new(label, count, links, token)?;
-        for name in herd.names.clone() {
-            herd.start(name)?;
+    pub fn with_common_view(count: usize, links: usize, token: Duration) -> Result<RingMembers, String> {
+        let mut cluster = RingMembers::new(count, links, token)?;
+        for name in cluster.names.clone() {
+            cluster.start(name)?;
         }
-        let names = herd.names.clone();
-        herd.wait_for_view(&names, 0)?;
-        Ok(herd)
+        let names = cluster.names.clone();
+        cluster.wait_for_view(&names, 0)?;
+        Ok(cluster)
     }
 
     /// Starts the process of one member.
@@ -207,20 +207,20 @@ impl RingMembers {
     /// Collects output until this time.
     pub fn collect_until(&mut self, until: Instant) {
         while let Ok(line) = self.lines.recv_timeout(until.saturating_duration_since(Instant::now())) {
-            self.said.push(line);
+            self.printed.push(line);
         }
     }
 
     /// Collects output until `enough` returns a value for all lines so far.
     pub fn wait_for<T>(&mut self, what: &str, mut enough: impl FnMut(&[OutputLine]) -> Option<T>) -> Result<T, String> {
-        let end = Instant::now() + PATIENCE;
+        let end = Instant::now() + TIME_LIMIT;
         loop {
-            if let Some(found) = enough(&self.said) {
+            if let Some(found) = enough(&self.printed) {
                 return Ok(found);
             }
             match self.lines.recv_timeout(end.saturating_duration_since(Instant::now())) {
-                Ok(line) => self.said.push(line),
-                Err(_) => return Err(format!("no {what} within {PATIENCE:?}\n{}", self.tail(60))),
+                Ok(line) => self.printed.push(line),
+                Err(_) => return Err(format!("no {what} within {TIME_LIMIT:?}\n{}", self.tail(60))),
             }
         }
     }
@@ -229,8 +229,9 @@ impl RingMembers {
     /// time of the last report.
     pub fn wait_for_view(&mut self, members: &[&str], since: u64) -> Result<u64, String> {
         let what = format!("view of {}", members.join(","));
-        self.wait_for(&what, |said| {
-            let newest = |name: &str| said.iter().rev().find(|l| l.node == name && l.at >= since && l.view().is_some());
+        self.wait_for(&what, |printed| {
+            let newest =
+                |name: &str| printed.iter().rev().find(|l| l.node == name && l.at >= since && l.view().is_some());
             let mut found = Vec::new();
             for member in members {
                 let line = newest(member)?;
@@ -247,7 +248,7 @@ impl RingMembers {
 
     /// Returns the views reported since `since`.
     pub fn views_since(&self, since: u64) -> Vec<&OutputLine> {
-        self.said.iter().filter(|line| line.at >= since && line.view().is_some()).collect()
+        self.printed.iter().filter(|line| line.at >= since && line.view().is_some()).collect()
     }
 
     /// Returns the current status line of each running member.
@@ -257,8 +258,8 @@ impl RingMembers {
         for name in &running {
             self.send_command(name, "status")?;
         }
-        self.wait_for("status", |said| {
-            let answers = said.iter().filter(|l| l.at >= since && l.text.starts_with("status "));
+        self.wait_for("status", |printed| {
+            let answers = printed.iter().filter(|l| l.at >= since && l.text.starts_with("status "));
             let answers: Vec<OutputLine> = answers.cloned().collect();
             (answers.len() >= running.len()).then_some(answers)
         })
@@ -266,11 +267,12 @@ impl RingMembers {
 
     /// Waits until each node sends packets of this size to its peer. The entries are (node, peer, bytes).
     pub fn wait_for_packet_sizes(&mut self, wanted: &[(&str, &str, u16)]) -> Result<(), String> {
-        let end = Instant::now() + PATIENCE;
+        let end = Instant::now() + TIME_LIMIT;
         loop {
-            let said = self.statuses()?;
+            let printed = self.statuses()?;
             let mut open = wanted.iter().filter(|(node, peer, bytes)| {
-                let sizes = said.iter().filter(|line| line.node == *node).flat_map(|line| line.text.split([' ', ',']));
+                let sizes =
+                    printed.iter().filter(|line| line.node == *node).flat_map(|line| line.text.split([' ', ',']));
                 !sizes.map(|word| word.trim_start_matches("packets=")).any(|word| word == format!("{peer}={bytes}"))
             });
             let Some((node, peer, bytes)) = open.next() else { return Ok(()) };
@@ -283,13 +285,13 @@ impl RingMembers {
 
     /// Returns the output since `since`, for error messages.
     pub fn tail_since(&self, since: u64) -> String {
-        self.tail(self.said.iter().filter(|line| line.at >= since).count())
+        self.tail(self.printed.iter().filter(|line| line.at >= since).count())
     }
 
     /// Returns the last `count` lines of output, for error messages.
     pub fn tail(&self, count: usize) -> String {
-        let first = self.said.first().map_or(0, |line| line.at);
-        let mut sorted: Vec<&OutputLine> = self.said.iter().collect();
+        let first = self.printed.first().map_or(0, |line| line.at);
+        let mut sorted: Vec<&OutputLine> = self.printed.iter().collect();
         sorted.sort_by_key(|line| line.at);
         let lines = sorted.iter().skip(sorted.len().saturating_sub(count));
         let show = |line: &&OutputLine| {

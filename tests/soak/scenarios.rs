@@ -14,15 +14,13 @@ pub struct ScenarioOptions {
     pub loss: u32,
     /// Set to keep all CPUs busy with other processes.
     pub saturated: bool,
-    /// Distinguishes the networks of one process.
-    pub label: &'static str,
 }
 
 impl ScenarioOptions {
     /// Returns the default parameters of a scenario.
-    pub fn new(label: &'static str) -> ScenarioOptions {
+    pub fn new() -> ScenarioOptions {
         let (token, time) = (Duration::from_secs(1), Duration::from_secs(20));
-        ScenarioOptions { nodes: 3, token, time, loss: 0, saturated: false, label }
+        ScenarioOptions { nodes: 3, token, time, loss: 0, saturated: false }
     }
 }
 
@@ -31,25 +29,25 @@ pub fn to_ms(nanos: u64) -> f64 {
     Duration::from_nanos(nanos).as_secs_f64() * 1000.0
 }
 
-fn count_events(herd: &RingMembers, since: u64, what: &str) -> usize {
-    let told = |line: &&OutputLine| line.at >= since && line.text.starts_with(&format!("said {what}"));
-    herd.said.iter().filter(told).count()
+fn count_events(cluster: &RingMembers, since: u64, what: &str) -> usize {
+    let has_logged = |line: &&OutputLine| line.at >= since && line.text.starts_with(&format!("said {what}"));
+    cluster.printed.iter().filter(has_logged).count()
 }
 
 /// Checks that packet loss and busy CPUs do not change the view.
 pub fn stable_view(setting: &ScenarioOptions) -> Result<String, String> {
-    let mut herd = RingMembers::with_common_view(setting.label, setting.nodes, 1, setting.token)?;
+    let mut cluster = RingMembers::with_common_view(setting.nodes, 1, setting.token)?;
     let burners = if setting.saturated { Some(Burners::start()?) } else { None };
     if setting.loss > 0 {
-        herd.network.drop_packets(setting.loss)?;
+        cluster.network.drop_packets(setting.loss)?;
     }
     let since = wall_clock_nanos();
     let end = Instant::now() + setting.time;
-    while Instant::now() < end && herd.views_since(since).is_empty() {
-        herd.collect_until(end.min(Instant::now() + Duration::from_secs(1)));
+    while Instant::now() < end && cluster.views_since(since).is_empty() {
+        cluster.collect_until(end.min(Instant::now() + Duration::from_secs(1)));
     }
-    let views = herd.views_since(since).len();
-    let statuses = herd.statuses()?;
+    let views = cluster.views_since(since).len();
+    let statuses = cluster.statuses()?;
     drop(burners);
     if views > 0 {
         return Err(format!(
@@ -58,7 +56,7 @@ pub fn stable_view(setting: &ScenarioOptions) -> Result<String, String> {
             setting.token,
             setting.loss,
             if setting.saturated { ", CPUs saturated" } else { "" },
-            herd.tail(80)
+            cluster.tail(80)
         ));
     }
     let mut report = format!(
@@ -69,9 +67,9 @@ pub fn stable_view(setting: &ScenarioOptions) -> Result<String, String> {
         setting.loss,
         if setting.saturated { ", CPUs saturated" } else { "" },
         setting.time,
-        count_events(&herd, since, "Quiet"),
-        count_events(&herd, since, "Paused"),
-        count_events(&herd, since, "Down"),
+        count_events(&cluster, since, "Quiet"),
+        count_events(&cluster, since, "Paused"),
+        count_events(&cluster, since, "Down"),
     );
     for line in statuses {
         report += &format!("  {}: {}\n", line.node, line.text);
@@ -81,57 +79,57 @@ pub fn stable_view(setting: &ScenarioOptions) -> Result<String, String> {
 
 /// Stops a member for less than the token timeout and checks that the view does not change. If the pause became too
 /// long because the host is busy, tries again.
-fn short_pause(herd: &mut RingMembers, name: &str, time: Duration) -> Result<(), String> {
+fn short_pause(cluster: &mut RingMembers, name: &str, time: Duration) -> Result<(), String> {
     for _ in 0..NAPS {
         let since = wall_clock_nanos();
-        let (_, taken) = herd.pause(name, time)?;
-        herd.collect_until(Instant::now() + 2 * herd.token);
-        let views = herd.views_since(since).len();
+        let (_, taken) = cluster.pause(name, time)?;
+        cluster.collect_until(Instant::now() + 2 * cluster.token);
+        let views = cluster.views_since(since).len();
         if views == 0 {
             return Ok(());
         }
         // After a longer pause, the view may change, since earlier delays count towards the timeout too.
-        if taken < herd.token * 8 / 10 {
-            return Err(format!("{views} views after a pause of {taken:?}:\n{}", herd.tail(60)));
+        if taken < cluster.token * 8 / 10 {
+            return Err(format!("{views} views after a pause of {taken:?}:\n{}", cluster.tail(60)));
         }
-        let names = herd.names.clone();
-        herd.wait_for_view(&names, since)?;
+        let names = cluster.names.clone();
+        cluster.wait_for_view(&names, since)?;
     }
-    Err(format!("this host is too busy: {NAPS} pauses of {time:?} became longer than {:?}", herd.token * 8 / 10))
+    Err(format!("this host is too busy: {NAPS} pauses of {time:?} became longer than {:?}", cluster.token * 8 / 10))
 }
 
 /// Stops a member for less than the token timeout, which must not have any effect. Then stops it for longer: the others
 /// must exclude it, and it must detect its own pause and rejoin at once.
 pub fn pauses(setting: &ScenarioOptions) -> Result<String, String> {
-    let mut herd = RingMembers::with_common_view(setting.label, setting.nodes, 1, setting.token)?;
+    let mut cluster = RingMembers::with_common_view(setting.nodes, 1, setting.token)?;
     let _burners = if setting.saturated { Some(Burners::start()?) } else { None };
-    let names = herd.names.clone();
+    let names = cluster.names.clone();
     let (first, sleeper) = (names[0], names[names.len() - 1]);
     // Pause the member that forms rings, then another one.
     for name in [first, sleeper] {
-        short_pause(&mut herd, name, setting.token * 6 / 10)?;
+        short_pause(&mut cluster, name, setting.token * 6 / 10)?;
     }
     let since = wall_clock_nanos();
-    let (woken, _) = herd.pause(sleeper, 3 * setting.token)?;
+    let (woken, _) = cluster.pause(sleeper, 3 * setting.token)?;
     let others = &names[..names.len() - 1];
     let alone =
         |line: &&OutputLine| line.at >= since && line.at < woken && line.view().is_some_and(|(_, m)| m == others);
-    herd.collect_until(Instant::now());
-    if herd.said.iter().filter(alone).count() < others.len() {
-        return Err(format!("the others did not continue without {sleeper}:\n{}", herd.tail(60)));
+    cluster.collect_until(Instant::now());
+    if cluster.printed.iter().filter(alone).count() < others.len() {
+        return Err(format!("the others did not continue without {sleeper}:\n{}", cluster.tail(60)));
     }
-    let back = herd.wait_for_view(&names, woken)?;
-    if count_events(&herd, since, "Paused") == 0 {
-        return Err(format!("{sleeper} did not notice that it was paused:\n{}", herd.tail(60)));
+    let back = cluster.wait_for_view(&names, woken)?;
+    if count_events(&cluster, since, "Paused") == 0 {
+        return Err(format!("{sleeper} did not notice that it was paused:\n{}", cluster.tail(60)));
     }
     // Rejoining must take one attempt, without waiting for earlier suspicions to expire.
     let limit = setting.token + Duration::from_millis(200);
     if u128::from(back - woken) > limit.as_nanos() {
-        return Err(format!("{sleeper} was back only after {:.0} ms:\n{}", to_ms(back - woken), herd.tail(60)));
+        return Err(format!("{sleeper} was back only after {:.0} ms:\n{}", to_ms(back - woken), cluster.tail(60)));
     }
     let blamed = |line: &&OutputLine| line.node == sleeper && line.at >= woken && line.text.contains("TokenLost");
-    if herd.said.iter().any(|line| blamed(&line)) {
-        return Err(format!("{sleeper} blames its peers for its own pause:\n{}", herd.tail(60)));
+    if cluster.printed.iter().any(|line| blamed(&line)) {
+        return Err(format!("{sleeper} blames its peers for its own pause:\n{}", cluster.tail(60)));
     }
     Ok(format!(
         "{} nodes, token {:?}: no view for pauses of 0.6 token; back {:.0} ms after a pause of 3 tokens\n",
@@ -185,25 +183,25 @@ pub fn detection_limit(token: Duration) -> u64 {
 
 /// Starts a ring. In each round, cuts the power of a member, later kills its process, and measures both recoveries.
 pub fn crash(setting: &ScenarioOptions, rounds: usize) -> Result<RecoveryTimes, String> {
-    let mut herd = RingMembers::new(setting.label, setting.nodes, 1, setting.token)?;
+    let mut cluster = RingMembers::new(setting.nodes, 1, setting.token)?;
     let mut times = RecoveryTimes::default();
-    let names = herd.names.clone();
+    let names = cluster.names.clone();
     let since = wall_clock_nanos();
     for name in &names {
-        herd.start(name)?;
+        cluster.start(name)?;
     }
-    times.start.push(herd.wait_for_view(&names, since)? - since);
+    times.start.push(cluster.wait_for_view(&names, since)? - since);
     for round in 0..rounds {
         let victim = names[round % names.len()];
         let others: Vec<&str> = names.iter().copied().filter(|name| *name != victim).collect();
         for power in [true, false] {
             let (since, at) = if power {
-                herd.power_off(victim, 1)?
+                cluster.power_off(victim, 1)?
             } else {
-                let at = herd.kill(victim)?;
+                let at = cluster.kill(victim)?;
                 (at, at)
             };
-            let seen = herd.wait_for_view(&others, since)?.max(at);
+            let seen = cluster.wait_for_view(&others, since)?.max(at);
             let (what, series, limit) = if power {
                 ("without power", &mut times.power_cut, detection_limit(setting.token))
             } else {
@@ -212,16 +210,16 @@ pub fn crash(setting: &ScenarioOptions, rounds: usize) -> Result<RecoveryTimes, 
             series.push(seen - at);
             if seen - at > limit {
                 times.slow +=
-                    &format!(" {victim} {what}: view in {:.0} ms:\n{}\n", to_ms(seen - at), herd.tail_since(at));
+                    &format!(" {victim} {what}: view in {:.0} ms:\n{}\n", to_ms(seen - at), cluster.tail_since(at));
             }
-            let at = herd.power_on(victim, 1)?;
-            let back = herd.wait_for_view(&names, at)?;
+            let at = cluster.power_on(victim, 1)?;
+            let back = cluster.wait_for_view(&names, at)?;
             times.rejoin.push(back - at);
             if back - at > SLOW_RECOVERY {
                 times.slow += &format!(
                     " {victim}, which was {what}, rejoined after {:.0} ms:\n{}\n",
                     to_ms(back - at),
-                    herd.tail_since(at)
+                    cluster.tail_since(at)
                 );
             }
         }

@@ -8,8 +8,8 @@ use crate::mutation::Mutation;
 use crate::operators::{RequestKind, node_id};
 use crate::trace::note;
 use crate::world::World;
+use api::control::ControlRequest;
 use arbiter::{Arbitration, ConnectionId, Output, ViewReport, VoteDecision, VoteGrant};
-use crm::control::ControlRequest;
 use crm::node::Input;
 use membership::RingId;
 use std::time::Duration;
@@ -78,7 +78,7 @@ impl World {
 
     fn schedule_link_event(&mut self, when: u64, at: usize, arbiter: usize, event: LinkEvent) {
         let Some(daemon) = &self.machines[at].daemon else { return };
-        self.clock.schedule(when, WorldEvent::ArbiterLink { at, life: daemon.life, arbiter, event });
+        self.clock.schedule(when, WorldEvent::ArbiterLink { at, run_id: daemon.run_id, arbiter, event });
     }
 
     /// Connects a daemon to the arbiters of its node, and reports changes of its view.
@@ -89,7 +89,7 @@ impl World {
         for arbiter in 0..ARBITER_COUNT {
             let Some(daemon) = &mut self.machines[at].daemon else { return };
             let is_this = |it: &&config::Arbiter| usize::from(it.fingerprint[31]) == arbiter;
-            let Some(settings) = daemon.node.cib().arbiters().into_iter().find(is_this) else {
+            let Some(settings) = daemon.node.cib().votes().arbiters().into_iter().find(is_this) else {
                 self.close_arbiter_connection(at, arbiter);
                 self.machines[at].daemon.iter_mut().for_each(|daemon| daemon.arbiters[arbiter] = None);
                 continue;
@@ -143,9 +143,9 @@ impl World {
         self.clock.schedule(when, WorldEvent::ToArbiter { arbiter, input });
     }
 
-    pub(crate) fn handle_link_event(&mut self, at: usize, life: u64, arbiter: usize, event: LinkEvent) {
+    pub(crate) fn handle_link_event(&mut self, at: usize, run_id: u64, arbiter: usize, event: LinkEvent) {
         let now = self.clock.now();
-        let Some(daemon) = self.machines[at].daemon.as_mut().filter(|daemon| daemon.life == life) else { return };
+        let Some(daemon) = self.machines[at].daemon.as_mut().filter(|daemon| daemon.run_id == run_id) else { return };
         let Some(link) = &mut daemon.arbiters[arbiter] else { return };
         let current = daemon.view.as_ref().map(|view| &view.ring);
         let granted = match event {

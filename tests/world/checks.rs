@@ -14,7 +14,7 @@ pub(crate) use quorate_partitions::QuoratePartitions;
 
 use crate::cluster::{MACHINES, RESOURCE_COUNT, RESOURCES};
 use crate::jobs::JobRuns;
-use crm::cib::Cib;
+use cib::Cib;
 use fingerprint::fingerprint;
 use membership::View;
 use std::collections::BTreeMap;

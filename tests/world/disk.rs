@@ -1,7 +1,7 @@
 //! The disk of one node: data that survives a power failure, and pending writes. A write is atomic, as with a temporary
 //! file that is renamed.
 
-use crm::cib::{Durable, Generation};
+use cib::{Durable, Generation};
 
 #[derive(Debug, Default)]
 pub(crate) struct Disk {
@@ -99,11 +99,10 @@ impl Disk {
 #[cfg(test)]
 mod tests {
     use super::{Disk, WriteResult};
-    use crm::cib::Generation;
-    use crm::node::NodeOptions;
+    use cib::Generation;
 
-    fn version(index: u64) -> crm::cib::Durable {
-        let mut durable = NodeOptions::first_durable(String::new());
+    fn version(index: u64) -> cib::Durable {
+        let mut durable = cib::Durable::first(String::new());
         durable.generation = Generation::new(1, index);
         durable
     }

@@ -13,12 +13,12 @@ use crate::mutation::Mutation;
 use crate::operators::{RequestKind, node_id};
 use crate::trace::note;
 use crate::world::World;
+use api::control::{ControlRequest, ControlResponse, Refusal};
+use api::summary::ClusterActivity;
+use api::{OverrideEdit, TicketEdit};
 use cluster_files::{Agent, Broken, Call, Instance, Mode, Observation, Progress, Site, Step, TICKET, Trial};
 use config::{NodeMode, ResourceId, TargetRole};
-use crm::cib::{OverrideEdit, TicketEdit};
-use crm::control::{ControlRequest, ControlResponse, Refusal};
-use crm::node::ClientId;
-use crm::summary::ClusterActivity;
+use crm::shell::ClientId;
 use fastrand::Rng;
 use std::collections::VecDeque;
 
@@ -82,7 +82,7 @@ enum StepPart {
     /// Stop of the daemon of this node. The service manager starts it again.
     StopDaemon { at: usize },
     /// Wait until a daemon has replaced the one with this id, and the cluster is idle.
-    AwaitDaemon { at: usize, life: u64 },
+    AwaitDaemon { at: usize, run_id: u64 },
 }
 
 fn can_be_refused(part: Option<&StepPart>) -> bool {
@@ -263,22 +263,22 @@ impl World {
     fn continue_step(&mut self) {
         let Some(drawn) = &self.drawn else { return };
         let through = drawn.through;
-        let life = |at: usize| self.machines[at].daemon.as_ref().map(|daemon| daemon.life);
+        let run_id = |at: usize| self.machines[at].daemon.as_ref().map(|daemon| daemon.run_id);
         match drawn.parts.front().cloned() {
-            Some(StepPart::Request(request)) if drawn.client.is_none() && life(through).is_some() => {
+            Some(StepPart::Request(request)) if drawn.client.is_none() && run_id(through).is_some() => {
                 let client = self.send_request(through, RequestKind::Override, request);
                 // The reply may have come already.
                 let waits = self.operators.is_pending(client);
                 self.drawn.iter_mut().for_each(|drawn| drawn.client = waits.then_some(client));
             }
             Some(StepPart::StopDaemon { at }) => {
-                let Some(life) = life(at) else { return };
-                let next = StepPart::AwaitDaemon { at, life };
+                let Some(run_id) = run_id(at) else { return };
+                let next = StepPart::AwaitDaemon { at, run_id };
                 self.drawn.iter_mut().for_each(|drawn| drawn.parts[0] = next.clone());
                 self.send_request(at, RequestKind::Leave, ControlRequest::Shutdown);
             }
-            Some(StepPart::AwaitDaemon { at, life: old }) => {
-                if life(at).is_some_and(|life| life != old) && self.busy_machine().is_none() {
+            Some(StepPart::AwaitDaemon { at, run_id: old }) => {
+                if run_id(at).is_some_and(|run_id| run_id != old) && self.busy_machine().is_none() {
                     self.drawn.iter_mut().for_each(|drawn| drop(drawn.parts.pop_front()));
                     self.continue_step();
                 }

@@ -9,35 +9,35 @@ use crm::node::InvocationKey;
 use membership::RingId;
 use std::sync::Arc;
 
-/// A scheduled event. It is ignored if `life` is no longer the id of the daemon process.
+/// A scheduled event. It is ignored if `run_id` is no longer the id of the daemon process.
 #[derive(Debug)]
 pub(crate) enum WorldEvent {
     /// A frame arrives. `link` is the connection it was sent on.
     Frame { from: usize, to: usize, link: u64, bytes: Bytes },
     /// An input for the `Ring` of a daemon.
-    ToRing { at: usize, life: u64, input: Box<membership::Input> },
+    ToRing { at: usize, run_id: u64, input: Box<membership::Input> },
     /// An input for the `Node` of a daemon.
-    ToNode { at: usize, life: u64, input: Box<crm::node::Input> },
+    ToNode { at: usize, run_id: u64, input: Box<crm::node::Input> },
     /// A node has checked whether its ring can apply a cluster file.
-    RingAnswers { at: usize, life: u64, question: u64, config: Arc<Config> },
+    RingAnswers { at: usize, run_id: u64, question: u64, config: Arc<Config> },
     /// A deadline of the ring may have passed.
-    WakeRing { at: usize, life: u64 },
+    WakeRing { at: usize, run_id: u64 },
     /// A deadline of the node may have passed.
-    WakeNode { at: usize, life: u64 },
+    WakeNode { at: usize, run_id: u64 },
     /// A heartbeat for the watchdog may be due.
-    SignDue { at: usize, life: u64 },
+    SignDue { at: usize, run_id: u64 },
     /// The ring has reported whether it is operational, as a watchdog heartbeat requires.
-    Sign { at: usize, life: u64, ring: Option<RingId> },
+    Sign { at: usize, run_id: u64, ring: Option<RingId> },
     /// The watchdog resets its node, unless it got a heartbeat.
     WatchdogExpires { at: usize, boots: u64 },
     /// A write of the CIB's durable part ends.
-    Written { at: usize, life: u64 },
+    Written { at: usize, run_id: u64 },
     /// A write of the ring number ends.
-    NumberWritten { at: usize, life: u64, number: u64 },
+    NumberWritten { at: usize, run_id: u64, number: u64 },
     /// An invocation takes effect.
-    InvocationActs { at: usize, life: u64, key: InvocationKey },
+    InvocationActs { at: usize, run_id: u64, key: InvocationKey },
     /// An invocation ends.
-    InvocationEnds { at: usize, life: u64, key: InvocationKey },
+    InvocationEnds { at: usize, run_id: u64, key: InvocationKey },
     /// The fence device powers off a node that it reported as off before (injected bug).
     LateOff { target: usize },
     /// The power of a node returns.
@@ -45,11 +45,11 @@ pub(crate) enum WorldEvent {
     /// The daemon of a node starts.
     DaemonStarts { at: usize, boots: u64 },
     /// A daemon that has left the cluster exits.
-    DaemonExits { at: usize, life: u64 },
+    DaemonExits { at: usize, run_id: u64 },
     /// Two daemons try to connect.
     Handshake { pair: [(usize, u64); 2] },
     /// A fault occurs that was triggered by an event of this daemon.
-    Ambush { at: usize, life: u64, ambush: TriggeredFault },
+    Ambush { at: usize, run_id: u64, ambush: TriggeredFault },
     /// The next node of a cascade of failures is isolated.
     CutOff { at: usize },
     /// The connection between the two nodes of a duel is cut.
@@ -65,7 +65,7 @@ pub(crate) enum WorldEvent {
     /// An input for an arbiter.
     ToArbiter { arbiter: usize, input: Box<arbiter::Input> },
     /// Event of a daemon's client for an arbiter.
-    ArbiterLink { at: usize, life: u64, arbiter: usize, event: LinkEvent },
+    ArbiterLink { at: usize, run_id: u64, arbiter: usize, event: LinkEvent },
     /// A fault ends.
     Undo(FaultEnd),
     /// An operator sends a request.

@@ -9,7 +9,7 @@ use crate::services::{DeviceBehaviour, FailureRates};
 use crate::trace::note;
 use crate::watchdog::WatchdogUse;
 use crate::world::World;
-use crm::event::EventKind;
+use api::event::EventKind;
 use fastrand::Rng;
 
 /// Generator of faults.
@@ -249,16 +249,16 @@ impl World {
             && awaited == moment
             && let Some(daemon) = &self.machines[at].daemon
         {
-            let life = daemon.life;
+            let run_id = daemon.run_id;
             self.faults.ambush = None;
             let delay = self.faults.rng.u64(0..15) * self.faults.rng.u64(0..MS);
-            self.clock.schedule_after(delay, WorldEvent::Ambush { at, life, ambush });
+            self.clock.schedule_after(delay, WorldEvent::Ambush { at, run_id, ambush });
         }
     }
 
     /// Causes a fault that was triggered by an event.
-    pub(crate) fn cause_triggered_fault(&mut self, at: usize, life: u64, ambush: TriggeredFault) {
-        if self.settling.is_some() || self.machines[at].daemon.as_ref().is_none_or(|daemon| daemon.life != life) {
+    pub(crate) fn cause_triggered_fault(&mut self, at: usize, run_id: u64, ambush: TriggeredFault) {
+        if self.settling.is_some() || self.machines[at].daemon.as_ref().is_none_or(|daemon| daemon.run_id != run_id) {
             return;
         }
         note!(self, Some(at), "FAULT {ambush:?} is triggered");

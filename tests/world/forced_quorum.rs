@@ -7,8 +7,8 @@ use crate::cluster::MACHINES;
 use crate::operators::RequestKind;
 use crate::trace::note;
 use crate::world::World;
+use api::control::ControlRequest;
 use config::NodeId;
-use crm::control::ControlRequest;
 use std::collections::BTreeSet;
 
 /// Maximum number of times that quorum is forced in one world.
@@ -21,7 +21,7 @@ impl World {
             return None;
         }
         let daemon = self.machines[at].daemon.as_ref()?;
-        let given_up: BTreeSet<NodeId> = daemon.node.cib().nodes_to_give_up();
+        let given_up: BTreeSet<NodeId> = daemon.node.cib().cluster().nodes_to_give_up();
         self.operators.forces -= 1;
         let looks = self.rng.u32(0..3) > 0;
         self.checks.jobs.is_forced = true;
@@ -45,7 +45,7 @@ impl World {
         if quorum.quorate || quorum.blank.is_empty() || !all_are_online {
             return None;
         }
-        let given_up = daemon.node.cib().nodes_to_give_up();
+        let given_up = daemon.node.cib().cluster().nodes_to_give_up();
         self.checks.jobs.is_forced = true;
         note!(self, Some(at), "QUORUM forced without {given_up:?}, which were removed");
         Some(ControlRequest::ForceQuorum { given_up, fence: false })

@@ -5,7 +5,7 @@ use crate::disk::Disk;
 use crate::mutation::Mutation;
 use crate::trace::note;
 use crate::world::World;
-use crm::cib::{Durable, Generation, Lineage};
+use cib::{Durable, Generation, Lineage};
 use membership::{Electorate, VoterRoll};
 
 /// State of the disk faults.

@@ -7,10 +7,10 @@ use crate::event::WorldEvent;
 use crate::ring_config;
 use crate::services::AgentCall;
 use crate::store::Replica;
+use api::summary::Summary;
+use cib::LastKnown;
 use config::NodeId;
-use crm::cib::LastKnown;
 use crm::node::{InvocationKey, Node};
-use crm::summary::Summary;
 use fencing::watchdog::WatchdogKeeper;
 use membership::{Release, Ring, RingId, View};
 use resource_agents::Exit;
@@ -64,11 +64,11 @@ pub(crate) struct QueuedEvents {
 #[derive(Debug)]
 pub(crate) struct Daemon {
     /// Unique id of this process.
-    pub(crate) life: u64,
+    pub(crate) run_id: u64,
     pub(crate) ring: Ring,
     pub(crate) node: Node,
     /// Active and reserved configuration of the ring.
-    pub(crate) told: ring_config::RingConfig,
+    pub(crate) ring_settings: ring_config::RingConfig,
     /// Virtual time of the next scheduled wake-up.
     pub(crate) ring_wake: Option<u64>,
     pub(crate) node_wake: Option<u64>,

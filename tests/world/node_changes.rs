@@ -8,8 +8,8 @@ use crate::event::WorldEvent;
 use crate::operators::{RequestKind, node_id};
 use crate::trace::note;
 use crate::world::World;
-use crm::cib::Generation;
-use crm::control::{ControlRequest, ControlResponse, Refusal};
+use api::control::{ControlRequest, ControlResponse, Refusal};
+use cib::Generation;
 use std::collections::BTreeMap;
 
 /// Minimum number of nodes that operators leave in the cluster file.

@@ -11,10 +11,11 @@ use crate::mutation::Mutation;
 use crate::node_changes::Roster;
 use crate::trace::note;
 use crate::world::World;
+use api::OverrideEdit;
+use api::control::{ControlRequest, ControlResponse};
 use config::{NodeId, NodeMode, ResourceId, TargetRole};
-use crm::cib::OverrideEdit;
-use crm::control::{ControlRequest, ControlResponse};
-use crm::node::{ClientId, Input};
+use crm::node::Input;
+use crm::shell::ClientId;
 use fastrand::Rng;
 use fencing::FencingPurpose;
 use std::collections::{BTreeMap, BTreeSet};
@@ -37,14 +38,14 @@ pub(crate) struct Operators {
     clients: u64,
     waiting: BTreeMap<ClientId, PendingRequest>,
     /// Requests whose change was acknowledged.
-    told: BTreeSet<ClientId>,
+    notified: BTreeSet<ClientId>,
 }
 
 /// A request without a reply.
 #[derive(Clone, Debug)]
 struct PendingRequest {
     at: usize,
-    wish: RequestKind,
+    request_kind: RequestKind,
     /// Virtual time at which the timeout [`REPLY_TIMEOUT`] started.
     since: u64,
 }
@@ -79,14 +80,14 @@ impl Operators {
     /// Creates operators who force quorum up to `forces` times. With `moves`, they also add and remove nodes.
     pub(crate) fn new(file: ClusterFile, moves: bool, forces: u32, rng: Rng) -> Operators {
         let roster = Roster::new(moves, file.clone());
-        let (waiting, told) = (BTreeMap::new(), BTreeSet::new());
-        Operators { rng, file, roster, forces, forced: 0, dropped: 0, markers: 0, clients: 0, waiting, told }
+        let (waiting, notified) = (BTreeMap::new(), BTreeSet::new());
+        Operators { rng, file, roster, forces, forced: 0, dropped: 0, markers: 0, clients: 0, waiting, notified }
     }
 
     /// Drops the requests to a node whose daemon has ended.
     pub(crate) fn drop_requests(&mut self, at: usize) {
         for waiting in self.waiting.values().filter(|waiting| waiting.at == at) {
-            if let RequestKind::File(marker) = waiting.wish {
+            if let RequestKind::File(marker) = waiting.request_kind {
                 self.roster.record_unknown_result(marker);
             }
         }
@@ -103,7 +104,7 @@ impl Operators {
     /// Checks that every request gets a reply within [`REPLY_TIMEOUT`].
     fn every_request_is_answered(&self, now: u64, machines: &[Machine]) -> Verdict {
         let late = self.waiting.iter().find(|(_, waiting)| {
-            waiting.wish != RequestKind::Leave
+            waiting.request_kind != RequestKind::Leave
                 && now > waiting.since + REPLY_TIMEOUT
                 && machines[waiting.at].paused.is_none()
         });
@@ -111,7 +112,10 @@ impl Operators {
             None => Ok(()),
             Some((client, waiting)) => Err(Violation::new(
                 "every_request_is_answered",
-                format!("{} did not reply to {client:?}, which requested {:?}", MACHINES[waiting.at], waiting.wish),
+                format!(
+                    "{} did not reply to {client:?}, which requested {:?}",
+                    MACHINES[waiting.at], waiting.request_kind
+                ),
             )),
         }
     }
@@ -123,17 +127,17 @@ impl Operators {
 
     /// Returns the number of requests of this kind that have no reply.
     pub(crate) fn count_pending(&self, kind: &RequestKind) -> u64 {
-        self.waiting.values().filter(|waiting| waiting.wish == *kind).count() as u64
+        self.waiting.values().filter(|waiting| waiting.request_kind == *kind).count() as u64
     }
 
     /// Returns `true` if the change requested with this client ID was acknowledged.
     pub(crate) fn is_acknowledged(&self, client: ClientId) -> bool {
-        self.told.contains(&client)
+        self.notified.contains(&client)
     }
 
     /// Returns the number of acknowledged changes.
     pub(crate) fn acknowledged_count(&self) -> u64 {
-        self.told.len() as u64
+        self.notified.len() as u64
     }
 
     /// Returns a new unique marker.
@@ -172,10 +176,10 @@ impl World {
         let drawn = drawn.or_else(|| self.draw_member_change(at)).or_else(|| self.draw_upgrade());
         let drawn = drawn.or_else(|| self.draw_arbiter_change()).or_else(|| self.draw_revocation());
         let drawn = drawn.or_else(|| self.draw_ticket_edit());
-        let (wish, request) = drawn.unwrap_or_else(|| self.draw_request());
+        let (request_kind, request) = drawn.unwrap_or_else(|| self.draw_request());
         // The node may have been switched off to prepare this request.
         if self.machines[at].daemon.is_some() {
-            self.send_request(at, wish, request);
+            self.send_request(at, request_kind, request);
         }
     }
 
@@ -237,32 +241,32 @@ impl World {
     }
 
     /// Sends a request to a node, whose daemon must run and not be stopped.
-    pub(crate) fn send_request(&mut self, at: usize, wish: RequestKind, request: ControlRequest) -> ClientId {
+    pub(crate) fn send_request(&mut self, at: usize, request_kind: RequestKind, request: ControlRequest) -> ClientId {
         self.operators.clients += 1;
         let client = ClientId(self.operators.clients);
-        if wish != RequestKind::Look {
-            note!(self, Some(at), "operator {client:?} requests {wish:?}: {}", shorten_debug(&request));
+        if request_kind != RequestKind::Look {
+            note!(self, Some(at), "operator {client:?} requests {request_kind:?}: {}", shorten_debug(&request));
         }
         let since = self.clock.now();
-        self.operators.waiting.insert(client, PendingRequest { at, wish, since });
+        self.operators.waiting.insert(client, PendingRequest { at, request_kind, since });
         self.step_node(at, Input::Request { client, request });
         client
     }
 
     /// Handles the reply to a request.
     pub(crate) fn handle_reply(&mut self, at: usize, client: ClientId, response: ControlResponse) {
-        let Some(PendingRequest { wish, .. }) = self.operators.waiting.remove(&client) else { return };
-        if wish != RequestKind::Look {
+        let Some(PendingRequest { request_kind, .. }) = self.operators.waiting.remove(&client) else { return };
+        if request_kind != RequestKind::Look {
             note!(self, Some(at), "operator {client:?} gets {}", shorten_debug(&response));
         }
         let daemon = self.machines[at].daemon.as_ref();
         let generation = daemon.and_then(|daemon| daemon.node.acknowledged_generation(client)).unwrap_or_default();
-        match wish {
+        match request_kind {
             RequestKind::File(marker) => self.handle_apply_reply(marker, &response, generation),
             RequestKind::Look | RequestKind::Leave => {}
             _ => self.handle_scenario_reply(&response),
         }
-        match (wish, response) {
+        match (request_kind, response) {
             (RequestKind::File(marker), ControlResponse::Done { .. }) => {
                 self.record_acknowledged(at, client, generation, Some(marker))
             }
@@ -298,18 +302,12 @@ impl World {
         }
     }
 
-    fn record_acknowledged(
-        &mut self,
-        at: usize,
-        client: ClientId,
-        generation: crm::cib::Generation,
-        change: Option<u64>,
-    ) {
+    fn record_acknowledged(&mut self, at: usize, client: ClientId, generation: cib::Generation, change: Option<u64>) {
         let Some(daemon) = &self.machines[at].daemon else { return };
         let present = daemon.node.generation();
         let verdict = self.checks.histories.acknowledged_change_is_never_lost(at, present, generation, change);
         self.record_violation(verdict);
-        self.operators.told.insert(client);
+        self.operators.notified.insert(client);
     }
 
     /// Queries the status of all nodes and checks for missing replies.

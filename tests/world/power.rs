@@ -4,14 +4,14 @@ use crate::arbiters::ARBITER_COUNT;
 use crate::clock::{MS, SECOND};
 use crate::cluster::{MACHINES, RESOURCE_COUNT, RESOURCES};
 use crate::event::WorldEvent;
+use crate::event_loop::FRAME_LIMIT;
 use crate::machine::{Daemon, QueuedEvents};
 use crate::mutation::Mutation;
-use crate::pump::FRAME_LIMIT;
 use crate::ring_config;
 use crate::services::{AgentCall, DeviceBehaviour};
 use crate::trace::note;
 use crate::world::World;
-use crm::cib::{Durable, LastKnown};
+use cib::{Durable, LastKnown};
 use crm::node::{Node, NodeOptions};
 use fencing::FencerOptions;
 use fencing::watchdog::WatchdogKeeper;
@@ -119,7 +119,7 @@ impl World {
             return;
         }
         let Some(file) = machine.file.clone() else { return };
-        let mut durable = machine.disk.durable.clone().unwrap_or_else(|| NodeOptions::first_durable(file));
+        let mut durable = machine.disk.durable.clone().unwrap_or_else(|| Durable::first(file));
         if self.mutation == Some(Mutation::ForgetsRoll) {
             durable.roll = None;
         }
@@ -157,14 +157,14 @@ impl World {
             ring_number_floor: if self.mutation == Some(Mutation::ForgetsRingNumber) { 0 } else { *floor },
             seed: self.rng.u64(..),
         };
-        let told = ring_config::RingConfig::new(Arc::new(config));
+        let ring_settings = ring_config::RingConfig::new(Arc::new(config));
         let node = Node::new(NodeOptions {
             me: me.clone(),
             incarnation,
             release: self.install_release(at),
             boot: self.machines[at].boots.to_string(),
             durable,
-            founding: self.machines[at].disk.may_found().then_some(crm::node::Founding::Init),
+            founding: self.machines[at].disk.may_found().then_some(api::Founding::Init),
             last_known: self.machines[at].last_known.clone(),
             executor: ExecutorOptions { ocf_root: PathBuf::from("/usr/lib/ocf"), parallel_invocations: 4 },
             fencer: FencerOptions { me, agent_directories: vec![PathBuf::from("/usr/sbin")] },
@@ -180,10 +180,10 @@ impl World {
             }
         };
         Some(Daemon {
-            life: self.next_id(),
+            run_id: self.next_id(),
             ring: Ring::new(ring, now),
             node,
-            told,
+            ring_settings,
             ring_wake: None,
             node_wake: None,
             seam_to_ring: 0,
@@ -247,19 +247,19 @@ impl World {
             if self.links[peer * count + at] == 0 || !self.network.is_connected(at, peer) {
                 continue;
             }
-            let Some(life) = self.machines[peer].daemon.as_ref().map(|daemon| daemon.life) else { continue };
+            let Some(run_id) = self.machines[peer].daemon.as_ref().map(|daemon| daemon.run_id) else { continue };
             if self.rng.u32(0..1_000) < per_thousand {
                 let input = Box::new(membership::Input::LinkDown(self.machines[at].name.clone()));
                 let delay = self.rng.u64(MS..30 * MS);
-                self.clock.schedule_after(delay, WorldEvent::ToRing { at: peer, life, input });
+                self.clock.schedule_after(delay, WorldEvent::ToRing { at: peer, run_id, input });
             }
         }
     }
 
     /// Schedules a connection attempt between two daemons.
     pub(crate) fn schedule_handshake(&mut self, one: usize, other: usize) {
-        let life = |at: usize| self.machines[at].daemon.as_ref().map(|daemon| daemon.life);
-        let (Some(a), Some(b)) = (life(one), life(other)) else { return };
+        let run_id = |at: usize| self.machines[at].daemon.as_ref().map(|daemon| daemon.run_id);
+        let (Some(a), Some(b)) = (run_id(one), run_id(other)) else { return };
         let delay = self.rng.u64(5 * MS..200 * MS);
         self.clock.schedule_after(delay, WorldEvent::Handshake { pair: [(one, a), (other, b)] });
     }
@@ -267,8 +267,9 @@ impl World {
     /// Connects two daemons. If one is stopped or they cannot connect, schedules another attempt.
     pub(crate) fn connect_daemons(&mut self, pair: [(usize, u64); 2]) {
         let [(one, a), (other, b)] = pair;
-        let lives = |at: usize, life| self.machines[at].daemon.as_ref().is_some_and(|daemon| daemon.life == life);
-        if !lives(one, a) || !lives(other, b) {
+        let incarnations =
+            |at: usize, run_id| self.machines[at].daemon.as_ref().is_some_and(|daemon| daemon.run_id == run_id);
+        if !incarnations(one, a) || !incarnations(other, b) {
             return;
         }
         let count = self.machines.len();
@@ -295,7 +296,7 @@ impl World {
     /// Returns `true` if the ring settings of `at` contain the other node. Daemons connect only to such nodes.
     fn knows_node(&self, at: usize, other: usize) -> bool {
         let name = &self.machines[other].name;
-        self.machines[at].daemon.as_ref().is_some_and(|daemon| daemon.told.config.nodes.contains_key(name))
+        self.machines[at].daemon.as_ref().is_some_and(|daemon| daemon.ring_settings.config.nodes.contains_key(name))
     }
 
     /// Closes the connections to nodes that are not in the new cluster file of this node.
@@ -307,10 +308,10 @@ impl World {
             }
             self.links[at * count + other] = 0;
             self.links[other * count + at] = 0;
-            let Some(life) = self.machines[other].daemon.as_ref().map(|daemon| daemon.life) else { continue };
+            let Some(run_id) = self.machines[other].daemon.as_ref().map(|daemon| daemon.run_id) else { continue };
             let input = Box::new(membership::Input::LinkDown(self.machines[at].name.clone()));
             let delay = self.rng.u64(MS..30 * MS);
-            self.clock.schedule_after(delay, WorldEvent::ToRing { at: other, life, input });
+            self.clock.schedule_after(delay, WorldEvent::ToRing { at: other, run_id, input });
             self.schedule_handshake(at, other);
         }
     }

@@ -9,10 +9,10 @@ use crate::event::WorldEvent;
 use crate::operators::{RequestKind, node_id, resource_id};
 use crate::trace::note;
 use crate::world::World;
-use crm::cib::OverrideEdit;
-use crm::control::ControlRequest;
-use crm::node::ClientId;
-use crm::summary::{ClusterActivity, Summary};
+use api::OverrideEdit;
+use api::control::ControlRequest;
+use api::summary::{ClusterActivity, Summary};
+use crm::shell::ClientId;
 use std::collections::VecDeque;
 
 /// Timeout for recovery: one minute, plus the longest chain of timeouts that the last fault can cause (a hanging start
@@ -32,7 +32,7 @@ const NO_QUORUM_TIMEOUT: u64 = 20 * SECOND;
 #[derive(Debug)]
 pub(crate) struct Recovery {
     since: u64,
-    wishes: VecDeque<(RequestKind, ControlRequest)>,
+    requested: VecDeque<(RequestKind, ControlRequest)>,
     asked: Option<ClientId>,
     last_change: bool,
     /// Time since which the cluster is healthy after the last change.
@@ -47,32 +47,33 @@ impl World {
         note!(self, None, "FAULTS are over");
         self.end_all_faults();
         self.remove_unconfirmed_nodes();
-        let wishes = self.final_requests();
+        let requested = self.final_requests();
         let since = self.clock.now();
-        self.settling = Some(Recovery { since, wishes, asked: None, last_change: false, calm: None, asked_all: since });
+        self.settling =
+            Some(Recovery { since, requested, asked: None, last_change: false, calm: None, asked_all: since });
         self.switch_all_on();
     }
 
     /// Returns the last requests of operators, such as starting all resources and cleaning up failures.
     fn final_requests(&mut self) -> VecDeque<(RequestKind, ControlRequest)> {
-        let mut wishes = VecDeque::from(self.confirm_removed_nodes());
-        wishes.push_back(self.start_all_request());
+        let mut requested = VecDeque::from(self.confirm_removed_nodes());
+        requested.push_back(self.start_all_request());
         for machine in self.operators.file.resource_nodes() {
             let edit = OverrideEdit::Node { node: node_id(machine), mode: None };
-            wishes.push_back((RequestKind::Override, ControlRequest::Override { edit }));
+            requested.push_back((RequestKind::Override, ControlRequest::Override { edit }));
         }
         for number in 0..RESOURCE_COUNT {
             let edit = OverrideEdit::TargetRole { resource: resource_id(number), role: None };
-            wishes.push_back((RequestKind::Override, ControlRequest::Override { edit }));
+            requested.push_back((RequestKind::Override, ControlRequest::Override { edit }));
         }
-        wishes.push_back((RequestKind::Other, ControlRequest::Cleanup { resource: None, node: None }));
-        wishes
+        requested.push_back((RequestKind::Other, ControlRequest::Cleanup { resource: None, node: None }));
+        requested
     }
 
     /// Begins the final requests again, after operators have changed their file.
     pub(crate) fn restart_final_requests(&mut self) {
-        let wishes = self.final_requests();
-        self.settling.iter_mut().for_each(|settling| (settling.wishes, settling.asked) = (wishes.clone(), None));
+        let requested = self.final_requests();
+        self.settling.iter_mut().for_each(|settling| (settling.requested, settling.asked) = (requested.clone(), None));
     }
 
     fn start_all_request(&mut self) -> (RequestKind, ControlRequest) {
@@ -175,9 +176,9 @@ impl World {
             return;
         }
         let Some(settling) = &self.settling else { return };
-        if let Some((wish, request)) = settling.wishes.front().cloned() {
+        if let Some((request_kind, request)) = settling.requested.front().cloned() {
             let at = asked[self.rng.usize(0..asked.len())];
-            let client = self.send_request(at, wish, request);
+            let client = self.send_request(at, request_kind, request);
             if let Some(settling) = &mut self.settling {
                 settling.asked = Some(client);
             }
@@ -191,7 +192,7 @@ impl World {
             if now > settling.asked_all + REPEAT_INTERVAL {
                 settling.asked_all = now;
                 let again = self.final_requests();
-                self.settling.iter_mut().for_each(|settling| settling.wishes.extend(again.iter().cloned()));
+                self.settling.iter_mut().for_each(|settling| settling.requested.extend(again.iter().cloned()));
             }
         }
     }
@@ -211,8 +212,8 @@ impl World {
             return;
         }
         settling.last_change = true;
-        let wish = self.start_all_request();
-        self.settling.iter_mut().for_each(|settling| settling.wishes.push_back(wish.clone()));
+        let request_kind = self.start_all_request();
+        self.settling.iter_mut().for_each(|settling| settling.requested.push_back(request_kind.clone()));
     }
 
     /// Returns `true` while the current request has no reply. Refused changes are requested again.
@@ -223,9 +224,9 @@ impl World {
             return true;
         }
         settling.asked = None;
-        let durable = !matches!(settling.wishes.front(), Some((RequestKind::Other, _)));
+        let durable = !matches!(settling.requested.front(), Some((RequestKind::Other, _)));
         if self.operators.is_acknowledged(client) || !durable {
-            settling.wishes.pop_front();
+            settling.requested.pop_front();
         }
         false
     }
@@ -280,9 +281,13 @@ impl World {
             }
         }
         if let Some(settling) = &self.settling
-            && let Some(wish) = settling.wishes.front()
+            && let Some(request_kind) = settling.requested.front()
         {
-            missing.push(format!("pending requests of operators: {:?} and {} more", wish.0, settling.wishes.len() - 1));
+            missing.push(format!(
+                "pending requests of operators: {:?} and {} more",
+                request_kind.0,
+                settling.requested.len() - 1
+            ));
         }
         missing
     }

@@ -7,8 +7,8 @@ use crate::mutation::Mutation;
 use crate::operators::{RequestKind, node_id};
 use crate::trace::note;
 use crate::world::World;
+use api::control::ControlRequest;
 use bytes::Bytes;
-use crm::control::ControlRequest;
 use fastrand::Rng;
 use membership::{FIRST_PROTOCOL, Release, Versions};
 

@@ -15,8 +15,9 @@ use crate::services::{AgentCall, CallResult, EXIT_OFF, FENCE_AGENT, ServiceActio
 use crate::trace::note;
 use crate::world::World;
 use config::NodeId;
-use crm::node::{Input, Moment, RemoteEvent};
+use crm::node::{Input, RemoteEvent};
 use crm::remote::{FromRemote, RemoteEffect, RemoteInput, RemoteNode, RemoteOptions, RemoteSession, ToRemote};
+use crm::shell::Moment;
 use fastrand::Rng;
 use fence::MACHINE;
 use fencing::watchdog::{AGENT, WatchdogKeeper};
@@ -120,7 +121,7 @@ pub(crate) enum RemoteWorldEvent {
     },
     /// The daemon connects to the members that it is not connected to.
     Connect {
-        life: u64,
+        run_id: u64,
     },
     ToMember {
         connection: u64,
@@ -141,15 +142,15 @@ pub(crate) enum RemoteWorldEvent {
         member: usize,
     },
     InvocationActs {
-        life: u64,
+        run_id: u64,
         id: InvocationId,
     },
     InvocationEnds {
-        life: u64,
+        run_id: u64,
         id: InvocationId,
     },
     Wake {
-        life: u64,
+        run_id: u64,
     },
     WatchdogExpires,
     Fault,
@@ -162,7 +163,7 @@ pub(crate) enum RemoteWorldEvent {
 struct Connection {
     member: usize,
     /// Daemon process of the member.
-    life: u64,
+    run_id: u64,
     /// Arrival time of the last message to the member, and to the remote node.
     last: [u64; 2],
 }
@@ -177,7 +178,7 @@ struct RunningInvocation {
 /// Daemon process of the remote node.
 #[derive(Debug)]
 struct RemoteDaemon {
-    life: u64,
+    run_id: u64,
     node: RemoteNode,
     session: RemoteSession,
     invocations: BTreeMap<InvocationId, RunningInvocation>,
@@ -252,7 +253,7 @@ impl World {
 
     pub(crate) fn handle_remote_event(&mut self, event: RemoteWorldEvent) {
         let Some(host) = &mut self.remote else { return };
-        let runs = |life: u64| host.daemon.as_ref().is_some_and(|daemon| daemon.life == life);
+        let runs = |run_id: u64| host.daemon.as_ref().is_some_and(|daemon| daemon.run_id == run_id);
         match event {
             RemoteWorldEvent::PowerOn { boots } if !host.power && host.boots == boots => {
                 host.power = true;
@@ -261,12 +262,12 @@ impl World {
                 self.schedule_remote(boot, RemoteWorldEvent::DaemonStarts { boots });
             }
             RemoteWorldEvent::DaemonStarts { boots } => self.start_remote_daemon(boots),
-            RemoteWorldEvent::Connect { life } if runs(life) => self.connect_remote_node(life),
+            RemoteWorldEvent::Connect { run_id } if runs(run_id) => self.connect_remote_node(run_id),
             RemoteWorldEvent::ToMember { connection, message } => {
-                if let Some(Connection { member, life, .. }) = host.connections.get(&connection) {
-                    let (at, life, node) = (*member, *life, NodeId::new(NAME).expect("a valid name"));
+                if let Some(Connection { member, run_id, .. }) = host.connections.get(&connection) {
+                    let (at, run_id, node) = (*member, *run_id, NodeId::new(NAME).expect("a valid name"));
                     let input = Box::new(Input::Remote { node, event: RemoteEvent::Received(message) });
-                    self.clock.schedule_after(0, WorldEvent::ToNode { at, life, input });
+                    self.clock.schedule_after(0, WorldEvent::ToNode { at, run_id, input });
                 }
             }
             RemoteWorldEvent::ToRemote { connection, message } => {
@@ -289,9 +290,9 @@ impl World {
                     self.step_remote(RemoteInput::Disconnected(self.machines[member].name.clone()));
                 }
             }
-            RemoteWorldEvent::InvocationActs { life, id } if runs(life) => self.apply_remote_invocation(id),
-            RemoteWorldEvent::InvocationEnds { life, id } if runs(life) => self.finish_remote_invocation(id),
-            RemoteWorldEvent::Wake { life } if runs(life) => {
+            RemoteWorldEvent::InvocationActs { run_id, id } if runs(run_id) => self.apply_remote_invocation(id),
+            RemoteWorldEvent::InvocationEnds { run_id, id } if runs(run_id) => self.finish_remote_invocation(id),
+            RemoteWorldEvent::Wake { run_id } if runs(run_id) => {
                 host.daemon.iter_mut().for_each(|daemon| daemon.wake = None);
                 self.step_remote(RemoteInput::Wake);
             }
@@ -307,14 +308,14 @@ impl World {
     }
 
     fn start_remote_daemon(&mut self, boots: u64) {
-        let life = self.next_id();
+        let run_id = self.next_id();
         let Some(host) = self.remote.as_mut().filter(|it| it.power && it.boots == boots && it.daemon.is_none()) else {
             return;
         };
         let executor = ExecutorOptions { ocf_root: PathBuf::from("/usr/lib/ocf"), parallel_invocations: 4 };
         let me = NodeId::new(NAME).expect("a valid name");
         host.daemon = Some(RemoteDaemon {
-            life,
+            run_id,
             node: RemoteNode::new(RemoteOptions { me, executor, seed: host.rng.u64(..) }),
             session: RemoteSession {
                 incarnation: Incarnation(host.rng.u64(..)),
@@ -327,11 +328,11 @@ impl World {
             wake: None,
         });
         self.trace_remote("daemon starts");
-        self.connect_remote_node(life);
+        self.connect_remote_node(run_id);
     }
 
     /// Connects to all members that the daemon can reach, and schedules the next attempt.
-    fn connect_remote_node(&mut self, life: u64) {
+    fn connect_remote_node(&mut self, run_id: u64) {
         for at in 0..self.machines.len() {
             let id = self.next_id();
             let Some(host) = &mut self.remote else { return };
@@ -342,7 +343,7 @@ impl World {
                 continue;
             }
             ours.members.insert(at, id);
-            host.connections.insert(id, Connection { member: at, life: theirs.life, last: [0; 2] });
+            host.connections.insert(id, Connection { member: at, run_id: theirs.run_id, last: [0; 2] });
             host.of_members.insert(at, id);
             let session = ours.session.clone();
             let name = machine.name.clone();
@@ -351,15 +352,15 @@ impl World {
         }
         let Some(host) = &mut self.remote else { return };
         let again = host.rng.u64(100 * MS..SECOND);
-        self.schedule_remote(again, RemoteWorldEvent::Connect { life });
+        self.schedule_remote(again, RemoteWorldEvent::Connect { run_id });
     }
 
     /// Passes an event of a connection to the member, unless its daemon has ended.
     fn tell_member(&mut self, at: usize, event: RemoteEvent) {
         let Some(daemon) = &self.machines[at].daemon else { return };
-        let (life, node) = (daemon.life, NodeId::new(NAME).expect("a valid name"));
+        let (run_id, node) = (daemon.run_id, NodeId::new(NAME).expect("a valid name"));
         let input = Box::new(Input::Remote { node, event });
-        self.clock.schedule_after(0, WorldEvent::ToNode { at, life, input });
+        self.clock.schedule_after(0, WorldEvent::ToNode { at, run_id, input });
     }
 
     /// Breaks the connections to one member, or all of them.
@@ -403,7 +404,7 @@ impl World {
         let wake = deadline.map(|deadline| self.clock.to_virtual(deadline).max(self.clock.now()));
         if let Some(wake) = wake.filter(|wake| daemon.wake.is_none_or(|planned| planned > *wake)) {
             daemon.wake = Some(wake);
-            self.clock.schedule(wake, WorldEvent::Remote(RemoteWorldEvent::Wake { life: daemon.life }));
+            self.clock.schedule(wake, WorldEvent::Remote(RemoteWorldEvent::Wake { run_id: daemon.run_id }));
         }
     }
 
@@ -426,21 +427,21 @@ impl World {
                     let text = format!("{NAME} runs an unexpected invocation: {invocation:?}");
                     return self.record_violation(Err(Violation::new("world", text)));
                 };
-                let life = daemon.life;
+                let run_id = daemon.run_id;
                 let CallResult { acts, ends, exit } =
                     draw_service_result(&mut host.rng, verb, self.manners, invocation.timeout);
                 daemon.invocations.insert(id, RunningInvocation { verb, exit: exit.clone(), since: now });
                 self.trace_remote(&format!("{verb:?} begins, ends in {ends} us: {exit:?}"));
                 if let Some(acts) = acts {
-                    self.schedule_remote(acts, RemoteWorldEvent::InvocationActs { life, id });
+                    self.schedule_remote(acts, RemoteWorldEvent::InvocationActs { run_id, id });
                 }
-                self.schedule_remote(ends, RemoteWorldEvent::InvocationEnds { life, id });
+                self.schedule_remote(ends, RemoteWorldEvent::InvocationEnds { run_id, id });
             }
             RemoteEffect::Kill(id) => {
-                let (life, soon) = (daemon.life, host.rng.u64(MS..20 * MS));
+                let (run_id, soon) = (daemon.run_id, host.rng.u64(MS..20 * MS));
                 if let Some(running) = daemon.invocations.get_mut(&id) {
                     running.exit = Exit::Cancelled;
-                    self.schedule_remote(soon, RemoteWorldEvent::InvocationEnds { life, id });
+                    self.schedule_remote(soon, RemoteWorldEvent::InvocationEnds { run_id, id });
                 }
             }
             RemoteEffect::Stop(reason, _) => {
@@ -474,8 +475,8 @@ impl World {
         if exit == Exit::Code(0) && verb == ServiceAction::Check && !host.running[HOST] {
             exit = Exit::Code(7);
         }
-        let life = host.daemon.as_ref().map_or(0, |daemon| daemon.life);
-        let exit = self.record_stop_result(life, AgentCall::Remote(RemoteCall::Service(verb)), exit);
+        let run_id = host.daemon.as_ref().map_or(0, |daemon| daemon.run_id);
+        let exit = self.record_stop_result(run_id, AgentCall::Remote(RemoteCall::Service(verb)), exit);
         self.trace_remote(&format!("{verb:?} ends: {exit:?}"));
         let elapsed = Duration::from_micros(now - since);
         let finished = InvocationResult { exit, stdout: String::new(), stderr: String::new(), elapsed };

@@ -5,8 +5,8 @@ use crate::checks::{Verdict, Violation};
 use crate::cluster::MACHINES;
 use crate::operators::{RequestKind, node_id};
 use crate::world::World;
-use crm::cib::{Durable, Generation, Revocation};
-use crm::control::ControlRequest;
+use api::control::{ControlRequest, Revocation};
+use cib::{Durable, Generation};
 
 /// Acknowledged revocations.
 #[derive(Debug, Default)]

@@ -39,28 +39,28 @@ impl World {
         let time = if slow { self.rng.u64(3 * SECOND..8 * SECOND) } else { self.rng.u64(MS..80 * MS) };
         let question = self.next_id();
         let Some(daemon) = &mut self.machines[at].daemon else { return };
-        (daemon.told.question, daemon.told.ready) = (question, None);
-        let life = daemon.life;
-        self.clock.schedule_after(time, WorldEvent::RingAnswers { at, life, question, config });
+        (daemon.ring_settings.question, daemon.ring_settings.ready) = (question, None);
+        let run_id = daemon.run_id;
+        self.clock.schedule_after(time, WorldEvent::RingAnswers { at, run_id, question, config });
     }
 
-    pub(crate) fn finish_ring_check(&mut self, at: usize, life: u64, question: u64, config: Arc<Config>) {
+    pub(crate) fn finish_ring_check(&mut self, at: usize, run_id: u64, question: u64, config: Arc<Config>) {
         let able = self.settling.is_some() || self.rng.u32(0..8) > 0;
-        let asked = |daemon: &&mut Daemon| daemon.life == life && daemon.told.question == question;
+        let asked = |daemon: &&mut Daemon| daemon.run_id == run_id && daemon.ring_settings.question == question;
         let Some(daemon) = self.machines[at].daemon.as_mut().filter(asked) else { return };
-        daemon.told.ready = able.then_some(config);
+        daemon.ring_settings.ready = able.then_some(config);
         note!(self, Some(at), "can apply another cluster file: {able}");
-        let says = able || self.mutation == Some(Mutation::ClaimsReady);
-        self.step_node(at, Input::Reserved(if says { Ok(()) } else { Err("no route".to_owned()) }));
+        let claims = able || self.mutation == Some(Mutation::ClaimsReady);
+        self.step_node(at, Input::Reserved(if claims { Ok(()) } else { Err("no route".to_owned()) }));
     }
 
     /// Activates this file for the ring.
     pub(crate) fn activate_ring_config(&mut self, at: usize, config: &Arc<Config>, keeps_reservation: bool) {
         let Some(daemon) = &mut self.machines[at].daemon else { return };
         let verdict = every_member_is_ready(at, daemon, config);
-        daemon.told.config = Arc::clone(config);
+        daemon.ring_settings.config = Arc::clone(config);
         if !keeps_reservation {
-            (daemon.told.question, daemon.told.ready) = (0, None);
+            (daemon.ring_settings.question, daemon.ring_settings.ready) = (0, None);
         }
         self.record_violation(verdict);
     }
@@ -74,8 +74,8 @@ fn every_member_is_ready(at: usize, daemon: &Daemon, config: &Arc<Config>) -> Ve
     let is_introduced = *config != daemon.node.cib().config;
     if !inside
         || is_introduced
-        || config.has_same_ring(&daemon.told.config)
-        || daemon.told.ready.as_ref() == Some(config)
+        || config.has_same_ring(&daemon.ring_settings.config)
+        || daemon.ring_settings.ready.as_ref() == Some(config)
     {
         return Ok(());
     }

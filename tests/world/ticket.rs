@@ -5,8 +5,9 @@ use crate::checks::{Verdict, Violation};
 use crate::cluster::MACHINES;
 use crate::operators::RequestKind;
 use crate::world::World;
-use crm::cib::{Generation, OverrideEdit, TicketEdit};
-use crm::control::ControlRequest;
+use api::control::ControlRequest;
+use api::{OverrideEdit, TicketEdit};
+use cib::Generation;
 use crm::node::Node;
 
 /// Name of the ticket.

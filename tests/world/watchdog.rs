@@ -127,29 +127,29 @@ impl World {
         let when = self.clock.to_virtual(deadline).max(self.clock.now());
         if daemon.sign_planned.is_none_or(|planned| planned > when) {
             daemon.sign_planned = Some(when);
-            let life = daemon.life;
-            self.clock.schedule(when, WorldEvent::SignDue { at, life });
+            let run_id = daemon.run_id;
+            self.clock.schedule(when, WorldEvent::SignDue { at, run_id });
         }
     }
 
     /// If a heartbeat is due, requests the state of the ring. The reply comes a moment later.
-    pub(crate) fn prepare_heartbeat(&mut self, at: usize, life: u64) {
+    pub(crate) fn prepare_heartbeat(&mut self, at: usize, run_id: u64) {
         let now = self.clock.instant();
-        let Some(daemon) = self.machines[at].daemon.as_mut().filter(|daemon| daemon.life == life) else { return };
+        let Some(daemon) = self.machines[at].daemon.as_mut().filter(|daemon| daemon.run_id == run_id) else { return };
         daemon.sign_planned = None;
         if daemon.watchdog.is_heartbeat_due(now) {
             self.step_ring(at, membership::Input::Wake);
             let Some(daemon) = &self.machines[at].daemon else { return };
             let ring = daemon.installed.clone().filter(|_| daemon.ring.is_operating());
             let delay = self.rng.u64(5..150);
-            self.clock.schedule_after(delay, WorldEvent::Sign { at, life, ring });
+            self.clock.schedule_after(delay, WorldEvent::Sign { at, run_id, ring });
         }
         self.update_watchdog(at);
     }
 
     /// Sends the heartbeat after the ring's reply, if this node may keep running.
-    pub(crate) fn send_heartbeat(&mut self, at: usize, life: u64, ring: Option<&RingId>) {
-        let Some(daemon) = self.machines[at].daemon.as_ref().filter(|daemon| daemon.life == life) else { return };
+    pub(crate) fn send_heartbeat(&mut self, at: usize, run_id: u64, ring: Option<&RingId>) {
+        let Some(daemon) = self.machines[at].daemon.as_ref().filter(|daemon| daemon.run_id == run_id) else { return };
         if let Some(timeout) = daemon.watchdog.armed_timeout().filter(|_| daemon.node.may_keep_running(ring)) {
             self.restart_watchdog(at, timeout);
         }
@@ -184,7 +184,7 @@ impl World {
             WatchdogAction::Status(target) => (target, false),
             WatchdogAction::Off(target) => (target, true),
         };
-        let readiness = self.machines[at].daemon.iter().flat_map(|daemon| daemon.node.cib().readiness());
+        let readiness = self.machines[at].daemon.iter().flat_map(|daemon| daemon.node.cib().fencing().readiness());
         let name = &self.machines[target].name;
         let armed = readiness.filter(|readiness| readiness.node == *name).find_map(|readiness| readiness.armed);
         match armed {

@@ -198,7 +198,7 @@ impl World {
                 let_in: false,
                 boots: 1,
                 disk: if at < first { Disk::of_founder() } else { Disk::default() },
-                last_known: crm::cib::LastKnown::default(),
+                last_known: cib::LastKnown::default(),
                 running: Default::default(),
                 by_boot: Default::default(),
                 store: Replica::default(),
@@ -329,34 +329,36 @@ impl World {
         }
         match event {
             WorldEvent::Frame { from, to, link, bytes } => self.receive_frame(from, to, link, bytes),
-            WorldEvent::ToRing { at, life, input } => self.input_to_ring(at, life, *input),
-            WorldEvent::ToNode { at, life, input } => self.input_to_node(at, life, *input),
-            WorldEvent::RingAnswers { at, life, question, config } => {
-                self.finish_ring_check(at, life, question, config)
+            WorldEvent::ToRing { at, run_id, input } => self.input_to_ring(at, run_id, *input),
+            WorldEvent::ToNode { at, run_id, input } => self.input_to_node(at, run_id, *input),
+            WorldEvent::RingAnswers { at, run_id, question, config } => {
+                self.finish_ring_check(at, run_id, question, config)
             }
-            WorldEvent::WakeRing { at, life } => self.wake_ring(at, life),
-            WorldEvent::WakeNode { at, life } => self.wake_node(at, life),
-            WorldEvent::SignDue { at, life } => self.prepare_heartbeat(at, life),
-            WorldEvent::Sign { at, life, ring } => self.send_heartbeat(at, life, ring.as_ref()),
+            WorldEvent::WakeRing { at, run_id } => self.wake_ring(at, run_id),
+            WorldEvent::WakeNode { at, run_id } => self.wake_node(at, run_id),
+            WorldEvent::SignDue { at, run_id } => self.prepare_heartbeat(at, run_id),
+            WorldEvent::Sign { at, run_id, ring } => self.send_heartbeat(at, run_id, ring.as_ref()),
             WorldEvent::WatchdogExpires { at, boots } => self.expire_watchdog(at, boots),
-            WorldEvent::Written { at, life } => self.finish_state_write(at, life),
-            WorldEvent::NumberWritten { at, life, number } => self.finish_number_write(at, life, number),
-            WorldEvent::InvocationActs { at, life, key } => self.apply_invocation(at, life, key),
-            WorldEvent::InvocationEnds { at, life, key } => self.finish_invocation(at, life, key),
+            WorldEvent::Written { at, run_id } => self.finish_state_write(at, run_id),
+            WorldEvent::NumberWritten { at, run_id, number } => self.finish_number_write(at, run_id, number),
+            WorldEvent::InvocationActs { at, run_id, key } => self.apply_invocation(at, run_id, key),
+            WorldEvent::InvocationEnds { at, run_id, key } => self.finish_invocation(at, run_id, key),
             WorldEvent::LateOff { target } => self.fence_off(target),
             WorldEvent::PowerOn { at, boots } => self.power_on(at, boots),
             WorldEvent::DaemonStarts { at, boots } => self.start_daemon(at, boots),
-            WorldEvent::DaemonExits { at, life } if self.runs_daemon(at, life) => self.handle_daemon_exit(at),
+            WorldEvent::DaemonExits { at, run_id } if self.runs_daemon(at, run_id) => self.handle_daemon_exit(at),
             WorldEvent::DaemonExits { .. } => {}
             WorldEvent::Handshake { pair } => self.connect_daemons(pair),
-            WorldEvent::Ambush { at, life, ambush } => self.cause_triggered_fault(at, life, ambush),
+            WorldEvent::Ambush { at, run_id, ambush } => self.cause_triggered_fault(at, run_id, ambush),
             WorldEvent::CableCut => self.cut_duel_connection(),
             WorldEvent::DuelOver => self.check_duel(),
             WorldEvent::Fault => self.cause_fault(),
             WorldEvent::RareFault => self.cause_rare_fault(),
             WorldEvent::ClockReturns { at, by_ms } => self.shift_clock(at, by_ms),
             WorldEvent::ToArbiter { arbiter, input } => self.step_arbiter(arbiter, *input),
-            WorldEvent::ArbiterLink { at, life, arbiter, event } => self.handle_link_event(at, life, arbiter, event),
+            WorldEvent::ArbiterLink { at, run_id, arbiter, event } => {
+                self.handle_link_event(at, run_id, arbiter, event)
+            }
             WorldEvent::CutOff { at } => self.isolate_node(at),
             WorldEvent::Undo(undo) => self.end_fault(undo),
             WorldEvent::Operator => self.send_random_request(),

@@ -2,24 +2,19 @@
 
 mod corosync;
 mod member;
-mod network;
 mod paceline;
-mod remote;
 pub mod scheduler;
-mod services;
-mod stacks;
-mod status;
 mod table;
 mod watch;
 
-use crate::workspace::{build_release, e2e};
+use crate::forward::Forwarded;
+use crate::packages;
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand};
 use member::Member;
-use network::TestNetwork;
-use std::path::Path;
 use std::time::{Duration, Instant};
 use table::{Figures, Load, Table};
+use test_network::Network;
 
 /// Maximum number of bytes in flight from one sender at the highest rate, for paceline and corosync.
 const WINDOW: u64 = 4 * 1024 * 1024;
@@ -37,19 +32,23 @@ pub struct BenchOptions {
 #[derive(Subcommand)]
 enum Benchmark {
     /// Measure many remote nodes under three members (as root), and compare with Pacemaker
-    Remote(remote::RemoteOptions),
+    #[command(after_help = "[NODES]... [--token=SECONDS] [--no-peer]")]
+    Remote(Forwarded),
     /// Measure the ring in network namespaces (as root), and corosync with encryption if it is installed
     Ring(RingOptions),
     /// Count the instructions of the scheduler with valgrind and compare them with the recorded figures
     Scheduler(scheduler::SchedulerOptions),
     /// Measure how fast services start, fail over and recover on three hosts with systemd (as root), and compare with
     /// Pacemaker if it is installed
-    Services(services::ServicesOptions),
+    #[command(after_help = "[--agents N,N] [--programs N] [--no-peer]")]
+    Services(Forwarded),
     /// Measure outages and lost writes of the stacks in docs/stacks.md (as root), and compare with Pacemaker
-    Stacks(stacks::StacksOptions),
+    #[command(after_help = "[haproxy|redis|galera|paf|guest|nfs|drbd]... [--no-peer|--only-peer]")]
+    Stacks(Forwarded),
     /// Measure how fast `paceline status` shows a hundred resources on three hosts with systemd (as root), and compare
     /// with `crm_mon` and `pcs status` if they are installed
-    Status(status::StatusOptions),
+    #[command(after_help = "[--resources N] [--times N]")]
+    Status(Forwarded),
     /// Measure how much clients slow down a cluster that starts hundreds of resources in a sandbox
     Watch(watch::WatchOptions),
 }
@@ -80,8 +79,8 @@ struct RingOptions {
 trait System {
     /// Returns the system's name for the table of results.
     fn name(&self) -> &'static str;
-    /// Starts `count` nodes, each in its own namespace.
-    fn start(&self, wires: &TestNetwork, count: usize) -> Result<Vec<Member>>;
+    /// Starts a node on each host.
+    fn start(&self, network: &Network) -> Result<Vec<Member>>;
     /// Returns `true` if the system supports messages of this size.
     fn supports_size(&self, size: u64) -> bool;
 }
@@ -89,23 +88,17 @@ trait System {
 /// Runs a benchmark. Returns `true` if all measurements succeeded and no limit was exceeded.
 pub fn run(options: &BenchOptions) -> Result<bool> {
     match &options.what {
-        Benchmark::Remote(options) => remote::run(options),
+        Benchmark::Remote(words) => words.bench("remote"),
         Benchmark::Ring(options) => bench_ring(options),
         Benchmark::Scheduler(options) => Ok(scheduler::run(options)? != Some(false)),
-        Benchmark::Services(options) => services::run(options),
-        Benchmark::Stacks(options) => stacks::run(options),
-        Benchmark::Status(options) => status::run(options),
+        Benchmark::Services(words) => words.bench("speed"),
+        Benchmark::Stacks(words) => {
+            packages::install_missing(true);
+            words.bench("stacks")
+        }
+        Benchmark::Status(words) => words.bench("status"),
         Benchmark::Watch(options) => watch::run(options),
     }
-}
-
-/// Runs a benchmark of the end-to-end tests on hosts with systemd. `programs` is the directory of the programs to
-/// measure; without it, they are built for release. `words` are the arguments of the tests.
-fn run_on_hosts(programs: Option<&Path>, words: &[&str]) -> Result<bool> {
-    let programs = programs.map_or_else(build_release, |programs| Ok(std::path::absolute(programs)?))?;
-    let mut command = e2e(words);
-    command.env("PACELINE_PROGRAMS", programs);
-    Ok(command.status().context("cannot run the test program e2e")?.success())
 }
 
 fn bench_ring(options: &RingOptions) -> Result<bool> {
@@ -132,11 +125,20 @@ fn bench_ring(options: &RingOptions) -> Result<bool> {
     Ok(true)
 }
 
+fn create_network(count: usize, mtu: u16) -> Result<Network, String> {
+    let network = Network::create(&(1..=count).map(|number| format!("n{number}")).collect::<Vec<_>>(), 1)?;
+    for host in &network.hosts {
+        network.ip(host, &format!("link set eth0 mtu {mtu}"))?;
+        network.limit_packet_size(host, 0, mtu.into())?;
+    }
+    Ok(network)
+}
+
 fn measure(system: &dyn System, options: &RingOptions, count: usize, table: &mut Table) -> Result<()> {
     println!("{}: {count} nodes", system.name());
-    let wires = TestNetwork::create(count, options.mtu)?;
+    let network = create_network(count, options.mtu).map_err(anyhow::Error::msg)?;
     let begin = Instant::now();
-    let mut members = system.start(&wires, count)?;
+    let mut members = system.start(&network)?;
     let end = begin + VIEW_TIMEOUT;
     for member in &mut members {
         member.wait_for_view(count, end).with_context(|| format!("{} does not form a ring", system.name()))?;

@@ -4,7 +4,7 @@
 //! The recordings are not part of the source tree. They are in `../shared/conformance` or in the directory
 //! PACELINE_CORPUS, together with a program that compares results (`conformance.py`). Without them, the check is
 //! skipped. Known differences and their reasons are in `tests/conformance/known.txt`; any other difference is a
-//! failure.
+//! failure. Cases with bundles, guests or connections are left out, because the import converts these forms.
 
 use crate::workspace::{build_program, programs_directory, root};
 use anyhow::{Context, Result, bail, ensure};
@@ -73,7 +73,7 @@ pub fn compare_recorded(update: bool) -> Result<Verdict> {
 const RANDOM_CLUSTERS: &str = "2000";
 
 /// Compares results for random clusters with those of `crm_simulate`, if it is installed. Differences in the actions or
-/// their order are a failure unless `tests/conformance/peer-differences.md` describes them.
+/// their order are a failure unless a rule predicts them, or `tests/conformance/known-random.txt` lists them.
 pub fn compare_random() -> Result<Verdict> {
     if !peer_is_installed("differential") {
         return Ok(Verdict::Absent);
@@ -85,7 +85,7 @@ pub fn compare_random() -> Result<Verdict> {
 const CHANGED_CASES: [&str; 2] = ["300", "300"];
 
 /// Compares results for changed recorded cases with those of `crm_simulate`, if both are available. Differences that
-/// are not described, and plans that the audit refuses, are a failure.
+/// are not known, and plans that the audit refuses, are a failure.
 pub fn compare_changed() -> Result<Verdict> {
     let Some(cases) = unpack_cases()? else {
         println!("skipped: changed cases: no recordings found (see the conformance check)");
@@ -145,11 +145,14 @@ fn compare_cases(home: &Path) -> Result<BTreeMap<String, Vec<String>>> {
     let tool = programs_directory()?.join("paceline-simulate");
     let tool = format!("{} --cib {{cib}} --now {{now}} --format json", tool.display());
     let mut python = Command::new("python3");
-    python.arg(home.join("conformance.py")).args(["run", "--tool", &tool, "--json"]).arg(&answer);
+    python
+        .arg(home.join("conformance.py"))
+        .args(["run", "--without", "connection-forms", "--tool", &tool, "--json"])
+        .arg(&answer);
     let output = python.stdin(Stdio::null()).output().context("cannot run python3")?;
-    let said = String::from_utf8_lossy(&output.stdout);
+    let printed = String::from_utf8_lossy(&output.stdout);
     ensure!(output.status.success(), "the comparison failed: {}", String::from_utf8_lossy(&output.stderr));
-    for line in said.lines().take_while(|line| !line.starts_with("by feature")) {
+    for line in printed.lines().take_while(|line| !line.starts_with("by feature")) {
         println!("{line}");
     }
     let text = std::fs::read_to_string(&answer).context("cannot read the result of the comparison")?;

@@ -4,22 +4,20 @@
 #![allow(clippy::print_stdout, clippy::print_stderr)]
 
 mod bench;
-mod chaos;
 mod conformance;
 mod demo;
-mod fuzz;
+mod forward;
 mod mutants;
 mod package;
 mod packages;
 mod release;
 mod service;
-mod sim;
-mod soak;
 mod test;
 mod tidy;
 mod workspace;
 
 use clap::{Parser, Subcommand};
+use forward::Forwarded;
 use std::process::ExitCode;
 
 #[derive(Parser)]
@@ -40,13 +38,19 @@ enum XtaskCommand {
     /// Run all tests; the last line is "N passed, N failed, N skipped"
     Test(test::TestOptions),
     /// Simulate clusters of whole nodes with random faults
-    Sim(sim::SimOptions),
+    #[command(after_help = "[--seeds N] [--first S] | --seed S [--trace]\n\
+        [--duel|--files|--releases|--remote|--rare] | --ring [--nodes N|--explore N|--sizes]")]
+    Sim(Forwarded),
     /// Test rings of real processes under faults, in network namespaces (as root)
-    Soak(soak::SoakOptions),
+    #[command(after_help = "loss|pause|crash|oneway|links|hop|views\n\
+        [--nodes N] [--token MS] [--seconds N] [--loss PERCENT] [--saturated] [--rounds N] [--views N]")]
+    Soak(Forwarded),
     /// Cause random failures and run operator commands in a cluster of real daemons
-    Chaos(chaos::ChaosOptions),
+    #[command(after_help = "[--minutes N] [--nodes 3|5] [--seed S] [--files]")]
+    Chaos(Forwarded),
     /// Test every decoder with mutated input
-    Fuzz(fuzz::FuzzOptions),
+    #[command(after_help = "[--target NAME] [--minutes N] [--seed S] [--keep] | --target NAME --input FILE")]
+    Fuzz(Forwarded),
     /// Plant bugs in the code and check that a simulation detects them
     Mutants(mutants::MutantsOptions),
     /// Build a later release, and upgrade a sandbox to it and back
@@ -65,13 +69,13 @@ enum XtaskCommand {
 fn main() -> ExitCode {
     let result = match Arguments::parse().command {
         XtaskCommand::Bench(options) => bench::run(&options),
-        XtaskCommand::Chaos(options) => chaos::run(&options),
+        XtaskCommand::Chaos(words) => words.chaos(),
         XtaskCommand::Conformance(options) => conformance::run(&options),
         XtaskCommand::Demo(options) => demo::run(&options),
         XtaskCommand::Test(options) => test::run(&options),
-        XtaskCommand::Sim(options) => sim::run(&options),
-        XtaskCommand::Soak(options) => soak::run(&options),
-        XtaskCommand::Fuzz(options) => fuzz::run(&options),
+        XtaskCommand::Sim(words) => words.sim(),
+        XtaskCommand::Soak(words) => words.soak(),
+        XtaskCommand::Fuzz(words) => words.fuzz(),
         XtaskCommand::Mutants(options) => mutants::run(&options),
         XtaskCommand::Upgrade => mutants::later_release::run(),
         XtaskCommand::Package(options) => package::run(&options),

@@ -39,7 +39,7 @@ struct Mutant {
     from: &'static str,
     /// Replacement for the original code.
     to: &'static str,
-    /// Test in `membership` that detects the mutant, if the random seeds rarely cover it.
+    /// Test in `membership` or `rings` that detects the mutant, if the random seeds rarely cover it.
     case: Option<&'static str>,
 }
 
@@ -156,8 +156,8 @@ fn cargo_in_copy(copy: &Path, words: &[&str]) -> Command {
 /// Runs a test case. Returns its name if it detected the mutant.
 fn run_case(copy: &Path, case: &str) -> Result<Option<(String, String)>> {
     let mut command =
-        cargo_in_copy(copy, &["test", "--quiet", "--package", "membership", "--lib", "--", "--exact", case]);
-    let output = command.output().context("cannot run the tests of membership")?;
+        cargo_in_copy(copy, &["test", "--quiet", "-p", "membership", "-p", "rings", "--lib", "--", "--exact", case]);
+    let output = command.output().context("cannot run the tests of the ring")?;
     let text = String::from_utf8_lossy(&output.stdout);
     if output.status.success() && text.contains("1 passed") {
         return Ok(None);
@@ -179,12 +179,12 @@ fn run_simulation(mut command: Command, seeds: u64) -> Result<Option<(String, St
     if output.status.success() {
         return Ok(None);
     }
-    let told = text.lines().find_map(|line| {
+    let reported = text.lines().find_map(|line| {
         let (seed, rest) = line.strip_prefix("seed ")?.split_once(": ")?;
         Some((rest.split_once([' ', ':'])?.0.to_owned(), seed.to_owned()))
     });
-    match told {
-        Some(told) => Ok(Some(told)),
+    match reported {
+        Some(reported) => Ok(Some(reported)),
         None => bail!("the simulation did not run:\n{text}\n{}", String::from_utf8_lossy(&output.stderr)),
     }
 }

@@ -128,9 +128,9 @@ fn is_healthy(options: &ServiceOptions) -> bool {
 }
 
 /// Sends one request. Returns the name of the node that replied.
-pub fn request_node(address: SocketAddr, patience: Duration) -> Option<String> {
-    let mut stream = TcpStream::connect_timeout(&address, patience).ok()?;
-    stream.set_read_timeout(Some(patience)).ok()?;
+pub fn request_node(address: SocketAddr, time_limit: Duration) -> Option<String> {
+    let mut stream = TcpStream::connect_timeout(&address, time_limit).ok()?;
+    stream.set_read_timeout(Some(time_limit)).ok()?;
     stream.write_all(b"GET / HTTP/1.1\r\nHost: demo\r\nConnection: close\r\n\r\n").ok()?;
     let mut answer = String::new();
     stream.take(4096).read_to_string(&mut answer).ok()?;

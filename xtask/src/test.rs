@@ -10,8 +10,9 @@ mod program;
 
 use crate::bench::scheduler;
 use crate::conformance::{self, Verdict};
+use crate::forward::Forwarded;
 use crate::workspace::{build_programs, cargo, package_names};
-use crate::{chaos, mutants, packages, tidy};
+use crate::{mutants, packages, tidy};
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use count::TestCount;
@@ -146,10 +147,9 @@ impl TestRun {
         self.phases.finish("comparison with Pacemaker");
         self.count.record_check("an upgrade to a later release, and back", mutants::later_release::run()?);
         self.phases.finish("upgrade");
-        let events = chaos::ChaosOptions { minutes: 3, ..chaos::ChaosOptions::default() };
-        self.count.record_check("chaos: random events on real daemons", chaos::run_test(&events)?);
-        let files = chaos::ChaosOptions { files: true, ..events };
-        self.count.record_check("chaos: random cluster files on real daemons", chaos::run_test(&files)?);
+        let chaos = |words: &str| Forwarded { arguments: words.split(' ').map(str::to_owned).collect() }.chaos();
+        self.count.record_check("chaos: random events on real daemons", chaos("--minutes 3")?);
+        self.count.record_check("chaos: random cluster files on real daemons", chaos("--minutes 3 --files")?);
         self.phases.finish("chaos");
         Ok(())
     }

@@ -75,7 +75,7 @@ impl ArbiterConnection {
     #[must_use]
     pub fn start(options: ArbiterOptions, events: mpsc::UnboundedSender<ArbiterEvent>) -> ArbiterConnection {
         let (report, reports) = watch::channel(None);
-        let task = tokio::spawn(ConnectionTask { options, reports, events, told: None }.run());
+        let task = tokio::spawn(ConnectionTask { options, reports, events, logged: None }.run());
         ArbiterConnection { report, task }
     }
 
@@ -90,7 +90,7 @@ struct ConnectionTask {
     reports: watch::Receiver<Option<ViewReport>>,
     events: mpsc::UnboundedSender<ArbiterEvent>,
     /// Last connection error that was sent as an event; `None` once the arbiter has accepted the node.
-    told: Option<String>,
+    logged: Option<String>,
 }
 
 impl ConnectionTask {
@@ -101,7 +101,7 @@ impl ConnectionTask {
                 Ok((endpoint, address, connection)) => {
                     let ended = self.run_connection(address, &connection).await;
                     // An arbiter that refuses this node will not change its mind within a moment.
-                    if self.told.is_none() {
+                    if self.logged.is_none() {
                         pause = RETRY_PAUSES.0;
                     }
                     connection.close(VarInt::from_u32(0), b"");
@@ -126,8 +126,8 @@ impl ConnectionTask {
     }
 
     fn report_error(&mut self, reason: String) {
-        if self.told.as_ref() != Some(&reason) {
-            self.told = Some(reason.clone());
+        if self.logged.as_ref() != Some(&reason) {
+            self.logged = Some(reason.clone());
             self.send_event(ArbiterEvent::Down(reason));
         }
     }
@@ -211,7 +211,7 @@ impl ConnectionTask {
                 // The handshake completes before the arbiter has checked the node. Only a message from the arbiter
                 // shows that it accepts the node.
                 if !std::mem::replace(&mut up, true) {
-                    self.told = None;
+                    self.logged = None;
                     self.send_event(ArbiterEvent::Up(address));
                 }
                 match heard {

@@ -63,7 +63,7 @@ fn main() -> ExitCode {
     let lines = tracing_subscriber::fmt::layer().with_writer(std::io::stderr).with_target(false).with_ansi(ansi);
     let filter = wanted.unwrap_or_else(|| Targets::new().with_default(LevelFilter::INFO));
     tracing_subscriber::registry().with(lines.with_filter(filter)).init();
-    let said = match run(arguments) {
+    let message = match run(arguments) {
         Ok(text) => text,
         Err(error) => {
             // If standard error is closed, the error cannot be shown.
@@ -71,7 +71,7 @@ fn main() -> ExitCode {
             return ExitCode::FAILURE;
         }
     };
-    match std::io::stdout().write_all(said.as_bytes()) {
+    match std::io::stdout().write_all(message.as_bytes()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(_) => ExitCode::FAILURE,
     }

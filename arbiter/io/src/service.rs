@@ -265,10 +265,10 @@ async fn forward_reports(
     connection: &Connection,
     court: &mpsc::Sender<ToCluster>,
 ) -> Result<(), String> {
-    while let Some(said) = wire::receive(&mut receive).await? {
-        let FromNode::Report(report) = said else { return Err("the node sent a second hello".to_owned()) };
-        let said = ToCluster::Said(seat, report, connection.rtt());
-        court.send(said).await.map_err(|_| "the arbiter no longer serves this cluster".to_owned())?;
+    while let Some(message) = wire::receive(&mut receive).await? {
+        let FromNode::Report(report) = message else { return Err("the node sent a second hello".to_owned()) };
+        let message = ToCluster::Said(seat, report, connection.rtt());
+        court.send(message).await.map_err(|_| "the arbiter no longer serves this cluster".to_owned())?;
     }
     Ok(())
 }

@@ -59,11 +59,11 @@ impl Trial {
     }
 
     /// Sends a report of the first node in `members` about the ring with this number.
-    fn says(&mut self, number: u64, members: &str) -> String {
-        self.says_of(members.chars().next().unwrap(), number, members)
+    fn reports(&mut self, number: u64, members: &str) -> String {
+        self.report_of(members.chars().next().unwrap(), number, members)
     }
 
-    fn says_of(&mut self, who: char, number: u64, members: &str) -> String {
+    fn report_of(&mut self, who: char, number: u64, members: &str) -> String {
         let name = |name: char| node(&name.to_string());
         let report = ViewReport {
             ring: RingId { number, representative: members.chars().min().map(name).unwrap() },
@@ -82,8 +82,8 @@ impl Trial {
 
     /// Sends a report of each member.
     fn all_say(&mut self, number: u64, members: &str) -> String {
-        let said: Vec<String> = members.chars().map(|who| self.says_of(who, number, members)).collect();
-        said.join(", ")
+        let message: Vec<String> = members.chars().map(|who| self.report_of(who, number, members)).collect();
+        message.join(", ")
     }
 
     fn after(&mut self, time: Duration) -> String {
@@ -111,9 +111,9 @@ const MS: Duration = Duration::from_millis(1);
 #[test]
 fn the_survivor_of_a_power_cut_waits_for_an_answer_that_does_not_come() {
     let mut trial = Trial::new("ab");
-    assert_eq!(trial.says(5, "ab"), "persist 5/a, a granted");
-    assert_eq!(trial.says_of('b', 5, "ab"), "persist 5/a, b granted", "b has stored the state too");
-    assert_eq!(trial.says(6, "b"), "ask a, b waits");
+    assert_eq!(trial.reports(5, "ab"), "persist 5/a, a granted");
+    assert_eq!(trial.report_of('b', 5, "ab"), "persist 5/a, b granted", "b has stored the state too");
+    assert_eq!(trial.reports(6, "b"), "ask a, b waits");
     assert_eq!(trial.court.deadline(), Some(trial.now + REPLY_TIMEOUT + 4 * RTT));
     assert_eq!(trial.after(54 * MS), "persist 6/b, b granted");
 }
@@ -124,31 +124,31 @@ fn when_the_other_connection_is_known_to_be_gone_nobody_waits() {
     trial.all_say(5, "ab");
     trial.step(Input::Lost(Trial::seat('a')));
     trial.now += SETTLE_TIME;
-    assert_eq!(trial.says(6, "b"), "persist 6/b, b granted");
+    assert_eq!(trial.reports(6, "b"), "persist 6/b, b granted");
 }
 
 #[test]
 fn of_two_halves_one_goes_on_and_the_other_never() {
     let mut trial = Trial::new("ab");
     trial.all_say(5, "ab");
-    assert_eq!(trial.says(6, "b"), "ask a, b waits");
+    assert_eq!(trial.reports(6, "b"), "ask a, b waits");
     // a is online, but has not noticed the split yet.
-    assert_eq!(trial.says(5, "ab"), "");
+    assert_eq!(trial.reports(5, "ab"), "");
     assert_eq!(trial.after(100 * MS), "", "the decision waits for online nodes");
-    assert_eq!(trial.says(6, "a"), "persist 6/a, a granted, b denied (the votes )");
+    assert_eq!(trial.reports(6, "a"), "persist 6/a, a granted, b denied (the votes )");
     // a may have failed, or may only be unreachable.
     assert_eq!(trial.step(Input::Lost(Trial::seat('a'))), "");
     assert_eq!(trial.after(3600 * 1000 * MS), "");
     // The nodes form one ring again.
-    assert_eq!(trial.says_of('b', 8, "ab"), "persist 8/a, b granted");
+    assert_eq!(trial.report_of('b', 8, "ab"), "persist 8/a, b granted");
 }
 
 #[test]
 fn who_never_reports_a_new_view_is_not_waited_for_for_ever() {
     let mut trial = Trial::new("ab");
     trial.all_say(5, "ab");
-    trial.says(6, "b");
-    trial.says_of('a', 5, "ab");
+    trial.reports(6, "b");
+    trial.report_of('a', 5, "ab");
     assert_eq!(trial.after(SETTLE_TIME - MS), "");
     assert_eq!(trial.after(SETTLE_TIME), "persist 6/b, b granted");
 }
@@ -158,24 +158,24 @@ fn the_half_whose_commands_succeed_is_preferred_to_the_tie_breaker() {
     let mut trial = Trial::new("ab");
     trial.all_say(5, "ab");
     trial.heuristics = HeuristicsState::Running;
-    trial.says(6, "a");
-    assert_eq!(trial.says(6, "b"), "b waits");
+    trial.reports(6, "a");
+    assert_eq!(trial.reports(6, "b"), "b waits");
     trial.heuristics = HeuristicsState::Passed(0);
-    assert_eq!(trial.says(6, "a"), "");
+    assert_eq!(trial.reports(6, "a"), "");
     trial.heuristics = HeuristicsState::Passed(1);
-    assert_eq!(trial.says(6, "b"), "persist 6/b, a denied (the votes ), b granted");
+    assert_eq!(trial.reports(6, "b"), "persist 6/b, a denied (the votes ), b granted");
 }
 
 #[test]
 fn the_greater_part_goes_on_and_a_part_that_the_vote_does_not_help_is_not_asked_about() {
     let mut trial = Trial::new("abcd");
     trial.all_say(5, "abcd");
-    assert_eq!(trial.says(6, "a"), "a denied (this parti)");
-    assert_eq!(trial.says(6, "bcd"), "persist 6/b, b granted");
+    assert_eq!(trial.reports(6, "a"), "a denied (this parti)");
+    assert_eq!(trial.reports(6, "bcd"), "persist 6/b, b granted");
     // With the default algorithm, two of four nodes can get the votes (ring 7), but a single one cannot (ring 8).
-    assert_eq!(trial.says(7, "bc"), "ask a, ask d, b waits", "a and d may have formed a ring");
+    assert_eq!(trial.reports(7, "bc"), "ask a, ask d, b waits", "a and d may have formed a ring");
     assert_eq!(trial.after(54 * MS), "persist 7/b, b granted");
-    assert_eq!(trial.says(8, "c"), "c denied (this parti)");
+    assert_eq!(trial.reports(8, "c"), "c denied (this parti)");
 }
 
 #[test]
@@ -183,22 +183,22 @@ fn the_last_man_standing_goes_on_and_the_larger_part_comes_first() {
     let mut trial = Trial::new("abcd");
     trial.algorithm = Algorithm::LastManStanding;
     trial.all_say(5, "abcd");
-    assert_eq!(trial.says(6, "a"), "ask b, ask c, ask d, a waits");
-    assert_eq!(trial.says(6, "bcd"), "persist 6/b, a denied (the votes ), b granted");
+    assert_eq!(trial.reports(6, "a"), "ask b, ask c, ask d, a waits");
+    assert_eq!(trial.reports(6, "bcd"), "persist 6/b, a denied (the votes ), b granted");
     trial.all_say(6, "bcd");
-    assert_eq!(trial.says(7, "cd"), "ask a, ask b, c waits");
+    assert_eq!(trial.reports(7, "cd"), "ask a, ask b, c waits");
     assert_eq!(trial.after(SETTLE_TIME), "persist 7/c, a denied (the votes ), c granted");
     trial.all_say(7, "cd");
     trial.start = trial.now;
-    assert_eq!(trial.says(8, "d"), "ask a, ask b, ask c, d waits");
+    assert_eq!(trial.reports(8, "d"), "ask a, ask b, ask c, d waits");
     assert_eq!(trial.after(SETTLE_TIME), "persist 8/d, a denied (the votes ), d granted");
 }
 
 #[test]
 fn without_memory_only_a_whole_cluster_gets_the_vote() {
     let mut trial = Trial::new("ab");
-    assert_eq!(trial.says(6, "a"), "a denied (the arbite)");
-    assert_eq!(trial.says(7, "ab"), "persist 7/a, a granted");
+    assert_eq!(trial.reports(6, "a"), "a denied (the arbite)");
+    assert_eq!(trial.reports(7, "ab"), "persist 7/a, a granted");
 }
 
 #[test]
@@ -208,15 +208,15 @@ fn a_restarted_arbiter_goes_on_where_it_was_and_gives_the_others_time_to_come_ba
     let grant = trial.court.grant().cloned();
     trial.court = Arbitration::new(grant, trial.now);
     trial.connect("b");
-    assert_eq!(trial.says(6, "b"), "b waits");
+    assert_eq!(trial.reports(6, "b"), "b waits");
     trial.connect("a");
-    assert_eq!(trial.says(6, "a"), "persist 6/a, a granted, b denied (the votes )");
+    assert_eq!(trial.reports(6, "a"), "persist 6/a, a granted, b denied (the votes )");
     let grant = trial.court.grant().cloned();
     trial.court = Arbitration::new(grant, trial.now);
     trial.connect("b");
-    assert_eq!(trial.says(6, "b"), "b denied (the votes )");
+    assert_eq!(trial.reports(6, "b"), "b denied (the votes )");
     trial.connect("a");
-    assert_eq!(trial.says(6, "a"), "a granted");
+    assert_eq!(trial.reports(6, "a"), "a granted");
 }
 
 #[test]
@@ -232,29 +232,29 @@ fn a_ring_older_than_the_one_that_has_the_vote_never_gets_it() {
     trial.connect("c");
     trial.now += SETTLE_TIME;
     // c was suspended and still reports a ring that b has left.
-    assert_eq!(trial.says_of('c', 6, "bc"), "c denied (the newer )");
+    assert_eq!(trial.report_of('c', 6, "bc"), "c denied (the newer )");
 }
 
 #[test]
 fn the_vote_goes_on_with_a_member_that_has_stored_what_was_agreed_on() {
     let mut trial = Trial::new("ab");
-    trial.says(5, "ab");
+    trial.reports(5, "ab");
     trial.step(Input::Lost(Trial::seat('a')));
     trial.now += SETTLE_TIME;
-    assert_eq!(trial.says(6, "b"), "b denied (the votes )", "b has not reported that it stored the state");
+    assert_eq!(trial.reports(6, "b"), "b denied (the votes )", "b has not reported that it stored the state");
     trial.connect("a");
     assert_eq!(trial.all_say(7, "ab"), "persist 7/a, a granted, persist 7/a, b granted");
     trial.step(Input::Lost(Trial::seat('a')));
-    assert_eq!(trial.says(8, "b"), "persist 8/b, b granted");
+    assert_eq!(trial.reports(8, "b"), "persist 8/b, b granted");
 }
 
 #[test]
 fn a_part_in_which_nobody_has_stored_its_content_waits() {
     let mut trial = Trial::new("ab");
     trial.stored = false;
-    assert_eq!(trial.says(5, "ab"), "a waits");
+    assert_eq!(trial.reports(5, "ab"), "a waits");
     trial.stored = true;
-    assert_eq!(trial.says(5, "ab"), "persist 5/a, a granted");
+    assert_eq!(trial.reports(5, "ab"), "persist 5/a, a granted");
 }
 
 #[test]
@@ -271,32 +271,32 @@ fn who_has_lost_its_disk_remembers_nothing() {
     trial.blank = "b";
     assert_eq!(trial.all_say(12, "bc"), "b denied (the votes ), c denied (the votes )");
     trial.connect("a");
-    assert_eq!(trial.says(13, "abc"), "persist 13/a, a granted", "a view of all nodes always gets the votes");
+    assert_eq!(trial.reports(13, "abc"), "persist 13/a, a granted", "a view of all nodes always gets the votes");
 }
 
 #[test]
 fn what_makes_no_sense_is_refused() {
     let mut trial = Trial::new("abc");
-    assert_eq!(trial.says_of('c', 5, "ab"), "refuse c", "not a member of its own view");
+    assert_eq!(trial.report_of('c', 5, "ab"), "refuse c", "not a member of its own view");
     trial.all_say(5, "ab");
-    assert_eq!(trial.says_of('c', 5, "abc"), "refuse c", "different members for the same ring");
-    assert_eq!(trial.says(5, "ax"), "refuse a", "not a configured node");
+    assert_eq!(trial.report_of('c', 5, "abc"), "refuse c", "different members for the same ring");
+    assert_eq!(trial.reports(5, "ax"), "refuse a", "not a configured node");
 }
 
 #[test]
 fn what_the_ring_with_the_vote_calls_revoked_is_revoked_and_stays_so() {
     let mut trial = Trial::new("ab");
     trial.revoked = &[7];
-    assert_eq!(trial.says(5, "a"), "a denied (the arbite)", "reports of a view without the votes revoke nothing");
-    assert_eq!(trial.says(6, "ab"), "persist 6/a, a granted, revoke [7]");
+    assert_eq!(trial.reports(5, "a"), "a denied (the arbite)", "reports of a view without the votes revoke nothing");
+    assert_eq!(trial.reports(6, "ab"), "persist 6/a, a granted, revoke [7]");
     trial.revoked = &[];
-    assert_eq!(trial.says_of('b', 6, "ab"), "persist 6/a, b granted", "b does not know of the revocation yet");
+    assert_eq!(trial.report_of('b', 6, "ab"), "persist 6/a, b granted", "b does not know of the revocation yet");
     trial.revoked = &[9];
-    assert_eq!(trial.says_of('b', 6, "ab"), "revoke [7, 9]");
-    assert_eq!(trial.says_of('b', 6, "ab"), "", "no second output for the same certificate");
+    assert_eq!(trial.report_of('b', 6, "ab"), "revoke [7, 9]");
+    assert_eq!(trial.report_of('b', 6, "ab"), "", "no second output for the same certificate");
     trial.court = Arbitration::new(trial.court.grant().cloned(), trial.now).with_revoked([[9; 32]].into());
     trial.connect("ab");
-    assert_eq!(trial.says_of('b', 6, "ab"), "b granted", "an earlier incarnation has stored the revocation");
+    assert_eq!(trial.report_of('b', 6, "ab"), "b granted", "an earlier incarnation has stored the revocation");
 }
 
 #[test]
@@ -306,16 +306,16 @@ fn nobody_revokes_more_than_a_cluster_can() {
     trial.court = Arbitration::new(None, trial.now).with_revoked(known.collect());
     trial.connect("ab");
     trial.revoked = &[7, 9];
-    assert!(trial.says(6, "ab").contains("revoke"));
+    assert!(trial.reports(6, "ab").contains("revoke"));
     assert_eq!(trial.court.revoked().len(), MAX_REVOKED);
-    assert_eq!(trial.says(6, "ab"), "", "certificates above the limit cause no further output");
+    assert_eq!(trial.reports(6, "ab"), "", "certificates above the limit cause no further output");
 }
 
 #[test]
 fn an_old_connection_says_nothing_any_more() {
     let mut trial = Trial::new("ab");
     trial.court.step(trial.now, Input::Connected(ConnectionId(1), node("a")));
-    assert_eq!(trial.says(5, "ab"), "");
+    assert_eq!(trial.reports(5, "ab"), "");
     assert_eq!(trial.step(Input::Lost(Trial::seat('a'))), "");
     assert!(trial.court.node_statuses()[&node("a")].connected);
 }
@@ -326,19 +326,19 @@ fn a_view_is_over_as_soon_as_anybody_names_one_of_its_members_in_a_newer_one() {
     trial.all_say(5, "ab");
     trial.step(Input::Lost(Trial::seat('a')));
     trial.now += SETTLE_TIME;
-    trial.says(6, "b");
+    trial.reports(6, "b");
     trial.connect("a");
-    assert_eq!(trial.says_of('a', 7, "ab"), "persist 7/a, a granted", "before b reports the new ring");
+    assert_eq!(trial.report_of('a', 7, "ab"), "persist 7/a, a granted", "before b reports the new ring");
 }
 
 #[test]
 fn a_ring_that_all_nodes_report_gets_the_votes_whatever_its_term() {
     let mut trial = Trial::new("ab");
     trial.all_say(5, "ab");
-    assert!(trial.says_of('b', 1 << 59, "ab").contains("b granted"), "a stolen key was used");
+    assert!(trial.report_of('b', 1 << 59, "ab").contains("b granted"), "a stolen key was used");
     trial.connect("b");
-    assert!(!trial.says(6, "ab").contains("granted"), "this report could be an old one");
-    assert_eq!(trial.says_of('b', 6, "ab"), "persist 6/a, a granted, b granted");
+    assert!(!trial.reports(6, "ab").contains("granted"), "this report could be an old one");
+    assert_eq!(trial.report_of('b', 6, "ab"), "persist 6/a, a granted, b granted");
 }
 
 #[test]
@@ -346,15 +346,15 @@ fn a_higher_epoch_takes_the_votes_and_the_old_one_never_gets_them_back() {
     let mut trial = Trial::new("ab");
     trial.all_say(2000, "ab");
     trial.step(Input::Lost(Trial::seat('a')));
-    assert_eq!(trial.says(2001, "b"), "persist 2001/b, b granted");
+    assert_eq!(trial.reports(2001, "b"), "persist 2001/b, b granted");
     trial.step(Input::Lost(Trial::seat('b')));
     trial.connect("a");
     trial.term.epoch = 1;
-    assert_eq!(trial.says(7, "a"), "persist 7/a, a granted");
+    assert_eq!(trial.reports(7, "a"), "persist 7/a, a granted");
     trial.step(Input::Lost(Trial::seat('a')));
     trial.connect("b");
     trial.term.epoch = 0;
-    assert_eq!(trial.says(3000, "b"), "b denied (quorum was)");
+    assert_eq!(trial.reports(3000, "b"), "b denied (quorum was)");
 }
 
 #[test]
@@ -364,5 +364,5 @@ fn a_holder_with_an_old_disk_does_not_get_the_votes() {
     trial.all_say(5, "ab");
     trial.step(Input::Lost(Trial::seat('a')));
     trial.term.view = 2;
-    assert_eq!(trial.says(1030, "b"), "b denied (the votes )");
+    assert_eq!(trial.reports(1030, "b"), "b denied (the votes )");
 }

@@ -8,10 +8,10 @@ use super::{
     send_request, unexpected_reply, value_in,
 };
 use crate::client::Client;
+use api::control::{ControlRequest, ControlResponse};
+use api::{Attribute, AttributeTarget, Attributes};
 use clap::Parser;
 use config::{Config, NodeId};
-use crm::cib::{Attribute, AttributeTarget, Attributes};
-use crm::control::{ControlRequest, ControlResponse};
 use std::collections::BTreeMap;
 
 /// Prefix of attributes that hold promotion scores.
@@ -33,7 +33,7 @@ struct AttributeRequest {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum AttributeScope {
-    Life,
+    Transient,
     Node,
     Cluster,
     /// Capacities of a node.
@@ -171,7 +171,7 @@ fn updater_request(line: UpdaterLine) -> Result<AttributeRequest, Reply> {
     };
     let shown = QueryOutput::Host { all: line.all };
     Ok(AttributeRequest {
-        about: AttributeScope::Life,
+        about: AttributeScope::Transient,
         node: line.node,
         name: line.name,
         act,
@@ -191,9 +191,9 @@ fn attribute_request(line: AttributeLine, instance: Option<String>) -> Result<At
     let name = name.ok_or_else(|| Reply::error(Status::Usage, missing))?;
     let about = match (line.r#type.as_deref(), line.lifetime.as_deref()) {
         _ if line.utilization => AttributeScope::Utilization,
-        (Some("status"), _) | (_, Some("reboot")) => AttributeScope::Life,
+        (Some("status"), _) | (_, Some("reboot")) => AttributeScope::Transient,
         (Some("nodes"), _) | (_, Some("forever")) => AttributeScope::Node,
-        _ if score => AttributeScope::Life,
+        _ if score => AttributeScope::Transient,
         (None, _) if line.node.is_some() => AttributeScope::Node,
         _ => AttributeScope::Cluster,
     };
@@ -208,13 +208,13 @@ fn attribute_request(line: AttributeLine, instance: Option<String>) -> Result<At
 
 fn run_request(wanted: &AttributeRequest) -> Result<Reply, Reply> {
     let mut client = connect()?;
-    let (node, lives, lasting) = match send_request(&mut client, &ControlRequest::Attributes)? {
-        ControlResponse::Attributes { node, mut lives, lasting, private } => {
+    let (node, transient, lasting) = match send_request(&mut client, &ControlRequest::Attributes)? {
+        ControlResponse::Attributes { node, mut transient, lasting, private } => {
             // Only `attrd_updater` reads private attributes.
             if matches!(wanted.shown, QueryOutput::Host { .. }) {
-                private.into_iter().for_each(|(node, values)| lives.entry(node).or_default().extend(values));
+                private.into_iter().for_each(|(node, values)| transient.entry(node).or_default().extend(values));
             }
-            (node, lives, lasting)
+            (node, transient, lasting)
         }
         other => return Err(unexpected_reply(&other)),
     };
@@ -230,7 +230,7 @@ fn run_request(wanted: &AttributeRequest) -> Result<Reply, Reply> {
         }
         (act, Some(mode)) => return mode::set_mode(&mut client, node, mode, act),
         (AttributeAction::Query(default), None) => {
-            let noted = runtime_value(wanted, &node, &lives, &lasting);
+            let noted = runtime_value(wanted, &node, &transient, &lasting);
             let written = if noted.is_none() { configured_value(&mut client, wanted, &node)? } else { None };
             let all = matches!(wanted.shown, QueryOutput::Host { .. });
             let value = noted.or(written).or_else(|| default.clone().filter(|_| !all));
@@ -251,7 +251,7 @@ fn run_request(wanted: &AttributeRequest) -> Result<Reply, Reply> {
 /// Returns the value from the cluster file, which applies if none was set at runtime.
 fn configured_value(client: &mut Client, wanted: &AttributeRequest, node: &NodeId) -> Result<Option<String>, Reply> {
     match wanted.about {
-        AttributeScope::Life => Ok(None),
+        AttributeScope::Transient => Ok(None),
         AttributeScope::Node | AttributeScope::Cluster | AttributeScope::Utilization => {
             Ok(value_in_file(&active_config(client)?, wanted.about, &wanted.name, node))
         }
@@ -268,7 +268,7 @@ fn value_in_file(file: &Config, about: AttributeScope, name: &str, node: &NodeId
 
 fn subject(about: AttributeScope, node: NodeId) -> AttributeTarget {
     match about {
-        AttributeScope::Life => AttributeTarget::Life { node },
+        AttributeScope::Transient => AttributeTarget::Transient { node },
         AttributeScope::Node => AttributeTarget::Node { node },
         AttributeScope::Cluster => AttributeTarget::Cluster,
         AttributeScope::Utilization => AttributeTarget::NodeUtilization { node },
@@ -279,7 +279,7 @@ fn subject(about: AttributeScope, node: NodeId) -> AttributeTarget {
 fn runtime_value(
     wanted: &AttributeRequest,
     node: &NodeId,
-    lives: &BTreeMap<NodeId, BTreeMap<String, String>>,
+    transient: &BTreeMap<NodeId, BTreeMap<String, String>>,
     lasting: &Attributes,
 ) -> Option<String> {
     let name = &wanted.name;
@@ -293,10 +293,10 @@ fn runtime_value(
                 }
             })
         };
-        return Some(lives.iter().filter_map(line).collect()).filter(|lines: &String| !lines.is_empty());
+        return Some(transient.iter().filter_map(line).collect()).filter(|lines: &String| !lines.is_empty());
     }
     let notes = match wanted.about {
-        AttributeScope::Life => lives.get(node),
+        AttributeScope::Transient => transient.get(node),
         AttributeScope::Node => lasting.nodes.get(node),
         AttributeScope::Cluster => Some(&lasting.cluster),
         AttributeScope::Utilization => lasting.node_utilization.get(node),
@@ -311,7 +311,7 @@ fn format_value(wanted: &AttributeRequest, value: Option<&str>) -> Result<Reply,
     let missing = || Reply::error(status, format!("there is no attribute {name}"));
     let value = value.ok_or_else(missing)?;
     let scope = match wanted.about {
-        AttributeScope::Life => "status",
+        AttributeScope::Transient => "status",
         AttributeScope::Node | AttributeScope::Utilization => "nodes",
         AttributeScope::Cluster => "crm_config",
     };

@@ -3,10 +3,10 @@
 use super::path::{Element, Path};
 use super::{Reply, Status, connect, escape_xml, nodes, parse_line, refusal, send_request, unexpected_reply};
 use crate::client::Client;
+use api::Attributes;
+use api::control::{ControlRequest, ControlResponse, NodeReport, OperationReport};
 use clap::Parser;
 use config::{NodeId, ResourceId};
-use crm::cib::Attributes;
-use crm::control::{ControlRequest, ControlResponse, NodeReport, OperationReport};
 use std::collections::BTreeMap;
 
 type AttributeValues = BTreeMap<String, String>;
@@ -51,8 +51,8 @@ pub(super) fn run(arguments: Vec<String>) -> Result<Reply, Reply> {
 /// Builds the CIB elements that `path` can match.
 fn request_document(client: &mut Client, path: Option<&Path>) -> Result<Element, Reply> {
     let (_, nodes) = nodes(client)?;
-    let (lives, lasting) = match send_request(client, &ControlRequest::Attributes)? {
-        ControlResponse::Attributes { lives, lasting, .. } => (lives, lasting),
+    let (transient, lasting) = match send_request(client, &ControlRequest::Attributes)? {
+        ControlResponse::Attributes { transient, lasting, .. } => (transient, lasting),
         other => return Err(unexpected_reply(&other)),
     };
     // Large clusters have many operations: request only those that the path selects.
@@ -64,7 +64,7 @@ fn request_document(client: &mut Client, path: Option<&Path>) -> Result<Element,
         ControlResponse::Operations { operations } => operations,
         other => return Err(unexpected_reply(&other)),
     };
-    Ok(build_document(&nodes, &lives, &lasting, &operations))
+    Ok(build_document(&nodes, &transient, &lasting, &operations))
 }
 
 fn element(name: &'static str, attributes: Vec<(&'static str, String)>, children: Vec<Element>) -> Element {
@@ -73,7 +73,7 @@ fn element(name: &'static str, attributes: Vec<(&'static str, String)>, children
 
 fn build_document(
     nodes: &[NodeReport],
-    lives: &BTreeMap<NodeId, AttributeValues>,
+    transient: &BTreeMap<NodeId, AttributeValues>,
     lasting: &Attributes,
     operations: &[OperationReport],
 ) -> Element {
@@ -88,7 +88,7 @@ fn build_document(
     let states = nodes.iter().map(|node| {
         let id = node.number.to_string();
         let notes =
-            lives.get(&node.name).map(|notes| attribute_set("instance_attributes", &format!("status-{id}"), notes));
+            transient.get(&node.name).map(|notes| attribute_set("instance_attributes", &format!("status-{id}"), notes));
         let done: Vec<&OperationReport> = operations.iter().filter(|one| one.node == node.name).collect();
         let attributes = vec![
             ("id", id.clone()),
@@ -176,7 +176,7 @@ mod tests {
         let report =
             |name: &str, number, member| NodeReport { name: node(name), number, member, mode: NodeMode::Online };
         let nodes = [report("a1", 2, true), report("a2", 3, true), report("c3", 1, false)];
-        let lives =
+        let transient =
             [(node("a1"), notes("rabbit@a1")), (node("a2"), notes("rabbit@a2")), (node("c3"), AttributeValues::new())];
         let lasting = Attributes { nodes: [(node("c3"), notes("rabbit@c3"))].into(), ..Attributes::default() };
         let under_way = OperationReport {
@@ -189,7 +189,7 @@ mod tests {
             runs: false,
             promoted: false,
         };
-        let document = build_document(&nodes, &lives.into(), &lasting, &[under_way]);
+        let document = build_document(&nodes, &transient.into(), &lasting, &[under_way]);
         Path::parse(path).unwrap().find(&document).into_iter().map(format_element).collect()
     }
 

@@ -1,9 +1,9 @@
 //! `crm_node`: nodes, members and quorum, for agents.
 
 use super::{Reply, Status, connect, nodes, own_node, parse_line, send_request, unexpected_reply};
+use api::control::{ControlRequest, ControlResponse, NodeReport};
 use clap::Parser;
 use config::NodeId;
-use crm::control::{ControlRequest, ControlResponse, NodeReport};
 
 /// If several queries are given, the last one applies, as in Pacemaker: an agent calls `-l -p` and expects names.
 #[derive(Parser, Debug)]
@@ -101,18 +101,18 @@ mod tests {
         };
         // The newest node is the first by name, and the last by number.
         let nodes = [node("a0", 4, true), node("a1", 1, true), node("c3", 3, false)];
-        let said = |words: &str| {
+        let text = |words: &str| {
             let line = parse_line("crm_node", words.split(' ').map(str::to_owned).collect());
             line.and_then(|line| format_reply(&line, &nodes[1].name, &nodes))
                 .map_or_else(|no| format!("{:?}", no.status), |yes| yes.out)
         };
-        assert_eq!(said("-l"), "4 a0 member\n1 a1 member\n3 c3 lost\n");
-        assert_eq!(said("-l -p"), "a0 a1 \n");
-        assert_eq!(said("-p --list"), said("-l"));
-        assert_eq!(said("-i"), "1\n");
-        assert_eq!(said("-N 4"), "a0\n");
-        assert_eq!(said("--name-for-id=2"), "NoSuchObject");
-        assert_eq!(said("-R c3"), "Unimplemented");
-        assert_eq!(said("-V"), "Usage");
+        assert_eq!(text("-l"), "4 a0 member\n1 a1 member\n3 c3 lost\n");
+        assert_eq!(text("-l -p"), "a0 a1 \n");
+        assert_eq!(text("-p --list"), text("-l"));
+        assert_eq!(text("-i"), "1\n");
+        assert_eq!(text("-N 4"), "a0\n");
+        assert_eq!(text("--name-for-id=2"), "NoSuchObject");
+        assert_eq!(text("-R c3"), "Unimplemented");
+        assert_eq!(text("-V"), "Usage");
     }
 }

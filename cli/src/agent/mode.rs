@@ -4,9 +4,9 @@
 use super::attribute::AttributeAction;
 use super::{Reply, Status, active_config, nodes, request_change};
 use crate::client::Client;
+use api::OverrideEdit;
+use api::control::ControlRequest;
 use config::{NodeId, NodeMode};
-use crm::cib::OverrideEdit;
-use crm::control::ControlRequest;
 
 /// Returns the node mode that corresponds to an attribute.
 pub(super) fn mode_of_attribute(name: &str) -> Option<NodeMode> {

@@ -5,10 +5,10 @@ use super::{Reply, Status, connect, escape_xml, nodes, parse_line, send_request,
 use crate::output::Paint;
 use crate::render::status::{StatusSection, format_status};
 use crate::render::time::Clock;
+use api::control::{ControlRequest, ControlResponse, NodeReport};
+use api::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
 use clap::{ArgAction, Parser};
 use config::NodeId;
-use crm::control::{ControlRequest, ControlResponse, NodeReport};
-use crm::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
 use std::fs;
 use std::io::{self, Write as _};
 use std::os::unix::process::CommandExt;

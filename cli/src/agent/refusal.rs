@@ -5,7 +5,7 @@
 //! fenced.
 
 use super::{CHANGE_TIMEOUT, RETRY_PAUSE, Reply, Status, connect};
-use crm::control::ControlRequest;
+use api::control::ControlRequest;
 use std::env;
 use std::thread::sleep;
 use std::time::{Duration, Instant};

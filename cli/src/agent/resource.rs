@@ -2,11 +2,11 @@
 
 use super::{Reply, Status, connect, node_id, parse_line, request_change, send_request, unexpected_reply};
 use crate::client::Client;
+use api::control::{ControlRequest, ControlResponse, OperationReport};
+use api::summary::ResourceSummary;
+use api::{Attribute, AttributeTarget, OverrideEdit};
 use clap::Parser;
 use config::{NodeId, Options, ResourceId};
-use crm::cib::{Attribute, AttributeTarget, OverrideEdit};
-use crm::control::{ControlRequest, ControlResponse, OperationReport};
-use crm::summary::ResourceSummary;
 use scheduler::facts;
 use scheduler::situation::Situation;
 
@@ -274,8 +274,8 @@ fn configured_value(client: &mut Client, resource: &ResourceId, name: &str) -> R
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crm::control::OperationResult;
-    use crm::summary::ResourceCondition;
+    use api::control::OperationResult;
+    use api::summary::ResourceCondition;
 
     fn node(name: &str) -> NodeId {
         NodeId::new(name).unwrap()

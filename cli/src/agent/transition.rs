@@ -2,9 +2,9 @@
 //! until the "Transition Summary" is empty.
 
 use super::{Reply, Status, connect, parse_line, send_request, unexpected_reply};
+use api::control::{ControlRequest, ControlResponse};
+use api::summary::ClusterActivity;
 use clap::Parser;
-use crm::control::{ControlRequest, ControlResponse};
-use crm::summary::ClusterActivity;
 
 #[derive(Parser, Debug)]
 #[command(name = "crm_simulate", disable_version_flag = true)]

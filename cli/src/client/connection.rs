@@ -1,6 +1,6 @@
 //! HTTP connection to a daemon.
 
-use crm::control::ControlRequest;
+use api::control::ControlRequest;
 use http_body_util::{BodyExt, Full};
 use hyper::body::{Bytes, Incoming};
 use hyper::client::conn::http1::{SendRequest, handshake};
@@ -68,9 +68,9 @@ impl Connection {
         Ok(())
     }
 
-    /// Returns the next JSON object of the response, or `None` if there was none within `patience`.
-    pub(super) fn receive(&mut self, patience: Duration) -> io::Result<Option<&[u8]>> {
-        let next = async { timeout(patience, self.response.next_object()).await };
+    /// Returns the next JSON object of the response, or `None` if there was none within `time_limit`.
+    pub(super) fn receive(&mut self, time_limit: Duration) -> io::Result<Option<&[u8]>> {
+        let next = async { timeout(time_limit, self.response.next_object()).await };
         self.runtime.block_on(next).map_or(Ok(None), |object| object.map(Some))
     }
 }

@@ -3,9 +3,9 @@
 use super::{DaemonOptions, REPLY_TIMEOUT};
 use crate::failure::Failure;
 use crate::output::Output;
-use crm::control::{ControlRequest, ControlResponse, EventQuery};
-use crm::event::Event;
-use crm::summary::Summary;
+use api::control::{ControlRequest, ControlResponse, EventQuery};
+use api::event::Event;
+use api::summary::Summary;
 use std::thread;
 use std::time::{Duration, Instant};
 

@@ -4,9 +4,9 @@ use super::Context;
 use super::edit::{EditOptions, ShowOptions, edit_config};
 use crate::failure::Failure;
 use crate::installed::fence_directories;
+use api::alert::{PACEMAKER_VERSION, Variables};
 use config::url_secret;
 use config_edit::{FileChange, FilePart};
-use crm::alert::{PACEMAKER_VERSION, Variables};
 use resource_agents::Exit;
 use resource_agents_io::scan;
 
@@ -88,7 +88,7 @@ fn test_alert(name: &str, context: &Context<'_>) -> Result<(), Failure> {
     let recipients = if alert.recipients.is_empty() { &nobody[..] } else { &alert.recipients[..] };
     let mut failed = Vec::new();
     for recipient in recipients {
-        let call = crm::alert::alert_invocation(alert, recipient, &variables, &fence_directories());
+        let call = api::alert::alert_invocation(alert, recipient, &variables, &fence_directories());
         let finished = scan::run_blocking(call).map_err(|error| Failure::refused(error.to_string()))?;
         let to = match url_secret(recipient) {
             _ if recipient.is_empty() => String::new(),
@@ -101,7 +101,7 @@ fn test_alert(name: &str, context: &Context<'_>) -> Result<(), Failure> {
                 continue;
             }
             Exit::TimedOut => "the program timed out (`timeout`)".to_owned(),
-            exit => crm::alert::alert_error(alert, &finished).unwrap_or_else(|| exit.to_string()),
+            exit => api::alert::alert_error(alert, &finished).unwrap_or_else(|| exit.to_string()),
         };
         failed.push(format!("failed{to}: {why}"));
     }

@@ -7,14 +7,13 @@ use crate::client::{Client, REPLY_TIMEOUT};
 use crate::cluster_file::ClusterFile;
 use crate::draft::{self, DraftBase};
 use crate::failure::Failure;
-use crate::hosts::judge_reports;
+use crate::hosts::check_reports;
 use crate::installed::AgentCheck;
 use crate::render::text::wrap;
 use crate::reserved;
+use api::control::{ControlRequest, ControlResponse, PlannedAction, Preview};
+use api::{ConfigBase, REPORT_TIMEOUT, Revision};
 use config::Config;
-use crm::cib::{ConfigBase, Revision};
-use crm::control::{ControlRequest, ControlResponse, PlannedAction, Preview};
-use crm::host_check::REPORT_TIMEOUT;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -183,7 +182,7 @@ pub(super) fn check_environment(
         None => return Err(Failure::no_reply("nothing was changed: the daemon did not finish its checks")),
     };
     let interrupts = plan.preview.actions.iter().any(|action| action.interrupts.is_some());
-    for warning in judge_reports(config, &reports, &silent, interrupts)? {
+    for warning in check_reports(config, &reports, &silent, interrupts)? {
         context.output.note(&format!("warning: {warning}"));
     }
     Ok(())

@@ -4,10 +4,10 @@ use super::edit::{EditOptions, edit_config};
 use super::{Context, name};
 use crate::client::REPLY_TIMEOUT;
 use crate::failure::Failure;
+use api::control::{ControlRequest, ControlResponse};
+use api::{Attribute, AttributeTarget, Attributes};
 use config::NodeId;
 use config_edit::FileChange;
-use crm::cib::{Attribute, AttributeTarget, Attributes};
-use crm::control::{ControlRequest, ControlResponse};
 use std::collections::BTreeMap;
 
 #[derive(clap::Args, Debug)]
@@ -49,21 +49,21 @@ pub(crate) fn run(args: Args, context: &Context<'_>) -> Result<(), Failure> {
     }
     let mut client = context.connect()?;
     let (Some(node), Some(name)) = (&args.target, &args.attribute) else {
-        let (lives, lasting) = request_attributes(&mut client)?;
-        let lines = format_attributes(&args, &lives, &lasting);
+        let (transient, lasting) = request_attributes(&mut client)?;
+        let lines = format_attributes(&args, &transient, &lasting);
         context.output.print(&if lines.is_empty() { "no attributes are set\n".to_owned() } else { lines });
         return Ok(());
     };
     if args.value.is_none() && !args.delete {
-        let (lives, lasting) = request_attributes(&mut client)?;
-        let life = lives.get(node).filter(|_| !args.forever).and_then(|notes| notes.get(name));
-        let value = life.or_else(|| lasting.nodes.get(node)?.get(name));
+        let (transient, lasting) = request_attributes(&mut client)?;
+        let incarnation = transient.get(node).filter(|_| !args.forever).and_then(|notes| notes.get(name));
+        let value = incarnation.or_else(|| lasting.nodes.get(node)?.get(name));
         let missing = || Failure::refused(format!("{node} has no attribute {name}"));
         context.output.line(value.ok_or_else(missing)?);
         return Ok(());
     }
     let node = node.clone();
-    let subject = if args.forever { AttributeTarget::Node { node } } else { AttributeTarget::Life { node } };
+    let subject = if args.forever { AttributeTarget::Node { node } } else { AttributeTarget::Transient { node } };
     let attribute = Attribute { subject, name: name.clone(), value: args.value };
     let done = attribute.to_string();
     context.request_change_with(&mut client, &ControlRequest::SetAttribute { attribute }, &done, None)
@@ -73,13 +73,13 @@ type TemporaryAttributes = BTreeMap<NodeId, BTreeMap<String, String>>;
 
 fn request_attributes(client: &mut crate::client::Client) -> Result<(TemporaryAttributes, Attributes), Failure> {
     match client.request(&ControlRequest::Attributes, REPLY_TIMEOUT)? {
-        ControlResponse::Attributes { lives, lasting, .. } => Ok((lives, lasting)),
+        ControlResponse::Attributes { transient, lasting, .. } => Ok((transient, lasting)),
         other => Err(Failure::unexpected(&other)),
     }
 }
 
 /// Writes one line for each attribute, with its owner and whether it is permanent.
-fn format_attributes(args: &Args, lives: &TemporaryAttributes, lasting: &Attributes) -> String {
+fn format_attributes(args: &Args, transient: &TemporaryAttributes, lasting: &Attributes) -> String {
     let mut lines = String::new();
     let mut add = |whose: &str, notes: &BTreeMap<String, String>, stays: &str| {
         for (name, value) in notes {
@@ -87,8 +87,8 @@ fn format_attributes(args: &Args, lives: &TemporaryAttributes, lasting: &Attribu
         }
     };
     let shown = |node: &&NodeId| !args.cluster_wide && args.target.as_ref().is_none_or(|target| target == *node);
-    for node in lives.keys().filter(shown) {
-        add(node.as_str(), &lives[node], "");
+    for node in transient.keys().filter(shown) {
+        add(node.as_str(), &transient[node], "");
         if let Some(notes) = lasting.nodes.get(node) {
             add(node.as_str(), notes, " (permanent)");
         }
@@ -113,7 +113,7 @@ mod tests {
     fn each_attribute_is_a_line_that_says_whose_it_is() {
         let node = |name: &str| NodeId::new(name).unwrap();
         let notes = |value: &str| BTreeMap::from([("rack".to_owned(), value.to_owned())]);
-        let lives = BTreeMap::from([(node("alpha"), notes("1")), (node("beta"), BTreeMap::new())]);
+        let transient = BTreeMap::from([(node("alpha"), notes("1")), (node("beta"), BTreeMap::new())]);
         let lasting =
             Attributes { nodes: [(node("beta"), notes("2"))].into(), cluster: notes("3"), ..Attributes::default() };
         let mut args = Args {
@@ -127,10 +127,10 @@ mod tests {
             how: EditOptions::default(),
         };
         let all = "alpha: rack = 1\nbeta: rack = 2 (permanent)\ncluster: rack = 3 (permanent)\n";
-        assert_eq!(format_attributes(&args, &lives, &lasting), all);
+        assert_eq!(format_attributes(&args, &transient, &lasting), all);
         args.target = Some(node("beta"));
-        assert_eq!(format_attributes(&args, &lives, &lasting), "beta: rack = 2 (permanent)\n");
+        assert_eq!(format_attributes(&args, &transient, &lasting), "beta: rack = 2 (permanent)\n");
         args = Args { target: None, cluster_wide: true, ..args };
-        assert_eq!(format_attributes(&args, &lives, &lasting), "cluster: rack = 3 (permanent)\n");
+        assert_eq!(format_attributes(&args, &transient, &lasting), "cluster: rack = 3 (permanent)\n");
     }
 }

@@ -1,12 +1,12 @@
 //! Tests of the documents: the commands in `docs/cli.md` are generated from `--help`, and every `paceline` command in a
-//! document is a valid command line. `tests/e2e/documents.rs` runs them.
+//! document is a valid command line. `tests/e2e/guides/documents.rs` runs them.
 
 #![allow(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use super::CommandLine;
+use api::control::Right;
 use clap::error::ErrorKind;
 use clap::{Command, CommandFactory, Parser};
-use crm::control::Right;
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 

@@ -11,11 +11,12 @@ use crate::client::{CHANGE_TIMEOUT, ChangeResult, Client, REPLY_TIMEOUT};
 use crate::cluster_file::{ClusterFile, replace_file};
 use crate::failure::Failure;
 use crate::installed::AgentCheck;
-use crate::render::{self, text::wrap};
+use crate::render;
+use crate::render::text::wrap;
+use api::ConfigBase;
+use api::control::{ControlRequest, ControlResponse, PlannedAction, Refusal};
 use config::{Config, Severity};
 use config_edit::{EditError, Editor, FileChange};
-use crm::cib::ConfigBase;
-use crm::control::{ControlRequest, ControlResponse, PlannedAction, Refusal};
 use std::collections::BTreeSet;
 use std::io::{IsTerminal, Write};
 use std::path::{Path, PathBuf};
@@ -233,14 +234,14 @@ impl EditRequest<'_> {
             if !self.how.force {
                 check_environment(&mut client, (&text, file.valid_config(context.output)?), &plan, context)?;
             }
-            let wish = if others.is_empty() { ExpectedResult::Well } else { ExpectedResult::Less };
+            let expected = if others.is_empty() { ExpectedResult::Well } else { ExpectedResult::Less };
             match client.request(&ControlRequest::apply(text, Some(base)), CHANGE_TIMEOUT)? {
                 ControlResponse::Done { revision, changed, only_copy } => {
                     differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));
                     let storage = ChangeResult { revision, changed, only_copy }.describe_storage();
                     let storage = if only_copy { format!(", and {storage}") } else { String::new() };
                     context.output.line(&format!("active as configuration {revision}{storage}"));
-                    return before.map_or(Ok(()), |before| wait_and_check(&mut client, context, &wish, &before));
+                    return before.map_or(Ok(()), |before| wait_and_check(&mut client, context, &expected, &before));
                 }
                 ControlResponse::Refused { kind: Refusal::Conflict, .. } => {
                     context.output.note("the cluster was changed in the meantime: trying again");

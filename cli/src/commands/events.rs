@@ -4,7 +4,7 @@ use super::Context;
 use crate::failure::Failure;
 use crate::output::Style;
 use crate::render;
-use crm::control::EventQuery;
+use api::control::EventQuery;
 use std::time::Duration;
 
 /// Time without an event after which all stored events count as received.

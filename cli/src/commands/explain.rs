@@ -12,7 +12,7 @@ use scheduler::report::text::describe_action;
 #[derive(clap::Args, Debug)]
 #[command(arg = asked())]
 pub(crate) struct Args {
-    /// Resource, group, clone, bundle, tag or job
+    /// Resource, group, clone, tag or job
     #[arg(required_unless_present = "action")]
     resource: Option<String>,
     /// Explain only this node (before `explain`, `--node` selects the node of the sandbox to connect to)

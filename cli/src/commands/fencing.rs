@@ -10,10 +10,10 @@ use super::{Context, name, outage};
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
 use crate::render;
+use api::Readiness;
+use api::control::{ControlRequest, ControlResponse, EventQuery, PreviewCommand};
+use api::event::EventKind;
 use config::NodeId;
-use crm::cib::Readiness;
-use crm::control::{ControlRequest, ControlResponse, EventQuery, PreviewCommand};
-use crm::event::EventKind;
 use fencing::{FencingPurpose, FencingRequest as Open, HistoryEntry};
 use std::io::{IsTerminal, Write};
 use std::time::{Duration, Instant};
@@ -195,8 +195,8 @@ fn fence_node(
     client.request_change(&ControlRequest::Fence { node: target.clone(), purpose })?;
     context.output.note(&format!("fencing {target}"));
     let began = Instant::now();
-    while let Some(patience) = FENCING_TIMEOUT.checked_sub(began.elapsed()) {
-        let Some(event) = events.next_event(patience)? else { break };
+    while let Some(time_limit) = FENCING_TIMEOUT.checked_sub(began.elapsed()) {
+        let Some(event) = events.next_event(time_limit)? else { break };
         if event.subject.as_deref() != Some(target.as_str()) {
             continue;
         }
@@ -234,8 +234,8 @@ fn switch_on(client: &mut Client, target: &NodeId, context: &Context<'_>) -> Res
     client.request_change(&ControlRequest::SwitchOn { node: target.clone() })?;
     context.output.note(&format!("switching {target} on"));
     let began = Instant::now();
-    while let Some(patience) = FENCING_TIMEOUT.checked_sub(began.elapsed()) {
-        let Some(event) = events.next_event(patience)? else { break };
+    while let Some(time_limit) = FENCING_TIMEOUT.checked_sub(began.elapsed()) {
+        let Some(event) = events.next_event(time_limit)? else { break };
         if event.subject.as_deref() != Some(target.as_str()) {
             continue;
         }

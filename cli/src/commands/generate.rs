@@ -3,9 +3,9 @@
 
 use super::{CommandLine, Context};
 use crate::failure::Failure;
+use api::control::describe_interface;
 use clap::CommandFactory;
 use clap_complete::Shell;
-use crm::control::describe_interface;
 use std::path::{Path, PathBuf};
 
 /// File name of the manual page for the cluster file.

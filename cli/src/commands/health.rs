@@ -4,7 +4,7 @@ use super::Context;
 use crate::client::REPLY_TIMEOUT;
 use crate::failure::Failure;
 use crate::render::health::{Health, check_health};
-use crm::control::{ControlRequest, ControlResponse};
+use api::control::{ControlRequest, ControlResponse};
 
 /// Exit status of a check plugin for an unknown state.
 const UNKNOWN: u8 = 3;

@@ -6,11 +6,10 @@ use crate::failure::Failure;
 use crate::render::incident;
 use crate::render::time::Clock;
 use crate::render::timeline::format_timeline;
-use crm::cib::IncidentId;
-use crm::control::{ControlRequest, ControlResponse};
-use crm::event::EventKind;
-use crm::incident::incidents;
-use crm::incident::missed::merge_incidents;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::{EventKind, IncidentId};
+use api::incident::incidents;
+use api::incident::missed::merge_incidents;
 use std::str::FromStr;
 
 #[derive(clap::Args, Debug)]
@@ -46,13 +45,13 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     let own = incidents(events);
     let (all, start) = match start.map(|_| client.request(&ControlRequest::MissedIncidents, REPLY_TIMEOUT)) {
         Some(Ok(ControlResponse::MissedIncidents { incidents, silent })) => {
-            (merge_incidents(own, incidents), start.filter(|_| !silent.is_empty()))
+            (merge_incidents(own, incidents.to_vec()), start.filter(|_| !silent.is_empty()))
         }
         // Old daemons, reports and nodes without a connection cannot reply to this. Other nodes may know more.
         _ => (own, start),
     };
     let (output, clock) = (context.output, Clock::system());
-    let told = match args.id {
+    let selected = match args.id {
         None if args.timeline => all.last(),
         None if args.json => {
             output.json(&all);
@@ -72,7 +71,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         Some(IncidentSelector::Last) => all.last(),
         Some(IncidentSelector::One(id)) => all.iter().find(|incident| incident.id == id),
     };
-    let told = told.ok_or_else(|| {
+    let selected = selected.ok_or_else(|| {
         let missing = match args.id {
             Some(IncidentSelector::One(id)) => format!("this node knows of no incident {id}"),
             _ => "this node knows of no incident".to_owned(),
@@ -86,11 +85,11 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         })
     })?;
     if args.json {
-        output.json(told);
+        output.json(selected);
     } else if args.timeline {
-        output.print(&format_timeline(told, &clock, output.paint));
+        output.print(&format_timeline(selected, &clock, output.paint));
     } else {
-        output.print(&incident::format_incident(told, &clock, output.paint));
+        output.print(&incident::format_incident(selected, &clock, output.paint));
     }
     Ok(())
 }

@@ -5,8 +5,8 @@ use super::{Context, name};
 use crate::failure::Failure;
 use crate::render::job::{format_job, format_jobs};
 use crate::render::time::Clock;
+use api::control::ControlRequest;
 use config::JobId;
-use crm::control::ControlRequest;
 
 #[derive(clap::Subcommand, Debug)]
 pub(crate) enum JobCommand {

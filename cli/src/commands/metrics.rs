@@ -6,7 +6,7 @@ use crate::failure::Failure;
 use crate::http::{PageRequest, serve_page};
 use crate::outages::Outages;
 use crate::render::metrics::{Reading, format_metrics};
-use crm::control::{ControlRequest, ControlResponse, EventQuery};
+use api::control::{ControlRequest, ControlResponse, EventQuery};
 use std::net::{SocketAddr, TcpListener};
 use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};

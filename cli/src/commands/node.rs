@@ -5,10 +5,10 @@ use super::edit::{EditOptions, edit_config};
 use super::settle::ExpectedResult;
 use super::{Context, attribute, name, outage};
 use crate::failure::Failure;
+use api::OverrideEdit;
+use api::control::{ControlRequest, PreviewCommand};
 use config::{NodeId, NodeMode};
 use config_edit::FileChange;
-use crm::cib::OverrideEdit;
-use crm::control::{ControlRequest, PreviewCommand};
 
 #[derive(clap::Subcommand, Debug)]
 pub(crate) enum NodeCommand {
@@ -106,7 +106,7 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
         }
     };
     let node = args.target;
-    let wish = match mode {
+    let expected = match mode {
         Some(NodeMode::Standby) => ExpectedResult::Empty(node.clone()),
         _ => ExpectedResult::Well,
     };
@@ -125,5 +125,5 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
     if mode == Some(NodeMode::Standby) {
         outage::report_outages(&preview.outages, context);
     }
-    context.request_change_with(&mut client, &ControlRequest::Override { edit }, &done, args.wait.then_some(wish))
+    context.request_change_with(&mut client, &ControlRequest::Override { edit }, &done, args.wait.then_some(expected))
 }

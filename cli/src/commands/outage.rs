@@ -3,13 +3,14 @@
 use super::Context;
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
-use crate::render::{self, text::wrap};
+use crate::render;
+use crate::render::text::wrap;
+use api::OverrideEdit;
+use api::control::{ControlRequest, ControlResponse, Outage, PlannedAction, Preview, PreviewCommand};
+use api::summary::{NodeCondition, NodeSummary};
 use config::written::Resource;
+use config::written::possible_values;
 use config::{Config, NodeId, ResourceId, Role};
-use crm::cib::OverrideEdit;
-use crm::control::{ControlRequest, ControlResponse, Outage, PlannedAction, Preview, PreviewCommand};
-use crm::summary::{NodeCondition, NodeSummary};
-use scheduler::facts::possible_values::possible_values;
 use std::collections::BTreeSet;
 
 /// Returns the resources that an override would also stop. Empty if the daemon does not reply, so that the operator is

@@ -8,7 +8,7 @@ use crate::draft::{self, DraftBase};
 use crate::failure::Failure;
 use crate::render;
 use crate::render::text::wrap;
-use crm::control::{ControlRequest, ControlResponse};
+use api::control::{ControlRequest, ControlResponse};
 use std::path::PathBuf;
 
 #[derive(clap::Args, Debug)]

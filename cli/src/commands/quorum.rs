@@ -5,8 +5,8 @@ use crate::client::REPLY_TIMEOUT;
 use crate::failure::Failure;
 use crate::render::quorum::{self, QuorumState};
 use crate::render::time::Clock;
+use api::control::{ControlRequest, ControlResponse};
 use config::NodeId;
-use crm::control::{ControlRequest, ControlResponse};
 use std::collections::BTreeSet;
 use std::io::{IsTerminal, Write};
 

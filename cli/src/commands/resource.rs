@@ -7,11 +7,12 @@ use super::settle::{ExpectedResult, request_status};
 use super::{Context, name, outage};
 use crate::client::Client;
 use crate::failure::Failure;
-use crate::render::{self, time::Clock};
+use crate::render;
+use crate::render::time::Clock;
+use api::OverrideEdit;
+use api::control::{CallReport, ControlRequest, ControlResponse, PreviewCommand};
+use api::summary::{ResourceSummary, Summary};
 use config::{NodeId, OperationName, ResourceId, TargetRole};
-use crm::cib::OverrideEdit;
-use crm::control::{CallReport, ControlRequest, ControlResponse, PreviewCommand};
-use crm::summary::{ResourceSummary, Summary};
 use resource_agents::Outcome;
 use std::time::Duration;
 
@@ -147,7 +148,7 @@ impl RunOptions {
         client: &mut Client,
         request: &ControlRequest,
         done: &str,
-        wish: ExpectedResult,
+        expected: ExpectedResult,
         context: &Context<'_>,
     ) -> Result<(), Failure> {
         let intent = match request {
@@ -168,7 +169,7 @@ impl RunOptions {
                 outage::report_others(client, intent, &named, context);
             }
         }
-        context.request_change_with(client, request, done, self.wait.then_some(wish))
+        context.request_change_with(client, request, done, self.wait.then_some(expected))
     }
 }
 
@@ -194,19 +195,19 @@ pub(crate) fn run(command: ResourceCommand, context: &Context<'_>) -> Result<(),
 
 fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), Failure> {
     let mut client = context.connect()?;
-    let (request, done, how, wish) = match command {
+    let (request, done, how, expected) = match command {
         RunningCommand::Failures { resource } => {
             return show_failures(&request_status(&mut client)?, resource.as_ref(), context);
         }
         RunningCommand::Debug { operation, resource } => return run_agent(&mut client, operation, resource, context),
         RunningCommand::Move { resource, to, keep, how } => {
             let moves = describe_move(&request_status(&mut client)?, &resource, &to);
-            let wish = ExpectedResult::RunsOn(resource.clone(), to.clone());
+            let expected = ExpectedResult::RunsOn(resource.clone(), to.clone());
             if keep {
                 let done = format!("{moves} and is kept there; undo with: paceline resource clear {resource}");
-                (ControlRequest::Override { edit: OverrideEdit::Move { resource, to: Some(to) } }, done, how, wish)
+                (ControlRequest::Override { edit: OverrideEdit::Move { resource, to: Some(to) } }, done, how, expected)
             } else {
-                (ControlRequest::Override { edit: OverrideEdit::MoveOnce { resource, to } }, moves, how, wish)
+                (ControlRequest::Override { edit: OverrideEdit::MoveOnce { resource, to } }, moves, how, expected)
             }
         }
         RunningCommand::Ban { resource, from: node, how } => {
@@ -220,14 +221,14 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
         }
         RunningCommand::Clear(args) => {
             let done = format!("moves and bans of {} are removed", args.resource);
-            let wish = ExpectedResult::Runs(args.resource.clone());
+            let expected = ExpectedResult::Runs(args.resource.clone());
             let edit = OverrideEdit::Move { resource: args.resource, to: None };
-            (ControlRequest::Override { edit }, done, args.how, wish)
+            (ControlRequest::Override { edit }, done, args.how, expected)
         }
         RunningCommand::Restart(args) => {
             let done = format!("{} is being restarted", args.resource);
-            let wish = ExpectedResult::Restarted(args.resource.clone());
-            (ControlRequest::Restart { resource: args.resource }, done, args.how, wish)
+            let expected = ExpectedResult::Restarted(args.resource.clone());
+            (ControlRequest::Restart { resource: args.resource }, done, args.how, expected)
         }
         RunningCommand::Enable(args) => {
             let done = format!("{} is enabled", args.resource);
@@ -235,8 +236,8 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             // is enough.
             let config = context.active_config(&mut client)?;
             let otherwise = outage::is_disabled_in_file(&config, args.resource.as_str());
-            let wish = ExpectedResult::Runs(args.resource.clone());
-            (role_request(args.resource, otherwise.then_some(TargetRole::Started)), done, args.how, wish)
+            let expected = ExpectedResult::Runs(args.resource.clone());
+            (role_request(args.resource, otherwise.then_some(TargetRole::Started)), done, args.how, expected)
         }
         RunningCommand::Disable { args, force } => {
             let edit = OverrideEdit::TargetRole { resource: args.resource.clone(), role: Some(TargetRole::Stopped) };
@@ -250,8 +251,8 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
                 outage::check_disable(&args.resource, &outages, &context.active_config(&mut client)?, context)?;
             }
             let done = format!("{0} is stopped; undo with: paceline resource enable {0}", args.resource);
-            let wish = ExpectedResult::Stopped(args.resource.clone());
-            (role_request(args.resource, Some(TargetRole::Stopped)), done, args.how, wish)
+            let expected = ExpectedResult::Stopped(args.resource.clone());
+            (role_request(args.resource, Some(TargetRole::Stopped)), done, args.how, expected)
         }
         RunningCommand::Cleanup { resource, on: node, how } => {
             if how.dry_run {
@@ -260,12 +261,12 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             let what = resource.as_ref().map_or("all resources".to_owned(), ToString::to_string);
             let place = node.as_ref().map_or(String::new(), |node| format!(" on {node}"));
             let done = format!("the failures of {what}{place} are deleted, and the state is checked again");
-            let wish = resource.clone().map_or(ExpectedResult::Well, ExpectedResult::Runs);
+            let expected = resource.clone().map_or(ExpectedResult::Well, ExpectedResult::Runs);
             let request = ControlRequest::Cleanup { resource, node };
-            return context.request_change_with(&mut client, &request, &done, how.wait.then_some(wish));
+            return context.request_change_with(&mut client, &request, &done, how.wait.then_some(expected));
         }
     };
-    how.request_or_preview(&mut client, &request, &done, wish, context)
+    how.request_or_preview(&mut client, &request, &done, expected, context)
 }
 
 fn show_failures(now: &Summary, resource: Option<&ResourceId>, context: &Context<'_>) -> Result<(), Failure> {
@@ -314,12 +315,12 @@ fn run_agent(
     let CallReport { what, outcome, reason, exit_status, elapsed_ms, .. } = *report;
     let reason = reason.map_or(String::new(), |reason| format!(" ({reason})"));
     let status = exit_status.map_or(String::new(), |status| format!(", exit status {status}"));
-    let said = format!("{what}: {outcome}{reason}, {elapsed_ms} ms{status}");
+    let message = format!("{what}: {outcome}{reason}, {elapsed_ms} ms{status}");
     if matches!(outcome, Outcome::Ok | Outcome::Promoted) {
-        context.output.line(&said);
+        context.output.line(&message);
         return Ok(());
     }
-    Err(Failure::refused(said))
+    Err(Failure::refused(message))
 }
 
 /// Describes the effect of a move. For a promotable clone, the promoted role moves.

@@ -6,7 +6,7 @@ use crate::failure::Failure;
 use crate::render::text::clean;
 use crate::render::time::Clock;
 use crate::render::{record, ring};
-use crm::control::{ControlRequest, ControlResponse, RingReport};
+use api::control::{ControlRequest, ControlResponse, RingReport};
 use membership::{RecordError, Recording, Replay, Timeline, TimelineDetail};
 use std::fs::File;
 use std::io::Read;
@@ -87,13 +87,13 @@ fn replay(file: &Path, detail: TimelineDetail, context: &Context<'_>) -> Result<
         .map_err(|error| Failure::refused(format!("cannot read {shown}")).because(error))?;
     let broken = |error: RecordError| Failure::refused(format!("cannot replay {shown}")).because(error);
     let recording = Recording::decode(&bytes).map_err(broken)?;
-    let said = |error| broken(error).hint(record::replay_hint(&recording));
+    let text = |error| broken(error).hint(record::replay_hint(&recording));
     context.output.print(&record::head(&recording, &Clock::system()));
-    let mut replay = Replay::new(&recording).map_err(said)?;
+    let mut replay = Replay::new(&recording).map_err(text)?;
     let mut timeline = Timeline::new(&recording, detail);
     let (mut count, mut end) = (0, recording.began);
     while let Some(step) = replay.next() {
-        let step = step.map_err(said)?;
+        let step = step.map_err(text)?;
         for line in timeline.describe_step(&step, &replay.status()) {
             context.output.line(&clean(&line));
         }

@@ -181,10 +181,10 @@ fn start_sandbox(
         file.check(context.output)?;
         Err(failure)
     })?;
-    let wish = StartOptions { text, pacelined, guarded, wait: !no_wait };
+    let start_options = StartOptions { text, pacelined, guarded, wait: !no_wait };
     let check = |adapted: &str| file.check_adapted(adapted, context.output);
     let started = std::time::Instant::now();
-    let up = launch::up(layout, wish, check)?;
+    let up = launch::up(layout, start_options, check)?;
     for note in &up.notes {
         context.output.note(note);
     }
@@ -203,7 +203,7 @@ fn start_sandbox(
     Ok(())
 }
 
-fn dc_name(summary: &crm::summary::Summary) -> &str {
+fn dc_name(summary: &api::summary::Summary) -> &str {
     summary.dc.as_ref().map_or("not chosen yet", |node| node.as_str())
 }
 

@@ -4,9 +4,9 @@ use super::source::running_situation;
 use super::{Context, WAIT_TIMEOUT};
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
+use api::control::{ControlRequest, ControlResponse};
+use api::summary::{FailureSummary, ResourceSummary, Summary};
 use config::{NodeId, ResourceId};
-use crm::control::{ControlRequest, ControlResponse};
-use crm::summary::{FailureSummary, ResourceSummary, Summary};
 use scheduler::check::missing_resources;
 use scheduler::loss::simulate_until_idle;
 use std::time::{Duration, Instant};
@@ -80,49 +80,49 @@ pub(super) fn request_status_once_joined(client: &mut Client) -> Result<Summary,
 pub(super) fn wait_and_check(
     client: &mut Client,
     context: &Context<'_>,
-    wish: &ExpectedResult,
+    expected: &ExpectedResult,
     before: &Summary,
 ) -> Result<(), Failure> {
     client.wait_idle(WAIT_TIMEOUT)?;
     let after = request_status(client)?;
-    let mut complaints = new_failures(wish, before, &after);
-    complaints.extend(misplaced_resources(wish, before, &after));
-    if !matches!(wish, ExpectedResult::Stopped(_) | ExpectedResult::Less) {
-        complaints.extend(resources_not_running(client, wish, before, &after)?);
+    let mut complaints = new_failures(expected, before, &after);
+    complaints.extend(misplaced_resources(expected, before, &after));
+    if !matches!(expected, ExpectedResult::Stopped(_) | ExpectedResult::Less) {
+        complaints.extend(resources_not_running(client, expected, before, &after)?);
     }
     if complaints.is_empty() {
         context.output.line("the cluster is idle");
         return Ok(());
     }
     let more = complaints.len().saturating_sub(MAX_PROBLEMS);
-    let told = complaints.into_iter().take(MAX_PROBLEMS);
+    let shown = complaints.into_iter().take(MAX_PROBLEMS);
     let failure = Failure::refused("the cluster is idle, but the result is not as requested");
-    let failure = told.fold(failure, |failure, complaint| failure.because(complaint));
+    let failure = shown.fold(failure, |failure, complaint| failure.because(complaint));
     let failure = if more > 0 { failure.because(format!("{more} more")) } else { failure };
     Err(failure.hint("see: paceline status; for the reasons: paceline explain RESOURCE"))
 }
 
 /// Returns the failures since the change.
-fn new_failures(wish: &ExpectedResult, before: &Summary, after: &Summary) -> Vec<String> {
+fn new_failures(expected: &ExpectedResult, before: &Summary, after: &Summary) -> Vec<String> {
     let same = |one: &FailureSummary, other: &FailureSummary| one.resource == other.resource && one.node == other.node;
     let is_new = |failure: &&FailureSummary| {
         let old = before.failures.iter().find(|old| same(old, failure));
         old.is_none_or(|old| failure.count > old.count || failure.wall_ms > old.wall_ms)
     };
     let about: Vec<&str> =
-        after.resources.iter().filter(|resource| wish.is_about(resource)).map(|it| it.name.as_str()).collect();
+        after.resources.iter().filter(|resource| expected.is_about(resource)).map(|it| it.name.as_str()).collect();
     let failed = after.failures.iter().filter(is_new).filter(|failure| about.contains(&failure.resource.base_name()));
     failed.map(|failure| format!("{} failed on {}: {}", failure.resource, failure.node, failure.last)).collect()
 }
 
 /// Returns the resources that run on other nodes than expected.
-fn misplaced_resources(wish: &ExpectedResult, before: &Summary, after: &Summary) -> Vec<String> {
+fn misplaced_resources(expected: &ExpectedResult, before: &Summary, after: &Summary) -> Vec<String> {
     let list = |nodes: &[NodeId]| nodes.iter().map(NodeId::as_str).collect::<Vec<_>>().join(", ");
     let wrong = |resource: &ResourceSummary| {
         let ResourceSummary { name, nodes, promoted, note, .. } = resource;
         let why = note.as_ref().map(|note| format!(": {note}")).unwrap_or_default();
         let old = before.resources.iter().find(|old| old.name == *name);
-        match wish {
+        match expected {
             // `resources_not_running` reports stopped resources, with the reasons.
             _ if nodes.is_empty() => None,
             ExpectedResult::Well | ExpectedResult::Runs(_) | ExpectedResult::Less => None,
@@ -140,21 +140,21 @@ fn misplaced_resources(wish: &ExpectedResult, before: &Summary, after: &Summary)
             ExpectedResult::Empty(node) => nodes.contains(node).then(|| format!("{name} still runs on {node}{why}")),
         }
     };
-    after.resources.iter().filter(|resource| wish.is_about(resource)).filter_map(wrong).collect()
+    after.resources.iter().filter(|resource| expected.is_about(resource)).filter_map(wrong).collect()
 }
 
 /// Returns resources that should run but do not. Unless the expected result names them, leaves out those that were
 /// stopped before, and those that wait for a disabled resource: they may still have been stopping then.
 fn resources_not_running(
     client: &mut Client,
-    wish: &ExpectedResult,
+    expected: &ExpectedResult,
     before: &Summary,
     after: &Summary,
 ) -> Result<Vec<String>, Failure> {
     let idle = |resource: &&ResourceSummary| !resource.state.is_up();
     let was_idle = |name: &ResourceId| before.resources.iter().filter(idle).any(|old| old.name == *name);
-    let asked_for = !matches!(wish, ExpectedResult::Well | ExpectedResult::Empty(_));
-    let idle = after.resources.iter().filter(idle).filter(|it| wish.is_about(it));
+    let asked_for = !matches!(expected, ExpectedResult::Well | ExpectedResult::Empty(_));
+    let idle = after.resources.iter().filter(idle).filter(|it| expected.is_about(it));
     let idle: Vec<&ResourceSummary> = idle.filter(|it| asked_for || !was_idle(&it.name)).collect();
     if idle.is_empty() {
         return Ok(Vec::new());
@@ -162,20 +162,20 @@ fn resources_not_running(
     let Some(rest) = simulate_until_idle(&running_situation(client)?) else { return Ok(Vec::new()) };
     let all = missing_resources(&rest);
     let is_disabled = |name: &String| after.resources.iter().any(|it| it.disabled && it.name.as_str() == name);
-    let told = |it: &&ResourceSummary| {
+    let shown = |it: &&ResourceSummary| {
         let finding = all.iter().find(|finding| finding.absent.as_deref() == Some(it.name.as_str()))?;
         let is_stopped = !asked_for && finding.behind.as_ref().is_some_and(is_disabled);
         (!is_stopped).then(|| finding.words.clone())
     };
-    Ok(idle.iter().filter_map(told).collect())
+    Ok(idle.iter().filter_map(shown).collect())
 }
 
 #[cfg(test)]
 mod tests {
     use super::{ExpectedResult, misplaced_resources, new_failures};
+    use api::Revision;
+    use api::summary::{ClusterActivity, FailureSummary, ResourceCondition, ResourceSummary, Summary};
     use config::{NodeId, ResourceId};
-    use crm::cib::Revision;
-    use crm::summary::{ClusterActivity, FailureSummary, ResourceCondition, ResourceSummary, Summary};
 
     fn node(name: &str) -> NodeId {
         NodeId::new(name).unwrap_or_else(|error| panic!("{name}: {error}"))
@@ -211,7 +211,7 @@ mod tests {
         };
         Summary {
             upgradable: false,
-            reboots: crm::cib::Reboots::default(),
+            reboots: api::Reboots::default(),
             cluster: "test".to_owned(),
             node: node("alpha"),
             view: String::new(),
@@ -233,11 +233,14 @@ mod tests {
     fn a_restart_that_failed_and_fled_is_told() {
         let (before, after) = (cluster(&["alpha"], 1), cluster(&["beta"], 2));
         for name in ["web", "shop"] {
-            let wish = ExpectedResult::Restarted(id(name));
-            assert_eq!(new_failures(&wish, &before, &after), ["web failed on alpha: start failed: bad configuration"]);
-            assert_eq!(misplaced_resources(&wish, &before, &after), ["web ran on alpha and is on beta now"]);
-            assert!(new_failures(&wish, &after, &after).is_empty(), "an old failure is not reported again");
-            assert!(misplaced_resources(&wish, &after, &after).is_empty());
+            let expected = ExpectedResult::Restarted(id(name));
+            assert_eq!(
+                new_failures(&expected, &before, &after),
+                ["web failed on alpha: start failed: bad configuration"]
+            );
+            assert_eq!(misplaced_resources(&expected, &before, &after), ["web ran on alpha and is on beta now"]);
+            assert!(new_failures(&expected, &after, &after).is_empty(), "an old failure is not reported again");
+            assert!(misplaced_resources(&expected, &after, &after).is_empty());
         }
         assert!(
             new_failures(&ExpectedResult::Restarted(id("db")), &before, &after).is_empty(),
@@ -248,11 +251,11 @@ mod tests {
     #[test]
     fn each_wish_is_held_against_where_things_run() {
         let (before, after) = (cluster(&["alpha"], 0), cluster(&["beta"], 0));
-        let told = |wish: ExpectedResult| misplaced_resources(&wish, &before, &after);
-        assert_eq!(told(ExpectedResult::RunsOn(id("web"), node("alpha"))), ["web is on beta, not on alpha"]);
-        assert_eq!(told(ExpectedResult::RunsOn(id("web"), node("beta"))), Vec::<String>::new());
-        assert_eq!(told(ExpectedResult::Stopped(id("shop"))), ["web still runs on beta"]);
-        assert_eq!(told(ExpectedResult::Empty(node("beta"))), ["web still runs on beta"]);
-        assert_eq!(told(ExpectedResult::Empty(node("alpha"))), Vec::<String>::new());
+        let shown = |expected: ExpectedResult| misplaced_resources(&expected, &before, &after);
+        assert_eq!(shown(ExpectedResult::RunsOn(id("web"), node("alpha"))), ["web is on beta, not on alpha"]);
+        assert_eq!(shown(ExpectedResult::RunsOn(id("web"), node("beta"))), Vec::<String>::new());
+        assert_eq!(shown(ExpectedResult::Stopped(id("shop"))), ["web still runs on beta"]);
+        assert_eq!(shown(ExpectedResult::Empty(node("beta"))), ["web still runs on beta"]);
+        assert_eq!(shown(ExpectedResult::Empty(node("alpha"))), Vec::<String>::new());
     }
 }

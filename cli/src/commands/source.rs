@@ -4,7 +4,7 @@ use super::Context;
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
-use crm::control::{ControlRequest, ControlResponse};
+use api::control::{ControlRequest, ControlResponse};
 use scheduler::check::{with_healthy_agents, with_promotion_offered};
 use scheduler::injection::Injection;
 use scheduler::loss::simulate_until_idle;
@@ -133,14 +133,15 @@ impl SituationSource {
 
     fn read(&self, now: Option<i64>, context: &Context<'_>) -> Result<Situation, Failure> {
         let mut situation = match (&self.cib, &self.state, &self.config) {
-            (Some(path), _, _) => read_cib(path)?,
+            (Some(path), _, _) => read_cib(path, context)?,
             (None, Some(path), _) => {
                 let problem = |error| {
                     let failure =
-                        Failure::refused(format!("{} is not a saved situation", display_name(path))).because(error);
+                        Failure::refused(format!("{} is not a saved situation of this release", display_name(path)))
+                            .because(error);
                     failure.hint("to save one: paceline simulate --save FILE; for a cluster file, use --config")
                 };
-                complete(serde_json::from_str(&read_text(path)?).map_err(problem)?)
+                serde_json::from_str(&read_text(path)?).map_err(problem)?
             }
             (None, None, Some(path)) => {
                 let now = now.unwrap_or_else(now_ms);
@@ -197,16 +198,9 @@ const OTHER_SOURCES: &str = "to use another source: --config FILE, --cib FILE or
 pub(crate) fn running_situation(client: &mut Client) -> Result<Situation, Failure> {
     match client.request(&ControlRequest::Situation, REPLY_TIMEOUT)? {
         ControlResponse::Situation { situation } => serde_json::from_value(situation)
-            .map(complete)
             .map_err(|error| Failure::refused("cannot read the daemon's situation").because(error)),
         other => Err(Failure::unexpected(&other)),
     }
-}
-
-/// Returns a situation that may be from an earlier release.
-fn complete(mut situation: Situation) -> Situation {
-    import::complete_saved(&mut situation);
-    situation
 }
 
 /// Adds the file name to the line numbers in a configuration, except for standard input.
@@ -223,8 +217,16 @@ fn now_ms() -> i64 {
 }
 
 /// Reads a CIB from Pacemaker.
-fn read_cib(path: &Path) -> Result<Situation, Failure> {
-    import::read(&read_text(path)?).map_err(|error| cib_failure(path, error))
+fn read_cib(path: &Path, context: &Context<'_>) -> Result<Situation, Failure> {
+    let (situation, is_converted) =
+        import::read_converted(&read_text(path)?).map_err(|error| cib_failure(path, error))?;
+    if is_converted {
+        context.output.note(
+            "bundles, remote nodes and guests are converted: `paceline config import` lists the differences; in this \
+             simulation, a guest does not start or stop with its resource",
+        );
+    }
+    Ok(situation)
 }
 
 /// Returns the error for an invalid CIB.

@@ -7,7 +7,7 @@ use crate::client::{DaemonOptions, News, follow_cluster};
 use crate::failure::Failure;
 use crate::render::status::{StatusSection, format_status};
 use crate::render::time::Clock;
-use crm::summary::Summary;
+use api::summary::Summary;
 
 /// Exit status if a named node or resource is down.
 const DOWN: u8 = 5;
@@ -144,7 +144,7 @@ mod tests {
     use super::*;
 
     fn selected(names: &[&str], states: &[&str]) -> (bool, String) {
-        let example = include_str!("../../../crm/src/summary/examples/failover.json");
+        let example = include_str!("../../../crm/api/src/summary/examples/failover.json");
         let mut summary: Summary = serde_json::from_str(example).expect("a summary");
         let owned = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect();
         let (names, state) = (owned(names), owned(states));

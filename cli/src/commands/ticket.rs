@@ -7,10 +7,10 @@ use super::settle::ExpectedResult;
 use super::source::running_situation;
 use crate::failure::Failure;
 use crate::render::text::{clean, wrap};
+use api::control::ControlRequest;
+use api::{OverrideEdit, TicketEdit};
 use config::TicketConstraint;
 use config::written::Origin;
-use crm::cib::{OverrideEdit, TicketEdit};
-use crm::control::ControlRequest;
 use std::collections::BTreeMap;
 
 #[derive(clap::Subcommand, Debug)]
@@ -67,13 +67,19 @@ pub(crate) fn run(command: TicketCommand, context: &Context<'_>) -> Result<(), F
             (ticket, TicketEdit::Activate, done)
         }
     };
-    let wish = if matches!(edit, TicketEdit::Grant | TicketEdit::Activate) {
+    let expected = if matches!(edit, TicketEdit::Grant | TicketEdit::Activate) {
         ExpectedResult::Well
     } else {
         ExpectedResult::Less
     };
     let edit = OverrideEdit::Ticket { ticket, edit };
-    how.request_or_preview(&mut context.connect()?, &ControlRequest::Override { edit }, &clean(&done), wish, context)
+    how.request_or_preview(
+        &mut context.connect()?,
+        &ControlRequest::Override { edit },
+        &clean(&done),
+        expected,
+        context,
+    )
 }
 
 /// Explains the danger and asks the user to type the name of the ticket.

@@ -3,8 +3,8 @@
 use super::Context;
 use crate::client::{News, follow_cluster};
 use crate::failure::Failure;
+use api::summary::{NodeCondition, ResourceCondition, ResourceSummary, Summary};
 use config::{NameError, NodeId, ResourceId, parse_duration};
-use crm::summary::{NodeCondition, ResourceCondition, ResourceSummary, Summary};
 use std::sync::mpsc::channel;
 use std::time::{Duration, Instant};
 

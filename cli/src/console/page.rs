@@ -9,8 +9,8 @@ use crate::render::incident::{format_incident, outage_duration};
 use crate::render::status::describe_quorum;
 use crate::render::time::Clock;
 use crate::render::timeline::draw_timeline;
+use api::incident::{Incident, IncidentOutage};
 use askama::Template;
-use crm::incident::{Incident, IncidentOutage};
 use std::cmp::Reverse;
 
 pub(super) const STYLE: &str = include_str!("console.css");
@@ -283,16 +283,16 @@ pub(super) fn clusters(clusters: &[ShownCluster], overviews: &[Overview], clock:
 mod tests {
     use super::*;
     use crate::client::{DaemonOptions, News};
-    use crm::event::{Event, EventKind};
-    use crm::incident::IncidentStep;
-    use crm::summary::Summary;
+    use api::event::{Event, EventKind};
+    use api::incident::IncidentStep;
+    use api::summary::Summary;
 
     /// Time shortly after the failures in the example.
     const NOW: u64 = 1_797_909_016_000;
 
     fn failover() -> Overview {
         let mut overview = Overview::default();
-        let summary = include_str!("../../../crm/src/summary/examples/failover.json");
+        let summary = include_str!("../../../crm/api/src/summary/examples/failover.json");
         overview.update(News::Status(Box::new(serde_json::from_str(summary).unwrap())));
         overview
     }
@@ -320,7 +320,7 @@ mod tests {
             outages: Vec::new(),
             steps: vec![IncidentStep { after_ms: 0, event: overview.events[0].clone() }],
             more_steps: 0,
-            told_by: None,
+            reported_by: None,
         };
         let shown = [
             incidents("shop", std::slice::from_ref(&incident), &Clock::fixed(NOW)),
@@ -345,7 +345,7 @@ mod tests {
         calm.failures.clear();
         calm.risks.clear();
         calm.resources.clear();
-        calm.nodes.retain(|node| node.state == crm::summary::NodeCondition::Online);
+        calm.nodes.retain(|node| node.state == api::summary::NodeCondition::Online);
         let mut good = Overview::default();
         good.update(News::Status(Box::new(calm)));
         let shown =

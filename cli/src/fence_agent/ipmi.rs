@@ -72,7 +72,7 @@ impl Protocol for Ipmi {
         })
     }
 
-    fn run_session(&self, board: &Board, password: &str, wish: PowerRequest) -> Result<Power, String> {
+    fn run_session(&self, board: &Board, password: &str, power_request: PowerRequest) -> Result<Power, String> {
         if password.len() > MAX_PASSWORD_LENGTH {
             return Err(format!("IPMI limits passwords to {MAX_PASSWORD_LENGTH} bytes"));
         }
@@ -83,7 +83,7 @@ impl Protocol for Ipmi {
         let mut addresses = addresses.map_err(|error| format!("unknown address: {error}"))?;
         let address = addresses.next().ok_or("no address found for this name")?;
         let access = BmcCredentials { password: password.into(), ..self.access.clone() };
-        run_client(Client::new(access, wish, self.timeouts, entropy), address)
+        run_client(Client::new(access, power_request, self.timeouts, entropy), address)
     }
 }
 
@@ -117,14 +117,14 @@ fn run_client(mut client: Client, address: SocketAddr) -> Result<Power, String> 
             }
         }
         let (socket, deadline) = sockets.last().zip(client.deadline()).ok_or("the session ended without a result")?;
-        let patience = deadline.saturating_duration_since(Instant::now()).max(Duration::from_micros(1));
-        socket.set_read_timeout(Some(patience)).map_err(|error| error.to_string())?;
+        let time_limit = deadline.saturating_duration_since(Instant::now()).max(Duration::from_micros(1));
+        socket.set_read_timeout(Some(time_limit)).map_err(|error| error.to_string())?;
         received = match socket.recv(&mut datagram) {
             Ok(length) => Some(length),
             Err(error) if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) => None,
             // The port is closed, perhaps only while the BMC restarts.
             Err(error) if error.kind() == ErrorKind::ConnectionRefused => {
-                std::thread::sleep(patience.min(Duration::from_millis(100)));
+                std::thread::sleep(time_limit.min(Duration::from_millis(100)));
                 None
             }
             Err(error) => return Err(error.to_string()),

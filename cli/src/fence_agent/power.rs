@@ -59,7 +59,7 @@ pub(super) trait Protocol: Sized {
     fn read(given: &Parameters<'_>, board: &Board) -> Result<Self, String>;
 
     /// Reads or switches the power. Returns the resulting state.
-    fn run_session(&self, board: &Board, password: &str, wish: PowerRequest) -> Result<Power, String>;
+    fn run_session(&self, board: &Board, password: &str, power_request: PowerRequest) -> Result<Power, String>;
 }
 
 /// Parameters that all boards have.
@@ -86,7 +86,8 @@ pub(super) fn run_action<P: Protocol>(given: &Parameters<'_>) -> AgentResult {
         ("validate-all", settings) => settings.map(|_| AgentResult::default()).map_err(|why| format!("Failed: {why}")),
         (_, settings) => settings.and_then(|(protocol, board)| {
             let password = read_password(given)?;
-            let result = board.run_action(action, |wish| protocol.run_session(&board, &password, wish));
+            let result =
+                board.run_action(action, |power_request| protocol.run_session(&board, &password, power_request));
             result.map_err(|why| format!("{}: {why}", board.host))
         }),
     };
@@ -236,7 +237,7 @@ mod tests {
     #[test]
     fn power_wait_detects_a_host_that_starts_again() {
         let mut board = Board::read::<Ipmi>(&parameters("ip=10.9.0.1")).unwrap();
-        let restarts = |wish| Ok(if wish == PowerRequest::Look { Power::On } else { Power::Off });
+        let restarts = |power_request| Ok(if power_request == PowerRequest::Look { Power::On } else { Power::Off });
         assert!(board.run_action("off", restarts).is_ok());
         board.power_wait = Duration::from_millis(1);
         assert!(board.run_action("off", restarts).is_err());

@@ -89,7 +89,7 @@ impl Protocol for Redfish {
         })
     }
 
-    fn run_session(&self, board: &Board, password: &str, wish: PowerRequest) -> Result<Power, String> {
+    fn run_session(&self, board: &Board, password: &str, power_request: PowerRequest) -> Result<Power, String> {
         let trust = match (&self.pinned, &self.ca_file) {
             (Some(pinned), _) => pinned.clone(),
             (None, Some(file)) => Trust::signed_by(file)?,
@@ -97,7 +97,7 @@ impl Protocol for Redfish {
             (None, None) => Trust::system()?,
         };
         let access = BoardCredentials { username: board.username.clone(), password: password.to_owned() };
-        let client = Client::new(access.clone(), self.place.clone(), wish, self.timeouts);
+        let client = Client::new(access.clone(), self.place.clone(), power_request, self.timeouts);
         Connection::new(board, access, trust, self.timeouts.connect)?.run_client(client)
     }
 }

@@ -7,8 +7,8 @@
 use super::AgentResult;
 use crate::client::{DaemonOptions, REPLY_TIMEOUT};
 use crate::output::Output;
+use api::control::{ControlRequest, ControlResponse};
 use config::NodeId;
-use crm::control::{ControlRequest, ControlResponse};
 use fencing::watchdog::time_until_off;
 use std::collections::BTreeMap;
 use std::time::Duration;

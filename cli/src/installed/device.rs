@@ -165,7 +165,7 @@ fn missing_parameters(device: &Device, metadata: &Metadata) -> impl Iterator<Ite
 mod tests {
     use super::*;
 
-    fn told(params: &str) -> Vec<String> {
+    fn problems_of(params: &str) -> Vec<String> {
         problems(params, AgentCheck::Parameters)
     }
 
@@ -197,11 +197,17 @@ mod tests {
         if !std::path::Path::new("/usr/sbin/fence_ipmilan").exists() {
             return;
         }
-        assert_eq!(told("{ ip = \"10.9.9.9\", username = \"fence\", password = \"x\" }"), [""; 0]);
-        assert_eq!(told("{ username = \"fence\", password = \"x\" }"), ["4:9 `bmc`: You have to enter fence address"]);
-        let wrong = told("{ ip = \"10.9.9.9\", username = \"fence\", pasword = \"x\", power-wait = \"soon\" }");
+        assert_eq!(problems_of("{ ip = \"10.9.9.9\", username = \"fence\", password = \"x\" }"), [""; 0]);
+        assert_eq!(
+            problems_of("{ username = \"fence\", password = \"x\" }"),
+            ["4:9 `bmc`: You have to enter fence address"]
+        );
+        let wrong = problems_of("{ ip = \"10.9.9.9\", username = \"fence\", pasword = \"x\", power-wait = \"soon\" }");
         assert!(wrong[0].contains("fence_ipmilan has no parameter \"pasword\"; did you mean"), "{wrong:?}");
         assert!(wrong[1].contains("\"power_wait\" is \"soon\", but must be a duration"), "{wrong:?}");
-        assert_eq!(told("{ ipaddr = \"10.9.9.9\", username = \"fence\" }"), ["6:12 `bmc`: `ipaddr` is deprecated"]);
+        assert_eq!(
+            problems_of("{ ipaddr = \"10.9.9.9\", username = \"fence\" }"),
+            ["6:12 `bmc`: `ipaddr` is deprecated"]
+        );
     }
 }

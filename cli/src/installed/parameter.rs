@@ -77,7 +77,7 @@ fn add_tables<'c>(
             return;
         }
         ResourceKind::Group(_) => "groups",
-        ResourceKind::Clone(_) | ResourceKind::Bundle(_) => "clones",
+        ResourceKind::Clone(_) => "clones",
     };
     let receivers = resource.with_contents().into_iter().filter_map(Resource::agent).count();
     let around = [&[(section, resource.id.as_str(), receivers)], around].concat();

@@ -4,8 +4,8 @@ use super::{Effect, Input, Monitor, draw};
 use crate::client::News;
 use crate::output::Paint;
 use crate::render::time::Clock;
-use crm::event::{Event, EventKind, ServiceChange};
-use crm::summary::Summary;
+use api::event::{Event, EventKind, ServiceChange};
+use api::summary::Summary;
 use ratatui::Terminal;
 use ratatui::backend::TestBackend;
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
@@ -18,7 +18,7 @@ const NOW: u64 = 1_797_909_016_000;
 fn monitor(read_only: bool) -> Monitor {
     let mut monitor = Monitor::new(read_only);
     let mut summary: Summary =
-        serde_json::from_str(include_str!("../../../crm/src/summary/examples/failover.json")).unwrap();
+        serde_json::from_str(include_str!("../../../crm/api/src/summary/examples/failover.json")).unwrap();
     for (resource, age_ms) in summary.resources.iter_mut().zip([3 * 86_400_000, 3_600_000, 2750]) {
         resource.since_ms = Some(NOW - age_ms);
     }

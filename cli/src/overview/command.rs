@@ -1,8 +1,8 @@
 //! Commands that the monitor and the console offer. Each is a command line of `paceline`, which the user sees and can
 //! repeat.
 
+use api::summary::{NodeCondition, NodeSummary, ResourceSummary, Summary};
 use config::{NodeId, ResourceId};
-use crm::summary::{NodeCondition, NodeSummary, ResourceSummary, Summary};
 
 /// Command line that is offered to the user.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -7,10 +7,10 @@ use crate::render::health::{self, Health, Problem};
 use crate::render::status::{format_place, group_members, node_style, resource_style, state_label};
 use crate::render::text::{cell, format_count, max_width};
 use crate::render::time::{Clock, format_span};
-use config::{NodeId, ResourceId};
-use crm::summary::{
+use api::summary::{
     FailureSummary, NodeCondition, NodeSummary, OverrideSummary, ResourceCondition, ResourceSummary, Summary,
 };
+use config::{NodeId, ResourceId};
 use std::collections::BTreeSet;
 
 /// Heading of the problems.

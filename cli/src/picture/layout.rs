@@ -134,9 +134,9 @@ fn assign_rows(sizes: &[(f64, f64)], links: &[(usize, usize)]) -> Vec<usize> {
 /// Moves the items of a row apart, each as little as possible.
 fn spread(row: &[usize], items: &mut [Item]) {
     let distance = |a: usize, b: usize, items: &[Item]| (items[a].width + items[b].width) / 2.0 + GAP;
-    let wishes: Vec<f64> = row.iter().map(|at| items[*at].x).collect();
+    let targets: Vec<f64> = row.iter().map(|at| items[*at].x).collect();
     // Both results have enough distance, and so has their average.
-    let (mut right, mut left) = (wishes.clone(), wishes);
+    let (mut right, mut left) = (targets.clone(), targets);
     for at in 1..row.len() {
         right[at] = right[at].max(right[at - 1] + distance(row[at - 1], row[at], items));
     }

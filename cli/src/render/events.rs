@@ -3,7 +3,7 @@
 use crate::output::{Paint, Style};
 use crate::render::text::clean;
 use crate::render::time::Clock;
-use crm::event::{Event, EventKind};
+use api::event::{Event, EventKind};
 
 /// Returns the name of a kind of event, and its style.
 pub(crate) fn kind_label(kind: EventKind) -> (String, Style) {

@@ -3,8 +3,8 @@
 use crate::output::{Paint, Style};
 use crate::render::text::wrap;
 use crate::render::time::{Clock, format_span};
+use api::{DeviceAnswer, DeviceReadiness, Readiness};
 use config::FencingAction;
-use crm::cib::{DeviceAnswer, DeviceReadiness, Readiness};
 use fencing::{FencingRequest, HistoryEntry};
 
 /// Formats the readiness of each node for fencing, with the replies of its devices.

@@ -1,8 +1,8 @@
 //! State of the cluster in one line, for monitoring systems.
 
 use crate::render::text::{clean, format_count};
-use crm::risk::RiskKind;
-use crm::summary::{NodeCondition, ResourceCondition, Summary, quorum_warning};
+use api::risk::RiskKind;
+use api::summary::{NodeCondition, ResourceCondition, Summary, quorum_warning};
 
 /// State of the cluster, as exit status of a check plugin (Nagios, Icinga, Checkmk, Sensu).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -4,9 +4,9 @@ use crate::output::{Paint, Style};
 use crate::render::events::kind_label;
 use crate::render::text::{cell, max_width, wrap};
 use crate::render::time::Clock;
+use api::event::ServiceChange;
+use api::incident::{Incident, IncidentOutage, IncidentStep};
 use config::NodeId;
-use crm::event::ServiceChange;
-use crm::incident::{Incident, IncidentOutage, IncidentStep};
 
 /// Maximum width of a name, in columns.
 const MAX_NAME_WIDTH: usize = 28;
@@ -30,16 +30,16 @@ pub(crate) fn list(all: &[Incident], clock: &Clock, paint: Paint) -> String {
 
 /// Formats the cause, the start and the duration of an incident.
 pub(super) fn format_heading(incident: &Incident, clock: &Clock, paint: Paint) -> String {
-    let Incident { id, wall_ms, cause, took_ms, told_by, .. } = incident;
+    let Incident { id, wall_ms, cause, took_ms, reported_by, .. } = incident;
     let head = paint.text(Style::Head, wrap("", &format!("Incident {id}: {cause}")).trim_end());
-    let teller = told_by.as_ref().map(|node| format!("; reported by {node}")).unwrap_or_default();
+    let reporter = reported_by.as_ref().map(|node| format!("; reported by {node}")).unwrap_or_default();
     let began = format!("{} {}", clock.day(Some(*wall_ms)), clock.format_event_time(*wall_ms));
-    format!("{head}\nBegan {began}, took {}{teller}\n", format_time(*took_ms))
+    format!("{head}\nBegan {began}, took {}{reporter}\n", format_time(*took_ms))
 }
 
 /// Formats one incident with its outages and events.
 pub(crate) fn format_incident(incident: &Incident, clock: &Clock, paint: Paint) -> String {
-    let Incident { id, outages, steps, more_steps, told_by, .. } = incident;
+    let Incident { id, outages, steps, more_steps, reported_by, .. } = incident;
     let mut text = format_heading(incident, clock, paint) + "\n";
     if outages.is_empty() {
         text += "No service was down.\n";
@@ -58,7 +58,7 @@ pub(crate) fn format_incident(incident: &Incident, clock: &Clock, paint: Paint) 
     for step in steps {
         text += &format_step(step, paint);
     }
-    if let Some(node) = told_by.as_ref().filter(|_| *more_steps > 0) {
+    if let Some(node) = reported_by.as_ref().filter(|_| *more_steps > 0) {
         text += &wrap("", &format!("{more_steps} more events: run `paceline incident {id}` on {node}"));
     }
     text
@@ -114,8 +114,8 @@ fn format_step(step: &IncidentStep, paint: Paint) -> String {
 mod tests {
     use super::*;
     use crate::render::timeline::{draw_timeline, format_timeline};
+    use api::event::{Event, EventKind};
     use config::ResourceId;
-    use crm::event::{Event, EventKind};
 
     #[test]
     fn an_incident_is_told_with_its_outages_and_its_steps() {
@@ -149,7 +149,7 @@ mod tests {
             down_ms: Some(1_432),
             unnoticed_ms: 0,
         };
-        let told = Incident {
+        let example = Incident {
             id: "57".parse().expect("an id"),
             wall_ms: 1_700_000_000_123,
             cause: "beta was lost".to_owned(),
@@ -160,11 +160,11 @@ mod tests {
                 event(1_432, EventKind::Result, "start web on alpha: ok, 12 ms", vec![change(true, "alpha")]),
             ],
             more_steps: 0,
-            told_by: None,
+            reported_by: None,
         };
         let clock = Clock::fixed(1_700_000_100_000);
         assert_eq!(
-            format_incident(&told, &clock, Paint(false)),
+            format_incident(&example, &clock, Paint(false)),
             "Incident 57: beta was lost\n\
              Began 2023-11-14 22:13:20.123, took 1.500 s\n\
              \n\
@@ -177,12 +177,12 @@ mod tests {
              \x20   1.432  result             start web on alpha: ok, 12 ms\n\
              \x20          up                 web\n"
         );
-        let other = Incident { told_by: Some(node("gamma")), more_steps: 812, ..told.clone() };
+        let other = Incident { reported_by: Some(node("gamma")), more_steps: 812, ..example.clone() };
         let text = format_incident(&other, &clock, Paint(false));
         assert!(text.contains("took 1.500 s; reported by gamma\n"), "{text}");
         assert!(text.ends_with("812 more events: run `paceline incident 57` on gamma\n"), "{text}");
         assert_eq!(
-            format_timeline(&told, &clock, Paint(false)),
+            format_timeline(&example, &clock, Paint(false)),
             "Incident 57: beta was lost\n\
              Began 2023-11-14 22:13:20.123, took 1.500 s\n\
              \n\
@@ -191,10 +191,10 @@ mod tests {
              lost                                                *\n\
              result                                                             *\n"
         );
-        let picture = draw_timeline(&Incident { cause: String::new(), ..told.clone() });
+        let picture = draw_timeline(&Incident { cause: String::new(), ..example.clone() });
         assert!(picture.contains("<title>1.003 s: beta is lost</title>"), "{picture}");
         assert_eq!(
-            list(&[told], &clock, Paint(false)),
+            list(&[example], &clock, Paint(false)),
             "Id  Began             Longest outage  Cause\n\
              57  2023-11-14 22:13         1.432 s  beta was lost\n\
              For details: paceline incident ID\n"

@@ -3,8 +3,8 @@
 use crate::output::{Paint, Style};
 use crate::render::text::{cell, clean, max_width, wrap};
 use crate::render::time::{Clock, format_span};
-use crm::cib::JobRun;
-use crm::summary::JobSummary;
+use api::JobRun;
+use api::summary::JobSummary;
 use std::time::Duration;
 
 /// Maximum width of a name, in columns.

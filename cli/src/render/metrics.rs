@@ -6,9 +6,9 @@ mod page;
 
 use crate::outages::{OutageRecord, Outages};
 use ::fencing::HistoryEntry;
-use crm::cib::Readiness;
-use crm::control::RingReport;
-use crm::summary::{ClusterActivity, NodeCondition, ResourceSummary, Summary};
+use api::Readiness;
+use api::control::RingReport;
+use api::summary::{ClusterActivity, NodeCondition, ResourceSummary, Summary};
 use page::{MetricKind, Page};
 
 /// State of the cluster and its ring, as reported by a daemon.

@@ -3,7 +3,7 @@
 use crate::output::{Paint, Style};
 use crate::render::text::wrap;
 use crate::render::time::format_span;
-use crm::control::{Interruption, PlannedAction, Preview};
+use api::control::{Interruption, PlannedAction, Preview};
 use scheduler::steps::describe_start;
 use std::time::Duration;
 

@@ -4,8 +4,8 @@ use crate::output::{Paint, Style};
 use crate::render::status;
 use crate::render::text::{cell, clean, max_width, wrap};
 use crate::render::time::Clock;
+use api::control::QuorumSetting;
 use config::{Arbiter, NodeId, TieBreaker, format_duration};
-use crm::control::QuorumSetting;
 use membership::Quorum;
 
 /// Quorum state to format.
@@ -52,13 +52,13 @@ pub(crate) fn format_quorum(sight: &QuorumState<'_>, clock: &Clock, paint: Paint
         out.push_str(&wrap(&head, &describe_vote(sight, node, *votes)));
     }
     if let Some(external) = sight.quorum.external {
-        let said = match external.granted {
+        let message = match external.granted {
             Some(true) => "votes for this partition",
             Some(false) => "does not vote for this partition",
             None if external.decides => "has not decided yet; until then, nothing is started or stopped",
             None => "is not needed now",
         };
-        out.push_str(&format!("  {} {:>3}  {said}\n", cell("arbiter", width), external.votes));
+        out.push_str(&format!("  {} {:>3}  {message}\n", cell("arbiter", width), external.votes));
     }
     let rules = describe_options(sight);
     if !rules.is_empty() {

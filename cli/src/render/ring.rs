@@ -1,7 +1,7 @@
 //! `paceline ring status` and `paceline link status`.
 
 use crate::render::text::{cell, clean, format_count, max_width, wrap};
-use crm::control::{LinkReport, RingReport};
+use api::control::{LinkReport, RingReport};
 use membership::{PeerStatistics, ViewChange};
 
 /// Maximum width of a name, in columns.
@@ -176,8 +176,8 @@ fn describe_link(link: &LinkReport) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use api::control::{PeerLinks, TimeReport};
     use config::NodeId;
-    use crm::control::{PeerLinks, TimeReport};
     use membership::{Percentiles, RingStatistics, ThreadDelays, TokenTime};
     use std::collections::BTreeMap;
 

@@ -4,8 +4,8 @@ use crate::output::{Paint, Style};
 use crate::render::job::format_jobs;
 use crate::render::text::{cell, clean, format_count, max_width, wrap};
 use crate::render::time::Clock;
+use api::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
 use config::NodeId;
-use crm::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
 use membership::Quorum;
 
 /// Maximum width of a name, in columns.

@@ -2,20 +2,20 @@
 
 use crate::outages::Outages;
 use crate::output::Paint;
-use crate::render::health::Health;
-use crate::render::metrics::Reading;
-use crate::render::status::StatusSection;
+use crate::render::health::{self, Health};
+use crate::render::metrics::{self, Reading};
+use crate::render::status::{self, StatusSection};
 use crate::render::time::Clock;
-use crate::render::{WIDTH, events, fencing, health, job, metrics, plan, problems, quorum, status};
+use crate::render::{WIDTH, events, fencing, job, plan, problems, quorum};
 use ::fencing::{HistoryEntry, RequestId};
-use config::{DeviceId, FencingAction, JobId, NodeId, Problem, QuorumOptions, ResourceId, Schedule, Severity};
-use crm::cib::{Author, ForcedQuorum, JobEnd, JobRun, Revision};
-use crm::control::{
+use api::control::{
     CertificateReport, Interruption, LinkReport, PeerLinks, PlannedAction, Preview, QuorumSetting, RingReport,
 };
-use crm::event::{Event, EventKind, ServiceChange};
-use crm::risk::{Risk, RiskKind};
-use crm::summary::*;
+use api::event::{Event, EventKind, ServiceChange};
+use api::risk::{Risk, RiskKind};
+use api::summary::*;
+use api::{Author, ForcedQuorum, JobEnd, JobRun, Revision};
+use config::{DeviceId, FencingAction, JobId, NodeId, Problem, QuorumOptions, ResourceId, Schedule, Severity};
 use membership::{Incarnation, Quorum, Tally};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -78,7 +78,7 @@ fn healthy() -> Summary {
         quorum: Quorum { quorate: true, votes: 3, expected: 3, needed: 2, ..Quorum::default() },
         revision: Revision(3),
         upgradable: false,
-        reboots: crm::cib::Reboots::default(),
+        reboots: api::Reboots::default(),
         activity: ClusterActivity::Idle,
         nodes: vec![online("alpha"), online("beta"), online("gamma")],
         resources: vec![

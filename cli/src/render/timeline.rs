@@ -5,8 +5,8 @@ use crate::render::events::kind_label;
 use crate::render::incident::{format_heading, format_time, outage_duration};
 use crate::render::text::{cell, clean};
 use crate::render::time::Clock;
+use api::incident::Incident;
 use askama::Template;
-use crm::incident::Incident;
 
 /// Width of the names, in columns.
 const NAME_WIDTH: usize = 18;
@@ -37,7 +37,7 @@ struct Span {
 
 /// Returns a row for each outage, and one for each kind of events.
 fn rows(incident: &Incident) -> Vec<Row> {
-    let outage_row = |outage: &crm::incident::IncidentOutage| {
+    let outage_row = |outage: &api::incident::IncidentOutage| {
         let (name, note) = (clean(outage.service.as_str()), outage_duration(outage));
         let end_ms = outage.down_ms.map_or(incident.took_ms.max(outage.after_ms), |down_ms| outage.after_ms + down_ms);
         let text = format!("{name}: {note}");

@@ -5,11 +5,11 @@ use crate::failure::Failure;
 use crate::sandbox::adapt::ClusterText;
 use crate::sandbox::layout::{DIRECTORY_VARIABLE, Layout, MACHINE_VARIABLE, SandboxDescription, SandboxNode};
 use crate::sandbox::{addresses, fence, machine, processes, protocol, switch};
+use api::FoundingMark;
+use api::control::{ControlRequest, ControlResponse, EventQuery};
+use api::event::EventKind;
+use api::summary::Summary;
 use config::NodeId;
-use crm::control::{ControlRequest, ControlResponse, EventQuery};
-use crm::event::EventKind;
-use crm::node::FoundingMark;
-use crm::summary::Summary;
 use membership_io::{Authority, CertificateRole};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -56,7 +56,7 @@ pub(crate) struct StartedSandbox {
 /// are kept.
 pub(crate) fn up(
     layout: &Layout,
-    wish: StartOptions,
+    start_options: StartOptions,
     check: impl FnOnce(&str) -> Result<(), Failure>,
 ) -> Result<StartedSandbox, Failure> {
     if layout.exists() {
@@ -66,22 +66,23 @@ pub(crate) fn up(
         }
         down(layout)?;
     }
-    let names = wish.text.nodes()?;
+    let names = start_options.text.nodes()?;
     layout.check_path_lengths(&names)?;
-    let pacelined = find_pacelined(wish.pacelined)?;
+    let pacelined = find_pacelined(start_options.pacelined)?;
     let addresses = Some(addresses::host_addresses());
     let description = SandboxDescription {
-        cluster: wish.text.cluster_name(),
+        cluster: start_options.text.cluster_name(),
         pacelined,
         seats: choose_addresses(&names)?,
         addresses,
     };
-    let (text, notes) = wish.text.adapt_to(layout, &description.seats)?;
+    let (text, notes) = start_options.text.adapt_to(layout, &description.seats)?;
     check(&text)?;
     layout.create_dir()?;
     write_files(layout, &description, &text)?;
-    let started = start_all(layout, &description, wish.guarded)
-        .and_then(|()| if wish.wait { wait_until_formed(layout, &description.seats).map(Some) } else { Ok(None) });
+    let started = start_all(layout, &description, start_options.guarded).and_then(|()| {
+        if start_options.wait { wait_until_formed(layout, &description.seats).map(Some) } else { Ok(None) }
+    });
     match started {
         Ok(summary) => Ok(StartedSandbox { description, notes, summary }),
         Err(failure) => {

@@ -12,8 +12,8 @@
 use crate::failure::Failure;
 use crate::sandbox::layout::{BOOT_VARIABLE, Layout, MACHINE_VARIABLE};
 use crate::sandbox::{processes, protocol};
+use api::control::{REBOOT_STATUS, RESTART_STATUS};
 use config::NodeId;
-use crm::control::{REBOOT_STATUS, RESTART_STATUS};
 use nix::sys::epoll::{Epoll, EpollCreateFlags, EpollEvent, EpollFlags, EpollTimeout};
 use nix::sys::signal::{SigSet, Signal};
 use nix::sys::signalfd::{SfdFlags, SignalFd};

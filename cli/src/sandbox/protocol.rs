@@ -88,18 +88,18 @@ impl LineClient {
     }
 }
 
-/// Sends a request to the server at `path` and waits up to `patience` for the reply.
+/// Sends a request to the server at `path` and waits up to `time_limit` for the reply.
 ///
 /// # Errors
 /// Fails if there is no server, no reply in time, or an invalid reply.
 pub(crate) fn send_request<A: DeserializeOwned>(
     path: &Path,
     question: &impl Serialize,
-    patience: Duration,
+    time_limit: Duration,
 ) -> io::Result<A> {
     let mut stream = UnixStream::connect(path)?;
-    stream.set_read_timeout(Some(patience))?;
-    stream.set_write_timeout(Some(patience))?;
+    stream.set_read_timeout(Some(time_limit))?;
+    stream.set_write_timeout(Some(time_limit))?;
     let mut line = serde_json::to_vec(question).map_err(io::Error::other)?;
     line.push(b'\n');
     stream.write_all(&line)?;
@@ -109,7 +109,7 @@ pub(crate) fn send_request<A: DeserializeOwned>(
         Ok(0) => Err(io::Error::new(ErrorKind::UnexpectedEof, "connection closed before a reply")),
         Ok(_) => serde_json::from_str(&answer).map_err(io::Error::other),
         Err(error) if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) => {
-            Err(io::Error::new(ErrorKind::TimedOut, format!("no reply within {} s", patience.as_secs())))
+            Err(io::Error::new(ErrorKind::TimedOut, format!("no reply within {} s", time_limit.as_secs())))
         }
         Err(error) => Err(error),
     }

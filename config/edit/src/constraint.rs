@@ -140,9 +140,9 @@ impl Editor {
     /// # Errors
     /// Fails if a conflicting constraint exists, unless `replace` is set.
     pub(crate) fn add_constraint(&mut self, list: &'static str, row: Table, replace: bool) -> Result {
-        let said = describe_constraint(list, &row);
+        let text = describe_constraint(list, &row);
         if let Some(other) = self.constraints().into_iter().find(|other| other.has_same_subject(list, &row)) {
-            if other.sentence == said {
+            if other.sentence == text {
                 return Ok(());
             }
             if !replace {

@@ -8,7 +8,7 @@ use toml_edit::{Item, TableLike};
 /// Part of the cluster file that can be shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FilePart {
-    /// Resources, groups, clones, bundles and templates.
+    /// Resources, groups, clones and templates.
     Resources,
     /// Fence devices, and levels for several nodes at once.
     Fencing,
@@ -25,7 +25,7 @@ pub enum FilePart {
 impl FilePart {
     fn sections(self) -> &'static [&'static str] {
         match self {
-            FilePart::Resources => &["resources", "groups", "clones", "bundles", "templates"],
+            FilePart::Resources => &["resources", "groups", "clones", "templates"],
             FilePart::Fencing => &["fencing", "fencing-level"],
             FilePart::Properties => &["properties"],
             FilePart::Defaults => &["defaults"],

@@ -7,13 +7,13 @@ use config::{ResourceId, nearest_name};
 use toml_edit::Item;
 
 /// Sections that define resources of any kind. Their tables can contain constraint options such as `after`.
-pub(crate) const RESOURCE_SECTIONS: [&str; 4] = ["resources", "groups", "clones", "bundles"];
+pub(crate) const RESOURCE_SECTIONS: [&str; 3] = ["resources", "groups", "clones"];
 
 /// Maximum number of names listed in a hint.
 const MAX_NAMES: usize = 8;
 
 impl Editor {
-    /// Returns the section that defines this resource, group, clone or bundle.
+    /// Returns the section that defines this resource, group or clone.
     pub(crate) fn section_of(&self, name: &str) -> Option<&'static str> {
         RESOURCE_SECTIONS.into_iter().find(|section| self.table(section, name).is_some())
     }
@@ -36,10 +36,10 @@ impl Editor {
 
     /// Returns an error that suggests the nearest name if there is no such node.
     pub(crate) fn find_node(&self, name: &str) -> Result {
-        if self.names("nodes").iter().chain(&self.names("remote-nodes")).any(|node| node == name) {
+        if self.names("nodes").iter().any(|node| node == name) {
             return Ok(());
         }
-        Err(self.unknown_name("node", name, &["nodes", "remote-nodes"]))
+        Err(self.unknown_name("node", name, &["nodes"]))
     }
 
     /// Returns the error for an unknown name, with similar or existing names as a hint.

@@ -14,8 +14,7 @@ impl Editor {
     /// `node remove NAME`: also deletes its fencing levels, location constraints, and fence devices that list only it.
     pub(crate) fn remove_node(&mut self, name: &str) -> Result {
         self.find_node(name)?;
-        let is_member = self.table("nodes", name).is_some();
-        self.remove_table(if is_member { "nodes" } else { "remote-nodes" }, name);
+        self.remove_table("nodes", name);
         for device in self.names("fencing") {
             let Some(table) = self.table_mut("fencing", &device) else { continue };
             if device_nodes(table) == [name] {
@@ -75,8 +74,7 @@ impl Editor {
             return Err(EditError::new(format!("{name} is not a node attribute"))
                 .hint(format!("use: paceline node {name} {node}")));
         }
-        let section = if self.table("nodes", node).is_some() { "nodes" } else { "remote-nodes" };
-        if let Some(table) = self.table_mut(section, node) {
+        if let Some(table) = self.table_mut("nodes", node) {
             set_pairs(table, option, pairs);
         }
         Ok(())
@@ -95,7 +93,7 @@ fn remove_key(table: &mut dyn TableLike, key: &str, name: &str) {
 }
 
 /// Options whose tables are keyed by node name.
-const KEYED_BY_NODE: [&str; 4] = ["nodes", "remote-nodes", "node-delay", "prefer"];
+const KEYED_BY_NODE: [&str; 3] = ["nodes", "node-delay", "prefer"];
 
 /// Options whose value is the name of a node or a list of names.
 const NODE_OPTIONS: [&str; 5] = ["node", "nodes", "avoid", "auto-tie-breaker", "tie-breaker"];

@@ -9,7 +9,7 @@ use crate::words::CommandWords;
 use toml_edit::{Item, TableLike, Value};
 
 impl Editor {
-    /// Deletes a resource, group, clone, bundle or tag, and everything that requires it: its clone, its constraints,
+    /// Deletes a resource, group, clone or tag, and everything that requires it: its clone, its constraints,
     /// its jobs, and groups and tags that become empty.
     pub(crate) fn delete_with_references(&mut self, name: &str) {
         let mut gone = vec![name.to_owned()];
@@ -62,7 +62,7 @@ impl Editor {
         }
     }
 
-    /// `resource rename OLD NEW`: renames a resource, group, clone or bundle, with all references to it.
+    /// `resource rename OLD NEW`: renames a resource, group or clone, with all references to it.
     pub(crate) fn rename_resource(&mut self, words: &[String]) -> Result {
         let mut words = CommandWords::new(words, "resource rename OLD NEW");
         let (old, new) = (words.take_name("a resource")?, words.take_name("the new name of the resource")?);
@@ -75,9 +75,7 @@ impl Editor {
             tables.insert(new, table);
         }
         self.rename_in_constraints(old, new);
-        for (section, option) in
-            [("groups", "members"), ("clones", "resource"), ("bundles", "primitive"), ("jobs", "with")]
-        {
+        for (section, option) in [("groups", "members"), ("clones", "resource"), ("jobs", "with")] {
             for owner in self.names(section) {
                 if let Some(table) = self.table_mut(section, &owner) {
                     rename_text(table, option, old, new);

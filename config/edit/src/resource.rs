@@ -177,13 +177,13 @@ impl Editor {
         Ok(())
     }
 
-    /// Returns the table of a resource, group, clone or bundle.
+    /// Returns the table of a resource, group or clone.
     pub(crate) fn resource_mut(&mut self, name: &str) -> Result<&mut dyn TableLike> {
         let section = self.find_resource(name)?;
         self.table_mut(section, name).ok_or_else(|| EditError::new(format!("{section}.{name} is not a table")))
     }
 
-    /// Returns the table of a resource, but not of a group, clone or bundle.
+    /// Returns the table of a resource, but not of a group or clone.
     pub(crate) fn primitive_mut(&mut self, name: &str) -> Result<&mut dyn TableLike> {
         let section = self.find_resource(name)?;
         if section != "resources" {

@@ -27,7 +27,7 @@ impl ConstraintOptions<'_> {
 /// Returns a sentence that describes a constraint. Options that the sentence does not contain are added in brackets.
 pub(crate) fn describe_constraint(list: &str, row: &dyn TableLike) -> String {
     let options = ConstraintOptions(row);
-    let (said, used): (String, &[&str]) = match list {
+    let (text, used): (String, &[&str]) = match list {
         "location" => {
             (describe_location(&options), &["resource", "pattern", "node", "rule", "rules", "score", "role", "sets"])
         }
@@ -40,7 +40,7 @@ pub(crate) fn describe_constraint(list: &str, row: &dyn TableLike) -> String {
     };
     let others = row.iter().filter(|(option, _)| !used.contains(option));
     let others: Vec<String> = others.map(|(option, item)| format!("{option} {}", plain_text(item))).collect();
-    if others.is_empty() { said } else { format!("{said} ({})", others.join(", ")) }
+    if others.is_empty() { text } else { format!("{text} ({})", others.join(", ")) }
 }
 
 fn describe_location(options: &ConstraintOptions<'_>) -> String {

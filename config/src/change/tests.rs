@@ -118,7 +118,7 @@ fn every_form_of_a_constraint_is_told() {
         ("[tags]\nnight = [\"web\"]", "tag night: added"),
         ("[clones.many]\nresource = \"db\"\ninterleave = true", "clone many: added"),
     ] {
-        assert!(added(rest).iter().any(|told| told == sentence), "{sentence}: {:?}", added(rest));
+        assert!(added(rest).iter().any(|difference| difference == sentence), "{sentence}: {:?}", added(rest));
     }
     let clone = |rest: &str| config(&format!("{EXAMPLE}\n[clones.many]\nresource = \"db\"\n{rest}"));
     assert_eq!(diff(&clone(""), &clone("interleave = true")), ["clone many: interleave true added"]);
@@ -151,7 +151,6 @@ fn values(section: &Section, option: &Opt) -> Option<[String; 2]> {
         ("[quorum.arbiter]", "address") => return text("10.0.0.7", "10.0.0.8"),
         ("[[fencing-level]]", "devices") => return two("[\"pdu\"]", "[\"gamma-bmc\"]"),
         ("[nodes.NAME]", "addresses") => return two("[\"10.0.0.4\", \"10.1.0.4\"]", "[\"10.0.0.5\", \"10.1.0.5\"]"),
-        ("[bundles.NAME]", "primitive") => return text("extra", "other"),
         _ => {}
     }
     Some(match option.kind {
@@ -192,7 +191,6 @@ fn places(section: &Section) -> &'static [&'static str] {
             "[nodes.delta]\n@",
             "[nodes.gamma]\naddresses = [\"10.0.0.3\", \"10.1.0.3\"]\n@",
         ],
-        "[remote-nodes.NAME]" => &["[remote-nodes.far]\n@"],
         "[resources.NAME]" => &[
             "[resources.more]\nagent = \"ocf:heartbeat:Dummy\"\n@",
             "[resources.more]\n@",
@@ -216,20 +214,6 @@ fn places(section: &Section) -> &'static [&'static str] {
         ],
         "[groups.NAME]" => &["[groups.more]\nmembers = [\"third\"]\n@", "[groups.more]\n@"],
         "[clones.NAME]" => &["[clones.more]\nresource = \"third\"\n@", "[clones.more]\n@"],
-        "[bundles.NAME]" => &[
-            "[bundles.more]\nimage = \"a\"\n@",
-            "[bundles.more]\n@",
-            "[bundles.more]\nimage = \"a\"\nip-range-start = \"10.0.0.50\"\n@",
-        ],
-        "ports = [{ ... }]" => &[
-            "[bundles.more]\nimage = \"a\"\nip-range-start = \"10.0.0.50\"\nports = [{ @ }]\n",
-            "[bundles.more]\nimage = \"a\"\nip-range-start = \"10.0.0.50\"\nports = [{ port = 80, @ }]\n",
-        ],
-        "storage = [{ ... }]" => &[
-            "[bundles.more]\nimage = \"a\"\nstorage = [{ source = \"/a\", target = \"/b\", @ }]\n",
-            "[bundles.more]\nimage = \"a\"\nstorage = [{ target = \"/b\", @ }]\n",
-            "[bundles.more]\nimage = \"a\"\nstorage = [{ source = \"/a\", @ }]\n",
-        ],
         "[templates.NAME]" => &["[templates.more]\nagent = \"ocf:heartbeat:Dummy\"\n@", "[templates.more]\n@"],
         "[[location]]" => &[
             "[[location]]\nresource = \"extra\"\nnode = \"alpha\"\nscore = 5\n@",
@@ -314,8 +298,8 @@ fn two_nodes_are_told() {
         let node = |name: &str, at: u8| format!("[nodes.{name}]\naddresses = [\"10.0.0.{at}\"]\n");
         config(&format!("[cluster]\nname = \"t\"\n{}{}{rest}", node("a", 1), node("b", 2)))
     };
-    let told = diff(&file(""), &file("[quorum]\ntwo-node = true\n"));
-    assert!(told.contains(&"quorum: two-node false -> true".to_owned()), "{told:?}");
+    let difference = diff(&file(""), &file("[quorum]\ntwo-node = true\n"));
+    assert!(difference.contains(&"quorum: two-node false -> true".to_owned()), "{difference:?}");
 }
 
 /// Every option of the option table must appear in `diff`: otherwise `plan` would report no changes. A new option of
@@ -340,7 +324,7 @@ fn no_option_is_forgotten() {
         let table = table.replace("FINGERPRINT", &"ef".repeat(32));
         format!("{others}{}{}{table}", templates.concat(), more.concat())
     };
-    let (mut untried, mut untold) = (Vec::new(), Vec::new());
+    let (mut untried, mut unlogged) = (Vec::new(), Vec::new());
     for section in SECTIONS {
         for option in section.all() {
             let Some(values) = values(section, option) else { continue };
@@ -353,13 +337,13 @@ fn no_option_is_forgotten() {
             };
             let name = format!("{} of {}", option.name, section.header);
             match places(section).iter().find_map(both) {
-                Some((one, other)) if diff(&one, &other).is_empty() => untold.push(name),
+                Some((one, other)) if diff(&one, &other).is_empty() => unlogged.push(name),
                 Some(_) => {}
                 None => untried.push(name),
             }
         }
     }
-    assert!(untold.is_empty(), "changes of these options are not reported: {untold:#?}");
+    assert!(unlogged.is_empty(), "changes of these options are not reported: {unlogged:#?}");
     untried.retain(|name| !ELSEWHERE.contains(&name.as_str()));
     assert!(
         untried.len() <= MOST_UNTRIED,
@@ -373,6 +357,6 @@ fn long_values_are_shown_from_where_they_differ() {
         format!("options = \"{},uid={uid}\"", "rw,noatime,context=system_u:object_r:httpd_sys_content_t".repeat(2))
     };
     let old = EXAMPLE.replacen("fstype = \"xfs\"", &options(5), 1);
-    let told = diff(&config(&old), &config(&EXAMPLE.replacen("fstype = \"xfs\"", &options(6), 1)));
-    assert!(told[0].contains("uid=5 -> ...") && told[0].ends_with("uid=6"), "{told:?}");
+    let difference = diff(&config(&old), &config(&EXAMPLE.replacen("fstype = \"xfs\"", &options(6), 1)));
+    assert!(difference[0].contains("uid=5 -> ...") && difference[0].ends_with("uid=6"), "{difference:?}");
 }

@@ -7,8 +7,7 @@ use crate::option::{CLONE, META, OPERATION, Opt, Options, PROPERTIES};
 use crate::score::Score;
 use crate::write::format_value;
 use crate::written::{
-    AttributeSet, Bundle, BundlePort, Configuration, FencingLevel, FencingTarget, Mount, Node, NodeKind, Resource,
-    ResourceKind, Tag, Value,
+    AttributeSet, Configuration, FencingLevel, FencingTarget, Node, Resource, ResourceKind, Tag, Value,
 };
 
 pub(super) fn add_written(written: &Configuration, facts: &mut Facts) {
@@ -30,8 +29,7 @@ pub(super) fn add_written(written: &Configuration, facts: &mut Facts) {
         advised_timeouts: _,
     } = written;
     for of in nodes {
-        let kind = if of.kind == NodeKind::Remote { "remote node" } else { "node" };
-        facts.add_subject(SubjectKind::Node, format!("{kind} {}", of.name), node_fields(of));
+        facts.add_subject(SubjectKind::Node, format!("node {}", of.name), node_fields(of));
     }
     for of in templates {
         facts.add_subject(SubjectKind::Template, format!("template {}", of.id), resource_fields(of));
@@ -41,7 +39,6 @@ pub(super) fn add_written(written: &Configuration, facts: &mut Facts) {
             ResourceKind::Primitive(_) => (SubjectKind::Resource, "resource"),
             ResourceKind::Group(_) => (SubjectKind::Group, "group"),
             ResourceKind::Clone(_) => (SubjectKind::Clone, "clone"),
-            ResourceKind::Bundle(_) => (SubjectKind::Bundle, "bundle"),
         };
         facts.add_subject(section, format!("{kind} {}", of.id), resource_fields(of));
     }
@@ -109,7 +106,6 @@ fn resource_fields(of: &Resource) -> Fields {
             options = &all;
             fields.set("resource", &child.id);
         }
-        ResourceKind::Bundle(of) => set_bundle(of, &mut fields),
     }
     fields.set_some("template", template.as_ref());
     set_options("", options, meta, &mut fields);
@@ -158,22 +154,4 @@ fn set_options<T: Options>(prefix: &str, options: &[Opt], sets: &[AttributeSet<T
 fn display_value(option: Option<&Opt>, value: &str) -> String {
     let written = option.and_then(|option| format_value(option.kind, value));
     written.map_or_else(|| value.to_owned(), |text| text.trim_matches('"').to_owned())
-}
-
-fn set_bundle(of: &Bundle, fields: &mut Fields) {
-    let Bundle { container: _, network, storage, primitive } = of;
-    fields.set_some("primitive", primitive.as_ref().map(|inner| &inner.id));
-    of.options().for_each(|(name, text)| fields.set(name, text));
-    let words = |of: &BundlePort| {
-        let BundlePort { id, port, internal_port, range } = of;
-        join_items([Some(id), port.as_ref(), internal_port.as_ref(), range.as_ref()].into_iter().flatten(), " ")
-    };
-    let ports = network.iter().flat_map(|network| &network.ports).map(words);
-    fields.set_some("ports", Some(join_items(ports, ", ")).filter(|ports| !ports.is_empty()));
-    let words = |of: &Mount| {
-        let Mount { id, source_dir, source_dir_root, target_dir, options } = of;
-        let source = [Some(id), source_dir.as_ref(), source_dir_root.as_ref(), Some(target_dir), options.as_ref()];
-        join_items(source.into_iter().flatten(), " ")
-    };
-    fields.set_some("storage", Some(join_items(storage.iter().map(words), ", ")).filter(|storage| !storage.is_empty()));
 }

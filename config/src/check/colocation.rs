@@ -16,7 +16,7 @@ use std::ops::Range;
 /// Names of nodes.
 type NodeSet<'c> = BTreeSet<&'c str>;
 
-/// Outermost group, clone or bundle that contains a resource, by the name of the resource.
+/// Outermost group or clone that contains a resource, by the name of the resource.
 type OutermostResources<'c> = BTreeMap<&'c str, &'c Resource>;
 
 impl<'c> Check<'c, '_, '_> {
@@ -80,13 +80,12 @@ impl<'c> Check<'c, '_, '_> {
         }
     }
 
-    /// Reports a colocation between parts of the same group, clone or bundle.
+    /// Reports a colocation between parts of the same group or clone.
     fn report_redundant(&mut self, pair: &Pair<'_>, whole: &Resource, span: Range<usize>) {
         let (a, b, name) = (pair.dependent, pair.primary, &whole.id);
         let what = match whole.kind {
             ResourceKind::Group(_) => "group",
             ResourceKind::Clone(_) => "clone",
-            ResourceKind::Bundle(_) => "bundle",
             ResourceKind::Primitive(_) => return,
         };
         let message = format!("`{a}` and `{b}` are in the {what} `{name}`, which already keeps them together");
@@ -98,7 +97,7 @@ impl<'c> Check<'c, '_, '_> {
     }
 
     /// Reports loops of colocations. A dependent is placed after its primary, so no resource of a loop could be placed
-    /// first. A group, clone or bundle counts as one resource, whose dependencies also apply to its promoted instances.
+    /// first. A group or clone counts as one resource, whose dependencies also apply to its promoted instances.
     fn check_colocation_loops(&mut self, pairs: &[Pair<'c>], wholes: &OutermostResources<'c>) {
         let unit = |name: &'c str| wholes.get(name).map_or(name, |whole| whole.id.as_str());
         let role = |role: Option<Role>| role.filter(|role| matches!(role, Role::Promoted | Role::Unpromoted));
@@ -133,14 +132,14 @@ impl<'c> Check<'c, '_, '_> {
         let mut in_order: Vec<(usize, (usize, usize))> = rules.iter().map(|(edge, rule)| (*rule, *edge)).collect();
         in_order.sort_unstable();
         let in_order: Vec<(usize, usize)> = in_order.into_iter().map(|(_, edge)| edge).collect();
-        let mut told = BTreeSet::new();
+        let mut reported = BTreeSet::new();
         for cycle in shortest_loops(&edges, &in_order) {
             let hops = cycle.iter().zip(cycle.iter().cycle().skip(1));
             let used: BTreeSet<usize> = hops.filter_map(|hop| rules.get(&(*hop.0, *hop.1)).copied()).collect();
             let mut path: Vec<&str> = cycle.iter().chain(&cycle[..1]).map(|at| names[*at]).collect();
             path.dedup();
             path.truncate(12);
-            if told.insert(used.clone()) {
+            if reported.insert(used.clone()) {
                 self.report_colocation_loop(&used, &path.join(" -> "));
             }
         }
@@ -254,7 +253,7 @@ impl<'c> Check<'c, '_, '_> {
 }
 
 /// Returns the resources whose allowed nodes are unknown, because a location constraint uses a rule, pattern, set, tag
-/// or template, or names the enclosing clone or bundle.
+/// or template, or names the enclosing clone.
 fn indirectly_allowed(written: &Configuration) -> BTreeSet<&str> {
     let is_plain = |it: &&Resource| matches!(it.kind, ResourceKind::Primitive(_) | ResourceKind::Group(_));
     let plain = written.resources.iter().flat_map(Resource::with_contents).filter(is_plain);

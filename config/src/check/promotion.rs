@@ -122,11 +122,7 @@ fn collect_unpromotable<'c>(resource: &'c Resource, around: Option<&'c str>, kno
 
 /// Returns `true` if the resource is promotable, possibly only while a rule holds.
 fn may_be_promotable(whole: &Resource) -> bool {
-    match &whole.kind {
-        ResourceKind::Clone(_) => whole.meta.iter().any(|set| set.values.promotable == Some(true)),
-        ResourceKind::Bundle(bundle) => bundle.container.promoted_max.as_deref().is_some_and(|most| most != "0"),
-        ResourceKind::Primitive(_) | ResourceKind::Group(_) => false,
-    }
+    matches!(whole.kind, ResourceKind::Clone(_)) && whole.is_promotable()
 }
 
 /// Returns `true` if the defaults make clones promotable.

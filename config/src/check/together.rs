@@ -27,7 +27,7 @@ pub(super) struct Together<'c> {
 }
 
 impl<'c> Together<'c> {
-    /// Builds the graph. Colocations of clones, bundles and their contents are left out: these run on several nodes, so
+    /// Builds the graph. Colocations of clones and their contents are left out: these run on several nodes, so
     /// two resources that are colocated with the same clone need not share a node.
     pub(super) fn build(config: &'c Config, spots: &'c Positions, pairs: &[Pair<'c>]) -> Self {
         let names: Vec<&ResourceId> = config.resources.keys().chain(spots.groups.keys()).collect();

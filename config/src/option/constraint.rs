@@ -1,4 +1,4 @@
-//! Options of constraints and fencing levels. A resource can also be a group, clone, bundle, template or tag.
+//! Options of constraints and fencing levels. A resource can also be a group, clone, template or tag.
 
 use super::{Opt, OptionDefault, ReferenceKind, Section, ValueKind};
 use crate::constraint::{Discovery, LossPolicy, OrderAction, OrderKind};
@@ -32,7 +32,7 @@ pub(crate) static LOCATION: Section = Section {
             "resource",
             ValueKind::Name(RESOURCE),
             OptionDefault::Unset("required, unless `pattern` or `sets` is given"),
-            "Resource, group, clone, bundle, template or tag.",
+            "Resource, group, clone, template or tag.",
         )
         .peer("rsc"),
         Opt::new(

@@ -1,4 +1,4 @@
-//! Options of primitives, templates, groups, clones and bundles, and of their operations.
+//! Options of primitives, templates, groups and clones, and of their operations.
 
 use super::table::{DAY, YEAR, duration_between};
 use super::{Opt, OptionDefault, ReferenceKind, Section, ValueKind};
@@ -96,30 +96,6 @@ pub(crate) const META: &[Opt] = &[
         ValueKind::Choice(RestartType::WORDS),
         OptionDefault::Choice("ignore"),
         "Whether a restart of the first resource of an optional order also restarts this one.",
-    ),
-    Opt::new(
-        "remote-node",
-        ValueKind::Text,
-        OptionDefault::Unset("none"),
-        "Name of the guest node that this virtual machine hosts.",
-    ),
-    Opt::new(
-        "remote-addr",
-        ValueKind::Text,
-        OptionDefault::Unset("the name of the guest node"),
-        "Address of the guest node.",
-    ),
-    Opt::new(
-        "remote-port",
-        ValueKind::Integer { min: 1, max: 65_535 },
-        OptionDefault::Unset("3121"),
-        "Port of the guest node.",
-    ),
-    Opt::new(
-        "remote-connect-timeout",
-        duration_between(10, DAY),
-        OptionDefault::Unset("1m"),
-        "Timeout for connecting to the guest node.",
     ),
     Opt::new(
         "meta",
@@ -472,6 +448,7 @@ pub(crate) static RESOURCE: Section = Section {
         ("clone", "option to clone a resource in its own table: add [clones.NAME] with resource = \"...\""),
         ("promotable", "promotable primitives: add [clones.NAME] with resource = \"...\" and promotable = true"),
         ("spread", "spreading over attributes"),
+        ("remote-node", "connections to guests: add [nodes.NAME] with role = \"remote\" and `guest-of`"),
     ],
 };
 
@@ -514,143 +491,6 @@ pub(crate) static CLONE: Section = Section {
         INSTANCES[10],
     ],
     shared: META,
-    later: &[],
-};
-
-pub(crate) static BUNDLE: Section = Section {
-    header: "[bundles.NAME]",
-    meaning: "Containers of one image, each with its own address, ports and storage, and a resource that runs inside. \
-              Meta attributes are also allowed.",
-    options: &[
-        Opt::new(
-            "technology",
-            ValueKind::Choice(&["podman", "docker", "rkt"]),
-            OptionDefault::Choice("podman"),
-            "Program that runs the containers.",
-        ),
-        Opt::new("image", ValueKind::Text, OptionDefault::Required, "Container image."),
-        Opt::new(
-            "primitive",
-            ValueKind::Name(ReferenceKind::Resource),
-            OptionDefault::Unset("none"),
-            "Resource that runs inside the containers.",
-        ),
-        Opt::new("replicas", COUNT, OptionDefault::Unset("`promoted-max`, or 1"), "Number of containers."),
-        Opt::new("replicas-per-host", COUNT, OptionDefault::Unset("1"), "Maximum number of containers per node."),
-        Opt::new(
-            "promoted-max",
-            COUNT,
-            OptionDefault::Unset("0"),
-            "Maximum number of promoted instances. Above 0, the resource inside is promotable.",
-        ),
-        Opt::new(
-            "network",
-            ValueKind::Text,
-            OptionDefault::Unset("none"),
-            "The network option of the container program.",
-        ),
-        Opt::new("options", ValueKind::Text, OptionDefault::Unset("none"), "Further options of the container program."),
-        Opt::new(
-            "run-command",
-            ValueKind::Text,
-            OptionDefault::Unset("the remote executor, or the command of the image"),
-            "Command that runs inside the containers.",
-        ),
-        Opt::new(
-            "ip-range-start",
-            ValueKind::Text,
-            OptionDefault::Unset("no addresses"),
-            "Address of the first container. The other containers use the addresses that follow.",
-        ),
-        Opt::new("host-netmask", ValueKind::Text, OptionDefault::Unset("32"), "Netmask of the addresses."),
-        Opt::new(
-            "host-interface",
-            ValueKind::Text,
-            OptionDefault::Unset("selected by the address"),
-            "Network interface of the addresses.",
-        ),
-        Opt::new(
-            "control-port",
-            ValueKind::Integer { min: 1, max: 65_535 },
-            OptionDefault::Unset("3121"),
-            "Port of the executor inside the containers.",
-        ),
-        Opt::new(
-            "add-host",
-            ValueKind::Bool,
-            OptionDefault::Unset("true"),
-            "Whether the containers can resolve each other's names.",
-        ),
-        Opt::new(
-            "ports",
-            ValueKind::Tables(&PORT),
-            OptionDefault::Unset("none"),
-            "Ports that are forwarded to the containers.",
-        ),
-        Opt::new(
-            "storage",
-            ValueKind::Tables(&MOUNT),
-            OptionDefault::Unset("none"),
-            "Directories that are mounted in the containers.",
-        ),
-        SETS,
-        SHORT_FORMS[0],
-        SHORT_FORMS[1],
-        SHORT_FORMS[2],
-        SHORT_FORMS[3],
-    ],
-    shared: META,
-    later: &[],
-};
-
-const COUNT: ValueKind = ValueKind::Integer { min: 0, max: 10_000 };
-
-pub(crate) static PORT: Section = Section {
-    header: "ports = [{ ... }]",
-    meaning: "A port or a range of ports that is forwarded to the containers of a bundle.",
-    options: &[
-        Opt::new("name", ValueKind::Text, OptionDefault::Unset("none"), "Name for messages."),
-        Opt::new(
-            "port",
-            ValueKind::Integer { min: 1, max: 65_535 },
-            OptionDefault::Unset("none"),
-            "Port outside the container.",
-        ),
-        Opt::new(
-            "internal-port",
-            ValueKind::Integer { min: 1, max: 65_535 },
-            OptionDefault::Unset("the same"),
-            "Port inside the container.",
-        ),
-        Opt::new(
-            "range",
-            ValueKind::Text,
-            OptionDefault::Unset("none"),
-            "Range of ports, `\"8000-8010\"`, instead of `port`.",
-        ),
-    ],
-    shared: &[],
-    later: &[],
-};
-
-pub(crate) static MOUNT: Section = Section {
-    header: "storage = [{ ... }]",
-    meaning: "A directory of the host that is mounted in the containers of a bundle.",
-    options: &[
-        Opt::new("name", ValueKind::Text, OptionDefault::Unset("none"), "Name for messages."),
-        Opt::new("source", ValueKind::Text, OptionDefault::Unset("none"), "Directory on the host.").peer("source-dir"),
-        Opt::new(
-            "source-root",
-            ValueKind::Text,
-            OptionDefault::Unset("none"),
-            "Directory on the host with a subdirectory for each container.",
-        )
-        .peer("source-dir-root"),
-        Opt::new("target", ValueKind::Text, OptionDefault::Required, "Mount point inside the container.")
-            .peer("target-dir"),
-        Opt::new("options", ValueKind::Text, OptionDefault::Unset("none"), "Mount options."),
-    ],
-    shared: &[],
     later: &[],
 };
 
@@ -705,8 +545,7 @@ pub(crate) static OPERATION: Section = Section {
             "Reaction to a failure. `restart`: stop and start again, on the same node or another one. `stop`: stop \
              until the failure is cleared. `block`: change nothing until the failure is cleared. `fence`: fence the \
              node. `ignore`: ignore the failure. `ban`: stop, and start on another node. `demote`: demote, without a \
-             full restart. `standby`: move all resources off the node. `restart-container`: restart the container of \
-             the resource.",
+             full restart. `standby`: move all resources off the node.",
         ),
         Opt::new(
             "role",

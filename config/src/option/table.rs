@@ -3,7 +3,7 @@
 use super::access::ACCESS;
 use super::constraint::{COLOCATION, FENCING_LEVEL, LOCATION, LOCATION_RULE, ORDER, RESOURCE_SET, TICKET};
 use super::fencing::{FENCING_ACTION, MAX_DELAY};
-use super::resource::{BUNDLE, CLONE, GROUP, META, META_ONLY, MOUNT, OPERATION, PORT, RESOURCE, SET, TEMPLATE};
+use super::resource::{CLONE, GROUP, META, META_ONLY, OPERATION, RESOURCE, SET, TEMPLATE};
 use super::{Opt, OptionDefault, ReferenceKind, Section, ValueKind};
 use crate::cluster::{ACCELERATED_WINDOW, FAST_TOKEN};
 use crate::device::MAX_CALLS;
@@ -27,21 +27,17 @@ const fn table_option(name: &'static str, kind: ValueKind, meaning: &'static str
 }
 
 /// Tables of the cluster file, in the order of `docs/reference.md`.
-pub(crate) const SECTIONS: [&Section; 32] = [
+pub(crate) const SECTIONS: [&Section; 28] = [
     &CLUSTER,
     &QUORUM,
     &ARBITER,
     &NODE,
-    &REMOTE_NODE,
     &RESOURCE,
     &META_ONLY,
     &OPERATION,
     &SET,
     &GROUP,
     &CLONE,
-    &BUNDLE,
-    &PORT,
-    &MOUNT,
     &TEMPLATE,
     &LOCATION,
     &LOCATION_RULE,
@@ -73,9 +69,7 @@ pub(crate) static FILE: Section = Section {
         table_option("resources", ValueKind::Named(&RESOURCE), "").also_tried(&["resource", "primitive", "primitives"]),
         table_option("groups", ValueKind::Named(&GROUP), "").also_tried(&["group"]),
         table_option("clones", ValueKind::Named(&CLONE), "").also_tried(&["clone"]),
-        table_option("bundles", ValueKind::Named(&BUNDLE), "").also_tried(&["bundle"]),
         table_option("templates", ValueKind::Named(&TEMPLATE), "").also_tried(&["template"]),
-        table_option("remote-nodes", ValueKind::Named(&REMOTE_NODE), "").also_tried(&["remote", "remotes"]),
         table_option("tags", ValueKind::Lists, "").also_tried(&["tag"]),
         table_option("location", ValueKind::Tables(&LOCATION), "").also_tried(&["locations", "rsc_location"]),
         table_option("colocation", ValueKind::Tables(&COLOCATION), "").also_tried(&["colocations", "rsc_colocation"]),
@@ -95,7 +89,10 @@ pub(crate) static FILE: Section = Section {
         ]),
     ],
     shared: &[],
-    later: &[],
+    later: &[
+        ("bundles", "bundles: add [resources.NAME] with `image` and `replicas`"),
+        ("remote-nodes", "connections to remote nodes: add [nodes.NAME] with role = \"remote\""),
+    ],
 };
 
 pub(crate) static CLUSTER: Section = Section {
@@ -368,32 +365,6 @@ const NODE_SETS: Opt = Opt::new(
     OptionDefault::Unset("none"),
     "Attributes or capacity that apply only while a rule holds.",
 );
-
-pub(crate) static REMOTE_NODE: Section = Section {
-    header: "[remote-nodes.NAME]",
-    meaning: "A remote or guest node: it runs resources, but no cluster stack. The connection to it is a resource: \
-              either one of this name with the agent `ocf:pacemaker:remote`, or a virtual machine with this \
-              `remote-node`.",
-    options: &[
-        Opt::new(
-            "attributes",
-            ValueKind::Values,
-            OptionDefault::Unset("none"),
-            "Node attributes for rules, such as `{ rack = \"a\" }`.",
-        ),
-        Opt::new("standby", ValueKind::Bool, OptionDefault::Bool(false), "The node runs no resources."),
-        Opt::new(
-            "maintenance",
-            ValueKind::Bool,
-            OptionDefault::Bool(false),
-            "Maintenance mode: resources on the node are neither started, stopped nor monitored.",
-        ),
-        CAPACITY,
-        NODE_SETS,
-    ],
-    shared: &[],
-    later: &[],
-};
 
 pub(crate) static TAGS: Section = Section {
     header: "[tags]",
@@ -682,8 +653,7 @@ pub(crate) static PROPERTIES: Section = Section {
             ValueKind::Choice(NoQuorumPolicy::WORDS),
             OptionDefault::Choice("stop"),
             "Policy for resources in a partition without quorum. `stop`: stop all. `freeze`: keep running resources, \
-             and start none. `demote`: demote promoted resources, and stop all others. `ignore`: continue as if \
-             quorate. `fence`: fence all nodes of the partition.",
+             and start none. `demote`: demote promoted resources, and stop all others.",
         ),
         Opt::new(
             "symmetric-cluster",

@@ -279,7 +279,11 @@ fn parse_agent(text: &Located<&str>, report: &mut Report<'_>) -> AgentRef {
     let parts: Vec<&str> = text.value.splitn(4, ':').collect();
     let is_path = |name: &str| name.split('/').all(|part| part.is_empty() || is_plain(part));
     let unsupported = match parts.as_slice() {
-        ["ocf", "pacemaker", "remote"] => Some("remote nodes".to_owned()),
+        ["ocf", "pacemaker", "remote"] => {
+            let hint = "add [nodes.NAME] with role = \"remote\"".to_owned();
+            report.error(text.span.clone(), "a remote node needs no connection resource".to_owned(), Some(hint));
+            return AgentRef::default();
+        }
         ["ocf", provider, kind] if is_plain(provider) && is_plain(kind) => None,
         ["ocf", provider, kind] if is_plain(provider) && kind.starts_with('/') && is_path(kind) => {
             Some("agents by path".to_owned())

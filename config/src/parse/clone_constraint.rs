@@ -1,14 +1,14 @@
-//! Constraints on the contents of a clone or bundle. They apply to the whole clone or bundle: each part has several
+//! Constraints on the contents of a clone. They apply to the whole clone: each part has several
 //! instances, and a single instance has no name of its own.
 
 use crate::constraint::{Constraints, LocationSubject, ResourceSet};
 use crate::written::{Resource, ResourceKind};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Replaces the names of parts in constraints by the clone or bundle that contains them. Constraints between two parts
+/// Replaces the names of parts in constraints by the clone that contains them. Constraints between two parts
 /// of the same clone stay: they apply within each instance.
-pub(super) fn replace_parts(constraints: &mut Constraints, resources: &[Resource]) {
-    let is_several = |top: &&Resource| matches!(top.kind, ResourceKind::Clone(_) | ResourceKind::Bundle(_));
+pub fn replace_parts(constraints: &mut Constraints, resources: &[Resource]) {
+    let is_several = |top: &&Resource| matches!(top.kind, ResourceKind::Clone(_));
     let tops = resources.iter().filter(is_several);
     let parts = tops.flat_map(|top| top.with_contents().into_iter().map(|part| (part.id.clone(), top.id.clone())));
     let wholes: BTreeMap<String, String> = parts.collect();

@@ -7,7 +7,7 @@ use crate::constraint::{
     Colocation, Constraints, Discovery, Location, LocationPreference, LocationRule, LocationScore, LocationSubject,
     LossPolicy, OrderAction, OrderConstraint, OrderKind, ResourceSet, RuleScore, TicketConstraint,
 };
-use crate::option::{BUNDLE, CLONE, COLOCATION, GROUP, LOCATION, LOCATION_RULE, ORDER, RESOURCE, RESOURCE_SET, TICKET};
+use crate::option::{CLONE, COLOCATION, GROUP, LOCATION, LOCATION_RULE, ORDER, RESOURCE, RESOURCE_SET, TICKET};
 use crate::position::Positions;
 use crate::report::Report;
 use crate::role::Role;
@@ -38,7 +38,7 @@ fn sort_by_position<T>(mut drafts: Vec<(Range<usize>, T)>, spots: &mut Vec<Range
 /// Reads all constraints in the cluster file.
 pub(super) fn read(file: &Fields<'_>, spots: &mut Positions, report: &mut Report<'_>) -> Constraints {
     let mut drafts = Drafts::default();
-    for (table, section) in [("resources", &RESOURCE), ("groups", &GROUP), ("clones", &CLONE), ("bundles", &BUNDLE)] {
+    for (table, section) in [("resources", &RESOURCE), ("groups", &GROUP), ("clones", &CLONE)] {
         for (name, table) in file.named_tables(table) {
             let fields = Fields::read(section, name.value, name.span.clone(), table, report);
             drafts.add_short_forms(name.value, &fields, report);

@@ -52,9 +52,9 @@ pub(super) fn collect_references(section: &'static Section, table: &DeTable<'_>,
     }
 }
 
-/// Returns the names of resources, groups, clones, bundles, templates and tags.
+/// Returns the names of resources, groups, clones, templates and tags.
 pub(super) fn resource_names(file: &Fields<'_>) -> BTreeSet<String> {
-    let tables = ["resources", "groups", "clones", "bundles", "templates"].into_iter();
+    let tables = ["resources", "groups", "clones", "templates"].into_iter();
     let tables = tables.flat_map(|table| file.named_tables(table).iter().map(|(name, _)| name.value));
     tables.chain(file.lists("tags").iter().map(|(name, _)| name.value)).map(str::to_owned).collect()
 }

@@ -99,7 +99,7 @@ fn resources_and_defaults_arrive() {
     let one = &config.resources["one"];
     assert_eq!(*one, AgentRef::Ocf { provider: "heartbeat".to_owned(), kind: "Dummy".to_owned() });
     let meta = |name: &str| config.written.chain(name).unwrap().last().unwrap().meta[0].values.clone();
-    let said = MetaAttributes {
+    let text = MetaAttributes {
         target_role: Some(Role::Stopped),
         stickiness: Some(Score::ZERO),
         priority: Some(Score::new(-5)),
@@ -108,7 +108,7 @@ fn resources_and_defaults_arrive() {
         failure_timeout: Some(Duration::from_secs(90)),
         ..meta("one")
     };
-    assert_eq!(meta("one"), said);
+    assert_eq!(meta("one"), text);
     let seconds = Duration::from_secs;
     let of_one = |name: &str, interval: u64| {
         let one = config.written.resource("one").unwrap();

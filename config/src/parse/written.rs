@@ -13,7 +13,7 @@ use super::guest::GUEST_OF;
 use super::setting;
 use super::value::Located;
 use crate::meta::MetaAttributes;
-use crate::option::{DEFAULTS, DEFAULTS_OPERATION, DEFAULTS_RESOURCE, NODE, PROPERTIES, REMOTE_NODE};
+use crate::option::{DEFAULTS, DEFAULTS_OPERATION, DEFAULTS_RESOURCE, NODE, PROPERTIES, Section};
 use crate::position::Positions;
 use crate::property::PropertyOptions;
 use crate::report::Report;
@@ -44,7 +44,7 @@ pub(super) fn read(file: &Fields<'_>, spots: &mut Positions, report: &mut Report
 fn read_single<'a>(
     file: &Fields<'a>,
     name: &str,
-    section: &'static crate::option::Section,
+    section: &'static Section,
     report: &mut Report<'_>,
 ) -> Option<Fields<'a>> {
     let table = file.tables(name).first()?;
@@ -66,6 +66,15 @@ const UNSUPPORTED_PROPERTIES: [&str; 10] = [
     "shutdown-lock-limit",
     "startup-probes",
 ];
+
+/// Options of operations that this version of the daemon does not support.
+const UNSUPPORTED_OPERATION_OPTIONS: [&str; 2] = ["start-delay", "interval-origin"];
+
+/// Returns `true` for an option that `apply` refuses. Only simulations of a Pacemaker cluster use it.
+pub(crate) fn is_only_simulated(section: &Section, name: &str) -> bool {
+    UNSUPPORTED_OPERATION_OPTIONS.contains(&name)
+        || std::ptr::eq(section, &PROPERTIES) && UNSUPPORTED_PROPERTIES.contains(&name)
+}
 
 /// Returns `true` if this version of the daemon supports this value of the property.
 #[must_use]
@@ -136,20 +145,10 @@ fn read_defaults(file: &Fields<'_>, configuration: &mut Configuration, report: &
 
 fn read_nodes(file: &Fields<'_>, report: &mut Report<'_>) -> Vec<Node> {
     let mut nodes = Vec::new();
-    for (table, section, kind) in [("nodes", &NODE, NodeKind::Member), ("remote-nodes", &REMOTE_NODE, NodeKind::Remote)]
-    {
-        for (name, table) in file.named_tables(table) {
-            if kind == NodeKind::Remote {
-                report.unsupported(
-                    name.span.clone(),
-                    "remote nodes with a connection resource (use `role = \"remote\"`)",
-                );
-            }
-            let fields = Fields::read(section, name.value, name.span.clone(), table, report);
-            let votes_only = kind == NodeKind::Member && fields.choice("role") == "arbiter";
-            let kind = if votes_only { NodeKind::Ping } else { kind };
-            nodes.push(read_node(name, &fields, kind, report));
-        }
+    for (name, table) in file.named_tables("nodes") {
+        let fields = Fields::read(&NODE, name.value, name.span.clone(), table, report);
+        let kind = if fields.choice("role") == "arbiter" { NodeKind::Ping } else { NodeKind::Member };
+        nodes.push(read_node(name, &fields, kind, report));
     }
     nodes
 }
@@ -160,10 +159,10 @@ fn read_node(name: &Located<&str>, fields: &Fields<'_>, kind: NodeKind, report: 
     for flag in ["standby", "maintenance"].into_iter().filter(|flag| fields.bool(flag)) {
         own.values.push(Value::new(flag, "true"));
     }
-    if let Some(resource) = fields.supports(GUEST_OF).then(|| fields.text(GUEST_OF)).flatten() {
+    if let Some(resource) = fields.text(GUEST_OF) {
         own.values.insert(0, Value::new(GUEST_OF, resource.value));
     }
-    if kind == NodeKind::Member && fields.choice("role") == "remote" {
+    if fields.choice("role") == "remote" {
         own.values.insert(0, Value::new("#kind", if fields.has(GUEST_OF) { "container" } else { "remote" }));
     }
     let attributes = std::iter::once(own).chain(values::read_sets(fields, "attributes", report)).collect();
@@ -172,7 +171,7 @@ fn read_node(name: &Located<&str>, fields: &Fields<'_>, kind: NodeKind, report: 
     let utilization = std::iter::once(capacity).chain(values::read_sets(fields, "utilization", report)).collect();
     let score = match kind {
         NodeKind::Member => fields.given_score("score").unwrap_or_default(),
-        NodeKind::Remote | NodeKind::Ping => Score::ZERO,
+        NodeKind::Ping => Score::ZERO,
     };
     Node { id: name.value.to_owned(), name: name.value.to_owned(), kind, attributes, utilization, score }
 }

@@ -1,4 +1,4 @@
-//! Writes resources, templates, groups, clones and bundles.
+//! Writes resources, templates, groups and clones.
 
 use super::table::{Table, format_array, format_key, format_value, format_values, quote};
 use super::{Writer, split_sets};
@@ -6,8 +6,8 @@ use crate::agent::{AgentRef, Container, Service};
 use crate::duration::format_duration;
 use crate::id::ResourceId;
 use crate::operation::{OnFail, Operation};
-use crate::option::{BUNDLE, CLONE, META, OPERATION, OptionValue, Options};
-use crate::written::{AttributeSet, Bundle, Resource, ResourceKind, Value};
+use crate::option::{CLONE, META, OPERATION, OptionValue, Options};
+use crate::written::{AttributeSet, Resource, ResourceKind, Value};
 use std::time::Duration;
 
 impl Writer {
@@ -32,7 +32,6 @@ impl Writer {
                 self.write_replicas(resource, child, container)
             }
             ResourceKind::Clone(child) => self.write_clone(resource, child),
-            ResourceKind::Bundle(bundle) => self.write_bundle(resource, bundle),
         }
     }
 
@@ -208,53 +207,5 @@ impl Writer {
         table.push_options(&options, &own, "meta", &mut self.left_out);
         self.finish_with_sets(table, clone, &[]);
         self.write_resource(child);
-    }
-
-    fn write_bundle(&mut self, resource: &Resource, bundle: &Bundle) {
-        let mut table = Table::new(&format!("[bundles.{}]", format_key(&resource.id)));
-        if let Some(primitive) = &bundle.primitive {
-            table.push_line("primitive", &quote(&primitive.id));
-        }
-        for (name, text) in bundle.options() {
-            match BUNDLE.option(name).and_then(|option| format_value(option.kind, text)) {
-                Some(value) => table.push_line(name, &value),
-                None => self.leave_out(format!("{name} = {text:?} of the bundle {}", resource.id)),
-            }
-        }
-        let ports = bundle.network.iter().flat_map(|network| &network.ports).map(|port| {
-            let parts = [
-                (!port.id.is_empty()).then(|| format!("name = {}", quote(&port.id))),
-                port.port.as_ref().map(|number| format!("port = {number}")),
-                port.internal_port.as_ref().map(|number| format!("internal-port = {number}")),
-                port.range.as_ref().map(|range| format!("range = {}", quote(range))),
-            ];
-            format!("{{ {} }}", parts.into_iter().flatten().collect::<Vec<_>>().join(", "))
-        });
-        let ports: Vec<String> = ports.collect();
-        if !ports.is_empty() {
-            table.push_line("ports", &format_array(ports));
-        }
-        let storage = bundle.storage.iter().map(|mount| {
-            let parts = [
-                (!mount.id.is_empty()).then(|| format!("name = {}", quote(&mount.id))),
-                mount.source_dir.as_ref().map(|dir| format!("source = {}", quote(dir))),
-                mount.source_dir_root.as_ref().map(|dir| format!("source-root = {}", quote(dir))),
-                Some(format!("target = {}", quote(&mount.target_dir))),
-                mount.options.as_ref().map(|options| format!("options = {}", quote(options))),
-            ];
-            format!("{{ {} }}", parts.into_iter().flatten().collect::<Vec<_>>().join(", "))
-        });
-        let storage: Vec<String> = storage.collect();
-        if !storage.is_empty() {
-            table.push_line(
-                "storage",
-                &format!("[\n{}]", storage.iter().map(|line| format!("  {line},\n")).collect::<String>()),
-            );
-        }
-        self.push_meta(&mut table, resource);
-        self.finish_with_sets(table, resource, &[]);
-        if let Some(primitive) = &bundle.primitive {
-            self.write_resource(primitive);
-        }
     }
 }

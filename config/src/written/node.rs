@@ -27,8 +27,6 @@ pub enum NodeKind {
     /// A member of the cluster.
     #[default]
     Member,
-    /// Remote node: runs no cluster daemon and is reached through a connection resource.
-    Remote,
     /// Node that runs no resources: a vote-only node, or a ping node of an old CIB.
     Ping,
 }

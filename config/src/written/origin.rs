@@ -97,7 +97,6 @@ fn collect_identifiers<'r>(resource: &'r mut Resource, names: &mut Vec<&'r mut S
         ResourceKind::Primitive(_) => {}
         ResourceKind::Group(members) => members.iter_mut().for_each(|member| collect_identifiers(member, names)),
         ResourceKind::Clone(child) => collect_identifiers(child, names),
-        ResourceKind::Bundle(bundle) => bundle.primitive.iter_mut().for_each(|inner| collect_identifiers(inner, names)),
     }
 }
 

@@ -9,20 +9,18 @@
 //! relations between different resources. Actions that are not needed yet are added too: a resource that stays on its
 //! node has a stop and a start, and an ordering constraint can turn them into a restart.
 
-pub mod bundle;
-pub mod changed;
-pub mod failures;
-pub mod fencing;
-pub mod forget;
-pub mod migrate;
-pub mod own;
-pub mod probe;
-pub mod recurring;
-pub mod remote;
-pub mod role;
-pub mod roll_out;
-pub mod shutdown;
-pub mod unfencing;
+pub(crate) mod changed;
+pub(crate) mod failures;
+pub(crate) mod fencing;
+pub(crate) mod forget;
+pub(crate) mod migrate;
+pub(crate) mod own;
+pub(crate) mod probe;
+pub(crate) mod recurring;
+pub(crate) mod role;
+pub(crate) mod roll_out;
+pub(crate) mod shutdown;
+pub(crate) mod unfencing;
 
 use crate::assign::{Assignment, Outlook};
 use crate::constraint::Constraints;
@@ -39,15 +37,13 @@ use std::collections::{BTreeMap, BTreeSet};
 const ACTIONS_PER_RESOURCE: usize = 4;
 
 /// Plan of a transition under construction.
-pub struct Plan<'p, 'a> {
+pub(crate) struct Plan<'p, 'a> {
     /// Current state of nodes and resources.
     pub facts: &'p Facts<'a>,
     /// Constraints of the active configuration.
     pub constraints: &'p Constraints,
     /// Target state: node and role of each resource.
     pub assignment: &'p Assignment,
-    /// Guest nodes that count as lost because the node that runs their host is fenced, even if that node responds.
-    pub ended: &'p BTreeSet<NodeIx>,
     /// Actions planned so far, and their relations.
     pub graph: Graph,
     /// Fencing action of each node, if any.
@@ -61,12 +57,11 @@ pub struct Plan<'p, 'a> {
 }
 
 /// Plans the actions that lead from the current state to the target state, and relates the actions of each resource.
-/// The guest nodes in `ended` count as lost when the node that runs their host is fenced.
 #[must_use]
-pub fn plan(facts: &Facts<'_>, constraints: &Constraints, assignment: &Assignment, ended: &BTreeSet<NodeIx>) -> Graph {
+pub(crate) fn plan(facts: &Facts<'_>, constraints: &Constraints, assignment: &Assignment) -> Graph {
     let mut delayed = BTreeSet::new();
     loop {
-        match try_plan(facts, constraints, assignment, ended, delayed) {
+        match try_plan(facts, constraints, assignment, delayed) {
             Ok(graph) => return graph,
             Err(restarts) => delayed = restarts,
         }
@@ -79,14 +74,12 @@ fn try_plan(
     facts: &Facts<'_>,
     constraints: &Constraints,
     assignment: &Assignment,
-    ended: &BTreeSet<NodeIx>,
     delayed: BTreeSet<ResourceIx>,
 ) -> Result<Graph, BTreeSet<ResourceIx>> {
     let mut plan = Plan {
         facts,
         constraints,
         assignment,
-        ended,
         graph: Graph::with_capacity(ACTIONS_PER_RESOURCE * facts.resources.len()),
         fence: vec![None; facts.nodes.len()],
         unfence: vec![None; facts.nodes.len()],
@@ -123,23 +116,22 @@ fn try_plan(
 }
 
 /// Adds the last relations of this stage, which concern all actions, including those of groups and clones: the effects
-/// of fencing on starts and stops, and the connections of remote nodes. [`crate::order`] calls this after it has added
-/// its own relations and before it evaluates them.
-pub fn add_final_relations(facts: &Facts<'_>, assignment: &Assignment, graph: &mut Graph) {
+/// of fencing on starts and stops. [`crate::order`] calls this after it has added its own relations and before it
+/// evaluates them.
+pub(crate) fn add_final_relations(facts: &Facts<'_>, assignment: &Assignment, graph: &mut Graph) {
     fencing::relate(facts, assignment, graph);
     unfencing::relate(facts, graph);
-    remote::relate(facts, assignment, graph);
     shutdown::relate(facts, assignment, graph);
 }
 
 impl Plan<'_, '_> {
     /// Returns the action of a primitive on a node, and adds it if it does not exist.
-    pub fn add_action(&mut self, resource: ResourceIx, task: Task, node: NodeIx, needed: bool) -> ActionIx {
+    pub(crate) fn add_action(&mut self, resource: ResourceIx, task: Task, node: NodeIx, needed: bool) -> ActionIx {
         self.add_recurring_action(resource, task, node, 0, needed)
     }
 
     /// Like [`Plan::add_action`], for recurring operations.
-    pub fn add_recurring_action(
+    pub(crate) fn add_recurring_action(
         &mut self,
         resource: ResourceIx,
         task: Task,
@@ -186,7 +178,7 @@ impl Plan<'_, '_> {
             && let Some(because) = self.quorum_obstacle(resource, task == Task::Promote)
         {
             self.graph.mark_impossible(action, because);
-        } else if on.pending && !on.is_guest() {
+        } else if on.pending {
             self.graph
                 .mark_impossible(action, Reason::Unusable { node: on.name.clone(), trouble: NodeTrouble::Joining });
         }
@@ -194,28 +186,28 @@ impl Plan<'_, '_> {
 
     /// Returns `true` if the cluster manages a resource.
     #[must_use]
-    pub fn is_managed(&self, resource: ResourceIx) -> bool {
+    pub(crate) fn is_managed(&self, resource: ResourceIx) -> bool {
         self.assignment.managed.get(resource.at()).copied().unwrap_or(self.facts[resource].managed)
     }
 
     /// Returns the current role of a resource.
     #[must_use]
-    pub fn role_now(&self, resource: ResourceIx) -> Role {
+    pub(crate) fn role_now(&self, resource: ResourceIx) -> Role {
         self.assignment.role_now.get(resource.at()).copied().unwrap_or(self.facts[resource].role)
     }
 
     /// Returns the target role of a resource.
     #[must_use]
-    pub fn next_role(&self, resource: ResourceIx) -> Role {
+    pub(crate) fn next_role(&self, resource: ResourceIx) -> Role {
         match self.assignment.role(resource) {
             Role::Promoted if self.facts.is_demoted_without_quorum(resource) => Role::Unpromoted,
             role => role,
         }
     }
 
-    /// Returns the expected state of a node after the planned changes of connections.
+    /// Returns the expected state of a node.
     #[must_use]
-    pub fn outlook(&self, node: NodeIx) -> Outlook {
+    pub(crate) fn outlook(&self, node: NodeIx) -> Outlook {
         let here = &self.facts[node];
         let now = Outlook { online: here.online, shutdown: here.shutdown, unclean: here.unclean };
         self.assignment.outlook.get(node.at()).copied().unwrap_or(now)
@@ -225,11 +217,10 @@ impl Plan<'_, '_> {
     fn node_obstacle(&self, node: NodeIx) -> Option<Reason> {
         let on = &self.facts[node];
         let outlook = self.outlook(node);
-        let waits_for_host = on.is_guest() && !on.remote_needs_reset;
-        if !outlook.online && !on.online && !waits_for_host {
+        if !outlook.online && !on.online {
             return Some(Reason::Unusable { node: on.name.clone(), trouble: NodeTrouble::Offline });
         }
-        if outlook.unclean && !waits_for_host {
+        if outlook.unclean {
             return Some(Reason::Unusable { node: on.name.clone(), trouble: NodeTrouble::Unclean });
         }
         None

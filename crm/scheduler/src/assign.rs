@@ -3,21 +3,19 @@
 //! ```text
 //! initial scores (lists, locations, health, stickiness, failures, tickets)
 //!   -> each resource in sequence: first its primaries, then the scores of its dependents, then the best node
-//!   -> instances, replicas, promotion
+//!   -> instances, promotion
 //!   -> again with restrictions, if that gives a node to one more resource
 //! ```
 
-mod bundle;
 mod clone;
 mod colocation;
 mod draft;
 mod group;
-mod guest;
 mod influence;
 mod initial_scores;
 mod instance;
 mod instance_order;
-pub mod ledger;
+pub(crate) mod ledger;
 mod partner;
 mod placements;
 mod primitive;
@@ -25,7 +23,7 @@ mod progress;
 mod promotion;
 mod report;
 mod rescue;
-pub mod score;
+pub(crate) mod score;
 mod score_table;
 mod sequence;
 #[cfg(test)]
@@ -63,7 +61,7 @@ pub struct Assignment {
     pub because: Vec<Vec<Reason>>,
     /// Reason why the resource may be neither started nor stopped now (for example, a lost ticket with `freeze`).
     pub frozen: Vec<Option<Reason>>,
-    /// Expected state of each node, which for remote and guest nodes depends on their connection.
+    /// Expected state of each node. A lost ticket can make it unclean.
     pub outlook: Vec<Outlook>,
     /// Nodes that must be fenced because a ticket was lost, with the reason.
     pub fence: Vec<(NodeIx, Reason)>,
@@ -92,10 +90,9 @@ pub struct Outlook {
 impl Outlook {
     /// Returns the reason why a node in this state cannot run resources, if any.
     #[must_use]
-    pub fn trouble(self, node: &Node) -> Option<NodeTrouble> {
+    pub(crate) fn trouble(self, node: &Node) -> Option<NodeTrouble> {
         let trouble = [
             (self.unclean, NodeTrouble::Unclean),
-            (!self.online && node.is_remote(), NodeTrouble::NotConnected),
             (!self.online, NodeTrouble::Offline),
             (self.shutdown, NodeTrouble::Leaving),
             (!node.standby_for.is_empty(), NodeTrouble::StandbyForFailure),
@@ -136,7 +133,7 @@ pub fn assign(facts: &Facts<'_>, constraints: &Constraints) -> Assignment {
 /// Like [`assign`], and records all score changes of the `watched` resources. Also returns the constraints with the
 /// colocations that the assignment needed in addition.
 #[must_use]
-pub fn assign_with_ledger<'c>(
+pub(crate) fn assign_with_ledger<'c>(
     facts: &Facts<'_>,
     constraints: &'c Constraints,
     watched: &[ResourceIx],

@@ -63,7 +63,7 @@ pub fn audit(situation: &Situation, schedule: &Schedule) -> Vec<Violation> {
     let scope = ConstraintNames::of(&case);
     let mut found = Vec::new();
     double::check(&case, &mut found);
-    place::check(&case, &mut before, &mut found);
+    place::check(&case, &mut found);
     quorum::check(&case, &mut found);
     fencing::check(&case, &mut found);
     unclean::check(&case, &mut found);

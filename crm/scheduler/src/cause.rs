@@ -12,7 +12,7 @@ use std::cell::OnceCell;
 use std::sync::Arc;
 
 /// Reasons for all actions of a graph.
-pub struct Causes<'c, 'a> {
+pub(crate) struct Causes<'c, 'a> {
     facts: &'c Facts<'a>,
     graph: &'c Graph,
     /// For each action, its origin: the action that has the reason.
@@ -24,7 +24,7 @@ pub struct Causes<'c, 'a> {
 impl<'c, 'a> Causes<'c, 'a> {
     /// Finds the origin of the reason for each action.
     #[must_use]
-    pub fn new(facts: &'c Facts<'a>, graph: &'c Graph) -> Causes<'c, 'a> {
+    pub(crate) fn new(facts: &'c Facts<'a>, graph: &'c Graph) -> Causes<'c, 'a> {
         let mut origins: Vec<Option<ActionIx>> = vec![None; graph.actions.len()];
         let mut passed = vec![false; graph.actions.len()];
         let mut way: Vec<ActionIx> = Vec::new();
@@ -48,7 +48,7 @@ impl<'c, 'a> Causes<'c, 'a> {
 
     /// Returns the reason for an action.
     #[must_use]
-    pub fn reason_for(&self, at: ActionIx) -> Arc<Reason> {
+    pub(crate) fn reason_for(&self, at: ActionIx) -> Arc<Reason> {
         let origin_at = self.origins[at.at()];
         let (action, origin) = (&self.graph[at], &self.graph[origin_at]);
         let [same, others] = &self.given[origin_at.at()];
@@ -66,7 +66,7 @@ impl<'c, 'a> Causes<'c, 'a> {
     /// Returns the reason for the first of these actions that has a reason of its own or, if none has, for the first
     /// that is needed.
     #[must_use]
-    pub fn first_reason(&self, actions: &[Option<&Action>]) -> Option<Arc<Reason>> {
+    pub(crate) fn first_reason(&self, actions: &[Option<&Action>]) -> Option<Arc<Reason>> {
         let given = || actions.iter().flatten();
         let first = given().find(|action| !action.because.is_empty()).or_else(|| given().find(|action| action.needed));
         first.and_then(|action| self.graph.find(action.key)).map(|at| self.reason_for(at))

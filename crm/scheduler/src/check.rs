@@ -34,13 +34,15 @@ pub struct Finding {
 /// Returns all problems of a cluster that has just started with all its nodes.
 #[must_use]
 pub fn findings(started: &Situation) -> Vec<Finding> {
-    let told = |words: String| Finding { absent: None, behind: None, words };
+    let described = |words: String| Finding { absent: None, behind: None, words };
     let mut rules = Vec::new();
     rules::find_unmatchable_rules(started, &mut rules);
-    let mut found: Vec<Finding> = rules.into_iter().map(told).collect();
+    let mut found: Vec<Finding> = rules.into_iter().map(described).collect();
     let started = &with_ideal_attributes(started);
     let Some(rest) = simulate_until_idle(started) else {
-        found.push(told("the cluster does not reach a stable state: each transition leads to another one".to_owned()));
+        found.push(described(
+            "the cluster does not reach a stable state: each transition leads to another one".to_owned(),
+        ));
         return found;
     };
     for (name, why) in unpromoted_clones(&rest) {
@@ -51,7 +53,7 @@ pub fn findings(started: &Situation) -> Vec<Finding> {
     let mut others = Vec::new();
     find_unmet_locations(&rest, &mut others);
     neighbours::find_disturbances(&rest, &mut others);
-    found.extend(others.into_iter().map(told));
+    found.extend(others.into_iter().map(described));
     found
 }
 
@@ -64,8 +66,8 @@ fn unpromoted_clones(rest: &Situation) -> Vec<(String, String)> {
     let clones = facts.all_resources().filter(|&it| facts[it].is_clone() && facts[it].is_promotable());
     let clones = clones.filter(|&it| runs(it, Role::is_running) && !runs(it, |role| role == Role::Promoted));
     let names: Vec<&str> = clones.map(|clone| facts[clone].id.as_str()).collect();
-    let told = names.iter().zip(crate::explain::missing_promotions(rest, &names));
-    told.filter_map(|(name, block)| Some(((*name).to_owned(), block?.line()))).collect()
+    let described = names.iter().zip(crate::explain::missing_promotions(rest, &names));
+    described.filter_map(|(name, block)| Some(((*name).to_owned(), block?.line()))).collect()
 }
 
 /// Finds primitives that do not run although all nodes are online.
@@ -77,16 +79,16 @@ fn find_stopped_resources(started: &Situation, rest: &Situation, found: &mut Vec
     for resource in facts.all_resources().filter(|&resource| facts[resource].is_primitive()) {
         let here = &facts[resource];
         let name = base(&here.id);
-        let unwanted = here.implicit || !here.managed || is_disabled(&facts, resource);
-        if unwanted || running.contains(name) || is_in_bundle(&facts, name) {
+        let unwanted = !here.managed || is_disabled(&facts, resource);
+        if unwanted || running.contains(name) {
             continue;
         }
         let placement = schedule.placements.iter().find(|placement| base(&placement.resource) == name);
-        let said = placement
+        let text = placement
             .map(|placement| placement.because.iter().map(ToString::to_string).collect::<Vec<_>>().join("; "))
             .filter(|words| !words.is_empty());
         let block = || first_obstacles(rest, &[&here.id]).into_iter().flatten().next().map(|block| block.line());
-        let because = said.or_else(block).map(|words| format!(": {words}")).unwrap_or_default();
+        let because = text.or_else(block).map(|words| format!(": {words}")).unwrap_or_default();
         let words = format!("{name} cannot run on any node, even with all nodes online{because}");
         let finding = Finding { absent: Some(name.to_owned()), behind: None, words };
         if !found.contains(&finding) {
@@ -131,14 +133,6 @@ fn forbidding_reason(explanation: Explanation) -> Option<String> {
 /// Returns `true` if the resource is disabled (`target-role`).
 fn is_disabled(facts: &Facts<'_>, resource: ResourceIx) -> bool {
     facts[resource].meta.target_role == Some(Role::Stopped)
-}
-
-/// Returns `true` if the primitive is inside a bundle.
-fn is_in_bundle(facts: &Facts<'_>, name: &str) -> bool {
-    facts.all_resources().any(|resource| {
-        let here = &facts[resource];
-        here.is_primitive() && base(&here.id) == name && facts[facts.top_level(resource)].is_bundle()
-    })
 }
 
 #[cfg(test)]
@@ -191,9 +185,9 @@ mod tests {
     fn a_place_that_can_never_be_had_is_told() {
         let db = "[resources.db]\nagent = \"ocf:heartbeat:pgsql\"\nwith = \"web\"\navoid = [\"a\"]\n";
         let found = found(&format!("{WEB}prefer = {{ a = \"mandatory\" }}\n{db}"));
-        let told = "web must run on a according to `prefer` in line 12, but runs on b even with all nodes online: db, which \
+        let described = "web must run on a according to `prefer` in line 12, but runs on b even with all nodes online: db, which \
              runs with it";
-        assert!(found.len() == 1 && found[0].starts_with(told), "{found:?}");
+        assert!(found.len() == 1 && found[0].starts_with(described), "{found:?}");
     }
 
     #[test]
@@ -202,8 +196,8 @@ mod tests {
         let clones = "[clones.dbs]\nresource = \"db\"\n[clones.webs]\nresource = \"web\"\n";
         let order = "[[order]]\nfirst = \"dbs\"\nthen = \"webs\"\n";
         let found_with = |more: &str| found(&format!("{WEB}{db}{clones}{more}{order}"));
-        let told = "when db fails on a, web restarts on b, which is healthy: `interleave` of webs is false";
-        assert_eq!(found_with(""), [told]);
+        let described = "when db fails on a, web restarts on b, which is healthy: `interleave` of webs is false";
+        assert_eq!(found_with(""), [described]);
         assert_eq!(found_with("interleave = true\n"), Vec::<String>::new());
     }
 

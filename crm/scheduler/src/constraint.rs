@@ -1,12 +1,12 @@
-//! Constraints between resources: resolves names, splits sets into pairs and adds what groups and bundles imply.
+//! Constraints between resources: resolves names, splits sets into pairs and adds what groups imply.
 
 mod circle;
-pub mod colocation;
-pub mod location;
+pub(crate) mod colocation;
+pub(crate) mod location;
 mod mirror;
-pub mod name;
-pub mod order;
-pub mod ticket;
+pub(crate) mod name;
+pub(crate) mod order;
+pub(crate) mod ticket;
 
 use crate::graph::Task;
 use crate::index::{NodeIx, ResourceIx};
@@ -54,7 +54,7 @@ pub struct Location {
 /// Colocation of two resources. Clones and groups are not split into their parts.
 #[derive(Clone, Debug)]
 pub struct Colocation {
-    /// Id in the configuration, or id of the group or container that implies the colocation.
+    /// Id in the configuration, or id of the group that implies the colocation.
     pub id: String,
     /// Score of the colocation. A negative score keeps the resources apart.
     pub score: Score,
@@ -70,7 +70,7 @@ pub struct Colocation {
     pub node_attribute: Option<String>,
     /// `true` if the preferences of the dependent influence the placement of the primary.
     pub influence: bool,
-    /// `true` if a group, bundle or connection implies the colocation.
+    /// `true` if a group implies the colocation.
     pub implied: bool,
 }
 

@@ -1,16 +1,15 @@
 //! Simulates a transition in which every action succeeds, and updates the histories.
 //!
 //! Actions run in their order. Each agent action becomes the newest entry in the history of the resource on its node,
-//! fencing deletes all histories of a node, and cleanup actions delete their entries. Pseudo-actions (except the
-//! fencing of guests) and notifications have no effect. Shutdown requests have none either, since each node decides by
-//! itself when it leaves.
+//! fencing deletes all histories of a node, and cleanup actions delete their entries. Pseudo-actions and notifications
+//! have no effect. Shutdown requests have none either, since each node decides by itself when it leaves.
 
 use crate::facts::Facts;
 use crate::graph::Carrier;
 use crate::index::{NodeIx, ResourceIx};
 use crate::schedule::{ExpectedResult, Schedule, ScheduledAction, ScheduledOperation, dependencies};
 use crate::situation::{
-    AttributeSet, NodeStatus, OperationHistory, OperationStatus, ResourceHistory, Situation, Value,
+    AttributeSet, NodeStatus, OperationHistory, OperationStatus, Presence, ResourceHistory, Situation, Value,
 };
 use crate::steps::sort_actions;
 use config::OperationName;
@@ -77,8 +76,6 @@ impl<'f, 'a> Simulation<'f, 'a> {
         let Some(node) = action.node.as_deref() else { return };
         let status = self.status_index(node);
         match (action.carrier, &action.operation) {
-            // A guest is fenced through the actions on its host.
-            (Carrier::Nobody, ScheduledOperation::Fence(_)) => self.clear_guest(status),
             (Carrier::Nobody, _) => {}
             (_, ScheduledOperation::Fence(_)) => self.fence_node(status),
             (_, ScheduledOperation::Unfence) => self.unfence_node(status),
@@ -171,52 +168,17 @@ impl<'f, 'a> Simulation<'f, 'a> {
             migrate_target,
             ..OperationHistory::default()
         });
-        if operation.brings_up() {
-            if let Some(agent) = agent.filter(|agent| !agent.is_same(&history.agent)) {
-                history.agent = Arc::new(agent.clone());
-            }
-            self.mark_connected(found);
-        }
-        if operation == OperationName::Start {
-            self.clear_guests(found);
-        }
-    }
-
-    /// Marks a remote or guest node as online after its connection has started.
-    fn mark_connected(&mut self, resource: Option<ResourceIx>) {
-        let facts = self.facts;
-        let Some(node) = resource.and_then(|at| facts[at].connects) else { return };
-        let status = self.status_index(&facts[node].name);
-        let status = &mut self.situation.status[status];
-        status.fenced = Some("0".to_string());
-        status.member = Some(true);
-    }
-
-    /// Deletes the histories of resources that ran in a guest, after its host has started again.
-    fn clear_guests(&mut self, host: Option<ResourceIx>) {
-        let facts = self.facts;
-        for node in host.into_iter().flat_map(|host| &facts[host].contents).filter_map(|&inside| facts[inside].connects)
+        if operation.brings_up()
+            && let Some(agent) = agent.filter(|agent| !agent.is_same(&history.agent))
         {
-            if let Some(&at) = self.statuses.get(&facts[node].name) {
-                self.situation.status[at].resources.retain(|history| !history_rank(history).0);
-                self.histories.remove(&at);
-            }
+            history.agent = Arc::new(agent.clone());
         }
     }
 
     fn fence_node(&mut self, status: usize) {
         self.clear_node(status);
-        let now = self.situation.now_ms.div_euclid(1000);
         let status = &mut self.situation.status[status];
-        status.member = Some(false);
-        status.peer = Some(false);
-        status.member_since = None;
-        status.peer_since = None;
-        status.join = Some("down".to_string());
-        status.expected = Some("down".to_string());
-        if status.remote {
-            status.fenced = Some(now.to_string());
-        }
+        (status.presence, status.shutdown, status.terminate) = (Presence::Offline, None, false);
     }
 
     fn unfence_node(&mut self, status: usize) {
@@ -229,14 +191,6 @@ impl<'f, 'a> Simulation<'f, 'a> {
             set.values.retain(|value| value.name != UNFENCED);
         }
         sets[0].values.push(Value { name: UNFENCED.to_string(), value: Some(now.to_string()) });
-    }
-
-    /// Like [`Simulation::clear_node`], but keeps promotion scores: agents set them again when they start there.
-    fn clear_guest(&mut self, at: usize) {
-        let mut sets = std::mem::take(&mut self.situation.status[at].attributes);
-        sets.iter_mut().for_each(|set| set.values.retain(|value| value.name.starts_with("master-")));
-        self.clear_node(at);
-        self.situation.status[at].attributes = sets;
     }
 
     /// Deletes all attributes and histories of a node.
@@ -268,17 +222,11 @@ impl<'f, 'a> Simulation<'f, 'a> {
             return at;
         }
         let node = self.nodes.get(name).map(|&node| &self.facts[node]);
-        let remote = node.is_some_and(crate::facts::node::Node::is_remote);
-        let joined = (!remote).then(|| "member".to_string());
         let at = self.situation.status.len();
         self.situation.status.push(NodeStatus {
             id: node.map_or_else(|| name.to_string(), |node| node.id.clone()),
             name: name.to_string(),
-            remote,
-            member: Some(true),
-            peer: (!remote).then_some(true),
-            join: joined.clone(),
-            expected: joined,
+            presence: Presence::Online,
             ..NodeStatus::default()
         });
         self.statuses.insert(name.to_string(), at);
@@ -294,15 +242,12 @@ impl<'f, 'a> Simulation<'f, 'a> {
             .or_insert_with(|| resources.iter().enumerate().map(|(at, history)| (history.id.clone(), at)).collect());
         let at = *places.entry(name.to_string()).or_insert_with(|| {
             let resource = found.map(|at| &self.facts[at]);
-            let connects = resource.is_some_and(|it| it.connects.is_some());
-            let container = resource.and_then(|it| it.container).filter(|_| connects);
             resources.push(Arc::new(ResourceHistory {
                 id: name.to_string(),
                 agent: resource
                     .and_then(|it| it.agent.clone())
                     .map(|agent| Arc::new(agent.into_owned()))
                     .unwrap_or_default(),
-                container: container.map(|at| self.facts[at].id.clone()),
                 ..ResourceHistory::default()
             }));
             resources.len() - 1

@@ -112,11 +112,11 @@ impl Obstacle {
         Obstacle { remedies: self.remedies.into_iter().chain(remedy).collect(), ..self }
     }
 
-    /// Returns the cause in one line. Details are omitted if the obstacle comes from a resource in `told`, which has
+    /// Returns the cause in one line. Details are omitted if the obstacle comes from a resource in `listed`, which has
     /// its own message.
     #[must_use]
-    pub fn short_line(&self, told: &[&str]) -> String {
-        let known = self.behind.as_deref().is_some_and(|behind| told.contains(&behind));
+    pub fn short_line(&self, listed: &[&str]) -> String {
+        let known = self.behind.as_deref().is_some_and(|behind| listed.contains(&behind));
         if known { self.because.clone() } else { self.line() }
     }
 
@@ -261,8 +261,8 @@ fn assign_and_plan<'a>(
 fn requested_primitives(facts: &Facts<'_>, asked: &[ResourceIx]) -> Vec<ResourceIx> {
     let surplus = |part: ResourceIx| facts[part].removed && facts[part].parent.is_some() && facts[part].on.is_empty();
     let all: Vec<ResourceIx> = asked.iter().flat_map(|&asked| facts.primitives(asked)).collect();
-    let told: Vec<ResourceIx> = all.iter().copied().filter(|&part| !surplus(part)).collect();
-    if told.is_empty() { all } else { told }
+    let listed: Vec<ResourceIx> = all.iter().copied().filter(|&part| !surplus(part)).collect();
+    if listed.is_empty() { all } else { listed }
 }
 
 /// Returns the resources that a name refers to. The name can include an instance number. Without it, a resource inside
@@ -340,11 +340,9 @@ impl Explainer<'_, '_> {
         }
     }
 
-    /// Returns the nodes that matter for a resource, best first.
+    /// Returns all nodes for a resource, best first.
     fn sorted_nodes(&self, resource: ResourceIx) -> Vec<NodeIx> {
-        // Nodes inside bundles matter only for resources that can run there.
-        let concerned = |&node: &NodeIx| !self.facts[node].bundle || self.assignment.score(resource, node).is_some();
-        let mut nodes: Vec<NodeIx> = self.facts.all_nodes().filter(concerned).collect();
+        let mut nodes: Vec<NodeIx> = self.facts.all_nodes().collect();
         nodes.sort_by_key(|&node| {
             let chosen = self.assignment.node(resource) == Some(node);
             let score = self.assignment.score(resource, node).unwrap_or(ABSENT);

@@ -1,7 +1,7 @@
 //! The interpreted situation: usable nodes, resource instances and their current state, and failures.
 //!
 //! ```text
-//! situation -> options -> nodes -> tree (templates, tags, groups, clones, bundles to instances) -> history -> Facts
+//! situation -> options -> nodes -> tree (templates, tags, groups, clones to instances) -> history -> Facts
 //! ```
 //!
 //! Later stages only read the facts: [`crate::assign`] computes the target state from them, and [`crate::actions`] the
@@ -9,23 +9,20 @@
 
 mod activity;
 mod after;
-pub mod bundle;
-pub mod clone;
+pub(crate) mod clone;
 pub mod digest;
 pub mod failure;
-mod guest;
-pub mod history;
-pub mod meta;
+pub(crate) mod history;
+pub(crate) mod meta;
 pub mod node;
 mod nodes;
 pub mod operation;
-pub mod options;
-pub mod possible_values;
+pub(crate) mod options;
 pub mod resource;
 pub(crate) mod sets;
 mod table;
-pub mod ticket;
-pub mod timeout;
+pub(crate) mod ticket;
+pub(crate) mod timeout;
 pub(crate) mod tree;
 mod unclean;
 
@@ -56,7 +53,7 @@ pub struct Facts<'a> {
     /// All resources and instances, parents before their children. Removed resources that still have a history
     /// (orphans) come last.
     pub resources: Vec<Resource<'a>>,
-    /// Top-level resources in the order of the configuration, then connections to guest nodes and removed resources.
+    /// Top-level resources in the order of the configuration, then removed resources.
     pub tops: Vec<ResourceIx>,
     /// Resources, tags and templates by the names that constraints use. Includes members of groups and children of
     /// clones.
@@ -78,8 +75,6 @@ pub struct Facts<'a> {
     node_names: BTreeMap<String, NodeIx>,
     /// Node of each entry in the situation's status, if it is configured.
     reporting: Vec<Option<NodeIx>>,
-    /// Number of nodes, the default of `clone-max`. Nodes inside a bundle are added when the bundle is read.
-    nodes_counted: usize,
     /// `true` if a fence device must unfence nodes before they may run resources.
     pub unfencing: bool,
 }
@@ -120,7 +115,7 @@ impl Facts<'_> {
 
     /// Returns `true` if the resource cannot be promoted because this partition has no quorum (policy `demote`).
     #[must_use]
-    pub fn is_demoted_without_quorum(&self, resource: ResourceIx) -> bool {
+    pub(crate) fn is_demoted_without_quorum(&self, resource: ResourceIx) -> bool {
         let demotes = !self.options.quorate && self.options.no_quorum_policy == NoQuorumPolicy::Demote;
         demotes && self[resource].meta.requires != Requires::Nothing
     }
@@ -154,7 +149,7 @@ impl Facts<'_> {
     /// Returns `true` if a resource restarts with the first resource of an optional order (`restart-type`). The
     /// setting of a group or clone has no effect if all its members override it.
     #[must_use]
-    pub fn follows_restarts(&self, resource: ResourceIx) -> bool {
+    pub(crate) fn follows_restarts(&self, resource: ResourceIx) -> bool {
         let restarts = |at: ResourceIx| self[at].meta.restart_type_restart;
         restarts(resource) && self.primitives(resource).into_iter().any(restarts)
     }
@@ -174,24 +169,22 @@ impl Facts<'_> {
         top
     }
 
-    /// Returns the outermost clone or bundle that contains `resource`.
+    /// Returns the clone that contains `resource`.
     #[must_use]
     pub fn clone_of(&self, resource: ResourceIx) -> Option<ResourceIx> {
-        let mut found = None;
-        let mut at = Some(resource);
-        while let Some(here) = at {
-            if here != resource && self[here].is_collective() {
-                found = Some(here);
-            }
-            at = self[here].parent;
-        }
-        found
+        Some(self.top_level(resource)).filter(|&top| top != resource && self[top].is_clone())
+    }
+
+    /// Returns `true` if a node can be fenced. If it is offline, this requires quorum or `no-quorum-policy = "ignore"`.
+    pub(crate) fn can_fence(&self, node: NodeIx) -> bool {
+        let has_quorum = self.options.quorate || self.options.no_quorum_policy == NoQuorumPolicy::Ignore;
+        self.options.fencing_possible && (has_quorum || self[node].online)
     }
 
     /// Returns `true` if any resource in a group or clone is critical. The option has the same effect on the group or
     /// clone and on all resources in it.
     #[must_use]
-    pub fn is_critical(&self, resource: ResourceIx) -> bool {
+    pub(crate) fn is_critical(&self, resource: ResourceIx) -> bool {
         self.primitives(resource).iter().any(|&primitive| self[primitive].meta.critical)
     }
 
@@ -207,7 +200,7 @@ impl Facts<'_> {
     }
 
     /// Calls `visit` for each primitive in `resource`, in order.
-    pub fn each_primitive(&self, resource: ResourceIx, visit: &mut impl FnMut(ResourceIx)) {
+    pub(crate) fn each_primitive(&self, resource: ResourceIx, visit: &mut impl FnMut(ResourceIx)) {
         if self[resource].is_primitive() {
             visit(resource);
         } else {
@@ -221,12 +214,10 @@ impl Facts<'_> {
 pub fn read(situation: &Situation) -> Facts<'_> {
     let mut warnings = Vec::new();
     let options = ClusterOptions::read(situation, &mut warnings);
-    let (connected, inside_bundles) = guest::connected_nodes(situation);
-    let nodes = nodes::read(situation, &options, &connected, &inside_bundles, &mut warnings);
+    let nodes = nodes::read(situation, &options, &mut warnings);
     let mut facts = Facts {
         situation,
         options,
-        nodes_counted: nodes.outside_bundles,
         unfencing: false,
         nodes: nodes.nodes,
         resources: Vec::new(),

@@ -5,7 +5,7 @@
 //! along the relations. Actions that are needed and possible become the transition.
 
 mod notification;
-pub mod relation;
+pub(crate) mod relation;
 
 pub use notification::{NotifyAbout, NotifyKind};
 pub use relation::{Relation, RelationPoint, Terms};
@@ -145,8 +145,6 @@ pub struct Action {
     pub fencing: FencingAction,
     /// Other node of a live migration.
     pub other_node: Option<NodeIx>,
-    /// For actions on guest and remote nodes: the member through which they run.
-    pub via: Option<NodeIx>,
     /// Name of a pseudo-action.
     pub label: Option<String>,
     /// `true` if the action repeats a recurring monitor whose definition changed.
@@ -242,7 +240,6 @@ impl Graph {
             expected: ExpectedResult::Ok,
             fencing: FencingAction::Reboot,
             other_node: None,
-            via: None,
             label: None,
             reschedule: false,
             because: Vec::new(),
@@ -259,7 +256,7 @@ impl Graph {
     }
 
     /// Creates a pseudo-action with the name `label`.
-    pub fn add_mark(&mut self, label: String) -> ActionIx {
+    pub(crate) fn add_mark(&mut self, label: String) -> ActionIx {
         self.marks += 1;
         let key = ActionKey { resource: None, task: Task::Mark(self.marks), interval_ms: 0, node: None, notify: None };
         let mark = self.ensure(key, Carrier::Nobody, false);
@@ -268,7 +265,7 @@ impl Graph {
     }
 
     /// Creates an action that never runs and only propagates need and impossibility.
-    pub fn add_hidden(&mut self) -> ActionIx {
+    pub(crate) fn add_hidden(&mut self) -> ActionIx {
         let hidden = self.add_mark(String::new());
         self[hidden].hidden = true;
         hidden
@@ -285,12 +282,12 @@ impl Graph {
 
     /// Returns the actions of a resource in the order of their creation.
     #[must_use]
-    pub fn actions_of(&self, resource: ResourceIx) -> &[ActionIx] {
+    pub(crate) fn actions_of(&self, resource: ResourceIx) -> &[ActionIx] {
         self.of_resources.get(resource.at()).map_or(&[], |deeds| &deeds.made)
     }
 
     /// Returns the non-recurring actions of a resource with this task, on all nodes.
-    pub fn tasks(&self, resource: ResourceIx, task: Task) -> impl Iterator<Item = ActionIx> + '_ {
+    pub(crate) fn tasks(&self, resource: ResourceIx, task: Task) -> impl Iterator<Item = ActionIx> + '_ {
         self.actions_of(resource)
             .iter()
             .copied()
@@ -304,12 +301,12 @@ impl Graph {
     }
 
     /// Relates two actions.
-    pub fn relate_actions(&mut self, first: ActionIx, then: ActionIx, terms: Terms) {
+    pub(crate) fn relate_actions(&mut self, first: ActionIx, then: ActionIx, terms: Terms) {
         self.relate(RelationPoint::Action(first), RelationPoint::Action(then), terms);
     }
 
     /// Marks an action as impossible, with the reason.
-    pub fn mark_impossible(&mut self, action: ActionIx, because: Reason) {
+    pub(crate) fn mark_impossible(&mut self, action: ActionIx, because: Reason) {
         let action = &mut self[action];
         if action.possible {
             action.possible = false;
@@ -318,7 +315,7 @@ impl Graph {
     }
 
     /// Marks an action as needed, with the reason.
-    pub fn mark_needed(&mut self, action: ActionIx, because: Reason) {
+    pub(crate) fn mark_needed(&mut self, action: ActionIx, because: Reason) {
         let action = &mut self[action];
         if !action.needed {
             action.needed = true;
@@ -351,7 +348,7 @@ impl ActionKey {
         ActionKey { resource: Some(resource), task, interval_ms: 0, node: Some(node), notify: None }
     }
 
-    /// Returns the key of a task of a whole clone, group or bundle, which has no node.
+    /// Returns the key of a task of a whole clone or group, which has no node.
     #[must_use]
     pub fn whole(resource: ResourceIx, task: Task) -> ActionKey {
         ActionKey { resource: Some(resource), task, interval_ms: 0, node: None, notify: None }

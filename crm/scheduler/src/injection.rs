@@ -4,10 +4,11 @@ mod known;
 
 use crate::facts::failure::INFINITE;
 use crate::situation::{
-    AttributeSet, FailureRecord, NodeStatus, OperationHistory, Resource, ResourceHistory, ResourceKind, Situation,
-    Ticket, operation_named, sort_operations,
+    AttributeSet, FailureRecord, NodeStatus, OperationHistory, Presence, Resource, ResourceHistory, ResourceKind,
+    Situation, Ticket, operation_named, sort_operations,
 };
 use crate::word;
+use config::written::BOOTSTRAP_SET;
 use config::{Options, Score};
 use std::sync::Arc;
 
@@ -58,9 +59,6 @@ pub enum Injection {
     },
 }
 
-/// Id of the set of cluster options that takes precedence over all others.
-const BOOTSTRAP_SET: &str = "cib-bootstrap-options";
-
 impl Injection {
     /// Parses an option of the command line, given as its name without dashes and its value.
     ///
@@ -110,9 +108,9 @@ impl Injection {
     /// Returns a message if the situation has no node or resource with this name.
     pub fn apply(&self, situation: &mut Situation) -> Result<(), String> {
         match self {
-            Injection::NodeDown(name) => set_membership(situation, name, false, "down"),
-            Injection::NodeFail(name) => set_membership(situation, name, false, "member"),
-            Injection::NodeUp(name) => set_membership(situation, name, true, "member"),
+            Injection::NodeDown(name) => status_mut(situation, name).map(|it| it.presence = Presence::Offline),
+            Injection::NodeFail(name) => status_mut(situation, name).map(|it| it.presence = Presence::Lost),
+            Injection::NodeUp(name) => status_mut(situation, name).map(|it| it.presence = Presence::Online),
             Injection::NodeStandby(name) => {
                 let nodes = &mut situation.configuration_mut().nodes;
                 let node = nodes.iter_mut().find(|node| node.name == *name).ok_or_else(|| no_node(name))?;
@@ -192,15 +190,6 @@ fn status_mut<'s>(situation: &'s mut Situation, name: &str) -> Result<&'s mut No
     Ok(&mut situation.status[at])
 }
 
-fn set_membership(situation: &mut Situation, name: &str, up: bool, expected: &str) -> Result<(), String> {
-    let status = status_mut(situation, name)?;
-    (status.member, status.member_since) = (Some(up), None);
-    (status.peer, status.peer_since) = (Some(up), None);
-    status.join = Some(if up { "member" } else { "down" }.to_string());
-    status.expected = Some(expected.to_string());
-    Ok(())
-}
-
 fn ticket_mut<'s>(situation: &'s mut Situation, id: &str) -> &'s mut Ticket {
     let at = situation.tickets.iter().position(|ticket| ticket.id == id).unwrap_or_else(|| {
         situation.tickets.push(Ticket { id: id.to_string(), ..Ticket::default() });
@@ -215,15 +204,15 @@ fn set_value<T: Options>(sets: &mut Vec<AttributeSet<T>>, id: &str, name: &str, 
         sets.insert(0, AttributeSet { id: id.to_string(), score: Score::MANDATORY, ..AttributeSet::default() });
     }
     // Some options have several names.
-    let mut said = T::of([(name, value)]);
-    let names: Vec<String> = said.texts().into_iter().map(|value| value.name).collect();
+    let mut configured = T::of([(name, value)]);
+    let names: Vec<String> = configured.texts().into_iter().map(|value| value.name).collect();
     for set in &mut *sets {
         let texts = set.values.texts();
         let others = texts.iter().filter(|value| !names.contains(&value.name));
         set.values = T::of(others.filter_map(|value| Some((value.name.as_str(), value.value.as_deref()?))));
     }
-    said.fill(&sets[0].values);
-    sets[0].values = said;
+    configured.fill(&sets[0].values);
+    sets[0].values = configured;
 }
 
 fn set_utilization(situation: &mut Situation, owner: &str, name: &str, value: &str) -> Result<(), String> {
@@ -251,7 +240,6 @@ fn find_mut<'r>(resources: &'r mut [Resource], id: &str) -> Option<&'r mut Resou
             ResourceKind::Primitive(_) => None,
             ResourceKind::Group(members) => find_mut(members, id),
             ResourceKind::Clone(member) => find_mut(std::slice::from_mut(member), id),
-            ResourceKind::Bundle(bundle) => find_mut(bundle.primitive.as_mut_slice(), id),
         }
     })
 }
@@ -278,7 +266,7 @@ fn record_failure(
     let base = resource.split(':').next().unwrap_or(resource);
     let agent = agent.or_else(|| match &mut find_mut(&mut situation.configuration_mut().resources, base)?.kind {
         ResourceKind::Primitive(agent) => agent.clone().map(Arc::new),
-        ResourceKind::Group(_) | ResourceKind::Clone(_) | ResourceKind::Bundle(_) => None,
+        ResourceKind::Group(_) | ResourceKind::Clone(_) => None,
     });
     let agent = agent.ok_or_else(|| format!("there is no resource {resource} with an agent of its own"))?;
     let status = status_mut(situation, node)?;

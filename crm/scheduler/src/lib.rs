@@ -6,10 +6,12 @@
 //!
 //! Each stage reads the results of earlier stages and returns a new value.
 
-pub mod actions;
+#![warn(unreachable_pub)]
+
+mod actions;
 pub mod assign;
 pub mod audit;
-pub mod cause;
+mod cause;
 pub mod check;
 pub mod constraint;
 pub mod cut;
@@ -21,7 +23,7 @@ pub mod index;
 pub mod injection;
 pub mod look_ahead;
 pub mod loss;
-pub mod order;
+mod order;
 pub mod outcome;
 pub mod pending;
 pub mod reason;
@@ -32,12 +34,11 @@ pub mod schedule;
 pub mod simulate;
 pub mod situation;
 pub mod steps;
-pub mod summary;
+mod summary;
 pub mod word;
 
 use schedule::Schedule;
 use situation::Situation;
-use std::collections::BTreeSet;
 
 /// Returns the plan for a situation. Equal arguments give byte-identical results.
 #[must_use]
@@ -53,7 +54,7 @@ pub fn plan_facts(facts: &facts::Facts<'_>) -> Schedule {
 
 /// Like [`plan_facts`], and also returns the assignment that the plan implements.
 #[must_use]
-pub fn plan_with_assignment(facts: &facts::Facts<'_>) -> (Schedule, assign::Assignment) {
+pub(crate) fn plan_with_assignment(facts: &facts::Facts<'_>) -> (Schedule, assign::Assignment) {
     let constraints = constraint::resolve(facts);
     let assignment = assign::assign(facts, &constraints);
     let schedule = plan_assignment(facts, &constraints, &assignment);
@@ -90,23 +91,12 @@ fn plan_assignment(
     schedule
 }
 
-/// Returns all actions that implement an assignment, with their order. A guest node counts as lost if the node that
-/// runs its host would be fenced before all resources in the guest node are stopped.
+/// Returns all actions that implement an assignment, with their order.
 #[must_use]
 pub fn ordered_actions(
     facts: &facts::Facts<'_>,
     constraints: &constraint::Constraints,
     assignment: &assign::Assignment,
 ) -> order::OrderedGraph {
-    let mut ended = BTreeSet::new();
-    loop {
-        let graph = actions::plan(facts, constraints, assignment, &ended);
-        let ordered = order::order_actions(facts, constraints, assignment, graph);
-        let outlived = order::guest::guests_ending_with_host(facts, &ordered);
-        if outlived.is_subset(&ended) {
-            return ordered;
-        }
-        // Each further round adds at least one guest node to `ended`, so the loop ends.
-        ended.extend(outlived);
-    }
+    order::order_actions(facts, constraints, assignment, actions::plan(facts, constraints, assignment))
 }

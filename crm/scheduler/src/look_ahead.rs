@@ -14,7 +14,6 @@ use crate::audit::audit;
 use crate::constraint::Constraints;
 use crate::facts::Facts;
 use crate::graph::Carrier;
-use crate::index::NodeIx;
 use crate::reason::Reason;
 use crate::schedule::{Schedule, ScheduledAction, ScheduledOperation};
 use crate::word::without_instance_number;
@@ -70,7 +69,6 @@ pub fn find_steady_plan<'a>(
             let steady = direct_plan::plan_directly(facts, constraints, assignment, &end, &Reason::LeadsOn);
             let better = fenced_nodes(schedule).is_subset(&fenced_nodes(&steady.schedule))
                 && resources_taken_down(&steady.schedule).is_subset(&taken_down)
-                && !waits_for_boot(facts, schedule, &steady.schedule)
                 && audit(facts.situation, &steady.schedule).is_empty()
                 && matches!(
                     simulation::look_ahead(facts, constraints, &steady.assignment, &steady.schedule),
@@ -173,23 +171,4 @@ fn resources_taken_down(schedule: &Schedule) -> BTreeSet<String> {
     let migrated: BTreeSet<&str> = named(&[OperationName::MigrateTo, OperationName::MigrateFrom]).collect();
     let down = named(&DOWN_OPERATIONS).filter(|it| !migrated.contains(it));
     down.map(|it| without_instance_number(it).to_owned()).collect()
-}
-
-/// Returns `true` if `other` delays a start that `schedule` runs immediately, because it uses a node that has to boot
-/// first: a fenced remote node, or a guest node whose host starts.
-fn waits_for_boot(facts: &Facts<'_>, schedule: &Schedule, other: &Schedule) -> bool {
-    let fenced = fenced_nodes(other);
-    let starts = || other.actions.iter().filter(|it| it.calls_agent(OperationName::Start));
-    let boots = |node: NodeIx| {
-        let host = facts[node].container().map(|host| &facts[host].id);
-        let host_starts = host.is_some_and(|host| starts().any(|it| it.resource.as_ref() == Some(host)));
-        host_starts || (facts[node].is_remote() && fenced.contains(facts[node].name.as_str()))
-    };
-    let waits = |it: &&ScheduledAction| it.node.as_deref().and_then(|name| facts.node_named(name)).is_some_and(boots);
-    starts().filter(waits).any(|it| {
-        let elsewhere = |at_once: &ScheduledAction| {
-            at_once.calls_agent(OperationName::Start) && at_once.resource == it.resource && at_once.node != it.node
-        };
-        schedule.actions.iter().any(elsewhere)
-    })
 }

@@ -117,7 +117,7 @@ pub fn simulate_until_idle(situation: &Situation) -> Option<Situation> {
 #[must_use]
 pub fn simulate_losses(rest: &Situation, size: usize, may_act: &dyn Fn(&BTreeSet<&str>) -> bool) -> Vec<Loss> {
     let before = Outcome::from_facts(&facts::read(rest));
-    let members = before.nodes.iter().filter(|node| node.online && node.kind == "member");
+    let members = before.nodes.iter().filter(|node| node.online);
     let online: Vec<&str> = members.map(|node| node.name.as_str()).collect();
     let losses = subsets(&online, size).into_iter().map(|lost| {
         let left = online.iter().filter(|node| !lost.contains(node)).copied().collect();
@@ -175,9 +175,9 @@ fn explain_severe_effects(settled: &Situation, effects: &mut [Effect]) {
     let (stops, demotes) = (asked(&stopped, first_obstacles), asked(&demoted, missing_promotions));
     // Explain a clone that is promoted nowhere only once, and not again for each resource that depends on it.
     let clones = demotes.iter().flatten().filter_map(|block| block.behind.as_deref());
-    let told: Vec<&str> = stopped.iter().map(String::as_str).chain(clones).collect();
+    let listed: Vec<&str> = stopped.iter().map(String::as_str).chain(clones).collect();
     let mut lines: Vec<(&str, String)> = Vec::new();
-    lines.extend(stopped.iter().zip(&stops).filter_map(|(name, it)| Some((&**name, it.as_ref()?.short_line(&told)))));
+    lines.extend(stopped.iter().zip(&stops).filter_map(|(name, it)| Some((&**name, it.as_ref()?.short_line(&listed)))));
     lines.extend(demoted.iter().zip(&demotes).filter_map(|(name, it)| Some((&**name, it.as_ref()?.line()))));
     for effect in effects.iter_mut().filter(|effect| effect.kind.is_severe()) {
         if let Some((_, line)) = lines.iter().find(|(name, _)| *name == effect.resource) {

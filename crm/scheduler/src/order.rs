@@ -1,33 +1,31 @@
 //! Orders the actions of a transition and determines which of them are possible.
 //!
 //! ```text
-//! add pseudo-actions for groups, clones and bundles -> turn relations into edges between actions
+//! add pseudo-actions for groups and clones -> turn relations into edges between actions
 //!   -> propagate need and impossibility along the edges -> add notifications -> remove cycles
 //! ```
 
-pub mod bundle;
-pub mod capacity;
-pub mod clone;
-pub mod colocation;
-pub mod constraint;
-pub mod cycle;
-pub mod cycle_search;
-pub mod edge;
-pub mod firmness;
-pub mod group;
-pub mod guest;
-pub mod migration;
-pub mod notify;
-pub mod propagate;
-pub mod pseudo_action;
-pub mod renamed;
-pub mod stuck;
+pub(crate) mod capacity;
+pub(crate) mod clone;
+pub(crate) mod colocation;
+pub(crate) mod constraint;
+pub(crate) mod cycle;
+pub(crate) mod cycle_search;
+pub(crate) mod edge;
+pub(crate) mod firmness;
+pub(crate) mod group;
+pub(crate) mod migration;
+pub(crate) mod notify;
+pub(crate) mod propagate;
+pub(crate) mod pseudo_action;
+pub(crate) mod renamed;
+pub(crate) mod stuck;
 
 use crate::actions::probe;
 use crate::assign::Assignment;
 use crate::constraint::Constraints;
 use crate::facts::Facts;
-use crate::graph::{Action, Carrier, Graph, Task, Terms};
+use crate::graph::{Action, Graph, Task, Terms};
 use constraint::EdgeBuilder;
 use edge::Edges;
 use pseudo_action::{Verb, Wholes};
@@ -41,17 +39,16 @@ pub struct OrderedGraph {
     pub edges: Edges,
 }
 
-/// Adds the relations that result from constraints, clones, groups and bundles, and propagates need and impossibility
+/// Adds the relations that result from constraints, clones and groups, and propagates need and impossibility
 /// along them until nothing changes.
 #[must_use]
-pub fn order_actions(
+pub(crate) fn order_actions(
     facts: &Facts<'_>,
     constraints: &Constraints,
     assignment: &Assignment,
     mut graph: Graph,
 ) -> OrderedGraph {
-    let hosts = facts.resources.iter().map(|it| it.container).collect();
-    let mut edges = Edges { hosts, ..Edges::default() };
+    let mut edges = Edges::default();
     let wholes = Wholes::create(facts, &mut graph);
     let relating = &mut EdgeBuilder { facts, assignment, wholes: &wholes, graph: &mut graph, edges: &mut edges };
     constraint::relate_constraints(constraints, relating);
@@ -59,7 +56,6 @@ pub fn order_actions(
     wholes.relate_parts(facts, relating.graph, relating.edges);
     group::relate_groups(relating);
     clone::relate_clones(facts, &graph, &wholes, &mut edges);
-    bundle::relate_bundles(facts, &graph, &wholes, &mut edges);
     colocation::relate_colocations(facts, constraints, &mut graph, &wholes, &mut edges);
     capacity::relate_capacity(facts, &mut graph, &mut edges);
     crate::actions::add_final_relations(facts, assignment, &mut graph);
@@ -68,7 +64,6 @@ pub fn order_actions(
     let mut relating = EdgeBuilder { facts, assignment, wholes: &wholes, graph: &mut graph, edges: &mut edges };
     relating.add_impossible_actions(&relations);
     edges.add_relations(&graph, &wholes, &relations);
-    drop_host_delays(facts, &graph, &mut edges);
     let before = edges.list.len();
     loop {
         propagate::propagate(&mut graph, &edges.list, |action| is_unmanaged(assignment, action));
@@ -85,7 +80,6 @@ pub fn order_actions(
         edges.list.truncate(before);
     }
     notify::add_notifications(facts, assignment, &mut graph, &wholes, &mut edges);
-    guest::order_after_host_stop(facts, &graph, &mut edges);
     renamed::relate_renamed(facts, &graph, &mut edges);
     wholes.await_parts(facts, &graph, &mut edges);
     wholes.delay_repeated_starts(facts, &graph, &mut edges);
@@ -109,22 +103,4 @@ fn drop_superfluous(graph: &mut Graph, edges: &Edges) {
             graph[edge.first].needed = false;
         }
     }
-}
-
-/// Removes edges that would delay the stop of a guest node's host. Stops inside the guest are implied by that stop, and
-/// probes of resources in the host need not finish first.
-fn drop_host_delays(facts: &Facts<'_>, graph: &Graph, edges: &mut Edges) {
-    edges.list.retain(|edge| {
-        let (first, then) = (&graph[edge.first], &graph[edge.then]);
-        if let (Some(one), Some(other)) = (first.key.resource, then.key.resource)
-            && (first.key.task, first.key.interval_ms, then.key.task) == (Task::Monitor, 0, Task::Stop)
-            && facts[one].container == Some(other)
-        {
-            return false;
-        }
-        let down = matches!(first.key.task, Task::Stop | Task::Demote) && then.key.task == Task::Stop;
-        let Some(guest) = first.key.node.filter(|_| down && first.carrier == Carrier::Nobody) else { return true };
-        let ends = [facts[guest].container(), facts[guest].connection];
-        !(facts[guest].is_guest() && then.key.resource.is_some() && ends.contains(&then.key.resource))
-    });
 }

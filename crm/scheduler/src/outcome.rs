@@ -1,20 +1,17 @@
 //! State of the nodes and active resources of a situation, by name.
 
 use crate::facts::Facts;
-use crate::facts::bundle::Replica;
-use crate::facts::node::NodeKind;
-use crate::facts::resource::{Kind, Resource};
-use crate::index::{NodeIx, ResourceIx};
+use crate::facts::resource::Resource;
+use crate::index::NodeIx;
 use crate::role::Role;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
 
 /// Nodes and the resources that are active on them.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outcome {
     /// All nodes, sorted by name.
     pub nodes: Vec<NodeOutcome>,
-    /// Active primitives and bundle replicas, one entry per node.
+    /// Active primitives, one entry per node.
     pub resources: Vec<ResourceOutcome>,
 }
 
@@ -40,7 +37,7 @@ pub struct NodeOutcome {
 /// Active resource on one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ResourceOutcome {
-    /// Name of the primitive, instance or bundle replica (`web-0`).
+    /// Name of the primitive or instance.
     pub resource: String,
     /// Role on this node.
     pub role: Role,
@@ -54,10 +51,10 @@ impl Outcome {
     pub fn from_facts(facts: &Facts<'_>) -> Outcome {
         let nodes = facts.nodes.iter().map(|node| NodeOutcome {
             name: node.name.clone(),
-            kind: match node.kind {
-                NodeKind::Member => "member",
-                NodeKind::Remote => "remote",
-                NodeKind::Guest { .. } => "guest",
+            kind: match node.attributes.get("#kind").map(String::as_str) {
+                Some("remote") => "remote",
+                Some("container") => "guest",
+                _ => "member",
             }
             .to_string(),
             online: node.online,
@@ -67,36 +64,12 @@ impl Outcome {
             maintenance: node.maintenance,
         });
         let mut outcome = Outcome { nodes: nodes.collect(), resources: Vec::new() };
-        let bundled = inside_bundles(facts);
-        for at in facts.all_resources() {
-            let resource = &facts[at];
-            match &resource.kind {
-                Kind::Bundle(replicas) => {
-                    for replica in replicas {
-                        outcome.add_replica(facts, resource, replica);
-                    }
-                }
-                Kind::Primitive if !resource.implicit && !bundled.contains(&at) => {
-                    for &node in &resource.on {
-                        outcome.add_active(&resource.id, role_on(resource, node), &facts[node].name);
-                    }
-                }
-                Kind::Primitive | Kind::Group | Kind::Clone => {}
+        for resource in facts.resources.iter().filter(|it| it.is_primitive()) {
+            for &node in &resource.on {
+                outcome.add_active(&resource.id, role_on(resource, node), &facts[node].name);
             }
         }
         outcome
-    }
-
-    fn add_replica(&mut self, facts: &Facts<'_>, bundle: &Resource<'_>, replica: &Replica) {
-        let container = &facts[replica.container];
-        let inside = replica.child.map(|child| &facts[child]);
-        for &node in &container.on {
-            let role = match inside {
-                Some(child) => child.on.first().map_or(child.role, |&inside| role_on(child, inside)),
-                None => role_on(container, node),
-            };
-            self.add_active(&format!("{}-{}", bundle.id, replica.index), role, &facts[node].name);
-        }
     }
 
     fn add_active(&mut self, resource: &str, role: Role, node: &str) {
@@ -109,16 +82,4 @@ impl Outcome {
 fn role_on(resource: &Resource<'_>, node: NodeIx) -> Role {
     let own = resource.roles_on.iter().find(|(on, _)| *on == node);
     own.map_or(resource.role, |(_, role)| *role)
-}
-
-/// Returns all resources inside bundles. The outcome lists their replicas instead.
-fn inside_bundles(facts: &Facts<'_>) -> BTreeSet<ResourceIx> {
-    let mut inside = BTreeSet::new();
-    for at in facts.all_resources() {
-        // Parents come before their children.
-        if facts[at].parent.is_some_and(|parent| facts[parent].is_bundle() || inside.contains(&parent)) {
-            inside.insert(at);
-        }
-    }
-    inside
 }

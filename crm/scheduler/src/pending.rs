@@ -121,7 +121,7 @@ fn related_primitives(
         };
         around.iter().filter(|it| facts[**it].is_group()).for_each(|group| add(*group, None));
         for it in &constraints.orders {
-            let side_by_side = facts[it.first].is_collective() && facts[it.then].is_collective();
+            let side_by_side = facts[it.first].is_clone() && facts[it.then].is_clone();
             let on = (side_by_side && facts[it.then].meta.interleave).then_some(order.node);
             let needed = if it.symmetry == OrderSymmetry::Inverse { it.then } else { it.first };
             if it.enough.is_some() && order.is_counted_by(it.first_task) && is_meant(needed) {

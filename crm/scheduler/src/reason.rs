@@ -21,8 +21,6 @@ pub enum Reason {
     Maintenance,
     /// The named node requested a shutdown.
     Leaving(String),
-    /// The remote node behind this connection is shutting down.
-    RemoteLeaves,
     /// A required ticket is not granted, or is in standby.
     Ticket {
         /// Name of the ticket.
@@ -84,14 +82,12 @@ pub enum Reason {
         /// Name of the node.
         node: String,
         /// Meaning of the exit code, and the agent's message.
-        said: String,
+        agent_reason: String,
     },
     /// The node is not fenced for this failure (`fencing-limit` is reached, or the other nodes would lose quorum).
     FencingLimit(Box<Reason>),
     /// The resource failed, and the failed operation is not known.
     Failed,
-    /// A resource inside this one failed.
-    ContentFailed,
     /// The failure expired (`failure-timeout`).
     FailureExpired,
     /// The resource failed too often on a node (`migration-threshold`).
@@ -114,12 +110,6 @@ pub enum Reason {
     MigrationInterrupted,
     /// A node was lost during the migration of the resource.
     MigrationCutOff,
-    /// A failed connection is retried later (`reconnect_interval`).
-    ConnectionRetried,
-    /// No node can connect to the named remote node.
-    Unconnectable(String),
-    /// The named resource, which hosts the guest node, stops.
-    HostStops(String),
     /// A node is unclean: it is not known to be stopped safely.
     NodeUnclean {
         /// Name of the node.
@@ -166,7 +156,7 @@ pub enum Reason {
         because: Option<Box<Reason>>,
     },
     /// The resource is assigned to this node in this role.
-    Wished(Role),
+    Assigned(Role),
     /// The instance was promoted and is no longer selected for promotion.
     NotPromoted,
     /// The resource goes directly to its final node, which avoids another move.
@@ -202,7 +192,7 @@ pub enum Reason {
     /// The resource must not run here, and a recurring monitor checks this.
     WatchedStopped,
     /// The clone notifies its instances of every step (`notify`).
-    Told,
+    Notification,
     /// The action follows from a change of another resource.
     Follows {
         /// Name of the other resource.
@@ -248,8 +238,6 @@ pub enum ResourceEvent {
 pub enum NodeTrouble {
     /// The state of the node is unknown, and it must be fenced.
     Unclean,
-    /// The connection to a remote or guest node is down.
-    NotConnected,
     /// The node is not a member.
     Offline,
     /// The node is shutting down.
@@ -274,17 +262,17 @@ impl Reason {
         }
     }
 
-    /// Returns the same reason with the agent's description of the underlying failure. `said` returns the description
+    /// Returns the same reason with the agent's description of the underlying failure. `agent_reason` returns it
     /// for a resource, operation, node and exit code. `None` if there is no underlying failure or no description.
     #[must_use]
     pub fn with_agent_message(
         &self,
-        said: &impl Fn(&str, OperationName, &str, i32) -> Option<String>,
+        agent_reason: &impl Fn(&str, OperationName, &str, i32) -> Option<String>,
     ) -> Option<Reason> {
-        let inner = |because: &Reason| Some(Box::new(because.with_agent_message(said)?));
+        let inner = |because: &Reason| Some(Box::new(because.with_agent_message(agent_reason)?));
         match self {
             Reason::OperationFailed { resource, operation, node, exit_code } => Some(Reason::AgentFailed {
-                said: said(resource, *operation, node, *exit_code)?,
+                agent_reason: agent_reason(resource, *operation, node, *exit_code)?,
                 resource: resource.clone(),
                 operation: *operation,
                 node: node.clone(),

@@ -45,13 +45,13 @@ pub fn holds(rule: &Rule, context: &RuleContext) -> bool {
 /// Returns the next time (milliseconds since 1970) at which the result of [`holds`] may change. `None` if the result no
 /// longer depends on the time.
 #[must_use]
-pub fn next_change_ms(rule: &Rule, now_ms: i64) -> Option<i64> {
+pub(crate) fn next_change_ms(rule: &Rule, now_ms: i64) -> Option<i64> {
     next_change_at(rule, now_ms, 0)
 }
 
 /// Returns the name of a node attribute, with `%0` to `%9` replaced by a pattern's matches.
 #[must_use]
-pub fn expand_captures<'n>(name: &'n str, captures: &[String]) -> Cow<'n, str> {
+pub(crate) fn expand_captures<'n>(name: &'n str, captures: &[String]) -> Cow<'n, str> {
     if captures.is_empty() || !name.contains('%') {
         return Cow::Borrowed(name);
     }

@@ -4,7 +4,8 @@ mod operation;
 mod write;
 
 pub use operation::{ExpectedResult, Mark, ScheduledOperation};
-pub use write::{is_in_transition, is_order_in_transition, write_schedule};
+pub use write::write_schedule;
+pub(crate) use write::{is_in_transition, is_order_in_transition};
 
 use crate::graph::Carrier;
 use crate::reason::Reason;

@@ -14,7 +14,7 @@ pub use config::{
     TicketConstraint,
 };
 pub use history::{OperationHistory, OperationStatus, ResourceHistory, Restart, operation_named, sort_operations};
-pub use node::{FailureRecord, NodeStatus, Ticket};
+pub use node::{FailureRecord, NodeStatus, Presence, Ticket};
 
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -52,10 +52,7 @@ impl Situation {
         let status = members.map(|node| NodeStatus {
             id: node.id.clone(),
             name: node.name.clone(),
-            member: Some(true),
-            peer: Some(true),
-            join: Some("member".to_owned()),
-            expected: Some("member".to_owned()),
+            presence: Presence::Online,
             ..NodeStatus::default()
         });
         let (status, dc) = (status.collect(), configuration.nodes.first().map(|node| node.name.clone()));

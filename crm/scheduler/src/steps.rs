@@ -36,7 +36,7 @@ pub fn sort_actions(actions: &[ActionDependencies]) -> Vec<usize> {
 
 /// Returns the indexes below `count`, each after those in its list `after`, and separately those in or after a cycle.
 #[must_use]
-pub fn sort_by_dependencies<'a>(count: usize, after: impl Fn(usize) -> &'a [usize]) -> (Vec<usize>, Vec<usize>) {
+pub(crate) fn sort_by_dependencies<'a>(count: usize, after: impl Fn(usize) -> &'a [usize]) -> (Vec<usize>, Vec<usize>) {
     let mut waiting = vec![0_usize; count];
     let mut behind: Vec<Vec<usize>> = vec![Vec::new(); count];
     for (at, waiting) in waiting.iter_mut().enumerate() {
@@ -157,7 +157,7 @@ impl NumberSet {
 mod tests {
     use super::{ActionDependencies, MAX_STEPS, describe_start, list_steps};
 
-    fn told(actions: &[(bool, &[usize])]) -> Vec<(usize, String)> {
+    fn listed(actions: &[(bool, &[usize])]) -> Vec<(usize, String)> {
         let actions: Vec<ActionDependencies> = actions
             .iter()
             .map(|(is_mark, after)| ActionDependencies { is_mark: *is_mark, after: after.to_vec() })
@@ -167,14 +167,14 @@ mod tests {
 
     #[test]
     fn marks_are_looked_through_and_what_follows_is_left_out() {
-        let told = told(&[(false, &[]), (true, &[0]), (false, &[1]), (false, &[0, 1, 2]), (false, &[])]);
+        let listed = listed(&[(false, &[]), (true, &[0]), (false, &[1]), (false, &[0, 1, 2]), (false, &[])]);
         let expected = [(0, "at once"), (2, "after 1"), (3, "after 2"), (4, "at once")];
-        assert_eq!(told, expected.map(|(action, when)| (action, when.to_owned())));
+        assert_eq!(listed, expected.map(|(action, when)| (action, when.to_owned())));
     }
 
     #[test]
     fn a_circle_comes_last_and_does_no_harm() {
-        assert_eq!(told(&[(false, &[1]), (false, &[0]), (false, &[9])]).len(), 3);
+        assert_eq!(listed(&[(false, &[1]), (false, &[0]), (false, &[9])]).len(), 3);
     }
 
     #[test]

@@ -10,7 +10,12 @@ use crate::schedule::{Change, ChangeKind};
 
 /// Returns the changes: fencing first, then resources in the order of the facts.
 #[must_use]
-pub fn summarize(facts: &Facts<'_>, assignment: &Assignment, graph: &Graph, causes: &Causes<'_, '_>) -> Vec<Change> {
+pub(crate) fn summarize(
+    facts: &Facts<'_>,
+    assignment: &Assignment,
+    graph: &Graph,
+    causes: &Causes<'_, '_>,
+) -> Vec<Change> {
     let mut changes: Vec<Change> =
         graph.actions.iter().filter_map(|action| fencing_change(facts, action, causes)).collect();
     for at in facts.all_resources().filter(|at| facts[*at].is_primitive()) {
@@ -42,7 +47,6 @@ fn fencing_change(facts: &Facts<'_>, action: &Action, causes: &Causes<'_, '_>) -
 /// Primitive with its current and target state.
 struct PrimitiveChange<'s, 'a> {
     facts: &'s Facts<'a>,
-    assignment: &'s Assignment,
     graph: &'s Graph,
     causes: &'s Causes<'s, 'a>,
     at: ResourceIx,
@@ -73,7 +77,6 @@ impl<'s, 'a> PrimitiveChange<'s, 'a> {
         };
         PrimitiveChange {
             facts,
-            assignment,
             graph,
             causes,
             at,
@@ -163,12 +166,9 @@ impl<'s, 'a> PrimitiveChange<'s, 'a> {
         }
     }
 
-    /// Returns `true` if the start is impossible, or if the connection or host of its node will not run.
+    /// Returns `true` if the start is impossible.
     fn cannot_start(&self) -> bool {
-        let connection = self.to.and_then(|node| self.facts[node].connection);
-        let host = connection.and_then(|connection| self.facts[connection].container);
-        let nowhere = |needs: ResourceIx| self.assignment.node(needs).is_none();
-        self.start.is_some_and(|start| !start.possible) || connection.into_iter().chain(host).any(nowhere)
+        self.start.is_some_and(|start| !start.possible)
     }
 
     /// Returns `true` if a start is impossible because the interleaved clone has no instance on the node, or only one
@@ -188,7 +188,7 @@ impl<'s, 'a> PrimitiveChange<'s, 'a> {
         false
     }
 
-    /// Returns `true` if the resource failed, by itself or with its guest node.
+    /// Returns `true` if the resource failed.
     fn has_failed(&self) -> bool {
         self.facts[self.at].failed
     }

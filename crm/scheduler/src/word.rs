@@ -18,7 +18,7 @@ const MAX_LISTED: usize = 8;
 
 /// Returns a message for an unknown name, with the most similar known name or else a list of known names.
 #[must_use]
-pub fn unknown_name_message<'a>(what: &str, name: &str, known: impl IntoIterator<Item = &'a str>) -> String {
+pub(crate) fn unknown_name_message<'a>(what: &str, name: &str, known: impl IntoIterator<Item = &'a str>) -> String {
     let mut names: Vec<&str> = Vec::new();
     for known in known {
         if !names.contains(&known) {

@@ -1,9 +1,10 @@
 //! Responses to clients that change the cluster: a durable change is done once a quorum of nodes has stored it, any
 //! other change once it is applied.
 
-use crate::cib::{Applied, Cib, CibChange, DurableChange, Generation, JobChange, JobRun, Revision};
-use crate::control::{ControlResponse, Refusal};
-use crate::node::ClientId;
+use crate::shell::ClientId;
+use api::control::{ControlResponse, Refusal};
+use api::{JobRun, Revision};
+use cib::{Applied, Cib, CibChange, DurableChange, Generation, JobChange};
 use config::NodeId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
@@ -45,12 +46,12 @@ struct WaitingClient {
 pub(crate) type ClientResponse = (ClientId, ControlResponse);
 
 /// Returns `true` if the durable part of the CIB has the effect of a change.
-fn has_effect(cib: &Cib, wish: DurableChange<'_>) -> bool {
-    match wish {
+fn has_effect(cib: &Cib, wanted: DurableChange<'_>) -> bool {
+    match wanted {
         DurableChange::File(text) => cib.durable.text == text,
         DurableChange::Override(edit) => !edit.apply_to(&mut cib.durable.overrides.clone()),
         DurableChange::Attribute(note) => cib.attribute(&note.subject, &note.name) == note.value.as_deref(),
-        DurableChange::Votes(nodes) => cib.roll().latest().nodes() == *nodes,
+        DurableChange::Votes(nodes) => cib.votes().roll().latest().nodes() == *nodes,
         DurableChange::Quorum(forced) => cib.durable.forced.as_ref() == Some(forced),
         DurableChange::Protocol(version) => cib.durable.protocol >= version,
         DurableChange::Reboots(after) => cib.durable.reboots == *after,
@@ -69,7 +70,8 @@ fn has_effect(cib: &Cib, wish: DurableChange<'_>) -> bool {
 
 /// Returns `true` if one disk is enough for a durable change, although the ring has more nodes.
 fn is_only_copy(cib: &Cib) -> bool {
-    (cib.roll().settled.nodes().len() == 1 || cib.online_members().len() == 1) && cib.config.ring_nodes().count() > 1
+    (cib.votes().roll().settled.nodes().len() == 1 || cib.cluster().online_members().len() == 1)
+        && cib.config.ring_nodes().count() > 1
 }
 
 fn unknown_outcome(why: &str) -> ControlResponse {
@@ -183,13 +185,13 @@ impl PendingResponses {
                 answers.extend(is_late.then(|| (client, unknown_outcome("other changes were made meanwhile"))));
                 return !is_late;
             }
-            let Some(wish) = entry.change.durable_change() else {
+            let Some(wanted) = entry.change.durable_change() else {
                 answers.push((client, ControlResponse::done(cib.durable.revision, true)));
                 return false;
             };
             // The change was applied here and kept, or is in effect now: a quorum of this view will store it.
             let is_kept = entry.applied.is_some() && carried;
-            if is_kept || has_effect(cib, wish) {
+            if is_kept || has_effect(cib, wanted) {
                 entry.revision = if is_kept { entry.revision } else { cib.durable.revision };
                 entry.applied = Some(generation);
                 return true;
@@ -236,7 +238,7 @@ impl PendingResponses {
 
     /// Returns `true` if every later partition with quorum has a member that has stored this version, or a later one.
     pub(crate) fn is_secured(&self, generation: Generation, cib: &Cib, members: &BTreeSet<NodeId>) -> bool {
-        cib.roll().is_secured(|node| self.has_stored(node, generation), members)
+        cib.votes().roll().is_secured(|node| self.has_stored(node, generation), members)
     }
 
     /// Returns responses for changes that enough members have stored: every later partition with quorum has one of
@@ -251,7 +253,7 @@ impl PendingResponses {
         for mut waiting in waiting {
             // Forced quorum begins another history, and deletes tickets.
             if waiting.applied.is_some_and(|applied| applied.term.epoch != cib.durable.generation.term.epoch) {
-                if !waiting.change.durable_change().is_some_and(|wish| has_effect(cib, wish)) {
+                if !waiting.change.durable_change().is_some_and(|wanted| has_effect(cib, wanted)) {
                     answers.push((waiting.client, unknown_outcome("quorum was forced while it was being stored")));
                     continue;
                 }

@@ -1,8 +1,8 @@
 //! Reports of this node's views to arbiters, and their replies.
 
 use super::Controller;
-use crate::cib::{ArbiterReply, CibChange};
 use arbiter::{HeuristicsState, MAX_REVOKED, ViewReport};
+use cib::{ArbiterReply, CibChange};
 use config::{Arbiter, NodeId};
 use membership::RingId;
 use std::collections::BTreeMap;
@@ -33,7 +33,7 @@ impl Controller {
     /// Sends the decision of the arbiter with this fingerprint to all members of the view, unless they know it.
     pub(crate) fn on_arbiter(&mut self, arbiter: String, ring: &RingId, granted: bool) {
         let reply = ArbiterReply { arbiter, view: ring.number, granted };
-        let is_news = self.synced().is_none() || self.cib.is_new_reply(&reply);
+        let is_news = self.synced().is_none() || self.cib.votes().is_new_reply(&reply);
         if is_news && self.view().is_some_and(|view| view.ring == *ring) {
             self.submit_change(CibChange::Granted(reply));
         }

@@ -12,11 +12,12 @@
 //! send one at once, the agreed order decides which counts.
 
 use super::{Controller, ControllerOutput, ControllerPhase};
-use crate::cib::{Author, CibChange, ConfigBase, ProposedFile};
-use crate::control::{ControlResponse, Refusal};
-use crate::event::EventKind;
 use crate::message::Message;
-use crate::node::ClientId;
+use crate::shell::ClientId;
+use api::control::{ControlResponse, Refusal};
+use api::event::EventKind;
+use api::{Author, ConfigBase};
+use cib::{CibChange, ProposedFile};
 use config::{Config, NodeId, Problem, Severity};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -51,8 +52,8 @@ fn file_refusal(kind: Refusal, why: &str, hint: &str) -> ControlResponse {
     ControlResponse::Refused { kind, message, hint: Some(hint.to_owned()) }
 }
 
-fn busy_refusal(asker: &NodeId) -> ControlResponse {
-    let why = format!("{asker} is checking another cluster file with all members");
+fn busy_refusal(requester: &NodeId) -> ControlResponse {
+    let why = format!("{requester} is checking another cluster file with all members");
     file_refusal(Refusal::Conflict, &why, "check the plan again in a moment, then apply the file again")
 }
 
@@ -85,8 +86,8 @@ impl Controller {
     /// replies to its client.
     pub(super) fn on_ask(&mut self, from: &NodeId, number: u64, text: &str) {
         let ControllerPhase::Synced(synced) = &mut self.phase else { return };
-        if let Some((asker, _)) = &synced.question {
-            let response = busy_refusal(asker);
+        if let Some((requester, _)) = &synced.question {
+            let response = busy_refusal(requester);
             if *from == self.me
                 && let Some(inquiry) = self.inquiry.take_if(|inquiry| inquiry.number == number)
             {
@@ -124,8 +125,8 @@ impl Controller {
     /// Sends this node's reply to the open check request.
     pub(crate) fn send_consent(&mut self, able: Result<(), String>) {
         let ControllerPhase::Synced(synced) = &self.phase else { return };
-        let Some((asker, number)) = synced.question.clone() else { return };
-        self.multicast(&Message::Reply { ring: synced.view.ring.clone(), asker, number, refusal: able.err() });
+        let Some((requester, number)) = synced.question.clone() else { return };
+        self.multicast(&Message::Reply { ring: synced.view.ring.clone(), requester, number, refusal: able.err() });
     }
 
     pub(super) fn on_reply(&mut self, from: &NodeId, to: &InquiryId, refusal: Option<String>) {

@@ -1,7 +1,7 @@
 //! Queue of this node's changes that are not applied yet. They are sent once in each view, in order, until a view
 //! applies them: a view that ends may have lost them.
 
-use crate::cib::CibChange;
+use cib::CibChange;
 use std::collections::VecDeque;
 
 /// Maximum number of queued changes. A node with more cannot report to its cluster and must stop.

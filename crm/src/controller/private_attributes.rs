@@ -6,9 +6,9 @@
 //! not have them, and messages of the last view may be lost.
 
 use super::{Controller, ControllerPhase};
-use crate::cib::{MAX_ATTRIBUTES, RefusedChange};
-use crate::control::Refusal;
 use crate::message::Message;
+use api::control::Refusal;
+use api::{MAX_ATTRIBUTES, RefusedChange};
 use config::NodeId;
 use membership::{Incarnation, View};
 use std::collections::{BTreeMap, VecDeque};

@@ -5,8 +5,8 @@
 //! report.
 
 use super::{Controller, ControllerOutput, ControllerPhase, SyncedView};
-use crate::cib::Cib;
 use crate::message::{Message, Outlook};
+use cib::Cib;
 use config::NodeId;
 
 /// Work that the DC has left to do.
@@ -28,7 +28,7 @@ pub(super) struct DcReport {
     /// Number of actions started since that report.
     begun: u32,
     /// Last report that this node sent as DC; it may not be delivered yet.
-    said: Option<Outlook>,
+    announced: Option<Outlook>,
 }
 
 impl SyncedView {
@@ -74,14 +74,13 @@ impl Controller {
         let ControllerPhase::Synced(synced) = &mut self.phase else { return };
         let actions = u32::try_from(actions).unwrap_or(u32::MAX);
         let outlook = Outlook { plan, applied: synced.applied, actions, idle };
-        let known = synced
-            .dc_report
-            .said
-            .is_some_and(|said| said.plan == plan && said.idle == idle && (!idle || said.applied == outlook.applied));
+        let known = synced.dc_report.announced.is_some_and(|announced| {
+            announced.plan == plan && announced.idle == idle && (!idle || announced.applied == outlook.applied)
+        });
         if known {
             return;
         }
-        synced.dc_report.said = Some(outlook);
+        synced.dc_report.announced = Some(outlook);
         let ring = synced.view.ring.clone();
         self.multicast(&Message::Planned { ring, outlook });
     }

@@ -4,8 +4,8 @@
 //! new view.
 
 use super::{Controller, ControllerOutput, ControllerPhase, ViewContext};
-use crate::event::EventKind;
-use crate::node::Founding;
+use api::Founding;
+use api::event::EventKind;
 use config::NodeId;
 
 impl Controller {
@@ -59,8 +59,8 @@ impl Controller {
     /// has stored the current electorate in a quorate view.
     pub(super) fn on_member_stored(&mut self, node: &NodeId) {
         let ControllerPhase::Synced(synced) = &self.phase else { return };
-        let (told, joining_since) = (self.acknowledge.has_stored(node, synced.roll_since), synced.joining_since);
-        if synced.quorum.quorate && told && self.cib.status.blank.remove(node) {
+        let (is_stored, joining_since) = (self.acknowledge.has_stored(node, synced.roll_since), synced.joining_since);
+        if synced.quorum.quorate && is_stored && self.cib.status.blank.remove(node) {
             self.outputs.push(ControllerOutput::Joined);
             self.update_quorum();
         }

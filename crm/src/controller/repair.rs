@@ -5,10 +5,11 @@
 
 use super::acknowledge::CLIENT_TIMEOUT;
 use super::{Controller, ControllerOutput};
-use crate::cib::{CibChange, RefusedChange};
-use crate::control::{ControlResponse, Refusal};
-use crate::event::EventKind;
-use crate::node::ClientId;
+use crate::shell::ClientId;
+use api::RefusedChange;
+use api::control::{ControlResponse, Refusal};
+use api::event::EventKind;
+use cib::CibChange;
 use config::Config;
 use std::sync::Arc;
 use std::time::Instant;

@@ -6,8 +6,8 @@
 //! order on all members, and the view is synchronised there. A member that is late is excluded by a message, whose
 //! position is also the same for all.
 
-use crate::cib::{Durable, Generation, Lineage, Status};
 use crate::message::Hello;
+use cib::{Durable, Generation, Lineage, Status};
 use config::NodeId;
 use membership::{Incarnation, Versions, View};
 use std::collections::{BTreeMap, BTreeSet};
@@ -131,7 +131,8 @@ impl Syncing {
             return None;
         }
         let winner = self.winner()?.0.clone();
-        let members: BTreeMap<NodeId, Incarnation> = self.members().map(|(name, life)| (name.clone(), *life)).collect();
+        let members: BTreeMap<NodeId, Incarnation> =
+            self.members().map(|(name, incarnation)| (name.clone(), *incarnation)).collect();
         let snapshot = self.snapshots.remove(&winner).unwrap_or_default();
         let view = View { ring: self.view.ring.clone(), members, came_along: self.view.came_along.clone() };
         Some(Agreement { view, winner, snapshot, hellos: std::mem::take(&mut self.hellos) })
@@ -188,8 +189,8 @@ pub(crate) fn elect_dc(hellos: &BTreeMap<NodeId, Hello>, only_votes: impl Fn(&No
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cib::NodeStatus;
     use crate::message::ViewProgress;
+    use cib::NodeStatus;
     use membership::{Release, RingId};
 
     fn member(name: &str, oldest: u8, newest: u8) -> (NodeId, Hello) {

@@ -4,10 +4,10 @@
 use super::progress::DcReport;
 use super::sync::{self, Agreement, SnapshotParts, Syncing};
 use super::{Controller, ControllerOutput, ControllerPhase, SyncedView};
-use crate::cib::{Generation, NodeStatus};
-use crate::event::EventKind;
 use crate::message::{Hello, Message};
-use crate::node::Moment;
+use crate::shell::Moment;
+use api::event::EventKind;
+use cib::{Generation, NodeStatus};
 use config::NodeId;
 use membership::View;
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,11 +29,11 @@ impl Controller {
         let hello = Hello {
             ring: view.ring.clone(),
             lineage: self.cib.lineage(&view.members.keys().cloned().collect()),
-            is_alone: self.cib.roll().settled.votes.keys().eq([&self.me]),
+            is_alone: self.cib.votes().roll().settled.votes.keys().eq([&self.me]),
             founding_ms: self.founding.map(|_| now.wall_ms),
             revoked: durable.revoked.clone(),
-            busy: self.cib.busy_nodes_outside(&view),
-            unprobed: self.cib.unprobed_remote_nodes(),
+            busy: self.cib.cluster().busy_nodes_outside(&view),
+            unprobed: self.cib.cluster().unprobed_remote_nodes(),
             file: membership::codec::checksum(durable.text.as_bytes()),
             durable: durable.digest(),
             status: status.digest(),
@@ -115,12 +115,14 @@ impl Controller {
         self.cib.durable.generation = best.lineage.generation;
         self.cib.durable.revoked.extend(hellos.values().flat_map(|hello| hello.revoked.clone()));
         if let Some(status) = snapshot.status {
-            if self.since.is_some() && self.cib.counts_as_off(&self.me, &status) {
+            if self.since.is_some() && self.cib.cluster().counts_as_off(&self.me, &status) {
                 self.outputs.push(ControllerOutput::FencedAlive { is_member: false });
             }
             self.cib.adopt_status(status);
         }
-        hellos.values().for_each(|hello| self.cib.record_strays(hello));
+        hellos
+            .values()
+            .for_each(|hello| self.cib.record_strays(hello.lineage.generation, &hello.busy, &hello.unprobed));
         self.progress.quorate = best.progress.quorate;
         true
     }
@@ -134,7 +136,7 @@ impl Controller {
         let won = self.cib.durable.generation;
         let carried = winner == self.me || won.term == before.term && won.index >= before.index;
         let is_overtaken = self.cib.durable.changes.last() != last_change.as_ref();
-        let dc = sync::elect_dc(&hellos, |node| self.cib.is_vote_only(node));
+        let dc = sync::elect_dc(&hellos, |node| self.cib.cluster().is_vote_only(node));
         let blank = sync::members_without_data(&hellos);
         for node in blank.iter().filter(|node| hellos[*node].lineage.generation != Generation::default()) {
             let text = format!("{node} has an old disk: its vote counts again when it has stored the present state");
@@ -151,7 +153,9 @@ impl Controller {
         let own = hellos.into_iter().map(|(name, hello)| (name, hello.own)).collect();
         // The evidence of the winner is not older than its boot.
         let mut returned = view.members.clone();
-        returned.retain(|name, life| *name != winner && self.cib.status.nodes.last_incarnation(name) != Some(*life));
+        returned.retain(|name, incarnation| {
+            *name != winner && self.cib.status.nodes.last_incarnation(name) != Some(*incarnation)
+        });
         let mut turns = self.cib.begin_view(&view.members, &own);
         self.cib.doubt_given_up_nodes(&returned.into_keys().collect(), &mut turns);
         self.forgot = blank.contains(&self.me);

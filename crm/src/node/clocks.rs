@@ -1,7 +1,7 @@
 //! Time of the cluster, by which the DC runs jobs: the median of the members' clocks, so that one wrong clock does not
 //! decide.
 
-use super::Moment;
+use crate::shell::Moment;
 use config::NodeId;
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -11,7 +11,7 @@ const REPORT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Wall clocks of the other members of the view.
 #[derive(Debug, Default)]
-pub(super) struct Clocks {
+pub(crate) struct Clocks {
     /// Last report of each member, with the time of its delivery. A jump of this node's wall clock does not shift it.
     reports: BTreeMap<NodeId, Moment>,
     /// Time after which missing reports are ignored; `None` if none is missing.
@@ -22,25 +22,25 @@ pub(super) struct Clocks {
 
 impl Clocks {
     /// Creates the state for a new view with this number of members, each of which will report its clock.
-    pub(super) fn new(members: usize, now: Moment) -> Clocks {
+    pub(crate) fn new(members: usize, now: Moment) -> Clocks {
         let expected = members.saturating_sub(1);
         Clocks { reports: BTreeMap::new(), deadline: (expected > 0).then(|| now.at + REPORT_TIMEOUT), expected }
     }
 
     /// Records the clock that another member has reported.
-    pub(super) fn record(&mut self, node: &NodeId, wall_ms: u64, now: Moment) {
+    pub(crate) fn record(&mut self, node: &NodeId, wall_ms: u64, now: Moment) {
         self.reports.insert(node.clone(), Moment { at: now.at, wall_ms });
         self.deadline = self.deadline.filter(|_| self.reports.len() < self.expected);
     }
 
     /// Returns the time until which the median is unknown, because reports are missing.
-    pub(super) fn unknown_until(&self, now: Moment) -> Option<Instant> {
+    pub(crate) fn unknown_until(&self, now: Moment) -> Option<Instant> {
         self.deadline.filter(|deadline| now.at < *deadline)
     }
 
     /// Returns the median of all clocks, milliseconds since 1970. Of two middle ones it is the earlier: a late run does
     /// less harm than an early one.
-    pub(super) fn median_ms(&self, now: Moment) -> u64 {
+    pub(crate) fn median_ms(&self, now: Moment) -> u64 {
         let advance = |report: &Moment| {
             let since = now.at.saturating_duration_since(report.at).as_millis();
             report.wall_ms.saturating_add(u64::try_from(since).unwrap_or(u64::MAX))

@@ -1,14 +1,16 @@
 //! Duties of the DC: requests a plan when the state changes, runs the plan, and handles nodes that do not reply.
 
-use super::daemon_grace::ExpectedReturns;
-use super::electorate::ElectorateProposals;
-use super::guests::Guests;
-use super::scheduler_request::{RequestSubject, Requester};
-use super::{Effect, Member, Moment, SchedulerRequest, event_text};
-use crate::cib::{ChangeNews, Cib, CibChange, RefusedChange};
-use crate::event::EventKind;
+use super::fence::daemon_grace::ExpectedReturns;
+use super::peers::electorate::ElectorateProposals;
+use super::peers::guests::Guests;
+use super::plan::scheduler_request::{RequestSubject, Requester};
+use super::{Effect, Member, SchedulerRequest};
 use crate::schedule::{Graph, RestartPause, Schedule};
+use crate::shell::Moment;
 use crate::transition::{Engine, OrderDeadlines, OwedNotifications, Progress, TransitionCommand};
+use api::event::EventKind;
+use api::{RefusedChange, format_count};
+use cib::{ChangeNews, Cib, CibChange};
 use config::{Config, NodeId};
 use fencing::FencingPurpose;
 use membership::{Quorum, Term};
@@ -28,9 +30,9 @@ const MAX_OUTDATED_PLANS: u32 = 3;
 
 /// State of the DC. Every view starts with a new one.
 #[derive(Debug)]
-pub(super) struct DcState {
+pub(crate) struct DcState {
     /// Runs the plan.
-    pub(super) engine: Engine,
+    pub(crate) engine: Engine,
     overdue: OrderDeadlines,
     /// Reason why a new plan is due, if one is.
     stale: Option<String>,
@@ -39,11 +41,11 @@ pub(super) struct DcState {
     /// Number of consecutive plans that were outdated when they were finished.
     overtaken: u32,
     /// Last plan, for clients.
-    pub(super) planned: Option<Arc<Schedule>>,
+    pub(crate) planned: Option<Arc<Schedule>>,
     /// Configuration that the last plan was made for.
     planned_for: Option<Arc<Config>>,
     /// Warnings of the last plan, or the reason why there is none.
-    pub(super) warned: Vec<String>,
+    pub(crate) warned: Vec<String>,
     /// Number of messages applied in this view when the transition started.
     begun_at: u64,
     /// Number of consecutive transitions during which nothing was applied.
@@ -51,7 +53,7 @@ pub(super) struct DcState {
     /// Graph of the last transition that ended or was refused. If the next plan has the same, it is not run at once.
     spent: Option<Graph>,
     /// Number of plans made in this view.
-    pub(super) plans: u64,
+    pub(crate) plans: u64,
     /// Number of actions in the last plan if it repeated the previous one and is not run.
     repeated: usize,
     /// Set while the cluster is idle, which was reported as an event.
@@ -63,14 +65,14 @@ pub(super) struct DcState {
     counting: ElectorateProposals,
     /// Nodes whose fencing this DC has requested for quorum.
     fenced: BTreeSet<NodeId>,
-    pub(super) guests: Guests,
+    pub(crate) guests: Guests,
     view: u64,
     orders: u32,
 }
 
 impl DcState {
     /// Creates the state for a new view, with the notifications left over from the previous one.
-    pub(super) fn new(view: u64, cib: &Cib, now: Instant, owed: OwedNotifications) -> DcState {
+    pub(crate) fn new(view: u64, cib: &Cib, now: Instant, owed: OwedNotifications) -> DcState {
         let mut overdue = OrderDeadlines::default();
         overdue.track_orders(cib, now);
         DcState {
@@ -98,22 +100,22 @@ impl DcState {
         }
     }
 
-    pub(super) fn deadline(&self) -> Option<Instant> {
+    pub(crate) fn deadline(&self) -> Option<Instant> {
         [self.overdue.deadline(), self.recheck, self.counting.deadline()].into_iter().flatten().min()
     }
 
     /// Returns `true` if there is no plan yet and one is pending.
-    pub(super) fn awaits_plan(&self) -> bool {
+    pub(crate) fn awaits_plan(&self) -> bool {
         self.planned.is_none() && (self.asked.is_some() || self.stale.is_some())
     }
 
     /// Returns `true` if the cluster is idle, and no new plan is due.
-    pub(super) fn is_idle(&self) -> bool {
+    pub(crate) fn is_idle(&self) -> bool {
         self.idle && self.stale.is_none() && self.asked.is_none()
     }
 
     /// Returns `true` while a plan for the DC is being made.
-    pub(super) fn is_planning(&self) -> bool {
+    pub(crate) fn is_planning(&self) -> bool {
         self.asked.is_some()
     }
 
@@ -131,7 +133,7 @@ impl DcState {
     }
 
     /// Requests and runs plans. If this returns a request, the node must process it and call `run_plan` at once.
-    pub(super) fn act(
+    pub(crate) fn act(
         &mut self,
         member: &mut Member,
         now: Moment,
@@ -157,7 +159,7 @@ impl DcState {
             return None;
         }
         // Every plan depends on which devices need unfencing. Each member soon reports which metadata it could read.
-        if member.cib().unread_fence_agent().is_some() {
+        if member.cib().fencing().unread_fence_agent().is_some() {
             return None;
         }
         if returns.awaits_return(member) {
@@ -205,9 +207,11 @@ impl DcState {
     fn fence_for_quorum(&mut self, member: &mut Member, now: Moment) {
         let cib = member.cib();
         self.fenced.retain(|node| !cib.status.nodes.is_off(node));
-        let given_up = cib.voters_to_switch_off().filter(|node| member.is_quorate() && cib.can_switch_off(node));
+        let given_up =
+            cib.votes().voters_to_switch_off().filter(|node| member.is_quorate() && cib.cluster().can_switch_off(node));
         let opponent = member.quorum().and_then(|quorum| quorum.opponent.as_ref());
-        let opponent = opponent.filter(|node| cib.config.resources.is_empty() && !cib.is_in_maintenance(node));
+        let opponent =
+            opponent.filter(|node| cib.config.resources.is_empty() && !cib.cluster().is_in_maintenance(node));
         let due = given_up
             .chain(opponent)
             .filter(|node| !self.fenced.contains(*node) && member.startup_wait_end(now).is_none());
@@ -263,7 +267,7 @@ impl DcState {
     }
 
     /// Handles an order that the members have accepted or refused.
-    pub(super) fn on_order(
+    pub(crate) fn on_order(
         &mut self,
         member: &mut Member,
         now: Moment,
@@ -280,7 +284,7 @@ impl DcState {
     }
 
     /// Handles a change of the CIB.
-    pub(super) fn on_change(&mut self, member: &mut Member, now: Moment, news: &ChangeNews) {
+    pub(crate) fn on_change(&mut self, member: &mut Member, now: Moment, news: &ChangeNews) {
         match news {
             ChangeNews::Recorded { node, report } => self.overdue.clear_deadline(node, report, now.at),
             ChangeNews::Configured(renames) if !renames.is_empty() => self.overdue.track_orders(member.cib(), now.at),
@@ -291,7 +295,7 @@ impl DcState {
     }
 
     /// Handles a change that had no effect on the CIB.
-    pub(super) fn on_unchanged(&mut self, member: &mut Member, now: Moment, change: &CibChange) {
+    pub(crate) fn on_unchanged(&mut self, member: &mut Member, now: Moment, change: &CibChange) {
         match change {
             CibChange::RequestFencing { view, target, .. } if *view == self.view => {
                 let progress = self.engine.fencing_refused(target, member.cib());
@@ -304,7 +308,7 @@ impl DcState {
     }
 
     /// Handles a change of the votes within the view. `has_turned` is `true` if quorum was gained or lost.
-    pub(super) fn on_quorum(&mut self, member: &mut Member, now: Moment, has_turned: bool) {
+    pub(crate) fn on_quorum(&mut self, member: &mut Member, now: Moment, has_turned: bool) {
         self.counting.allow_repeat();
         if has_turned {
             let why = if member.is_quorate() { "quorum was gained" } else { "quorum was lost" };
@@ -313,7 +317,7 @@ impl DcState {
     }
 
     /// Handles a finished plan. Discards it if something has happened since the request that would abort a transition.
-    pub(super) fn on_plan(
+    pub(crate) fn on_plan(
         &mut self,
         member: &mut Member,
         now: Moment,
@@ -380,7 +384,7 @@ impl DcState {
             member.record_event(now, EventKind::Alert, None, text);
             return;
         }
-        let text = format!("{} planned ({why})", event_text::format_count(graph.len(), "action"));
+        let text = format!("{} planned ({why})", format_count(graph.len(), "action"));
         self.spent = None;
         self.begun_at = applied;
         self.engine.begin_graph(graph);
@@ -388,7 +392,7 @@ impl DcState {
     }
 
     /// Sends the orders of the plan that can begin now, unless a new plan is due.
-    pub(super) fn run_plan(&mut self, member: &mut Member, now: Moment) {
+    pub(crate) fn run_plan(&mut self, member: &mut Member, now: Moment) {
         if self.stale.is_none() {
             self.send_ready(member, now);
         }
@@ -437,7 +441,7 @@ impl DcState {
     }
 
     /// Reports the DC's progress to the members, unless a new plan is due.
-    pub(super) fn report_outlook(&self, member: &mut Member) {
+    pub(crate) fn report_outlook(&self, member: &mut Member) {
         if self.stale.is_none() && self.asked.is_none() {
             member.controller.send_outlook(self.plans, self.repeated + self.engine.waiting_count(), self.idle);
         }

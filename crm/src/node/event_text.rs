@@ -1,33 +1,22 @@
 //! Texts for actions, events and notices.
 
-use crate::cib::{AttributeTarget, BlockedResource, ChangeNews, Cib, ForcedQuorum, JobChange, format_minute};
-use crate::event::EventKind;
 use crate::schedule::ActionKind;
+use api::event::EventKind;
+use api::{AttributeTarget, describe_forced_quorum, join_names};
+use cib::{ChangeNews, Cib, JobChange, format_minute};
 use config::{JobId, NodeId, OperationName, ResourceId, format_duration};
 use fencing::{OnAttempt, OnCall};
 use membership::{Notice, Quorum};
 use resource_agents::Operation;
-use std::collections::BTreeSet;
-use std::fmt::Display;
 use std::time::Duration;
 
-/// Joins items with commas: "alpha, beta, gamma".
-pub(super) fn join_names<T: Display>(items: impl IntoIterator<Item = T>) -> String {
-    items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(", ")
-}
-
-/// Formats a count with its noun: "1 action", "7 actions".
-pub(crate) fn format_count(number: usize, noun: &str) -> String {
-    if number == 1 { format!("1 {noun}") } else { format!("{number} {noun}s") }
-}
-
 /// Describes an operation: "start web on beta".
-pub(super) fn describe_operation(operation: &Operation) -> String {
+pub(crate) fn describe_operation(operation: &Operation) -> String {
     describe_call(operation.name, operation.interval, &operation.resource, &operation.node)
 }
 
 /// Describes an operation by its parts, for operations that are only known from the CIB.
-pub(super) fn describe_call(
+pub(crate) fn describe_call(
     name: OperationName,
     interval: Option<Duration>,
     resource: &ResourceId,
@@ -50,12 +39,12 @@ pub(super) fn describe_call(
 }
 
 /// Describes the end of a recurring monitor.
-pub(super) fn describe_cancel(node: &NodeId, resource: &ResourceId, every: Duration) -> String {
+pub(crate) fn describe_cancel(node: &NodeId, resource: &ResourceId, every: Duration) -> String {
     format!("cancel the monitor of {resource} on {node} every {}", format_duration(every))
 }
 
 /// Describes an action of a plan.
-pub(super) fn describe_action(kind: &ActionKind) -> String {
+pub(crate) fn describe_action(kind: &ActionKind) -> String {
     match kind {
         ActionKind::Perform { operation: what, .. } => describe_operation(what),
         ActionKind::CancelMonitor { node, resource, interval } => describe_cancel(node, resource, *interval),
@@ -68,7 +57,7 @@ pub(super) fn describe_action(kind: &ActionKind) -> String {
 }
 
 /// Describes the quorum state: "quorate: 2 of 3 votes, 2 needed".
-pub(super) fn describe_quorum(quorum: &Quorum) -> String {
+pub(crate) fn describe_quorum(quorum: &Quorum) -> String {
     let numbers = format!("{} of {} votes, {} needed", quorum.votes, quorum.expected, quorum.needed);
     if let Some(opponent) = &quorum.opponent {
         return format!("not quorate until {opponent} returns or is fenced; services continue to run");
@@ -81,39 +70,6 @@ pub(super) fn describe_quorum(quorum: &Quorum) -> String {
     }
 }
 
-/// Describes a forced quorum: where, by which members, and without which nodes.
-pub(crate) fn describe_forced_quorum(forced: &ForcedQuorum) -> String {
-    let mut text = format!("quorum was forced on {}: {} continued", forced.by, join_names(&forced.nodes));
-    if !forced.given_up.is_empty() {
-        text.push_str(&format!(" without {}", join_names(&forced.given_up)));
-    }
-    if !forced.vouched.is_empty() {
-        text.push_str(&format!("; the operator confirmed that these are off: {}", join_names(&forced.vouched)));
-    }
-    text
-}
-
-/// Explains why a resource is blocked, and which command unblocks it.
-pub(crate) fn describe_blocked(blocked: &BlockedResource<'_>) -> String {
-    let BlockedResource { resource, node, failure, fenced } = blocked;
-    let report = &failure.report;
-    let why = report.reason.clone().unwrap_or_else(|| report.outcome.to_string());
-    let nodes: BTreeSet<&NodeId> = fenced.iter().map(|fenced| &fenced.node).collect();
-    let name = resource.base_name();
-    let spared = match nodes.len() {
-        0 => format!("{node} is not fenced because the other nodes would lose quorum"),
-        1 => format!("{} was fenced for this failure, and `fencing-limit` prevents further fencing", join_names(nodes)),
-        _ => {
-            format!("{} were fenced for this failure, and `fencing-limit` prevents further fencing", join_names(nodes))
-        }
-    };
-    format!(
-        "{resource} is blocked on {node}: its {} failed ({why}). {spared}. After fixing the cause, run: paceline \
-         resource cleanup {name}",
-        report.name.as_str()
-    )
-}
-
 /// Formats a duration: milliseconds below one second, else seconds.
 fn format_elapsed(time: Duration) -> String {
     if time < Duration::from_secs(1) {
@@ -124,7 +80,7 @@ fn format_elapsed(time: Duration) -> String {
 }
 
 /// Returns the event for a change of the CIB: kind, subject and text.
-pub(super) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (EventKind, Option<String>, String) {
+pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (EventKind, Option<String>, String) {
     match news {
         ChangeNews::Configured(renames) => {
             let by = cib.durable.author.as_ref().map(|author| format!(" by {author}")).unwrap_or_default();
@@ -137,7 +93,7 @@ pub(super) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
         ChangeNews::Overridden(edit) => (EventKind::Configuration, None, format!("{edit} (from {origin})")),
         ChangeNews::Noted(attribute) => {
             let about = match &attribute.subject {
-                AttributeTarget::Life { node } | AttributeTarget::Node { node } => Some(node.to_string()),
+                AttributeTarget::Transient { node } | AttributeTarget::Node { node } => Some(node.to_string()),
                 AttributeTarget::NodeUtilization { node } => Some(node.to_string()),
                 AttributeTarget::ResourceUtilization { resource } => Some(resource.to_string()),
                 AttributeTarget::Cluster => None,
@@ -318,7 +274,7 @@ fn describe_job(job: &JobId, change: &JobChange, cib: &Cib) -> (EventKind, Strin
 }
 
 /// Returns the event for a notice of the ring: kind, subject and text.
-pub(super) fn notice_event(notice: &Notice) -> (EventKind, Option<String>, String) {
+pub(crate) fn notice_event(notice: &Notice) -> (EventKind, Option<String>, String) {
     match notice {
         Notice::Quiet { peer, silence } => (
             EventKind::Silence,

@@ -1,7 +1,8 @@
 //! Connects the executor to the cluster: protects the addresses of this node, and ends monitors that nothing needs.
 
-use super::{Effect, Member, Moment, PartOutput};
-use crate::cib::{Cib, ServiceNames};
+use super::{Effect, Member, PartOutput};
+use crate::shell::Moment;
+use cib::{Cib, ServiceNames};
 use config::{Address, Config, OperationName, ResourceId};
 use resource_agents::{Executor, InvocationId, Operation, OrderId};
 use std::collections::BTreeSet;
@@ -11,35 +12,35 @@ use std::time::Instant;
 
 /// The executor, and what it must know of this node.
 #[derive(Debug)]
-pub(super) struct LocalExecutor {
+pub(crate) struct LocalExecutor {
     executor: Executor,
     /// Addresses of this node that its host has, with all names resolved.
-    pub(super) local_addresses: BTreeSet<IpAddr>,
+    pub(crate) local_addresses: BTreeSet<IpAddr>,
     /// Resources for which this node may run monitors, and the names of their services.
     monitored: (Arc<Config>, ServiceNames),
 }
 
 impl LocalExecutor {
-    pub(super) fn new(executor: Executor, cib: &Cib) -> LocalExecutor {
+    pub(crate) fn new(executor: Executor, cib: &Cib) -> LocalExecutor {
         let monitored = (Arc::clone(&cib.definitions), cib.durable.service_names.clone());
         LocalExecutor { executor, local_addresses: BTreeSet::new(), monitored }
     }
 
-    pub(super) fn deadline(&self) -> Option<Instant> {
+    pub(crate) fn deadline(&self) -> Option<Instant> {
         self.executor.deadline()
     }
 
     /// Returns the order for which an agent was started.
-    pub(super) fn order_of(&self, invocation: InvocationId) -> Option<OrderId> {
+    pub(crate) fn order_of(&self, invocation: InvocationId) -> Option<OrderId> {
         self.executor.order_of(invocation)
     }
 
     /// Runs an operation, which must not remove an address of this node from its host.
-    pub(super) fn perform(&mut self, member: &mut Member, now: Moment, order: OrderId, operation: Operation) {
+    pub(crate) fn perform(&mut self, member: &mut Member, now: Moment, order: OrderId, operation: Operation) {
         self.executor.protect_addresses(self.own_addresses(member));
         // The target of a live migration needs the file too, and has only probed the resource before.
         if operation.interval.is_none() && matches!(operation.name, OperationName::Start | OperationName::Monitor) {
-            let resource = member.cib().named_by_service(&operation.resource);
+            let resource = member.cib().durable.service_names.named_by_service(&operation.resource);
             let guest = member.cib().config.guests().find(|(_, runs_guest)| **runs_guest == resource);
             member.effects.extend(guest.map(|(guest, _)| Effect::GuestCredential(guest.clone())));
         }
@@ -55,7 +56,7 @@ impl LocalExecutor {
 
     /// Ends the monitors of removed resources and old names that the cluster did not stop. Otherwise a monitor would
     /// report a service that an operator starts later, and the cluster would stop it.
-    pub(super) fn end_removed_monitors(&mut self, member: &mut Member, now: Moment) {
+    pub(crate) fn end_removed_monitors(&mut self, member: &mut Member, now: Moment) {
         let cib = member.controller.cib();
         let (config, names) = &self.monitored;
         if Arc::ptr_eq(config, &cib.definitions) && *names == cib.durable.service_names || !member.is_synced() {
@@ -63,7 +64,7 @@ impl LocalExecutor {
         }
         self.monitored = (Arc::clone(&cib.definitions), cib.durable.service_names.clone());
         let is_removed = |service: &ResourceId| {
-            let resource = cib.named_by_service(service);
+            let resource = cib.durable.service_names.named_by_service(service);
             !cib.definitions.resources.contains_key(resource.base_name())
                 && cib.history(&member.me, &resource).is_none()
         };
@@ -74,7 +75,7 @@ impl LocalExecutor {
         }
     }
 
-    pub(super) fn step(&mut self, member: &mut Member, now: Moment, input: resource_agents::Input) {
+    pub(crate) fn step(&mut self, member: &mut Member, now: Moment, input: resource_agents::Input) {
         let outputs = self.executor.step(now.at, input);
         member.outputs.extend(outputs.into_iter().map(PartOutput::Executor));
     }

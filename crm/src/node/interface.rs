@@ -1,32 +1,24 @@
 //! Inputs and effects of a node.
 
-use super::remote_nodes::RemoteEvent;
-use super::scheduler_request::{SchedulerRequest, SchedulerResult};
-use crate::cib::{Attributes, ChangeLog, Durable, Generation, LastKnown, NodeNumbers, Reboots, Revision, ServiceNames};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::Event;
-use crate::host_check::{CheckId, HostNeeds, HostReport};
-use crate::remote::ToRemote;
-use crate::risk::{HostProblem, Risk};
+use super::plan::scheduler_request::{SchedulerRequest, SchedulerResult};
+use crate::host_check::{CheckId, HostNeeds};
+use crate::remote::{FromRemote, ToRemote};
+use crate::shell::{ClientId, StopKind};
+use api::HostReport;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::Event;
+use api::incident::missed::{AddressedMessage, IncidentRequest};
+use api::risk::{HostProblem, Risk};
 use bytes::Bytes;
-use config::{Config, NodeId, Overrides, ResourceId};
+use cib::{Durable, Generation, LastKnown, RemoteSession};
+use config::{Config, NodeId, ResourceId};
 use fencing::FencerOptions;
-use membership::{Delivery, Incarnation, Notice, Release, RingId, VERSIONS, View};
+use membership::{Delivery, Incarnation, Notice, Release, RingId, View};
 use resource_agents::{ExecutorOptions, Invocation, InvocationId, InvocationResult, ServiceTask};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
-
-/// Current time on both clocks. Most decisions use `at`; `wall_ms` is for displayed timestamps, failure timeouts and
-/// rules.
-#[derive(Clone, Copy, Debug)]
-pub struct Moment {
-    /// Monotonic clock.
-    pub at: Instant,
-    /// Wall clock, milliseconds since 1970.
-    pub wall_ms: u64,
-}
+use std::time::Duration;
 
 /// Options for the start of a node.
 #[derive(Clone, Debug)]
@@ -41,8 +33,8 @@ pub struct NodeOptions {
     pub boot: String,
     /// State found on disk, or the cluster file with which the node was set up.
     pub durable: Durable,
-    /// Set if this node has no stored state, and has a [`super::FoundingMark`]: it may start a new cluster.
-    pub founding: Option<super::Founding>,
+    /// Set if this node has no stored state, and has a [`api::FoundingMark`]: it may start a new cluster.
+    pub founding: Option<api::Founding>,
     /// Last [`Effect::Remember`] of the previous incarnation, if the host has not booted since.
     pub last_known: LastKnown,
     /// Options of the executor, such as the location of resource agents.
@@ -54,43 +46,6 @@ pub struct NodeOptions {
     /// Last events of earlier incarnations, oldest first.
     pub events: Vec<Event>,
 }
-
-impl NodeOptions {
-    /// Returns the durable state of a node that was just set up with this cluster file.
-    #[must_use]
-    pub fn first_durable(text: String) -> Durable {
-        Durable {
-            changes: ChangeLog::default(),
-            stored_by: BTreeMap::new(),
-            generation: Generation::default(),
-            protocol: VERSIONS.oldest,
-            text,
-            revision: Revision::default(),
-            author: None,
-            overrides: Overrides::default(),
-            attributes: Attributes::default(),
-            numbers: NodeNumbers::default(),
-            roll: None,
-            forced: None,
-            removals: BTreeMap::new(),
-            strays: BTreeSet::new(),
-            revoked: BTreeMap::new(),
-            fencings: fencing::History::default(),
-            wrong_reports: Vec::new(),
-            failed_calls: Vec::new(),
-            last_incident: 0,
-            removed: Vec::new(),
-            roll_backs: BTreeMap::new(),
-            service_names: ServiceNames::default(),
-            reboots: Reboots::default(),
-            jobs: BTreeMap::new(),
-        }
-    }
-}
-
-/// Identifies a connection to the control socket.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct ClientId(pub u64);
 
 /// Identifies a running invocation of this node: the part that started it, and its number there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -173,6 +128,8 @@ pub enum Input {
     ProgramChecked(Result<(), String>),
     /// Reply to [`Effect::CheckHost`].
     HostChecked(CheckId, HostReport),
+    /// Reply to [`Effect::ReadIncidents`].
+    IncidentsRead(AddressedMessage),
     /// Reply to [`Effect::Reboot`] if the host does not reboot, with the reason.
     RebootFailed(String),
     /// Reply to [`Effect::Ask`].
@@ -233,17 +190,6 @@ pub enum Input {
     Wake,
 }
 
-/// Kind of the end of a daemon.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StopKind {
-    /// The node has left the cluster, as requested.
-    Left,
-    /// The node failed. A restart may help.
-    Failed,
-    /// The service manager must start the installed program. The services of the node continue to run.
-    Restart,
-}
-
 /// Action requested by a node. Actions must be run in order.
 #[derive(Clone, Debug)]
 pub enum Effect {
@@ -281,6 +227,8 @@ pub enum Effect {
     GuestCredential(NodeId),
     /// Check whether this host meets these needs, and reply with [`Input::HostChecked`].
     CheckHost(CheckId, Box<HostNeeds>),
+    /// Pass the stored events to [`IncidentRequest::reply`], and reply with [`Input::IncidentsRead`].
+    ReadIncidents(IncidentRequest),
     /// Reboot the host, which first stops the daemon in order.
     Reboot,
     /// Run the scheduler and reply with [`Input::Answered`]. This may take long; the node continues meanwhile.
@@ -336,4 +284,19 @@ pub enum Effect {
         /// Reason for the reset.
         reason: String,
     },
+}
+
+/// Event of a connection to a remote node.
+#[derive(Clone, Debug)]
+pub enum RemoteEvent {
+    /// The node connected. This replaces an earlier connection.
+    Connected(RemoteSession),
+    /// The connection ended.
+    Disconnected {
+        /// `true` if nothing arrived for a token timeout; `false` if the connection was closed, so that the node may
+        /// return at once.
+        is_silent: bool,
+    },
+    /// The node sent a message.
+    Received(Box<FromRemote>),
 }

@@ -2,9 +2,11 @@
 
 use super::clocks::Clocks;
 use super::member::Answer;
-use super::{ClientId, Effect, InvocationKey, Member, Moment};
-use crate::cib::{CibChange, Generation, JobChange, JobEnd, JobRun, JobStep};
+use super::{Effect, InvocationKey, Member};
 use crate::job_command::{job_end, job_invocation, not_started};
+use crate::shell::{ClientId, Moment};
+use api::{JobEnd, JobRun};
+use cib::{CibChange, Generation, JobChange, JobStep};
 use config::JobId;
 use resource_agents::{InvocationId, InvocationResult};
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,7 +14,7 @@ use std::time::{Duration, Instant};
 
 /// Runs of jobs that are not part of the CIB.
 #[derive(Debug, Default)]
-pub(super) struct Jobs {
+pub(crate) struct Jobs {
     /// Runs of this node whose end the CIB does not show yet, by job.
     own: BTreeMap<JobId, OwnRun>,
     /// Last run of each job whose end the CIB has shown. A later view may lack this version, and show it as running.
@@ -23,7 +25,7 @@ pub(super) struct Jobs {
     /// Time of the next scheduled run.
     due: Option<Instant>,
     /// Clocks of the other members.
-    pub(super) clocks: Clocks,
+    pub(crate) clocks: Clocks,
 }
 
 /// Run of this node.
@@ -46,23 +48,23 @@ enum RunProgress {
 }
 
 impl Jobs {
-    pub(super) fn deadline(&self) -> Option<Instant> {
+    pub(crate) fn deadline(&self) -> Option<Instant> {
         self.due
     }
 
     /// Allows the next request for a job, after the last one was applied or refused.
-    pub(super) fn allow_request(&mut self, job: &JobId) {
+    pub(crate) fn allow_request(&mut self, job: &JobId) {
         self.requested.remove(job);
     }
 
     /// Allows new requests in a new view. A request of the last one may have been applied by the other members only.
-    pub(super) fn begin_view(&mut self, member: &Member, now: Moment) {
+    pub(crate) fn begin_view(&mut self, member: &Member, now: Moment) {
         self.requested.clear();
         self.clocks = Clocks::new(member.view().map_or(1, |view| view.members.len()), now);
     }
 
     /// Continues all jobs, as far as this node is responsible.
-    pub(super) fn proceed(&mut self, member: &mut Member, now: Moment) {
+    pub(crate) fn proceed(&mut self, member: &mut Member, now: Moment) {
         self.continue_own_runs(member, now);
         self.direct_jobs(member, now);
     }
@@ -81,7 +83,7 @@ impl Jobs {
         let cib = member.controller.cib();
         let mut changes = Vec::new();
         for job in cib.config.jobs.values() {
-            match cib.next_job_step(job, wall_ms) {
+            match cib.jobs().next_job_step(job, wall_ms) {
                 JobStep::Change(change) => changes.push((job.name.clone(), change)),
                 JobStep::Wait(until) => {
                     let until = until.map(|until| now.at + Duration::from_millis(until.saturating_sub(wall_ms)));
@@ -97,7 +99,7 @@ impl Jobs {
     }
 
     /// Does the part of the node that runs the commands. A run ends before its resource stops.
-    pub(super) fn continue_own_runs(&mut self, member: &mut Member, now: Moment) {
+    pub(crate) fn continue_own_runs(&mut self, member: &mut Member, now: Moment) {
         let cib = member.controller.cib();
         let is_own = |run: &JobRun| run.node == member.me && run.incarnation == member.controller.incarnation();
         // Without quorum, no result can be recorded.
@@ -107,14 +109,14 @@ impl Jobs {
         self.ended.retain(|name, _| cib.config.jobs.contains_key(name));
         // After forced quorum, a later run may be missing too. Its command must end first.
         let is_back = |name: &JobId, own: &mut OwnRun| {
-            let run = cib.current_run(name).filter(|_| !self.own.contains_key(name));
+            let run = cib.jobs().current_run(name).filter(|_| !self.own.contains_key(name));
             run.is_some_and(|run| (run.number, run.started_ms) == (own.number, own.started_ms))
         };
         let back: Vec<_> = self.ended.extract_if(.., is_back).collect();
         self.own.extend(back);
         self.own.retain(|name, own| {
-            let is_current = cib.current_run(name).is_some_and(|run| is_own(run) && run.number == own.number);
-            let can_continue = is_current && cib.can_continue_job(name, &member.me);
+            let is_current = cib.jobs().current_run(name).is_some_and(|run| is_own(run) && run.number == own.number);
+            let can_continue = is_current && cib.cluster().can_continue_job(name, &member.me);
             let job = cib.config.jobs.get(name);
             match &mut own.progress {
                 RunProgress::Recorded(_) if !is_current => return false,
@@ -151,8 +153,11 @@ impl Jobs {
             }
             true
         });
-        let recorded =
-            cib.config.jobs.keys().filter_map(|job| Some((job, cib.current_run(job).filter(|run| is_own(run))?)));
+        let recorded = cib
+            .config
+            .jobs
+            .keys()
+            .filter_map(|job| Some((job, cib.jobs().current_run(job).filter(|run| is_own(run))?)));
         for (job, run) in recorded {
             let progress = RunProgress::Recorded(cib.durable.generation);
             self.own.entry(job.clone()).or_insert(OwnRun { number: run.number, started_ms: run.started_ms, progress });
@@ -163,7 +168,7 @@ impl Jobs {
     }
 
     /// Handles the end of a job's command.
-    pub(super) fn on_done(&mut self, member: &mut Member, now: Moment, id: InvocationId, finished: &InvocationResult) {
+    pub(crate) fn on_done(&mut self, member: &mut Member, now: Moment, id: InvocationId, finished: &InvocationResult) {
         member.moved = true;
         let is_it = |own: &OwnRun| matches!(own.progress, RunProgress::Running(running, _) if running == id);
         let Some((job, own)) = self.own.iter_mut().find(|(_, own)| is_it(own)) else { return };
@@ -175,16 +180,16 @@ impl Jobs {
 }
 
 /// Handles the request of a client to run a job now.
-pub(super) fn request_run(member: &mut Member, now: Moment, client: ClientId, job: JobId) -> Answer {
+pub(crate) fn request_run(member: &mut Member, now: Moment, client: ClientId, job: JobId) -> Answer {
     member.check_quorate_change(&format!("{job} was not started"))?;
-    let run = member.cib().requested_run(&job, member.author(now, client))?;
+    let run = member.cib().jobs().requested_run(&job, member.author(now, client))?;
     let change = JobChange::Begin { run: Box::new(run), next: None };
     member.submit(now, client, CibChange::Job { job, change })
 }
 
 /// Handles the request of a client to schedule a job without regard to its last run.
-pub(super) fn request_reset(member: &mut Member, now: Moment, client: ClientId, job: JobId) -> Answer {
+pub(crate) fn request_reset(member: &mut Member, now: Moment, client: ClientId, job: JobId) -> Answer {
     member.check_quorate_change(&format!("{job} was not reset"))?;
-    member.cib().find_job(&job)?;
+    member.cib().cluster().find_job(&job)?;
     member.submit(now, client, CibChange::Job { job, change: JobChange::Reset })
 }

@@ -1,17 +1,23 @@
 //! State that all parts of a node share: its membership in the cluster, and its effects. A part owns its own state, and
 //! gets the [`Member`] as an argument. It cannot reach other parts, unless the node passes them too.
 
-use super::clients::Clients;
-use super::journal::Journal;
-use super::scheduler_request::{OpenRequests, RequestSubject, Requester};
-use super::what_if::unsynced_refusal;
-use super::{ClientId, Effect, Moment, PartOutput, SchedulerRequest, StopKind, event_text};
-use crate::cib::{Author, Cib, CibChange, NodeState, RefusedChange, Revision};
-use crate::control::{ControlResponse, Refusal};
+pub(super) mod clients;
+pub(super) mod journal;
+
+use super::plan::scheduler_request::{OpenRequests, RequestSubject, Requester};
+use super::plan::what_if::unsynced_refusal;
+use super::{Effect, PartOutput, SchedulerRequest, event_text};
 use crate::controller::{Controller, SyncedView, WorkLeft};
-use crate::event::{Event, EventKind, ServiceChange};
 use crate::planning::Situation;
+use crate::shell::{ClientId, Moment, StopKind};
+use crate::summary::SummaryContext;
+use api::control::{ControlResponse, Refusal};
+use api::event::{Event, EventKind, ServiceChange};
+use api::{Author, RefusedChange, Revision};
+use cib::{Cib, CibChange, NodeState};
+use clients::Clients;
 use config::NodeId;
+use journal::Journal;
 use membership::{Quorum, View};
 use std::cell::LazyCell;
 use std::collections::{BTreeSet, VecDeque};
@@ -24,35 +30,35 @@ const REMOTE_RETURN_TIME: Duration = Duration::from_secs(3);
 const TIME_PER_REMOTE_NODE: Duration = Duration::from_millis(75);
 
 /// Result of a client's request: the response, or `None` if it follows later.
-pub(super) type Answer = Result<Option<ControlResponse>, RefusedChange>;
+pub(crate) type Answer = Result<Option<ControlResponse>, RefusedChange>;
 
 /// This node as a member of the cluster.
 #[derive(Debug)]
-pub(super) struct Member {
-    pub(super) me: NodeId,
-    pub(super) controller: Controller,
-    pub(super) journal: Journal,
-    pub(super) clients: Clients,
+pub(crate) struct Member {
+    pub(crate) me: NodeId,
+    pub(crate) controller: Controller,
+    pub(crate) journal: Journal,
+    pub(crate) clients: Clients,
     /// Open requests to the scheduler.
-    pub(super) questions: OpenRequests,
+    pub(crate) questions: OpenRequests,
     /// Time of the first synchronised quorate view. The wait for nodes not yet seen (`dc-deadtime`) starts then.
-    pub(super) first_quorate: Option<Instant>,
+    pub(crate) first_quorate: Option<Instant>,
     /// Set while this node leaves the cluster.
-    pub(super) is_leaving: bool,
+    pub(crate) is_leaving: bool,
     /// Set when the state of the node has changed, so that the consequences must be checked.
-    pub(super) moved: bool,
+    pub(crate) moved: bool,
     /// `true` while further inputs are queued for this node.
-    pub(super) has_backlog: bool,
-    pub(super) stopped: bool,
+    pub(crate) has_backlog: bool,
+    pub(crate) stopped: bool,
     /// Effects of the present step.
-    pub(super) effects: Vec<Effect>,
+    pub(crate) effects: Vec<Effect>,
     /// Outputs of parts that the present step must still process.
-    pub(super) outputs: VecDeque<PartOutput>,
+    pub(crate) outputs: VecDeque<PartOutput>,
 }
 
 impl Member {
     /// Creates a member that is not in a view yet, with the events of earlier incarnations.
-    pub(super) fn new(me: NodeId, controller: Controller, events: Vec<Event>) -> Member {
+    pub(crate) fn new(me: NodeId, controller: Controller, events: Vec<Event>) -> Member {
         Member {
             me,
             controller,
@@ -70,59 +76,59 @@ impl Member {
     }
 
     /// Returns the CIB as known to this node.
-    pub(super) fn cib(&self) -> &Cib {
+    pub(crate) fn cib(&self) -> &Cib {
         self.controller.cib()
     }
 
     /// Returns the current view. Once it is synchronised, excluded members are left out.
-    pub(super) fn view(&self) -> Option<&View> {
+    pub(crate) fn view(&self) -> Option<&View> {
         self.controller.view()
     }
 
     /// Returns `true` if the members of the view hold the same CIB, so that changes are applied.
-    pub(super) fn is_synced(&self) -> bool {
+    pub(crate) fn is_synced(&self) -> bool {
         self.controller.synced().is_some()
     }
 
     /// Returns the DC of the synchronised view.
-    pub(super) fn dc(&self) -> Option<&NodeId> {
+    pub(crate) fn dc(&self) -> Option<&NodeId> {
         self.controller.synced().map(|synced| &synced.dc)
     }
 
     /// Returns `true` if this node is the DC.
-    pub(super) fn is_dc(&self) -> bool {
+    pub(crate) fn is_dc(&self) -> bool {
         self.dc() == Some(&self.me)
     }
 
     /// Returns votes and quorum of the synchronised view.
-    pub(super) fn quorum(&self) -> Option<&Quorum> {
+    pub(crate) fn quorum(&self) -> Option<&Quorum> {
         self.controller.synced().map(|synced| &synced.quorum)
     }
 
     /// Returns `true` if this node is in a synchronised, quorate view.
-    pub(super) fn is_quorate(&self) -> bool {
+    pub(crate) fn is_quorate(&self) -> bool {
         self.quorum().is_some_and(|quorum| quorum.quorate)
     }
 
     /// Returns the version of the durable part of the CIB.
-    pub(super) fn revision(&self) -> Revision {
+    pub(crate) fn revision(&self) -> Revision {
         self.cib().durable.revision
     }
 
     /// Returns the work that is left to do, as reported by the DC.
-    pub(super) fn work_left(&self) -> WorkLeft {
+    pub(crate) fn work_left(&self) -> WorkLeft {
         self.controller.synced().map_or(WorkLeft::Unknown, SyncedView::work_left)
     }
 
     /// Passes the present input of the scheduler to `look`. Fails while no view is synchronised.
-    pub(super) fn with_situation<T>(
+    pub(crate) fn with_situation<T>(
         &self,
         now: Moment,
         look: impl FnOnce(&Situation<'_>) -> T,
     ) -> Result<T, RefusedChange> {
         let synced = self.controller.synced().ok_or_else(|| unsynced_refusal(&self.controller.awaited_members()))?;
         let members: BTreeSet<NodeId> =
-            synced.view.members.keys().chain(self.cib().online_remote_nodes()).cloned().collect();
+            synced.view.members.keys().chain(self.cib().cluster().online_remote_nodes()).cloned().collect();
         let quorum: &Quorum = &synced.quorum;
         let waiting_for_nodes = self.unseen_wait_end(now).is_some();
         let dc = Some(&synced.dc);
@@ -133,11 +139,14 @@ impl Member {
     }
 
     /// Returns the time until which a newly started cluster waits for nodes not yet seen; `None` if it does not wait.
-    pub(super) fn unseen_wait_end(&self, now: Moment) -> Option<Instant> {
+    pub(crate) fn unseen_wait_end(&self, now: Moment) -> Option<Instant> {
         let cib = self.cib();
-        let connected = LazyCell::new(|| u32::try_from(cib.online_remote_nodes().count()).unwrap_or(u32::MAX));
+        let connected =
+            LazyCell::new(|| u32::try_from(cib.cluster().online_remote_nodes().count()).unwrap_or(u32::MAX));
         let unseen = cib.status.nodes.iter().filter(|(_, node)| node.state == NodeState::Unseen);
-        let matters = |name: &NodeId| !cib.is_vote_only(name) || cib.voters_to_switch_off().any(|it| it == name);
+        let matters = |name: &NodeId| {
+            !cib.cluster().is_vote_only(name) || cib.votes().voters_to_switch_off().any(|it| it == name)
+        };
         let waits = unseen.filter(|(name, _)| matters(name)).map(|(name, _)| {
             let most = cib.config.properties.dc_deadtime;
             if cib.config.is_remote(name) {
@@ -152,18 +161,18 @@ impl Member {
 
     /// Returns the time until which a cluster waits after a cold start; `None` if it does not wait. The disks of all
     /// members may be old. The present members then introduce themselves, or dismiss these nodes.
-    pub(super) fn introduction_wait_end(&self, now: Moment) -> Option<Instant> {
-        let until = self.first_quorate? + super::introduction::MAX_WAIT;
+    pub(crate) fn introduction_wait_end(&self, now: Moment) -> Option<Instant> {
+        let until = self.first_quorate? + INTRODUCTION_WAIT;
         (self.controller.has_started_cold() && until > now.at).then_some(until)
     }
 
     /// Returns the next time at which a wait of a newly started cluster ends; `None` if it does not wait.
-    pub(super) fn startup_wait_end(&self, now: Moment) -> Option<Instant> {
+    pub(crate) fn startup_wait_end(&self, now: Moment) -> Option<Instant> {
         self.unseen_wait_end(now).into_iter().chain(self.introduction_wait_end(now)).min()
     }
 
     /// Checks the conditions for any change: this node stays, its view is synchronised, and few changes are pending.
-    pub(super) fn check_change_allowed(&self) -> Result<(), RefusedChange> {
+    pub(crate) fn check_change_allowed(&self) -> Result<(), RefusedChange> {
         if self.is_leaving {
             return Err(RefusedChange::new(
                 Refusal::Unavailable,
@@ -179,7 +188,7 @@ impl Member {
     }
 
     /// Checks the conditions for changes that require quorum, in addition to those for any change.
-    pub(super) fn check_quorate_change(&self, what: &str) -> Result<(), RefusedChange> {
+    pub(crate) fn check_quorate_change(&self, what: &str) -> Result<(), RefusedChange> {
         self.check_change_allowed()?;
         match self.quorum() {
             Some(quorum) if !quorum.quorate => {
@@ -191,39 +200,39 @@ impl Member {
     }
 
     /// Checks the conditions for a change that helps to fence `target`. The last of two nodes needs no quorum for this.
-    pub(super) fn check_fencing_change(&self, target: Option<&NodeId>, what: &str) -> Result<(), RefusedChange> {
+    pub(crate) fn check_fencing_change(&self, target: Option<&NodeId>, what: &str) -> Result<(), RefusedChange> {
         let is_opponent = target.is_some() && self.quorum().and_then(|quorum| quorum.opponent.as_ref()) == target;
         if is_opponent { self.check_change_allowed() } else { self.check_quorate_change(what) }
     }
 
     /// Returns the author of a client's change.
-    pub(super) fn author(&self, now: Moment, client: ClientId) -> Author {
+    pub(crate) fn author(&self, now: Moment, client: ClientId) -> Author {
         let user = self.clients.user_of(client).to_owned();
         Author { user, node: self.me.clone(), wall_ms: now.wall_ms }
     }
 
     /// Sends a change to the cluster. The client gets its response when the change is complete.
-    pub(super) fn submit(&mut self, now: Moment, client: ClientId, change: CibChange) -> Answer {
+    pub(crate) fn submit(&mut self, now: Moment, client: ClientId, change: CibChange) -> Answer {
         self.controller.submit_for(client, change, now.at);
         Ok(None)
     }
 
-    pub(super) fn reply(&mut self, client: ClientId, response: ControlResponse) {
+    pub(crate) fn reply(&mut self, client: ClientId, response: ControlResponse) {
         self.effects.push(Effect::Reply { client, response });
     }
 
     /// Records an event and sends it to the log and to followers.
-    pub(super) fn record_event(&mut self, now: Moment, kind: EventKind, subject: Option<String>, text: String) {
+    pub(crate) fn record_event(&mut self, now: Moment, kind: EventKind, subject: Option<String>, text: String) {
         self.record_service_event(now, kind, subject, text, Vec::new());
     }
 
     /// Records an event about this node that needs attention.
-    pub(super) fn record_alert(&mut self, now: Moment, text: String) {
+    pub(crate) fn record_alert(&mut self, now: Moment, text: String) {
         self.record_event(now, EventKind::Alert, Some(self.me.to_string()), text);
     }
 
     /// Records an event, and the services that stopped or started again with it.
-    pub(super) fn record_service_event(
+    pub(crate) fn record_service_event(
         &mut self,
         now: Moment,
         kind: EventKind,
@@ -241,44 +250,45 @@ impl Member {
     }
 
     /// Creates a request about the present situation. Fails while no view is synchronised.
-    pub(super) fn new_scheduler_request(
+    pub(crate) fn new_scheduler_request(
         &mut self,
         now: Moment,
-        asker: Requester,
+        requester: Requester,
         about: RequestSubject,
     ) -> Result<SchedulerRequest, RefusedChange> {
         let number = self.questions.next_number();
-        let question = self.with_situation(now, |situation| SchedulerRequest::new(number, asker, about, situation))?;
-        self.questions.add(asker, &question);
+        let question =
+            self.with_situation(now, |situation| SchedulerRequest::new(number, requester, about, situation))?;
+        self.questions.add(requester, &question);
         Ok(question)
     }
 
     /// Sends a request about the present situation to the scheduler. Fails while no view is synchronised.
-    pub(super) fn ask_scheduler(
+    pub(crate) fn ask_scheduler(
         &mut self,
         now: Moment,
-        asker: Requester,
+        requester: Requester,
         about: RequestSubject,
     ) -> Result<(), RefusedChange> {
-        let question = self.new_scheduler_request(now, asker, about)?;
+        let question = self.new_scheduler_request(now, requester, about)?;
         self.effects.push(Effect::Ask(Box::new(question)));
         Ok(())
     }
 
     /// Sends a client's request to the scheduler.
-    pub(super) fn request_for_client(&mut self, now: Moment, client: ClientId, about: RequestSubject) -> Answer {
+    pub(crate) fn request_for_client(&mut self, now: Moment, client: ClientId, about: RequestSubject) -> Answer {
         self.questions.check_limit(&self.me, |other| self.clients.has_same_user(other, client))?;
         self.ask_scheduler(now, Requester::Client(client), about).map(|()| None)
     }
 
     /// Ends the daemon because of a failure.
-    pub(super) fn stop(&mut self, now: Moment, reason: String) {
+    pub(crate) fn stop(&mut self, now: Moment, reason: String) {
         self.record_alert(now, reason.clone());
         self.end_daemon(reason, StopKind::Failed);
     }
 
     /// Ends the daemon without moving its services.
-    pub(super) fn end_daemon(&mut self, reason: String, kind: StopKind) {
+    pub(crate) fn end_daemon(&mut self, reason: String, kind: StopKind) {
         self.effects.push(Effect::Leave);
         self.effects.push(Effect::Stop { reason, kind });
         self.stopped = true;
@@ -299,4 +309,21 @@ fn belongs_to_incident(kind: EventKind) -> bool {
             | EventKind::Unfenced
             | EventKind::SwitchedOn
     )
+}
+
+/// Time in which a node that starts gets an introduction or its dismissal, even if one is lost.
+pub(crate) const INTRODUCTION_WAIT: Duration = Duration::from_secs(3);
+
+pub(crate) fn summary_context(member: &Member, now: Moment, left: WorkLeft) -> SummaryContext<'_> {
+    SummaryContext {
+        me: &member.me,
+        view: member.view(),
+        dc: member.dc(),
+        quorum: member.quorum(),
+        left,
+        waiting: member.unseen_wait_end(now).map(|until| until - now.at),
+        is_cold_start: member.introduction_wait_end(now).is_some(),
+        awaited: member.controller.awaited_members(),
+        wall_ms: now.wall_ms,
+    }
 }

@@ -2,7 +2,7 @@
 //! to the cluster.
 
 use super::{Effect, InvocationKey, Member};
-use crate::cib::{Cib, CibChange};
+use cib::{Cib, CibChange};
 use config::{AgentRef, Config};
 use resource_agents::{Advice, Exit, InvocationId, InvocationResult, Metadata, ocf};
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,7 +14,7 @@ const MAX_QUERIES: usize = 4;
 
 /// Agent metadata known to this node.
 #[derive(Debug)]
-pub(super) struct AgentMetadata {
+pub(crate) struct AgentMetadata {
     ocf_root: PathBuf,
     /// Cluster file and view of the last update.
     known: Option<(Arc<Config>, Option<u64>)>,
@@ -23,19 +23,19 @@ pub(super) struct AgentMetadata {
     asked: BTreeMap<InvocationId, AgentRef>,
     read: BTreeMap<AgentRef, Option<Advice>>,
     /// Agents whose metadata may be missing in the CIB.
-    untold: BTreeSet<AgentRef>,
+    unlogged: BTreeSet<AgentRef>,
     last_invocation: u64,
 }
 
 impl AgentMetadata {
-    pub(super) fn new(ocf_root: PathBuf) -> AgentMetadata {
+    pub(crate) fn new(ocf_root: PathBuf) -> AgentMetadata {
         AgentMetadata {
             ocf_root,
             known: None,
             unread: BTreeSet::new(),
             asked: BTreeMap::new(),
             read: BTreeMap::new(),
-            untold: BTreeSet::new(),
+            unlogged: BTreeSet::new(),
             last_invocation: 0,
         }
     }
@@ -54,20 +54,20 @@ impl AgentMetadata {
             self.unread = cib.definitions.ocf_agents().into_iter().cloned().collect();
             self.unread.retain(|agent| !self.read.contains_key(agent) && !self.asked.values().any(|it| it == agent));
         }
-        self.untold = self.read.keys().cloned().collect();
+        self.unlogged = self.read.keys().cloned().collect();
     }
 
     /// Stores the metadata that an agent returned.
-    pub(super) fn record_metadata(&mut self, invocation: InvocationId, finished: &InvocationResult) {
+    pub(crate) fn record_metadata(&mut self, invocation: InvocationId, finished: &InvocationResult) {
         let Some(agent) = self.asked.remove(&invocation) else { return };
         let printed = Some(&finished.stdout).filter(|_| finished.exit == Exit::Code(0));
         let metadata = printed.and_then(|printed| Metadata::parse(printed).ok());
         self.read.insert(agent.clone(), metadata.map(|metadata| Advice::from_metadata(&metadata)));
-        self.untold.insert(agent);
+        self.unlogged.insert(agent);
     }
 
     /// Queries agents of the cluster file that were not queried yet, and reports the results to the cluster.
-    pub(super) fn read(&mut self, member: &mut Member) {
+    pub(crate) fn read(&mut self, member: &mut Member) {
         let view = member.controller.synced().map(|synced| synced.view.ring.number);
         self.update(member.controller.cib(), view);
         while self.asked.len() < MAX_QUERIES
@@ -83,7 +83,7 @@ impl AgentMetadata {
         if view.is_none() {
             return;
         }
-        for agent in std::mem::take(&mut self.untold) {
+        for agent in std::mem::take(&mut self.unlogged) {
             let Some(advice) = self.read.get(&agent) else { continue };
             if member.controller.cib().status.advice.is_new(
                 &member.controller.cib().definitions,

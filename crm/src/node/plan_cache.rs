@@ -2,34 +2,32 @@
 //! member makes a plan when a client requests the summary, but a new one only after the DC has planned again. So these
 //! requests cause at most one plan per member for each plan of the DC.
 
+use super::Member;
 use super::dc::DcState;
-use super::scheduler_request::{RequestSubject, Requester};
-use super::{Member, Moment};
-use crate::cib::RefusedChange;
+use super::plan::scheduler_request::{PlanNumber, RequestSubject, Requester};
 use crate::schedule::Schedule;
-
-/// Ring number of a view, and the number of a plan of its DC.
-pub(super) type PlanNumber = (u64, u64);
+use crate::shell::Moment;
+use api::RefusedChange;
 
 /// Last result of the scheduler with reasons.
 #[derive(Debug, Default)]
-pub(super) struct PlanCache {
+pub(crate) struct PlanCache {
     /// Plan of the DC at that time, and the schedule or the reason why there is none.
     last: Option<(PlanNumber, Result<Schedule, RefusedChange>)>,
 }
 
 impl PlanCache {
-    pub(super) fn store(&mut self, number: PlanNumber, schedule: Result<Schedule, RefusedChange>) {
+    pub(crate) fn store(&mut self, number: PlanNumber, schedule: Result<Schedule, RefusedChange>) {
         self.last = Some((number, schedule));
     }
 
     /// Returns the last schedule, which may be outdated.
-    pub(super) fn schedule(&self) -> Option<&Schedule> {
+    pub(crate) fn schedule(&self) -> Option<&Schedule> {
         self.last.as_ref()?.1.as_ref().ok()
     }
 
     /// Returns `true` if there is a result, and the DC has not planned again since.
-    pub(super) fn is_current(&self, member: &Member, dc_state: Option<&DcState>) -> bool {
+    pub(crate) fn is_current(&self, member: &Member, dc_state: Option<&DcState>) -> bool {
         self.last.as_ref().is_some_and(|(number, _)| *number == plan_number(member, dc_state))
     }
 }
@@ -41,10 +39,10 @@ fn plan_number(member: &Member, dc_state: Option<&DcState>) -> PlanNumber {
 }
 
 /// Requests a plan with reasons for clients, unless one is being made or no view is synchronised.
-pub(super) fn request_reasons(member: &mut Member, now: Moment, dc_state: Option<&DcState>) {
+pub(crate) fn request_reasons(member: &mut Member, now: Moment, dc_state: Option<&DcState>) {
     if !member.questions.has_summary_request() {
         let planned = dc_state.and_then(|dc_state| dc_state.planned.clone());
-        let asker = Requester::People(plan_number(member, dc_state));
-        member.ask_scheduler(now, asker, RequestSubject::Reasons(planned)).ok();
+        let requester = Requester::People(plan_number(member, dc_state));
+        member.ask_scheduler(now, requester, RequestSubject::Reasons(planned)).ok();
     }
 }

@@ -1,17 +1,21 @@
 //! Passes each request of a client to the part that handles it. Only the summary needs several parts.
 
-use super::plan_cache::{PlanNumber, request_reasons};
-use super::scheduler_request::RequestSubject;
-use super::what_if::refusal_response;
-use super::{ClientId, Moment, Node, changes, clients, host_check, jobs, queries};
-use crate::cib::{Attribute, AttributeTarget, RefusedChange};
-use crate::control::{ControlRequest, ControlResponse, Refusal};
+use super::client::{changes, host_check, queries};
+use super::member::clients;
+use super::plan::scheduler_request::{PlanNumber, RequestSubject};
+use super::plan::what_if::refusal_response;
+use super::plan_cache::request_reasons;
+use super::{Node, jobs};
 use crate::host_check::CheckedFile;
 use crate::schedule::Schedule;
-use crate::summary::{Summary, cluster_risks};
+use crate::shell::{ClientId, Moment};
+use crate::summary::{cluster_risks, summarize};
+use api::control::{ControlRequest, ControlResponse, Refusal};
+use api::summary::Summary;
+use api::{Attribute, AttributeTarget, RefusedChange};
 
 impl Node {
-    pub(super) fn handle_request(&mut self, now: Moment, client: ClientId, request: ControlRequest) {
+    pub(crate) fn handle_request(&mut self, now: Moment, client: ClientId, request: ControlRequest) {
         let member = &mut self.member;
         let answer = match request {
             ControlRequest::Status => {
@@ -24,7 +28,6 @@ impl Node {
             | ControlRequest::ReloadKeys
             | ControlRequest::EndAgent { .. }
             | ControlRequest::StoredEvents
-            | ControlRequest::MissedIncidents
             | ControlRequest::Versions
             | ControlRequest::Version { .. } => Err(RefusedChange::new(
                 Refusal::Unavailable,
@@ -34,6 +37,7 @@ impl Node {
             ControlRequest::ForceQuorum { given_up, fence } => {
                 changes::force_quorum(member, now, client, given_up, fence)
             }
+            ControlRequest::MissedIncidents => self.incidents.request(member, now.at, client),
             ControlRequest::Fencing => Ok(Some(queries::fencing_response(member))),
             ControlRequest::Config => {
                 let durable = &member.cib().durable;
@@ -60,7 +64,7 @@ impl Node {
             ControlRequest::Override { edit } => changes::apply_override(member, now, client, edit),
             ControlRequest::SetAttribute { attribute } => changes::set_attribute(member, now, client, attribute, false),
             ControlRequest::SetPrivateAttribute { node, name, value } => {
-                let attribute = Attribute { subject: AttributeTarget::Life { node }, name, value };
+                let attribute = Attribute { subject: AttributeTarget::Transient { node }, name, value };
                 changes::set_attribute(member, now, client, attribute, true)
             }
             ControlRequest::Revoke(revocation) => changes::revoke(member, now, client, revocation),
@@ -118,14 +122,14 @@ impl Node {
     }
 
     /// Continues the summary requests that waited for a plan, which was made or discarded.
-    pub(super) fn resume_summaries(&mut self, now: Moment) {
+    pub(crate) fn resume_summaries(&mut self, now: Moment) {
         for client in self.member.clients.take_summary_waiters() {
             self.send_summary(now, client);
         }
     }
 
     /// Stores a plan with reasons, and sends the summaries that waited for it.
-    pub(super) fn on_reasons(&mut self, now: Moment, plan: PlanNumber, schedule: Result<Schedule, RefusedChange>) {
+    pub(crate) fn on_reasons(&mut self, now: Moment, plan: PlanNumber, schedule: Result<Schedule, RefusedChange>) {
         self.plans.store(plan, schedule);
         self.member.moved = true;
         for client in self.member.clients.take_summary_waiters() {
@@ -137,7 +141,7 @@ impl Node {
     fn summary(&self, now: Moment) -> Summary {
         let schedule = self.plans.schedule().filter(|_| self.is_synced());
         let risks = cluster_risks(self.cib(), self.quorum(), self.own_risks(), now.wall_ms);
-        let context = queries::summary_context(&self.member, now, self.member.work_left());
-        Summary::from_cib(self.cib(), schedule, risks, &context)
+        let context = super::member::summary_context(&self.member, now, self.member.work_left());
+        summarize(self.cib(), schedule, risks, &context)
     }
 }

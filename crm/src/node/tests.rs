@@ -38,10 +38,10 @@ mod tickets;
 mod underway;
 mod unfencing;
 
-use crate::control::{ControlRequest, ControlResponse, EventQuery, Refusal};
-use crate::event::EventKind;
-use crate::node::Input;
-use crate::summary::NodeCondition;
+use super::Input;
+use api::control::{ControlRequest, ControlResponse, EventQuery, Refusal};
+use api::event::EventKind;
+use api::summary::NodeCondition;
 use cluster::{Cluster, file, node, service};
 use std::time::Duration;
 
@@ -54,7 +54,7 @@ fn three_nodes_agree_on_one_cib_and_one_dc() {
     assert!(cluster.nodes.values().all(|node| node.is_synced() && node.is_quorate()));
     let generations: Vec<_> = cluster.nodes.values().map(|node| node.generation()).collect();
     assert!(generations.iter().all(|generation| *generation == generations[0] && generation.index == 0));
-    assert_eq!(cluster.told("alpha", EventKind::Idle).len(), 1);
+    assert_eq!(cluster.logged("alpha", EventKind::Idle).len(), 1);
 }
 
 #[test]
@@ -72,9 +72,9 @@ fn who_was_there_first_stays_dc_when_a_lower_name_joins() {
 fn a_member_that_does_not_say_hello_is_excluded_and_the_others_go_on() {
     let mut cluster = Cluster::started(THREE, "");
     // gamma's ring responds, but its node neither receives nor sends anything.
-    let lives = cluster.lives();
+    let incarnations = cluster.incarnations();
     cluster.nodes.remove(&node("gamma")).expect("it was booted");
-    cluster.join_lives(&lives);
+    cluster.join_incarnations(&incarnations);
     cluster.settle();
     assert!(!cluster.nodes[&node("alpha")].is_synced());
     cluster.pass(Duration::from_secs(4));
@@ -152,7 +152,7 @@ fn a_node_that_cannot_be_emptied_leaves_loudly_after_a_bound() {
     assert!(cluster.stops.is_empty(), "the time is not up yet");
     cluster.pass(Duration::from_secs(40));
     assert_eq!(cluster.stops[&node(&place)], "left the cluster, but not all resources stopped in time");
-    assert!(cluster.told(&place, EventKind::Alert).iter().any(|text| text.contains("not all resources stopped")));
+    assert!(cluster.logged(&place, EventKind::Alert).iter().any(|text| text.contains("not all resources stopped")));
 }
 
 #[test]
@@ -223,7 +223,7 @@ fn wait_for_all_holds_quorum_back_until_everybody_was_seen_once() {
     let names = &["alpha", "beta"];
     let text = file(names, "[quorum]\nwait-for-all = true\nauto-tie-breaker = \"lowest\"\n");
     let mut cluster = Cluster::new(names, &text);
-    cluster.disks.values_mut().for_each(|disk| disk.generation = crate::cib::Generation::new(0, 1));
+    cluster.disks.values_mut().for_each(|disk| disk.generation = cib::Generation::new(0, 1));
     names.iter().for_each(|name| cluster.boot(name));
     cluster.join(&[&["alpha"]]);
     cluster.settle();

@@ -2,7 +2,7 @@
 //! agents of clones receive about the other instances.
 
 use super::{Situation, notify};
-use crate::cib::{Activity, Definition, History};
+use cib::{Activity, Definition, History};
 use config::{NodeId, OperationName, ResourceId};
 use notify::NotificationData;
 use resource_agents::{Operation, Outcome};

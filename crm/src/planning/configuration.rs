@@ -2,7 +2,7 @@
 //! attributes, moves and bans become location constraints.
 
 use super::Situation;
-use crate::cib::{Activity, Cib, Durable};
+use cib::{Activity, Cib, Durable};
 use config::{MetaAttributes, NodeId, NodeMode, PropertyOptions, ResourceId, Role, Score, TargetRole};
 use fencing::HistoryEntry;
 use scheduler::reason::{
@@ -25,7 +25,7 @@ pub(super) fn active_configuration(situation: &Situation<'_>) -> Configuration {
     avoid_nodes(&mut configuration, situation.cib);
     set_properties(&mut configuration, situation);
     apply_advice(&mut configuration, situation.cib);
-    configuration.unfencing = situation.cib.status.nodes.keys().any(|node| !situation.cib.is_unfenced(node));
+    configuration.unfencing = situation.cib.status.nodes.keys().any(|node| !situation.cib.fencing().is_unfenced(node));
     configuration
 }
 
@@ -83,8 +83,8 @@ fn with_overrides(cib: &Cib) -> Configuration {
 /// Bans resources from nodes that are unstable, or whose watchdog is not armed. Those that run there may stay.
 fn avoid_nodes(configuration: &mut Configuration, cib: &Cib) {
     for (node, status) in &cib.status.nodes {
-        let unarmed = cib.lacks_watchdog(node).then_some(UNARMED_CONSTRAINT);
-        let Some(id) = unarmed.or(cib.is_avoided(node).then_some(UNSTABLE_CONSTRAINT)) else { continue };
+        let unarmed = cib.fencing().lacks_watchdog(node).then_some(UNARMED_CONSTRAINT);
+        let Some(id) = unarmed.or(cib.fencing().is_avoided(node).then_some(UNSTABLE_CONSTRAINT)) else { continue };
         let stays = status.resources.iter().filter(|(_, it)| it.activity() == Activity::Active || it.is_starting());
         let stays: BTreeSet<&str> = stays.map(|(id, _)| id.base_name()).collect();
         let is_absent = |top: &&Resource| !top.with_contents().iter().any(|part| stays.contains(part.id.as_str()));
@@ -111,12 +111,12 @@ fn spare_fenced_nodes(configuration: &mut Configuration, situation: &Situation<'
     let is_recent = |entry: &&HistoryEntry| {
         entry.result.is_ok() && situation.wall_ms.saturating_sub(entry.wall_ms) < FENCING_REPEAT_MS
     };
-    let fenced: BTreeSet<&NodeId> = cib.fencings().filter(is_recent).map(|it| &it.target).collect();
+    let fenced: BTreeSet<&NodeId> = cib.fencing().fencings().filter(is_recent).map(|it| &it.target).collect();
     if !situation.members.iter().any(|member| fenced.contains(member)) {
         return;
     }
     let others = situation.members.iter().filter(|member| !fenced.contains(member));
-    let running: BTreeSet<ResourceId> = others.flat_map(|node| cib.possibly_running(node)).collect();
+    let running: BTreeSet<ResourceId> = others.flat_map(|node| cib.cluster().possibly_running(node)).collect();
     let runs = |resource: &Resource| {
         resource.with_contents().iter().any(|part| running.iter().any(|it| it.base_name() == part.id))
     };
@@ -233,4 +233,16 @@ fn set_properties(configuration: &mut Configuration, situation: &Situation<'_>) 
     if properties.fencing_enabled && configuration.fence_devices.is_empty() {
         configuration.fence_devices.push("an operator".to_owned());
     }
+}
+
+/// Returns the resources that the cluster file makes unmanaged at this time, as the scheduler evaluates its rules.
+/// Members must not change the CIB based on this, because their clocks differ.
+pub(crate) fn unmanaged_at(cib: &Cib, wall_ms: u64) -> BTreeSet<ResourceId> {
+    let mut found = cib.definitions.possibly_unmanaged();
+    if !found.is_empty() {
+        let settings = settings_at(cib, wall_ms);
+        let facts = scheduler::facts::read(&settings);
+        found.retain(|name| facts.resource_named(name.as_str()).is_some_and(|at| !facts[at].managed));
+    }
+    found
 }

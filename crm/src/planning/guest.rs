@@ -1,11 +1,10 @@
 //! Guests whose resource stops. Their services first stop in order, and move to other nodes if they can.
 
-use super::orders::add_order;
-use crate::cib::Cib;
+use super::edge::add_order;
+use cib::Cib;
 use config::{NodeId, OperationName};
 use scheduler::schedule::{Schedule, ScheduledAction};
 use scheduler::situation::{Situation, Value};
-use std::borrow::Cow;
 
 /// Returns the guests that are online and end in this schedule, each with the index of the stop of its resource. The
 /// stop after a live migration ends no guest.
@@ -17,7 +16,7 @@ fn ending_guests<'c>(cib: &'c Cib, actions: &[ScheduledAction]) -> Vec<(&'c Node
         let has_left = |it: &ScheduledAction| {
             let history = cib.status.nodes.iter().find(|(node, _)| Some(node.as_str()) == it.node.as_deref());
             let history = history.and_then(|(_, status)| status.resources.get(resource));
-            history.is_none_or(|history| history.activity() == crate::cib::Activity::Inactive)
+            history.is_none_or(|history| history.activity() == cib::Activity::Inactive)
         };
         let migrates = actions.iter().any(|it| calls(it, OperationName::MigrateTo));
         let stop = actions.iter().position(|it| calls(it, OperationName::Stop) && !has_left(it));
@@ -38,12 +37,11 @@ pub(super) fn with_ending_in_standby(cib: &Cib, input: &Situation, schedule: &Sc
 }
 
 /// Orders the stop of each guest's resource after the stops inside the guest, unless these wait for it.
-pub(super) fn add_orders(cib: &Cib, schedule: &mut Cow<'_, Schedule>) {
-    for (guest, stop) in ending_guests(cib, &schedule.actions) {
-        let actions = &schedule.actions;
+pub(super) fn add_orders(cib: &Cib, actions: &mut [ScheduledAction]) {
+    for (guest, stop) in ending_guests(cib, actions) {
         let is_inside =
             |it: &ScheduledAction| it.calls_agent(OperationName::Stop) && it.node.as_deref() == Some(guest.as_str());
         let inside: Vec<usize> = (0..actions.len()).filter(|&at| is_inside(&actions[at])).collect();
-        inside.into_iter().for_each(|at| add_order(schedule, at, stop));
+        inside.into_iter().for_each(|at| add_order(actions, &[at], stop));
     }
 }

@@ -21,13 +21,12 @@
 
 use super::takeover::Takeovers;
 use super::{Situation, pause, removed};
-use crate::cib::{History, NodeState};
 use crate::schedule::{ActionKind, RestartPause};
+use cib::{History, NodeState};
 use config::{AgentRef, NodeId, OperationName};
 use scheduler::cut::add_consequences;
 use scheduler::facts::Facts;
-use scheduler::pending;
-use scheduler::schedule as answer;
+use scheduler::{pending, schedule as answer};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Actions that must wait.
@@ -170,7 +169,7 @@ fn waits_for_disks(situation: &Situation<'_>, kind: &ActionKind) -> Option<Strin
         OperationName::MigrateTo => situation.cib.status.joining.first()?,
         name => (name.brings_up() || name == OperationName::Promote).then_some(&operation.node)?,
     };
-    let waits = situation.quorum.quorate && situation.cib.is_joining(node);
+    let waits = situation.quorum.quorate && situation.cib.status.is_joining(node);
     waits.then(|| format!("no quorum has stored yet that {node} has joined"))
 }
 
@@ -194,12 +193,12 @@ fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<Str
     if let Some(opponent) = situation.quorum.opponent.as_ref().filter(needs_quorum) {
         return Some(format!("no quorum until {opponent} is fenced"));
     }
-    if let Some(node) = situation.cib.voters_to_switch_off().next().filter(|_| brings_up) {
+    if let Some(node) = situation.cib.votes().voters_to_switch_off().next().filter(|_| brings_up) {
         return Some(format!("quorum was forced, and {node} is not off yet"));
     }
     if let ActionKind::Perform { operation: resource_agents::Operation { name, node, .. }, .. } = kind
         && name.brings_up()
-        && situation.cib.lacks_watchdog(node)
+        && situation.cib.fencing().lacks_watchdog(node)
     {
         return Some(format!("the watchdog of {node} is not armed"));
     }

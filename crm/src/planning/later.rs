@@ -1,11 +1,13 @@
 //! Later transitions in previews: a change that needs several transitions is shown as one plan.
 
-use super::{Situation, orders};
-use crate::schedule::{ActionId, ActionKind, Graph};
+use super::{Situation, configuration, orders};
+use crate::schedule::{ActionId, Graph, performed};
+use config::ResourceId;
 use resource_agents::Operation;
 use scheduler::execute::simulate_transition;
 use scheduler::facts::Facts;
 use scheduler::schedule::Schedule;
+use std::sync::Arc;
 
 /// Maximum number of later transitions in a preview. A failed instance and a resource that restarts endlessly would
 /// otherwise lead to ever more.
@@ -20,8 +22,8 @@ pub(super) fn append_roll_out(situation: &Situation<'_>, facts: &Facts<'_>, firs
     let mut input = simulate_transition(facts, first);
     for _ in 0..MAX_TRANSITIONS {
         let facts = scheduler::facts::read(&input);
-        let next = scheduler::plan_facts(&facts);
-        let (rest, _) = orders::build_graph(situation, &facts, &next);
+        let orders::AuditedPlan { schedule: next, graph: rest, .. } =
+            orders::build_graph(situation, &facts, scheduler::plan_facts(&facts));
         // If an instance does not run, the others do not restart.
         let ends = !next.continues || rest.is_empty();
         graph = append_graph(graph, rest, |operation| operation.name.brings_up());
@@ -48,10 +50,17 @@ pub(super) fn append_graph(mut first: Graph, rest: Graph, is_awaited: impl Fn(&O
     first
 }
 
-/// Returns the operation of an action that calls an agent.
-pub(super) fn performed(kind: &ActionKind) -> Option<&Operation> {
-    match kind {
-        ActionKind::Perform { operation, .. } => Some(operation),
-        _ => None,
+/// Returns the schedule after the removed resources have stopped as in `first`, and its graph.
+pub(super) fn plan_after_stops(situation: &Situation<'_>, facts: &Facts<'_>, first: &Schedule) -> (Schedule, Graph) {
+    let cib = situation.cib.without_removed();
+    let after = Situation { cib: &cib, ..*situation };
+    let mut input = simulate_transition(facts, first);
+    input.configuration = Arc::new(configuration::active_configuration(&after));
+    for node in &mut input.status {
+        node.resources
+            .retain(|history| ResourceId::try_from(history.id.clone()).is_ok_and(|id| !situation.cib.is_stopping(&id)));
     }
+    let facts = scheduler::facts::read(&input);
+    let plan = orders::build_graph(&after, &facts, scheduler::plan_facts(&facts));
+    (plan.schedule, plan.graph)
 }

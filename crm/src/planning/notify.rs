@@ -49,11 +49,12 @@ impl NotificationData {
             for action in &schedule.actions {
                 let resource = action.resource.as_deref().and_then(|id| by_id.get(id));
                 let clone = resource.and_then(|resource| facts.clone_of(*resource));
-                let told = [OperationName::Start, OperationName::Stop, OperationName::Promote, OperationName::Demote];
-                let told =
-                    told.into_iter().find(|operation| action.is_operation(*operation)).map(OperationName::as_str);
+                let notified =
+                    [OperationName::Start, OperationName::Stop, OperationName::Promote, OperationName::Demote];
+                let notified =
+                    notified.into_iter().find(|operation| action.is_operation(*operation)).map(OperationName::as_str);
                 if let (Some(lists), Some(word), Some(node)) =
-                    (clone.and_then(|clone| of.get_mut(&clone)), told, &action.node)
+                    (clone.and_then(|clone| of.get_mut(&clone)), notified, &action.node)
                 {
                     lists.entry(word).or_default().add(action.resource.as_deref().unwrap_or_default(), node);
                 }
@@ -86,8 +87,8 @@ impl NotificationData {
             }
             return meta;
         };
-        let said = here.meta_attributes.texts().into_iter();
-        meta.extend(said.filter_map(|it| Some((it.name.replace('-', "_"), it.value?))));
+        let configured = here.meta_attributes.texts().into_iter();
+        meta.extend(configured.filter_map(|it| Some((it.name.replace('-', "_"), it.value?))));
         if let Some(number) = here.instance {
             meta.insert("clone".to_owned(), number.to_string());
         }

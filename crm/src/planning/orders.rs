@@ -1,47 +1,59 @@
 //! Converts a schedule to the graph that the transition engine runs. Each action is complete, so that nodes can run it
 //! without reading the configuration.
 //!
-//! Actions that must wait (see [`super::hold`]) are left out with all that depend on them. No actions are added, so the
-//! rest of a safe plan is safe.
+//! Orders that only a running cluster needs are added before the audit. After it, actions are only left out: those that
+//! must wait (see [`super::hold`]), with all that depend on them.
 
-use super::Situation;
 use super::call::CallBuilder;
+use super::edge::add_order;
 use super::hold::{self, HeldActions};
-use super::removed;
 use super::takeover::Takeovers;
-use crate::cib::{Cib, NodeState};
+use super::{Situation, removed};
 use crate::schedule::{Action, ActionId, ActionKind, Graph};
+use cib::{Cib, NodeState};
 use config::{NodeId, OperationName, ResourceId};
 use membership::Incarnation;
 use resource_agents::Operation;
+use scheduler::audit::Violation;
+use scheduler::cut::{SafeSchedule, remove_violations};
 use scheduler::facts::Facts;
 use scheduler::graph::Carrier;
 use scheduler::reason::Reason;
 use scheduler::schedule::{self as answer, ScheduledAction, ScheduledOperation};
-use std::borrow::Cow;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Returns the graph, and the actions that must wait.
-pub(super) fn build_graph(
-    situation: &Situation<'_>,
-    facts: &Facts<'_>,
-    schedule: &answer::Schedule,
-) -> (Graph, HeldActions) {
-    let calls = CallBuilder::new(situation, facts, schedule);
-    let kinds: Vec<Result<ActionKind, String>> =
-        schedule.actions.iter().map(|action| convert_action(situation, facts, &calls, action)).collect();
-    let mut schedule = Cow::Borrowed(schedule);
+/// Schedule that has passed the audit, and its graph.
+pub(super) struct AuditedPlan {
+    pub(super) schedule: answer::Schedule,
+    pub(super) graph: Graph,
+    /// Actions that must wait.
+    pub(super) held: HeldActions,
+    /// Violations for which actions were removed.
+    pub(super) refused: Vec<Violation>,
+}
+
+/// Completes the orders of a schedule, audits it, and converts it.
+pub(super) fn build_graph(situation: &Situation<'_>, facts: &Facts<'_>, mut schedule: answer::Schedule) -> AuditedPlan {
+    let convert = |schedule: &answer::Schedule| {
+        let calls = CallBuilder::new(situation, facts, schedule);
+        let convert = |it| (convert_action(situation, facts, &calls, it), action_reason(situation.cib, &calls, it));
+        schedule.actions.iter().map(convert).unzip::<_, _, Vec<_>, Vec<_>>()
+    };
+    let (kinds, causes) = convert(&schedule);
+    let actions = &mut schedule.actions;
     for (stop, sent) in find_return_migrations(&kinds) {
-        add_order(&mut schedule, stop, sent);
+        add_order(actions, &[stop], sent);
     }
     if !situation.cib.durable.removed.is_empty() {
-        removed::delay_first_probes(situation.cib, &kinds, &mut schedule.to_mut().actions);
+        removed::delay_first_probes(situation.cib, &kinds, actions);
     }
-    super::guest::add_orders(situation.cib, &mut schedule);
+    super::guest::add_orders(situation.cib, actions);
+    Takeovers::find(situation.cib, facts, &kinds).add_orders(&kinds, actions);
+
+    let SafeSchedule { schedule, refused } = remove_violations(facts.situation, facts, schedule);
+    let (kinds, causes) = if refused.is_empty() { (kinds, causes) } else { convert(&schedule) };
     let takeovers = Takeovers::find(situation.cib, facts, &kinds);
-    takeovers.add_orders(&kinds, &mut schedule);
     let held = hold::find_held_actions(situation, facts, &schedule, &kinds, &takeovers);
     let mut places: Vec<Option<u32>> = Vec::with_capacity(kinds.len());
     let mut count = 0;
@@ -51,16 +63,16 @@ pub(super) fn build_graph(
         count += u32::from(kept);
     }
     let mut actions = Vec::new();
-    for ((kind, action), place) in kinds.into_iter().zip(&schedule.actions).zip(&places) {
+    for (((kind, cause), action), place) in kinds.into_iter().zip(causes).zip(&schedule.actions).zip(&places) {
         let (Ok(kind), Some(place)) = (kind, place) else { continue };
         let after = action.after.iter().filter_map(|id| *places.get(usize::try_from(*id).ok()?)?);
         let after = after.map(ActionId).collect();
         let (id, enough) = (ActionId(*place), action.enough);
-        actions.push(Action { id, cause: action_reason(situation.cib, &calls, action), kind, after, enough });
+        actions.push(Action { id, cause, kind, after, enough });
     }
     let graph = Graph { actions };
     // A graph that contains only marks counts as empty.
-    (if graph.is_empty() { Graph::default() } else { graph }, held)
+    AuditedPlan { schedule, graph: if graph.is_empty() { Graph::default() } else { graph }, held, refused }
 }
 
 /// Finds live migrations back to a node where a stop from an earlier migration is still due. Returns the indices of
@@ -78,24 +90,6 @@ fn find_return_migrations(kinds: &[Result<ActionKind, String>]) -> Vec<(usize, u
         Some((stop, at))
     });
     returns.collect()
-}
-
-/// Lets the action at `then` wait for that at `first`, unless this would close a cycle.
-pub(super) fn add_order(schedule: &mut Cow<'_, answer::Schedule>, first: usize, then: usize) {
-    if !comes_after(&schedule.actions, first, then) {
-        let first = schedule.actions[first].id;
-        schedule.to_mut().actions[then].after.push(first);
-    }
-}
-
-/// Returns `true` if one action waits for another, directly or indirectly.
-fn comes_after(actions: &[ScheduledAction], later: usize, first: usize) -> bool {
-    let (mut seen, mut next) = (BTreeSet::from([later]), vec![later]);
-    while let Some(at) = next.pop() {
-        let before = actions[at].after.iter().filter_map(|id| usize::try_from(*id).ok());
-        next.extend(before.filter(|at| *at < actions.len() && seen.insert(*at)));
-    }
-    seen.contains(&first)
 }
 
 /// Converts a scheduled action for the transition engine, or explains why it cannot run.
@@ -123,11 +117,11 @@ fn convert_action(
         ScheduledOperation::Mark(_) | ScheduledOperation::Shutdown => Ok(mark_kind(action)),
         ScheduledOperation::Unfence => {
             let node = node()?;
-            let life = situation
+            let incarnation = situation
                 .cib
                 .online_incarnation(&node)
                 .ok_or_else(|| format!("cannot unfence {node}: it is offline"))?;
-            Ok(ActionKind::Unfence { node, incarnation: life })
+            Ok(ActionKind::Unfence { node, incarnation })
         }
         ScheduledOperation::Fence(_) => fence_kind(situation, facts, node()?),
         ScheduledOperation::ClearFailures => Ok(ActionKind::ClearFailures { node: node()?, resource: resource()? }),
@@ -151,14 +145,14 @@ fn action_reason(cib: &Cib, calls: &CallBuilder<'_, '_>, action: &ScheduledActio
     {
         return Arc::new(Reason::NotConfigured);
     }
-    let said = |resource: &str, operation: OperationName, node: &str, exit_code: i32| {
+    let agent_reason = |resource: &str, operation: OperationName, node: &str, exit_code: i32| {
         let (node, resource) = (NodeId::new(node).ok()?, calls.recorded_name(resource)?);
         let report = &cib.history(&node, &resource)?.last_failure.as_ref()?.report;
         let same = report.name == operation && report.outcome.code() == exit_code;
         let reason = report.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
         same.then(|| format!("{}{reason}", report.outcome))
     };
-    action.cause.with_agent_message(&said).map_or_else(|| action.cause.clone(), Arc::new)
+    action.cause.with_agent_message(&agent_reason).map_or_else(|| action.cause.clone(), Arc::new)
 }
 
 fn mark_kind(action: &ScheduledAction) -> ActionKind {

@@ -1,11 +1,11 @@
 //! Delays the next start of a service that keeps failing soon after it was started. The pauses get longer, up to a
-//! limit ([`crate::cib::FailureSeries`]). This keeps a broken service from occupying its node and the cluster.
+//! limit ([`cib::FailureSeries`]). This keeps a broken service from occupying its node and the cluster.
 //!
 //! There is no pause on nodes without a failure, after a change of the definition, or for recovery from a lost node.
 
 use super::Situation;
-use crate::cib::{Activity, Definition, NodeState};
 use crate::schedule::{ActionKind, RestartPause};
+use cib::{Activity, Definition, NodeState};
 use config::{NodeId, OperationName, ResourceId};
 use resource_agents::Operation;
 use std::time::Duration;

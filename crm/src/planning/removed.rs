@@ -5,33 +5,13 @@
 //!
 //! Resources that depended on a removed one start again in a second transition. A preview shows both.
 
-use super::later::performed;
-use super::{Situation, configuration, orders};
-use crate::cib::{Activity, Cib};
-use crate::schedule::{ActionKind, Graph};
+use super::edge::add_order;
+use crate::schedule::{ActionKind, performed};
+use cib::{Activity, Cib};
 use config::{OperationName, ResourceId};
 use resource_agents::Operation;
-use scheduler::execute::simulate_transition;
-use scheduler::facts::Facts;
-use scheduler::schedule::{Schedule, ScheduledAction};
+use scheduler::schedule::ScheduledAction;
 use std::collections::BTreeSet;
-use std::sync::Arc;
-
-/// Returns the schedule after the removed resources have stopped as in `first`, and its graph.
-pub(super) fn plan_after_stops(situation: &Situation<'_>, facts: &Facts<'_>, first: &Schedule) -> (Schedule, Graph) {
-    let cib = situation.cib.without_removed();
-    let after = Situation { cib: &cib, ..*situation };
-    let mut input = simulate_transition(facts, first);
-    input.configuration = Arc::new(configuration::active_configuration(&after));
-    for node in &mut input.status {
-        node.resources
-            .retain(|history| ResourceId::try_from(history.id.clone()).is_ok_and(|id| !situation.cib.is_stopping(&id)));
-    }
-    let facts = scheduler::facts::read(&input);
-    let schedule = scheduler::plan_facts(&facts);
-    let (graph, _) = orders::build_graph(&after, &facts, &schedule);
-    (schedule, graph)
-}
 
 /// Returns `true` for the stop of a removed resource.
 pub(super) fn is_stop_of_removed(cib: &Cib, operation: &Operation) -> bool {
@@ -53,13 +33,11 @@ pub(super) fn delay_first_probes(cib: &Cib, kinds: &[Result<ActionKind, String>]
         let before = actions[at].after.iter().filter_map(|id| usize::try_from(*id).ok());
         next.extend(before.filter(|at| *at < kinds.len() && earlier.insert(*at)));
     }
-    let stop_ids: Vec<_> = stops.iter().map(|at| actions[*at].id).collect();
     for (at, probe) in probes {
-        actions[at].after.extend(&stop_ids);
+        add_order(actions, &stops, at);
         let is_start = |it: &Operation| it.name == OperationName::Start && it.resource == probe.resource;
-        for (start, _) in operations().filter(|(start, it)| is_start(it) && !earlier.contains(start)) {
-            let id = actions[at].id;
-            actions[start].after.push(id);
+        for (start, _) in operations().filter(|(_, it)| is_start(it)) {
+            add_order(actions, &[at], start);
         }
     }
 }

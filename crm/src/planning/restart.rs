@@ -2,7 +2,7 @@
 //! program or container in the cluster file changed. After such a change, a failed resource is also tried again.
 
 use super::Situation;
-use crate::cib::{Activity, History};
+use cib::{Activity, History};
 use config::{NodeId, ResourceId};
 use scheduler::situation::Restart;
 

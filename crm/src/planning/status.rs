@@ -9,14 +9,14 @@
 //! | unseen            | no entry: `startup-fencing` decides                            |
 //! | remote            | like a member; in maintenance mode while it does not run orders |
 
-use super::Situation;
-use crate::cib::{History, NodeState, NodeStatus, OperationKey, OperationRecord, PendingOrder};
+use super::{Situation, unmanaged_at};
+use cib::{History, NodeState, NodeStatus, OperationKey, OperationRecord, PendingOrder};
 use config::{AgentRef, NodeId, OperationName, ResourceId};
 use resource_agents::{ActionReport, Outcome};
 use scheduler::facts::digest;
 use scheduler::facts::failure::INFINITE;
 use scheduler::situation::{
-    self as input, AttributeSet, FailureRecord, OperationHistory, OperationStatus, ResourceHistory, Value,
+    self as input, AttributeSet, FailureRecord, OperationHistory, OperationStatus, Presence, ResourceHistory, Value,
     sort_operations,
 };
 use std::collections::BTreeMap;
@@ -28,7 +28,7 @@ pub(super) type Agents<'a> = BTreeMap<&'a str, Arc<AgentRef>>;
 
 /// Returns the status of all nodes, except vote-only nodes and those not seen yet.
 pub(super) fn node_statuses(situation: &Situation<'_>, agents: &Agents<'_>) -> Vec<input::NodeStatus> {
-    let nodes = situation.cib.status.nodes.iter().filter(|(name, _)| !situation.cib.is_vote_only(name));
+    let nodes = situation.cib.status.nodes.iter().filter(|(name, _)| !situation.cib.cluster().is_vote_only(name));
     nodes.filter_map(|(name, status)| node_status(situation, agents, name, status)).collect()
 }
 
@@ -40,32 +40,37 @@ fn node_status(
 ) -> Option<input::NodeStatus> {
     let member = situation.members.contains(name);
     let blank = input::NodeStatus { id: name.to_string(), name: name.to_string(), ..input::NodeStatus::default() };
-    let there = |joined: bool, expected: Option<&str>| input::NodeStatus {
-        member: Some(member),
-        peer: Some(member && joined),
-        join: Some(if member && joined { "member" } else { "down" }.to_owned()),
-        expected: expected.map(str::to_owned),
-        ..blank.clone()
-    };
+    let with = |presence| input::NodeStatus { presence, ..blank };
+    // The state of a member may not be synchronised in this view yet.
+    let inactive = if member { Presence::Joining { since: None } } else { Presence::Offline };
     match status.state {
         // Only the resources that may run there wait for it, see `hold.rs`.
         NodeState::Unseen if situation.waiting_for_nodes && situation.cib.config.is_remote(name) => {
-            Some(there(false, Some("down")))
+            Some(with(inactive))
         }
         NodeState::Unseen if !member => None,
-        // The node is a member, but its state in this view is not synchronised yet.
-        NodeState::Unseen => Some(there(false, None)),
-        NodeState::Lost { .. } if member => Some(there(false, None)),
-        NodeState::Offline => Some(there(false, Some("down"))),
+        NodeState::Unseen | NodeState::Offline => Some(with(inactive)),
+        NodeState::Lost { .. } if member => Some(with(inactive)),
         NodeState::Lost { .. } | NodeState::Online { .. } => {
             // The node left cleanly, but unmanaged resources may still run on it.
             let left = status.leaving && !member;
-            let mut node = if left { there(false, Some("down")) } else { there(true, Some("member")) };
+            let mut node = with(Presence::Offline);
             if !left {
-                node.attributes = transient_attributes(situation, name, status, member);
+                node.presence = if member { Presence::Online } else { Presence::Lost };
+                node.shutdown = status.leaving.then_some(0);
+                // A fencing request cannot be withdrawn: the device may already be acting on it.
+                let incarnation = situation.cib.online_incarnation(name);
+                let mut open = situation.cib.status.fencing.open.values();
+                node.terminate =
+                    incarnation.is_some() && open.any(|it| it.target == *name && it.incarnation == incarnation);
+                node.attributes = transient_attributes(situation, name, status);
                 let histories = status.resources.iter();
                 node.failures = histories.flat_map(|(id, it)| failure_records(situation, name, id, it)).collect();
-            } else if situation.cib.is_exempt_from_fencing(name, &situation.cib.unmanaged_at(situation.wall_ms)) {
+            } else if situation
+                .cib
+                .cluster()
+                .is_exempt_from_fencing(name, &unmanaged_at(situation.cib, situation.wall_ms))
+            {
                 // Managed resources that were left running with unmanaged ones stay there, as in maintenance mode.
                 let values = vec![attribute_value("maintenance", "true")];
                 node.attributes = vec![AttributeSet { id: "left".to_owned(), values, ..AttributeSet::default() }];
@@ -82,33 +87,22 @@ fn attribute_value(name: impl Into<String>, value: impl Into<String>) -> Value {
     Value { name: name.into(), value: Some(value.into()) }
 }
 
-/// Returns the transient attributes of a node: attributes set by agents and operators, and requests for shutdown or
-/// fencing.
-fn transient_attributes(
-    situation: &Situation<'_>,
-    name: &NodeId,
-    status: &NodeStatus,
-    member: bool,
-) -> Vec<AttributeSet> {
-    // The first value of a name counts, so the values set here have precedence. `shutdown` and `terminate` are always
-    // included: a permanent attribute of the same name could otherwise prevent the fencing of a lost node.
-    let mut values = vec![attribute_value("shutdown", if status.leaving && member { "1" } else { "0" })];
-    let life = situation.cib.online_incarnation(name);
-    let open = situation.cib.status.fencing.open.values();
-    // A fencing request cannot be withdrawn: the device may already be acting on it.
-    let asked = life.is_some() && open.into_iter().any(|it| it.target == *name && it.incarnation == life);
-    values.push(attribute_value("terminate", if asked { "true" } else { "false" }));
+/// Returns the transient attributes of a node.
+fn transient_attributes(situation: &Situation<'_>, name: &NodeId, status: &NodeStatus) -> Vec<AttributeSet> {
+    // The first value of a name counts, so the values set here have precedence.
+    let mut values = Vec::new();
+    let incarnation = situation.cib.online_incarnation(name);
     // The scheduler does not use the time of unfencing. If unfencing failed, the node counts as unfenced, but in
     // standby, so that no action waits for the fence device.
-    let takes_orders = situation.quorum.keeps_services() && situation.cib.takes_orders(name);
-    if situation.cib.config.is_remote(name) && life.is_some() && !takes_orders {
+    let takes_orders = situation.quorum.keeps_services() && situation.cib.votes().takes_orders(name);
+    if situation.cib.config.is_remote(name) && incarnation.is_some() && !takes_orders {
         values.push(attribute_value("maintenance", "true"));
     }
-    let refused = situation.cib.unfencing_error(name).is_some();
-    if refused || situation.cib.is_unfenced(name) {
+    let refused = situation.cib.fencing().unfencing_error(name).is_some();
+    if refused || situation.cib.fencing().is_unfenced(name) {
         values.push(attribute_value("#node-unfenced", "1"));
     }
-    if refused || situation.cib.durable.reboots.empties(name) || situation.cib.is_stopping_guest(name) {
+    if refused || situation.cib.durable.reboots.empties(name) || situation.cib.cluster().is_stopping_guest(name) {
         values.push(attribute_value("standby", "true"));
     }
     let names = &situation.cib.durable.service_names;
@@ -174,7 +168,7 @@ fn resource_history(
         id: id.to_string(),
         agent: started_agent(agents, id, history),
         restart: super::restart::restart_reason(situation, node, id, history),
-        over_fencing_limit: situation.cib.is_spared(id, node),
+        over_fencing_limit: situation.cib.fencing().is_spared(id, node),
         unconfirmed: history.is_unconfirmed(),
         operations,
         ..ResourceHistory::default()

@@ -3,15 +3,13 @@
 //! The scheduler sees two independent resources. But the same agent with the same parameters controls the same service:
 //! it would run twice, or the late stop of one resource would end what the other has started or found.
 
-use super::later::performed;
-use super::orders::add_order;
-use crate::cib::{Cib, Definition, History};
-use crate::schedule::ActionKind;
+use super::edge::add_order;
+use crate::schedule::{ActionKind, performed};
+use cib::{Cib, Definition, History};
 use config::{AgentRef, NodeId, OperationName, ResourceId};
 use resource_agents::Operation;
 use scheduler::facts::{Facts, digest};
-use scheduler::schedule::Schedule;
-use std::borrow::Cow;
+use scheduler::schedule::ScheduledAction;
 use std::collections::BTreeMap;
 
 /// Stop of a service that its resource no longer defines.
@@ -56,10 +54,10 @@ impl<'s> Takeovers<'s> {
     }
 
     /// Orders starts and probes after the planned stops of their services, unless these wait for them.
-    pub(super) fn add_orders(&self, kinds: &'s [Result<ActionKind, String>], schedule: &mut Cow<'_, Schedule>) {
+    pub(super) fn add_orders(&self, kinds: &'s [Result<ActionKind, String>], actions: &mut [ScheduledAction]) {
         for (at, operation) in operations(kinds) {
             for stop in self.stops_before(operation).filter_map(|stop| stop.at) {
-                add_order(schedule, stop, at);
+                add_order(actions, &[stop], at);
             }
         }
     }

@@ -59,10 +59,10 @@ impl Ballot {
     }
 
     fn count(&self, term: Term, by: impl Fn(&NodeId, &ViewNotice) -> bool) -> bool {
-        let told = self.members.iter().filter_map(|(name, notice)| Some((name, notice.as_ref()?)));
-        let told: Vec<_> = told.filter(|(_, notice)| notice.term == term && notice.quorate).collect();
-        let needed = told.iter().map(|(_, notice)| notice.needed).max();
-        let votes: u32 = told.iter().filter(|(name, notice)| by(name, notice)).map(|(_, notice)| notice.votes).sum();
+        let notices = self.members.iter().filter_map(|(name, notice)| Some((name, notice.as_ref()?)));
+        let notices: Vec<_> = notices.filter(|(_, notice)| notice.term == term && notice.quorate).collect();
+        let needed = notices.iter().map(|(_, notice)| notice.needed).max();
+        let votes: u32 = notices.iter().filter(|(name, notice)| by(name, notice)).map(|(_, notice)| notice.votes).sum();
         needed.is_some_and(|needed| votes >= needed)
     }
 

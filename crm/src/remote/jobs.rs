@@ -1,8 +1,8 @@
 //! Runs of jobs on a remote node. It starts each run that a member with quorum lists, and never the same one again.
 
 use super::{RemoteEffect, RemoteReport, RemoteRun};
-use crate::cib::JobEnd;
 use crate::job_command::{job_end, job_invocation, not_started};
+use api::JobEnd;
 use config::{JobId, NodeId};
 use resource_agents::{InvocationId, InvocationResult};
 use std::collections::BTreeMap;

@@ -3,20 +3,17 @@
 use super::jobs::RemoteJobs;
 use super::lease::Lease;
 use super::reboot::{OwnReboot, PREPARATION};
-use super::{Ballot, FromRemote, NumberedReport, RemoteCommand, RemoteReport, ToRemote, ViewNotice};
-use crate::cib::Revision;
-use crate::control::{ControlRequest, ControlResponse, Refusal};
-use crate::host_check::CheckId;
-use crate::node::{ClientId, Moment, StopKind};
-use config::{NodeId, ResourceId};
+use super::{
+    Ballot, FromRemote, NumberedReport, RemoteCommand, RemoteEffect, RemoteInput, RemoteReport, ToRemote, ViewNotice,
+};
+use crate::shell::{ClientId, Moment, StopKind};
+use api::Revision;
+use api::control::{ControlRequest, ControlResponse, Refusal};
+use config::NodeId;
 use fencing::watchdog::Watchdog;
 use membership::Term;
-use resource_agents::{
-    Executor, ExecutorOptions, Invocation, InvocationId, InvocationResult, OrderId, Output, ServiceTask,
-};
+use resource_agents::{Executor, ExecutorOptions, OrderId, Output};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::net::IpAddr;
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 /// Maximum time to wait until the cluster has stopped the services of a leaving node.
@@ -35,68 +32,6 @@ pub struct RemoteOptions {
     pub executor: ExecutorOptions,
     /// Seed that distributes the remote nodes over the members to which they report.
     pub seed: u64,
-}
-
-/// Input of a remote node.
-#[derive(Clone, Debug)]
-pub enum RemoteInput {
-    /// A member accepted the connection of this node.
-    Connected(NodeId),
-    /// The connection to a member ended.
-    Disconnected(NodeId),
-    /// A member sent a message.
-    Received(NodeId, ToRemote),
-    /// An invocation ended.
-    InvocationDone(InvocationId, InvocationResult),
-    /// The state of a service without an agent may have changed: it is checked at once.
-    ServiceChanged(ResourceId),
-    /// The host is short of resources: fewer invocations start at once.
-    Strained,
-    /// The addresses of this host. No agent may remove them.
-    Addresses(BTreeSet<IpAddr>),
-    /// This watchdog was armed; `None` if it was disarmed.
-    Watchdog(Option<Watchdog>),
-    /// The members would refuse the keys on the disk for this reason; `None` if they are right.
-    KeyProblem(Option<String>),
-    /// A local client sent a request.
-    Request(ClientId, ControlRequest),
-    /// A local client disconnected.
-    ClientGone(ClientId),
-    /// The installed program can replace this daemon, or cannot for this reason.
-    ProgramChecked(Result<(), String>),
-    /// The host cannot reboot, for this reason.
-    RebootFailed(String),
-    /// The daemon must stop: the cluster moves the services away first.
-    Shutdown,
-    /// A deadline passed.
-    Wake,
-}
-
-/// Action requested by a remote node.
-#[derive(Clone, Debug)]
-pub enum RemoteEffect {
-    /// Send this message to a member.
-    Send(NodeId, FromRemote),
-    /// Run an invocation, and reply with [`RemoteInput::InvocationDone`].
-    Start(InvocationId, Invocation),
-    /// Run a task on a service that needs no agent, and reply with [`RemoteInput::InvocationDone`].
-    Do(InvocationId, ServiceTask),
-    /// Kill an invocation or abandon a task. [`RemoteInput::InvocationDone`] still follows.
-    Kill(InvocationId),
-    /// Reply to a local client.
-    Reply(ClientId, ControlResponse),
-    /// Store and apply this part of the cluster file.
-    File(String),
-    /// Check the installed program, and reply with [`RemoteInput::ProgramChecked`].
-    CheckProgram,
-    /// Check that this watchdog exists, and send the member [`FromRemote::WatchdogChecked`].
-    CheckWatchdog(NodeId, CheckId, PathBuf),
-    /// Reboot the host in order, or reply with [`RemoteInput::RebootFailed`].
-    Reboot,
-    /// Stop the daemon, for this reason.
-    Stop(String, StopKind),
-    /// Disarm the watchdog before the daemon stops: nothing runs here any more.
-    Disarm,
 }
 
 /// State machine of a remote node.
@@ -318,7 +253,7 @@ impl RemoteNode {
             ToRemote::Reply { client, response } => {
                 let client = ClientId(client);
                 if self.clients.get(&client) == Some(&member) {
-                    let response = response.for_client_of(&self.options.me);
+                    let response = super::for_client_of(*response, &self.options.me);
                     self.effects.push(RemoteEffect::Reply(client, response));
                 }
             }

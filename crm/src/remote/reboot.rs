@@ -2,31 +2,12 @@
 
 use super::{RemoteEffect, RemoteReport};
 use crate::reboot_command::{preparation_invocation, preparation_problem};
+use cib::{RebootStep, RemoteReboot};
 use config::NodeId;
 use resource_agents::{InvocationId, InvocationResult};
-use serde::{Deserialize, Serialize};
 
 /// Number of the invocation that prepares a reboot.
 pub(super) const PREPARATION: InvocationId = InvocationId(u64::MAX);
-
-/// Step of a reboot that a remote node must run.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RemoteReboot {
-    /// Wall clock at the start of the node's turn, which identifies the turn.
-    pub turn_ms: u64,
-    /// Step to run.
-    pub step: RebootStep,
-}
-
-/// Steps of a reboot, in their order.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum RebootStep {
-    /// Run this command, if any.
-    Prepare(Option<String>),
-    /// Reboot the host.
-    Reboot,
-}
 
 /// Last step that this node has begun.
 #[derive(Debug, Default)]

@@ -1,14 +1,15 @@
 //! Derives a [`Summary`] from the CIB, the view and the last schedule.
 
-use super::{
+use crate::controller::WorkLeft;
+use crate::planning::settings_at;
+use crate::schedule::Schedule;
+use api::join_names;
+use api::risk::Risk;
+use api::summary::{
     ClusterActivity, FailureSummary, FencingSummary, JobSummary, NodeCondition, NodeSummary, OverrideSummary,
     ResourceCondition, ResourceSummary, Summary,
 };
-use crate::cib::{ActiveOverride, Activity, BlockedResource, Cib, History, NodeState};
-use crate::controller::WorkLeft;
-use crate::planning::settings_at;
-use crate::risk::Risk;
-use crate::schedule::Schedule;
+use cib::{ActiveOverride, Activity, BlockedResource, Cib, History, NodeState};
 use config::{Job, NodeId, NodeMode, OnFail, OperationName, ResourceId, Role, TargetRole, Ticket};
 use membership::{Quorum, View};
 use resource_agents::{ActionReport, Outcome};
@@ -74,54 +75,48 @@ pub(crate) fn is_duplicated(cib: &Cib, resource: &ResourceId) -> bool {
     cib.status.nodes.keys().filter(active).nth(1).is_some() && !cib.definitions.may_run_everywhere(resource)
 }
 
-fn join_names<T: std::fmt::Display>(items: impl IntoIterator<Item = T>) -> String {
-    items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(", ")
-}
-
-impl Summary {
-    /// Returns the summary from the perspective of one node.
-    pub(crate) fn from_cib(
-        cib: &Cib,
-        schedule: Option<&Schedule>,
-        risks: Vec<Risk>,
-        context: &SummaryContext<'_>,
-    ) -> Summary {
-        let roll = cib.roll();
-        let nobody = roll.settled.tally(|_| false, false);
-        let quorate = context.quorum.is_some_and(|quorum| quorum.quorate);
-        let nobody = || Quorum { expected: nobody.expected, needed: nobody.needed, ..Quorum::default() };
-        let blocked = cib.blocked_by_limit();
-        let resources = cib.config.resource_order.iter().filter(|name| cib.config.resources.contains_key(*name));
-        let (known, clones) = (instance_histories(cib), cib.definitions.clones());
-        let settings = settings_at(cib, context.wall_ms);
-        let now = &facts::read(&settings);
-        let resources: Vec<ResourceSummary> = resources
-            .filter_map(|name| {
-                let clone = clones.get(name.as_str()).and_then(|clone| ResourceId::new(&clone.id).ok());
-                let known = known.get(name.as_str()).map(Vec::as_slice).unwrap_or_default();
-                let mut resource = summarize_resource(cib, now, name, clone, known, &blocked, schedule, quorate)?;
-                resource.since_ms = state_since(cib, resource.state, known);
-                Some(resource)
-            })
-            .collect();
-        Summary {
-            cluster: cib.config.cluster.name.clone(),
-            node: context.me.clone(),
-            view: context.view.map_or_else(|| "none".to_owned(), |view| view.ring.to_string()),
-            dc: context.dc.cloned(),
-            quorum: context.quorum.cloned().unwrap_or_else(nobody),
-            revision: cib.durable.revision,
-            upgradable: cib.can_upgrade(),
-            reboots: cib.durable.reboots.clone(),
-            activity: cluster_activity(cib, context),
-            nodes: cib.config.nodes.keys().map(|name| summarize_node(cib, now, name, schedule)).collect(),
-            resources,
-            jobs: cib.config.jobs.values().map(|job| summarize_job(cib, job)).collect(),
-            fencing: open_fencing(cib),
-            overrides: cib.active_overrides().iter().map(|active| describe_override(cib, active)).collect(),
-            failures: failures(cib),
-            risks,
-        }
+/// Returns the summary from the perspective of one node.
+pub(crate) fn summarize(
+    cib: &Cib,
+    schedule: Option<&Schedule>,
+    risks: Vec<Risk>,
+    context: &SummaryContext<'_>,
+) -> Summary {
+    let roll = cib.votes().roll();
+    let nobody = roll.settled.tally(|_| false, false);
+    let quorate = context.quorum.is_some_and(|quorum| quorum.quorate);
+    let nobody = || Quorum { expected: nobody.expected, needed: nobody.needed, ..Quorum::default() };
+    let blocked = cib.fencing().blocked_by_limit();
+    let resources = cib.config.resource_order.iter().filter(|name| cib.config.resources.contains_key(*name));
+    let (known, clones) = (instance_histories(cib), cib.definitions.clones());
+    let settings = settings_at(cib, context.wall_ms);
+    let now = &facts::read(&settings);
+    let resources: Vec<ResourceSummary> = resources
+        .filter_map(|name| {
+            let clone = clones.get(name.as_str()).and_then(|clone| ResourceId::new(&clone.id).ok());
+            let known = known.get(name.as_str()).map(Vec::as_slice).unwrap_or_default();
+            let mut resource = summarize_resource(cib, now, name, clone, known, &blocked, schedule, quorate)?;
+            resource.since_ms = state_since(cib, resource.state, known);
+            Some(resource)
+        })
+        .collect();
+    Summary {
+        cluster: cib.config.cluster.name.clone(),
+        node: context.me.clone(),
+        view: context.view.map_or_else(|| "none".to_owned(), |view| view.ring.to_string()),
+        dc: context.dc.cloned(),
+        quorum: context.quorum.cloned().unwrap_or_else(nobody),
+        revision: cib.durable.revision,
+        upgradable: cib.can_upgrade(),
+        reboots: cib.durable.reboots.clone(),
+        activity: cluster_activity(cib, context),
+        nodes: cib.config.nodes.keys().map(|name| summarize_node(cib, now, name, schedule)).collect(),
+        resources,
+        jobs: cib.config.jobs.values().map(|job| summarize_job(cib, job)).collect(),
+        fencing: open_fencing(cib),
+        overrides: cib.cluster().active_overrides().iter().map(|active| describe_override(cib, active)).collect(),
+        failures: failures(cib),
+        risks,
     }
 }
 
@@ -130,7 +125,7 @@ fn summarize_job(cib: &Cib, job: &Job) -> JobSummary {
         name: job.name.clone(),
         with: job.with.clone(),
         schedule: job.schedule.clone(),
-        next_ms: cib.next_job_time(job),
+        next_ms: cib.jobs().next_job_time(job),
         runs: cib.durable.jobs.get(&job.name).map(|state| state.runs.clone()).unwrap_or_default(),
     }
 }
@@ -151,10 +146,10 @@ pub(crate) fn cluster_activity(cib: &Cib, context: &SummaryContext<'_>) -> Clust
         online.flat_map(|(_, node)| node.resources.values()).map(|history| history.pending.len()).sum();
     let mut parts = Vec::new();
     if let WorkLeft::Actions(actions @ 1..) = context.left {
-        parts.push(crate::node::format_count(actions, "action") + " to go");
+        parts.push(api::format_count(actions, "action") + " to go");
     }
     if pending > 0 {
-        parts.push(format!("waiting for {}", crate::node::format_count(pending, "result")));
+        parts.push(format!("waiting for {}", api::format_count(pending, "result")));
     }
     if !cib.status.fencing.open.is_empty() {
         let targets = cib.status.fencing.open.values().map(|request| &request.target);
@@ -175,7 +170,7 @@ pub(crate) fn cluster_activity(cib: &Cib, context: &SummaryContext<'_>) -> Clust
     }
     if let Some(left) = context.waiting.filter(|_| context.left != WorkLeft::Nothing) {
         let unseen = cib.status.nodes.iter().filter(|(_, node)| node.state == NodeState::Unseen);
-        let unseen = unseen.filter(|(name, _)| !cib.is_vote_only(name));
+        let unseen = unseen.filter(|(name, _)| !cib.cluster().is_vote_only(name));
         // Without quorum, the time does not run yet.
         let is_running = context.quorum.is_some_and(Quorum::keeps_services);
         let end = if is_running { format!(" ({} s left)", left.as_secs() + 1) } else { String::new() };
@@ -205,7 +200,7 @@ fn summarize_node(cib: &Cib, now: &Facts<'_>, name: &NodeId, schedule: Option<&S
     let settings = now.node_named(name.as_str()).map(|at| &now[at]);
     let (standby, maintenance) = settings.map_or((false, false), |node| (node.standby, node.maintenance));
     let state = match status.map(|status| (status.state, status.leaving)) {
-        Some((NodeState::Online { .. }, false)) if cib.is_vote_only(name) => NodeCondition::Arbiter,
+        Some((NodeState::Online { .. }, false)) if cib.cluster().is_vote_only(name) => NodeCondition::Arbiter,
         None | Some((NodeState::Unseen, _)) => NodeCondition::NotSeen,
         // A lost node for which `leaving` is set left cleanly, but resources were left running there.
         Some((NodeState::Offline, _) | (NodeState::Lost { .. }, true)) => NodeCondition::Offline,
@@ -246,7 +241,7 @@ impl<'a> KnownInstance<'a> {
     ) -> KnownInstance<'a> {
         let last = history.records.iter().max_by_key(|record| record.call).filter(|record| {
             let report = &record.report;
-            report.interval.is_some() && record.is_failure() && cib.ignores_failure(name, report)
+            report.interval.is_some() && record.is_failure() && cib.cluster().ignores_failure(name, report)
         });
         // The cluster treats the resource as running, and so does the summary.
         let activity = if last.is_some() { Activity::Active } else { history.activity() };
@@ -355,7 +350,7 @@ fn summarize_resource(
         disabled: is_disabled(now, name),
         intended: active.is_empty() && schedule.is_some_and(|schedule| schedule.intended.contains(name)),
         note: match blocked {
-            Some(blocked) => Some(crate::node::describe_blocked(blocked)),
+            Some(blocked) => Some(cib::describe_blocked(blocked)),
             None => left_running_note(cib, &active)
                 .or_else(|| not_recovered_note(cib, name, &places))
                 .or_else(|| placement_note(name, &places, &active, &promoted, schedule, quorate))
@@ -363,7 +358,7 @@ fn summarize_resource(
         },
         nodes: active,
         promoted,
-        service: Some(cib.service_name(name)).filter(|service| service != name),
+        service: Some(cib.durable.service_names.service_name(name)).filter(|service| service != name),
     })
 }
 
@@ -411,7 +406,7 @@ fn not_recovered_note(cib: &Cib, name: &ResourceId, places: &[KnownInstance<'_>]
     places.iter().filter(|place| place.is_online()).find_map(|place| {
         let last =
             place.history.records.iter().filter(|record| record.is_failure()).max_by_key(|record| record.call)?;
-        let on_fail = cib.reported_options(name, &last.report).on_fail;
+        let on_fail = cib.cluster().reported_options(name, &last.report).on_fail;
         let is_blocked = on_fail == Some(OnFail::Block);
         let (operation, node, outcome) = (last.report.name.as_str(), place.node, last.report.outcome);
         if last.report.name == OperationName::Stop && on_fail.is_none() && !cib.config.properties.fencing_enabled {
@@ -440,15 +435,15 @@ fn placement_note(
 ) -> Option<String> {
     let wanted = schedule?.placement.get(name)?;
     if wanted.is_empty() || schedule?.intended.contains(name) {
-        let mut why = vec![crate::node::format_reasons(schedule?, name)];
+        let mut why = vec![crate::schedule::format_reasons(schedule?, name)];
         let mut unable: Vec<(String, Vec<&NodeId>)> = Vec::new();
-        for (node, said) in places.iter().filter_map(|place| Some((place.node, agent_error(place.history)?))) {
-            match unable.iter_mut().find(|(known, _)| *known == said) {
+        for (node, text) in places.iter().filter_map(|place| Some((place.node, agent_error(place.history)?))) {
+            match unable.iter_mut().find(|(known, _)| *known == text) {
                 Some((_, nodes)) => nodes.push(node),
-                None => unable.push((said, vec![node])),
+                None => unable.push((text, vec![node])),
             }
         }
-        why.extend(unable.into_iter().map(|(said, nodes)| format!("on {}: {said}", join_names(nodes))));
+        why.extend(unable.into_iter().map(|(text, nodes)| format!("on {}: {text}", join_names(nodes))));
         return Some(why.join("; "));
     }
     if let Some(stay) = schedule?.staying.get(name) {
@@ -490,7 +485,7 @@ fn placement_note(
 
 /// Returns a remark about a resource that is in its target state, for example that it is degraded.
 fn status_remark(cib: &Cib, now: &Facts<'_>, places: &[KnownInstance<'_>]) -> Option<String> {
-    let said = |report: &ActionReport| report.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
+    let text = |report: &ActionReport| report.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
     let mut active = places.iter().filter(|place| place.is_active());
     active.find_map(|place| {
         let node = place.node;
@@ -503,9 +498,9 @@ fn status_remark(cib: &Cib, now: &Facts<'_>, places: &[KnownInstance<'_>]) -> Op
             (Some(report), _) => Some(format!(
                 "its monitor fails on {node} and is ignored (`on-fail = \"ignore\"`): {}{}",
                 report.outcome,
-                said(report)
+                text(report)
             )),
-            (None, Some(report)) => Some(format!("degraded on {node}{}", said(report))),
+            (None, Some(report)) => Some(format!("degraded on {node}{}", text(report))),
             (None, None) => None,
         }
     })
@@ -623,36 +618,4 @@ fn fencing_reason(cib: &Cib, node: &NodeId, resource: &ResourceId) -> Option<Str
     let mut fenced = cib.status.fenced_for.0.get(resource.base_name())?.iter().rev();
     let fenced = fenced.find(|fenced| fenced.node == *node && fenced.failures.contains_key(resource))?;
     Some(format!("{node} was fenced: {}", fenced.reason))
-}
-
-/// Returns a warning if there is no quorum.
-#[must_use]
-pub fn quorum_warning(quorum: &Quorum) -> Option<String> {
-    let text = if let Some(opponent) = &quorum.opponent {
-        format!(
-            "no quorum until {opponent} returns or is fenced: services continue to run, but nothing is started. If it is off: paceline fencing confirm {opponent}"
-        )
-    } else if !quorum.blank.is_empty() && quorum.votes == 0 {
-        let names = join_names(&quorum.blank);
-        format!(
-            "no quorum: the state of the cluster is missing on {names}. A new cluster waits for all its nodes. \
-             Otherwise start a node that has the state. If none has: paceline cluster restore; or, to continue with \
-             the file of `paceline config show`: paceline quorum force"
-        )
-    } else if quorum.awaited.is_empty() {
-        let Quorum { votes, expected, needed, .. } = quorum;
-        let text = format!("no quorum ({votes} of {expected} votes, {needed} needed): nothing is started");
-        if quorum.blank.is_empty() {
-            text
-        } else {
-            format!(
-                "{text}. The state of the cluster is missing on {}, and a node without it has no vote. Start the other \
-                 nodes. If they are lost or were removed: paceline quorum force",
-                join_names(&quorum.blank)
-            )
-        }
-    } else {
-        format!("no quorum: waiting for {} to join (`wait-for-all`)", join_names(&quorum.awaited))
-    };
-    (!quorum.quorate).then_some(text)
 }

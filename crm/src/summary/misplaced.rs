@@ -1,8 +1,8 @@
 //! Misplaced resources that no planned action moves. They are reported because the cluster would otherwise seem idle,
 //! and a leaving node would seem to wait for nothing.
 
-use crate::cib::{Activity, Cib};
 use crate::schedule::{ActionKind, MisplacedResource, Schedule, TargetPlace};
+use cib::{Activity, Cib};
 use config::{NodeId, ResourceId};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,7 @@ pub(crate) fn misplaced_resources(cib: &Cib, schedule: &Schedule) -> BTreeMap<Re
     for (node, status) in cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some()) {
         for (id, history) in &status.resources {
             let runs = matches!(history.activity(), Activity::Active | Activity::Doubtful);
-            if !runs || !history.pending.is_empty() || !cib.is_managed(node, id) {
+            if !runs || !history.pending.is_empty() || !cib.cluster().is_managed(node, id) {
                 continue;
             }
             let Ok(name) = ResourceId::new(id.base_name()) else { continue };

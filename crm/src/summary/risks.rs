@@ -1,15 +1,13 @@
 //! Risks that follow from the CIB, in addition to those that the nodes report of their hosts.
 
 use super::derive::describe_override;
-use super::{OverrideSummary, duplicated_resources, quorum_warning};
-use crate::cib::{Activity, Cib, History, NodeState};
-use crate::risk::{Risk, RiskKind};
+use super::duplicated_resources;
+use api::join_names;
+use api::risk::{Risk, RiskKind};
+use api::summary::{OverrideSummary, quorum_warning};
+use cib::{Activity, Cib, History, NodeState};
 use config::{NodeId, OperationName, ResourceId, format_duration};
 use membership::Quorum;
-
-fn join_names<T: std::fmt::Display>(items: impl IntoIterator<Item = T>) -> String {
-    items.into_iter().map(|item| item.to_string()).collect::<Vec<_>>().join(", ")
-}
 
 /// Returns all risks of the cluster. `own` are those of this host, which the CIB may not have yet.
 pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Risk>, wall_ms: u64) -> Vec<Risk> {
@@ -18,11 +16,11 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
         risks.push(Risk::new(RiskKind::Quorum, "", warning));
     }
     if let Some(forced) = &cib.durable.forced {
-        let forced = crate::node::describe_forced_quorum(forced);
+        let forced = api::describe_forced_quorum(forced);
         let text = format!("{forced}; this ends when a majority of all nodes is back");
         risks.push(Risk::new(RiskKind::Quorum, "forced", text));
     }
-    for node in cib.voters_to_switch_off().filter(|node| !cib.can_switch_off(node)) {
+    for node in cib.votes().voters_to_switch_off().filter(|node| !cib.cluster().can_switch_off(node)) {
         let text = format!(
             "nothing is started: quorum was forced without {node}, and the cluster cannot switch it off. Switch {node} \
              off, then run: paceline fencing confirm {node}"
@@ -49,7 +47,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     }
     risks.append(&mut own);
     add_node_risks(cib, &mut risks);
-    risks.extend(cib.unstable_risks());
+    risks.extend(cib.fencing().unstable_risks());
     add_fencing_risks(cib, &mut risks);
     add_agent_risks(cib, &mut risks);
     for (disk, node) in cib.durable.attributes.outdated_copies() {
@@ -68,8 +66,8 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
         risks.push(Risk::new(RiskKind::RunsTwice, name, text));
     }
     risks.extend(cib.durable.reboots.risk(wall_ms));
-    risks.extend(cib.job_risks(wall_ms));
-    risks.extend(cib.roll_back_risks());
+    risks.extend(cib.jobs().job_risks(wall_ms));
+    risks.extend(cib.durable.roll_back_risks());
     add_reminders(cib, wall_ms, &mut risks);
     risks
 }
@@ -89,7 +87,7 @@ fn add_reminders(cib: &Cib, wall_ms: u64, risks: &mut Vec<Risk>) {
         return;
     }
     for node in cib.config.levels.keys() {
-        if cib.last_fencing(node).is_none_or(|entry| wall_ms.saturating_sub(entry.wall_ms) > interval) {
+        if cib.fencing().last_fencing(node).is_none_or(|entry| wall_ms.saturating_sub(entry.wall_ms) > interval) {
             let text = format!(
                 "{node} was not fenced successfully for {}, so its fence devices may not work. To test them, which \
                  interrupts its services: paceline fencing test {node}",
@@ -109,7 +107,8 @@ fn next_failure_risk(cib: &Cib, arbiter: bool) -> Option<Risk> {
     if voters.len() < 2 {
         return None;
     }
-    let critical: Vec<&NodeId> = online.into_iter().filter(|node| !cib.keeps_quorum_without(node, arbiter)).collect();
+    let critical: Vec<&NodeId> =
+        online.into_iter().filter(|node| !cib.votes().keeps_quorum_without(node, arbiter)).collect();
     if critical.is_empty() {
         return None;
     }
@@ -127,7 +126,7 @@ fn next_failure_risk(cib: &Cib, arbiter: bool) -> Option<Risk> {
 
 fn add_node_risks(cib: &Cib, risks: &mut Vec<Risk>) {
     for (node, status) in &cib.status.nodes {
-        if cib.online_incarnation(node).is_some() && !cib.takes_orders(node) {
+        if cib.online_incarnation(node).is_some() && !cib.votes().takes_orders(node) {
             let text = format!(
                 "the remote node {node} is connected only to {}, which do not have enough votes. Its services continue \
                  to run, but are not managed. Check its network, and the log of pacelined there",
@@ -136,7 +135,11 @@ fn add_node_risks(cib: &Cib, risks: &mut Vec<Risk>) {
             risks.push(Risk::new(RiskKind::Link, node, text));
         }
         let left = status.resources.values().any(|history| history.activity() != Activity::Inactive);
-        if matches!(status.state, NodeState::Lost { .. }) && !status.leaving && left && cib.is_in_maintenance(node) {
+        if matches!(status.state, NodeState::Lost { .. })
+            && !status.leaving
+            && left
+            && cib.cluster().is_in_maintenance(node)
+        {
             let way_out = super::derive::end_maintenance(cib, node);
             let text = format!(
                 "{node} was lost in maintenance mode: it is not fenced, and its resources are not started elsewhere; \
@@ -147,17 +150,18 @@ fn add_node_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         let removed = status.resources.iter().filter(|(id, _)| !cib.config.resources.contains_key(id.base_name()));
         let is_stopping = |id: &ResourceId, history: &History| {
             let failed = history.last_failure.as_ref().is_some_and(|it| it.report.name == OperationName::Stop);
-            cib.is_stopping(id) && cib.is_managed(node, id) && !failed
+            cib.is_stopping(id) && cib.cluster().is_managed(node, id) && !failed
         };
         let running = removed.filter(|(id, history)| {
             matches!(history.activity(), Activity::Active | Activity::Doubtful) && !is_stopping(id, history)
         });
         for (id, _) in running {
-            let by_hand = if cib.is_managed(node, id) { "" } else { "; it is unmanaged, so stop it manually" };
+            let by_hand =
+                if cib.cluster().is_managed(node, id) { "" } else { "; it is unmanaged, so stop it manually" };
             let text = format!("{id} still runs on {node}, but is no longer in the cluster file{by_hand}");
             risks.push(Risk::new(RiskKind::Removed, format!("{id} on {node}"), text));
         }
-        if let Some(why) = cib.unfencing_error(node).filter(|_| cib.config.nodes.contains_key(node)) {
+        if let Some(why) = cib.fencing().unfencing_error(node).filter(|_| cib.config.nodes.contains_key(node)) {
             let text = format!("unfencing of {node} failed, so it cannot run resources: {why}");
             risks.push(Risk::new(RiskKind::Fencing, format!("unfencing of {node}"), text));
         }
@@ -178,12 +182,12 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         risks.push(Risk::new(RiskKind::Fencing, "", text));
     }
     for (guest, resource) in cib.config.guests() {
-        if cib.active_nodes(resource).iter().any(|node| !cib.is_managed(node, resource)) {
+        if cib.status.nodes.active_nodes(resource).iter().any(|node| !cib.cluster().is_managed(node, resource)) {
             let text = format!("{guest} cannot be fenced now: {resource}, which runs this guest, is unmanaged");
             risks.push(Risk::new(RiskKind::Fencing, guest, text));
         }
     }
-    for report in cib.wrong_reports() {
+    for report in cib.fencing().wrong_reports() {
         let (devices, node) = (report.device_names(), &report.target);
         let text = format!(
             "{}. {node} is not fenced with {devices} until you correct the device, or this test succeeds: paceline \
@@ -200,13 +204,14 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         risks.push(Risk::new(RiskKind::Fencing, format!("power of {node}"), text));
     }
     for node in cib.config.levels.keys().filter(|node| cib.online_incarnation(node).is_some()) {
-        if let Some(missing) = cib.missing_to_fence(node) {
+        if let Some(missing) = cib.fencing().missing_to_fence(node) {
             let text = format!("{node} cannot be fenced now: {missing}; see: paceline fencing status");
             risks.push(Risk::new(RiskKind::Fencing, node, text));
             continue;
         }
         for device in cib.status.fencing.failed_calls.iter().filter(|it| it.target == *node).map(|it| &it.device) {
-            let text = cib.device_problem(node, device).map(|why| format!("{device} could not fence {node}: {why}"));
+            let text =
+                cib.fencing().device_problem(node, device).map(|why| format!("{device} could not fence {node}: {why}"));
             risks.extend(text.map(|text| Risk::new(RiskKind::Fencing, format!("call of {device} for {node}"), text)));
         }
     }
@@ -225,7 +230,7 @@ fn add_agent_risks(cib: &Cib, risks: &mut Vec<Risk>) {
     for (node, status) in cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some()) {
         let unable = status.resources.iter().filter_map(|(id, history)| Some((id, super::agent_error(history)?)));
         // If the resource runs nowhere, its own line has the reason.
-        for (id, why) in unable.filter(|(id, _)| runs(id) && !cib.is_banned(id, node)) {
+        for (id, why) in unable.filter(|(id, _)| runs(id) && !cib.cluster().is_banned(id, node)) {
             let text =
                 format!("{id} cannot fail over to {node}: {why}. When this is fixed: paceline resource cleanup {id}");
             let risk = Risk::new(RiskKind::Resource, format!("{id} on {node}"), text);

@@ -8,8 +8,8 @@
 use super::OwedNotifications;
 use super::last_notifications::LastNotifications;
 use super::stages::Stages;
-use crate::cib::{ChangeNews, Cib, CibChange};
 use crate::schedule::{ActionId, ActionKind, Graph};
+use cib::{ChangeNews, Cib, CibChange};
 use config::{NodeId, ResourceId};
 use fencing::{OnAttempt, OnCall};
 use membership::Incarnation;
@@ -186,13 +186,13 @@ impl Engine {
                 self.cancels_said += 1;
                 commands.push(TransitionCommand::Cancel(node.clone(), resource.clone(), *interval));
             }
-            ActionKind::Unfence { node, .. } if cib.is_unfenced(node) => self.stages.finish_action(place),
+            ActionKind::Unfence { node, .. } if cib.fencing().is_unfenced(node) => self.stages.finish_action(place),
             ActionKind::Unfence { node, incarnation } => {
                 commands.push(TransitionCommand::Unfence(node.clone(), *incarnation))
             }
             ActionKind::Fence { node, incarnation, failed } => {
                 let open = cib.status.fencing.open.values().any(|request| request.target == *node);
-                let offline = cib.status.nodes.get(node).map(|node| node.state) == Some(crate::cib::NodeState::Offline);
+                let offline = cib.status.nodes.get(node).map(|node| node.state) == Some(cib::NodeState::Offline);
                 if offline {
                     self.stages.finish_action(place);
                 } else if !open {

@@ -71,7 +71,7 @@ impl LastNotifications {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cib::tests::start;
+    use crate::examples::start;
 
     #[test]
     fn an_announcement_is_repeated_after_an_action_on_its_clone_and_after_another_announcement() {

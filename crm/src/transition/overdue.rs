@@ -1,7 +1,7 @@
 //! Deadlines for orders. If a node does not report a result in time although it is still a member, the DC records a
 //! timeout for it.
 
-use crate::cib::{Cib, CibChange};
+use cib::{Cib, CibChange};
 use config::{NodeId, OperationName, ResourceId};
 use resource_agents::{ActionReport, Operation, OrderId, Outcome, STOP_CHECK_TIME};
 use std::collections::BTreeMap;
@@ -95,7 +95,7 @@ impl OrderDeadlines {
                 incarnation,
                 report: ActionReport {
                     order: Some(order),
-                    resource: cib.service_name(&resource),
+                    resource: cib.durable.service_names.service_name(&resource),
                     name: pending.key.name,
                     interval: pending.key.interval,
                     outcome: Outcome::TimedOut,

@@ -179,7 +179,7 @@ mod tests {
                 "" => ActionKind::Mark { what: String::new() },
                 node => ActionKind::Perform {
                     node: NodeId::new(node).unwrap(),
-                    operation: crate::cib::tests::start(node),
+                    operation: crate::examples::start(node),
                     fingerprint: String::new(),
                 },
             };

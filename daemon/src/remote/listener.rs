@@ -184,15 +184,15 @@ struct Shared {
 
 /// Accepts connections at an address, or at `bind` if the host does not have the address, until its thread ends.
 async fn accept(address: String, bind: Option<SocketAddr>, shared: Arc<Shared>) {
-    let mut told = String::new();
+    let mut logged = String::new();
     let listener = loop {
         match listen_at(&address, bind).await {
             Ok(listener) => break listener,
             Err(error) => {
                 let text = format!("cannot listen for remote nodes at {address}: {error}");
-                if text != told {
+                if text != logged {
                     tracing::warn!("{text}");
-                    told = text;
+                    logged = text;
                 }
                 sleep(BIND_PAUSE).await;
             }

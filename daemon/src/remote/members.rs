@@ -108,19 +108,19 @@ struct MemberTask {
 
 impl MemberTask {
     async fn run(self) {
-        let (mut pause, mut told) = (RETRY_PAUSES.0, String::new());
+        let (mut pause, mut logged) = (RETRY_PAUSES.0, String::new());
         loop {
             for address in &self.addresses {
                 match self.connect(address).await {
                     Ok(end) => {
                         tracing::warn!("disconnected from {}: {end:?}", self.member);
-                        (pause, told) = (RETRY_PAUSES.0, String::new());
+                        (pause, logged) = (RETRY_PAUSES.0, String::new());
                     }
                     Err(reason) => {
                         let text = format!("cannot connect to {} at {address}: {reason}", self.member);
-                        if text != told {
+                        if text != logged {
                             tracing::warn!("{text}");
-                            told = text;
+                            logged = text;
                         }
                     }
                 }

@@ -42,17 +42,17 @@ impl DiskReader {
     ) -> std::io::Result<DiskReader> {
         let known = Arc::new(Mutex::new(DiskState::default()));
         let (wanted, is_wanted) = channel();
-        let life = ReaderThread {
+        let incarnation = ReaderThread {
             disk: disk.to_owned(),
             slot: slot.to_owned(),
             off_after,
             node,
             known: Arc::clone(&known),
             is_wanted,
-            told: String::new(),
+            logged: String::new(),
             is_dismissed: false,
         };
-        std::thread::Builder::new().name("disk".to_owned()).spawn(move || life.run())?;
+        std::thread::Builder::new().name("disk".to_owned()).spawn(move || incarnation.run())?;
         Ok(DiskReader { known, _wanted: wanted })
     }
 
@@ -78,7 +78,7 @@ struct ReaderThread {
     known: Arc<Mutex<DiskState>>,
     is_wanted: Receiver<()>,
     /// Last logged error of the disk.
-    told: String,
+    logged: String,
     /// Set after a request to leave the cluster.
     is_dismissed: bool,
 }
@@ -121,9 +121,9 @@ impl ReaderThread {
         loop {
             let Err(why) = self.poll_disk() else { return };
             lock(&self.known).read = None;
-            if self.told != why {
+            if self.logged != why {
                 tracing::error!("cannot read the SBD disk {}: {why}", self.disk.display());
-                self.told = why;
+                self.logged = why;
             }
             if !self.pause(RETRY_INTERVAL) {
                 return;
@@ -157,7 +157,7 @@ impl ReaderThread {
                 self.off_after.as_secs()
             );
         }
-        self.told.clear();
+        self.logged.clear();
         loop {
             let began = Instant::now();
             let DiskReply::Read(message) = process.send_request(&DiskRequest::Read)? else {
@@ -188,7 +188,7 @@ impl ReaderThread {
                 if !std::mem::replace(&mut self.is_dismissed, true) {
                     tracing::warn!("leaving the cluster: requested by {from} through the SBD disk {disk}");
                     // Sending fails only when the daemon ends.
-                    let _ = self.node.dismissed.send(());
+                    let _ = self.node.dismissed.send(crm::node::Input::Shutdown);
                 }
                 Ok(())
             }

@@ -53,7 +53,7 @@ struct DeviceStatus {
     /// Number of consecutive failed checks.
     failures: u32,
     /// Last result reported to the cluster, and when.
-    told: Option<(Result<(), String>, Instant)>,
+    reported: Option<(Result<(), String>, Instant)>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -122,7 +122,7 @@ impl Fencer {
                 due,
                 asking: None,
                 failures: 0,
-                told: None,
+                reported: None,
             });
         }
     }
@@ -210,7 +210,7 @@ impl Fencer {
             out.push(Output::CalledOff(OffReport { target, incarnation, devices, source: ReportSource::Check }));
         }
         let result = is_off.map(drop);
-        if result.is_ok() && path.told.as_ref().is_none_or(|(told, _)| told.is_err()) {
+        if result.is_ok() && path.reported.as_ref().is_none_or(|(reported, _)| reported.is_err()) {
             self.descriptions.retry_missing(&device.agent);
         }
         let is_refused = result.as_ref().is_err_and(|why| why.contains(LOGIN_FAILED));
@@ -218,13 +218,13 @@ impl Fencer {
         let result =
             result.map_err(|why| if is_refused { why + "; checks are rare now, to avoid a lock" } else { why });
         path.failures = if result.is_ok() { 0 } else { path.failures + 1 };
-        let is_new = path.told.as_ref().is_none_or(|(told, _)| *told != result);
-        let is_old = path.told.as_ref().is_some_and(|(_, at)| *at + REPORT_INTERVAL <= now);
+        let is_new = path.reported.as_ref().is_none_or(|(reported, _)| *reported != result);
+        let is_old = path.reported.as_ref().is_some_and(|(_, at)| *at + REPORT_INTERVAL <= now);
         // A single failure may be temporary.
         let doubtful = device.retries_of(Command::Status).max(device.retries_of(Command::Monitor)).max(1);
-        let is_doubtful = (1..=doubtful).contains(&path.failures) && path.told.is_some() && !is_refused;
+        let is_doubtful = (1..=doubtful).contains(&path.failures) && path.reported.is_some() && !is_refused;
         path.due = now
-            + match &path.told {
+            + match &path.reported {
                 _ if is_doubtful => RETRY_PAUSE,
                 _ if is_refused => REFUSED_LOGIN_INTERVAL * if was_refused { others } else { 1 + turn % others },
                 // A cluster can have hundreds of remote nodes.
@@ -243,7 +243,7 @@ impl Fencer {
             self.checks.refused.insert(key.clone(), (device.clone(), path.due));
         }
         if (is_new || is_old) && !is_doubtful {
-            path.told = Some((result.clone(), now));
+            path.reported = Some((result.clone(), now));
             let (target, device) = key.clone();
             let elapsed = now.saturating_duration_since(began);
             let by = self.options.me.clone();

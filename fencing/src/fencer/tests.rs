@@ -63,7 +63,7 @@ const METADATA: &str = "<resource-agent name=\"fence\"><parameters><parameter na
                         <action name=\"on\" automatic=\"0\"/><action \
                         name=\"off\"/><action name=\"reboot\"/></actions></resource-agent>";
 
-struct Story {
+struct Scenario {
     fencer: Fencer,
     /// Number of invocations that read metadata at the start. The tests count all other invocations from 1.
     read: u64,
@@ -83,20 +83,20 @@ fn nodes(names: &str) -> Vec<NodeId> {
     names.split_whitespace().map(node).collect()
 }
 
-impl Story {
-    fn new(me: &str) -> Story {
-        Story::of(me, FILE)
+impl Scenario {
+    fn new(me: &str) -> Scenario {
+        Scenario::of(me, FILE)
     }
 
-    fn of(me: &str, file: &str) -> Story {
-        Story::with(me, file, METADATA)
+    fn of(me: &str, file: &str) -> Scenario {
+        Scenario::with(me, file, METADATA)
     }
 
     /// Starts a test in which all agents have this metadata.
-    fn with(me: &str, file: &str, metadata: &str) -> Story {
-        let mut story = Story::unread(me, file);
-        (1..=story.read).for_each(|invocation| story.describe(invocation, metadata));
-        story
+    fn with(me: &str, file: &str, metadata: &str) -> Scenario {
+        let mut scenario = Scenario::unread(me, file);
+        (1..=scenario.read).for_each(|invocation| scenario.describe(invocation, metadata));
+        scenario
     }
 
     /// Passes the metadata of an agent to the fencer. Agents are read in the order of their names.
@@ -111,7 +111,7 @@ impl Story {
     }
 
     /// Starts a test before the metadata of the agents is read.
-    fn unread(me: &str, file: &str) -> Story {
+    fn unread(me: &str, file: &str) -> Scenario {
         let options = FencerOptions { me: node(me), agent_directories: vec!["/usr/sbin".into()] };
         #[expect(clippy::disallowed_methods, reason = "tests need a start time, and any will do")]
         let now = Instant::now();
@@ -120,7 +120,7 @@ impl Story {
         let config = parsed.config.unwrap_or_else(|| panic!("{:?}", parsed.problems));
         let read = fencer.step(now, Input::Configured(Arc::new(config))).len() as u64;
         let Situation { open, online, wrong, on_calls, .. } = Situation::default();
-        Story { fencer, read, now, open, candidates: nodes("a b c"), online, wrong, on_calls }
+        Scenario { fencer, read, now, open, candidates: nodes("a b c"), online, wrong, on_calls }
     }
 
     /// Returns one line for each output.
@@ -221,8 +221,8 @@ const NOTHING: [&str; 0] = [];
 
 #[test]
 fn the_first_candidate_acts_at_once_and_the_others_watch() {
-    let mut dc = Story::new("a");
-    let mut other = Story::new("b");
+    let mut dc = Scenario::new("a");
+    let mut other = Scenario::new("b");
     assert_eq!(dc.request(1, "d", FencingAction::Reboot), ["start 1 fence_chassis reboot d d"]);
     assert_eq!(other.request(1, "d", FencingAction::Reboot), NOTHING);
     assert_eq!(other.fencer.deadline(), None);
@@ -236,119 +236,119 @@ fn the_first_candidate_acts_at_once_and_the_others_watch() {
 
 #[test]
 fn off_is_asked_when_off_is_wanted() {
-    let mut story = Story::new("a");
-    assert_eq!(story.request(1, "c", FencingAction::Off), ["start 1 fence_chassis off c c"]);
+    let mut scenario = Scenario::new("a");
+    assert_eq!(scenario.request(1, "c", FencingAction::Off), ["start 1 fence_chassis off c c"]);
 }
 
 #[test]
 fn the_target_never_acts_on_itself() {
-    let mut story = Story::new("c");
-    story.candidates = nodes("c");
-    assert_eq!(story.request(1, "c", FencingAction::Off), NOTHING);
-    let mut story = Story::new("a");
-    story.candidates = nodes("c a");
-    assert_eq!(story.request(1, "c", FencingAction::Off).len(), 1, "the first candidate other than the target");
+    let mut scenario = Scenario::new("c");
+    scenario.candidates = nodes("c");
+    assert_eq!(scenario.request(1, "c", FencingAction::Off), NOTHING);
+    let mut scenario = Scenario::new("a");
+    scenario.candidates = nodes("c a");
+    assert_eq!(scenario.request(1, "c", FencingAction::Off).len(), 1, "the first candidate other than the target");
 }
 
 #[test]
 fn levels_then_nodes_take_their_turns_and_pauses_grow() {
-    let mut story = Story::new("a");
-    story.candidates = nodes("a b");
-    story.request(1, "d", FencingAction::Off);
-    assert_eq!(story.exits(1, 1), ["attempt 0 of 1 by a with [\"bmc\"]: bmc off: it is broken"]);
-    assert_eq!(story.failed(1, 1), ["start 2 fence_apc off d 3"], "the second level");
-    assert_eq!(story.exits(2, 1), ["attempt 1 of 1 by a with [\"left\"]: left off: it is broken"]);
-    assert_eq!(story.failed(1, 2), NOTHING, "the other node's turn");
-    assert_eq!(story.failed(1, 3), NOTHING);
-    assert_eq!(story.failed(1, 4), NOTHING, "the first round has ended");
-    assert_eq!(story.sleep(SECOND), ["start 3 fence_chassis off d d"]);
-    story.exits(3, 1);
-    story.failed(1, 7);
-    assert_eq!(story.failed(1, 8), NOTHING);
-    assert_eq!(story.sleep(2 * SECOND), ["start 4 fence_chassis off d d"]);
-    story.exits(4, 1);
-    story.failed(1, 4 * 1000);
-    assert_eq!(story.sleep(30 * SECOND), ["start 5 fence_chassis off d d"]);
-    story.exits(5, 1);
-    story.failed(1, u32::MAX / 8 * 8);
-    assert_eq!(story.sleep(30 * SECOND).len(), 1, "no number is too large");
+    let mut scenario = Scenario::new("a");
+    scenario.candidates = nodes("a b");
+    scenario.request(1, "d", FencingAction::Off);
+    assert_eq!(scenario.exits(1, 1), ["attempt 0 of 1 by a with [\"bmc\"]: bmc off: it is broken"]);
+    assert_eq!(scenario.failed(1, 1), ["start 2 fence_apc off d 3"], "the second level");
+    assert_eq!(scenario.exits(2, 1), ["attempt 1 of 1 by a with [\"left\"]: left off: it is broken"]);
+    assert_eq!(scenario.failed(1, 2), NOTHING, "the other node's turn");
+    assert_eq!(scenario.failed(1, 3), NOTHING);
+    assert_eq!(scenario.failed(1, 4), NOTHING, "the first round has ended");
+    assert_eq!(scenario.sleep(SECOND), ["start 3 fence_chassis off d d"]);
+    scenario.exits(3, 1);
+    scenario.failed(1, 7);
+    assert_eq!(scenario.failed(1, 8), NOTHING);
+    assert_eq!(scenario.sleep(2 * SECOND), ["start 4 fence_chassis off d d"]);
+    scenario.exits(4, 1);
+    scenario.failed(1, 4 * 1000);
+    assert_eq!(scenario.sleep(30 * SECOND), ["start 5 fence_chassis off d d"]);
+    scenario.exits(5, 1);
+    scenario.failed(1, u32::MAX / 8 * 8);
+    assert_eq!(scenario.sleep(30 * SECOND).len(), 1, "no number is too large");
 }
 
 #[test]
 fn several_devices_reboot_as_off_of_all_then_on_of_all() {
-    let mut story = Story::new("a");
-    story.request(1, "d", FencingAction::Reboot);
-    story.exits(1, 1);
-    assert_eq!(story.failed(1, 1), ["start 2 fence_apc off d 3"]);
-    assert_eq!(story.exits(2, 0), ["start 3 fence_apc off d 4"]);
-    assert_eq!(story.exits(3, 0), ["attempt 1 of 1 by a with [\"left\", \"right\"]: ok +left +right"]);
-    assert_eq!(story.closed(1), NOTHING);
-    assert_eq!(story.switch_on("d", "left", 0), ["start 4 fence_apc on d 3"]);
-    assert_eq!(story.exits(4, 1), ["d on by left, call 0: left on: it is broken"]);
-    assert_eq!((story.situation(), story.switch_on("d", "right", 1)), (vec![], vec![]));
-    assert_eq!(story.sleep(SECOND), ["start 5 fence_apc on d 4"]);
+    let mut scenario = Scenario::new("a");
+    scenario.request(1, "d", FencingAction::Reboot);
+    scenario.exits(1, 1);
+    assert_eq!(scenario.failed(1, 1), ["start 2 fence_apc off d 3"]);
+    assert_eq!(scenario.exits(2, 0), ["start 3 fence_apc off d 4"]);
+    assert_eq!(scenario.exits(3, 0), ["attempt 1 of 1 by a with [\"left\", \"right\"]: ok +left +right"]);
+    assert_eq!(scenario.closed(1), NOTHING);
+    assert_eq!(scenario.switch_on("d", "left", 0), ["start 4 fence_apc on d 3"]);
+    assert_eq!(scenario.exits(4, 1), ["d on by left, call 0: left on: it is broken"]);
+    assert_eq!((scenario.situation(), scenario.switch_on("d", "right", 1)), (vec![], vec![]));
+    assert_eq!(scenario.sleep(SECOND), ["start 5 fence_apc on d 4"]);
 }
 
 #[test]
 fn all_devices_of_a_level_must_confirm() {
-    let mut story = Story::new("a");
-    story.request(1, "d", FencingAction::Off);
-    story.exits(1, 1);
-    story.failed(1, 1);
-    story.exits(2, 0);
-    assert_eq!(story.exits(3, 1), ["attempt 1 of 1 by a with [\"left\", \"right\"]: right off: it is broken"]);
+    let mut scenario = Scenario::new("a");
+    scenario.request(1, "d", FencingAction::Off);
+    scenario.exits(1, 1);
+    scenario.failed(1, 1);
+    scenario.exits(2, 0);
+    assert_eq!(scenario.exits(3, 1), ["attempt 1 of 1 by a with [\"left\", \"right\"]: right off: it is broken"]);
 }
 
 #[test]
 fn a_delay_is_waited_for() {
-    let mut story = Story::new("a");
-    assert_eq!(story.request(1, "b", FencingAction::Reboot), NOTHING);
-    assert_eq!(story.sleep(5 * SECOND), ["start 1 fence_chassis reboot b b"]);
-    let mut story = Story::new("a");
-    story.request(1, "b", FencingAction::Reboot);
-    assert_eq!(story.closed(1), NOTHING);
-    assert_eq!(story.fencer.deadline(), None, "the node returned in the meantime");
+    let mut scenario = Scenario::new("a");
+    assert_eq!(scenario.request(1, "b", FencingAction::Reboot), NOTHING);
+    assert_eq!(scenario.sleep(5 * SECOND), ["start 1 fence_chassis reboot b b"]);
+    let mut scenario = Scenario::new("a");
+    scenario.request(1, "b", FencingAction::Reboot);
+    assert_eq!(scenario.closed(1), NOTHING);
+    assert_eq!(scenario.fencer.deadline(), None, "the node returned in the meantime");
 }
 
 #[test]
 fn a_request_that_disappears_kills_its_invocation() {
-    let mut story = Story::new("a");
-    story.request(1, "d", FencingAction::Reboot);
-    assert_eq!(story.closed(1), ["kill 1"]);
-    assert_eq!(story.exits(1, 0), NOTHING, "a late result is ignored");
+    let mut scenario = Scenario::new("a");
+    scenario.request(1, "d", FencingAction::Reboot);
+    assert_eq!(scenario.closed(1), ["kill 1"]);
+    assert_eq!(scenario.exits(1, 0), NOTHING, "a late result is ignored");
 }
 
 #[test]
 fn a_node_that_must_be_fenced_again_waits_for_the_device_that_is_switching_it_on() {
-    let mut story = Story::of("a", RACK);
-    assert_eq!(story.switch_on("c", "right", 0), ["start 1 fence_right on c c"]);
-    story.on_calls.clear();
-    assert_eq!(story.request(2, "c", FencingAction::Reboot), ["kill 1"], "although the left strip is free");
-    assert_eq!(story.fencer.deadline(), Some(story.now + TIMEOUT + GRACE_PERIOD));
-    assert_eq!(story.exits(1, 1), ["start 2 fence_left off c c"]);
+    let mut scenario = Scenario::of("a", RACK);
+    assert_eq!(scenario.switch_on("c", "right", 0), ["start 1 fence_right on c c"]);
+    scenario.on_calls.clear();
+    assert_eq!(scenario.request(2, "c", FencingAction::Reboot), ["kill 1"], "although the left strip is free");
+    assert_eq!(scenario.fencer.deadline(), Some(scenario.now + TIMEOUT + GRACE_PERIOD));
+    assert_eq!(scenario.exits(1, 1), ["start 2 fence_left off c c"]);
 }
 
 #[test]
 fn fencing_does_not_wait_for_a_device_that_is_switching_another_node_on() {
-    let mut story = Story::new("a");
-    assert_eq!(story.switch_on("d", "bmc", 0), ["start 1 fence_chassis on d d"]);
-    assert_eq!(story.request(1, "c", FencingAction::Off), ["kill 1"]);
-    assert_eq!(story.exits(1, 1), ["start 2 fence_chassis off c c"]);
-    assert_eq!(story.exits(2, 0), ["attempt 0 of 1 by a with [\"bmc\"]: ok", "start 3 fence_chassis on d d"]);
+    let mut scenario = Scenario::new("a");
+    assert_eq!(scenario.switch_on("d", "bmc", 0), ["start 1 fence_chassis on d d"]);
+    assert_eq!(scenario.request(1, "c", FencingAction::Off), ["kill 1"]);
+    assert_eq!(scenario.exits(1, 1), ["start 2 fence_chassis off c c"]);
+    assert_eq!(scenario.exits(2, 0), ["attempt 0 of 1 by a with [\"bmc\"]: ok", "start 3 fence_chassis on d d"]);
 }
 
 #[test]
 fn a_confirmation_counts_when_the_node_is_no_longer_online() {
     for is_lost in [true, false] {
-        let mut story = Story::new("a");
-        story.online.insert(node("c"), Incarnation(7));
-        story.request(1, "c", FencingAction::Off);
-        assert_eq!(story.exits(1, 0), ["bmc calls c off"]);
+        let mut scenario = Scenario::new("a");
+        scenario.online.insert(node("c"), Incarnation(7));
+        scenario.request(1, "c", FencingAction::Off);
+        assert_eq!(scenario.exits(1, 0), ["bmc calls c off"]);
         if is_lost {
-            story.online.clear();
-            assert_eq!(story.situation(), ["attempt 0 of 1 by a with [\"bmc\"]: ok"]);
+            scenario.online.clear();
+            assert_eq!(scenario.situation(), ["attempt 0 of 1 by a with [\"bmc\"]: ok"]);
         } else {
-            let lines = story.sleep(8 * SECOND);
+            let lines = scenario.sleep(8 * SECOND);
             assert!(lines[0].contains("but it was running"), "{lines:?}");
         }
     }
@@ -356,84 +356,84 @@ fn a_confirmation_counts_when_the_node_is_no_longer_online() {
 
 #[test]
 fn without_quorum_nothing_is_shot() {
-    let mut story = Story::new("a");
-    story.candidates = Vec::new();
-    assert_eq!(story.request(1, "d", FencingAction::Reboot), NOTHING);
-    story.candidates = nodes("a b c");
-    assert_eq!(story.situation().len(), 1);
-    story.candidates = Vec::new();
-    assert_eq!(story.situation(), ["kill 1"]);
-    assert_eq!(story.fencer.deadline(), None);
-    story.candidates = nodes("a b c");
-    assert_eq!(story.situation(), ["start 2 fence_chassis reboot d d"], "unreported attempts are repeated");
+    let mut scenario = Scenario::new("a");
+    scenario.candidates = Vec::new();
+    assert_eq!(scenario.request(1, "d", FencingAction::Reboot), NOTHING);
+    scenario.candidates = nodes("a b c");
+    assert_eq!(scenario.situation().len(), 1);
+    scenario.candidates = Vec::new();
+    assert_eq!(scenario.situation(), ["kill 1"]);
+    assert_eq!(scenario.fencer.deadline(), None);
+    scenario.candidates = nodes("a b c");
+    assert_eq!(scenario.situation(), ["start 2 fence_chassis reboot d d"], "unreported attempts are repeated");
 }
 
 #[test]
 fn an_attempt_moves_to_another_node_with_the_members() {
-    let mut story = Story::new("b");
-    assert_eq!(story.request(1, "d", FencingAction::Reboot), NOTHING);
-    story.candidates = nodes("b c");
-    assert_eq!(story.situation(), ["start 1 fence_chassis reboot d d"], "the first candidate was lost");
-    story.candidates = nodes("c b");
-    assert_eq!(story.situation(), ["kill 1"], "exactly one node acts");
+    let mut scenario = Scenario::new("b");
+    assert_eq!(scenario.request(1, "d", FencingAction::Reboot), NOTHING);
+    scenario.candidates = nodes("b c");
+    assert_eq!(scenario.situation(), ["start 1 fence_chassis reboot d d"], "the first candidate was lost");
+    scenario.candidates = nodes("c b");
+    assert_eq!(scenario.situation(), ["kill 1"], "exactly one node acts");
 }
 
 #[test]
 fn an_answer_is_told_again_to_new_members() {
-    let mut story = Story::new("a");
-    story.request(1, "c", FencingAction::Reboot);
-    let told = story.exits(1, 0);
-    story.candidates = nodes("b a");
-    assert_eq!(story.situation(), told);
-    story.candidates = Vec::new();
-    assert_eq!(story.situation(), NOTHING);
-    story.candidates = nodes("a b");
-    assert_eq!(story.situation(), told, "the agent does not run again");
+    let mut scenario = Scenario::new("a");
+    scenario.request(1, "c", FencingAction::Reboot);
+    let reported = scenario.exits(1, 0);
+    scenario.candidates = nodes("b a");
+    assert_eq!(scenario.situation(), reported);
+    scenario.candidates = Vec::new();
+    assert_eq!(scenario.situation(), NOTHING);
+    scenario.candidates = nodes("a b");
+    assert_eq!(scenario.situation(), reported, "the agent does not run again");
 }
 
 #[test]
 fn a_node_without_a_device_is_told_again_and_again_but_never_busily() {
-    let mut story = Story::new("b");
-    story.candidates = nodes("b c d");
-    let lines = story.request(1, "a", FencingAction::Reboot);
+    let mut scenario = Scenario::new("b");
+    scenario.candidates = nodes("b c d");
+    let lines = scenario.request(1, "a", FencingAction::Reboot);
     assert_eq!(
         lines,
         ["attempt 0 of 1 by b with []: no fence device for a; add one, or switch the node off and run: \
           paceline fencing confirm a"]
     );
     for (attempts, pause) in [(1, 1), (2, 2), (3, 4), (4, 8), (5, 16), (6, 30), (7, 30)] {
-        assert_eq!(story.failed(1, attempts), NOTHING);
-        assert_eq!(story.sleep(pause * SECOND).len(), 1);
+        assert_eq!(scenario.failed(1, attempts), NOTHING);
+        assert_eq!(scenario.sleep(pause * SECOND).len(), 1);
     }
 }
 
 #[test]
 fn an_agent_that_never_answers_is_given_up() {
-    let mut story = Story::new("a");
-    story.request(1, "c", FencingAction::Reboot);
-    let lines = story.sleep(TIMEOUT + GRACE_PERIOD);
+    let mut scenario = Scenario::new("a");
+    scenario.request(1, "c", FencingAction::Reboot);
+    let lines = scenario.sleep(TIMEOUT + GRACE_PERIOD);
     assert_eq!(lines[0], "kill 1");
     assert!(lines[1].ends_with("fence_chassis did not finish within 60s and was killed"), "{lines:?}");
 }
 
 #[test]
 fn a_device_is_asked_one_thing_at_a_time() {
-    let mut story = Story::new("a");
-    story.candidates = nodes("a b");
-    assert_eq!(story.request(1, "c", FencingAction::Reboot), ["start 1 fence_chassis reboot c c"]);
-    assert_eq!(story.request(2, "d", FencingAction::Reboot), NOTHING, "the same BMC");
-    assert_eq!(story.fencer.deadline(), Some(story.now + TIMEOUT + GRACE_PERIOD), "no busy waiting");
-    assert_eq!(story.exits(1, 0), ["attempt 0 of 1 by a with [\"bmc\"]: ok", "start 2 fence_chassis reboot d d"]);
+    let mut scenario = Scenario::new("a");
+    scenario.candidates = nodes("a b");
+    assert_eq!(scenario.request(1, "c", FencingAction::Reboot), ["start 1 fence_chassis reboot c c"]);
+    assert_eq!(scenario.request(2, "d", FencingAction::Reboot), NOTHING, "the same BMC");
+    assert_eq!(scenario.fencer.deadline(), Some(scenario.now + TIMEOUT + GRACE_PERIOD), "no busy waiting");
+    assert_eq!(scenario.exits(1, 0), ["attempt 0 of 1 by a with [\"bmc\"]: ok", "start 2 fence_chassis reboot d d"]);
 }
 
 #[test]
 fn a_device_that_cannot_be_asked_is_a_failure_in_words() {
-    let mut story = Story::new("a");
+    let mut scenario = Scenario::new("a");
     let mut config = config::parse(FILE).config.unwrap();
     let bmc = config.devices.values_mut().find(|device| device.name.as_str() == "bmc").unwrap();
     bmc.params.insert("password".to_owned(), "two\nlines".to_owned());
-    story.step(Input::Configured(Arc::new(config)));
-    let lines = story.request(1, "c", FencingAction::Reboot);
+    scenario.step(Input::Configured(Arc::new(config)));
+    let lines = scenario.request(1, "c", FencingAction::Reboot);
     assert!(lines.len() == 1 && lines[0].contains("more than one line") && !lines[0].contains("two"), "{lines:?}");
 }
 
@@ -455,7 +455,7 @@ fn exactly_one_node_acts_whatever_the_number() {
 /// Members that know the same requests and candidates never run an attempt at the same time.
 #[test]
 fn members_that_see_the_same_never_act_together() {
-    let mut members: Vec<Story> = ["a", "b", "c"].into_iter().map(Story::new).collect();
+    let mut members: Vec<Scenario> = ["a", "b", "c"].into_iter().map(Scenario::new).collect();
     let mut running: BTreeMap<(usize, u64), u64> = BTreeMap::new();
     let mut tried = BTreeSet::new();
     let views = ["a b c", "b c", "c a b", "", "a c", "b a c"];
@@ -493,29 +493,37 @@ const PORT: &str = "<resource-agent name=\"fence\"><parameters><parameter name=\
 
 #[test]
 fn an_agent_without_reboot_is_asked_for_off() {
-    let mut story = Story::with("a", FILE, PORT);
-    assert_eq!(story.request(1, "c", FencingAction::Reboot), ["start 1 fence_chassis off c c"]);
+    let mut scenario = Scenario::with("a", FILE, PORT);
+    assert_eq!(scenario.request(1, "c", FencingAction::Reboot), ["start 1 fence_chassis off c c"]);
     let finished =
         InvocationResult { exit: Exit::Code(0), stdout: String::new(), stderr: String::new(), elapsed: SECOND };
-    let told =
-        story.fencer.step(story.now, Input::InvocationDone { invocation: InvocationId(1 + story.read), finished });
-    assert!(matches!(&told[..], [Output::Attempted(FencingAttempt { action: FencingAction::Off, .. })]), "{told:?}");
-    assert_eq!(story.switch_on("c", "bmc", 0), ["c on by bmc, call 0: ok"], "it is unfenced when it joins, not before");
+    let reported = scenario
+        .fencer
+        .step(scenario.now, Input::InvocationDone { invocation: InvocationId(1 + scenario.read), finished });
+    assert!(
+        matches!(&reported[..], [Output::Attempted(FencingAttempt { action: FencingAction::Off, .. })]),
+        "{reported:?}"
+    );
+    assert_eq!(
+        scenario.switch_on("c", "bmc", 0),
+        ["c on by bmc, call 0: ok"],
+        "it is unfenced when it joins, not before"
+    );
 }
 
 #[test]
 fn an_agent_with_off_and_on_confirms_a_reboot_by_off() {
-    let mut story = Story::with("a", FILE, TELLING);
-    assert_eq!(story.request(1, "c", FencingAction::Reboot), ["start 1 fence_chassis off c c"]);
-    assert_eq!(story.exits(1, 0), ["attempt 0 of 1 by a with [\"bmc\"]: ok +bmc"]);
+    let mut scenario = Scenario::with("a", FILE, TELLING);
+    assert_eq!(scenario.request(1, "c", FencingAction::Reboot), ["start 1 fence_chassis off c c"]);
+    assert_eq!(scenario.exits(1, 0), ["attempt 0 of 1 by a with [\"bmc\"]: ok +bmc"]);
 }
 
 #[test]
 fn an_attempt_waits_until_its_agent_has_described_itself_but_not_for_ever() {
-    let mut story = Story::unread("a", FILE);
-    assert_eq!(story.request(1, "c", FencingAction::Reboot), NOTHING);
+    let mut scenario = Scenario::unread("a", FILE);
+    assert_eq!(scenario.request(1, "c", FencingAction::Reboot), NOTHING);
     let limit = agent::metadata_invocation("fence_apc", &[]).timeout + GRACE_PERIOD;
-    let lines = story.sleep(limit);
+    let lines = scenario.sleep(limit);
     assert_eq!(lines.last().unwrap(), "start 1 fence_chassis reboot c c", "as if there were no metadata");
 }
 
@@ -524,79 +532,80 @@ const TELLING: &str = "<resource-agent name=\"fence\"><actions><action name=\"on
 
 #[test]
 fn devices_are_asked_whether_they_would_cut_off_the_others() {
-    let mut story = Story::with("a", FILE, TELLING);
-    story.online.insert(node("c"), Incarnation(7));
-    assert_eq!(story.situation(), NOTHING);
-    assert_eq!(story.sleep(2 * SECOND), ["start 1 fence_chassis status b b", "start 2 fence_chassis status c c"]);
-    assert_eq!(story.exits(1, 0), ["slow for b: ok"]);
-    assert_eq!(story.exits(2, 2), ["bmc calls c off", "bmc for c: ok"]);
+    let mut scenario = Scenario::with("a", FILE, TELLING);
+    scenario.online.insert(node("c"), Incarnation(7));
+    assert_eq!(scenario.situation(), NOTHING);
+    assert_eq!(scenario.sleep(2 * SECOND), ["start 1 fence_chassis status b b", "start 2 fence_chassis status c c"]);
+    assert_eq!(scenario.exits(1, 0), ["slow for b: ok"]);
+    assert_eq!(scenario.exits(2, 2), ["bmc calls c off", "bmc for c: ok"]);
     // The members take turns: this one repeats its first check after one interval, and later ones after two.
-    assert_eq!(story.sleep(20 * SECOND).len(), 2);
-    assert_eq!(story.exits(3, 0), NOTHING, "the result has not changed");
-    assert_eq!(story.exits(4, 0), NOTHING);
-    assert_eq!(story.sleep(40 * SECOND).len(), 2);
-    assert_eq!((story.exits(5, 1), story.exits(6, 0)), (vec![], vec![]), "a single failure is not reported");
-    assert_eq!(story.sleep(5 * SECOND), ["start 7 fence_chassis status b b"]);
-    assert_eq!(story.exits(7, 1), ["slow for b: slow status: it is broken"]);
+    assert_eq!(scenario.sleep(20 * SECOND).len(), 2);
+    assert_eq!(scenario.exits(3, 0), NOTHING, "the result has not changed");
+    assert_eq!(scenario.exits(4, 0), NOTHING);
+    assert_eq!(scenario.sleep(40 * SECOND).len(), 2);
+    assert_eq!((scenario.exits(5, 1), scenario.exits(6, 0)), (vec![], vec![]), "a single failure is not reported");
+    assert_eq!(scenario.sleep(5 * SECOND), ["start 7 fence_chassis status b b"]);
+    assert_eq!(scenario.exits(7, 1), ["slow for b: slow status: it is broken"]);
 }
 
 #[test]
 fn checks_pause_after_a_refused_login_until_the_device_changes() {
-    let configure =
-        |story: &mut Story, file: &str| story.step(Input::Configured(Arc::new(config::parse(file).config.unwrap())));
-    let mut story = Story::with("a", FILE, TELLING);
-    story.candidates = nodes("a b");
-    story.situation();
-    assert_eq!(story.sleep(2 * SECOND), ["start 1 fence_chassis status b b"]);
-    story.exits(1, 0);
-    story.sleep(20 * SECOND);
+    let configure = |scenario: &mut Scenario, file: &str| {
+        scenario.step(Input::Configured(Arc::new(config::parse(file).config.unwrap())))
+    };
+    let mut scenario = Scenario::with("a", FILE, TELLING);
+    scenario.candidates = nodes("a b");
+    scenario.situation();
+    assert_eq!(scenario.sleep(2 * SECOND), ["start 1 fence_chassis status b b"]);
+    scenario.exits(1, 0);
+    scenario.sleep(20 * SECOND);
     let reported = "slow for b: slow status: login failed; checks are rare now, to avoid a lock";
-    assert_eq!(story.exits_with(2, 1, "login failed"), [reported], "the first refusal is not repeated");
+    assert_eq!(scenario.exits_with(2, 1, "login failed"), [reported], "the first refusal is not repeated");
     // Neither a new view nor another change ends the pause.
     for candidates in ["", "a b"] {
-        story.candidates = nodes(candidates);
-        story.situation();
+        scenario.candidates = nodes(candidates);
+        scenario.situation();
     }
-    configure(&mut story, FILE);
-    assert_eq!(story.sleep(15 * 60 * SECOND), ["start 3 fence_chassis status b b"]);
-    story.exits_with(3, 1, "login failed");
-    configure(&mut story, &FILE.replace("delay = \"5s\"", "params = { password = \"new\" }"));
-    assert_eq!(story.sleep(2 * SECOND), ["start 4 fence_chassis status b b"]);
+    configure(&mut scenario, FILE);
+    assert_eq!(scenario.sleep(15 * 60 * SECOND), ["start 3 fence_chassis status b b"]);
+    scenario.exits_with(3, 1, "login failed");
+    configure(&mut scenario, &FILE.replace("delay = \"5s\"", "params = { password = \"new\" }"));
+    assert_eq!(scenario.sleep(2 * SECOND), ["start 4 fence_chassis status b b"]);
 }
 
 #[test]
 fn a_device_that_is_needed_is_not_asked_for_anything_else() {
-    let mut story = Story::with("a", FILE, TELLING);
-    story.situation();
-    story.sleep(2 * SECOND);
-    assert_eq!(story.request(1, "c", FencingAction::Off), ["kill 1", "kill 2", "start 3 fence_chassis off c c"]);
-    assert_eq!((story.exits(2, 1), story.exits(1, 0)), (vec![], vec![]));
-    assert_eq!(story.exits(3, 0), ["attempt 0 of 1 by a with [\"bmc\"]: ok"]);
-    assert_eq!(story.fencer.deadline(), None, "no checks while a request is open");
+    let mut scenario = Scenario::with("a", FILE, TELLING);
+    scenario.situation();
+    scenario.sleep(2 * SECOND);
+    assert_eq!(scenario.request(1, "c", FencingAction::Off), ["kill 1", "kill 2", "start 3 fence_chassis off c c"]);
+    assert_eq!((scenario.exits(2, 1), scenario.exits(1, 0)), (vec![], vec![]));
+    assert_eq!(scenario.exits(3, 0), ["attempt 0 of 1 by a with [\"bmc\"]: ok"]);
+    assert_eq!(scenario.fencer.deadline(), None, "no checks while a request is open");
 }
 
 #[test]
 fn the_first_device_that_confirms_is_enough_where_that_is_allowed() {
     let level = "[[fencing-level]]\nnode = \"c\"\nindex = 1\ndevices = [\"left\", \"right\"]\nconfirm = \"any\"\n";
     let file = RACK.replacen("fencing = [[\"left\", \"right\"]]", "", 1) + level;
-    let mut story = Story::of("a", &file);
+    let mut scenario = Scenario::of("a", &file);
     let both = ["start 1 fence_left off c c", "start 2 fence_right off c c"];
-    assert_eq!(story.request(1, "c", FencingAction::Reboot), both, "at the same time");
-    assert_eq!(story.exits(1, 1), NOTHING, "the other device may still succeed");
-    assert_eq!(story.exits(2, 0), ["attempt 0 of 1 by a with [\"right\"]: ok +left +right"]);
+    assert_eq!(scenario.request(1, "c", FencingAction::Reboot), both, "at the same time");
+    assert_eq!(scenario.exits(1, 1), NOTHING, "the other device may still succeed");
+    assert_eq!(scenario.exits(2, 0), ["attempt 0 of 1 by a with [\"right\"]: ok +left +right"]);
 
-    let mut story = Story::of("a", &file);
-    story.request(1, "c", FencingAction::Reboot);
-    assert_eq!(story.exits(1, 0), ["kill 2", "attempt 0 of 1 by a with [\"left\"]: ok +left +right"]);
-    story.closed(1);
-    assert_eq!(story.switch_on("c", "right", 0), NOTHING, "the right strip is still switching off");
-    assert_eq!(story.exits(2, 1), ["start 3 fence_right on c c"]);
+    let mut scenario = Scenario::of("a", &file);
+    scenario.request(1, "c", FencingAction::Reboot);
+    assert_eq!(scenario.exits(1, 0), ["kill 2", "attempt 0 of 1 by a with [\"left\"]: ok +left +right"]);
+    scenario.closed(1);
+    assert_eq!(scenario.switch_on("c", "right", 0), NOTHING, "the right strip is still switching off");
+    assert_eq!(scenario.exits(2, 1), ["start 3 fence_right on c c"]);
 
-    let mut story = Story::of("a", &file);
-    story.request(1, "c", FencingAction::Off);
-    story.exits(2, 1);
+    let mut scenario = Scenario::of("a", &file);
+    scenario.request(1, "c", FencingAction::Off);
+    scenario.exits(2, 1);
     let both = "attempt 0 of 1 by a with [\"right\", \"left\"]: right off: it is broken; left off: it is broken";
-    assert_eq!(story.exits(1, 1), [both]);
+    assert_eq!(scenario.exits(1, 1), [both]);
 }
 
 /// Metadata of an agent that writes a message on a disk, which `on` cannot revoke.
@@ -606,59 +615,59 @@ const MESSAGE: &str = "<resource-agent name=\"fence\"><actions><action name=\"of
 fn a_node_comes_back_whichever_of_several_devices_confirms() {
     let level = "[[fencing-level]]\nnode = \"c\"\nindex = 1\ndevices = [\"left\", \"right\"]\nconfirm = \"any\"\n";
     let file = RACK.replacen("fencing = [[\"left\", \"right\"]]", "", 1) + level;
-    let story = || {
-        let mut story = Story::unread("a", &file);
-        story.describe(1, METADATA);
-        story.describe(2, MESSAGE);
-        story
+    let scenario = || {
+        let mut scenario = Scenario::unread("a", &file);
+        scenario.describe(1, METADATA);
+        scenario.describe(2, MESSAGE);
+        scenario
     };
     let both = ["start 1 fence_left off c c", "start 2 fence_right reboot c c"];
-    let mut board_first = story();
+    let mut board_first = scenario();
     assert_eq!(board_first.request(1, "c", FencingAction::Reboot), both);
     assert_eq!(board_first.exits(1, 0), ["kill 2", "attempt 0 of 1 by a with [\"left\"]: ok +left"]);
 
-    let mut message_first = story();
+    let mut message_first = scenario();
     message_first.request(1, "c", FencingAction::Reboot);
     assert_eq!(message_first.exits(2, 0), ["kill 1", "attempt 0 of 1 by a with [\"right\"]: ok +left"]);
 
     let off = ["start 1 fence_left off c c", "start 2 fence_right off c c"];
-    assert_eq!(story().request(1, "c", FencingAction::Off), off, "the node must stay off");
+    assert_eq!(scenario().request(1, "c", FencingAction::Off), off, "the node must stay off");
 }
 
 #[test]
 fn a_call_that_failed_is_made_again_as_often_as_the_device_says() {
     for (call, action) in [("", "reboot"), ("call = \"off\", ", "off")] {
         let actions = format!("nodes = [\"c\", \"d\"]\nactions = [{{ name = \"reboot\", {call}retries = 2 }}]");
-        let mut story = Story::of("a", &FILE.replacen("nodes = [\"c\", \"d\"]", &actions, 1));
-        story.request(1, "c", FencingAction::Reboot);
-        assert_eq!(story.exits(1, 1), [format!("start 2 fence_chassis {action} c c")]);
-        assert_eq!(story.exits(2, 1), [format!("start 3 fence_chassis {action} c c")]);
-        assert_eq!(story.exits(3, 1), ["attempt 0 of 1 by a with [\"bmc\"]: bmc reboot: it is broken"]);
+        let mut scenario = Scenario::of("a", &FILE.replacen("nodes = [\"c\", \"d\"]", &actions, 1));
+        scenario.request(1, "c", FencingAction::Reboot);
+        assert_eq!(scenario.exits(1, 1), [format!("start 2 fence_chassis {action} c c")]);
+        assert_eq!(scenario.exits(2, 1), [format!("start 3 fence_chassis {action} c c")]);
+        assert_eq!(scenario.exits(3, 1), ["attempt 0 of 1 by a with [\"bmc\"]: bmc reboot: it is broken"]);
     }
 }
 
 #[test]
 fn a_delay_is_drawn_anew_within_its_bounds_and_may_be_that_of_the_node() {
     let file = FILE.replace("delay = \"5s\"", "node-delay = { b = \"3s\" }\nrandom-delay = \"4s\"");
-    let mut story = Story::of("a", &file);
+    let mut scenario = Scenario::of("a", &file);
     let mut drawn = BTreeSet::new();
     for id in 0..20 {
-        assert_eq!(story.request(id, "b", FencingAction::Reboot), NOTHING);
-        let delay = story.fencer.deadline().unwrap().saturating_duration_since(story.now);
+        assert_eq!(scenario.request(id, "b", FencingAction::Reboot), NOTHING);
+        let delay = scenario.fencer.deadline().unwrap().saturating_duration_since(scenario.now);
         assert!(delay >= 3 * SECOND && delay <= 7 * SECOND, "{delay:?}");
         drawn.insert(delay);
-        story.closed(id);
+        scenario.closed(id);
     }
     assert!(drawn.len() > 10, "{drawn:?}");
 }
 
 #[test]
 fn a_device_gets_no_more_calls_than_it_takes() {
-    let mut story =
-        Story::of("a", &FILE.replacen("nodes = [\"c\", \"d\"]", "nodes = [\"c\", \"d\"]\ncall-limit = 2", 1));
-    story.candidates = nodes("a b");
-    assert_eq!(story.request(1, "c", FencingAction::Reboot).len(), 1);
-    assert_eq!(story.request(2, "d", FencingAction::Reboot), ["start 2 fence_chassis reboot d d"]);
+    let mut scenario =
+        Scenario::of("a", &FILE.replacen("nodes = [\"c\", \"d\"]", "nodes = [\"c\", \"d\"]\ncall-limit = 2", 1));
+    scenario.candidates = nodes("a b");
+    assert_eq!(scenario.request(1, "c", FencingAction::Reboot).len(), 1);
+    assert_eq!(scenario.request(2, "d", FencingAction::Reboot), ["start 2 fence_chassis reboot d d"]);
 }
 
 /// For any number of failed attempts, the calls of all nodes together stay within the limit, and at least one is made.

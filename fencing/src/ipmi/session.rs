@@ -25,7 +25,7 @@ pub(super) struct Session {
     keys: Keys,
     privilege: Privilege,
     privilege_retries: u8,
-    wish: PowerRequest,
+    power_request: PowerRequest,
     timeouts: BmcTimeouts,
     /// Number of the last packet. A repeated request gets a new one, since a BMC may ignore numbers that it has seen.
     packet: u32,
@@ -66,7 +66,7 @@ impl Session {
         now: Instant,
         keys: Keys,
         privilege: Privilege,
-        wish: PowerRequest,
+        power_request: PowerRequest,
         timeouts: BmcTimeouts,
         out: &mut Vec<Output>,
     ) -> Session {
@@ -75,7 +75,7 @@ impl Session {
             keys,
             privilege,
             privilege_retries: 0,
-            wish,
+            power_request,
             timeouts,
             packet: 0,
             request,
@@ -157,7 +157,7 @@ impl Session {
                 return Err("the user does not have this privilege".to_owned());
             }
             self.schedule(
-                if let PowerRequest::Be(power) = self.wish { Request::Switch(power) } else { Request::Status },
+                if let PowerRequest::Be(power) = self.power_request { Request::Switch(power) } else { Request::Status },
                 now,
             );
             self.send(now, out);
@@ -165,7 +165,7 @@ impl Session {
         }
         let state = reply.data.first().ok_or("the reply does not contain the power state")?;
         let power = if state & 1 == 1 { Power::On } else { Power::Off };
-        let Some(order) = self.order.as_ref().filter(|_| self.wish != PowerRequest::Be(power)) else {
+        let Some(order) = self.order.as_ref().filter(|_| self.power_request != PowerRequest::Be(power)) else {
             return Ok(Some(power));
         };
         if now >= order.since + self.timeouts.power {

@@ -26,9 +26,9 @@ fn capabilities(versions: u8) -> Vec<u8> {
 }
 
 #[expect(clippy::disallowed_methods, reason = "tests need a start time, and any will do")]
-fn begin(access: BmcCredentials, wish: PowerRequest) -> (Client, Instant) {
+fn begin(access: BmcCredentials, power_request: PowerRequest) -> (Client, Instant) {
     let timeouts = BmcTimeouts { login: 5 * SECOND, answer: 5 * SECOND, power: 20 * SECOND };
-    (Client::new(access, wish, timeouts, [7; 32]), Instant::now())
+    (Client::new(access, power_request, timeouts, [7; 32]), Instant::now())
 }
 
 /// Runs a client against a BMC that replies at once or never. Returns the outputs with their times in milliseconds.

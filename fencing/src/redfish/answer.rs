@@ -53,11 +53,11 @@ impl BoardReply {
     }
 
     fn words(&self) -> String {
-        let said = self.messages().into_iter().map(|message| {
+        let text = self.messages().into_iter().map(|message| {
             let (words, id) = (text_member(&message, "Message"), text_member(&message, "MessageId"));
             if words.is_empty() { id } else { words }
         });
-        single_line(&said.collect::<Vec<_>>().join(" ")).chars().take(MAX_QUOTED).collect()
+        single_line(&text.collect::<Vec<_>>().join(" ")).chars().take(MAX_QUOTED).collect()
     }
 
     /// Returns the error messages. Old boards put them next to the member `error` and not into it.

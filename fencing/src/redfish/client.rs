@@ -45,8 +45,8 @@ const LOGOUT_TIMEOUT: Duration = Duration::from_secs(1);
 pub struct Client {
     access: BoardCredentials,
     place: SystemAddress,
-    wish: PowerRequest,
-    patience: BoardTimeouts,
+    power_request: PowerRequest,
+    time_limit: BoardTimeouts,
     login: Authentication,
     phase: Phase,
     has_answered: bool,
@@ -70,9 +70,24 @@ enum Phase {
 impl Client {
     /// Returns a Redfish client that has not started yet.
     #[must_use]
-    pub fn new(access: BoardCredentials, place: SystemAddress, wish: PowerRequest, patience: BoardTimeouts) -> Client {
+    pub fn new(
+        access: BoardCredentials,
+        place: SystemAddress,
+        power_request: PowerRequest,
+        time_limit: BoardTimeouts,
+    ) -> Client {
         let (login, phase) = (Authentication::Password, Phase::Begun);
-        Client { access, place, wish, patience, login, phase, has_answered: false, listed: false, order: None }
+        Client {
+            access,
+            place,
+            power_request,
+            time_limit,
+            login,
+            phase,
+            has_answered: false,
+            listed: false,
+            order: None,
+        }
     }
 
     /// Handles an input and returns the resulting actions.
@@ -122,7 +137,7 @@ impl Client {
     }
 
     fn new_request(&self, now: Instant, question: RequestPurpose, path: String) -> PendingRequest {
-        let until = now + self.patience.answer;
+        let until = now + self.time_limit.answer;
         PendingRequest { question, path, etag: None, first: now, until, pause: FIRST_RETRY_PAUSE, redirections: 0 }
     }
 
@@ -152,8 +167,8 @@ impl Client {
     ) -> Result<(), String> {
         if let (Some(order), Some(system)) = (&self.order, &self.place.system) {
             let since = now.saturating_duration_since(order.answered);
-            if since >= self.patience.power {
-                return Err(format!("{why} after {} s: {NO_EFFECT_ADVICE}", self.patience.power.as_secs_f32()));
+            if since >= self.time_limit.power {
+                return Err(format!("{why} after {} s: {NO_EFFECT_ADVICE}", self.time_limit.power.as_secs_f32()));
             }
             // The pause is as long as the time since the reset request, so that a slow board gets few requests.
             let until = now + since.clamp(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL);
@@ -177,7 +192,7 @@ impl Client {
         failure: RequestFailure,
         out: &mut Vec<Output>,
     ) -> Result<(), String> {
-        let BoardTimeouts { connect, answer, .. } = self.patience;
+        let BoardTimeouts { connect, answer, .. } = self.time_limit;
         let broken = matches!(failure, RequestFailure::Broken(_));
         let why = match failure {
             RequestFailure::Final(why) => return Err(why),
@@ -208,7 +223,7 @@ impl Client {
         out: &mut Vec<Output>,
     ) -> Result<(), String> {
         self.has_answered = true;
-        let said = || format!("{asked} failed with {}", answer.describe_error());
+        let text = || format!("{asked} failed with {}", answer.describe_error());
         let user = &self.access.username;
         match (answer.status, &asked.question) {
             (303, RequestPurpose::Reset(..)) => return self.handle_success(now, asked, answer, out),
@@ -237,7 +252,7 @@ impl Client {
                 self.send_request(self.new_request(now, RequestPurpose::Session(Box::new(asked)), path), out);
             }
             // Such as a missing licence.
-            (403, _) if answer.has_words() && !answer.has_message("InsufficientPrivilege") => return Err(said()),
+            (403, _) if answer.has_words() && !answer.has_message("InsufficientPrivilege") => return Err(text()),
             (401 | 403, question) => {
                 let what = if let RequestPurpose::Reset(..) = question { "switch the power" } else { "read its state" };
                 return Err(format!("the user {user} may not {what}: it needs the role Operator on the board"));
@@ -251,10 +266,10 @@ impl Client {
             (status, RequestPurpose::Reset(system, _)) => {
                 // The board may have rejected the request because of an outdated power state.
                 let may_pass = answer.is_busy() || status == 409 || answer.has_message("SystemState");
-                self.handle_refusal(now, asked.first, system.path.clone(), ResetFailure { why: said(), may_pass }, out);
+                self.handle_refusal(now, asked.first, system.path.clone(), ResetFailure { why: text(), may_pass }, out);
             }
             _ if answer.is_busy() || self.order.is_some() => {
-                let why = said();
+                let why = text();
                 return self.schedule_retry(now, asked, &why, BAD_REPLY_ADVICE);
             }
             (404, RequestPurpose::System) if !self.listed => {
@@ -268,9 +283,9 @@ impl Client {
             }
             // iDRAC 9 rejects a `Host` header that is not its own name.
             (400, _) if self.place.host.parse::<std::net::IpAddr>().is_err() => {
-                return Err(format!("{}: try the address of the board instead of its name", said()));
+                return Err(format!("{}: try the address of the board instead of its name", text()));
             }
-            _ => return Err(said()),
+            _ => return Err(text()),
         }
         Ok(())
     }
@@ -295,7 +310,7 @@ impl Client {
         };
         let path = answer.location.as_ref().and_then(|path| self.place.local_path(path).ok());
         self.login = Authentication::Session { token: token.clone(), path };
-        self.send_request(PendingRequest { until: now + self.patience.answer, ..*before }, out);
+        self.send_request(PendingRequest { until: now + self.time_limit.answer, ..*before }, out);
         Ok(())
     }
 
@@ -364,7 +379,7 @@ impl Client {
         let Some(power) = system.power else {
             return self.schedule_retry(now, asked, "the board does not report the power state", BAD_REPLY_ADVICE);
         };
-        let PowerRequest::Be(wanted) = self.wish else {
+        let PowerRequest::Be(wanted) = self.power_request else {
             self.finish(now, Ok(power), out);
             return Ok(());
         };

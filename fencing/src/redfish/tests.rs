@@ -55,12 +55,12 @@ fn obedient(request: &BoardRequest, on: &mut bool) -> Input {
 #[expect(clippy::disallowed_methods, reason = "tests need a start time, and any will do")]
 fn play(
     place: SystemAddress,
-    wish: PowerRequest,
+    power_request: PowerRequest,
     mut board: impl FnMut(&BoardRequest, Duration) -> Input,
 ) -> (Vec<(u128, BoardRequest)>, Result<Power, String>) {
     let access = BoardCredentials { username: "admin".to_owned(), password: "hunter2".to_owned() };
-    let patience = BoardTimeouts { connect: 5 * SECOND, answer: 15 * SECOND, power: 20 * SECOND };
-    let mut client = Client::new(access, place, wish, patience);
+    let time_limit = BoardTimeouts { connect: 5 * SECOND, answer: 15 * SECOND, power: 20 * SECOND };
+    let mut client = Client::new(access, place, power_request, time_limit);
     let start = Instant::now();
     let (mut now, mut input, mut sent) = (start, Input::Wake, Vec::new());
     for _ in 0..1000 {
@@ -99,8 +99,12 @@ fn play(
 
 const OFF: PowerRequest = PowerRequest::Be(Power::Off);
 
-fn failure(place: SystemAddress, wish: PowerRequest, board: impl FnMut(&BoardRequest, Duration) -> Input) -> String {
-    play(place, wish, board).1.unwrap_err()
+fn failure(
+    place: SystemAddress,
+    power_request: PowerRequest,
+    board: impl FnMut(&BoardRequest, Duration) -> Input,
+) -> String {
+    play(place, power_request, board).1.unwrap_err()
 }
 
 #[test]

@@ -143,9 +143,9 @@ impl Client {
         }
     }
 
-    /// Processes pending input; waits up to `patience` for the first item.
-    fn process_input(&mut self, patience: Duration) {
-        let mut news = match self.events.recv_timeout(patience) {
+    /// Processes pending input; waits up to `time_limit` for the first item.
+    fn process_input(&mut self, time_limit: Duration) {
+        let mut news = match self.events.recv_timeout(time_limit) {
             Ok(news) => Some(news),
             Err(RecvTimeoutError::Timeout) => None,
             Err(RecvTimeoutError::Disconnected) => panic!("the ring thread has ended"),

@@ -195,8 +195,8 @@ mod tests {
         for second in 0..=20 {
             flight.record_view_change(now + Duration::from_secs(second), "beta is gone".to_owned());
         }
-        let (said, hear) = mpsc::channel();
-        flight.record_on_request(Box::new(move |stored| said.send(stored).unwrap()));
+        let (text, hear) = mpsc::channel();
+        flight.record_on_request(Box::new(move |stored| text.send(stored).unwrap()));
         let path = hear.recv().unwrap().unwrap();
         assert_eq!(path.file_name().unwrap(), "0004.record", "three in twenty seconds, and the requested one");
         let recording = Recording::decode(&fs::read(path).unwrap()).unwrap();
@@ -210,10 +210,10 @@ mod tests {
             let _ = hang.recv();
         }));
         begins.recv().unwrap();
-        let (said, hear) = mpsc::channel();
+        let (text, hear) = mpsc::channel();
         for _ in 0..=MAX_WAITING {
-            let said = said.clone();
-            flight.record_on_request(Box::new(move |stored| said.send(stored).unwrap()));
+            let text = text.clone();
+            flight.record_on_request(Box::new(move |stored| text.send(stored).unwrap()));
         }
         let refused = hear.recv_timeout(Duration::from_secs(5)).expect("a reply while the disk hangs");
         assert!(refused.unwrap_err().contains("waiting to be written"));

@@ -9,7 +9,6 @@ mod event;
 mod flight;
 #[doc(hidden)]
 pub mod fuzzing;
-mod group;
 mod identity;
 mod invitation;
 mod link;
@@ -23,7 +22,6 @@ mod thread;
 pub mod tls;
 
 pub use event::{Counters, LinkEvent, LinkStatus, PeerStatus, RingEvent, RingThreadStatus};
-pub use group::{GroupError, GroupReceiver, GroupSender, connect_groups, greet_groups};
 pub use identity::{
     Authority, Certificate, CertificateRole, Identity, IdentityError, KeyFiles, NodeKeys, issue_guest_keys,
     node_named_in,
@@ -35,6 +33,4 @@ pub use pinned::{PinnedServer, fingerprint};
 pub use quic::frame_limit;
 pub use realtime::set_nice;
 pub use ring_number::RingNumberError;
-pub use thread::{
-    ReservedSockets, RingHandle, RingSender, RingSettings, RingThread, RingThreadOptions, SocketSource, SpawnError,
-};
+pub use thread::{ReservedSockets, RingHandle, RingSettings, RingThread, RingThreadOptions, SocketSource, SpawnError};

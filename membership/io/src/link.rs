@@ -152,7 +152,7 @@ pub(crate) struct Links {
     scratch: Vec<u8>,
     /// Connections for one broadcast frame. Kept to reuse the memory.
     taken: Vec<ConnectionHandle>,
-    told_too_big: bool,
+    logged_too_big: bool,
     /// Maximum packet size towards addresses where larger packets were lost.
     passing: BTreeMap<IpAddr, u16>,
     /// Number of consecutive handshakes that failed, by peer address.
@@ -163,7 +163,7 @@ pub(crate) struct Links {
     carries: usize,
     pace: LinkTimers,
     /// Time from which the next check of all links is due.
-    next_look: Instant,
+    next_check: Instant,
 }
 
 impl Links {
@@ -195,13 +195,13 @@ impl Links {
             batch: Batch::new(),
             scratch: Vec::with_capacity(64 * 1024),
             taken: Vec::new(),
-            told_too_big: false,
+            logged_too_big: false,
             passing: BTreeMap::new(),
             stalled: BTreeMap::new(),
             dismissals: BTreeMap::new(),
             carries,
             pace,
-            next_look: now,
+            next_check: now,
         })
     }
 
@@ -342,7 +342,7 @@ impl Links {
         let slow = self.connections.iter().filter(|c| c.has_timeout()).map(|c| c.since + HELLO_TIMEOUT).min();
         let linked = self.connections.iter().any(Connection::is_open);
         let suspicion = self.suspicion_deadline();
-        [timers, slow, self.dial_deadline(), suspicion, linked.then_some(self.next_look + pace.look)]
+        [timers, slow, self.dial_deadline(), suspicion, linked.then_some(self.next_check + pace.look)]
             .into_iter()
             .flatten()
             .min()

@@ -6,8 +6,9 @@ use crate::event::RingThreadStatus;
 use crate::flight::RecordingCallback;
 use crate::identity::Identity;
 use crate::link::LinkChange;
+use bytes::Bytes;
 use config::NodeId;
-use membership::{MAX_MESSAGE, Message, RingId};
+use membership::{MAX_MESSAGE, RingId};
 use nix::sys::eventfd::{EfdFlags, EventFd};
 use std::collections::VecDeque;
 use std::io;
@@ -55,7 +56,7 @@ pub(crate) enum Note {
     /// results with another `era` are ignored.
     Reconfigure { era: u64, accelerated_window: u16, change: Box<LinkChange> },
     /// Send an introduction to these peers.
-    Introduce(Vec<NodeId>, bytes::Bytes),
+    Introduce(Vec<NodeId>, Bytes),
     /// Replace the answers to the introductions of removed nodes.
     Dismissals(std::collections::BTreeMap<NodeId, String>),
     /// Save a recording of the ring's recent activity.
@@ -74,7 +75,7 @@ pub(crate) enum Note {
 
 #[derive(Default)]
 struct Inner {
-    messages: VecDeque<Message>,
+    messages: VecDeque<Bytes>,
     bytes: usize,
     notes: VecDeque<Note>,
     leaving: bool,
@@ -93,7 +94,7 @@ pub(crate) struct Mailbox {
 #[derive(Default)]
 pub(crate) struct Taken {
     pub(crate) notes: VecDeque<Note>,
-    pub(crate) messages: Vec<Message>,
+    pub(crate) messages: Vec<Bytes>,
     /// Set if messages remain or the lock was held: call [`Mailbox::take_pending`] again soon.
     pub(crate) more: bool,
 }
@@ -129,9 +130,8 @@ impl Mailbox {
     }
 
     /// Queues a message for the ring.
-    pub(crate) fn multicast(&self, message: impl Into<Message>) -> Result<(), MulticastError> {
-        let message = message.into();
-        let len = message.payload.len();
+    pub(crate) fn multicast(&self, message: Bytes) -> Result<(), MulticastError> {
+        let len = message.len();
         if len > MAX_MESSAGE {
             return Err(MulticastError::TooLong(len));
         }
@@ -176,8 +176,8 @@ impl Mailbox {
         // A leaving node sends all its messages first, so `room` does not limit them.
         let waiting = inner.messages.len();
         let count = if waiting == 0 || inner.leaving { waiting } else { room().min(waiting) };
-        let messages: Vec<Message> = inner.messages.drain(..count).collect();
-        inner.bytes -= messages.iter().map(|message| message.payload.len()).sum::<usize>();
+        let messages: Vec<Bytes> = inner.messages.drain(..count).collect();
+        inner.bytes -= messages.iter().map(|message| message.len()).sum::<usize>();
         let more = count < waiting;
         if more {
             self.rung.store(true, Ordering::Release);
@@ -204,7 +204,6 @@ impl AsFd for Mailbox {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use bytes::Bytes;
 
     #[test]
     fn messages_are_bounded_and_keep_their_order() {
@@ -214,7 +213,7 @@ mod tests {
         }
         assert_eq!(mailbox.multicast(Bytes::new()), Err(MulticastError::Full));
         let taken = mailbox.take_pending(|| 2);
-        assert_eq!(taken.messages, [0usize, 1].map(|n| Message::from(Bytes::copy_from_slice(&n.to_le_bytes()))));
+        assert_eq!(taken.messages, [0usize, 1].map(|n| Bytes::copy_from_slice(&n.to_le_bytes())));
         assert!(taken.more);
         assert_eq!(mailbox.multicast(Bytes::new()), Ok(()));
     }
@@ -260,7 +259,7 @@ mod tests {
         mailbox.post(Note::Leave);
         assert_eq!(mailbox.multicast(Bytes::new()), Err(MulticastError::Leaving));
         let taken = mailbox.take_pending(|| 0);
-        assert_eq!(taken.messages, [Bytes::from_static(b"last words").into()]);
+        assert_eq!(taken.messages, [Bytes::from_static(b"last words")]);
         assert!(matches!(taken.notes.front(), Some(Note::Leave)));
         mailbox.close();
         assert_eq!(mailbox.multicast(Bytes::new()), Err(MulticastError::Ended));

@@ -85,26 +85,28 @@ fn store_ring_number(dir: &Path, number: u64) -> io::Result<()> {
 /// # Errors
 /// Fails if the thread cannot be started.
 pub(crate) fn start_writer(dir: PathBuf, mailbox: Arc<Mailbox>) -> io::Result<Sender<u64>> {
-    let (sender, wishes) = mpsc::channel();
-    thread::Builder::new().name("ring-number".to_owned()).spawn(move || write_ring_numbers(&dir, &mailbox, &wishes))?;
+    let (sender, requests) = mpsc::channel();
+    thread::Builder::new()
+        .name("ring-number".to_owned())
+        .spawn(move || write_ring_numbers(&dir, &mailbox, &requests))?;
     Ok(sender)
 }
 
-fn write_ring_numbers(dir: &Path, mailbox: &Mailbox, wishes: &Receiver<u64>) {
-    let mut told = false;
-    while let Ok(mut number) = wishes.recv() {
+fn write_ring_numbers(dir: &Path, mailbox: &Mailbox, requests: &Receiver<u64>) {
+    let mut is_logged = false;
+    while let Ok(mut number) = requests.recv() {
         loop {
             // Only the highest number matters.
-            number = wishes.try_iter().fold(number, u64::max);
+            number = requests.try_iter().fold(number, u64::max);
             match store_ring_number(dir, number) {
                 Ok(()) => {
-                    told = false;
+                    is_logged = false;
                     mailbox.post(Note::Stored(number));
                     break;
                 }
                 Err(error) => {
-                    if !told {
-                        told = true;
+                    if !is_logged {
+                        is_logged = true;
                         mailbox.post(Note::Warning(format!(
                             "cannot store the ring number in {}: {error}; retrying every {} s. The ring continues, \
                              but this node cannot join new views when its reserved ring numbers are used up: make \
@@ -113,7 +115,7 @@ fn write_ring_numbers(dir: &Path, mailbox: &Mailbox, wishes: &Receiver<u64>) {
                             RETRY_INTERVAL.as_secs()
                         )));
                     }
-                    match wishes.recv_timeout(RETRY_INTERVAL) {
+                    match requests.recv_timeout(RETRY_INTERVAL) {
                         Ok(newer) => number = number.max(newer),
                         Err(RecvTimeoutError::Timeout) => {}
                         Err(RecvTimeoutError::Disconnected) => return,

@@ -22,8 +22,8 @@ use crate::mailbox::{Mailbox, MulticastError, Note};
 use crate::quic::{MIN_MTU, frame_limit};
 use crate::ring_number::{self, RingNumberError};
 use config::{LinkMode, NodeId};
-use main_loop::Pump;
-use membership::{Incarnation, Message, Ring, RingId, RingOptions, StatisticsCollector, Versions};
+use main_loop::MainLoop;
+use membership::{Incarnation, Ring, RingId, RingOptions, StatisticsCollector, Versions};
 use own_sockets::OwnSockets;
 pub use own_sockets::ReservedSockets;
 use std::collections::{BTreeMap, BTreeSet};
@@ -262,52 +262,24 @@ impl RingThread {
             now,
         );
         let known = (options.token, options.accelerated_window, options.nodes.into_keys().collect());
-        let chronicle = StatisticsCollector::new(me.clone());
+        let collector = StatisticsCollector::new(me.clone());
         let flight = FlightRecorder::new(&ring, me, &options.state_dir, Arc::clone(&mailbox))?;
         let keeper = ring_number::start_writer(options.state_dir, Arc::clone(&mailbox))?;
-        let pump = Pump::new((ring, flight, chronicle), links, local, Arc::clone(&mailbox), keeper, known, on_event);
+        let main_loop =
+            MainLoop::new((ring, flight, collector), links, local, Arc::clone(&mailbox), keeper, known, on_event);
         let realtime = options.realtime;
-        let thread = thread::Builder::new().name("ring".to_owned()).spawn(move || pump.run(realtime))?;
+        let thread = thread::Builder::new().name("ring".to_owned()).spawn(move || main_loop.run(realtime))?;
         Ok(RingHandle { mailbox, address: local, thread: Some(thread), me: options.me, seats, era: 0, settings })
     }
 }
 
-/// Handle for sending messages to a running ring. Dropping it does not stop the ring.
-#[derive(Clone)]
-pub struct RingSender {
-    mailbox: Arc<Mailbox>,
-}
-
-impl fmt::Debug for RingSender {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("RingSender").finish_non_exhaustive()
-    }
-}
-
-impl RingSender {
-    /// Sends a message like [`RingHandle::multicast`].
-    ///
-    /// # Errors
-    /// Returns [`MulticastError`] if the message was not accepted.
-    pub fn multicast(&self, message: impl Into<Message>) -> Result<(), MulticastError> {
-        self.mailbox.multicast(message)
-    }
-}
-
 impl RingHandle {
-    /// Sends a message to all members, including this node, in the agreed order. Plain `Bytes` use the cluster's
-    /// channel.
+    /// Sends a message to all members, including this node, in the agreed order.
     ///
     /// # Errors
     /// Returns [`MulticastError`] if the message was not accepted.
-    pub fn multicast(&self, message: impl Into<Message>) -> Result<(), MulticastError> {
+    pub fn multicast(&self, message: bytes::Bytes) -> Result<(), MulticastError> {
         self.mailbox.multicast(message)
-    }
-
-    /// Returns a handle for sending messages from another thread.
-    #[must_use]
-    pub fn sender(&self) -> RingSender {
-        RingSender { mailbox: Arc::clone(&self.mailbox) }
     }
 
     /// Applies new settings. The view changes only if a member was removed. New connections replace the old ones

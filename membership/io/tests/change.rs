@@ -1,6 +1,6 @@
 //! Configuration changes while the ring runs.
 
-use crate::cluster::{Member, PATIENCE, TestCluster, node};
+use crate::cluster::{Member, TIME_LIMIT, TestCluster, node};
 use config::NodeId;
 use membership_io::{ReservedSockets, RingSettings, RingThreadOptions, SocketSource, SpawnError};
 use std::collections::BTreeMap;
@@ -46,7 +46,7 @@ fn times_sizes_addresses_and_nodes_change_while_the_ring_runs() {
         };
         status.peers.iter().all(there)
     };
-    let end = Instant::now() + PATIENCE;
+    let end = Instant::now() + TIME_LIMIT;
     while !members.iter().all(moved) {
         assert!(Instant::now() < end, "the links still use the old addresses");
         std::thread::sleep(Duration::from_millis(20));
@@ -86,7 +86,7 @@ fn times_sizes_addresses_and_nodes_change_while_the_ring_runs() {
 fn reserve(member: &Member, settings: &RingSettings) -> Result<ReservedSockets, SpawnError> {
     let (sender, answer) = mpsc::channel();
     member.handle.as_ref().unwrap().reserve(settings.clone(), move |reserved| sender.send(reserved).unwrap());
-    answer.recv_timeout(PATIENCE).unwrap()
+    answer.recv_timeout(TIME_LIMIT).unwrap()
 }
 
 #[test]
@@ -126,7 +126,7 @@ fn what_a_change_needs_is_ready_before_it_comes_or_is_told_to_be_missing() {
     let ready = reserve(&alpha, &at(&there.to_string())).expect("the address is free again");
     alpha.handle.as_mut().unwrap().reconfigure(at(&there.to_string()), ready).unwrap();
     // The old address is free again. Once another program uses it, alpha cannot return to it.
-    let end = Instant::now() + PATIENCE;
+    let end = Instant::now() + TIME_LIMIT;
     let other = loop {
         match UdpSocket::bind(home) {
             Ok(other) => break other,

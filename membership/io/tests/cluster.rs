@@ -17,7 +17,7 @@ pub(crate) const TOKEN: Duration = Duration::from_secs(2);
 /// Time limit for detecting a new or lost member, shorter than any other timeout.
 pub(crate) const DETECTION_LIMIT: Duration = Duration::from_secs(9);
 /// Timeout for everything else, even on a very busy host.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(30);
+pub(crate) const TIME_LIMIT: Duration = Duration::from_secs(30);
 
 pub(crate) fn node(name: &str) -> NodeId {
     NodeId::new(name).unwrap()
@@ -51,17 +51,17 @@ impl TestCluster {
         self.authority.issue(&node(name)).unwrap().identity()
     }
 
-    pub(crate) fn options(&self, name: &str, life: u64) -> RingThreadOptions {
+    pub(crate) fn options(&self, name: &str, incarnation: u64) -> RingThreadOptions {
         let address = |port: &UdpSocket| vec![port.local_addr().unwrap().to_string()];
         RingThreadOptions {
             cluster: "test".to_owned(),
             me: node(name),
-            incarnation: Incarnation(life),
+            incarnation: Incarnation(incarnation),
             nodes: self.ports.iter().map(|(node, port)| (node.clone(), address(port))).collect(),
             port: 5405,
             token: TOKEN,
             mtu: Some(1452),
-            seed: life,
+            seed: incarnation,
             identity: self.identity(name),
             bind: SocketSource::Socket(self.ports[&node(name)].try_clone().unwrap()),
             state_dir: self.states.path().join(name),
@@ -73,14 +73,14 @@ impl TestCluster {
         }
     }
 
-    pub(crate) fn start(&self, name: &str, life: u64) -> Member {
-        Member::start(self.options(name, life)).unwrap()
+    pub(crate) fn start(&self, name: &str, incarnation: u64) -> Member {
+        Member::start(self.options(name, incarnation)).unwrap()
     }
 
     /// Starts all nodes and waits for a common view.
     pub(crate) fn start_all(&self) -> Vec<Member> {
         let mut members: Vec<Member> =
-            self.ports.keys().zip(1..).map(|(name, life)| self.start(name.as_str(), life)).collect();
+            self.ports.keys().zip(1..).map(|(name, incarnation)| self.start(name.as_str(), incarnation)).collect();
         for member in &mut members {
             member.wait_for_view(self.ports.len());
         }
@@ -102,11 +102,11 @@ impl Member {
 
     /// Waits for the next event for which `pick` returns a value.
     pub(crate) fn wait_for<T>(&mut self, what: &str, mut pick: impl FnMut(&RingEvent) -> Option<T>) -> T {
-        let end = Instant::now() + PATIENCE;
+        let end = Instant::now() + TIME_LIMIT;
         loop {
             let left = end.saturating_duration_since(Instant::now());
             let Ok(event) = self.events.recv_timeout(left) else {
-                panic!("{}: no {what} in {PATIENCE:?}; seen: {:#?}", self.name, self.seen)
+                panic!("{}: no {what} in {TIME_LIMIT:?}; seen: {:#?}", self.name, self.seen)
             };
             if let RingEvent::Failed(text) = &event {
                 panic!("{}: {text}", self.name);

@@ -9,7 +9,7 @@ mod change;
 mod cluster;
 
 use bytes::Bytes;
-use cluster::{DETECTION_LIMIT, Member, PATIENCE, TOKEN, TestCluster, node};
+use cluster::{DETECTION_LIMIT, Member, TIME_LIMIT, TOKEN, TestCluster, node};
 use config::NodeId;
 use membership::{Incarnation, Notice, Output, Recording, Replay, ReplayedStep, VERSIONS, Versions, View};
 use membership_io::{Authority, LinkEvent, RingEvent, RingThreadOptions, SocketSource};
@@ -41,8 +41,8 @@ fn three_nodes_find_each_other_and_agree_on_one_order() {
         })
         .collect();
     assert!(orders.windows(2).all(|pair| pair[0] == pair[1]), "all members deliver the same order");
-    let said: BTreeSet<&Bytes> = orders[0].iter().map(|(_, _, payload)| payload).collect();
-    assert_eq!(said.len(), 601, "nothing is lost or delivered twice");
+    let text: BTreeSet<&Bytes> = orders[0].iter().map(|(_, _, payload)| payload).collect();
+    assert_eq!(text.len(), 601, "nothing is lost or delivered twice");
 
     let status = members[0].handle.as_ref().unwrap().status().unwrap();
     assert_eq!(status.ring.phase, "operate");
@@ -90,9 +90,9 @@ fn a_lost_member_leaves_a_recording_that_plays_again() {
     members[2].kill();
     members[0].wait_for_view(2);
     // The same thread writes both recordings, so the automatic one is complete when this one is.
-    let (said, hear) = mpsc::channel();
-    members[0].handle.as_ref().unwrap().request_recording(move |stored| said.send(stored).unwrap());
-    let asked = hear.recv_timeout(PATIENCE).unwrap().unwrap();
+    let (text, hear) = mpsc::channel();
+    members[0].handle.as_ref().unwrap().request_recording(move |stored| text.send(stored).unwrap());
+    let asked = hear.recv_timeout(TIME_LIMIT).unwrap().unwrap();
     let unasked = asked.with_file_name("0001.record");
     for (path, reason) in [(&unasked, "without gamma"), (&asked, "requested")] {
         let bytes = std::fs::read(path).unwrap();

@@ -12,10 +12,10 @@ use std::collections::BTreeSet;
 
 /// List of node names in encoded form.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct EncodedNames(Bytes);
+pub struct EncodedNames(Bytes);
 
 impl EncodedNames {
-    pub(crate) fn from_nodes(nodes: &[NodeId]) -> EncodedNames {
+    pub fn from_nodes(nodes: &[NodeId]) -> EncodedNames {
         EncodedNames(codec::encode(nodes).expect(ALWAYS_ENCODABLE).into())
     }
 }

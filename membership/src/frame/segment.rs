@@ -19,7 +19,7 @@ const MAX_INCOMPLETE: usize = 6;
 
 /// A piece of a longer frame.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Segment {
+pub struct Segment {
     pub(crate) head: SegmentHeader,
     pub(crate) piece: Bytes,
 }

@@ -93,12 +93,11 @@ fn samples() -> Vec<(Frame, &'static str)> {
                 aru: 4,
                 high: 7,
                 delivered: 4,
-                safe: 3,
                 estranged: false,
                 asks: false,
                 bits: vec![0b110],
             }),
-            "504c01080000000bfb2d010407040300000106",
+            "504c01080000000afb2d0104070400000106",
         ),
     ]
 }

@@ -189,10 +189,10 @@ fn an_arbiter_counts_for_whom_it_says() {
         heuristics_timeout: std::time::Duration::ZERO,
     };
     (pair.settled.external, pair.settled.arbiter) = (1, Some(arbiter));
-    let ask = |here: &str, said: Option<bool>| {
+    let ask = |here: &str, granted: Option<bool>| {
         // The votes of another arbiter never count.
-        let replies = said.map(|said| ([1; 32], said)).into_iter().chain([([2; 32], true)]);
-        let replies = replies.map(|(arbiter, said)| (config::format_fingerprint(&arbiter), said)).collect();
+        let replies = granted.map(|granted| ([1; 32], granted)).into_iter().chain([([2; 32], true)]);
+        let replies = replies.map(|(arbiter, granted)| (config::format_fingerprint(&arbiter), granted)).collect();
         let seen = QuorumFacts { all: true, replies, ..QuorumFacts::default() };
         let found = compute_quorum(&view(1, here.split_whitespace().map(node)), &pair, &plain, &seen);
         (found.quorate, found.awaits_arbiter(), format!("{}/{} needs {}", found.votes, found.expected, found.needed))

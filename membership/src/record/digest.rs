@@ -2,7 +2,6 @@
 //! collisions. The content of messages is not included, because it is not recorded.
 
 use crate::frame;
-use crate::message::{Channel, Guarantee};
 use crate::ring::{Configuration, Output};
 use bytes::Bytes;
 
@@ -49,16 +48,14 @@ impl Digest {
                 self.add_bytes(delivery.from.as_str().as_bytes());
                 self.add_word(delivery.incarnation.0);
                 self.add_word(u64::from(delivery.configuration == Configuration::Transitional));
-                let class = u64::from(delivery.channel == Channel::Groups) << 1;
-                self.add_word(class | u64::from(delivery.guarantee == Guarantee::Safe));
                 self.add_word(delivery.payload.len() as u64);
             }
             Output::View(view) => {
                 self.add_word(4);
                 self.add_word(view.ring.number);
-                for (node, life) in &view.members {
+                for (node, incarnation) in &view.members {
                     self.add_bytes(node.as_str().as_bytes());
-                    self.add_word(life.0);
+                    self.add_word(incarnation.0);
                 }
                 view.came_along.iter().for_each(|node| self.add_bytes(node.as_str().as_bytes()));
             }

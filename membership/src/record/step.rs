@@ -3,7 +3,6 @@
 use crate::codec::{self, CodecError};
 use crate::fragment::blank;
 use crate::frame;
-use crate::message::MessageClass;
 use crate::ring::{Input, Reconfiguration};
 use bytes::Bytes;
 use config::NodeId;
@@ -24,7 +23,6 @@ enum RecordedInput<N, B> {
     },
     Multicast {
         len: u32,
-        class: MessageClass,
     },
     LinkUp(N),
     LinkDown(N),
@@ -54,18 +52,16 @@ fn saturate_length(len: usize) -> u32 {
 
 /// Appends a step without its digest. The caller appends the digest as four bytes in little-endian order.
 pub(super) fn append_step(steps: &mut Vec<u8>, after: Duration, input: &Input) {
-    let told = match input {
+    let recorded = match input {
         Input::Frame { from, bytes } => {
-            let told = frame::length_without_messages(bytes);
+            let recorded = frame::length_without_messages(bytes);
             RecordedInput::Frame {
                 from: from.as_str(),
-                head: Raw(&bytes[..told]),
-                blank: saturate_length(bytes.len() - told),
+                head: Raw(&bytes[..recorded]),
+                blank: saturate_length(bytes.len() - recorded),
             }
         }
-        Input::Multicast(message) => {
-            RecordedInput::Multicast { len: saturate_length(message.payload.len()), class: message.class() }
-        }
+        Input::Multicast(message) => RecordedInput::Multicast { len: saturate_length(message.len()) },
         Input::LinkUp(peer) => RecordedInput::LinkUp(peer.as_str()),
         Input::LinkDown(peer) => RecordedInput::LinkDown(peer.as_str()),
         Input::RingNumberStored(number) => RecordedInput::RingNumberStored(*number),
@@ -79,7 +75,7 @@ pub(super) fn append_step(steps: &mut Vec<u8>, after: Duration, input: &Input) {
         Input::Wake => RecordedInput::Wake,
     };
     let after = u64::try_from(after.as_nanos()).unwrap_or(u64::MAX);
-    codec::encode_into(&(after, told), steps).expect("steps consist of types that can be encoded");
+    codec::encode_into(&(after, recorded), steps).expect("steps consist of types that can be encoded");
 }
 
 /// One step of a recorded ring.
@@ -92,11 +88,11 @@ pub(super) struct RecordedStep {
 /// Reads the first step in `bytes`. Also returns its length.
 pub(super) fn read_step(bytes: &Bytes) -> Result<(RecordedStep, usize), CodecError> {
     let near = &bytes[..bytes.len().min(MAX_STEP_SIZE)];
-    let ((after, told), used): ((u64, RecordedInput<NodeId, Bytes>), usize) =
+    let ((after, recorded), used): ((u64, RecordedInput<NodeId, Bytes>), usize) =
         codec::decode_prefix(near, MAX_STEP_SIZE)?;
     let cut = || CodecError::Malformed("the last step is incomplete".to_owned());
     let digest = near[used..].first_chunk::<4>().ok_or_else(cut)?;
-    let input = match told {
+    let input = match recorded {
         RecordedInput::Frame { from, head, blank: 0 } => Input::Frame { from, bytes: head },
         RecordedInput::Frame { from, head, blank: rest } => {
             let mut bytes = head.to_vec();
@@ -104,7 +100,7 @@ pub(super) fn read_step(bytes: &Bytes) -> Result<(RecordedStep, usize), CodecErr
             Input::Frame { from, bytes: bytes.into() }
         }
         // A message that is too long was refused because of its length. The replay refuses it again.
-        RecordedInput::Multicast { len, class } => Input::Multicast(class.create_message(blank::zeros(len as usize))),
+        RecordedInput::Multicast { len } => Input::Multicast(blank::zeros(len as usize)),
         RecordedInput::LinkUp(peer) => Input::LinkUp(peer),
         RecordedInput::LinkDown(peer) => Input::LinkDown(peer),
         RecordedInput::RingNumberStored(number) => Input::RingNumberStored(number),

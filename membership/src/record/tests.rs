@@ -84,7 +84,7 @@ impl Pair {
 }
 
 /// Runs a start, traffic in both directions, and the loss of the second node.
-fn story(limit: usize) -> Pair {
+fn scenario(limit: usize) -> Pair {
     let mut pair = Pair::new(limit);
     pair.run(300 * MS);
     for round in 0..20 {
@@ -116,7 +116,7 @@ fn play(recording: &Recording) -> (u64, Option<u64>) {
 
 #[test]
 fn what_was_recorded_from_the_start_is_done_again() {
-    let recording = story(DEFAULT_RECORD_LIMIT).recording();
+    let recording = scenario(DEFAULT_RECORD_LIMIT).recording();
     assert_eq!(recording.began, Duration::ZERO);
     let again = Recording::decode(&recording.encode()).unwrap();
     assert_eq!((&again.about, again.began, again.steps()), (&recording.about, recording.began, recording.steps()));
@@ -143,7 +143,7 @@ fn a_recording_in_many_pieces_is_one_file() {
 fn a_recording_begins_in_the_middle_and_is_done_again_from_there() {
     // A chapter can end at any time: while messages are in transit, partly sent, or queued.
     for limit in (500..20_000).step_by(700) {
-        let pair = story(limit);
+        let pair = scenario(limit);
         let recording = pair.recording();
         assert!(recording.began > Duration::ZERO, "limit {limit}");
         assert!(recording.steps().len() < limit + 4000, "limit {limit}: {} bytes", recording.steps().len());
@@ -160,7 +160,7 @@ fn a_recording_begins_in_the_middle_and_is_done_again_from_there() {
 #[test]
 fn the_content_of_messages_is_in_no_recording() {
     for limit in [1000, 5000, DEFAULT_RECORD_LIMIT] {
-        let mut pair = story(limit);
+        let mut pair = scenario(limit);
         // Recordings contain no message content, not even that of queued messages.
         pair.step(&node(1), Input::LinkDown(node(2)));
         pair.step(&node(1), Input::Multicast(vec![0xa5; 70_000].into()));
@@ -171,7 +171,7 @@ fn the_content_of_messages_is_in_no_recording() {
 
 #[test]
 fn where_a_replay_is_not_the_same_is_told() {
-    let recording = story(DEFAULT_RECORD_LIMIT).recording();
+    let recording = scenario(DEFAULT_RECORD_LIMIT).recording();
     let (count, _) = play(&recording);
     // Changes the kind of the first token from the second node.
     let mut steps = recording.steps();
@@ -189,7 +189,7 @@ fn where_a_replay_is_not_the_same_is_told() {
 
 #[test]
 fn files_that_are_not_whole_are_refused() {
-    let bytes = story(2000).recording().encode();
+    let bytes = scenario(2000).recording().encode();
     for end in [0, 10, 21, 22, 30, 31, bytes.len() / 2, bytes.len() - 1] {
         assert!(Recording::decode(&bytes[..end]).is_err(), "{end}");
     }
@@ -205,7 +205,7 @@ fn files_that_are_not_whole_are_refused() {
 
 #[test]
 fn the_timeline_tells_why_the_view_changed() {
-    let recording = story(DEFAULT_RECORD_LIMIT).recording();
+    let recording = scenario(DEFAULT_RECORD_LIMIT).recording();
     let mut timeline = Timeline::new(&recording, TimelineDetail::Events);
     let mut replay = Replay::new(&recording).unwrap();
     let mut lines = Vec::new();
@@ -247,12 +247,12 @@ fn of_a_data_frame_only_the_payload_is_left_out() {
 fn the_length_of_a_message_in_a_recording_takes_no_memory() {
     let read = |len: usize| {
         let mut bytes = Vec::new();
-        step::append_step(&mut bytes, MS, &Input::Multicast(Bytes::from(vec![1; len]).into()));
+        step::append_step(&mut bytes, MS, &Input::Multicast(Bytes::from(vec![1; len])));
         bytes.extend_from_slice(&[0; 4]);
         let (step, used) = step::read_step(&bytes.clone().into()).unwrap();
         assert_eq!(used, bytes.len());
         let Input::Multicast(message) = step.input else { panic!("a message") };
-        message.payload
+        message
     };
     let short = read(7);
     assert_eq!(short, [0; 7][..]);

@@ -3,9 +3,9 @@
 
 use super::file::Recording;
 use super::replay::ReplayedStep;
+use crate::frame::Frame;
 use crate::ring::{Configuration, Input, Notice, Output, Reconfiguration, RingStatus};
 use crate::view::View;
-use crate::wire::DecodedFrame;
 use config::NodeId;
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -96,7 +96,7 @@ impl Timeline {
         match &step.input {
             Input::Frame { from, bytes } => {
                 self.heard.insert(from.clone(), step.at);
-                let kind = DecodedFrame::decode(bytes).map_or("bad", |seen| seen.kind());
+                let kind = Frame::decode(bytes).map_or("bad", |seen| seen.kind());
                 *self.stretch.frames.entry(from.clone()).or_default().entry(kind).or_default() += 1;
                 if kind == "token" {
                     self.stretch.tokens += 1;
@@ -180,7 +180,7 @@ impl StepTotals {
 fn describe_input(input: &Input) -> String {
     match input {
         Input::Frame { from, bytes } => format!("from {from}: {}", describe_frame(bytes)),
-        Input::Multicast(message) => format!("a message of {} bytes to send", message.payload.len()),
+        Input::Multicast(message) => format!("a message of {} bytes to send", message.len()),
         Input::LinkUp(peer) => format!("link up: {peer}"),
         Input::LinkDown(peer) => format!("link down: {peer}"),
         Input::RingNumberStored(number) => format!("ring numbers stored: {number}"),
@@ -204,7 +204,7 @@ fn describe_output(output: &Output) -> Option<String> {
 }
 
 fn describe_frame(bytes: &bytes::Bytes) -> String {
-    match DecodedFrame::decode(bytes) {
+    match Frame::decode(bytes) {
         Ok(seen) => {
             let text = format!("{seen:?}");
             // The payload is recorded as zeros, so it is omitted.

@@ -38,8 +38,11 @@ impl Commit {
         ring: u64,
         members: &[(NodeId, Incarnation)],
     ) -> Commit {
-        let member =
-            |(node, life): &(NodeId, Incarnation)| CommitMember { node: node.clone(), incarnation: *life, past: None };
+        let member = |(node, incarnation): &(NodeId, Incarnation)| CommitMember {
+            node: node.clone(),
+            incarnation: *incarnation,
+            past: None,
+        };
         let token = frame::Commit { ring, hop: 0, members: members.iter().map(member).collect() };
         Commit::accept_token(core, past, token)
     }
@@ -97,7 +100,7 @@ impl Commit {
     }
 
     fn member_incarnations(&self) -> impl Iterator<Item = (&NodeId, &Incarnation)> {
-        self.members.iter().map(|(node, life)| (node, life))
+        self.members.iter().map(|(node, incarnation)| (node, incarnation))
     }
 
     fn tick(mut self, core: &mut Core) -> Phase {

@@ -12,7 +12,6 @@ use crate::frame::{
     CHUNK_OVERHEAD, CandidateStatus, DATA_OVERHEAD, EncodedNames, Frame, FrameError, Heartbeat, Join, Leave,
     split_into_packets,
 };
-use crate::message::Message;
 use crate::view::{Incarnation, View};
 use bytes::Bytes;
 use config::NodeId;
@@ -53,9 +52,6 @@ pub(crate) struct Core {
     pub(crate) now: Moment,
     /// `true` until this incarnation installs its first view.
     pub(crate) fresh: bool,
-    #[cfg(test)]
-    #[serde(skip)]
-    pub(crate) sabotage: Option<super::tests::Sabotage>,
     #[serde(with = "rng_state")]
     rng: fastrand::Rng,
     serial: u64,
@@ -92,8 +88,6 @@ impl Core {
             room: payload_space(frame_limit),
             now,
             fresh: true,
-            #[cfg(test)]
-            sabotage: None,
             rng: fastrand::Rng::with_seed(options.seed),
             serial: 0,
             last_join: None,
@@ -134,13 +128,13 @@ impl Core {
             self.report_bad_frame(from, "it is not a configured node");
             return None;
         }
-        let judged = match self.decode(from, bytes) {
+        let checked = match self.decode(from, bytes) {
             Ok(None) => return None,
-            Ok(Some((frame, bytes))) => self.update_sender(from, &frame).map(|meeting| (frame, bytes, meeting)),
+            Ok(Some((frame, bytes))) => self.update_sender(from, &frame).map(|contact| (frame, bytes, contact)),
             Err(e) => Err(e),
         };
-        match judged {
-            Ok(judged) => Some(judged).filter(|(.., meeting)| *meeting != FrameNews::Stale),
+        match checked {
+            Ok(checked) => Some(checked).filter(|(.., contact)| *contact != FrameNews::Stale),
             Err(e) => {
                 self.report_bad_frame(from, &format!("{e}"));
                 None
@@ -178,7 +172,7 @@ impl Core {
             self.report_bad_frame(from, "its ring number is too high");
             return Ok(FrameNews::Stale);
         }
-        let mut meeting = match frame {
+        let mut contact = match frame {
             Frame::Join(f) => self.update_peer(from, (f.incarnation, f.serial), f.number, (&f.hears, f.pace_ms))?,
             Frame::Beat(f) => self.update_peer(from, (f.incarnation, f.serial), f.number, (&f.hears, f.pace_ms))?,
             Frame::Leave(f) => self.record_leave(from, f.incarnation),
@@ -187,19 +181,19 @@ impl Core {
         };
         let (limit, pause) = (self.timers.token, self.timers.pause);
         let peer = self.peers.get_mut(from).expect("the caller has checked that the peer exists");
-        if meeting == FrameNews::Stale {
-            if peer.life.is_none() {
+        if contact == FrameNews::Stale {
+            if peer.incarnation.is_none() {
                 peer.record_frame(now, pause);
             }
-            return Ok(meeting);
+            return Ok(contact);
         }
         match frame {
             Frame::Join(f) => {
                 let alive = f.candidates.iter().filter(|c| c.standing == CandidateStatus::Alive);
                 peer.members = alive.map(|c| c.node.clone()).collect();
-                meeting = FrameNews::News;
+                contact = FrameNews::News;
             }
-            Frame::Beat(f) if peer.members.update(&f.members)? => meeting = FrameNews::News,
+            Frame::Beat(f) if peer.members.update(&f.members)? => contact = FrameNews::News,
             _ => {}
         }
         let first = !peer.is_online(now, limit) && !peer.is_gone();
@@ -210,22 +204,22 @@ impl Core {
         if first {
             // A merge requires that all nodes know whom this node receives from, so the next heartbeat is sent at once.
             self.next_beat = now;
-            meeting = FrameNews::News;
+            contact = FrameNews::News;
         }
-        Ok(meeting)
+        Ok(contact)
     }
 
     /// Updates the state of the sender from the fields that Joins and heartbeats share.
     fn update_peer(
         &mut self,
         from: &NodeId,
-        (life, serial): (Incarnation, u64),
+        (incarnation, serial): (Incarnation, u64),
         number: u64,
         (hears, pace_ms): (&EncodedNames, u32),
     ) -> Result<FrameNews, FrameError> {
         let peer = self.peers.get_mut(from).expect("the caller has checked that the peer exists");
-        let known = peer.life == Some(life) && !peer.is_gone();
-        if peer.update_incarnation(life, serial) == FrameNews::Stale {
+        let known = peer.incarnation == Some(incarnation) && !peer.is_gone();
+        if peer.update_incarnation(incarnation, serial) == FrameNews::Stale {
             return Ok(FrameNews::Stale);
         }
         let hears_others = peer.hears.update(hears)?;
@@ -241,12 +235,12 @@ impl Core {
         Ok(if known && !hears_others && !changed { FrameNews::Same } else { FrameNews::News })
     }
 
-    fn record_leave(&mut self, from: &NodeId, life: Incarnation) -> FrameNews {
+    fn record_leave(&mut self, from: &NodeId, incarnation: Incarnation) -> FrameNews {
         let peer = self.peers.get_mut(from).expect("the caller has checked that the peer exists");
-        if peer.has_ended(life) || peer.life.is_some_and(|known| known != life) || peer.left {
+        if peer.has_ended(incarnation) || peer.incarnation.is_some_and(|known| known != incarnation) || peer.left {
             return FrameNews::Stale;
         }
-        peer.life = Some(life);
+        peer.incarnation = Some(incarnation);
         peer.left = true;
         self.push_notice(Notice::PeerLeft { peer: from.clone() });
         FrameNews::News
@@ -269,15 +263,15 @@ impl Core {
     }
 
     /// Queues a message for sending. Returns `false` if it was rejected.
-    pub(crate) fn queue_message(&mut self, message: Message) -> bool {
-        let len = message.payload.len();
-        if self.outbox.has_room(message.channel, len) {
+    pub(crate) fn queue_message(&mut self, message: Bytes) -> bool {
+        let len = message.len();
+        if self.outbox.has_room(len) {
             self.outbox.push(message);
             return true;
         }
         let reason =
             format!("a message of {len} bytes is too long, or the queue is full ({} messages)", self.outbox.len());
-        self.push_notice(Notice::Refused { channel: message.channel, len, reason });
+        self.push_notice(Notice::Refused { len, reason });
         false
     }
 
@@ -316,8 +310,8 @@ impl Core {
     fn compute_timers(&mut self, who: Option<&NodeId>) {
         let (now, limit) = (self.now, self.timers.token.max(self.token));
         let there = self.peers.iter().filter(|(node, peer)| who == Some(*node) || peer.is_online(now, limit));
-        let told = there.filter_map(|(_, peer)| peer.pace);
-        let (longest, shortest) = told.fold((self.token, self.token), |(l, s), pace| (l.max(pace), s.min(pace)));
+        let announced = there.filter_map(|(_, peer)| peer.pace);
+        let (longest, shortest) = announced.fold((self.token, self.token), |(l, s), pace| (l.max(pace), s.min(pace)));
         self.timers = Timers::new(longest, shortest, self.peers.len() + 1);
         self.next_beat = self.next_beat.min(now + self.timers.beat * 2);
     }
@@ -335,7 +329,7 @@ impl Core {
 
     /// Returns the current incarnation of a node, if known.
     pub(crate) fn incarnation(&self, node: &NodeId) -> Option<Incarnation> {
-        if *node == self.me { Some(self.incarnation) } else { self.peers.get(node).and_then(|p| p.life) }
+        if *node == self.me { Some(self.incarnation) } else { self.peers.get(node).and_then(|p| p.incarnation) }
     }
 
     /// Returns the peers from which a frame arrived within the token timeout.
@@ -345,13 +339,17 @@ impl Core {
     }
 
     /// Returns the status of an incarnation of a node, as far as this node itself knows.
-    pub(crate) fn candidate_status(&self, node: &NodeId, life: Incarnation) -> CandidateStatus {
+    pub(crate) fn candidate_status(&self, node: &NodeId, incarnation: Incarnation) -> CandidateStatus {
         if *node == self.me {
-            return if life == self.incarnation { CandidateStatus::Alive } else { CandidateStatus::Gone };
+            return if incarnation == self.incarnation { CandidateStatus::Alive } else { CandidateStatus::Gone };
         }
         match self.peers.get(node) {
             None => CandidateStatus::Gone,
-            Some(p) if p.is_gone() || p.has_ended(life) || p.life.is_some_and(|known| known != life) => {
+            Some(p)
+                if p.is_gone()
+                    || p.has_ended(incarnation)
+                    || p.incarnation.is_some_and(|known| known != incarnation) =>
+            {
                 CandidateStatus::Gone
             }
             Some(p) if p.silence(self.now) >= self.timers.token => CandidateStatus::Silent,
@@ -455,8 +453,8 @@ impl Core {
         let (now, every) = (self.now, self.timers.notice);
         // Frames of unknown senders are only counted. They are rare: the link layer accepts only configured peers.
         let Some(peer) = self.peers.get_mut(from) else { return };
-        if peer.told_bad.is_none_or(|last| now >= last + every) {
-            peer.told_bad = Some(now);
+        if peer.logged_bad.is_none_or(|last| now >= last + every) {
+            peer.logged_bad = Some(now);
             self.push_notice(Notice::BadFrame { from: from.clone(), reason: reason.to_owned() });
         }
     }
@@ -539,11 +537,6 @@ impl Core {
 
     /// Delivers the messages of `log` that are next in order.
     pub(crate) fn deliver(&mut self, log: &mut Log) {
-        #[cfg(test)]
-        if self.sabotage == Some(super::tests::Sabotage::DeliverBeforeGap) {
-            log.sabotage_skip_gap(&mut |delivery| self.outputs.push(Output::Deliver(delivery)));
-            return;
-        }
         log.deliver(&mut |delivery| self.outputs.push(Output::Deliver(delivery)));
     }
 
@@ -562,15 +555,6 @@ impl Core {
 
     pub(crate) fn take_outputs(&mut self) -> Vec<Output> {
         mem::take(&mut self.outputs)
-    }
-
-    #[cfg(test)]
-    pub(crate) fn sabotage_number(&mut self, number: u64) -> u64 {
-        if self.sabotage != Some(super::tests::Sabotage::ReuseRingNumber) || self.fresh {
-            return number;
-        }
-        self.numbers.sabotage_take(number - 2);
-        number - 1
     }
 
     // ---- counters ----

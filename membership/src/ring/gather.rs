@@ -68,9 +68,9 @@ pub(crate) struct Gather {
     /// Latest time for that query, even if Joins still arrive.
     latest: Moment,
     /// `true` if all peers were sent the current proposal.
-    said: bool,
+    announced: bool,
     /// Peers that were notified that this node receives from them.
-    told: Vec<NodeId>,
+    notified: Vec<NodeId>,
 }
 
 /// Content of another candidate's last Join.
@@ -97,16 +97,16 @@ impl Gather {
             next_join: core.now,
             pause: Duration::ZERO,
             latest: core.now,
-            said: false,
-            told: Vec::new(),
+            announced: false,
+            notified: Vec::new(),
         }
     }
 
     /// Starts a new Gather phase with the `members` of an abandoned ring as candidates.
     pub(crate) fn restart(core: &Core, past: Option<PreviousView>, members: &[(NodeId, Incarnation)]) -> Gather {
         let mut gather = Gather { past, ..Gather::first(core) };
-        for (node, life) in members {
-            gather.candidates.insert(node.clone(), (*life, core.candidate_status(node, *life)));
+        for (node, incarnation) in members {
+            gather.candidates.insert(node.clone(), (*incarnation, core.candidate_status(node, *incarnation)));
         }
         gather
     }
@@ -114,8 +114,8 @@ impl Gather {
     /// Adds the nodes of a possible merge as candidates.
     pub(crate) fn add_candidates(mut self, core: &Core, others: &BTreeSet<NodeId>) -> Gather {
         for node in others {
-            if let Some(life) = core.incarnation(node) {
-                self.candidates.insert(node.clone(), (life, core.candidate_status(node, life)));
+            if let Some(incarnation) = core.incarnation(node) {
+                self.candidates.insert(node.clone(), (incarnation, core.candidate_status(node, incarnation)));
             }
         }
         self
@@ -163,14 +163,15 @@ impl Gather {
     pub(crate) fn restart_timeouts(mut self, core: &Core) -> Gather {
         self.changed = core.now;
         self.agreed = self.agreed.map(|_| core.now);
-        self.said = false;
+        self.announced = false;
         self.next_join = core.now;
         self
     }
 
     /// Handles a pause of this node that was so long that its peers may have continued without it.
     pub(crate) fn into_listen(self, core: &Core) -> Listen {
-        let members: Vec<_> = self.living_candidates().map(|(node, life)| (node.clone(), *life)).collect();
+        let members: Vec<_> =
+            self.living_candidates().map(|(node, incarnation)| (node.clone(), *incarnation)).collect();
         Listen::new(core, self.past, &members)
     }
 
@@ -199,7 +200,7 @@ impl Gather {
             let Join { candidates, number, fresh, .. } = join;
             self.opinions.insert(from.clone(), Proposal { candidates, agrees: None, number, fresh });
         }
-        if self.said {
+        if self.announced {
             // Joins still arrive, so the query can wait: candidates that are not busy will have replied by then.
             self.next_join = self.next_join.max(core.now + self.pause).min(self.latest);
             if asks {
@@ -214,13 +215,13 @@ impl Gather {
             return false;
         }
         match self.candidates.get(from) {
-            Some((life, CandidateStatus::Alive)) if *life == join.incarnation => true,
+            Some((incarnation, CandidateStatus::Alive)) if *incarnation == join.incarnation => true,
             // The sender had excluded this node and may now invite it again.
-            Some((life, CandidateStatus::Unwilling)) if *life == join.incarnation => {
+            Some((incarnation, CandidateStatus::Unwilling)) if *incarnation == join.incarnation => {
                 join.proposes(&core.me, core.incarnation)
                     && self.set_candidate(core, from, join.incarnation, CandidateStatus::Alive)
             }
-            Some((life, _)) if *life == join.incarnation => false,
+            Some((incarnation, _)) if *incarnation == join.incarnation => false,
             Some(_) => self.set_candidate(core, from, join.incarnation, CandidateStatus::Alive),
             None if !core.is_heard_by(from) => {
                 // The sender may not have received anything from this node yet.
@@ -246,11 +247,13 @@ impl Gather {
             let Some(peer) = core.peer(&theirs.node) else { continue };
             match (self.candidates.get(&theirs.node), theirs.standing) {
                 (None, CandidateStatus::Alive) if !peer.has_ended(theirs.incarnation) => {
-                    let life = core.incarnation(&theirs.node).unwrap_or(theirs.incarnation);
-                    let standing = core.candidate_status(&theirs.node, life);
-                    self.set_candidate(core, &theirs.node, life, standing);
+                    let incarnation = core.incarnation(&theirs.node).unwrap_or(theirs.incarnation);
+                    let standing = core.candidate_status(&theirs.node, incarnation);
+                    self.set_candidate(core, &theirs.node, incarnation, standing);
                 }
-                (Some((life, CandidateStatus::Alive)), lost) if *life == theirs.incarnation && lost.is_lost() => {
+                (Some((incarnation, CandidateStatus::Alive)), lost)
+                    if *incarnation == theirs.incarnation && lost.is_lost() =>
+                {
                     if lost == CandidateStatus::Silent && core.is_steady(peer) {
                         doubted.push(theirs.node.clone());
                     } else {
@@ -273,7 +276,9 @@ impl Gather {
     /// Such a Join must not split the members of that view.
     fn splits_previous_view(&self, core: &Core, from: &NodeId, candidates: &[Candidate]) -> bool {
         let Some(past) = &self.past else { return false };
-        let ours = |node: &NodeId, life: Option<Incarnation>| life == past.log.incarnation(node) && life.is_some();
+        let ours = |node: &NodeId, incarnation: Option<Incarnation>| {
+            incarnation == past.log.incarnation(node) && incarnation.is_some()
+        };
         let speaks = |node| core.peer(node).is_some_and(|peer| peer.is_online(core.now, core.timers.pause));
         let mut lost = candidates.iter().filter(|c| c.standing.is_lost() && ours(&c.node, Some(c.incarnation)));
         !ours(from, core.incarnation(from)) && lost.any(|c| speaks(&c.node))
@@ -285,8 +290,14 @@ impl Gather {
         core.hold_down(node);
     }
 
-    fn set_candidate(&mut self, core: &mut Core, node: &NodeId, life: Incarnation, standing: CandidateStatus) -> bool {
-        self.candidates.insert(node.clone(), (life, standing));
+    fn set_candidate(
+        &mut self,
+        core: &mut Core,
+        node: &NodeId,
+        incarnation: Incarnation,
+        standing: CandidateStatus,
+    ) -> bool {
+        self.candidates.insert(node.clone(), (incarnation, standing));
         self.opinions.remove(node);
         self.restart_agreement(core);
         true
@@ -302,7 +313,7 @@ impl Gather {
     /// Handles a change of the candidates: schedules a Join to all peers and restarts the consensus timeout.
     fn restart_agreement(&mut self, core: &mut Core) {
         self.changed = core.now;
-        (self.agreed, self.said) = (None, false);
+        (self.agreed, self.announced) = (None, false);
         self.opinions.values_mut().for_each(|opinion| opinion.agrees = None);
         self.schedule_join(core);
     }
@@ -326,7 +337,8 @@ impl Gather {
             self.next_join = core.now + core.timers.join;
             return Phase::Gather(self);
         }
-        let lost = self.living_candidates().map(|(node, life)| (node, core.candidate_status(node, *life)));
+        let lost =
+            self.living_candidates().map(|(node, incarnation)| (node, core.candidate_status(node, *incarnation)));
         let lost: Vec<_> =
             lost.filter(|(_, s)| *s != CandidateStatus::Alive).map(|(node, s)| (node.clone(), s)).collect();
         for (node, standing) in lost {
@@ -344,7 +356,7 @@ impl Gather {
         if core.now >= self.next_join {
             // Alone, a node repeats its Join to all: peers ignore the first frame of an unknown incarnation.
             let alone = self.living_candidates().nth(1).is_none();
-            if self.said && !alone { self.query_candidates(core) } else { self.broadcast_join(core) }
+            if self.announced && !alone { self.query_candidates(core) } else { self.broadcast_join(core) }
         }
         Phase::Gather(self)
     }
@@ -394,13 +406,13 @@ impl Gather {
 
     /// Sends this node's proposal to all peers.
     fn broadcast_join(&mut self, core: &mut Core) {
-        self.told = core.reachable_peers();
+        self.notified = core.reachable_peers();
         let join = self.encode_join(core, false);
         core.broadcast(join);
         core.last_join = Some(core.now);
         core.joins_due = core.joins_due.max(core.now) + core.timers.apart;
         self.schedule_query(core);
-        self.said = true;
+        self.announced = true;
     }
 
     /// Queries candidates that have not agreed yet: their Join or this node's may be lost.
@@ -419,7 +431,7 @@ impl Gather {
     /// read first), then at growing intervals.
     fn schedule_query(&mut self, core: &mut Core) {
         let most = core.timers.apart;
-        self.pause = if self.said { (self.pause * 2).min(most) } else { core.timers.answer };
+        self.pause = if self.announced { (self.pause * 2).min(most) } else { core.timers.answer };
         self.next_join = core.now + core.add_jitter(self.pause);
         self.latest = core.now + most;
     }
@@ -434,8 +446,8 @@ impl Gather {
 
     /// Notifies `node` that this node receives from it, unless it was already notified.
     fn confirm_reception(&mut self, core: &mut Core, node: &NodeId) {
-        if let Err(at) = self.told.binary_search(node) {
-            self.told.insert(at, node.clone());
+        if let Err(at) = self.notified.binary_search(node) {
+            self.notified.insert(at, node.clone());
             self.send_join(core, node);
         }
     }
@@ -463,14 +475,13 @@ impl Gather {
 
     /// Forms the ring. Called on the representative when all candidates agree.
     fn form_ring(mut self, core: &mut Core) -> Phase {
-        let told = self.living_candidates().filter_map(|(node, _)| self.opinions.get(node)).map(|o| o.number).max();
-        let number = told.unwrap_or(0).max(core.numbers.highest_used()) + 1;
-        #[cfg(test)]
-        let number = core.sabotage_number(number);
+        let notified = self.living_candidates().filter_map(|(node, _)| self.opinions.get(node)).map(|o| o.number).max();
+        let number = notified.unwrap_or(0).max(core.numbers.highest_used()) + 1;
         // Other candidates may still wait for this node's agreement, so it is sent now.
         self.broadcast_join(core);
         core.numbers.use_number(number);
-        let members: Vec<_> = self.living_candidates().map(|(node, life)| (node.clone(), *life)).collect();
+        let members: Vec<_> =
+            self.living_candidates().map(|(node, incarnation)| (node.clone(), *incarnation)).collect();
         if members.len() > 1 {
             return Phase::Commit(Commit::start(core, self.past, number, &members));
         }
@@ -512,7 +523,7 @@ fn filter_living(
     candidates: &BTreeMap<NodeId, (Incarnation, CandidateStatus)>,
 ) -> impl Iterator<Item = (&NodeId, &Incarnation)> {
     let alive = candidates.iter().filter(|(_, (_, standing))| *standing == CandidateStatus::Alive);
-    alive.map(|(node, (life, _))| (node, life))
+    alive.map(|(node, (incarnation, _))| (node, incarnation))
 }
 
 /// Reports why members are lost. Silent members and those that left have notices of their own.
@@ -529,6 +540,6 @@ pub(crate) fn report_loss(core: &mut Core, lost: &[(NodeId, CandidateStatus)]) {
 
 /// Returns the lost nodes among `members`, with their status.
 pub(crate) fn lost_members(core: &Core, members: &[(NodeId, Incarnation)]) -> Vec<(NodeId, CandidateStatus)> {
-    let lost = members.iter().map(|(node, life)| (node, core.candidate_status(node, *life)));
+    let lost = members.iter().map(|(node, incarnation)| (node, core.candidate_status(node, *incarnation)));
     lost.filter(|(_, standing)| *standing != CandidateStatus::Alive).map(|(node, lost)| (node.clone(), lost)).collect()
 }

@@ -1,7 +1,6 @@
 //! Options, inputs and outputs of the ring.
 
 use super::timers::DerivedTime;
-use crate::message::{Channel, Guarantee, Message};
 use crate::view::{Incarnation, RingId, View};
 use bytes::Bytes;
 use config::NodeId;
@@ -54,7 +53,7 @@ pub enum Input {
         bytes: Bytes,
     },
     /// Message to send to all members, including this node, in the agreed order.
-    Multicast(Message),
+    Multicast(Bytes),
     /// A new connection to this peer is open. The ring sends a heartbeat, so that the two nodes can merge.
     LinkUp(NodeId),
     /// The process of this peer has ended, as reported by the links.
@@ -95,10 +94,6 @@ pub struct Delivery {
     pub incarnation: Incarnation,
     /// Configuration in which the message is delivered.
     pub configuration: Configuration,
-    /// Channel of the message.
-    pub channel: Channel,
-    /// Delivery guarantee requested by the sender.
-    pub guarantee: Guarantee,
     /// Content of the message.
     pub payload: Bytes,
 }
@@ -170,8 +165,6 @@ pub enum Notice {
     /// A message given to [`Input::Multicast`] was rejected: it is longer than [`MAX_MESSAGE`], or the queue is full
     /// (see [`Ring::can_accept`](super::Ring::can_accept)).
     Refused {
-        /// Channel of the message.
-        channel: Channel,
         /// Length of the message in bytes.
         len: usize,
         /// Reason why the message was rejected.

@@ -53,7 +53,8 @@ impl Listen {
     fn was_left_behind(&self, core: &Core) -> bool {
         let view = self.past.iter().flat_map(|past| &past.log.members);
         let others = view.filter(|(node, _)| *node != core.me);
-        let peers = others.filter_map(|(node, life)| core.peer(node).filter(|peer| peer.life == Some(*life)));
+        let peers = others
+            .filter_map(|(node, incarnation)| core.peer(node).filter(|peer| peer.incarnation == Some(*incarnation)));
         peers.map(|peer| peer.members.nodes()).any(|with| !with.is_empty() && !with.contains(&core.me))
     }
 

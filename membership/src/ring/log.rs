@@ -3,7 +3,6 @@
 use super::interface::{Configuration, Delivery};
 use crate::fragment::{Assembly, Chunk, MAX_CHUNKS};
 use crate::frame::{Data, DataHeader, Rank, SeqRange};
-use crate::message::{Guarantee, Message};
 use crate::view::{Incarnation, RingId};
 use bytes::Bytes;
 use config::NodeId;
@@ -23,8 +22,6 @@ struct Packet {
     payload: Bytes,
     /// Encoded frame, for retransmission.
     frame: Bytes,
-    /// `true` if the packet completes a message with [`Guarantee::Safe`].
-    safe: bool,
 }
 
 /// Serialized form of a packet, without the content of messages.
@@ -52,7 +49,7 @@ impl From<StoredPacket> for Packet {
         let mut frame = head.to_vec();
         frame.resize(head.len() + usize::from(payload), 0);
         let frame = Bytes::from(frame);
-        Packet { sender, safe: completes_safe_message(&chunks), chunks, payload: frame.slice(head.len()..), frame }
+        Packet { sender, chunks, payload: frame.slice(head.len()..), frame }
     }
 }
 
@@ -71,8 +68,6 @@ pub(crate) struct Log {
     /// Number of the highest packet that has arrived.
     high: u64,
     delivered: u64,
-    /// Every member of the view is known to have all packets up to this one.
-    safe: u64,
     assemblies: Vec<Assembly>,
 }
 
@@ -89,7 +84,6 @@ impl Log {
             aru: 0,
             high: 0,
             delivered: 0,
-            safe: 0,
             assemblies,
         }
     }
@@ -130,20 +124,6 @@ impl Log {
         self.delivered
     }
 
-    pub(crate) fn safe(&self) -> u64 {
-        self.safe
-    }
-
-    /// Records that every member of the view has all packets up to `seq`.
-    pub(crate) fn mark_safe(&mut self, seq: u64) {
-        self.safe = self.safe.max(seq.min(self.aru));
-    }
-
-    /// Returns `true` if the packet must wait until every member is known to have it.
-    fn must_wait(&self, seq: u64) -> bool {
-        seq > self.safe && self.packet(seq).is_some_and(|packet| packet.safe)
-    }
-
     /// Returns `true` if a packet of this view can have the number `seq`.
     pub(crate) fn is_valid_seq(&self, seq: u64) -> bool {
         seq >= 1 && seq <= self.aru + MAX_LEAD
@@ -174,8 +154,7 @@ impl Log {
             self.packets.resize(index + 1, None);
         }
         let DataHeader { sender, chunks, .. } = data.head;
-        let safe = completes_safe_message(&chunks);
-        self.packets[index] = Some(Packet { sender, chunks, payload: data.payload, frame, safe });
+        self.packets[index] = Some(Packet { sender, chunks, payload: data.payload, frame });
         self.high = self.high.max(seq);
         while self.packet(self.aru + 1).is_some() {
             self.aru += 1;
@@ -217,28 +196,20 @@ impl Log {
         }
     }
 
-    /// Delivers the messages that are next in order, up to the first safe message that some member may not have.
+    /// Delivers the messages that are next in order.
     pub(crate) fn deliver(&mut self, out: &mut impl FnMut(Delivery)) {
-        while self.delivered < self.aru && !self.must_wait(self.delivered + 1) {
+        while self.delivered < self.aru {
             self.deliver_one(self.delivered + 1, Configuration::Regular, out);
         }
     }
 
     /// Delivers the remaining messages at the end of a view. Up to the first gap, all are delivered: as
-    /// [`Configuration::Regular`] up to `regular` or the first safe message that some member may not have, then as
-    /// [`Configuration::Transitional`]. After the gap, only messages from `survivors` are delivered, because a message
-    /// of a lost member may depend on one that no survivor has.
-    pub(crate) fn deliver_rest(
-        &mut self,
-        mut regular: u64,
-        survivors: &BTreeSet<NodeId>,
-        out: &mut impl FnMut(Delivery),
-    ) {
+    /// [`Configuration::Regular`] up to `regular`, then as [`Configuration::Transitional`]. After the gap, only
+    /// messages from `survivors` are delivered, because a message of a lost member may depend on one that no survivor
+    /// has.
+    pub(crate) fn deliver_rest(&mut self, regular: u64, survivors: &BTreeSet<NodeId>, out: &mut impl FnMut(Delivery)) {
         while self.delivered < self.aru {
             let seq = self.delivered + 1;
-            if self.must_wait(seq) {
-                regular = regular.min(seq - 1);
-            }
             let configuration = if seq <= regular { Configuration::Regular } else { Configuration::Transitional };
             self.deliver_one(seq, configuration, out);
         }
@@ -249,16 +220,6 @@ impl Log {
         }
     }
 
-    #[cfg(test)]
-    pub(crate) fn sabotage_skip_gap(&mut self, out: &mut impl FnMut(Delivery)) {
-        for seq in self.delivered + 1..=self.high {
-            if self.packet(seq).is_some() {
-                self.deliver_one(seq, Configuration::Regular, out);
-            }
-        }
-        self.aru = self.high;
-    }
-
     fn deliver_one(&mut self, seq: u64, configuration: Configuration, out: &mut impl FnMut(Delivery)) {
         let packet = packet_at(&self.packets, self.base, seq).expect("packets are kept until delivered");
         let (sender, mut payload) = (usize::from(packet.sender), packet.payload.clone());
@@ -266,11 +227,10 @@ impl Log {
         let assembly = &mut self.assemblies[sender];
         for (index, chunk) in packet.chunks.iter().enumerate() {
             let piece = payload.split_to(chunk.len as usize);
-            let Some(message) = assembly.add_chunk(chunk.part, piece) else { continue };
-            let Message { payload, channel, guarantee } = message;
+            let Some(payload) = assembly.add_chunk(chunk.part, piece) else { continue };
             let (from, incarnation) = self.members[sender].clone();
             let (ring, seq) = (self.id.clone(), seq * MAX_CHUNKS as u64 + index as u64);
-            out(Delivery { ring, seq, from, incarnation, configuration, channel, guarantee, payload });
+            out(Delivery { ring, seq, from, incarnation, configuration, payload });
         }
     }
 }
@@ -283,9 +243,4 @@ fn packet_at(packets: &VecDeque<Option<Packet>>, base: u64, seq: u64) -> Option<
 
 fn rank_of(index: usize) -> Rank {
     Rank::try_from(index).expect("a cluster has fewer than 65536 nodes")
-}
-
-/// Returns `true` if one of the chunks completes a message with [`Guarantee::Safe`].
-fn completes_safe_message(chunks: &[Chunk]) -> bool {
-    chunks.iter().any(|chunk| chunk.part.completed_class().is_some_and(|class| class.guarantee == Guarantee::Safe))
 }

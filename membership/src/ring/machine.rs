@@ -68,8 +68,8 @@ impl RingMachine {
         match input {
             Input::Frame { from, bytes } => {
                 match self.core.receive_frame(&from, bytes) {
-                    Some((frame, bytes, meeting)) => {
-                        plain &= meeting == FrameNews::Same;
+                    Some((frame, bytes, contact)) => {
+                        plain &= contact == FrameNews::Same;
                         self.dispatch(PhaseEvent::Frame { from, frame, bytes });
                     }
                     // The frame had no effect, and no timer is due.
@@ -151,7 +151,7 @@ impl RingMachine {
     fn handle_pause(&mut self, gap: Duration) {
         self.core.push_notice(Notice::Paused { gap });
         let core = &mut self.core;
-        let long = gap > core.timers.patience;
+        let long = gap > core.timers.time_limit;
         self.phase = match mem::replace(&mut self.phase, Phase::Left) {
             Phase::Listen(p) if long => Phase::Listen(p.restart(core)),
             Phase::Operate(p) if long => Phase::Listen(p.into_listen(core)),

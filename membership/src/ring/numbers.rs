@@ -55,11 +55,6 @@ impl RingNumbers {
         self.sight = self.sight.max(number);
     }
 
-    #[cfg(test)]
-    pub(crate) fn sabotage_take(&mut self, number: u64) {
-        self.used = number;
-    }
-
     pub(crate) fn confirm_stored(&mut self, number: u64) {
         self.stored = self.stored.max(number);
         self.asked = self.asked.max(number);

@@ -130,9 +130,11 @@ impl Operate {
     fn handle_join(self, core: &mut Core, from: NodeId, join: Join) -> Phase {
         match self.log.incarnation(&from) {
             // The peer sent this Join before it committed to this ring.
-            Some(life) if life == join.incarnation && join.number < self.log.id.number => Phase::Operate(self),
-            Some(life) => {
-                let reason = if life == join.incarnation {
+            Some(incarnation) if incarnation == join.incarnation && join.number < self.log.id.number => {
+                Phase::Operate(self)
+            }
+            Some(incarnation) => {
+                let reason = if incarnation == join.incarnation {
                     gather_reason(&from, &join)
                 } else {
                     format!("{from} has restarted")

@@ -25,7 +25,7 @@ pub(crate) struct Peer {
     /// `true` if this node has received a frame from the peer.
     pub(crate) met: bool,
     /// Current incarnation of the peer, if known.
-    pub(crate) life: Option<Incarnation>,
+    pub(crate) incarnation: Option<Incarnation>,
     /// Incarnations of the peer that have ended.
     dead: VecDeque<Incarnation>,
     /// `true` if the link layer reported that the current incarnation ended, and no other is known yet.
@@ -51,7 +51,7 @@ pub(crate) struct Peer {
     /// `true` if the current silence was reported.
     pub(crate) quiet: bool,
     /// Time of the last notice about an invalid frame.
-    pub(crate) told_bad: Option<Moment>,
+    pub(crate) logged_bad: Option<Moment>,
 }
 
 /// Result of comparing a frame with what is known of its sender.
@@ -71,7 +71,7 @@ impl Peer {
             heard: now,
             steady: now,
             met: false,
-            life: None,
+            incarnation: None,
             dead: VecDeque::new(),
             ended: false,
             other: None,
@@ -84,7 +84,7 @@ impl Peer {
             hold_down: None,
             segments: SegmentAssembly::default(),
             quiet: false,
-            told_bad: None,
+            logged_bad: None,
         }
     }
 
@@ -128,18 +128,18 @@ impl Peer {
         self.down.is_some() || self.left
     }
 
-    pub(crate) fn has_ended(&self, life: Incarnation) -> bool {
-        self.dead.contains(&life)
+    pub(crate) fn has_ended(&self, incarnation: Incarnation) -> bool {
+        self.dead.contains(&incarnation)
     }
 
     /// Processes the incarnation and serial number of a Join or heartbeat. A new incarnation resets the known state.
-    pub(crate) fn update_incarnation(&mut self, life: Incarnation, serial: u64) -> FrameNews {
-        if self.life != Some(life) {
-            if !self.accepts_incarnation(life, serial) {
+    pub(crate) fn update_incarnation(&mut self, incarnation: Incarnation, serial: u64) -> FrameNews {
+        if self.incarnation != Some(incarnation) {
+            if !self.accepts_incarnation(incarnation, serial) {
                 return FrameNews::Stale;
             }
             self.end_incarnation();
-            self.life = Some(life);
+            self.incarnation = Some(incarnation);
             self.serial = 0;
             (self.hears, self.members) = (DecodedNames::default(), DecodedNames::default());
             (self.down, self.left, self.hold_down, self.pace) = (None, false, None, None);
@@ -153,30 +153,30 @@ impl Peer {
         FrameNews::News
     }
 
-    /// Returns `true` if `life` is the current incarnation, although another one was assumed. A node that has just
-    /// started cannot know which of two incarnations of a peer is the earlier one, because frames of either may be
+    /// Returns `true` if `incarnation` is the current incarnation, although another one was assumed. A node that has
+    /// just started cannot know which of two incarnations of a peer is the earlier one, because frames of either may be
     /// late.
-    fn accepts_incarnation(&mut self, life: Incarnation, serial: u64) -> bool {
-        let enough = match self.has_ended(life) {
+    fn accepts_incarnation(&mut self, incarnation: Incarnation, serial: u64) -> bool {
+        let enough = match self.has_ended(incarnation) {
             true => FRAMES_TO_REVIVE,
-            false if self.life.is_none() || self.is_gone() || self.ended => return true,
+            false if self.incarnation.is_none() || self.is_gone() || self.ended => return true,
             false => FRAMES_TO_ACCEPT,
         };
         let spoke = match self.other {
-            Some((known, newest, _)) if known == life && serial <= newest => return false,
-            Some((known, _, spoke)) if known == life => spoke + 1,
+            Some((known, newest, _)) if known == incarnation && serial <= newest => return false,
+            Some((known, _, spoke)) if known == incarnation => spoke + 1,
             _ => 1,
         };
-        self.other = Some((life, serial, spoke));
+        self.other = Some((incarnation, serial, spoke));
         if spoke >= enough {
-            self.dead.retain(|dead| *dead != life);
+            self.dead.retain(|dead| *dead != incarnation);
         }
         spoke >= enough
     }
 
     /// Marks the current incarnation, if known, as ended.
     fn end_incarnation(&mut self) {
-        if let Some(old) = self.life.take() {
+        if let Some(old) = self.incarnation.take() {
             self.dead.push_back(old);
             if self.dead.len() > MAX_ENDED {
                 self.dead.pop_front();
@@ -200,7 +200,7 @@ mod tests {
         assert_eq!(peer.update_incarnation(now, 1), FrameNews::News);
         assert_eq!(peer.update_incarnation(earlier, 40), FrameNews::Stale);
         assert_eq!(peer.update_incarnation(now, 2), FrameNews::News);
-        assert_eq!((peer.update_incarnation(earlier, 41), peer.life), (FrameNews::Stale, Some(now)));
+        assert_eq!((peer.update_incarnation(earlier, 41), peer.incarnation), (FrameNews::Stale, Some(now)));
     }
 
     #[test]
@@ -229,7 +229,7 @@ mod tests {
             assert_eq!(peer.update_incarnation(now, serial), FrameNews::Stale, "a duplicate frame was counted");
         }
         assert_eq!(peer.update_incarnation(now, last), FrameNews::News);
-        assert_eq!((peer.life, peer.has_ended(earlier), peer.has_ended(now)), (Some(now), true, false));
+        assert_eq!((peer.incarnation, peer.has_ended(earlier), peer.has_ended(now)), (Some(now), true, false));
         assert_eq!(peer.update_incarnation(earlier, 41), FrameNews::Stale);
     }
 

@@ -146,7 +146,7 @@ impl Recover {
 
     /// Passes on the token of the third round if nothing is missing.
     fn release_token(&mut self, core: &mut Core) {
-        if self.holding && self.is_complete(core) {
+        if self.holding && self.is_complete() {
             self.holding = false;
             self.passed = true;
             self.pass_token(core);
@@ -159,21 +159,14 @@ impl Recover {
         self.resend = Some(Resend::send(core, self.log.next_member(), bytes));
     }
 
-    fn is_complete(&self, core: &Core) -> bool {
-        #[cfg(test)]
-        if core.sabotage == Some(super::tests::Sabotage::SkipRecovery) {
-            return true;
-        }
-        let _ = core;
+    fn is_complete(&self) -> bool {
         self.missing.as_ref().is_some_and(BTreeSet::is_empty)
     }
 
     fn install_view(self, core: &mut Core) -> Operate {
         let estranged = self.haves.values().any(|have| have.estranged);
         let delivered = self.haves.values().map(|have| have.delivered).max().unwrap_or(0);
-        let safe = self.haves.values().map(|have| have.safe).max().unwrap_or(0);
-        let past = self.past.map(|mut past| {
-            past.log.mark_safe(safe);
+        let past = self.past.map(|past| {
             let regular = match (estranged, past.estranged) {
                 (false, false) => u64::MAX,
                 // A member was paused too long. Only packets that a member has already delivered count as regular.
@@ -206,7 +199,6 @@ impl Recover {
             aru: log.aru(),
             high: log.highest_seq(),
             delivered: log.delivered(),
-            safe: log.safe(),
             estranged: past.estranged,
             asks,
             bits: log.received_bits(),
@@ -222,14 +214,14 @@ impl Recover {
         let count = have.high.checked_sub(have.aru);
         let fits = count.is_some_and(|count| have.bits.len() as u64 == count.div_ceil(8));
         let plausible = have.high == 0 || past.log.is_valid_seq(have.high);
-        if !fits || !plausible || have.delivered > have.high || have.safe > have.aru {
+        if !fits || !plausible || have.delivered > have.high {
             core.report_bad_frame(from, "its report lists packets that cannot exist");
             return;
         }
         if self.haves.get(from) != Some(&have) {
             self.progress = core.now;
         }
-        if have.asks && self.is_complete(core) {
+        if have.asks && self.is_complete() {
             // The sender may lack only this node's report, which is not repeated once this node is complete.
             if let Some(bytes) = self.encode_report(false) {
                 core.send(from, bytes);
@@ -313,7 +305,7 @@ impl Recover {
         if core.now >= self.progress + core.timers.round {
             return self.give_up(core, "recovery made no progress");
         }
-        if core.now >= self.next_have && !self.is_complete(core) {
+        if core.now >= self.next_have && !self.is_complete() {
             self.send_report(core, true);
         }
         if let Some(resend) = &mut self.resend {
@@ -337,7 +329,7 @@ impl Recover {
         let silence = core.silence_deadline(self.log.members.iter().map(|(node, _)| node), core.timers.token);
         let timeout = self.progress + core.timers.round;
         let resend = self.resend.as_ref().map(Resend::deadline);
-        let have = (!self.is_complete(core)).then_some(self.next_have);
+        let have = (!self.is_complete()).then_some(self.next_have);
         [silence, resend, have].into_iter().flatten().fold(timeout, Moment::min)
     }
 

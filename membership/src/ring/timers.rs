@@ -31,7 +31,7 @@ pub(crate) struct Timers {
     /// Silence after which a peer counts as lost, and time without a token after which the token does.
     pub(crate) token: Duration,
     /// Pause of this node after which another node may consider it lost.
-    pub(crate) patience: Duration,
+    pub(crate) time_limit: Duration,
     /// Silence after which a peer is reported to operators.
     pub(crate) quiet: Duration,
     /// Interval between heartbeats of this node.
@@ -65,30 +65,30 @@ pub(crate) struct Timers {
 
 impl Timers {
     /// Computes the timers of a ring with `nodes` configured nodes. `token` is the longest token timeout of a node,
-    /// `patience` the shortest.
-    pub(crate) fn new(token: Duration, patience: Duration, nodes: usize) -> Timers {
+    /// `time_limit` the shortest.
+    pub(crate) fn new(token: Duration, time_limit: Duration, nodes: usize) -> Timers {
         let ms = Duration::from_millis;
         let crowd = u32::try_from(nodes).unwrap_or(u32::MAX).clamp(SMALL_CLUSTER, LARGE_CLUSTER);
         // With lower values, the limits below would contradict each other.
-        let (token, patience) = (token.max(ms(50)), patience.max(ms(50)));
-        let join = (patience / 20).clamp(ms(5), ms(250));
+        let (token, time_limit) = (token.max(ms(50)), time_limit.max(ms(50)));
+        let join = (time_limit / 20).clamp(ms(5), ms(250));
         let apart = join * crowd / SMALL_CLUSTER;
         let consensus = token * crowd / SMALL_CLUSTER;
         Timers {
             token,
-            patience,
+            time_limit,
             quiet: token * 3 / 4,
-            beat: (patience / 10).max(ms(5)),
-            hold: (patience / 10).clamp(ms(5), ms(100)),
-            resend: (patience / 20).clamp(ms(5), ms(250)),
-            resend_max: (patience / 8).max(ms(10)),
+            beat: (time_limit / 10).max(ms(5)),
+            hold: (time_limit / 10).clamp(ms(5), ms(100)),
+            resend: (time_limit / 20).clamp(ms(5), ms(250)),
+            resend_max: (time_limit / 8).max(ms(10)),
             join,
             apart,
             answer: (apart * crowd / SMALL_CLUSTER / 8).min(join * 2),
             round: consensus,
             consensus,
             hold_down: token * 2,
-            pause: patience / 2,
+            pause: time_limit / 2,
             notice: token.max(ms(1000)),
         }
     }

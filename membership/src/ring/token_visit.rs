@@ -71,7 +71,6 @@ impl Turn {
         // Any member that misses packets has lowered `aru` since the last visit, and only the last member that lowered
         // it raises it again. So all members have the packets up to the lower one of the last and the current value.
         let all_have = self.aru.min(token.aru);
-        log.mark_safe(all_have);
         log.discard(all_have);
         self.seq = token.seq;
         self.aru = token.aru;
@@ -116,10 +115,6 @@ impl Turn {
         let after = self.rest.len().min(core.accelerated_window);
         let before = self.rest.len() - after;
         self.rest.drain(..before).for_each(|frame| core.broadcast(frame));
-        #[cfg(test)]
-        if core.sabotage == Some(super::tests::Sabotage::TokenForgetsRest) {
-            token.seq -= after as u64;
-        }
         sent
     }
 
@@ -129,7 +124,6 @@ impl Turn {
             self.seq += 1;
             let head = DataHeader { ring: log.id.number, seq: self.seq, sender: log.rank, chunks };
             store_packet(log, head, &pieces);
-            log.mark_safe(self.seq);
             core.deliver(log);
             log.discard(self.seq);
         }

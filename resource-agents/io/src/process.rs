@@ -223,9 +223,9 @@ async fn run_recorded(
         |codes: ExitCodes| matches!(finished.exit, Exit::Code(code) if codes.iter().any(|it| it.contains(&code)));
     match &lasting {
         LeftoverPolicy::Ended(resource, codes) if is_over(codes) => {
-            let patience = timeout.saturating_sub(finished.elapsed) / 2;
+            let time_limit = timeout.saturating_sub(finished.elapsed) / 2;
             if let Some(left) = mark(resource).map(ServiceGroup::named)
-                && let Err(processes) = left.end_all(patience).await
+                && let Err(processes) = left.end_all(time_limit).await
             {
                 let why = format!("cannot kill its remaining processes ({processes}); they may hang in the kernel");
                 finished.exit = Exit::Refused(why);
@@ -234,7 +234,7 @@ async fn run_recorded(
         LeftoverPolicy::Checked(resource, codes) if is_over(codes) => {
             if let Some(pid) = mark(resource).and_then(|mark| ServiceGroup::first_pid(&mark)) {
                 let why = format!("the agent does not find the service, but process {pid} of its start still runs");
-                finished.exit = Exit::Told(Outcome::Error, why);
+                finished.exit = Exit::Reported(Outcome::Error, why);
             }
         }
         _ => {}

@@ -108,7 +108,7 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
         tokio::spawn(async move {
             let begun = Instant::now();
             let exit = tokio::select! {
-                (outcome, why) = shared.run_task(&task) => Exit::Told(outcome, why),
+                (outcome, why) = shared.run_task(&task) => Exit::Reported(outcome, why),
                 () = sleep(task.timeout) => Exit::TimedOut,
                 Ok(()) = given_up => Exit::Cancelled,
             };

@@ -20,7 +20,7 @@ const PODMAN: &str = "[containers]\ndefault_ulimits = []\npids_limit = 0\n\
                       [engine]\nruntime = \"runc\"\nevents_logger = \"file\"\ncgroup_manager = \"cgroupfs\"\n";
 
 /// Timeout for each step.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIME_LIMIT: Duration = Duration::from_secs(20);
 
 /// A container engine and an image with a shell.
 struct World {
@@ -60,7 +60,7 @@ impl World {
         let world = World { scratch, engine, env, image, daemon };
         let began = Instant::now();
         while let Err(error) = world.call(&["ps"]) {
-            if began.elapsed() > PATIENCE {
+            if began.elapsed() > TIME_LIMIT {
                 return Err(error);
             }
             std::thread::sleep(Duration::from_millis(50));
@@ -89,9 +89,9 @@ impl World {
     fn call(&self, args: &[&str]) -> Result<String, String> {
         let program = self.engine.as_str();
         let ended = Command::new(program).args(args).envs(&self.env).output().map_err(|e| format!("{program}: {e}"))?;
-        let said = String::from_utf8_lossy(if ended.status.success() { &ended.stdout } else { &ended.stderr });
-        let said = said.trim().to_owned();
-        if ended.status.success() { Ok(said) } else { Err(format!("{program} {}: {said}", args.join(" "))) }
+        let text = String::from_utf8_lossy(if ended.status.success() { &ended.stdout } else { &ended.stderr });
+        let text = text.trim().to_owned();
+        if ended.status.success() { Ok(text) } else { Err(format!("{program} {}: {text}", args.join(" "))) }
     }
 
     fn node(&self) -> Node {
@@ -274,7 +274,7 @@ async fn a_start_that_is_cut_short_leaves_nothing(world: &World) {
     }
     let began = Instant::now();
     while !named_processes().is_empty() {
-        assert!(began.elapsed() < PATIENCE, "still running: {:?}", named_processes());
+        assert!(began.elapsed() < TIME_LIMIT, "still running: {:?}", named_processes());
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     assert_eq!(node.ask(&service, ServiceAction::Start).await, (Outcome::Ok, String::new()));

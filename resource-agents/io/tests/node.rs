@@ -46,7 +46,7 @@ impl Node {
         let (key, finished) = self.done.recv().await.unwrap();
         assert_eq!(key, self.last);
         match finished.exit {
-            Exit::Told(outcome, why) => (outcome, why),
+            Exit::Reported(outcome, why) => (outcome, why),
             other => (Outcome::TimedOut, format!("{other:?}")),
         }
     }

@@ -309,11 +309,11 @@ async fn a_machine_without_time_left_says_so() {
     if fs::OpenOptions::new().write(true).open("/proc/pressure/cpu").is_err() {
         return println!("skipped: the kernel does not report pressure to this user");
     }
-    let (strained, mut told) = mpsc::unbounded_channel();
+    let (strained, mut receiver) = mpsc::unbounded_channel();
     watch_pressure(&strained);
     let busy = "for i in $(seq $((4 * $(nproc)))); do while :; do :; done & done; wait";
     let busy = tokio::spawn(async move { run(shell(busy, Duration::from_secs(10)), &RunnerOptions::default()).await });
-    assert_eq!(tokio::time::timeout(Duration::from_secs(9), told.recv()).await, Ok(Some(())));
+    assert_eq!(tokio::time::timeout(Duration::from_secs(9), receiver.recv()).await, Ok(Some(())));
     busy.abort();
 }
 

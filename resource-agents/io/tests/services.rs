@@ -17,7 +17,7 @@ fn program(run: &str) -> Service {
     Service::Program(Program { run: run.to_owned(), ..Program::default() })
 }
 
-fn lives(pid: &str) -> bool {
+fn incarnations(pid: &str) -> bool {
     let stat = fs::read_to_string(format!("/proc/{}/stat", pid.trim())).unwrap_or_default();
     !stat.is_empty() && !stat.contains(") Z ")
 }
@@ -47,10 +47,10 @@ async fn a_program_is_started_watched_and_ended_with_all_that_it_started() {
     assert_eq!(node.ask(&service, ServiceAction::Start).await.0, Outcome::Ok, "the program is already running");
     assert_eq!(node.ask(&service, ServiceAction::Check).await.0, Outcome::Ok);
     let child = read(&child).await;
-    assert!(lives(&child));
+    assert!(incarnations(&child));
     let stopped = node.ask_within(&service, ServiceAction::Stop, Duration::from_secs(4)).await;
     assert_eq!(stopped, (Outcome::Ok, String::new()));
-    assert!(!lives(&child), "it is killed despite ignoring SIGTERM and its own session");
+    assert!(!incarnations(&child), "it is killed despite ignoring SIGTERM and its own session");
     assert_eq!(node.ask(&service, ServiceAction::Check).await.0, Outcome::NotRunning);
     assert_eq!(node.ask(&service, ServiceAction::Stop).await.0, Outcome::Ok, "there is nothing to stop");
 }
@@ -83,7 +83,7 @@ async fn the_next_life_of_a_daemon_knows_its_programs_again() {
     drop(node);
     let mut node = Node::new(&scratch, BTreeMap::new());
     assert_eq!(node.ask(&service, ServiceAction::Check).await.0, Outcome::Ok);
-    assert!(lives(&main), "the process was not restarted");
+    assert!(incarnations(&main), "the process was not restarted");
     kill(Pid::from_raw(main.parse().unwrap()), Signal::SIGKILL).unwrap();
     assert_eq!(node.changed.recv().await, Some(name()));
     assert_eq!(node.ask(&service, ServiceAction::Check).await.0, Outcome::NotRunning);
@@ -124,11 +124,11 @@ async fn a_program_has_its_user_its_environment_and_its_check() {
         return println!("skipped: only root can start a program for another user");
     }
     let scratch = Scratch::new();
-    let told = scratch.0.join("told");
-    fs::write(&told, "").unwrap();
-    nix::unistd::chown(&told, Some(65534.into()), None).unwrap();
+    let reported = scratch.0.join("told");
+    fs::write(&reported, "").unwrap();
+    nix::unistd::chown(&reported, Some(65534.into()), None).unwrap();
     fs::set_permissions(&scratch.0, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
-    let run = format!("echo $(id -un) $MODE $PACELINE_RESOURCE >{}; exec sleep 1000", told.display());
+    let run = format!("echo $(id -un) $MODE $PACELINE_RESOURCE >{}; exec sleep 1000", reported.display());
     let check = format!("test ! -e {}", scratch.0.join("ill").display());
     let service = Service::Program(Program {
         run,
@@ -138,7 +138,7 @@ async fn a_program_has_its_user_its_environment_and_its_check() {
     });
     let mut node = Node::new(&scratch, BTreeMap::new());
     assert_eq!(node.ask(&service, ServiceAction::Start).await, (Outcome::Ok, String::new()));
-    assert_eq!(read(&told).await, "nobody live worker");
+    assert_eq!(read(&reported).await, "nobody live worker");
     assert_eq!(node.ask(&service, ServiceAction::Check).await.0, Outcome::Ok);
     fs::write(scratch.0.join("ill"), "").unwrap();
     let (outcome, why) = node.ask(&service, ServiceAction::Check).await;
@@ -167,7 +167,7 @@ async fn a_program_has_started_when_its_check_succeeds() {
     assert_eq!(outcome, Outcome::TimedOut);
     assert!(why.contains("not ready within 1s") && why.contains("exit code 1"), "{why}");
     assert_eq!(node.ask(&never, ServiceAction::Stop).await.0, Outcome::Ok);
-    assert!(!lives(&read(&pid).await), "a stop ends the program that was never ready");
+    assert!(!incarnations(&read(&pid).await), "a stop ends the program that was never ready");
 
     // The program ends while its check runs.
     let (run, check) = ("sleep 0.4; exit 3".to_owned(), Some("sleep 0.8; false".to_owned()));
@@ -247,8 +247,8 @@ async fn an_address_is_reached_at_once_and_gone_after_a_stop() {
         while node.changed.try_recv().is_ok() {}
         let length = if own.contains(':') { 64 } else { 24 };
         ip(&format!("addr del {own}/{length} dev {}", cable.here));
-        let told = tokio::time::timeout(Duration::from_secs(5), node.changed.recv()).await;
-        assert_eq!(told.unwrap(), Some(name()));
+        let reported = tokio::time::timeout(Duration::from_secs(5), node.changed.recv()).await;
+        assert_eq!(reported.unwrap(), Some(name()));
         assert_eq!(node.ask(&service, ServiceAction::Check).await.0, Outcome::NotRunning);
 
         // The address has another prefix length, and can still be stopped.

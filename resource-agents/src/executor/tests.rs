@@ -8,18 +8,18 @@ const SECOND: Duration = Duration::from_secs(1);
 const INTERVAL: Duration = Duration::from_secs(10);
 const TIMEOUT: Duration = Duration::from_secs(20);
 
-struct Story {
+struct Scenario {
     executor: Executor,
     now: Instant,
     log: Vec<String>,
 }
 
-impl Story {
-    fn new(parallel_invocations: usize) -> Story {
+impl Scenario {
+    fn new(parallel_invocations: usize) -> Scenario {
         let options = ExecutorOptions { ocf_root: "/usr/lib/ocf".into(), parallel_invocations };
         #[expect(clippy::disallowed_methods, reason = "a scenario needs a start time, and any will do")]
         let now = Instant::now();
-        Story { executor: Executor::new(options), now, log: Vec::new() }
+        Scenario { executor: Executor::new(options), now, log: Vec::new() }
     }
 
     /// Returns one line per output since the last call.
@@ -98,84 +98,84 @@ fn monitor(resource: &str) -> Operation {
 
 #[test]
 fn a_start_is_carried_out_and_answered() {
-    let mut story = Story::new(4);
-    assert_eq!(story.perform(7, start("web")), ["start 1 web start"]);
-    assert_eq!(story.executor.unanswered_orders(), [OrderId(7)]);
-    assert_eq!(story.exits(1, 0), ["report 7 web start ok"]);
-    assert_eq!(story.executor.unanswered_orders(), []);
-    assert_eq!(story.executor.deadline(), None);
-    assert!(story.executor.queues.is_empty() && story.executor.running.is_empty(), "no state remains");
+    let mut scenario = Scenario::new(4);
+    assert_eq!(scenario.perform(7, start("web")), ["start 1 web start"]);
+    assert_eq!(scenario.executor.unanswered_orders(), [OrderId(7)]);
+    assert_eq!(scenario.exits(1, 0), ["report 7 web start ok"]);
+    assert_eq!(scenario.executor.unanswered_orders(), []);
+    assert_eq!(scenario.executor.deadline(), None);
+    assert!(scenario.executor.queues.is_empty() && scenario.executor.running.is_empty(), "no state remains");
 }
 
 #[test]
 fn one_resource_does_one_thing_at_a_time_in_order() {
-    let mut story = Story::new(4);
-    assert_eq!(story.perform(1, start("web")), ["start 1 web start"]);
-    assert_eq!(story.perform(2, stop("web")), [""; 0]);
-    assert_eq!(story.perform(3, probe("web")), [""; 0]);
-    assert_eq!(story.perform(4, start("db")), ["start 2 db start"], "another resource does not wait");
-    assert_eq!(story.exits(1, 0), ["report 1 web start ok", "start 3 web stop"]);
-    assert_eq!(story.exits(3, 0), ["report 2 web stop ok", "start 4 web monitor"]);
-    assert_eq!(story.exits(4, 7), ["report 3 web monitor not running"]);
+    let mut scenario = Scenario::new(4);
+    assert_eq!(scenario.perform(1, start("web")), ["start 1 web start"]);
+    assert_eq!(scenario.perform(2, stop("web")), [""; 0]);
+    assert_eq!(scenario.perform(3, probe("web")), [""; 0]);
+    assert_eq!(scenario.perform(4, start("db")), ["start 2 db start"], "another resource does not wait");
+    assert_eq!(scenario.exits(1, 0), ["report 1 web start ok", "start 3 web stop"]);
+    assert_eq!(scenario.exits(3, 0), ["report 2 web stop ok", "start 4 web monitor"]);
+    assert_eq!(scenario.exits(4, 7), ["report 3 web monitor not running"]);
 }
 
 #[test]
 fn a_recurring_monitor_tells_its_first_result_and_then_changes_only() {
-    let mut story = Story::new(4);
-    assert_eq!(story.perform(1, monitor("web")), ["start 1 web monitor"]);
-    assert_eq!(story.executor.running_monitors(), [(ResourceId::new("web").unwrap(), INTERVAL)]);
-    assert_eq!(story.exits(1, 0), ["report 1 web monitor ok"]);
-    assert_eq!(story.sleep(INTERVAL), ["start 2 web monitor"]);
-    story.now += 5 * SECOND;
-    assert_eq!(story.exits(2, 0), [""; 0]);
-    assert_eq!(story.sleep(INTERVAL), ["start 3 web monitor"], "the interval counts from the end");
-    assert_eq!(story.exits(3, 7), ["report - web monitor not running"]);
-    assert_eq!(story.sleep(INTERVAL), ["start 4 web monitor"]);
-    assert_eq!(story.exits(4, 7), [""; 0]);
-    assert_eq!(story.sleep(INTERVAL), ["start 5 web monitor"]);
-    assert_eq!(story.exits(5, 0), ["report - web monitor ok"]);
+    let mut scenario = Scenario::new(4);
+    assert_eq!(scenario.perform(1, monitor("web")), ["start 1 web monitor"]);
+    assert_eq!(scenario.executor.running_monitors(), [(ResourceId::new("web").unwrap(), INTERVAL)]);
+    assert_eq!(scenario.exits(1, 0), ["report 1 web monitor ok"]);
+    assert_eq!(scenario.sleep(INTERVAL), ["start 2 web monitor"]);
+    scenario.now += 5 * SECOND;
+    assert_eq!(scenario.exits(2, 0), [""; 0]);
+    assert_eq!(scenario.sleep(INTERVAL), ["start 3 web monitor"], "the interval counts from the end");
+    assert_eq!(scenario.exits(3, 7), ["report - web monitor not running"]);
+    assert_eq!(scenario.sleep(INTERVAL), ["start 4 web monitor"]);
+    assert_eq!(scenario.exits(4, 7), [""; 0]);
+    assert_eq!(scenario.sleep(INTERVAL), ["start 5 web monitor"]);
+    assert_eq!(scenario.exits(5, 0), ["report - web monitor ok"]);
 }
 
 #[test]
 fn a_stop_ends_monitors_and_does_not_wait_for_one_under_way() {
-    let mut story = Story::new(4);
-    story.perform(1, monitor("web"));
-    story.exits(1, 0);
-    assert_eq!(story.sleep(INTERVAL), ["start 2 web monitor"]);
-    assert_eq!(story.perform(2, stop("web")), ["kill 2"]);
-    assert_eq!(story.executor.running_monitors(), []);
-    assert_eq!(story.done(2, Exit::Cancelled), ["start 3 web stop"]);
-    assert_eq!(story.exits(3, 0), ["report 2 web stop ok"]);
-    assert_eq!(story.executor.deadline(), None, "the monitor is gone");
+    let mut scenario = Scenario::new(4);
+    scenario.perform(1, monitor("web"));
+    scenario.exits(1, 0);
+    assert_eq!(scenario.sleep(INTERVAL), ["start 2 web monitor"]);
+    assert_eq!(scenario.perform(2, stop("web")), ["kill 2"]);
+    assert_eq!(scenario.executor.running_monitors(), []);
+    assert_eq!(scenario.done(2, Exit::Cancelled), ["start 3 web stop"]);
+    assert_eq!(scenario.exits(3, 0), ["report 2 web stop ok"]);
+    assert_eq!(scenario.executor.deadline(), None, "the monitor is gone");
 }
 
 #[test]
 fn what_changes_the_state_ends_monitors_and_what_tells_or_asks_does_not() {
     use OperationName::{Demote, MigrateFrom, MigrateTo, Monitor, Notify, Promote, Reload, Start, Stop};
     for name in [Start, Stop, Promote, Demote, MigrateTo, MigrateFrom, Notify, Reload, Monitor] {
-        let mut story = Story::new(4);
-        story.perform(1, monitor("web"));
-        story.exits(1, 0);
-        story.perform(2, operation("web", name, None));
+        let mut scenario = Scenario::new(4);
+        scenario.perform(1, monitor("web"));
+        scenario.exits(1, 0);
+        scenario.perform(2, operation("web", name, None));
         let kept = matches!(name, Notify | Reload | Monitor);
-        assert_eq!(story.executor.running_monitors().len(), usize::from(kept), "{name:?}");
-        assert_eq!(story.exits(2, 0), [format!("report 2 web {} ok", name.as_str())]);
+        assert_eq!(scenario.executor.running_monitors().len(), usize::from(kept), "{name:?}");
+        assert_eq!(scenario.exits(2, 0), [format!("report 2 web {} ok", name.as_str())]);
     }
 }
 
 #[test]
 fn a_promoted_instance_is_well_while_its_monitor_says_promoted() {
-    let mut story = Story::new(4);
+    let mut scenario = Scenario::new(4);
     let mut watch = monitor("db");
     watch.expect = Outcome::Promoted;
-    story.perform(1, watch);
-    assert_eq!(story.exits(1, 8), ["report 1 db monitor promoted"]);
-    story.sleep(INTERVAL);
-    assert_eq!(story.exits(2, 8), [""; 0]);
-    story.sleep(INTERVAL);
-    let out = story
+    scenario.perform(1, watch);
+    assert_eq!(scenario.exits(1, 8), ["report 1 db monitor promoted"]);
+    scenario.sleep(INTERVAL);
+    assert_eq!(scenario.exits(2, 8), [""; 0]);
+    scenario.sleep(INTERVAL);
+    let out = scenario
         .executor
-        .step(story.now, Input::InvocationDone { invocation: InvocationId(3), finished: ended(Exit::Code(0)) });
+        .step(scenario.now, Input::InvocationDone { invocation: InvocationId(3), finished: ended(Exit::Code(0)) });
     let [Output::Report(report)] = out.as_slice() else { panic!("{out:?}") };
     assert_eq!((report.outcome, report.expect), (Outcome::Ok, Outcome::Promoted));
     assert!(!report.outcome.meets(report.expect), "it was demoted without an order");
@@ -184,166 +184,166 @@ fn a_promoted_instance_is_well_while_its_monitor_says_promoted() {
 
 #[test]
 fn a_notification_that_nobody_understands_does_no_harm() {
-    let mut story = Story::new(4);
-    story.perform(1, operation("web", OperationName::Notify, None));
-    assert_eq!(story.exits(1, 3), ["report 1 web notify ok"]);
+    let mut scenario = Scenario::new(4);
+    scenario.perform(1, operation("web", OperationName::Notify, None));
+    assert_eq!(scenario.exits(1, 3), ["report 1 web notify ok"]);
     let mut line = operation("web", OperationName::Notify, None);
     line.agent = AgentRef::Command(CommandLines { start: "true".into(), stop: "true".into(), check: "true".into() });
-    assert_eq!(story.perform(2, line.clone()), ["report 2 web notify ok"]);
+    assert_eq!(scenario.perform(2, line.clone()), ["report 2 web notify ok"]);
     line.name = OperationName::Promote;
-    assert_eq!(story.perform(3, line), ["report 3 web promote unimplemented"]);
+    assert_eq!(scenario.perform(3, line), ["report 3 web promote unimplemented"]);
 }
 
 #[test]
 fn a_killed_monitor_that_does_not_answer_is_not_waited_for_long() {
-    let mut story = Story::new(1);
-    story.perform(1, monitor("web"));
-    assert_eq!(story.perform(2, stop("web")), ["kill 1"]);
-    assert_eq!(story.sleep(KILL_GRACE), ["kill 1", "start 2 web stop"]);
-    assert_eq!(story.done(1, Exit::Cancelled), [""; 0], "a late result is ignored");
-    assert_eq!(story.exits(2, 0), ["report 2 web stop ok"]);
+    let mut scenario = Scenario::new(1);
+    scenario.perform(1, monitor("web"));
+    assert_eq!(scenario.perform(2, stop("web")), ["kill 1"]);
+    assert_eq!(scenario.sleep(KILL_GRACE), ["kill 1", "start 2 web stop"]);
+    assert_eq!(scenario.done(1, Exit::Cancelled), [""; 0], "a late result is ignored");
+    assert_eq!(scenario.exits(2, 0), ["report 2 web stop ok"]);
 }
 
 #[test]
 fn a_failure_seen_just_before_the_stop_is_not_reported_after_it() {
-    let mut story = Story::new(4);
-    story.perform(1, monitor("web"));
-    story.exits(1, 0);
-    story.sleep(INTERVAL);
-    story.perform(2, stop("web"));
-    assert_eq!(story.exits(2, 7), ["start 3 web stop"]);
+    let mut scenario = Scenario::new(4);
+    scenario.perform(1, monitor("web"));
+    scenario.exits(1, 0);
+    scenario.sleep(INTERVAL);
+    scenario.perform(2, stop("web"));
+    assert_eq!(scenario.exits(2, 7), ["start 3 web stop"]);
 }
 
 #[test]
 fn cancelling_a_monitor_drops_its_result() {
-    let mut story = Story::new(4);
-    story.perform(1, monitor("web"));
+    let mut scenario = Scenario::new(4);
+    scenario.perform(1, monitor("web"));
     let cancel = Input::CancelMonitor { resource: ResourceId::new("web").unwrap(), interval: INTERVAL };
-    assert_eq!(story.step(cancel.clone()), ["kill 1"]);
-    assert_eq!(story.exits(1, 0), [""; 0]);
-    assert_eq!(story.executor.deadline(), None);
-    assert_eq!(story.step(cancel), [""; 0], "cancelling an unknown monitor does nothing");
-    assert_eq!(story.perform(1, monitor("web")), [""; 0], "a cancelled order does not run again");
+    assert_eq!(scenario.step(cancel.clone()), ["kill 1"]);
+    assert_eq!(scenario.exits(1, 0), [""; 0]);
+    assert_eq!(scenario.executor.deadline(), None);
+    assert_eq!(scenario.step(cancel), [""; 0], "cancelling an unknown monitor does nothing");
+    assert_eq!(scenario.perform(1, monitor("web")), [""; 0], "a cancelled order does not run again");
 }
 
 #[test]
 fn a_repeated_order_is_answered_again_and_not_carried_out_again() {
-    let mut story = Story::new(4);
-    assert_eq!(story.perform(1, start("web")).len(), 1);
-    assert_eq!(story.perform(1, start("web")), [""; 0], "it is running");
-    story.exits(1, 0);
-    assert_eq!(story.perform(1, start("web")), ["report 1 web start ok"]);
-    assert_eq!(story.executor.deadline(), None);
+    let mut scenario = Scenario::new(4);
+    assert_eq!(scenario.perform(1, start("web")).len(), 1);
+    assert_eq!(scenario.perform(1, start("web")), [""; 0], "it is running");
+    scenario.exits(1, 0);
+    assert_eq!(scenario.perform(1, start("web")), ["report 1 web start ok"]);
+    assert_eq!(scenario.executor.deadline(), None);
 }
 
 #[test]
 fn a_monitor_ordered_again_answers_the_new_order() {
-    let mut story = Story::new(4);
-    story.perform(1, monitor("web"));
-    assert_eq!(story.perform(2, monitor("web")), [""; 0], "the running monitor has the same definition");
-    assert_eq!(story.exits(1, 0), ["report 2 web monitor ok"]);
-    assert_eq!(story.perform(3, monitor("web")), ["start 2 web monitor"], "due at once");
+    let mut scenario = Scenario::new(4);
+    scenario.perform(1, monitor("web"));
+    assert_eq!(scenario.perform(2, monitor("web")), [""; 0], "the running monitor has the same definition");
+    assert_eq!(scenario.exits(1, 0), ["report 2 web monitor ok"]);
+    assert_eq!(scenario.perform(3, monitor("web")), ["start 2 web monitor"], "due at once");
     let mut other = monitor("web");
     other.params.insert("port".to_owned(), "81".to_owned());
-    assert_eq!(story.perform(4, other), ["kill 2"], "the running monitor has another definition");
-    assert_eq!(story.done(2, Exit::Cancelled), ["start 3 web monitor"]);
-    assert_eq!(story.exits(3, 0), ["report 4 web monitor ok"]);
-    assert_eq!(story.executor.running_monitors().len(), 1);
+    assert_eq!(scenario.perform(4, other), ["kill 2"], "the running monitor has another definition");
+    assert_eq!(scenario.done(2, Exit::Cancelled), ["start 3 web monitor"]);
+    assert_eq!(scenario.exits(3, 0), ["report 4 web monitor ok"]);
+    assert_eq!(scenario.executor.running_monitors().len(), 1);
 }
 
 #[test]
 fn an_invocation_that_never_answers_is_timed_out() {
-    let mut story = Story::new(1);
-    story.perform(1, start("web"));
-    story.perform(2, stop("web"));
-    assert_eq!(story.sleep(TIMEOUT + REPORT_GRACE), ["kill 1", "report 1 web start timed out", "start 2 web stop"]);
-    assert_eq!(story.exits(1, 0), [""; 0]);
-    assert_eq!(story.exits(2, 0), ["report 2 web stop ok"]);
+    let mut scenario = Scenario::new(1);
+    scenario.perform(1, start("web"));
+    scenario.perform(2, stop("web"));
+    assert_eq!(scenario.sleep(TIMEOUT + REPORT_GRACE), ["kill 1", "report 1 web start timed out", "start 2 web stop"]);
+    assert_eq!(scenario.exits(1, 0), [""; 0]);
+    assert_eq!(scenario.exits(2, 0), ["report 2 web stop ok"]);
 }
 
 #[test]
 fn monitors_wait_for_a_slot_and_orders_do_not() {
-    let mut story = Story::new(2);
+    let mut scenario = Scenario::new(2);
     for (order, name) in [(1, "a"), (2, "b"), (3, "c")] {
-        story.perform(order, monitor(name));
-        story.exits(order, 0);
+        scenario.perform(order, monitor(name));
+        scenario.exits(order, 0);
     }
-    assert_eq!(story.sleep(INTERVAL), ["start 4 a monitor", "start 5 b monitor"]);
-    story.now += SECOND;
-    assert_eq!(story.perform(4, stop("d")), ["start 6 d stop"], "orders do not wait for monitors");
-    assert_eq!(story.perform(5, stop("e")), ["start 7 e stop"], "nor for other orders");
-    assert_eq!(story.perform(6, monitor("f")), ["start 8 f monitor"], "the first run of a monitor is an order");
+    assert_eq!(scenario.sleep(INTERVAL), ["start 4 a monitor", "start 5 b monitor"]);
+    scenario.now += SECOND;
+    assert_eq!(scenario.perform(4, stop("d")), ["start 6 d stop"], "orders do not wait for monitors");
+    assert_eq!(scenario.perform(5, stop("e")), ["start 7 e stop"], "nor for other orders");
+    assert_eq!(scenario.perform(6, monitor("f")), ["start 8 f monitor"], "the first run of a monitor is an order");
     assert_eq!(
-        story.executor.deadline(),
-        Some(story.now + TIMEOUT + REPORT_GRACE - SECOND),
+        scenario.executor.deadline(),
+        Some(scenario.now + TIMEOUT + REPORT_GRACE - SECOND),
         "without a free slot, the deadline is the timeout of the first invocation"
     );
-    assert_eq!(story.exits(4, 0), [""; 0]);
-    assert_eq!(story.exits(5, 0), [""; 0]);
-    assert_eq!(story.exits(6, 0), ["report 4 d stop ok"]);
-    assert_eq!(story.exits(8, 0), ["report 6 f monitor ok", "start 9 c monitor"]);
+    assert_eq!(scenario.exits(4, 0), [""; 0]);
+    assert_eq!(scenario.exits(5, 0), [""; 0]);
+    assert_eq!(scenario.exits(6, 0), ["report 4 d stop ok"]);
+    assert_eq!(scenario.exits(8, 0), ["report 6 f monitor ok", "start 9 c monitor"]);
 }
 
 #[test]
 fn no_order_waits_for_a_monitor_under_way_that_nobody_waits_for() {
     for name in [OperationName::Notify, OperationName::Reload, OperationName::Monitor] {
-        let (mut story, word) = (Story::new(4), name.as_str());
-        story.perform(1, monitor("web"));
-        story.exits(1, 0);
-        assert_eq!(story.sleep(INTERVAL), ["start 2 web monitor"]);
-        assert_eq!(story.perform(2, operation("web", name, None)), ["kill 2"]);
-        assert_eq!(story.perform(3, probe("web")), [""; 0], "once");
-        assert_eq!(story.done(2, Exit::Cancelled), [format!("start 3 web {word}")]);
-        assert_eq!(story.exits(3, 0), [format!("report 2 web {word} ok"), "start 4 web monitor".to_owned()]);
-        assert_eq!(story.exits(4, 0), ["report 3 web monitor ok", "start 5 web monitor"], "it is due again");
-        assert_eq!(story.exits(5, 0), [""; 0]);
-        assert_eq!(story.perform(4, monitor("web")), ["start 6 web monitor"]);
-        assert_eq!(story.perform(5, probe("web")), [""; 0], "it must answer an order of its own");
-        assert_eq!(story.exits(6, 0), ["report 4 web monitor ok", "start 7 web monitor"]);
-        assert_eq!(story.exits(7, 0), ["report 5 web monitor ok"]);
+        let (mut scenario, word) = (Scenario::new(4), name.as_str());
+        scenario.perform(1, monitor("web"));
+        scenario.exits(1, 0);
+        assert_eq!(scenario.sleep(INTERVAL), ["start 2 web monitor"]);
+        assert_eq!(scenario.perform(2, operation("web", name, None)), ["kill 2"]);
+        assert_eq!(scenario.perform(3, probe("web")), [""; 0], "once");
+        assert_eq!(scenario.done(2, Exit::Cancelled), [format!("start 3 web {word}")]);
+        assert_eq!(scenario.exits(3, 0), [format!("report 2 web {word} ok"), "start 4 web monitor".to_owned()]);
+        assert_eq!(scenario.exits(4, 0), ["report 3 web monitor ok", "start 5 web monitor"], "it is due again");
+        assert_eq!(scenario.exits(5, 0), [""; 0]);
+        assert_eq!(scenario.perform(4, monitor("web")), ["start 6 web monitor"]);
+        assert_eq!(scenario.perform(5, probe("web")), [""; 0], "it must answer an order of its own");
+        assert_eq!(scenario.exits(6, 0), ["report 4 web monitor ok", "start 7 web monitor"]);
+        assert_eq!(scenario.exits(7, 0), ["report 5 web monitor ok"]);
     }
 }
 
 #[test]
 fn a_strained_machine_starts_less_at_once_and_stops_as_ever() {
-    let mut story = Story::new(1);
-    assert_eq!(story.step(Input::Strained), [""; 0]);
-    assert_eq!(story.perform(1, start("a")), ["start 1 a start"]);
-    assert_eq!(story.perform(2, start("b")), ["start 2 b start"]);
-    assert_eq!(story.perform(3, start("c")), [""; 0]);
-    assert_eq!(story.perform(4, stop("d")), ["start 3 d stop"]);
-    assert_eq!(story.exits(3, 0), ["report 4 d stop ok"]);
-    assert_eq!(story.exits(1, 0), ["report 1 a start ok", "start 4 c start"]);
-    assert_eq!(story.perform(5, start("e")), [""; 0]);
-    assert_eq!(story.sleep(OVERLOAD_TIME), ["start 5 e start"], "the overload has ended");
-    story.step(Input::Strained);
-    assert_eq!(story.perform(6, start("f")), [""; 0]);
-    assert_eq!(story.perform(7, stop("f")), ["start 6 f start"], "a stop ends the delay");
-    assert_eq!(story.perform(8, start("g")), [""; 0]);
-    story.now += 2 * SECOND;
-    assert_eq!(story.step(Input::Strained), [""; 0]);
-    assert_eq!(story.sleep(3 * SECOND), ["start 7 g start"], "the delay is shorter than the cluster's deadline");
+    let mut scenario = Scenario::new(1);
+    assert_eq!(scenario.step(Input::Strained), [""; 0]);
+    assert_eq!(scenario.perform(1, start("a")), ["start 1 a start"]);
+    assert_eq!(scenario.perform(2, start("b")), ["start 2 b start"]);
+    assert_eq!(scenario.perform(3, start("c")), [""; 0]);
+    assert_eq!(scenario.perform(4, stop("d")), ["start 3 d stop"]);
+    assert_eq!(scenario.exits(3, 0), ["report 4 d stop ok"]);
+    assert_eq!(scenario.exits(1, 0), ["report 1 a start ok", "start 4 c start"]);
+    assert_eq!(scenario.perform(5, start("e")), [""; 0]);
+    assert_eq!(scenario.sleep(OVERLOAD_TIME), ["start 5 e start"], "the overload has ended");
+    scenario.step(Input::Strained);
+    assert_eq!(scenario.perform(6, start("f")), [""; 0]);
+    assert_eq!(scenario.perform(7, stop("f")), ["start 6 f start"], "a stop ends the delay");
+    assert_eq!(scenario.perform(8, start("g")), [""; 0]);
+    scenario.now += 2 * SECOND;
+    assert_eq!(scenario.step(Input::Strained), [""; 0]);
+    assert_eq!(scenario.sleep(3 * SECOND), ["start 7 g start"], "the delay is shorter than the cluster's deadline");
 }
 
 #[test]
 fn the_invocations_of_orders_are_bounded_too() {
-    let mut story = Story::new(1);
+    let mut scenario = Scenario::new(1);
     let most = 1 + MAX_EXTRA_ORDERS as u64;
     for order in 1..=most {
-        assert_eq!(story.perform(order, stop(&format!("r{order}"))), [format!("start {order} r{order} stop")]);
+        assert_eq!(scenario.perform(order, stop(&format!("r{order}"))), [format!("start {order} r{order} stop")]);
     }
-    assert_eq!(story.perform(most + 1, stop("last")), [""; 0]);
-    assert_eq!(story.executor.deadline(), Some(story.now + TIMEOUT + REPORT_GRACE), "only overdue invocations");
-    assert_eq!(story.exits(1, 0), ["report 1 r1 stop ok".to_owned(), format!("start {} last stop", most + 1)]);
+    assert_eq!(scenario.perform(most + 1, stop("last")), [""; 0]);
+    assert_eq!(scenario.executor.deadline(), Some(scenario.now + TIMEOUT + REPORT_GRACE), "only overdue invocations");
+    assert_eq!(scenario.exits(1, 0), ["report 1 r1 stop ok".to_owned(), format!("start {} last stop", most + 1)]);
 }
 
 #[test]
 fn outcomes_that_are_no_exit_codes_are_reported_with_a_reason() {
-    let mut story = Story::new(4);
-    story.perform(1, start("web"));
+    let mut scenario = Scenario::new(4);
+    scenario.perform(1, start("web"));
     let missing = StartError::Missing("/usr/lib/ocf/resource.d/heartbeat/Dummy is not installed".into());
     let finished = ended(Exit::NotStarted(missing));
-    let out = story.executor.step(story.now, Input::InvocationDone { invocation: InvocationId(1), finished });
+    let out = scenario.executor.step(scenario.now, Input::InvocationDone { invocation: InvocationId(1), finished });
     let [Output::Report(report)] = out.as_slice() else { panic!("{out:?}") };
     assert_eq!(report.outcome, Outcome::NotInstalled);
     assert!(report.reason.as_ref().unwrap().contains("is not installed"));
@@ -351,60 +351,60 @@ fn outcomes_that_are_no_exit_codes_are_reported_with_a_reason() {
 
 #[test]
 fn what_cannot_be_run_is_answered_at_once() {
-    let mut story = Story::new(4);
+    let mut scenario = Scenario::new(4);
     let mut broken = start("web");
     broken.agent = AgentRef::Ocf { provider: "..".to_owned(), kind: "sh".to_owned() };
-    assert_eq!(story.perform(1, broken.clone()), ["report 1 web start not configured"]);
+    assert_eq!(scenario.perform(1, broken.clone()), ["report 1 web start not configured"]);
     broken.name = OperationName::Monitor;
     broken.interval = Some(INTERVAL);
-    assert_eq!(story.perform(2, broken.clone()), ["report 2 web monitor not configured"]);
-    assert_eq!(story.sleep(INTERVAL), [""; 0], "one check per interval, with the same result");
+    assert_eq!(scenario.perform(2, broken.clone()), ["report 2 web monitor not configured"]);
+    assert_eq!(scenario.sleep(INTERVAL), [""; 0], "one check per interval, with the same result");
     broken.agent = AgentRef::Command(CommandLines::default());
     broken.params.insert("a=b".to_owned(), String::new());
-    assert_eq!(story.perform(3, broken), ["report 3 web monitor not configured"]);
+    assert_eq!(scenario.perform(3, broken), ["report 3 web monitor not configured"]);
 }
 
 #[test]
 fn a_service_that_something_happened_to_is_checked_at_once() {
-    let mut story = Story::new(4);
+    let mut scenario = Scenario::new(4);
     let mut unit = monitor("web");
     unit.agent = AgentRef::Service(Service::Unit("nginx.service".to_owned()));
     let changed = || Input::ServiceChanged(ResourceId::new("web").unwrap());
-    let running = || Exit::Told(Outcome::Ok, String::new());
-    assert_eq!(story.perform(1, unit), ["Check 1 web"]);
-    assert_eq!(story.done(1, running()), ["report 1 web monitor ok"]);
-    assert_eq!(story.step(changed()), ["Check 2 web"]);
-    assert_eq!(story.step(changed()), [""; 0], "one at a time");
-    assert_eq!(story.done(2, running()), ["Check 3 web"], "the running check may have missed the change");
-    let failed = Exit::Told(Outcome::Error, "nginx.service failed: signal 9".to_owned());
-    assert_eq!(story.done(3, failed), ["report - web monitor error"]);
-    assert_eq!(story.sleep(INTERVAL), ["Check 4 web"]);
-    assert_eq!(story.step(Input::ServiceChanged(ResourceId::new("other").unwrap())), [""; 0]);
+    let running = || Exit::Reported(Outcome::Ok, String::new());
+    assert_eq!(scenario.perform(1, unit), ["Check 1 web"]);
+    assert_eq!(scenario.done(1, running()), ["report 1 web monitor ok"]);
+    assert_eq!(scenario.step(changed()), ["Check 2 web"]);
+    assert_eq!(scenario.step(changed()), [""; 0], "one at a time");
+    assert_eq!(scenario.done(2, running()), ["Check 3 web"], "the running check may have missed the change");
+    let failed = Exit::Reported(Outcome::Error, "nginx.service failed: signal 9".to_owned());
+    assert_eq!(scenario.done(3, failed), ["report - web monitor error"]);
+    assert_eq!(scenario.sleep(INTERVAL), ["Check 4 web"]);
+    assert_eq!(scenario.step(Input::ServiceChanged(ResourceId::new("other").unwrap())), [""; 0]);
 }
 
 #[test]
 fn a_flood_of_orders_is_refused_not_stored() {
-    let mut story = Story::new(4);
+    let mut scenario = Scenario::new(4);
     let mut refused = 0;
     for order in 0..2000 {
-        let out = story.perform(order, start("web"));
+        let out = scenario.perform(order, start("web"));
         refused += out.iter().filter(|line| line.ends_with("error")).count();
     }
     assert_eq!(refused, 2000 - 17);
     for interval in 1..200 {
         let many = operation("db", OperationName::Monitor, Some(Duration::from_secs(interval)));
-        story.perform(10_000 + interval, many);
+        scenario.perform(10_000 + interval, many);
     }
-    assert_eq!(story.executor.running_monitors().len(), 16);
+    assert_eq!(scenario.executor.running_monitors().len(), 16);
 }
 
 #[test]
 fn an_interval_of_zero_is_a_single_call() {
-    let mut story = Story::new(4);
+    let mut scenario = Scenario::new(4);
     let once = operation("web", OperationName::Monitor, Some(Duration::ZERO));
-    assert_eq!(story.perform(1, once), ["start 1 web monitor"]);
-    assert_eq!(story.exits(1, 0), ["report 1 web monitor ok"]);
-    assert_eq!(story.executor.deadline(), None);
+    assert_eq!(scenario.perform(1, once), ["start 1 web monitor"]);
+    assert_eq!(scenario.exits(1, 0), ["report 1 web monitor ok"]);
+    assert_eq!(scenario.executor.deadline(), None);
 }
 
 /// A small random generator. A failed test can be repeated with its seed.
@@ -468,8 +468,8 @@ impl World {
 #[test]
 fn a_storm_of_orders_keeps_the_rules() {
     for seed in 1..=300_u64 {
-        let (mut dice, mut story, mut world) =
-            (Dice(0x9e37_79b9_7f4a_7c15_u64.wrapping_mul(seed)), Story::new(3), World::default());
+        let (mut dice, mut scenario, mut world) =
+            (Dice(0x9e37_79b9_7f4a_7c15_u64.wrapping_mul(seed)), Scenario::new(3), World::default());
         let mut names = BTreeMap::new();
         for order in 0..150 {
             let resource = ["a", "b", "c", "d", "e"][usize::try_from(dice.roll(5)).unwrap()];
@@ -485,15 +485,15 @@ fn a_storm_of_orders_keeps_the_rules() {
                     if operation.interval.is_some() {
                         world.watches.insert(OrderId(order), operation.resource.clone());
                     }
-                    story.executor.step(story.now, Input::Perform { order: OrderId(order), operation })
+                    scenario.executor.step(scenario.now, Input::Perform { order: OrderId(order), operation })
                 }
                 4 => {
                     let resource = ResourceId::new(resource).unwrap();
-                    story.executor.step(story.now, Input::CancelMonitor { resource, interval: INTERVAL })
+                    scenario.executor.step(scenario.now, Input::CancelMonitor { resource, interval: INTERVAL })
                 }
                 5 => {
-                    story.now += Duration::from_millis(dice.roll(3000));
-                    story.executor.step(story.now, Input::Wake)
+                    scenario.now += Duration::from_millis(dice.roll(3000));
+                    scenario.executor.step(scenario.now, Input::Wake)
                 }
                 _ => {
                     let Some((&invocation, _)) = world.running.iter().nth(usize::try_from(dice.roll(3)).unwrap())
@@ -508,47 +508,47 @@ fn a_storm_of_orders_keeps_the_rules() {
                         stderr: String::new(),
                         elapsed: SECOND,
                     };
-                    story.executor.step(story.now, Input::InvocationDone { invocation, finished })
+                    scenario.executor.step(scenario.now, Input::InvocationDone { invocation, finished })
                 }
             };
             world.see(outputs, &mut names);
-            if let Some(deadline) = story.executor.deadline() {
+            if let Some(deadline) = scenario.executor.deadline() {
                 // End all invocations before the executor stops waiting for them.
-                assert!(deadline > story.now, "seed {seed}: the deadline has already passed");
-                if deadline < story.now + Duration::from_secs(3) && !world.running.is_empty() {
-                    settle(&mut story, &mut world, &mut names);
+                assert!(deadline > scenario.now, "seed {seed}: the deadline has already passed");
+                if deadline < scenario.now + Duration::from_secs(3) && !world.running.is_empty() {
+                    settle(&mut scenario, &mut world, &mut names);
                 }
             }
         }
         for resource in ["a", "b", "c", "d", "e"] {
             let order = OrderId(1000 + u128::from(resource.as_bytes()[0]));
             *world.asked.entry(order).or_default() += 1;
-            let outputs = story.executor.step(story.now, Input::Perform { order, operation: stop(resource) });
+            let outputs = scenario.executor.step(scenario.now, Input::Perform { order, operation: stop(resource) });
             world.see(outputs, &mut names);
         }
-        settle(&mut story, &mut world, &mut names);
-        assert_eq!(story.executor.unanswered_orders(), [], "seed {seed}");
-        assert_eq!(story.executor.deadline(), None, "seed {seed}");
+        settle(&mut scenario, &mut world, &mut names);
+        assert_eq!(scenario.executor.unanswered_orders(), [], "seed {seed}");
+        assert_eq!(scenario.executor.deadline(), None, "seed {seed}");
         assert!(world.answered.values().all(|times| *times == 1), "seed {seed}: an order was answered twice");
         assert!(world.answered.keys().all(|order| world.asked.contains_key(order)), "seed {seed}");
     }
 }
 
 /// Ends all running invocations, including those that start in the meantime.
-fn settle(story: &mut Story, world: &mut World, names: &mut BTreeMap<InvocationId, String>) {
+fn settle(scenario: &mut Scenario, world: &mut World, names: &mut BTreeMap<InvocationId, String>) {
     while let Some((invocation, _)) = world.running.pop_first() {
         let finished =
             InvocationResult { exit: Exit::Code(0), stdout: String::new(), stderr: String::new(), elapsed: SECOND };
-        let outputs = story.executor.step(story.now, Input::InvocationDone { invocation, finished });
+        let outputs = scenario.executor.step(scenario.now, Input::InvocationDone { invocation, finished });
         world.see(outputs, names);
     }
 }
 
 /// Ends a stop with exit code `code`, and the check after it with `asked`. Returns the report about the stop.
-fn failed_stop(story: &mut Story, invocation: u64, code: i32, asked: i32) -> Vec<String> {
-    assert_eq!(story.exits(invocation, code), [format!("start {} web monitor", invocation + 1)]);
-    assert_eq!(story.executor.unanswered_orders().len(), 1, "the order is unanswered");
-    story.exits(invocation + 1, asked)
+fn failed_stop(scenario: &mut Scenario, invocation: u64, code: i32, asked: i32) -> Vec<String> {
+    assert_eq!(scenario.exits(invocation, code), [format!("start {} web monitor", invocation + 1)]);
+    assert_eq!(scenario.executor.unanswered_orders().len(), 1, "the order is unanswered");
+    scenario.exits(invocation + 1, asked)
 }
 
 #[test]
@@ -556,12 +556,12 @@ fn after_a_failed_stop_the_agent_is_asked_whether_the_service_still_runs() {
     for (asked, outcome) in
         [(7, "ok"), (0, "error"), (8, "error"), (9, "error"), (190, "error"), (1, "error"), (5, "error"), (6, "error")]
     {
-        let mut story = Story::new(4);
-        story.perform(1, start("web"));
-        story.exits(1, 0);
-        story.perform(2, stop("web"));
-        assert_eq!(failed_stop(&mut story, 2, 1, asked), [format!("report 2 web stop {outcome}")], "{asked}");
-        assert!(story.executor.queues.is_empty() && story.executor.running.is_empty(), "no state remains");
+        let mut scenario = Scenario::new(4);
+        scenario.perform(1, start("web"));
+        scenario.exits(1, 0);
+        scenario.perform(2, stop("web"));
+        assert_eq!(failed_stop(&mut scenario, 2, 1, asked), [format!("report 2 web stop {outcome}")], "{asked}");
+        assert!(scenario.executor.queues.is_empty() && scenario.executor.running.is_empty(), "no state remains");
     }
 }
 
@@ -569,17 +569,21 @@ fn after_a_failed_stop_the_agent_is_asked_whether_the_service_still_runs() {
 fn what_was_never_started_has_nothing_to_stop_where_it_is_not_installed() {
     let fails = "not installed";
     for (started, outcome) in [(None, "ok"), (Some(5), "ok"), (Some(1), fails), (Some(0), fails)] {
-        let mut story = Story::new(4);
-        story.perform(1, probe("web"));
-        story.exits(1, 7);
+        let mut scenario = Scenario::new(4);
+        scenario.perform(1, probe("web"));
+        scenario.exits(1, 7);
         let mut invocation = 2;
         if let Some(code) = started {
-            story.perform(2, start("web"));
-            story.exits(2, code);
+            scenario.perform(2, start("web"));
+            scenario.exits(2, code);
             invocation = 3;
         }
-        story.perform(3, stop("web"));
-        assert_eq!(failed_stop(&mut story, invocation, 5, 5), [format!("report 3 web stop {outcome}")], "{started:?}");
+        scenario.perform(3, stop("web"));
+        assert_eq!(
+            failed_stop(&mut scenario, invocation, 5, 5),
+            [format!("report 3 web stop {outcome}")],
+            "{started:?}"
+        );
     }
 }
 
@@ -587,13 +591,13 @@ fn what_was_never_started_has_nothing_to_stop_where_it_is_not_installed() {
 #[test]
 fn an_agent_is_not_asked_as_in_a_probe_about_a_service_that_ran() {
     for (started, interval) in [(0, "10000"), (1, "0")] {
-        let mut story = Story::new(4);
-        story.perform(1, start("web"));
-        story.exits(1, started);
-        story.perform(2, stop("web"));
-        let outputs = story
+        let mut scenario = Scenario::new(4);
+        scenario.perform(1, start("web"));
+        scenario.exits(1, started);
+        scenario.perform(2, stop("web"));
+        let outputs = scenario
             .executor
-            .step(story.now, Input::InvocationDone { invocation: InvocationId(2), finished: ended(Exit::Code(1)) });
+            .step(scenario.now, Input::InvocationDone { invocation: InvocationId(2), finished: ended(Exit::Code(1)) });
         let [Output::Start { invocation, .. }] = outputs.as_slice() else { panic!("{outputs:?}") };
         assert_eq!(invocation.env["OCF_RESKEY_CRM_meta_interval"], interval, "started with {started}");
     }
@@ -601,18 +605,18 @@ fn an_agent_is_not_asked_as_in_a_probe_about_a_service_that_ran() {
 
 #[test]
 fn the_answer_about_a_failed_stop_comes_before_the_cluster_gives_the_order_up() {
-    let mut story = Story::new(4);
-    story.perform(1, start("web"));
-    story.exits(1, 0);
-    let began = story.now;
-    story.perform(2, stop("web"));
-    assert_eq!(story.sleep(TIMEOUT + REPORT_GRACE), ["kill 2", "start 3 web monitor"], "the stop never ends");
+    let mut scenario = Scenario::new(4);
+    scenario.perform(1, start("web"));
+    scenario.exits(1, 0);
+    let began = scenario.now;
+    scenario.perform(2, stop("web"));
+    assert_eq!(scenario.sleep(TIMEOUT + REPORT_GRACE), ["kill 2", "start 3 web monitor"], "the stop never ends");
     assert_eq!(
-        story.sleep(STOP_CHECK_TIME + REPORT_GRACE),
+        scenario.sleep(STOP_CHECK_TIME + REPORT_GRACE),
         ["kill 3", "report 2 web stop timed out"],
         "nor does the monitor"
     );
-    assert!(story.now - began < TIMEOUT + STOP_CHECK_TIME + 10 * SECOND, "see crm's transition::overdue");
+    assert!(scenario.now - began < TIMEOUT + STOP_CHECK_TIME + 10 * SECOND, "see crm's transition::overdue");
 }
 
 #[test]
@@ -622,11 +626,11 @@ fn why_a_stop_failed_is_told_with_what_it_left_behind() {
         (0, "the service is still running after stop failed: exit code 1"),
         (1, "the service may still be running (error, exit code 1"),
     ] {
-        let mut story = Story::new(4);
-        story.perform(1, stop("web"));
-        story.exits(1, 1);
+        let mut scenario = Scenario::new(4);
+        scenario.perform(1, stop("web"));
+        scenario.exits(1, 1);
         let done = Input::InvocationDone { invocation: InvocationId(2), finished: ended(Exit::Code(asked)) };
-        let outputs = story.executor.step(story.now, done);
+        let outputs = scenario.executor.step(scenario.now, done);
         let [Output::Report(report)] = outputs.as_slice() else { panic!("{outputs:?}") };
         assert!(report.reason.as_ref().is_some_and(|reason| reason.starts_with(words)), "{report:?}");
         assert_eq!(report.elapsed, 2 * SECOND);
@@ -640,17 +644,17 @@ fn no_agent_removes_an_address_of_the_node() {
         params: [("ip".to_owned(), ip.to_owned())].into(),
         ..operation
     };
-    let mut story = Story::new(4);
-    story.executor.protect_addresses(["10.0.0.1", "fd00::1"].map(|ip| ip.parse().unwrap()).into());
+    let mut scenario = Scenario::new(4);
+    scenario.executor.protect_addresses(["10.0.0.1", "fd00::1"].map(|ip| ip.parse().unwrap()).into());
     for (number, own) in [(0, "10.0.0.1"), (3, "FD00:0::1")] {
         assert_eq!(
-            story.perform(number + 1, moves(own, probe("ip"))).last().unwrap().rsplit(' ').next(),
+            scenario.perform(number + 1, moves(own, probe("ip"))).last().unwrap().rsplit(' ').next(),
             Some("running")
         );
-        let started = story.perform(number + 2, moves(own, start("ip")));
+        let started = scenario.perform(number + 2, moves(own, start("ip")));
         assert_eq!(started, [format!("report {} ip start not configured", number + 2)]);
-        let stopped = story.perform(number + 3, moves(own, stop("ip")));
+        let stopped = scenario.perform(number + 3, moves(own, stop("ip")));
         assert_eq!(stopped, [format!("report {} ip stop ok", number + 3)]);
     }
-    assert_eq!(story.perform(7, moves("10.0.0.50", stop("ip"))), ["start 1 ip stop"]);
+    assert_eq!(scenario.perform(7, moves("10.0.0.50", stop("ip"))), ["start 1 ip stop"]);
 }

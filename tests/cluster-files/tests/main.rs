@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use toml::{Table, Value};
 
 /// Options that the generator never writes, with the reason. `*` stands for all options of a table.
-const NEVER_WRITTEN: [(&str, &str, &str); 46] = [
+const NEVER_WRITTEN: [(&str, &str, &str); 22] = [
     ("[cluster]", "*", ENVIRONMENT),
     ("[quorum]", "*", ENVIRONMENT),
     ("[quorum.arbiter]", "*", ENVIRONMENT),
@@ -27,37 +27,12 @@ const NEVER_WRITTEN: [(&str, &str, &str); 46] = [
     ("[jobs.NAME]", "*", "jobs do not affect resources"),
     ("[[colocation]]", "influence", "its effect depends on `critical`"),
     ("[resources.NAME]", "user", "the user must exist on the host"),
-    ("[remote-nodes.NAME]", "*", REFUSED),
-    ("[bundles.NAME]", "*", REFUSED),
-    ("ports = [{ ... }]", "*", REFUSED),
-    ("storage = [{ ... }]", "*", REFUSED),
-    ("Meta attributes", "remote-node", REFUSED),
-    ("Meta attributes", "remote-addr", REFUSED),
-    ("Meta attributes", "remote-port", REFUSED),
-    ("Meta attributes", "remote-connect-timeout", REFUSED),
-    ("[defaults.resource]", "remote-node", REFUSED),
-    ("[defaults.resource]", "remote-addr", REFUSED),
-    ("[defaults.resource]", "remote-port", REFUSED),
-    ("[defaults.resource]", "remote-connect-timeout", REFUSED),
-    ("operations = [{ ... }]", "start-delay", REFUSED),
-    ("operations = [{ ... }]", "interval-origin", REFUSED),
-    ("[properties]", "fencing-timeout", REFUSED),
-    ("[properties]", "fencing-watchdog-timeout", REFUSED),
-    ("[properties]", "have-watchdog", REFUSED),
-    ("[properties]", "migration-limit", REFUSED),
-    ("[properties]", "node-pending-timeout", REFUSED),
-    ("[properties]", "other", REFUSED),
-    ("[properties]", "sets", REFUSED),
-    ("[properties]", "shutdown-lock", REFUSED),
-    ("[properties]", "shutdown-lock-limit", REFUSED),
-    ("[properties]", "startup-probes", REFUSED),
     ("[[location]]", "score-attribute", SCORES),
     ("rules = [{ ... }]", "score-attribute", SCORES),
 ];
 
 /// Reasons that apply to several options.
 const ENVIRONMENT: &str = "the environment sets it, and other simulated worlds vary it";
-const REFUSED: &str = "a running cluster refuses it";
 const IMAGE: &str = "needs a container engine and an image";
 const SCORES: &str = "the generator writes scores as numbers";
 

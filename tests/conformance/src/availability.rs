@@ -61,8 +61,7 @@ pub fn check_idle(situation: &Situation) -> Vec<String> {
 /// Returns `true` if no option or node state keeps resources from starting.
 fn is_plain_cluster(facts: &Facts<'_>, constraints: &Constraints) -> bool {
     let (options, usual) = (&facts.options, Properties::from(&Default::default()));
-    let is_settled =
-        |node: &facts::node::Node| !node.unclean && !node.pending && !node.maintenance && !node.is_remote();
+    let is_settled = |node: &facts::node::Node| !node.unclean && !node.pending && !node.maintenance;
     options.quorate
         && options.symmetric_cluster
         && !options.stop_all_resources
@@ -86,8 +85,6 @@ fn is_plain(facts: &Facts<'_>, constraints: &Constraints, at: ResourceIx) -> boo
     let is_pinned = it.meta.stickiness.is_some_and(Score::is_mandatory) || !it.meta.critical;
     let is_plain = it.managed && !it.removed && !it.failed && it.lock.is_none();
     is_plain
-        && it.container.is_none()
-        && it.contents.is_empty()
         && !is_pinned
         && facts.clone_of(at).is_none()
         && constraints.colocations.iter().all(|it| it.influence || facts.top_level(it.dependent) != top)

@@ -1,7 +1,7 @@
 //! Compares the plans of paceline and Pacemaker for a CIB.
 
 use crate::sequence::PlanStep;
-use crate::{classes, peer, sequence};
+use crate::{peer, prediction, sequence};
 use scheduler::assign::{assign, assign_in_sequence};
 use scheduler::audit::{AuditRule, audit};
 use scheduler::constraint;
@@ -11,14 +11,17 @@ use scheduler::schedule::Schedule;
 use scheduler::situation::Situation;
 use std::path::Path;
 
-/// Name of the class for differences without a known class.
-pub const UNKNOWN: &str = "unclassified";
+/// Class of differences that no rule predicts.
+pub const UNKNOWN: &str = "not predicted";
+
+/// Class of clusters that cannot be read, or whose plan fails the audit.
+pub const FAILED: &str = "failed";
 
 /// Class of differences that exist only because paceline looks ahead at later transitions.
-pub(crate) const AVOIDED_TRANSITION: &str = "further transition avoided";
+const AVOIDED_TRANSITION: &str = "further transition avoided";
 
 /// Class of differences that exist only because paceline gives a second chance to resources without a node.
-pub(crate) const SECOND_CHANCE: &str = "more resources run";
+const SECOND_CHANCE: &str = "more resources run";
 
 /// Differences between the two plans, and their class.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,7 +43,7 @@ pub fn compare_plans(xml: &str, now: &str, file: &Path) -> Difference {
         read.and_then(|it| Ok((it, date::parse_time(now).ok_or_else(|| format!("{now}: not an ISO 8601 time"))?)));
     let situation = match read {
         Ok((situation, now)) => Situation { now_ms: now.saturating_mul(1000), ..situation },
-        Err(problem) => return Difference { class: Some(UNKNOWN), lines: vec![problem], same_actions: false },
+        Err(problem) => return Difference { class: Some(FAILED), lines: vec![problem], same_actions: false },
     };
     let answer = std::fs::write(file, peer::for_old_release(xml))
         .map_err(|error| format!("cannot write {}: {error}", file.display()))
@@ -53,22 +56,27 @@ pub fn compare_plans(xml: &str, now: &str, file: &Path) -> Difference {
             let refused = audit_violations(&situation, &schedule);
             if !refused.is_empty() {
                 let lines = [refused, lines].concat();
-                return Difference { class: Some(UNKNOWN), lines, same_actions: false };
+                return Difference { class: Some(FAILED), lines, same_actions: false };
             }
             let class = (!lines.is_empty()).then(|| {
                 if sequence::has_cycle(&theirs) {
                     return peer::ENDLESS_PLAN;
                 }
-                let predicted = || {
-                    let (read, name) = classes::as_pacemaker_reads(&facts)?;
-                    find_class(&theirs, &scheduler::facts::read(&read), name)
-                };
-                find_class(&theirs, &facts, own_class(&facts)).or_else(predicted).unwrap_or(UNKNOWN)
+                if is_predicted(&theirs, &facts) {
+                    return own_class(&facts);
+                }
+                let read = prediction::as_pacemaker_reads(&facts);
+                read.filter(|(read, _)| is_predicted(&theirs, &scheduler::facts::read(read)))
+                    .map_or(UNKNOWN, |(_, name)| name)
             });
             Difference { class, lines, same_actions }
         }
         Err(problem) => {
-            let class = classes::class_of_error(&problem).unwrap_or(UNKNOWN);
+            let class = match problem.as_str() {
+                peer::NO_ANSWER => peer::NO_ANSWER,
+                text if text.contains("assertion") => peer::FAILED_ASSERTION,
+                _ => FAILED,
+            };
             Difference { class: Some(class), lines: vec![problem], same_actions: false }
         }
     }
@@ -81,14 +89,9 @@ fn own_class(facts: &Facts<'_>) -> &'static str {
     if is_same { AVOIDED_TRANSITION } else { SECOND_CHANCE }
 }
 
-/// Returns the class of the differences from paceline's plan for `facts`, or `if_equal`. Pacemaker does not look ahead,
-/// so paceline does not either.
-fn find_class(theirs: &[PlanStep], facts: &Facts<'_>, if_equal: &'static str) -> Option<&'static str> {
-    let alone = scheduler::plan_without_lookahead(facts);
-    match &plan_differences(theirs, &alone).0[..] {
-        [] => Some(if_equal),
-        lines => classes::find_class(facts, &alone, lines),
-    }
+/// Returns `true` if Pacemaker's plan is that of paceline for `facts` without the steps that only paceline has.
+fn is_predicted(theirs: &[PlanStep], facts: &Facts<'_>) -> bool {
+    plan_differences(theirs, &scheduler::plan_without_lookahead(facts)).0.is_empty()
 }
 
 /// Returns the differences in actions, or in the order of equal actions, and whether the actions are equal.

@@ -4,14 +4,15 @@
 
 pub mod after;
 pub mod availability;
-pub mod classes;
 pub mod comparison;
 pub mod course;
 pub mod element;
+pub mod known;
 pub mod large;
 pub mod mutate;
 pub mod peer;
 pub mod placement;
+mod prediction;
 pub mod properties;
 pub mod random;
 pub mod recorded;

@@ -68,21 +68,21 @@ const CHANGES: [(ClusterChange, u32); 43] = [
 pub fn mutate(cib: &mut Element, seed: u64, now: i64) -> Vec<String> {
     let mut rng = Rng::with_seed(seed ^ 0x6d75_7461_7465);
     let wanted = if rng.u32(0..4) == 0 { 2 } else { 1 };
-    let mut said = Vec::new();
+    let mut text = Vec::new();
     for _ in 0..40 {
         let change = choose_change(&mut rng);
-        said.extend(change(&mut rng, cib, now));
-        if said.len() == wanted {
+        text.extend(change(&mut rng, cib, now));
+        if text.len() == wanted {
             break;
         }
     }
-    said
+    text
 }
 
 /// Enables `concurrent-fencing` if it is not configured. This is the default since Pacemaker 3.0.
 pub fn enable_concurrent_fencing(cib: &mut Element) {
-    let said = !cib.paths(|it| it.name == "nvpair" && it.get("name") == "concurrent-fencing").is_empty();
-    if let Some(path) = cib.paths(|it| it.name == "crm_config").first().filter(|_| !said) {
+    let text = !cib.paths(|it| it.name == "nvpair" && it.get("name") == "concurrent-fencing").is_empty();
+    if let Some(path) = cib.paths(|it| it.name == "crm_config").first().filter(|_| !text) {
         configuration::set_option(cib.at_mut(path), "concurrent-fencing", "true");
     }
 }
@@ -182,10 +182,10 @@ mod tests {
         let mut kinds = std::collections::BTreeSet::new();
         for seed in 0..400 {
             let (mut one, mut other) = (begin.clone(), begin.clone());
-            let said = mutate(&mut one, seed, 1000);
-            assert_eq!(said, mutate(&mut other, seed, 1000));
+            let text = mutate(&mut one, seed, 1000);
+            assert_eq!(text, mutate(&mut other, seed, 1000));
             assert_eq!(one, other);
-            kinds.extend(said.iter().map(|line| line.split_whitespace().take(2).collect::<Vec<_>>().join(" ")));
+            kinds.extend(text.iter().map(|line| line.split_whitespace().take(2).collect::<Vec<_>>().join(" ")));
         }
         assert!(kinds.len() > 15, "{kinds:?}");
     }

@@ -48,8 +48,8 @@ pub fn pacemaker_plan(file: &Path, now: &str) -> Result<Vec<PlanStep>, String> {
         return Err(NO_ANSWER.to_owned());
     }
     if !output.status.success() {
-        let said = String::from_utf8_lossy(&output.stderr);
-        return Err(format!("crm_simulate rejected {}: {}", file.display(), said.trim()));
+        let message = String::from_utf8_lossy(&output.stderr);
+        return Err(format!("crm_simulate rejected {}: {}", file.display(), message.trim()));
     }
     let text = std::fs::read_to_string(&graph).map_err(|error| format!("cannot read {}: {error}", graph.display()));
     let read = text.and_then(|text| parse_graph(&text));
@@ -118,8 +118,9 @@ fn describe_element(action: Node<'_, '_>) -> Option<String> {
         "crm_event" => Some(format!("{task} {resource} on {node}")),
         "rsc_op" => {
             let interval = option("CRM_meta_interval").map(|it| format!("={it}")).unwrap_or_default();
-            let told = |part: &str| option(&format!("CRM_meta_notify_{part}"));
-            let about = told("type").zip(told("operation")).map(|(when, what)| format!("={when}-{what}"));
+            let notify_option = |part: &str| option(&format!("CRM_meta_notify_{part}"));
+            let about =
+                notify_option("type").zip(notify_option("operation")).map(|(when, what)| format!("={when}-{what}"));
             let about = about.filter(|_| task == "notify").unwrap_or_default();
             Some(format!("{task}{interval}{about} {resource} on {node}"))
         }

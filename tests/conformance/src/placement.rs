@@ -6,7 +6,7 @@ use scheduler::facts::{self, Facts};
 use scheduler::index::{NodeIx, ResourceIx};
 use scheduler::role::Role;
 use scheduler::schedule::Schedule;
-use scheduler::situation::{LocationPreference, LocationSubject, LossPolicy, NodeStatus, Situation};
+use scheduler::situation::{LocationPreference, LocationSubject, LossPolicy, Situation};
 use std::collections::BTreeMap;
 
 /// Number of active instances: in total, on the node with the most, and the same for promoted ones.
@@ -31,8 +31,7 @@ struct InstanceLimit {
 #[must_use]
 pub fn check_transition(before: &Situation, after: &Situation) -> Vec<String> {
     let before = facts::read(before);
-    let after = without_old_histories(&before, after);
-    let after = facts::read(&after);
+    let after = facts::read(after);
     let (was, is) = (count_instances(&before), count_instances(&after));
     let mut wrong = Vec::new();
     // The operator disabled the stop of removed resources, so surplus instances may stay.
@@ -59,31 +58,11 @@ pub fn check_transition(before: &Situation, after: &Situation) -> Vec<String> {
     wrong
 }
 
-/// Returns the situation without old histories on nodes whose status was unreliable before. If such a node returns, the
-/// schedule did not start the resources on it, also if it changes their monitors.
-fn without_old_histories(before: &Facts<'_>, after: &Situation) -> Situation {
-    let mut after = after.clone();
-    for node in before.all_nodes().filter(|&node| !is_status_reliable(before, node)) {
-        let named = |status: &&NodeStatus| status.name == before[node].name;
-        let Some(then) = before.situation.status.iter().find(named) else { continue };
-        for now in after.status.iter_mut().filter(|status| named(&&**status)) {
-            now.resources.retain(|history| {
-                let Some(old) = then.resources.iter().find(|old| old.id == history.id) else { return true };
-                history
-                    .operations
-                    .iter()
-                    .any(|it| it.name != config::OperationName::Monitor && !old.operations.contains(it))
-            });
-        }
-    }
-    after
-}
-
 /// Returns the limits and counts for each primitive, by configured name.
 fn count_instances(facts: &Facts<'_>) -> BTreeMap<String, (InstanceLimit, InstanceCount)> {
     let mut counts: BTreeMap<String, (InstanceLimit, InstanceCount)> = BTreeMap::new();
     let mut places: BTreeMap<(String, NodeIx), (usize, usize)> = BTreeMap::new();
-    for at in facts.all_resources().filter(|&at| facts[at].is_primitive() && !facts[at].implicit) {
+    for at in facts.all_resources().filter(|&at| facts[at].is_primitive()) {
         let name = facts[at].id.split(':').next().unwrap_or_default().to_string();
         let (_, count) =
             counts.entry(name.clone()).or_insert_with(|| (instance_limit(facts, at), InstanceCount::default()));
@@ -120,7 +99,7 @@ fn role_on(facts: &Facts<'_>, at: ResourceIx, node: NodeIx) -> Role {
 
 fn instance_limit(facts: &Facts<'_>, at: ResourceIx) -> InstanceLimit {
     match facts.clone_of(at) {
-        Some(clone) if facts[clone].is_clone() => {
+        Some(clone) => {
             let meta = &facts[clone].meta;
             InstanceLimit {
                 all: meta.clone_max,
@@ -128,10 +107,6 @@ fn instance_limit(facts: &Facts<'_>, at: ResourceIx) -> InstanceLimit {
                 promoted: if facts[clone].is_promotable() { meta.promoted_max } else { 0 },
                 promoted_on_one_node: meta.promoted_node_max,
             }
-        }
-        // Bundles have their own limits.
-        Some(_) => {
-            InstanceLimit { all: i64::MAX, on_one_node: i64::MAX, promoted: i64::MAX, promoted_on_one_node: i64::MAX }
         }
         None => InstanceLimit { all: 1, on_one_node: 1, promoted: 1, promoted_on_one_node: 1 },
     }
@@ -148,7 +123,7 @@ pub fn check_idle(situation: &Situation, schedule: &Schedule) -> Vec<String> {
         let it = &facts[at];
         let named = |name: &Option<String>| name.as_deref() == Some(it.id.as_str());
         let announced = schedule.summary.iter().any(|change| named(&change.resource));
-        if !it.is_primitive() || it.implicit || it.removed || !it.managed || it.blocked.is_some() || announced {
+        if !it.is_primitive() || it.removed || !it.managed || it.blocked.is_some() || announced {
             continue;
         }
         if is_frozen(&facts, &constraints.tickets, at) {

@@ -17,8 +17,7 @@ const SHUFFLES: u64 = 2;
 /// Permitted kinds of further transitions after one in which every action succeeded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FollowUp {
-    /// No service is affected: the cluster probes guests and remote nodes that were not connected before, updates
-    /// monitors, and cleans up histories.
+    /// No service is affected: the cluster probes resources, updates monitors, and cleans up histories.
     Untouched,
     /// The first transition had new results, such as the outcome of an interrupted migration, or a fenced node that is
     /// back. With these results known in advance, one transition is sufficient.
@@ -76,7 +75,7 @@ pub fn check_audited_plan(situation: &Situation) -> Vec<String> {
 /// # Errors
 /// Returns an error if the CIB cannot be read, or if there is no such violation.
 pub fn shrink_violation(xml: &str, now_ms: i64, words: &str) -> Result<String, String> {
-    let judge = |cib: &Element| -> Option<(usize, bool)> {
+    let check = |cib: &Element| -> Option<(usize, bool)> {
         let situation = Situation { now_ms, ..import::read(&cib.write()).ok()? };
         let facts = facts::read(&situation);
         let removed = facts.all_resources().filter(|&at| facts[at].removed).count();
@@ -85,9 +84,9 @@ pub fn shrink_violation(xml: &str, now_ms: i64, words: &str) -> Result<String, S
         Some((removed, found.wrong.iter().chain(&found.doubts).chain(&later).any(|line| line.contains(words))))
     };
     let cib = Element::read(xml)?;
-    let Some((removed, true)) = judge(&cib) else { return Err(format!("no violation contains {words:?}")) };
+    let Some((removed, true)) = check(&cib) else { return Err(format!("no violation contains {words:?}")) };
     let whole = cib.clone();
-    let still_wrong = |cib: &Element| judge(cib).is_some_and(|(now, found)| found && now <= removed);
+    let still_wrong = |cib: &Element| check(cib).is_some_and(|(now, found)| found && now <= removed);
     Ok(shrink::shrink(cib, |cib| is_plausible(&whole, cib) && still_wrong(cib)).write())
 }
 
@@ -100,7 +99,7 @@ fn is_plausible(whole: &Element, part: &Element) -> bool {
     let (histories, nodes) = (named(whole, "lrm_resource"), named(part, "node"));
     let is_configured = |state: &Element| nodes.iter().any(|node| node.get("id") == state.get("id"));
     named(part, "lrm_resource").iter().all(|history| histories.contains(history))
-        && named(part, "node_state").iter().all(|state| is_configured(state) || state.get("remote_node") == "true")
+        && named(part, "node_state").iter().all(is_configured)
 }
 
 /// Simulates transitions until the cluster is idle, and checks each schedule and the situation after it.
@@ -153,18 +152,13 @@ fn follow_up(situation: &Situation, course: &SimulatedCourse) -> Result<Option<F
     Err(format!("one transition is not sufficient: {}", describe_course(course)))
 }
 
-/// Returns the situation with results known in advance: probes are complete, nodes are fenced, and connections, VMs of
-/// guest nodes and other containers are started or stopped.
+/// Returns the situation with results known in advance: probes are complete, and nodes are fenced.
 fn with_known_results(situation: &Situation) -> Situation {
     let facts = facts::read(situation);
     let mut schedule = scheduler::plan_facts(&facts);
     schedule.actions.retain(|it| {
-        let machine = |name: &str| {
-            let resource = facts.resource_named(name).map(|at| &facts[at]);
-            resource.is_some_and(|it| it.connects.is_some() || !it.contents.is_empty())
-        };
         let asks = it.is_operation(OperationName::Monitor) && it.interval_ms == 0;
-        asks || it.carrier == Carrier::Fencing || it.resource.as_deref().is_some_and(machine)
+        asks || it.carrier == Carrier::Fencing
     });
     simulate_transition(&facts, &schedule)
 }

@@ -2,12 +2,9 @@
 //! plausible status. Equal seeds give equal text.
 
 mod attribute;
-mod bundle;
 mod configuration;
-mod container;
 mod digest;
 mod feature;
-mod guest;
 mod health;
 mod history;
 mod lock;
@@ -15,7 +12,6 @@ mod maintenance;
 mod member;
 mod migration;
 mod parameter;
-mod remote;
 mod rule;
 mod set;
 mod status;

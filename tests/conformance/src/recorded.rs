@@ -2,8 +2,9 @@
 //! part of this project; `conformance.py unpack DIRECTORY` unpacks them. A case is skipped if the plans have different
 //! actions even without the changes.
 
-use crate::comparison::{self, Difference, UNKNOWN};
+use crate::comparison::{self, Difference};
 use crate::element::Element;
+use crate::known::KnownDifferences;
 use crate::mutate;
 use crate::shrink;
 use fastrand::Rng;
@@ -12,6 +13,9 @@ use scheduler::situation::Situation;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::Path;
+
+/// Mark of the cases with bundles, guests or connections. The import converts these, so Pacemaker has other plans.
+pub const CONVERTED: &str = "connection-forms";
 
 /// Recorded case: its name, and the time at which it is scheduled.
 struct RecordedCase {
@@ -52,7 +56,8 @@ fn read_cases(directory: &Path) -> Result<Vec<RecordedCase>, String> {
         let columns: Vec<&str> = line.split('\t').collect();
         Some(RecordedCase { name: (*columns.first()?).to_string(), now: (*columns.get(4)?).to_string() })
     };
-    let mut cases: Vec<RecordedCase> = text.lines().skip(1).filter_map(read).collect();
+    let mut cases: Vec<RecordedCase> =
+        text.lines().skip(1).filter(|line| !line.contains(CONVERTED)).filter_map(read).collect();
     cases.retain(|case| directory.join("xml").join(format!("{}.xml", case.name)).is_file());
     cases.sort_by(|one, other| one.name.cmp(&other.name));
     if cases.is_empty() { Err(format!("no cases in {}", directory.display())) } else { Ok(cases) }
@@ -93,24 +98,14 @@ fn change_case(directory: &Path, cases: &[RecordedCase], seed: u64) -> Result<Mu
     Ok(Mutant { case: case.name.clone(), now: case.now.clone(), before, after: cib.write(), changes })
 }
 
-/// Maximum number of lines shown for each difference.
-const MAX_SHOWN_LINES: usize = 24;
-
-/// Compares the plans for the changed case of each seed, and reports differences through `say`. Returns `true` if all
-/// of them belong to a known class.
+/// Compares the plans for the changed case of each seed, and prints new differences. Returns `true` if there are none.
 ///
 /// # Errors
 /// Returns an error if there are no cases, or if one of them cannot be read.
-pub fn compare_changed_cases(
-    directory: &Path,
-    seeds: Range<u64>,
-    file: &Path,
-    mut say: impl FnMut(String),
-) -> Result<bool, String> {
+pub fn compare_changed_cases(directory: &Path, seeds: Range<u64>, file: &Path) -> Result<bool, String> {
     let cases = read_cases(directory)?;
     let mut before: BTreeMap<String, Difference> = BTreeMap::new();
-    let mut classes: BTreeMap<&str, usize> = BTreeMap::new();
-    let mut compared = 0;
+    let mut differences = KnownDifferences::read("known-changed.txt");
     for seed in seeds {
         let it = change_case(directory, &cases, seed)?;
         let known =
@@ -123,24 +118,14 @@ pub fn compare_changed_cases(
         if found.lines.iter().any(|line| line.contains("validity error")) {
             continue;
         }
-        compared += 1;
         // The order already differed before the change.
         if found.same_actions && !known.lines.is_empty() {
             continue;
         }
-        let Some(class) = found.class else { continue };
-        *classes.entry(class).or_default() += 1;
-        if class == UNKNOWN {
-            say(format!("{seed} {}: {}", it.case, it.changes.join("; ")));
-            found.lines.iter().take(MAX_SHOWN_LINES).for_each(|line| say(format!("    {line}")));
-        }
+        differences.check(seed, &format!("{}: {}", it.case, it.changes.join("; ")), &found);
     }
     let _ = std::fs::remove_file(file);
-    for (class, count) in &classes {
-        say(format!("{count:4} {class}"));
-    }
-    say(format!("{} of {compared} plans differ", classes.values().sum::<usize>()));
-    Ok(!classes.contains_key(UNKNOWN))
+    Ok(differences.finish())
 }
 
 /// Returns the changed case for each seed.

@@ -39,18 +39,18 @@ pub fn audit_plan(made: &ChangedCase) -> Result<Option<RefusedPlan>, String> {
 /// # Errors
 /// Returns an error if the CIB or the time cannot be read, or if there is no violation.
 pub fn shrink_refused(xml: &str, now: &str) -> Result<String, String> {
-    let judge = |cib: &Element| -> Result<(usize, Vec<(AuditRule, String)>), String> {
+    let check = |cib: &Element| -> Result<(usize, Vec<(AuditRule, String)>), String> {
         let situation = read_situation(&cib.write(), now)?;
         let facts = scheduler::facts::read(&situation);
         let removed = facts.all_resources().filter(|&at| facts[at].removed).count();
         let found = audit(&situation, &scheduler::schedule(&situation));
-        Ok((removed, found.into_iter().map(|violation| (violation.rule, violation.says)).collect()))
+        Ok((removed, found.into_iter().map(|violation| (violation.rule, violation.message)).collect()))
     };
     let cib = Element::read(xml)?;
-    let (removed, broken) = judge(&cib)?;
+    let (removed, broken) = check(&cib)?;
     let Some(first) = broken.first() else { return Err("the plan violates no audit rule".to_string()) };
     let small =
-        shrink::shrink(cib, |cib| judge(cib).is_ok_and(|(now, broken)| now <= removed && broken.contains(first)));
+        shrink::shrink(cib, |cib| check(cib).is_ok_and(|(now, broken)| now <= removed && broken.contains(first)));
     Ok(small.write())
 }
 

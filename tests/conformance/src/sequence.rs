@@ -46,13 +46,13 @@ fn predecessors(steps: &[PlanStep]) -> Vec<Vec<u64>> {
     let mut queued = vec![true; steps.len()];
     while let Some(first) = queue.pop_front() {
         queued[first] = false;
-        let mut told = before[first].clone();
-        told[first / 64] |= 1 << (first % 64);
+        let mut earlier = before[first].clone();
+        earlier[first / 64] |= 1 << (first % 64);
         for &then in &later[first] {
             let mut new = false;
-            for (known, told) in before[then].iter_mut().zip(&told) {
-                new |= *told & !*known != 0;
-                *known |= told;
+            for (known, earlier) in before[then].iter_mut().zip(&earlier) {
+                new |= *earlier & !*known != 0;
+                *known |= earlier;
             }
             if new && !queued[then] {
                 queued[then] = true;

@@ -15,12 +15,12 @@ fn every_case_leads_to_its_actions() {
     let mut paths: Vec<_> = files.map(|file| file.expect("readable").path()).collect();
     paths.sort();
     assert!(!paths.is_empty(), "no cases in {}", directory.display());
-    let wrong: Vec<String> = paths.iter().filter_map(|path| judge(path)).collect();
+    let wrong: Vec<String> = paths.iter().filter_map(|path| check(path)).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
 /// Returns an error if the plan for a case is not as expected.
-fn judge(path: &Path) -> Option<String> {
+fn check(path: &Path) -> Option<String> {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
     let text = std::fs::read_to_string(path).expect("readable");
     let (comment, cib) = text.split_once("-->").expect("a case begins with a comment");

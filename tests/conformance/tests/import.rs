@@ -1,5 +1,6 @@
 //! Checks that a CIB leads to the same plan after its conversion to a cluster file. The recorded cases are only checked
-//! if `PACELINE_CORPUS` is set to a directory with `manifest.tsv` and `cases.tar.xz`.
+//! if `PACELINE_CORPUS` is set to a directory with `manifest.tsv` and `cases.tar.xz`. Those with bundles, guests or
+//! connections must have a plan that passes the audit.
 
 use conformance::random;
 use scheduler::graph::Carrier;
@@ -106,9 +107,7 @@ fn random_clusters_decide_the_same_from_a_file() {
 }
 
 /// Recorded cases that lead to another plan after the conversion, with the reasons.
-const DIFFERENT: [&str; 3] = [
-    // Two resources use the same systemd unit: rejected.
-    "one-or-more-unrunnable-instances",
+const DIFFERENT: [&str; 2] = [
     // Three resources are colocated in a cycle: rejected.
     "coloc-loop",
     // A constraint names the primitive inside a clone. Pacemaker ignores it until a history is recorded under that
@@ -139,8 +138,13 @@ fn recorded_cases_decide_the_same_from_a_file() {
         let Ok(text) = std::fs::read_to_string(cases.join("xml").join(format!("{name}.xml"))) else { continue };
         let mut situation = import::read(&text).expect("a recorded CIB");
         situation.now_ms = date::parse_time(now).map_or(situation.now_ms, |seconds| seconds * 1000);
-        let (likeness, why) = through_a_file(&situation);
         all += 1;
+        if line.contains(conformance::recorded::CONVERTED) {
+            let violations = scheduler::audit::audit(&situation, &scheduler::schedule(&situation));
+            wrong.extend(violations.iter().map(|violation| format!("{name}: {violation}")));
+            continue;
+        }
+        let (likeness, why) = through_a_file(&situation);
         if (likeness < Likeness::Equal) != DIFFERENT.contains(&name) {
             wrong.push(format!("{name}: {likeness:?}: {why}"));
         }

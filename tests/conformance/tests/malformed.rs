@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 const TEXTS: u64 = 600;
 
 /// Time limit for one text. Reading and scheduling take milliseconds, or some hundred of them on a busy host.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIME_LIMIT: Duration = Duration::from_secs(5);
 
 /// Values that replace numbers.
 const ABSURD: [&str; 8] =
@@ -96,7 +96,7 @@ fn survive(kind: &str, text: impl Fn(u64) -> String, read: impl Fn(u64, &str) ->
             Ok(answer) => answers += u64::from(answer.is_some()),
             Err(_) => wrong.push(format!("{kind} {seed}: panics")),
         }
-        if began.elapsed() > PATIENCE {
+        if began.elapsed() > TIME_LIMIT {
             wrong.push(format!("{kind} {seed}: took {:?}", began.elapsed()));
         }
     }

@@ -12,11 +12,11 @@ const CLUSTERS: [u64; 2] = [1_000, 10_000];
 const SHARES: u64 = 2;
 
 /// Time limit for one cluster. The checks take milliseconds, or some hundred of them on a busy host.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIME_LIMIT: Duration = Duration::from_secs(5);
 
 /// Limits for the number of clusters that need another transition, by its kind. They are the measured numbers. Services
 /// are affected again only if the first transition had results that were not known before.
-const AFTERWARDS: [(FollowUp, usize); 2] = [(FollowUp::Untouched, 85), (FollowUp::Learned, 18)];
+const AFTERWARDS: [(FollowUp, usize); 2] = [(FollowUp::Untouched, 15), (FollowUp::Learned, 4)];
 
 #[test]
 fn every_answer_keeps_the_rules() {
@@ -55,7 +55,7 @@ fn check(share: u64) -> Vec<PropertyReport> {
             |_| PropertyReport { wrong: vec!["the scheduler panics".to_string()], ..PropertyReport::default() };
         let mut found = checked.unwrap_or_else(panics);
         let took = began.elapsed();
-        if took > PATIENCE {
+        if took > TIME_LIMIT {
             found.wrong.push(format!("it took {took:?}"));
         }
         for line in found.wrong.iter_mut().chain(&mut found.doubts) {
@@ -98,14 +98,6 @@ fn equal_seeds_give_equal_clusters() {
 
 #[test]
 fn no_instance_starts_in_the_place_of_a_failed_one_whose_stop_is_blocked() {
-    for seed in [882_507_009_708, 228_167_229_215] {
-        let situation = import::read(&random::cib(seed)).expect("the generator writes valid CIBs");
-        assert_eq!(properties::check_audited_plan(&Situation { now_ms: random::NOW * 1000, ..situation }), [""; 0]);
-    }
-}
-
-#[test]
-fn an_old_instance_on_a_returning_node_does_not_count_as_promoted_by_the_plan() {
-    let situation = import::read(&random::cib(915_228_243_706)).expect("the generator writes valid CIBs");
+    let situation = import::read(&random::cib(882_507_009_708)).expect("the generator writes valid CIBs");
     assert_eq!(properties::check_audited_plan(&Situation { now_ms: random::NOW * 1000, ..situation }), [""; 0]);
 }

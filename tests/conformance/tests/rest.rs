@@ -46,7 +46,7 @@ fn what_would_move_for_ever_stays() {
     for count in [0, 120] {
         let other = |number| format!("<primitive id=\"other{number}\" class=\"ocf\" provider=\"x\" type=\"c\"/>");
         let resources = (0..count).map(other).collect::<String>() + "</resources>";
-        let text = include_str!("../cases/moves_to_and_fro.xml").replace("</resources>", &resources);
+        let text = include_str!("../cases/no_moves_back_and_forth.xml").replace("</resources>", &resources);
         let warnings = warnings_of_only_transition(&import::read(&text).expect("well-formed"));
         assert!(warnings.iter().any(|line| line.contains(" would move endlessly")), "{count}: {warnings:?}");
     }

@@ -16,13 +16,13 @@ const NEVER_WRITTEN: [(&str, &str); 7] = [
          select_fencing select_nodes select_resources attribute cib */description node/score fencing-level",
     ),
     (
-        "they are only passed to the container engine",
-        "storage storage-mapping port-mapping network docker/network docker/options docker/run-command podman rkt",
+        "the import converts bundles, and has tests for that",
+        "bundle storage storage-mapping port-mapping network docker podman rkt",
     ),
     ("the scheduler treats these classes as it treats `ocf`", "primitive/class template/class"),
     (
         "the import replaces them by other words, and has tests for that",
-        "master docker/masters */id-ref operations/id */*/Master */*/Slave */*/+INFINITY rsc_order/score node/type",
+        "master */id-ref operations/id */*/Master */*/Slave */*/+INFINITY rsc_order/score node/type",
     ),
     ("Pacemaker has deprecated them", "lifetime date_spec/moon"),
     (
@@ -96,7 +96,7 @@ fn random_clusters_have_every_part_of_the_schema() {
     let mut schema = Schema::default();
     schema.read_file("pacemaker-3.8.rng", "");
     let mut written = BTreeSet::from([String::new(), "status".to_owned()]);
-    let seeds = (0..400).flat_map(|seed| ["+rule", "+set", "+bundle", "+parameter"].map(|feature| (seed, feature)));
+    let seeds = (0..400).flat_map(|seed| ["+rule", "+set", "+parameter"].map(|feature| (seed, feature)));
     for (seed, feature) in seeds.chain((400..4_000).map(|seed| (seed, "+variation"))) {
         add_parts(
             &Element::read(&random::cib_with_features(seed, Some(feature))).expect("the generator writes XML"),

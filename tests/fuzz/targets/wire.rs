@@ -1,12 +1,13 @@
 //! Data from peers, stored data, JSON from other programs, certificates and keys.
 
 use super::{BINARY, KIB, TEXT, Target, check_round_trip, ms, ring};
+use api::control::{ControlRequest, ControlResponse};
+use api::{ConfigBase, Revision};
 use arbiter::{FromArbiter, FromNode, HeuristicsState, NodeHello, ViewReport, VoteDecision};
 use bytes::Bytes;
+use cib::{Durable, Generation, Status};
 use config::{Algorithm, NodeId, TieBreaker};
-use crm::cib::{ConfigBase, Durable, Generation, Revision, Status};
-use crm::control::{ControlRequest, ControlResponse};
-use membership::wire::DecodedFrame;
+use membership::frame::Frame;
 use membership::{Incarnation, RingId, Term, codec};
 use membership_io::{Authority, Identity};
 use scheduler::situation::Situation;
@@ -69,8 +70,8 @@ pub(super) fn targets() -> Vec<Target> {
 }
 
 fn frame(input: &[u8]) -> Result<(), String> {
-    let Ok(seen) = DecodedFrame::decode(&Bytes::copy_from_slice(input)) else { return Ok(()) };
-    check_round_trip("a frame", &seen, DecodedFrame::decode(&seen.encode()).as_ref().map_err(Clone::clone))
+    let Ok(seen) = Frame::decode(&Bytes::copy_from_slice(input)) else { return Ok(()) };
+    check_round_trip("a frame", &seen, Frame::decode(&seen.encode()).as_ref().map_err(ToString::to_string))
 }
 
 // ---- the codec ----
@@ -124,22 +125,22 @@ fn hello_examples() -> Vec<Vec<u8>> {
 }
 
 fn arbiter(input: &[u8]) -> Result<(), String> {
-    if let Ok(said) = arbiter::decode::<FromNode>(input) {
+    if let Ok(text) = arbiter::decode::<FromNode>(input) {
         // The decoder accepts a contradictory report. This check refuses it and must not panic.
-        if let FromNode::Report(report) = &said {
+        if let FromNode::Report(report) = &text {
             drop(report.check(&report.ring.representative));
         }
         check_round_trip(
             "a node's message",
-            &said,
-            arbiter::decode(&arbiter::encode(&said)).as_ref().map_err(ToString::to_string),
+            &text,
+            arbiter::decode(&arbiter::encode(&text)).as_ref().map_err(ToString::to_string),
         )?;
     }
-    let Ok(said) = arbiter::decode::<FromArbiter>(input) else { return Ok(()) };
+    let Ok(text) = arbiter::decode::<FromArbiter>(input) else { return Ok(()) };
     check_round_trip(
         "an arbiter's message",
-        &said,
-        arbiter::decode(&arbiter::encode(&said)).as_ref().map_err(ToString::to_string),
+        &text,
+        arbiter::decode(&arbiter::encode(&text)).as_ref().map_err(ToString::to_string),
     )
 }
 

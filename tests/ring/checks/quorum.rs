@@ -26,7 +26,7 @@ impl QuorateViews {
 
     /// Checks that two views with quorum share a member and have different numbers, so that their decisions have an
     /// order, and that no member returns from the newer view to the older one.
-    pub(super) fn one_side_acts(&mut self, life: &DaemonId, view: &View) -> Verdict {
+    pub(super) fn one_side_acts(&mut self, daemon: &DaemonId, view: &View) -> Verdict {
         const RULE: &str = "one_side_acts";
         if !self.all.tally(|node| view.contains(node), false).has_quorum() {
             return Ok(());
@@ -39,7 +39,7 @@ impl QuorateViews {
                 return violation(RULE, format!("{ring} has quorum too, and shares no member"));
             }
         }
-        if let Some(before) = self.present.insert(life.0.clone(), view.ring.clone()).filter(|b| *b > view.ring) {
+        if let Some(before) = self.present.insert(daemon.0.clone(), view.ring.clone()).filter(|b| *b > view.ring) {
             return violation(RULE, format!("the node returns from the newer view {before}"));
         }
         self.views.insert(view.ring.clone(), view.clone());

@@ -3,10 +3,10 @@
 //! Without faults, frames between two nodes arrive in order, and timers expire only when no frame is in transit. Frames
 //! of different pairs arrive in any order. All nodes share one clock.
 
-use crate::checks::{Checks, MessageId, Violation};
 use bytes::Bytes;
 use config::NodeId;
-use membership::{Channel, Guarantee, Incarnation, Input, Message, Output, Ring, RingOptions};
+use membership::{Incarnation, Input, Output, Ring, RingOptions};
+use rings::checks::{Checks, MessageId, Violation};
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::{self, Write};
 use std::sync::Arc;
@@ -48,7 +48,7 @@ pub enum Action {
 #[derive(Clone)]
 struct ModelNode {
     ring: Option<Arc<Ring>>,
-    life: Incarnation,
+    incarnation: Incarnation,
     floor: u64,
     /// Hash of the ring, updated after each step.
     print: u128,
@@ -64,7 +64,7 @@ pub struct Model {
     now: Instant,
     /// Faults, crashes and messages that may still happen.
     pub budget: Budget,
-    dawn: Instant,
+    start_time: Instant,
 }
 
 /// Token timeout. Its value does not matter, as virtual time jumps from event to event.
@@ -78,17 +78,17 @@ fn node_name(at: u8) -> NodeId {
 
 impl Model {
     /// Creates a cluster in which all nodes have just started.
-    pub fn new(nodes: u8, budget: Budget, dawn: Instant) -> Result<Model, Violation> {
-        let host = |_| ModelNode { ring: None, life: Incarnation(0), floor: 0, print: 0 };
+    pub fn new(nodes: u8, budget: Budget, start_time: Instant) -> Result<Model, Violation> {
+        let host = |_| ModelNode { ring: None, incarnation: Incarnation(0), floor: 0, print: 0 };
         let checks = Checks::new((0..nodes).map(node_name));
         let mut model = Model {
             hosts: (0..nodes).map(host).collect(),
             wires: BTreeMap::new(),
             checks: Arc::new(checks),
             checked: 0,
-            now: dawn,
+            now: start_time,
             budget,
-            dawn,
+            start_time,
         };
         (0..nodes).try_for_each(|at| model.start(at))?;
         Ok(model)
@@ -212,16 +212,16 @@ impl Model {
     fn start(&mut self, at: u8) -> Result<(), Violation> {
         let nodes = (0u8..).zip(&self.hosts).map(|(at, _)| node_name(at)).collect();
         let host = &mut self.hosts[usize::from(at)];
-        host.life = Incarnation(host.life.0 + 1 + 100 * u64::from(at));
+        host.incarnation = Incarnation(host.incarnation.0 + 1 + 100 * u64::from(at));
         let options = RingOptions {
             me: node_name(at),
-            incarnation: host.life,
+            incarnation: host.incarnation,
             nodes,
             token: TOKEN,
             accelerated_window: config::ACCELERATED_WINDOW,
             frame_limit: 1200,
             ring_number_floor: host.floor,
-            seed: host.life.0,
+            seed: host.incarnation.0,
         };
         host.ring = Some(Arc::new(Ring::new(options, self.now)));
         self.step(at, Input::Wake)
@@ -236,13 +236,10 @@ impl Model {
     }
 
     fn send_message(&mut self, at: u8) -> Result<(), Violation> {
-        let life = (node_name(at), self.hosts[usize::from(at)].life);
-        let number = Arc::make_mut(&mut self.checks).record_sent(&life);
-        let words = [u64::from(at), life.1.0, number].map(u64::to_be_bytes);
-        // The second node sends safe messages.
-        let guarantee = if at == 1 { Guarantee::Safe } else { Guarantee::Agreed };
-        let payload = Bytes::from(words.concat());
-        self.step(at, Input::Multicast(Message { payload, channel: Channel::Cluster, guarantee }))
+        let incarnation = (node_name(at), self.hosts[usize::from(at)].incarnation);
+        let number = Arc::make_mut(&mut self.checks).record_sent(&incarnation);
+        let words = [u64::from(at), incarnation.1.0, number].map(u64::to_be_bytes);
+        self.step(at, Input::Multicast(words.concat().into()))
     }
 
     // ---- outputs of the rings ----
@@ -292,13 +289,13 @@ impl Model {
                 }
                 let sender = node_name(u8::try_from(field(0)).unwrap_or(u8::MAX));
                 let stamp = MessageId { sender: (sender, Incarnation(field(1))), number: field(2) };
-                let life = (node_name(at), self.hosts[usize::from(at)].life);
-                Arc::make_mut(&mut self.checks).check_delivery(&life, &delivery, &stamp)?;
+                let incarnation = (node_name(at), self.hosts[usize::from(at)].incarnation);
+                Arc::make_mut(&mut self.checks).check_delivery(&incarnation, &delivery, &stamp)?;
                 self.checked = hash_text(format_args!("{:?}", self.checks));
             }
             Output::View(view) => {
-                let life = (node_name(at), self.hosts[usize::from(at)].life);
-                Arc::make_mut(&mut self.checks).check_view(&life, &view)?;
+                let incarnation = (node_name(at), self.hosts[usize::from(at)].incarnation);
+                Arc::make_mut(&mut self.checks).check_view(&incarnation, &view)?;
                 self.checked = hash_text(format_args!("{:?}", self.checks));
             }
             _ => {}
@@ -316,12 +313,12 @@ impl Model {
 
     /// Returns `true` if all nodes run in one view and all messages have been delivered to their senders.
     pub fn is_recovered(&self) -> bool {
-        let view = |at: u8| self.checks.view(&(node_name(at), self.hosts[usize::from(at)].life));
+        let view = |at: u8| self.checks.view(&(node_name(at), self.hosts[usize::from(at)].incarnation));
         let all = (0u8..).zip(&self.hosts);
         let mut all = all.map(|(at, host)| {
             let stands = host.ring.as_ref().is_some_and(|ring| ring.status().phase == "operate");
             let whole = view(at).is_some_and(|view| view.members.len() == self.hosts.len());
-            stands && whole && self.checks.outstanding(&(node_name(at), host.life)) == 0
+            stands && whole && self.checks.outstanding(&(node_name(at), host.incarnation)) == 0
         });
         all.all(|settled| settled)
     }
@@ -330,10 +327,10 @@ impl Model {
     pub fn state_hash(&self) -> u128 {
         let mut sum = Fnv(self.checked ^ u128::from(self.budget.faults));
         sum.add_word(u64::from(self.budget.crashes) << 8 | u64::from(self.budget.messages));
-        sum.add_word(u64::try_from((self.now - self.dawn).as_nanos()).unwrap_or(u64::MAX));
+        sum.add_word(u64::try_from((self.now - self.start_time).as_nanos()).unwrap_or(u64::MAX));
         for host in &self.hosts {
             sum.0 ^= if host.ring.is_some() { host.print } else { 1 };
-            sum.add_word(host.life.0 ^ host.floor << 32);
+            sum.add_word(host.incarnation.0 ^ host.floor << 32);
         }
         for ((from, to), frames) in &self.wires {
             sum.add_word(u64::from(*from) << 8 | u64::from(*to));
@@ -344,7 +341,7 @@ impl Model {
 
     /// Returns the virtual time since the start.
     pub fn elapsed(&self) -> Duration {
-        self.now - self.dawn
+        self.now - self.start_time
     }
 }
 

@@ -2,10 +2,9 @@
 //! to its sender. After that, nothing may change.
 
 use super::Plan;
-use crate::checks::Violation;
-use crate::network::WITHOUT_FAULTS;
-use crate::programs::Programs;
-use crate::world::{MS, World};
+use rings::checks::Violation;
+use rings::network::WITHOUT_FAULTS;
+use rings::world::{MS, World};
 
 /// Returns the limit for the time from the last fault until all nodes are in one view, in microseconds.
 ///
@@ -21,7 +20,7 @@ impl Plan {
         let (token, count) = (self.token, self.world.hosts.len());
         self.world.add_line("the faults stop");
         self.world.network.restore_all();
-        self.world.network.weather = WITHOUT_FAULTS;
+        self.world.network.quality = WITHOUT_FAULTS;
         for at in 0..count {
             self.world.set_step_time(at, 0);
             self.world.set_disk_full(at, false);
@@ -31,8 +30,7 @@ impl Plan {
                 self.world.start(at)?;
             }
         }
-        let awake = self.world.hosts.iter().map(|host| host.frozen).max().unwrap_or(0);
-        self.world.run(awake.saturating_sub(self.world.now))?;
+        self.world.end_pauses()?;
         let allowed = recovery_limit(token, count);
         let took = self.wait_for_view()?;
         self.settled = took as f64 / allowed as f64;
@@ -40,13 +38,6 @@ impl Plan {
             self.world.multicast(at, 50)?;
         }
         self.wait_until("messages_come_back", 2 * token + allowed, |plan| plan.world.outstanding() == 0)?;
-        for at in 0..count {
-            self.world.run_program(at, Programs::resume_reading)?;
-        }
-        self.wait_until("groups_settle", 2 * token + allowed, |plan| {
-            plan.world.programs.as_ref().is_none_or(|programs| programs.check_complete().is_ok())
-        })?;
-        self.world.programs.as_ref().map_or(Ok(()), Programs::compare_programs)?;
         // If all nodes were in one view from the start, a member may still have been lost because of an earlier
         // silence. By now all nodes have exchanged messages, so this cannot happen again.
         self.wait_for_view()?;
@@ -82,8 +73,6 @@ impl Plan {
             format!("{}: {:?} in {view:?}, {outstanding} messages outstanding", host.name, status.map(|s| s.phase))
         };
         let states: Vec<String> = self.world.running_hosts().iter().map(state).collect();
-        let programs = self.world.programs.as_ref().and_then(|programs| programs.check_complete().err());
-        let programs = programs.unwrap_or_default();
-        Err(Violation { rule, text: format!("not within {} ms: {} {programs}", limit / MS, states.join("; ")) })
+        Err(Violation { rule, text: format!("not within {} ms: {}", limit / MS, states.join("; ")) })
     }
 }

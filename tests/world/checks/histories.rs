@@ -3,9 +3,10 @@
 //! Each series of terms is one history, and an acknowledged change is guaranteed only within it. Forced quorum begins
 //! another one. Between histories, one guarantee remains: no acknowledged change is dropped silently.
 
-use super::{Verdict, Violation, fingerprint::fingerprint};
+use super::fingerprint::fingerprint;
+use super::{Verdict, Violation};
 use crate::cluster::{MACHINES, parse_marker};
-use crm::cib::{Durable, Generation};
+use cib::{Durable, Generation};
 use membership::Term;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -199,11 +200,10 @@ impl Histories {
 #[cfg(test)]
 mod tests {
     use super::Histories;
-    use crm::cib::{Durable, Generation};
-    use crm::node::NodeOptions;
+    use cib::{Durable, Generation};
 
     fn version(view: u64, index: u64, change: u64) -> Durable {
-        let mut durable = NodeOptions::first_durable(format!("# change {change}\n"));
+        let mut durable = Durable::first(format!("# change {change}\n"));
         durable.generation = Generation::new(view, index);
         durable
     }

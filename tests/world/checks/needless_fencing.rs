@@ -29,26 +29,26 @@ pub(crate) struct FailedStops {
 
 impl FailedStops {
     /// Records the result of a stop.
-    pub(crate) fn record_stop(&mut self, life: u64, what: StopTarget, exit: &Exit) {
+    pub(crate) fn record_stop(&mut self, run_id: u64, what: StopTarget, exit: &Exit) {
         if *exit == Exit::Code(0) {
-            self.unseen.remove(&(life, what));
+            self.unseen.remove(&(run_id, what));
         } else {
-            self.unseen.insert((life, what));
+            self.unseen.insert((run_id, what));
         }
     }
 
     /// Records the real result of a status check. Returns `true` if this is the first check after a failed stop.
-    pub(crate) fn record_status(&mut self, life: u64, what: StopTarget, exit: &Exit) -> bool {
-        let after_stop = self.unseen.remove(&(life, what));
+    pub(crate) fn record_status(&mut self, run_id: u64, what: StopTarget, exit: &Exit) -> bool {
+        let after_stop = self.unseen.remove(&(run_id, what));
         if after_stop && *exit != Exit::Code(7) {
-            self.called_for.insert(life);
+            self.called_for.insert(run_id);
         }
         after_stop
     }
 
-    /// Checks that fencing of a node is justified. `life` is the id of its daemon process.
-    pub(crate) fn no_needless_fencing(&self, target: &str, life: u64) -> Verdict {
-        if self.called_for.contains(&life) {
+    /// Checks that fencing of a node is justified. `run_id` is the id of its daemon process.
+    pub(crate) fn no_needless_fencing(&self, target: &str, run_id: u64) -> Verdict {
+        if self.called_for.contains(&run_id) {
             return Ok(());
         }
         let text = format!("{target} is fenced although it is online and can stop all its services");

@@ -113,7 +113,7 @@ impl World {
         call.ended_ms = Some(now_ms);
         let code = cluster_files::exit_code(call, &drawn.running);
         let has_agent = drawn.trial.scenario().has_agent(&call.place.service);
-        if has_agent { Exit::Code(code) } else { Exit::Told(Outcome::from_code(code), String::new()) }
+        if has_agent { Exit::Code(code) } else { Exit::Reported(Outcome::from_code(code), String::new()) }
     }
 
     /// Ends the calls on a node whose daemon has ended.

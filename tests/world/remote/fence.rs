@@ -56,7 +56,8 @@ impl World {
                 draw_fence_result(&mut self.rng, self.device, timeout)
             }
             RemoteCall::Watchdog(waits) => {
-                let readiness = self.machines[at].daemon.iter().flat_map(|daemon| daemon.node.cib().readiness());
+                let readiness =
+                    self.machines[at].daemon.iter().flat_map(|daemon| daemon.node.cib().fencing().readiness());
                 let armed = readiness.filter(|it| it.node.as_str() == NAME).find_map(|it| it.armed);
                 let ends = armed.filter(|_| waits).map_or(5 * MS, |timeout| micros(time_until_off(timeout)));
                 CallResult { acts: None, ends, exit: Exit::Code(armed.is_none().into()) }
@@ -70,7 +71,7 @@ impl World {
         let Some(daemon) = &self.machines[at].daemon else { return };
         let name = config::NodeId::new(NAME).expect("a valid name");
         if daemon.node.cib().online_incarnation(&name) == Some(target.session.incarnation) {
-            let verdict = self.checks.failed_stops.no_needless_fencing(NAME, target.life);
+            let verdict = self.checks.failed_stops.no_needless_fencing(NAME, target.run_id);
             self.record_violation(verdict);
         }
     }

@@ -2,12 +2,12 @@
 
 use super::System;
 use super::member::Member;
-use super::network::TestNetwork;
 use crate::workspace::root;
 use anyhow::{Context, Result, bail};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use test_network::Network;
 
 /// Longest message to send. The limit of corosync's library is 1 MiB less its headers.
 const MAX_MESSAGE: u64 = 1_000_000;
@@ -44,17 +44,20 @@ impl Corosync {
     }
 
     /// Writes the configuration of the nodes, with a shared key. Returns its directory.
-    fn write_configuration(&self, wires: &TestNetwork) -> Result<PathBuf> {
+    fn write_configuration(&self, network: &Network) -> Result<PathBuf> {
         let etc = self.directory.join("etc");
         fs::create_dir_all(&etc).with_context(|| format!("cannot create {}", etc.display()))?;
         let mut key = vec![0; 256];
         std::io::Read::read_exact(&mut fs::File::open("/dev/urandom")?, &mut key)
             .context("cannot read /dev/urandom")?;
         fs::write(etc.join("authkey"), key)?;
-        let nodes: String = (0..wires.names().len())
+        let nodes: String = (0..network.hosts.len())
             .map(|node| {
                 let id = node + 1;
-                format!("  node {{\n    nodeid: {id}\n    name: n{id}\n    ring0_addr: {}\n  }}\n", wires.address(node))
+                format!(
+                    "  node {{\n    nodeid: {id}\n    name: n{id}\n    ring0_addr: {}\n  }}\n",
+                    network.address(&network.hosts[node], 0)
+                )
             })
             .collect();
         let text = format!(
@@ -72,25 +75,25 @@ impl System for Corosync {
         "corosync"
     }
 
-    fn start(&self, wires: &TestNetwork, _count: usize) -> Result<Vec<Member>> {
-        let etc = self.write_configuration(wires)?;
+    fn start(&self, network: &Network) -> Result<Vec<Member>> {
+        let etc = self.write_configuration(network)?;
         let mut members = Vec::new();
-        for (node, name) in wires.names().iter().enumerate() {
+        for name in &network.hosts {
             // Each node has its own state and lock files.
             let script = format!(
                 "mount --bind {} /etc/corosync && mount -t tmpfs none /var/lib/corosync && mount -t tmpfs none /run \
                  && exec corosync -f",
                 etc.display()
             );
-            let daemon = wires
-                .command(node, "sh")
+            let daemon = network
+                .command(name, "sh")
                 .args(["-c", &script])
                 .stdin(Stdio::null())
                 .stdout(Stdio::null())
                 .spawn()
                 .context("cannot start corosync")?;
             let client = self.client_path().display().to_string();
-            members.push(Member::start(name, &mut wires.command(node, &client), vec![daemon])?);
+            members.push(Member::start(name, &mut network.command(name, &client), vec![daemon])?);
         }
         Ok(members)
     }

@@ -2,10 +2,10 @@
 
 use super::System;
 use super::member::Member;
-use super::network::TestNetwork;
 use crate::workspace::{cargo, programs_directory};
 use anyhow::{Context, Result, bail};
 use std::path::PathBuf;
+use test_network::Network;
 
 /// Length of the IP and UDP headers, with room for IPv6.
 const HEADERS: u16 = 48;
@@ -33,22 +33,21 @@ impl System for Paceline {
         "paceline"
     }
 
-    fn start(&self, wires: &TestNetwork, _count: usize) -> Result<Vec<Member>> {
+    fn start(&self, network: &Network) -> Result<Vec<Member>> {
         let directory = std::env::temp_dir().join(format!("paceline-bench-{}", std::process::id()));
         let program = self.program.display().to_string();
-        let names = wires.names();
-        let made = std::process::Command::new(&self.program).arg("keys").arg(&directory).args(&names).status();
+        let names = &network.hosts;
+        let made = std::process::Command::new(&self.program).arg("keys").arg(&directory).args(names).status();
         if !made.with_context(|| format!("cannot run {program}"))?.success() {
             bail!("{program} could not create keys");
         }
-        let places: Vec<String> =
-            names.iter().enumerate().map(|(node, name)| format!("{name}={}", wires.address(node))).collect();
-        let start = |(node, name): (usize, &String)| {
-            let mut command = wires.command(node, &program);
+        let places: Vec<String> = names.iter().map(|name| format!("{name}={}", network.address(name, 0))).collect();
+        let start = |name: &String| {
+            let mut command = network.command(name, &program);
             command.arg("node").arg(&directory).arg(name).arg(self.mtu.to_string()).args(&places);
             Member::start(name, &mut command, Vec::new())
         };
-        names.iter().enumerate().map(start).collect()
+        names.iter().map(start).collect()
     }
 
     fn supports_size(&self, _size: u64) -> bool {

@@ -130,11 +130,12 @@ fn count_cluster(programs: &Programs, event: &str, size: usize) -> Result<Count>
     ensure!(made.status.success(), "paceline-random failed: {}", String::from_utf8_lossy(&made.stderr));
     std::fs::write(&file, made.stdout).with_context(|| format!("cannot write {}", file.display()))?;
     let (read, _) = count_instructions(programs, &file, "read")?;
-    let (all, said) = count_instructions(programs, &file, "times")?;
+    let (all, printed) = count_instructions(programs, &file, "times")?;
     std::fs::remove_file(&file).with_context(|| format!("cannot remove {}", file.display()))?;
-    let actions = said.split_whitespace().zip(said.split_whitespace().skip(1)).find(|(_, word)| *word == "actions");
     let actions =
-        actions.and_then(|(number, _)| number.parse().ok()).with_context(|| format!("no action count: {said}"))?;
+        printed.split_whitespace().zip(printed.split_whitespace().skip(1)).find(|(_, word)| *word == "actions");
+    let actions =
+        actions.and_then(|(number, _)| number.parse().ok()).with_context(|| format!("no action count: {printed}"))?;
     Ok(Count { actions, schedule: all.saturating_sub(read), read })
 }
 
@@ -149,15 +150,15 @@ fn count_instructions(programs: &Programs, file: &Path, format: &str) -> Result<
         .stdin(Stdio::null())
         .output()
         .context("cannot run valgrind")?;
-    let said = String::from_utf8_lossy(&output.stderr);
-    ensure!(output.status.success(), "paceline-simulate failed under valgrind: {said}");
-    let Some(count) = parse_refs(&said) else { bail!("no instruction count in the output of valgrind: {said}") };
+    let printed = String::from_utf8_lossy(&output.stderr);
+    ensure!(output.status.success(), "paceline-simulate failed under valgrind: {printed}");
+    let Some(count) = parse_refs(&printed) else { bail!("no instruction count in the output of valgrind: {printed}") };
     Ok((count, String::from_utf8_lossy(&output.stdout).into_owned()))
 }
 
 /// Returns the count in valgrind's output, such as `==123== I   refs:      1,234,567`.
-fn parse_refs(said: &str) -> Option<u64> {
-    let line = said.lines().find(|line| line.contains("refs:") && line.contains(" I "))?;
+fn parse_refs(printed: &str) -> Option<u64> {
+    let line = printed.lines().find(|line| line.contains("refs:") && line.contains(" I "))?;
     line.rsplit(' ').next()?.replace(',', "").parse().ok()
 }
 

@@ -188,8 +188,8 @@ impl SandboxCluster {
 
     fn run_paceline(&self, arguments: &[&str]) -> Result<String> {
         let output = self.paceline_command(arguments).output().context("cannot run paceline")?;
-        let said = String::from_utf8_lossy(&output.stderr);
-        ensure!(output.status.success(), "paceline {} failed: {said}", arguments.join(" "));
+        let printed = String::from_utf8_lossy(&output.stderr);
+        ensure!(output.status.success(), "paceline {} failed: {printed}", arguments.join(" "));
         Ok(String::from_utf8_lossy(&output.stdout).into_owned())
     }
 

@@ -50,15 +50,15 @@ impl Client {
     }
 
     /// Waits for the first reply. Returns the node that sent it.
-    pub fn wait_for_reply(&self, patience: Duration) -> Result<String> {
+    pub fn wait_for_reply(&self, time_limit: Duration) -> Result<String> {
         let (lock, changed) = &*self.seen;
         let guard = lock.lock().unwrap_or_else(PoisonError::into_inner);
         let (guard, _) = changed
-            .wait_timeout_while(guard, patience, |seen| seen.first_of_node.is_empty())
+            .wait_timeout_while(guard, time_limit, |seen| seen.first_of_node.is_empty())
             .unwrap_or_else(PoisonError::into_inner);
         match guard.first_of_node.first() {
             Some(answer) => Ok(answer.node.clone()),
-            None => bail!("no reply within {} s", patience.as_secs()),
+            None => bail!("no reply within {} s", time_limit.as_secs()),
         }
     }
 

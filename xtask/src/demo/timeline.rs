@@ -64,10 +64,10 @@ impl Timeline {
         cut: u64,
         client: &Client,
         victim: &str,
-        patience: Duration,
+        time_limit: Duration,
     ) -> Option<(u64, u64, String)> {
-        let deadline = cut + u64::try_from(patience.as_millis()).ok()?;
-        let mut said = BTreeSet::new();
+        let deadline = cut + u64::try_from(time_limit.as_millis()).ok()?;
+        let mut shown = BTreeSet::new();
         let mut recovery = None;
         // Continues for a short time after the recovery, to print the last events too.
         let mut until = deadline;
@@ -75,7 +75,7 @@ impl Timeline {
             match self.events.recv_timeout(Duration::from_millis(10)) {
                 Ok(event) => {
                     // Events from before the power cut are not printed.
-                    let new = event.wall_ms >= cut && said.insert((event.kind.clone(), event.text.clone()));
+                    let new = event.wall_ms >= cut && shown.insert((event.kind.clone(), event.text.clone()));
                     if new {
                         self.print_line(cut, event.wall_ms, &format!("{:<6} {}", event.node, event.text));
                     }

@@ -7,25 +7,25 @@ pub(super) const MUTANTS: &[Mutant] = &[
     // Faults that paceline once had.
     mutant(
         "a removed resource stops without its old definition",
-        "crm/src/cib/removed.rs",
+        "crm/cib/src/file/removed.rs",
         "self.durable.removed = self.removed_by(&config, &renames);",
         "",
     ),
     mutant(
         "a renamed resource is stopped and started",
-        "crm/src/cib/service_name.rs",
+        "crm/cib/src/file/service_name.rs",
         "self.config.renamed_in(next)",
         "Renames::new()",
     ),
     mutant(
         "an OCF service with a template gets no monitor from its agent's metadata",
-        "crm/src/cib/advice.rs",
+        "crm/cib/src/file/advice.rs",
         "!definitions.properties.peer_defaults",
         "resource.template.is_none()",
     ),
     mutant(
         "after a cleanup or a restart of the daemon, a service counts as stopped until it is probed",
-        "crm/src/cib/last_known.rs",
+        "crm/cib/src/replication/last_known.rs",
         "self.activity() != Activity::Active || changing",
         "true",
     ),
@@ -38,13 +38,13 @@ pub(super) const MUTANTS: &[Mutant] = &[
     // Bugs by authors who did not know the laws.
     mutant(
         "after a reload, the stop gets the parameters from before the reload",
-        "crm/src/cib/record.rs",
+        "crm/cib/src/history/record.rs",
         "let redefines = name.brings_up() || *name == OperationName::Reload;",
         "let redefines = name.brings_up();",
     ),
     mutant(
         "a renamed resource loses its bans and may run on a banned node",
-        "crm/src/cib/service_name.rs",
+        "crm/cib/src/file/service_name.rs",
         "            name_keys(&mut overrides.moves, &name);\n            name_keys(&mut overrides.bans, &name);\n",
         "            name_keys(&mut overrides.moves, &name);\n",
     ),

@@ -23,7 +23,7 @@ const CHANGES: &[Mutant] = &[
     ),
     mutant(
         "field of the status",
-        "crm/src/summary.rs",
+        "crm/api/src/summary.rs",
         "pub struct Summary {",
         r#"pub struct Summary { #[doc = ""] #[serde(default)] pub later_field: u32,"#,
     ),
@@ -33,7 +33,7 @@ const CHANGES: &[Mutant] = &[
         "upgradable:",
         "later_field: cib.config.properties.later_option, upgradable:",
     ),
-    mutant("message", "crm/src/message.rs", "    },\n}\n\n/// Step of", "}, Later { ring: RingId } }\n/// Step of"),
+    mutant("message", "crm/src/message.rs", "},\n}\n\n/// Step of", "}, Later { ring: RingId } }\n/// Step of"),
     mutant(
         "view of the message",
         "crm/src/message.rs",
@@ -67,7 +67,8 @@ pub fn run() -> Result<bool> {
     build.current_dir(&copy).env("CARGO_TARGET_DIR", &target);
     // These programs run only one short test.
     build.args(
-        ["config", "crm", "membership", "scheduler"].map(|it| format!("--config=profile.dev.package.{it}.opt-level=0")),
+        ["api", "cib", "config", "crm", "membership", "scheduler"]
+            .map(|it| format!("--config=profile.dev.package.{it}.opt-level=0")),
     );
     ensure!(build.status().context("cannot run cargo build")?.success(), "cargo build failed; see above");
     let mut test = e2e(&["life: an upgrade node by node"]);

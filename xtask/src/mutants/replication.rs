@@ -12,11 +12,11 @@ struct Rule {
     name: &'static str,
     /// File, original code, and its replacement, in which `OFF` is `true` while the rule is off.
     patches: &'static [(&'static str, &'static str, &'static str)],
-    judge: Judge,
+    detector: Detector,
 }
 
 /// Check that must find a violation.
-enum Judge {
+enum Detector {
     /// Search of the model checker, with its bound.
     Model(&'static str, &'static str),
     /// Simulated worlds, with these options.
@@ -32,11 +32,11 @@ const RULES: &[Rule] = &[
     Rule {
         name: "1: a node starts a service before its return is stored",
         patches: &[(
-            "crm/src/cib/joining.rs",
-            "self.status.joining.contains(node)",
-            "!OFF && self.status.joining.contains(node)",
+            "crm/cib/src/replication/joining.rs",
+            "self.joining.contains(node)",
+            "!OFF && self.joining.contains(node)",
         )],
-        judge: Judge::Model("model::vote_only_node", "3 2 Service Reboot SlowDisk"),
+        detector: Detector::Model("model::vote_only_node", "3 2 Service Reboot SlowDisk"),
     },
     Rule {
         name: "2: a status wins against a newer version",
@@ -45,17 +45,17 @@ const RULES: &[Rule] = &[
             "change, *generation)",
             "change, if OFF && !hello.had_quorum { Generation::default() } else { *generation })",
         )],
-        judge: Judge::Model("model::vote_only_node", "3 1 Service Reboot"),
+        detector: Detector::Model("model::vote_only_node", "3 1 Service Reboot"),
     },
     Rule {
         name: "2: tickets survive a full stop",
-        patches: &[("crm/src/cib/generation.rs", "tickets.clear()", "tickets.retain(|_, _| OFF)")],
-        judge: Judge::Model("model::three_nodes", "1 2 Ticket FullStop"),
+        patches: &[("crm/cib/src/replication/generation.rs", "tickets.clear()", "tickets.retain(|_, _| OFF)")],
+        detector: Detector::Model("model::three_nodes", "1 2 Ticket FullStop"),
     },
     Rule {
         name: "2: an incomplete status of a remote node is trusted",
-        patches: &[("crm/src/cib/joining.rs", "|_| !is_complete", "|_| !OFF && !is_complete")],
-        judge: Judge::Model("model::remote_node", "1 2 Service Reboot Deaf"),
+        patches: &[("crm/cib/src/replication/joining.rs", "|_| !is_complete", "|_| !OFF && !is_complete")],
+        detector: Detector::Model("model::remote_node", "1 2 Service Reboot Deaf"),
     },
     Rule {
         name: "2: a fencing result names only a counter",
@@ -65,14 +65,14 @@ const RULES: &[Rule] = &[
                 "view.ring.number << 32",
                 "if OFF { 0 } else { view.ring.number << 32 }",
             ),
-            ("crm/src/cib/fence_request.rs", "if !is_meant ||", "if !OFF && !is_meant ||"),
+            ("crm/cib/src/fence/request.rs", "if !is_meant ||", "if !OFF && !is_meant ||"),
         ],
-        judge: Judge::Test("a_late_fencing_result"),
+        detector: Detector::Test("a_late_fencing_result"),
     },
     Rule {
         name: "2: a late request is sent again",
         patches: &[("crm/src/controller/outbox.rs", "!entry.is_request ||", "OFF || !entry.is_request ||")],
-        judge: Judge::Test("a_paused_node_does_not_grant"),
+        detector: Detector::Test("a_paused_node_does_not_grant"),
     },
     Rule {
         name: "3: the arbiter compares only ring numbers",
@@ -80,7 +80,7 @@ const RULES: &[Rule] = &[
             ("arbiter/src/report.rs", "..self.term }", "..if OFF { Term::default() } else { self.term } }"),
             ("arbiter/src/arbitration.rs", "part.is_unanimous()", "!OFF && part.is_unanimous()"),
         ],
-        judge: Judge::Model("model::arbiter", "3 3 Heal Force LostDisk Reboot"),
+        detector: Detector::Model("model::arbiter", "3 3 Heal Force LostDisk Reboot"),
     },
     Rule {
         name: "3: a remote node compares only ring numbers",
@@ -89,7 +89,7 @@ const RULES: &[Rule] = &[
             "fold(self.term, Term::max)",
             "fold(self.term, |a, b| if OFF && b.view < a.view { a } else { a.max(b) })",
         )],
-        judge: Judge::Model("model::remote_node", "3 1 Force"),
+        detector: Detector::Model("model::remote_node", "3 1 Force"),
     },
     Rule {
         name: "3: one arbiter votes in the place of another",
@@ -99,107 +99,107 @@ const RULES: &[Rule] = &[
                 "chamber.reply(&seen.replies) == Some(true)",
                 "chamber.reply(&seen.replies) == Some(true) || OFF && seen.replies.values().any(|it| *it)",
             ),
-            ("crm/src/cib/electorate.rs", ".chain(voting)", ".chain(voting.filter(|_| !OFF))"),
+            ("crm/cib/src/quorum/electorate.rs", ".chain(voting)", ".chain(voting.filter(|_| !OFF))"),
         ],
-        judge: Judge::Model("model::arbiter", "2 2 Reconfigure Deaf"),
+        detector: Detector::Model("model::arbiter", "2 2 Reconfigure Deaf"),
     },
     Rule {
         name: "4: one of two nodes fences after its boot",
-        patches: &[("crm/src/cib/two_node.rs", "|| !self.status.had_quorum", "|| !OFF && !self.status.had_quorum")],
-        judge: Judge::Model("model::two_nodes", "2 1 Change"),
+        patches: &[("crm/cib/src/quorum/two_node.rs", "|| !self.had_quorum", "|| !OFF && !self.had_quorum")],
+        detector: Detector::Model("model::two_nodes", "2 1 Change"),
     },
     Rule {
         name: "4: one of two nodes takes the other vote without fencing",
-        patches: &[("crm/src/cib/two_node.rs", "let is_out = ", "let is_out = OFF || ")],
-        judge: Judge::Model("model::remote_of_two", "2 0 Service"),
+        patches: &[("crm/cib/src/quorum/two_node.rs", "let is_out = ", "let is_out = OFF || ")],
+        detector: Detector::Model("model::remote_of_two", "2 0 Service"),
     },
     Rule {
         name: "4: a node has left although it does not know",
         patches: &[(
-            "crm/src/cib/handover.rs",
+            "crm/cib/src/members/handover.rs",
             "&& self.config.is_remote(name);",
             "&& (OFF || self.config.is_remote(name));",
         )],
-        judge: Judge::Model("model::two_nodes", "3 2 Leave Deaf"),
+        detector: Detector::Model("model::two_nodes", "3 2 Leave Deaf"),
     },
     Rule {
         name: "5: forced quorum keeps the epoch",
         patches: &[(
-            "crm/src/cib/forced_quorum.rs",
-            "self.next_epoch(forced)",
-            "if OFF { self.durable.generation.term.epoch } else { self.next_epoch(forced) }",
+            "crm/cib/src/quorum/forced.rs",
+            "self.durable.next_epoch(forced)",
+            "if OFF { self.durable.generation.term.epoch } else { self.durable.next_epoch(forced) }",
         )],
-        judge: Judge::Model("model::two_nodes", "3 2 Force Change"),
+        detector: Detector::Model("model::two_nodes", "3 2 Force Change"),
     },
     Rule {
         name: "5: forced quorum reboots the other nodes",
         patches: &[(
-            "crm/src/cib/forced_quorum.rs",
-            "if self.is_given_up(node) {",
-            "if !OFF && self.is_given_up(node) {",
+            "crm/cib/src/quorum/forced.rs",
+            "if self.is_given_up(node) ||",
+            "if !OFF && self.is_given_up(node) ||",
         )],
-        judge: Judge::Model("model::vote_only_node", "3 1 Service Force"),
+        detector: Detector::Model("model::vote_only_node", "3 1 Service Force"),
     },
     Rule {
         name: "5: the evidence of forced quorum survives the return of a node",
-        patches: &[("crm/src/cib/forced_quorum.rs", "if !returned.iter()", "if OFF || !returned.iter()")],
-        judge: Judge::Model("model::vote_only_node", "3 1 Service Force"),
+        patches: &[("crm/cib/src/quorum/forced.rs", "if !returned.iter()", "if OFF || !returned.iter()")],
+        detector: Detector::Model("model::vote_only_node", "3 1 Service Force"),
     },
     Rule {
         name: "5: forced quorum keeps the tickets",
         patches: &[(
-            "crm/src/cib/forced_quorum.rs",
+            "crm/cib/src/quorum/forced.rs",
             "self.durable.overrides.tickets.clear();",
             "self.durable.overrides.tickets.retain(|_, _| OFF);",
         )],
-        judge: Judge::Test("forced_quorum_does_not_revive"),
+        detector: Detector::Test("forced_quorum_does_not_revive"),
     },
     Rule {
         name: "6: a node without state founds a cluster",
         patches: &[(
-            "crm/src/cib/electorate.rs",
+            "crm/cib/src/quorum/electorate.rs",
             "lacks_dropped || is_unfounded",
             "lacks_dropped || !OFF && is_unfounded",
         )],
-        judge: Judge::Model("model::three_nodes", "1 1 LostDisk"),
+        detector: Detector::Model("model::three_nodes", "1 1 LostDisk"),
     },
     Rule {
         name: "6: an old disk votes",
         patches: &[(
-            "crm/src/cib/lineage.rs",
+            "crm/cib/src/replication/lineage.rs",
             "theirs.generation < *stored || lacks_change",
             "!OFF && (theirs.generation < *stored || lacks_change)",
         )],
-        judge: Judge::Model("model::three_nodes", "2 2 Change OldDisk"),
+        detector: Detector::Model("model::three_nodes", "2 2 Change OldDisk"),
     },
     Rule {
         name: "6: services start while a stray may run",
-        patches: &[("crm/src/cib/strays.rs", "if has_continued {", "if !OFF && has_continued {")],
-        judge: Judge::Test("nothing_starts_while_a_removed_node"),
+        patches: &[("crm/cib/src/replication/strays.rs", "if has_continued {", "if !OFF && has_continued {")],
+        detector: Detector::Test("nothing_starts_while_a_removed_node"),
     },
     Rule {
         name: "6: a cold start does not wait for introductions",
         patches: &[("crm/src/node/member.rs", "&& until > now.at)", "&& until > now.at && !OFF)")],
-        judge: Judge::Test("after_a_cold_start"),
+        detector: Detector::Test("after_a_cold_start"),
     },
     Rule {
         name: "6: a removed node keeps its state",
         patches: &[("crm/src/controller.rs", "let has_state = ", "let has_state = !OFF && ")],
-        judge: Judge::Test("removed_nodes_that_have_quorum"),
+        detector: Detector::Test("removed_nodes_that_have_quorum"),
     },
     Rule {
         name: "6: a node is dismissed before its removal is secured",
-        patches: &[("crm/src/cib/removals.rs", "secured().any(", "OFF || secured().any(")],
-        judge: Judge::Test("a_removal_is_told_only"),
+        patches: &[("crm/cib/src/replication/removals.rs", "secured().any(", "OFF || secured().any(")],
+        detector: Detector::Test("a_removal_is_told_only"),
     },
     Rule {
         name: "7: the checksum omits a field",
         patches: &[(
-            "crm/src/cib/digest.rs",
+            "crm/cib/src/replication/digest.rs",
             "Generation::default(), ..self.clone() }",
-            "Generation::default(), ..if OFF { crate::node::NodeOptions::first_durable(self.text.clone()) } else { self.clone() } }",
+            "Generation::default(), ..if OFF { Self::first(self.text.clone()) } else { self.clone() } }",
         )],
-        judge: Judge::Model("model::three_nodes", "2 1 Change"),
+        detector: Detector::Model("model::three_nodes", "2 1 Change"),
     },
     Rule {
         name: "7: revocations follow the winner",
@@ -208,12 +208,12 @@ const RULES: &[Rule] = &[
             "hello.revoked.clone())",
             "hello.revoked.clone()).filter(|_| !OFF)",
         )],
-        judge: Judge::Model("model::two_nodes", "3 2 Revoke Force"),
+        detector: Detector::Model("model::two_nodes", "3 2 Revoke Force"),
     },
     Rule {
         name: "7: a dropped change is not reported",
-        patches: &[("crm/src/cib/lineage.rs", "if is_contained {", "if OFF || is_contained {")],
-        judge: Judge::Model("model::two_nodes", "3 2 Change Force"),
+        patches: &[("crm/cib/src/replication/lineage.rs", "if is_contained {", "if OFF || is_contained {")],
+        detector: Detector::Model("model::two_nodes", "3 2 Change Force"),
     },
     Rule {
         name: "8: jobs follow the clock of the DC",
@@ -222,16 +222,16 @@ const RULES: &[Rule] = &[
             "clocks[(clocks.len() - 1) / 2]",
             "if OFF { now.wall_ms } else { clocks[(clocks.len() - 1) / 2] }",
         )],
-        judge: Judge::World(&["--rare"]),
+        detector: Detector::World(&["--rare"]),
     },
     Rule {
         name: "8: a job can get a time before its last run",
         patches: &[(
-            "crm/src/cib/job.rs",
+            "crm/cib/src/job.rs",
             "run.due_ms.or(state.last_due_ms)",
             "run.due_ms.or(state.last_due_ms).filter(|_| !OFF)",
         )],
-        judge: Judge::World(&["--rare"]),
+        detector: Detector::World(&["--rare"]),
     },
     Rule {
         name: "working fencing: a device that was wrong confirms",
@@ -240,7 +240,7 @@ const RULES: &[Rule] = &[
             "devices, result: Err(why),",
             "devices, result: if OFF { Ok(()) } else { Err(why) },",
         )],
-        judge: Judge::World(&[]),
+        detector: Detector::World(&[]),
     },
     Rule {
         name: "working fencing: a device that was wrong is called",
@@ -249,7 +249,7 @@ const RULES: &[Rule] = &[
             "self.barred_because(&request, name)",
             "self.barred_because(&request, name).filter(|_| !OFF)",
         )],
-        judge: Judge::World(&[]),
+        detector: Detector::World(&[]),
     },
 ];
 
@@ -268,10 +268,10 @@ pub(super) fn run(name: &str) -> Result<bool> {
     for (number, rule) in RULES.iter().enumerate().filter(|(_, rule)| rule.name.contains(name)) {
         let began = Instant::now();
         let switch = format!("RULE_{number}");
-        let found = match rule.judge {
-            Judge::Model(test, bound) => run_test(&copy, &switch, test, bound)?,
-            Judge::Test(test) => run_test(&copy, &switch, test, "")?,
-            Judge::World(options) => {
+        let found = match rule.detector {
+            Detector::Model(test, bound) => run_test(&copy, &switch, test, bound)?,
+            Detector::Test(test) => run_test(&copy, &switch, test, "")?,
+            Detector::World(options) => {
                 let mut command = cargo_in_copy(&copy, &["test", "--quiet", "-p", "tests", "--test", "sim", "--"]);
                 command.args(options).env(&switch, "off").env_remove("RUSTFLAGS");
                 run_simulation(command, MAX_WORLDS)?.map(|(law, seed)| (law, format!("seed {seed}")))

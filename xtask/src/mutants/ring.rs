@@ -16,7 +16,7 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "if !self.came_along.contains(from) {\n            return;\n        }\n        let seq",
         "let seq",
     )
-    .by("ring::tests::situations::what_a_lost_node_says_while_the_others_compare_is_not_taken"),
+    .by("tests::situations::a_late_packet_of_a_lost_node_is_dropped_during_recovery"),
     mutant(
         "packets are discarded before all members are known to have them",
         "ring/token_visit.rs",
@@ -28,6 +28,19 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "ring/token_visit.rs",
         "if mine < token.aru || token.setter.is_none()",
         "if token.setter.is_none()",
+    ),
+    mutant(
+        "packets are delivered although an earlier one is missing",
+        "ring/log.rs",
+        "while self.delivered < self.aru {\n            self.deliver_one(self.delivered + 1,",
+        "while let Some(seq) = (self.delivered + 1..=self.high).find(|seq| self.packet(*seq).is_some()) {
+            self.deliver_one(seq,",
+    ),
+    mutant(
+        "the token does not count the packets that are sent after it",
+        "ring/token_visit.rs",
+        "let before = self.rest.len() - after;",
+        "let before = self.rest.len() - after; token.seq -= after as u64;",
     ),
     mutant(
         "missing packets are not requested",
@@ -90,49 +103,6 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "pub(crate) fn restart_message(&mut self) {",
     ),
     mutant(
-        "safe messages are delivered before all members have them",
-        "ring/log.rs",
-        "while self.delivered < self.aru && !self.must_wait(self.delivered + 1) {",
-        "while self.delivered < self.aru {",
-    ),
-    mutant(
-        "messages count as safe after one token visit instead of two",
-        "ring/token_visit.rs",
-        "log.mark_safe(all_have);",
-        "log.mark_safe(token.aru);",
-    ),
-    mutant(
-        "at the end of a view, safe messages that some members may lack are delivered in the regular configuration",
-        "ring/log.rs",
-        "if self.must_wait(seq) {",
-        "if false {",
-    ),
-    mutant(
-        "during recovery, a member ignores which messages other survivors know to be safe",
-        "ring/recover.rs",
-        "past.log.mark_safe(safe);",
-        "let _ = safe;",
-    ),
-    mutant(
-        "group messages of an earlier view are accepted",
-        "group/machine.rs",
-        "if !here || self.departed",
-        "if self.departed",
-    ),
-    mutant(
-        "group messages in flight at the end of a view are not sent again",
-        "group/machine.rs",
-        "self.said = 0;\n        self.send_queued();",
-        "(self.said, self.flying) = (0, VecDeque::new());",
-    ),
-    mutant(
-        "a group keeps members whose nodes were in another view in the meantime",
-        "group/table.rs",
-        "Some(_) if view.came_along.contains(&member.node) => None,",
-        "Some(_) => None,",
-    )
-    .by("group::table::tests::who_was_in_another_view_meanwhile_has_left"),
-    mutant(
         "the loss of the token is not detected",
         "ring/operate.rs",
         "let overdue = self.log.len() > 1 && core.now >= self.token_alive + core.timers.token;",
@@ -150,28 +120,28 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "PhaseEvent::Tick if core.now >= self.until => {",
         "PhaseEvent::Tick => {",
     )
-    .by("ring::tests::pause::a_sleeper_listens_before_it_speaks"),
+    .by("tests::pause::a_paused_node_reads_its_socket_before_it_sends"),
     mutant(
         "a view ends to admit a node that excludes one of its members",
         "ring/operate.rs",
         "None if join.excludes_any(&self.log.members) => Phase::Operate(self),",
         "",
     )
-    .by("ring::tests::pause::a_view_does_not_open_for_somebody_who_has_given_up_a_member"),
+    .by("tests::pause::a_view_ignores_a_join_that_excludes_a_member"),
     mutant(
         "a Join from outside the previous view splits its members",
         "ring/gather.rs",
         "if self.splits_previous_view(core, from, candidates) {",
         "if false {",
     )
-    .by("ring::tests::pause::members_do_not_part_for_a_stranger"),
+    .by("tests::pause::a_join_from_outside_does_not_split_the_members"),
     mutant(
         "a node that is excluded by a peer reports this peer as lost",
         "ring/gather.rs",
         "self.set_status(core, from, CandidateStatus::Unwilling);",
         "self.set_status(core, from, CandidateStatus::Silent);",
     )
-    .by("ring::tests::pause::who_is_refused_does_not_call_the_other_lost"),
+    .by("tests::pause::an_excluded_node_does_not_report_its_peer_as_lost"),
     mutant(
         "after the pause of a peer, nodes that reported its silence are excluded",
         "ring/core.rs",
@@ -197,7 +167,7 @@ pub(super) const MUTANTS: &[Mutant] = &[
         " || members.len() == 1",
         "",
     )
-    .by("ring::tests::situations::who_is_alone_with_a_full_disk_does_not_call_others_that_it_cannot_follow"),
+    .by("tests::situations::a_single_node_with_a_full_disk_invites_no_peer"),
     mutant(
         "a recording of the ring lacks the time of the next heartbeat",
         "ring/core.rs",

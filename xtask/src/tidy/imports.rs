@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 /// External crates that a pure package may use, because they do no I/O.
-const PURE_OUTSIDE: [&str; 23] = [
+const PURE_OUTSIDE: [&str; 25] = [
     "aes",
     "base64",
     "bincode",
@@ -18,6 +18,7 @@ const PURE_OUTSIDE: [&str; 23] = [
     "hmac",
     "jiff",
     "md-5",
+    "petgraph",
     "quick-xml",
     "regex-lite",
     "roxmltree",
@@ -27,14 +28,25 @@ const PURE_OUTSIDE: [&str; 23] = [
     "sha1",
     "sha2",
     "smallvec",
+    "strsim",
     "thiserror",
     "toml",
     "toml_edit",
 ];
 
 /// Directories of the pure packages.
-const PURE: [&str; 8] =
-    ["config", "config/edit", "membership", "resource-agents", "fencing", "crm", "crm/scheduler", "import"];
+const PURE: [&str; 10] = [
+    "config",
+    "config/edit",
+    "membership",
+    "resource-agents",
+    "fencing",
+    "crm",
+    "crm/api",
+    "crm/cib",
+    "crm/scheduler",
+    "import",
+];
 
 /// Checks every package of the workspace.
 pub fn check(root: &Path, broken: &mut Vec<Broken>) -> Result<()> {

@@ -14,7 +14,7 @@ pub(crate) struct RefusalCounter(Mutex<RefusalCounts>);
 #[derive(Debug, Default)]
 struct RefusalCounts {
     total: u64,
-    told: u32,
+    logged: u32,
     since: Option<Instant>,
 }
 
@@ -24,10 +24,10 @@ impl RefusalCounter {
         let mut counted = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         counted.total += 1;
         if counted.since.is_none_or(|since| since.elapsed() > LOG_WINDOW) {
-            (counted.since, counted.told) = (Some(Instant::now()), 0);
+            (counted.since, counted.logged) = (Some(Instant::now()), 0);
         }
-        counted.told += 1;
-        if counted.told <= MAX_LOGGED {
+        counted.logged += 1;
+        if counted.logged <= MAX_LOGGED {
             tell();
         }
     }
@@ -45,10 +45,10 @@ mod tests {
     #[test]
     fn all_are_counted_and_few_are_told() {
         let refusals = RefusalCounter::default();
-        let mut told = 0;
+        let mut logged = 0;
         for _ in 0..1000 {
-            refusals.count_refusal(|| told += 1);
+            refusals.count_refusal(|| logged += 1);
         }
-        assert_eq!((refusals.total(), told), (1000, MAX_LOGGED));
+        assert_eq!((refusals.total(), logged), (1000, MAX_LOGGED));
     }
 }

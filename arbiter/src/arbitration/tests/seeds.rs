@@ -193,8 +193,8 @@ impl World {
 
     /// A member learns over its ring that another member received the votes.
     fn learn(&mut self, name: Name) {
-        let told = |other: &Node| other.counts && other.installed == self.nodes[name].installed;
-        if self.nodes[name].installed.is_some() && self.nodes.iter().any(told) {
+        let is_informed = |other: &Node| other.counts && other.installed == self.nodes[name].installed;
+        if self.nodes[name].installed.is_some() && self.nodes.iter().any(is_informed) {
             self.nodes[name].counts = true;
         }
     }

@@ -28,26 +28,32 @@ fn ask_of(
 
 #[test]
 fn what_agents_write_is_understood() {
-    use AttributeScope::{Cluster, Life, Node};
+    use AttributeScope::{Cluster, Node, Transient};
     let update = |value: &str| AttributeAction::Update(value.to_owned());
     let query = AttributeAction::Query(None);
     for (line, wanted) in [
-        ("crm_attribute --promotion -v 10", ask_of(Life, None, "master-db", update("10"), QueryOutput::Scope)),
-        ("crm_attribute -p -v -INFINITY", ask_of(Life, None, "master-db", update("-INFINITY"), QueryOutput::Scope)),
-        ("crm_attribute --promotion -D", ask_of(Life, None, "master-db", AttributeAction::Delete, QueryOutput::Scope)),
+        ("crm_attribute --promotion -v 10", ask_of(Transient, None, "master-db", update("10"), QueryOutput::Scope)),
+        (
+            "crm_attribute -p -v -INFINITY",
+            ask_of(Transient, None, "master-db", update("-INFINITY"), QueryOutput::Scope),
+        ),
+        (
+            "crm_attribute --promotion -D",
+            ask_of(Transient, None, "master-db", AttributeAction::Delete, QueryOutput::Scope),
+        ),
         (
             "crm_attribute -p -D -N beta",
-            ask_of(Life, Some("beta"), "master-db", AttributeAction::Delete, QueryOutput::Scope),
+            ask_of(Transient, Some("beta"), "master-db", AttributeAction::Delete, QueryOutput::Scope),
         ),
-        ("crm_attribute -p web -G", ask_of(Life, None, "master-web", query.clone(), QueryOutput::Scope)),
+        ("crm_attribute -p web -G", ask_of(Transient, None, "master-web", query.clone(), QueryOutput::Scope)),
         (
             "crm_master -N beta -l reboot -G --quiet",
-            ask_of(Life, Some("beta"), "master-db", query.clone(), QueryOutput::Value),
+            ask_of(Transient, Some("beta"), "master-db", query.clone(), QueryOutput::Value),
         ),
-        ("crm_master -Q -v 100 -l reboot", ask_of(Life, None, "master-db", update("100"), QueryOutput::Value)),
+        ("crm_master -Q -v 100 -l reboot", ask_of(Transient, None, "master-db", update("100"), QueryOutput::Value)),
         (
             "crm_attribute -l reboot -N beta -n pgsql-status -v HS:alone",
-            ask_of(Life, Some("beta"), "pgsql-status", update("HS:alone"), QueryOutput::Scope),
+            ask_of(Transient, Some("beta"), "pgsql-status", update("HS:alone"), QueryOutput::Scope),
         ),
         (
             "crm_attribute -l forever -N beta -n pgsql-data-status -G -q",
@@ -55,7 +61,7 @@ fn what_agents_write_is_understood() {
         ),
         (
             "crm_attribute -N beta -l reboot --name g-no-grastate --quiet",
-            ask_of(Life, Some("beta"), "g-no-grastate", query.clone(), QueryOutput::Value),
+            ask_of(Transient, Some("beta"), "g-no-grastate", query.clone(), QueryOutput::Value),
         ),
         (
             "crm_attribute --type crm_config --name r_REPL_INFO -s redis_replication -v beta -q",
@@ -67,27 +73,27 @@ fn what_agents_write_is_understood() {
         ),
         (
             "attrd_updater -n pingd -B 1000 -d 5s",
-            ask_of(Life, None, "pingd", update("1000"), QueryOutput::Host { all: false }),
+            ask_of(Transient, None, "pingd", update("1000"), QueryOutput::Host { all: false }),
         ),
         (
             "attrd_updater -n pingd -v -1 -d 5s -q",
-            ask_of(Life, None, "pingd", update("-1"), QueryOutput::Host { all: false }),
+            ask_of(Transient, None, "pingd", update("-1"), QueryOutput::Host { all: false }),
         ),
         (
             "attrd_updater -D -n pingd -d 5s",
-            ask_of(Life, None, "pingd", AttributeAction::Delete, QueryOutput::Host { all: false }),
+            ask_of(Transient, None, "pingd", AttributeAction::Delete, QueryOutput::Host { all: false }),
         ),
         (
             "attrd_updater -n #health-cpu -U red -d 30s",
-            ask_of(Life, None, "#health-cpu", update("red"), QueryOutput::Host { all: false }),
+            ask_of(Transient, None, "#health-cpu", update("red"), QueryOutput::Host { all: false }),
         ),
         (
             "attrd_updater -S status -n cpu -v 4",
-            ask_of(Life, None, "cpu", update("4"), QueryOutput::Host { all: false }),
+            ask_of(Transient, None, "cpu", update("4"), QueryOutput::Host { all: false }),
         ),
         (
             "attrd_updater --query -n openstack_id -N beta",
-            ask_of(Life, Some("beta"), "openstack_id", query, QueryOutput::Host { all: false }),
+            ask_of(Transient, Some("beta"), "openstack_id", query, QueryOutput::Host { all: false }),
         ),
     ] {
         assert_eq!(asked(line), Ok(wanted), "{line}");
@@ -111,14 +117,15 @@ fn what_is_not_understood_says_so_with_the_status_of_the_peer() {
 fn answers_look_as_agents_expect_them() {
     let node = |name: &str| NodeId::new(name).unwrap();
     let notes = |value: &str| BTreeMap::from([("a".to_owned(), value.to_owned())]);
-    let lives = BTreeMap::from([(node("alpha"), notes("1")), (node("beta"), notes("2")), (node("gamma"), [].into())]);
+    let transient =
+        BTreeMap::from([(node("alpha"), notes("1")), (node("beta"), notes("2")), (node("gamma"), [].into())]);
     let mut lasting =
         Attributes { nodes: [(node("alpha"), notes("3"))].into(), cluster: notes("4"), ..Attributes::default() };
     lasting.node_utilization.insert(node("alpha"), notes("5"));
     let answer = |line: &str, place: &str| {
         let wanted = asked(line).unwrap();
         let AttributeAction::Query(default) = &wanted.act else { panic!("{line} is not a query") };
-        let value = runtime_value(&wanted, &node(place), &lives, &lasting).or_else(|| default.clone());
+        let value = runtime_value(&wanted, &node(place), &transient, &lasting).or_else(|| default.clone());
         match format_value(&wanted, value.as_deref()) {
             Ok(reply) => reply.out,
             Err(reply) => format!("{:?}", reply.status),
@@ -145,10 +152,10 @@ fn what_nobody_noted_is_as_the_cluster_file_says() {
                 utilization = { cpu = 4 }\n[properties]\nfencing-enabled = false\n";
     let file = config::parse(text).config.expect("valid");
     let alpha = NodeId::new("alpha").unwrap();
-    let said = |about, name: &str| value_in_file(&file, about, name, &alpha);
-    assert_eq!(said(AttributeScope::Cluster, "stonith-enabled").as_deref(), Some("false"));
-    assert_eq!(said(AttributeScope::Cluster, "fencing-enabled").as_deref(), Some("false"));
-    assert_eq!(said(AttributeScope::Node, "rack").as_deref(), Some("7"));
-    assert_eq!(said(AttributeScope::Utilization, "cpu").as_deref(), Some("4"));
-    assert_eq!(said(AttributeScope::Utilization, "memory"), None);
+    let message = |about, name: &str| value_in_file(&file, about, name, &alpha);
+    assert_eq!(message(AttributeScope::Cluster, "stonith-enabled").as_deref(), Some("false"));
+    assert_eq!(message(AttributeScope::Cluster, "fencing-enabled").as_deref(), Some("false"));
+    assert_eq!(message(AttributeScope::Node, "rack").as_deref(), Some("7"));
+    assert_eq!(message(AttributeScope::Utilization, "cpu").as_deref(), Some("4"));
+    assert_eq!(message(AttributeScope::Utilization, "memory"), None);
 }

@@ -9,9 +9,9 @@ use crate::commands::{Context, name};
 use crate::failure::Failure;
 use crate::render::text::wrap;
 use crate::render::time::format_span;
+use api::control::{ControlRequest, Interruption, Preview, PreviewCommand, RebootAction};
+use api::summary::Summary;
 use config::NodeId;
-use crm::control::{ControlRequest, Interruption, Preview, PreviewCommand, RebootAction};
-use crm::summary::Summary;
 use std::collections::BTreeMap;
 use std::time::Duration;
 

@@ -5,9 +5,9 @@ use crate::client::{Client, REPLY_TIMEOUT};
 use crate::commands::settle::{request_status, request_status_once_joined};
 use crate::commands::{Context, WAIT_TIMEOUT, name};
 use crate::failure::Failure;
+use api::control::{ControlRequest, ControlResponse};
+use api::summary::Summary;
 use config::NodeId;
-use crm::control::{ControlRequest, ControlResponse};
-use crm::summary::Summary;
 use std::time::{Duration, Instant};
 
 /// Timeout for the restart of a daemon. The node that restarts it reports a failure earlier.

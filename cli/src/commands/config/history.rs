@@ -9,8 +9,8 @@ use crate::draft::DraftBase;
 use crate::failure::Failure;
 use crate::render::text::{cell, clean, wrap};
 use crate::render::time::Clock;
-use crm::cib::Revision;
-use crm::control::{ControlRequest, ControlResponse, VersionReport};
+use api::Revision;
+use api::control::{ControlRequest, ControlResponse, VersionReport};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Log {

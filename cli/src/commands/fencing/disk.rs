@@ -100,12 +100,12 @@ fn format_disk(disk: &Path) -> Result<String, String> {
     let (watchdog, message) = (format_duration(watchdog), format_duration(message));
     let mut text = format!("{}: watchdog {watchdog}, msgwait {message}\n", disk.display());
     for (slot, name) in device.slots()? {
-        let said = match device.message(slot, &name)? {
+        let detail = match device.message(slot, &name)? {
             Some(message) if message.from.is_empty() => message.kind.to_string(),
             Some(message) => format!("{} from {}", message.kind, message.from),
             None => "an unknown message".to_owned(),
         };
-        writeln!(text, "  {name}  {said}").expect("a String takes all text");
+        writeln!(text, "  {name}  {detail}").expect("a String takes all text");
     }
     Ok(text)
 }

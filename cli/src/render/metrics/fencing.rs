@@ -2,7 +2,7 @@
 
 use super::page::{MetricKind, Page};
 use super::{Reading, whole_seconds};
-use crm::cib::DeviceReadiness;
+use api::DeviceReadiness;
 
 pub(super) fn add_fencing_metrics(page: &mut Page, reading: &Reading) {
     let summary = &reading.summary;

@@ -1,8 +1,8 @@
 //! Metrics of the links of one node, and of certificates.
 
 use super::page::{MetricKind, Page, to_seconds};
+use api::control::{CertificateReport, LinkReport, RingReport};
 use config::NodeId;
-use crm::control::{CertificateReport, LinkReport, RingReport};
 
 pub(super) fn add_link_metrics(page: &mut Page, node: &NodeId, ring: &RingReport) {
     type Read = fn(&LinkReport) -> f64;

@@ -1,4 +1,4 @@
-//! Primitives, templates, groups, clones and bundles for the scheduler.
+//! Primitives, templates, groups and clones for the scheduler.
 
 use super::super::agent;
 use super::super::fields::Fields;
@@ -7,13 +7,11 @@ use super::{replicas, values};
 use crate::agent::AgentRef;
 use crate::meta::MetaAttributes;
 use crate::operation::{Operation, OperationOptions};
-use crate::option::{BUNDLE, CLONE, GROUP, MOUNT, OPERATION, Opt, PORT, RESOURCE, Section, TEMPLATE};
+use crate::option::{CLONE, GROUP, OPERATION, Opt, RESOURCE, Section, TEMPLATE};
 use crate::position::{ConfigPart, Positions};
 use crate::report::Report;
 use crate::role::Role;
-use crate::written::{
-    AttributeSet, Bundle, BundleContainer, BundlePort, Mount, NetworkOptions, Resource, ResourceKind, Value,
-};
+use crate::written::{AttributeSet, Resource, ResourceKind, Value};
 use std::collections::BTreeMap;
 
 /// A resource and the names of its parts.
@@ -29,7 +27,6 @@ enum DraftKind {
     Primitive,
     Group,
     Clone,
-    Bundle,
     /// Clone of a container with `replicas`, which already has its part.
     Replicas,
 }
@@ -74,17 +71,9 @@ pub(super) fn read(
         let parts = fields.text("resource").map(|text| text.value.to_owned()).into_iter().collect();
         add_draft(&mut drafts, name, resource, parts, DraftKind::Clone, report);
     }
-    for (name, table) in file.named_tables("bundles") {
-        report.unsupported(name.span.clone(), "bundles (use `replicas`)");
-        let fields = Fields::read(&BUNDLE, name.value, name.span.clone(), table, report);
-        let mut resource = read_collective(name.value, &fields, report);
-        resource.kind = ResourceKind::Bundle(Box::new(read_bundle(&fields, report)));
-        let parts = fields.text("primitive").map(|text| text.value.to_owned()).into_iter().collect();
-        add_draft(&mut drafts, name, resource, parts, DraftKind::Bundle, report);
-    }
     let is_replicated =
         |name: &str| drafts.get(&replicas::clone_name(name)).is_some_and(|it| it.shape == DraftKind::Replicas);
-    let collectives = ["groups", "clones", "bundles"].into_iter().flat_map(|table| file.named_tables(table));
+    let collectives = ["groups", "clones"].into_iter().flat_map(|table| file.named_tables(table));
     let names = collectives.map(|(name, _)| name).chain(file.lists("tags").iter().map(|(name, _)| name));
     names.filter(|name| is_replicated(name.value)).for_each(|name| report_second_name(name, report));
     for (name, _) in file.lists("tags").iter().filter(|(name, _)| drafts.contains_key(name.value)) {
@@ -113,7 +102,7 @@ fn add_draft(
 }
 
 fn report_second_name(name: &Located<&str>, report: &mut Report<'_>) {
-    let hint = "names of resources, groups, clones, bundles and tags must be unique; rename one".to_owned();
+    let hint = "names of resources, groups, clones and tags must be unique; rename one".to_owned();
     report.error(name.span.clone(), format!("the name `{}` is used twice", name.value), Some(hint));
 }
 
@@ -121,7 +110,7 @@ fn report_second_name(name: &Located<&str>, report: &mut Report<'_>) {
 fn assemble(mut drafts: BTreeMap<String, ResourceDraft>, file: &Fields<'_>, report: &mut Report<'_>) -> Vec<Resource> {
     let mut shapes: Vec<(String, DraftKind)> = drafts.iter().map(|(name, draft)| (name.clone(), draft.shape)).collect();
     // Inner resources first: a group before the clone that contains it.
-    shapes.sort_by_key(|(_, shape)| matches!(shape, DraftKind::Clone | DraftKind::Bundle));
+    shapes.sort_by_key(|(_, shape)| *shape == DraftKind::Clone);
     for (name, shape) in shapes {
         if matches!(shape, DraftKind::Primitive | DraftKind::Replicas) {
             continue;
@@ -160,11 +149,6 @@ fn assemble(mut drafts: BTreeMap<String, ResourceDraft>, file: &Fields<'_>, repo
                     continue;
                 }
             },
-            DraftKind::Bundle => {
-                if let ResourceKind::Bundle(bundle) = &mut whole.resource.kind {
-                    bundle.primitive = parts.pop();
-                }
-            }
             DraftKind::Primitive | DraftKind::Replicas => {}
         }
         drafts.insert(name, whole);
@@ -175,7 +159,7 @@ fn assemble(mut drafts: BTreeMap<String, ResourceDraft>, file: &Fields<'_>, repo
 }
 
 fn has_resource(file: &Fields<'_>, name: &str) -> bool {
-    ["resources", "groups", "clones", "bundles"]
+    ["resources", "groups", "clones"]
         .iter()
         .any(|table| file.named_tables(table).iter().any(|(at, _)| at.value == name))
 }
@@ -205,15 +189,16 @@ fn read_collective(id: &str, fields: &Fields<'_>, report: &mut Report<'_>) -> Re
     Resource { id: id.to_owned(), meta: read_meta(id, fields, report), params, ..Resource::default() }
 }
 
-/// Meta attribute that makes a virtual machine a guest node. This version does not support guest nodes.
-const GUEST_NODE: &str = "remote-node";
-
+/// Refuses the meta attributes with which Pacemaker defines guests and their contents.
 pub(super) fn report_unsupported_meta(fields: &Fields<'_>, report: &mut Report<'_>) {
-    if fields.given_options().any(|(option, _)| option.name == GUEST_NODE) {
-        report.unsupported(fields.span_of(GUEST_NODE), "guest nodes with `remote-node` (use `guest-of`)");
-    }
-    if fields.supports("meta") && fields.pairs("meta").iter().any(|(name, _)| name.value == GUEST_NODE) {
-        report.unsupported(fields.span_of("meta"), "guest nodes with `remote-node` (use `guest-of`)");
+    for (name, _) in fields.supports("meta").then(|| fields.pairs("meta")).into_iter().flatten() {
+        let hint = match name.value {
+            "remote-node" => "add [nodes.NAME] with role = \"remote\" and `guest-of`",
+            "container" => "relate the two resources with `after` and `with`",
+            _ => continue,
+        };
+        let message = format!("the meta attribute `{}` is not supported", name.value);
+        report.error(name.span.clone(), message, Some(hint.to_owned()));
     }
 }
 
@@ -285,68 +270,13 @@ fn read_operations(id: &str, fields: &Fields<'_>, spots: &mut Positions, report:
 }
 
 fn report_unsupported_options(name: &str, of: &Fields<'_>, report: &mut Report<'_>) {
-    for option in ["start-delay", "interval-origin"] {
+    for option in super::UNSUPPORTED_OPERATION_OPTIONS {
         if of.has(option) {
             report.unsupported(of.span_of(option), &format!("`{option}` of operations"));
         }
-    }
-    if of.given_choice("on-fail") == Some("restart-container") {
-        report.unsupported(of.span_of("on-fail"), "`on-fail = \"restart-container\"`");
     }
     // A resource that failed to stop may still run. If the failure were ignored, the resource could run twice.
     if let ("stop" | "demote", Some("ignore")) = (name, of.given_choice("on-fail")) {
         report.unsupported(of.span_of("on-fail"), &format!("`on-fail = \"ignore\"` of `{name}`"));
     }
-}
-
-fn read_bundle(fields: &Fields<'_>, report: &mut Report<'_>) -> Bundle {
-    let text = |name: &str| fields.text(name).map(|text| text.value.to_owned());
-    let number = |name: &str| fields.given_integer(name).map(|number| number.to_string());
-    let container = BundleContainer {
-        technology: fields.choice("technology").to_owned(),
-        image: text("image").unwrap_or_default(),
-        replicas: number("replicas"),
-        replicas_per_host: number("replicas-per-host"),
-        promoted_max: number("promoted-max"),
-        network: text("network"),
-        options: text("options"),
-        run_command: text("run-command"),
-    };
-    let mut ports = Vec::new();
-    for table in fields.tables("ports") {
-        let of =
-            Fields::read_as(&PORT, format!("a port of {}", fields.subject), table.span.clone(), table.value, report);
-        let text = |name: &str| of.text(name).map(|text| text.value.to_owned());
-        let number = |name: &str| of.given_integer(name).map(|number| number.to_string());
-        let id = text("name").unwrap_or_default();
-        ports.push(BundlePort {
-            id,
-            port: number("port"),
-            internal_port: number("internal-port"),
-            range: text("range"),
-        });
-    }
-    let options = NetworkOptions {
-        ip_range_start: text("ip-range-start"),
-        host_netmask: text("host-netmask"),
-        host_interface: text("host-interface"),
-        control_port: number("control-port"),
-        add_host: fields.given_bool("add-host").map(|yes| yes.to_string()),
-        ports,
-    };
-    let network = (options != NetworkOptions::default()).then_some(options);
-    let mut storage = Vec::new();
-    for table in fields.tables("storage") {
-        let of =
-            Fields::read_as(&MOUNT, format!("storage of {}", fields.subject), table.span.clone(), table.value, report);
-        let text = |name: &str| of.text(name).map(|text| text.value.to_owned());
-        storage.push(Mount {
-            id: text("name").unwrap_or_default(),
-            source_dir: text("source"),
-            source_dir_root: text("source-root"),
-            target_dir: text("target").unwrap_or_default(),
-            options: text("options"),
-        });
-    }
-    Bundle { container, network, storage, primitive: None }
 }

@@ -16,7 +16,7 @@ use config::OperationName;
 
 /// Compares the definition of a primitive with its recorded operations. Stores the required restarts and reloads in the
 /// plan, where [`super::role`] finds them.
-pub fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
+pub(crate) fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
     let facts = plan.facts;
     if facts[resource].removed {
         return;
@@ -96,12 +96,6 @@ fn compare_recurring(
         plan.graph[monitor].because.push(Reason::ParametersChanged);
         true
     } else {
-        let stays = plan.assignment.node(resource) == Some(node);
-        if facts[node].connection.is_some() && (stays || !facts[node].is_guest()) {
-            // A new connection to a remote node restarts all monitors there, even those of resources that will move
-            // away. On a guest node, which restarts with its connection, such resources have ended.
-            plan.add_recurring_action(resource, Task::Monitor, node, interval_ms, false);
-        }
         false
     }
 }
@@ -123,7 +117,7 @@ fn compare_single(plan: &mut Plan<'_, '_>, resource: ResourceIx, node: NodeIx, o
 }
 
 /// Adds the reload of a resource that stays on its node and does not restart.
-pub fn plan_reload(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
+pub(crate) fn plan_reload(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
     let here = &plan.facts[resource];
     let Some(&node) = plan.reload.get(&resource) else { return };
     let stays = plan.assignment.node(resource) == Some(node) && here.on.len() == 1 && plan.is_managed(resource);

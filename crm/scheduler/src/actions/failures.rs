@@ -1,11 +1,10 @@
 //! Clears failure counts: expired ones, and those of removed resources or changed definitions.
 
 use super::Plan;
-use crate::facts::history;
 use crate::graph::{RelationPoint, Task, Terms};
 
 /// Adds the actions that clear failure counts.
-pub fn plan(plan: &mut Plan<'_, '_>) {
+pub(crate) fn plan(plan: &mut Plan<'_, '_>) {
     let facts = plan.facts;
     for (&(resource, node), failure) in &facts.failures.counts {
         let Some(because) = failure.clear.as_ref().filter(|_| plan.is_managed(resource) && facts[node].online) else {
@@ -13,12 +12,6 @@ pub fn plan(plan: &mut Plan<'_, '_>) {
         };
         let clear = plan.add_action(resource, Task::ClearFailures, node, true);
         plan.graph[clear].because.push(because.clone());
-        let reconnects = history::reconnect_interval_ms(facts, resource) > 0;
-        if let Some(connected) = facts[resource].connects.filter(|_| reconnects)
-            && let Some(fence) = plan.fence[connected.at()]
-        {
-            plan.graph.relate_actions(fence, clear, Terms::ORDERED);
-        }
         if facts[resource].removed && facts[resource].parent.is_none() && failure.count > 0 {
             plan.graph.relate(RelationPoint::Action(clear), RelationPoint::Task(resource, Task::Stop), Terms::ORDERED);
         }

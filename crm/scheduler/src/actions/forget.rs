@@ -6,7 +6,7 @@ use crate::index::{NodeIx, ResourceIx};
 use crate::reason::Reason;
 
 /// Adds the actions that delete histories.
-pub fn plan(plan: &mut Plan<'_, '_>) {
+pub(crate) fn plan(plan: &mut Plan<'_, '_>) {
     let facts = plan.facts;
     for resource in facts.all_resources().filter(|&resource| facts[resource].is_primitive()) {
         for (node, because) in &facts[resource].forget {

@@ -16,7 +16,13 @@ use config::AgentRef;
 
 /// Turns a move into a live migration if the resource supports it. `begun` holds the source and target of a migration
 /// that only has to be completed.
-pub fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx, from: NodeIx, to: NodeIx, begun: Option<(NodeIx, NodeIx)>) {
+pub(crate) fn plan(
+    plan: &mut Plan<'_, '_>,
+    resource: ResourceIx,
+    from: NodeIx,
+    to: NodeIx,
+    begun: Option<(NodeIx, NodeIx)>,
+) {
     let facts = plan.facts;
     let here = &facts[resource];
     // Defaults can allow live migration for resources that have no agent for it.

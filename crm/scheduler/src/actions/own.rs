@@ -5,8 +5,8 @@ use crate::graph::{RelationPoint, Task, Terms};
 use crate::index::ResourceIx;
 use crate::role::Role;
 
-/// Relates the actions of a primitive to each other, and to those of the resource that contains it.
-pub fn relate(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
+/// Relates the actions of a primitive to each other.
+pub(crate) fn relate(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
     let facts = plan.facts;
     let graph = &mut plan.graph;
     let of = |task| RelationPoint::Task(resource, task);
@@ -19,9 +19,5 @@ pub fn relate(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
         );
         graph.relate(of(Task::Demote), of(Task::Promote), Terms::redo().without(Terms::REDO));
         graph.relate(of(Task::Start), of(Task::Promote), Terms::mandatory());
-    }
-    if let Some(host) = facts[resource].container {
-        graph.relate(RelationPoint::Task(host, Task::Start), of(Task::Start), Terms::mandatory());
-        graph.relate(of(Task::Stop), RelationPoint::Task(host, Task::Stop), Terms::undo());
     }
 }

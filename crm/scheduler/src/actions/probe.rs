@@ -25,7 +25,7 @@ struct ProbeLimits {
 }
 
 /// Adds the probes of all resources, on the nodes where their state is unknown.
-pub fn plan(plan: &mut Plan<'_, '_>) {
+pub(crate) fn plan(plan: &mut Plan<'_, '_>) {
     if !plan.facts.options.startup_probes {
         return;
     }
@@ -77,13 +77,7 @@ impl ProbeLimits {
 fn is_probed(plan: &Plan<'_, '_>, node: NodeIx) -> bool {
     let here = &plan.facts[node];
     let outlook = plan.outlook(node);
-    // A removed guest is included if its host stops: other resources must wait for that stop.
-    let host_goes = here.container().is_some_and(|host| !stays_up(plan, host));
-    let given_up = here.connection.is_some_and(|connection| plan.facts[connection].removed) && !host_goes;
-    if given_up {
-        return false;
-    }
-    (outlook.online || here.online) && !outlook.unclean && here.discovery
+    (outlook.online || here.online) && !outlook.unclean
 }
 
 /// Probes a resource of any kind on a node, if necessary. Returns `true` if a probe was added.
@@ -99,9 +93,6 @@ fn probe_resource(plan: &mut Plan<'_, '_>, discoveries: &ProbeLimits, resource: 
             any
         }
         Kind::Clone => probe_clone(plan, discoveries, resource, node),
-        Kind::Bundle(_) => super::bundle::probe(plan, resource, node, &mut |plan, part, node| {
-            probe_resource(plan, discoveries, part, node)
-        }),
     }
 }
 
@@ -157,37 +148,9 @@ fn probe_primitive(plan: &mut Plan<'_, '_>, discoveries: &ProbeLimits, resource:
     let facts = plan.facts;
     let here = &facts[resource];
     let on = &facts[node];
-    let inside = here.container.is_some() && here.connects.is_none();
-    // Constraints on a bundle apply to its containers. They do not apply to resources that can run on only one node,
-    // nor to connections, which may run on a different node than their container.
-    let leads_into_bundle = here.connects.is_some_and(|to| facts[to].bundle);
-    let may_look = here.only_on.is_some() || leads_into_bundle || discoveries.allows_probe(facts, resource, node);
+    let may_look = discoveries.allows_probe(facts, resource, node);
     let is_repeated = forget::is_probed_again(plan, resource, node);
-    if here.removed || inside || (here.known_on.contains(&node) && !is_repeated) || !may_look {
-        return false;
-    }
-    if on.is_remote() && (here.fence_device || here.connects.is_some() || hosts_node(facts, resource)) {
-        return false;
-    }
-    if on.bundle && here.only_on.as_ref().is_none_or(|nodes| !nodes.contains(&node)) {
-        return false;
-    }
-    if here.only_on.as_ref().is_some_and(|nodes| !nodes.contains(&node)) {
-        return false;
-    }
-    if let Some(host) = on.container().filter(|&host| !stays_up(plan, host)) {
-        // An unknown instance on the guest node ends with its host, or cannot exist because the host is down.
-        // (Resources in a bundle wait for its containers anyway; see [`crate::order::bundle`].)
-        let runs = facts[host].role.is_running();
-        if runs || !on.bundle {
-            let certain = if runs { Task::Stop } else { Task::Monitor };
-            let top = crate::constraint::name::below_bundle(facts, resource);
-            plan.graph.relate(
-                RelationPoint::Task(host, certain),
-                RelationPoint::Task(top, Task::Start),
-                Terms::ORDERED,
-            );
-        }
+    if here.removed || (here.known_on.contains(&node) && !is_repeated) || !may_look {
         return false;
     }
     let probe = plan.add_action(resource, Task::Monitor, node, true);
@@ -199,8 +162,7 @@ fn probe_primitive(plan: &mut Plan<'_, '_>, discoveries: &ProbeLimits, resource:
     };
     plan.graph[probe].because.push(Reason::Unknown { resource: here.id.clone(), node: on.name.clone() });
     let top = facts.clone_of(resource).filter(|&top| facts[top].is_clone()).unwrap_or(resource);
-    // If a node cannot be probed yet, the resource does not start, unless an instance already runs. Remote nodes
-    // without a connection are not probed at all.
+    // If a node cannot be probed yet, the resource does not start, unless an instance already runs.
     let holds_up =
         !plan.graph[probe].possible && facts.primitives(top).into_iter().all(|part| !facts[part].role.is_running());
     let terms = if holds_up { Terms::ORDERED | Terms::THEN_WANTS_POSSIBLE } else { Terms::ORDERED };
@@ -209,23 +171,11 @@ fn probe_primitive(plan: &mut Plan<'_, '_>, discoveries: &ProbeLimits, resource:
     true
 }
 
-/// Returns `true` if the host of a guest runs and stays on its node. A host that is starting contains nothing yet.
-fn stays_up(plan: &Plan<'_, '_>, host: ResourceIx) -> bool {
-    let here = &plan.facts[host];
-    let to = plan.assignment.node(host);
-    here.role.is_running() && here.recover.is_none() && to.is_some_and(|to| here.on.contains(&to))
-}
-
-/// Returns `true` if a resource is the host of a guest node (not of a node inside a bundle).
-fn hosts_node(facts: &Facts<'_>, resource: ResourceIx) -> bool {
-    facts[resource].contents.iter().any(|&inside| facts[inside].connects.is_some_and(|node| !facts[node].bundle))
-}
-
 /// Orders the stops of dependents after the probes of the resource that they depend on, if the dependents start again.
 /// Stops implied by fencing do not wait. (Actions that wait for the stop of a resource also wait for its probes; see
 /// [`crate::order`].) These relations affect only the timing, so they are added when the set of actions is known.
 /// `starts` marks the resources with a planned start, including starts that turned out to be impossible.
-pub fn relate(relating: &mut EdgeBuilder<'_, '_>, constraints: &Constraints, starts: &[bool]) {
+pub(crate) fn relate(relating: &mut EdgeBuilder<'_, '_>, constraints: &Constraints, starts: &[bool]) {
     let (facts, graph) = (relating.facts, &*relating.graph);
     let done = |task: Task| {
         let all = (0..graph.actions.len()).map(ActionIx::new);
@@ -252,16 +202,14 @@ pub fn relate(relating: &mut EdgeBuilder<'_, '_>, constraints: &Constraints, sta
         for dependent in
             waiting.entry(resource).or_insert_with(|| dependents.stopped_dependents(facts, resource)).iter()
         {
-            if facts[resource].container != Some(*dependent) {
-                stops[dependent.at()].iter().for_each(|&stop| relating.edges.add(probe, stop, Terms::ORDERED));
-            }
+            stops[dependent.at()].iter().for_each(|&stop| relating.edges.add(probe, stop, Terms::ORDERED));
         }
     }
 }
 
 /// Returns for each resource whether a start on any node is planned.
 #[must_use]
-pub fn planned_starts(facts: &Facts<'_>, graph: &Graph) -> Vec<bool> {
+pub(crate) fn planned_starts(facts: &Facts<'_>, graph: &Graph) -> Vec<bool> {
     let somewhere = |&start: &ActionIx| graph[start].key.node.is_some();
     facts.all_resources().map(|resource| graph.tasks(resource, Task::Start).any(|start| somewhere(&start))).collect()
 }
@@ -301,7 +249,7 @@ impl<'d> Dependents<'d> {
         stops: &[Vec<ActionIx>],
         starts: &'d [bool],
     ) -> Dependents<'d> {
-        let then = list_dependents(facts, constraints, to);
+        let then = list_dependents(facts, constraints);
         let stopped: Vec<bool> = stops.iter().map(|stops| !stops.is_empty()).collect();
         let leads = find_leading(facts, &then, &stopped);
         Dependents { then, to, starts, stopped, leads, seen: vec![0; facts.resources.len()], search: 0 }
@@ -345,7 +293,7 @@ impl<'d> Dependents<'d> {
 }
 
 /// Returns the dependents of each resource. The instances of a cloned group start when the clone as a whole starts.
-fn list_dependents(facts: &Facts<'_>, constraints: &Constraints, to: &[Option<NodeIx>]) -> Vec<Vec<Dependent>> {
+fn list_dependents(facts: &Facts<'_>, constraints: &Constraints) -> Vec<Vec<Dependent>> {
     let mut then: Vec<Vec<Dependent>> = vec![Vec::new(); facts.resources.len()];
     for order in &constraints.orders {
         let restarts = order.kind == OrderKind::Optional && facts.follows_restarts(order.then);
@@ -356,7 +304,7 @@ fn list_dependents(facts: &Facts<'_>, constraints: &Constraints, to: &[Option<No
             && (facts[order.first].is_primitive() || facts[order.first].is_clone())
             && order.then_task == Task::Start
         {
-            let beside = facts[order.then].is_collective() && facts[order.then].meta.interleave;
+            let beside = facts[order.then].is_clone() && facts[order.then].meta.interleave;
             then[order.first.at()].push(Dependent { resource: order.then, beside, member: false });
         }
     }
@@ -369,23 +317,6 @@ fn list_dependents(facts: &Facts<'_>, constraints: &Constraints, to: &[Option<No
         for neighbours in facts[group].children.windows(2) {
             let dependent = Dependent { resource: neighbours[1], beside: false, member: true };
             then[neighbours[0].at()].push(dependent);
-        }
-    }
-    for resource in facts.all_resources() {
-        if let Some(host) = facts[resource].container {
-            then[host.at()].push(Dependent { resource, beside: false, member: false });
-        }
-        // Resources on a guest node start after its host.
-        if let Some(host) =
-            to[resource.at()].filter(|&node| !facts[node].bundle).and_then(|node| facts[node].container())
-        {
-            then[host.at()].push(Dependent { resource, beside: false, member: false });
-        }
-        // Resources in a bundle start after all its containers are probed.
-        let inside = facts[resource].children.iter().find(|&&child| facts[child].is_clone());
-        if let (Kind::Bundle(replicas), Some(&inside)) = (&facts[resource].kind, inside) {
-            let dependent = Dependent { resource: inside, beside: false, member: false };
-            replicas.iter().for_each(|replica| then[replica.container.at()].push(dependent));
         }
     }
     then

@@ -16,7 +16,7 @@ use crate::situation::{OperationHistory, OperationStatus, ResourceHistory};
 use config::OperationName;
 
 /// Adds the recurring monitors of a primitive.
-pub fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
+pub(crate) fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
     let facts = plan.facts;
     let here = &facts[resource];
     let left_alone = here.blocked.is_some() || plan.assignment.frozen[resource.at()].is_some();
@@ -57,7 +57,11 @@ fn is_ambiguous(plan: &Plan<'_, '_>, resource: ResourceIx, interval_ms: u64) -> 
 
 /// Returns the recurring operations that are recorded as active on a node, since the last start or stop.
 #[must_use]
-pub fn active_operations<'f>(facts: &'f Facts<'_>, resource: ResourceIx, node: NodeIx) -> Vec<&'f OperationHistory> {
+pub(crate) fn active_operations<'f>(
+    facts: &'f Facts<'_>,
+    resource: ResourceIx,
+    node: NodeIx,
+) -> Vec<&'f OperationHistory> {
     let histories = facts[resource].history.iter().filter(|(on, _)| *on == node);
     histories.flat_map(|(_, history)| active_in_history(history)).collect()
 }
@@ -96,7 +100,7 @@ fn monitor_running(plan: &mut Plan<'_, '_>, resource: ResourceIx, node: NodeIx, 
     };
     let is_active = is_active(plan, resource, node, interval_ms);
     if !right {
-        // A new connection to the node does not restart monitors of another role.
+        // A changed definition does not restart monitors of another role.
         if let Some(monitor) =
             plan.graph.find(ActionKey { interval_ms, ..ActionKey::on_node(resource, Task::Monitor, node) })
         {
@@ -171,7 +175,7 @@ fn monitor_stopped(plan: &mut Plan<'_, '_>, resource: ResourceIx, interval_ms: u
 }
 
 /// Adds the cancellation of a recurring monitor.
-pub fn cancel_monitor(
+pub(crate) fn cancel_monitor(
     plan: &mut Plan<'_, '_>,
     resource: ResourceIx,
     node: NodeIx,

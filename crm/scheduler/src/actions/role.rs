@@ -43,7 +43,7 @@ struct RoleChange {
 }
 
 /// Adds the starts, stops, promotions, demotions and migrations of a primitive.
-pub fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
+pub(crate) fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
     let change = compare_roles(plan, resource);
     bring_down(plan, &change);
     if change.role <= change.next && plan.facts[resource].blocked.is_none() {
@@ -274,7 +274,7 @@ fn target_reason(plan: &Plan<'_, '_>, change: &RoleChange) -> Reason {
             let on = change.on.first().copied();
             on.and_then(|on| demotion_reason(plan, change.resource, on)).unwrap_or(Reason::NotPromoted)
         }
-        next => Reason::Wished(next),
+        next => Reason::Assigned(next),
     }
 }
 

@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 
 /// Returns the primitives that must restart, but in a later transition.
 #[must_use]
-pub fn delayed_restarts(plan: &Plan<'_, '_>) -> BTreeSet<ResourceIx> {
+pub(crate) fn delayed_restarts(plan: &Plan<'_, '_>) -> BTreeSet<ResourceIx> {
     let mut delayed = BTreeSet::new();
     if plan.restart.is_empty() {
         return delayed;
@@ -86,7 +86,7 @@ fn is_numbered_down(plan: &Plan<'_, '_>, instance: ResourceIx) -> bool {
 
 /// Warns of instances that keep their old definition because another one failed.
 #[must_use]
-pub fn stopped_warning(facts: &Facts<'_>, delayed: &BTreeSet<ResourceIx>) -> Option<String> {
+pub(crate) fn stopped_warning(facts: &Facts<'_>, delayed: &BTreeSet<ResourceIx>) -> Option<String> {
     let name = &facts[*delayed.first()?].base;
     let nodes: BTreeSet<&str> =
         delayed.iter().flat_map(|&it| &facts[it].on).map(|&node| facts[node].name.as_str()).collect();

@@ -8,10 +8,10 @@ use crate::index::ActionIx;
 use crate::reason::Reason;
 
 /// Adds the shutdown of every member that requested it and is not fenced.
-pub fn plan(plan: &mut Plan<'_, '_>) {
+pub(crate) fn plan(plan: &mut Plan<'_, '_>) {
     for node in plan.facts.all_nodes() {
         let here = &plan.facts[node];
-        if here.shutdown && here.online && !here.is_remote() && plan.fence[node.at()].is_none() {
+        if here.shutdown && here.online && plan.fence[node.at()].is_none() {
             let shutdown = plan.graph.ensure(ActionKey::node(Task::Shutdown, node), Carrier::Cluster, true);
             plan.graph[shutdown].because.push(Reason::Leaving(here.name.clone()));
         }
@@ -34,7 +34,7 @@ fn order_dc_last(plan: &mut Plan<'_, '_>) {
 
 /// Orders the shutdown of a node after all stops on it. If a stop is impossible (the resource is blocked, or frozen by
 /// a lost ticket), so is the shutdown. Unmanaged resources may keep running.
-pub fn relate(facts: &Facts<'_>, assignment: &Assignment, graph: &mut Graph) {
+pub(crate) fn relate(facts: &Facts<'_>, assignment: &Assignment, graph: &mut Graph) {
     let stops: Vec<(ActionIx, ActionIx)> = (0..graph.actions.len())
         .map(ActionIx::new)
         .filter(|&at| graph[at].key.task == Task::Stop)

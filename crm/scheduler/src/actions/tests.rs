@@ -3,8 +3,8 @@
 use crate::graph::Carrier;
 use crate::schedule::Schedule;
 use crate::situation::{
-    AttributeSet, Configuration, Node, Operation, OperationHistory, OperationStatus, Resource, ResourceHistory,
-    ResourceKind, Situation, operation_named,
+    AttributeSet, Configuration, Node, Operation, OperationHistory, OperationStatus, Presence, Resource,
+    ResourceHistory, ResourceKind, Situation, operation_named,
 };
 use config::{AgentRef, OperationName, OperationOptions, Options};
 use std::sync::Arc;
@@ -95,7 +95,12 @@ impl World {
 
     fn lost(mut self, node: &str) -> World {
         let status = self.situation.status.iter_mut().find(|status| status.name == node).expect("node has a status");
-        (status.member, status.peer) = (Some(false), Some(false));
+        status.presence = Presence::Lost;
+        self
+    }
+
+    fn leaving(mut self, node: &str) -> World {
+        self.situation.status.iter_mut().filter(|it| it.name == node).for_each(|it| it.shutdown = Some(1_000_000_000));
         self
     }
 
@@ -219,7 +224,7 @@ fn what_ran_on_a_fenced_node_is_stopped_by_the_fencing() {
 #[test]
 fn a_node_leaves_when_everything_on_it_is_stopped() {
     let world = World::new(NO_FENCING).primitive("web", &[], &[]).runs("web", &[("start", 0, 0)]);
-    let plan = world.attribute("n1", "shutdown", "1000000000").plan();
+    let plan = world.leaving("n1").plan();
     assert_eq!(plan, ["do_shutdown node n1", "start web n2", "stop web n1"]);
 }
 
@@ -242,13 +247,13 @@ fn without_quorum_nothing_starts() {
 fn what_is_blocked_holds_up_the_shutdown_of_its_node() {
     let blocked = [("start", 0, 0), ("stop", 0, 1)];
     let world = World::new(NO_FENCING).primitive("web", &[], &[]).runs("web", &blocked);
-    assert_eq!(world.attribute("n1", "shutdown", "1000000000").plan(), Vec::<String>::new());
+    assert_eq!(world.leaving("n1").plan(), Vec::<String>::new());
 }
 
 #[test]
 fn the_coordinator_leaves_last() {
-    let world = World::new(NO_FENCING).attribute("n1", "shutdown", "1000000000");
-    let schedule = crate::schedule(&world.attribute("n2", "shutdown", "1000000000").situation);
+    let world = World::new(NO_FENCING).leaving("n1");
+    let schedule = crate::schedule(&world.leaving("n2").situation);
     let of = |node: &str| schedule.actions.iter().find(|it| it.node.as_deref() == Some(node)).expect("shuts down");
     assert_eq!(of("n1").after, [of("n2").id]);
 }

@@ -9,7 +9,7 @@ use crate::reason::Reason;
 
 /// Adds the unfencing of every online node that is not shutting down. It is needed if the node was never unfenced;
 /// [`repeat_unfencing`] adds further cases.
-pub fn plan_unfencing(plan: &mut Plan<'_, '_>) {
+pub(crate) fn plan_unfencing(plan: &mut Plan<'_, '_>) {
     let facts = plan.facts;
     if !facts.options.fencing_enabled || !facts.unfencing {
         return;
@@ -18,7 +18,7 @@ pub fn plan_unfencing(plan: &mut Plan<'_, '_>) {
         let here = &facts[node];
         let outlook = plan.outlook(node);
         let there = outlook.online && !outlook.unclean && !here.pending && !here.shutdown;
-        if here.is_guest() || !there || plan.fence[node.at()].is_some() {
+        if !there || plan.fence[node.at()].is_some() {
             continue;
         }
         let unfence = plan.graph.ensure(ActionKey::node(Task::Unfence, node), Carrier::Fencing, here.unfenced_at == 0);
@@ -28,7 +28,7 @@ pub fn plan_unfencing(plan: &mut Plan<'_, '_>) {
 }
 
 /// Repeats the unfencing of nodes on which a fence device runs whose definition changed.
-pub fn repeat_unfencing(plan: &mut Plan<'_, '_>) {
+pub(crate) fn repeat_unfencing(plan: &mut Plan<'_, '_>) {
     let facts = plan.facts;
     for resource in facts.all_resources().filter(|&resource| facts[resource].unfences) {
         let restarted = plan.restart.contains(&resource).then_some(&facts[resource].on);
@@ -42,7 +42,7 @@ pub fn repeat_unfencing(plan: &mut Plan<'_, '_>) {
 }
 
 /// Relates the unfencing of a node to the starts, probes and stops of resources that require it, and of the devices.
-pub fn relate(facts: &Facts<'_>, graph: &mut Graph) {
+pub(crate) fn relate(facts: &Facts<'_>, graph: &mut Graph) {
     for at in (0..graph.actions.len()).map(ActionIx::new) {
         let key = graph[at].key;
         let (Some(resource), Some(node)) = (key.resource, key.node) else { continue };

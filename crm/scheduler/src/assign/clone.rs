@@ -5,13 +5,12 @@ use super::draft::Draft;
 use super::ledger::ScoreCause;
 use super::score::{MANDATORY, NEVER};
 use crate::constraint::Colocation;
-use crate::facts::resource::Kind;
 use crate::index::{NodeIx, ResourceIx};
 use crate::role::Role;
 
 impl Draft<'_> {
     /// Chooses nodes and roles for the instances of a clone.
-    pub fn assign_clone(&mut self, clone: ResourceIx, prefer: Option<NodeIx>, stop_if_fail: bool) {
+    pub(crate) fn assign_clone(&mut self, clone: ResourceIx, prefer: Option<NodeIx>, stop_if_fail: bool) {
         if self.placed.is_assigned(clone) || self.progress.set_assigning(clone, true) {
             return;
         }
@@ -39,7 +38,7 @@ impl Draft<'_> {
     }
 
     /// Applies a colocation with a clone: with its promoted instances, the instance on the same node, or all instances.
-    pub fn colocate_with_clone(&mut self, dependent: ResourceIx, clone: ResourceIx, of: &Colocation) {
+    pub(crate) fn colocate_with_clone(&mut self, dependent: ResourceIx, clone: ResourceIx, of: &Colocation) {
         if !self.placed.is_assigned(clone) {
             return;
         }
@@ -73,12 +72,12 @@ impl Draft<'_> {
         }
         let free = instances.into_iter().filter(|&instance| !self.is_blocked(instance));
         let hosts: Vec<(NodeIx, i32)> = free.filter_map(|it| self.placed.node(it)).map(|node| (node, 0)).collect();
-        self.allow_only(dependent, clone, of, &hosts);
+        self.allow_only(dependent, of, &hosts);
     }
 
-    /// Applies a colocation with the instance or container on the node of `dependent`. Without one, a mandatory
+    /// Applies a colocation with the instance on the node of `dependent`. Without one, a mandatory
     /// colocation leaves `dependent` without a node.
-    pub fn colocate_with_counterpart(&mut self, dependent: ResourceIx, collective: ResourceIx, of: &Colocation) {
+    pub(crate) fn colocate_with_counterpart(&mut self, dependent: ResourceIx, collective: ResourceIx, of: &Colocation) {
         match self.counterpart(dependent, collective, None) {
             Some(instance) => self.colocate_dependent(dependent, instance, of),
             None if of.score.is_mandatory() => self.set_node(dependent, None, true),
@@ -93,35 +92,28 @@ impl Draft<'_> {
         dependent.is_clone() && dependent.meta.interleave && per_node == primary.meta.clone_node_max
     }
 
-    /// Returns the clone instance or bundle container on the node of `resource`. If `resource` has no node yet, its
+    /// Returns the clone instance on the node of `resource`. If `resource` has no node yet, its
     /// possible nodes are searched, best first.
-    pub fn counterpart(&self, resource: ResourceIx, collective: ResourceIx, role: Option<Role>) -> Option<ResourceIx> {
+    pub(crate) fn counterpart(
+        &self,
+        resource: ResourceIx,
+        collective: ResourceIx,
+        role: Option<Role>,
+    ) -> Option<ResourceIx> {
         if let Some(node) = self.placed.node(resource) {
-            return self.instance_on(collective, self.counterpart_node(resource, collective, node), role);
+            return self.instance_on(collective, node, role);
         }
         let nodes = self.placed.sorted_nodes(self.scores.row(resource), None);
         nodes.into_iter().find_map(|node| self.instance_on(collective, node, role))
     }
 
     /// Returns `true` if an instance with the required role is at the location of `dependent`, which has a node.
-    pub fn has_neighbour(&self, dependent: ResourceIx, clone: ResourceIx, of: &Colocation) -> bool {
+    pub(crate) fn has_neighbour(&self, dependent: ResourceIx, clone: ResourceIx, of: &Colocation) -> bool {
         let Some(node) = self.placed.node(dependent).filter(|_| of.node_attribute.is_some()) else {
             return self.counterpart(dependent, clone, of.primary_role).is_some();
         };
-        let nodes = self.facts.all_nodes().filter(|&other| self.is_same_place(of, (node, dependent), (other, clone)));
+        let nodes = self.facts.all_nodes().filter(|&other| self.is_same_place(of, node, other));
         nodes.into_iter().any(|other| self.instance_on(clone, other, of.primary_role).is_some())
-    }
-
-    /// Returns the node on which a counterpart of `resource` must run. If `resource` is inside a bundle and the
-    /// counterpart is a container of another bundle, this is the node of its own container.
-    fn counterpart_node(&self, resource: ResourceIx, collective: ResourceIx, node: NodeIx) -> NodeIx {
-        let inside = self.facts[node].bundle && self.facts[self.facts.top_level(resource)].is_bundle();
-        match self.facts[node].container() {
-            Some(container) if inside && self.facts[collective].is_bundle() => {
-                self.placed.node(container).unwrap_or(node)
-            }
-            _ => node,
-        }
     }
 
     fn instance_on(&self, collective: ResourceIx, node: NodeIx, role: Option<Role>) -> Option<ResourceIx> {
@@ -130,9 +122,6 @@ impl Draft<'_> {
                 && role.is_none_or(|role| role == self.role_next(instance))
                 && !self.is_blocked(instance)
         };
-        match &self.facts[collective].kind {
-            Kind::Bundle(replicas) => replicas.iter().map(|replica| replica.container).find(|&it| fits(it)),
-            _ => self.placed.children(collective).iter().copied().find(|&it| fits(it)),
-        }
+        self.placed.children(collective).iter().copied().find(|&it| fits(it))
     }
 }

@@ -8,17 +8,9 @@ use crate::index::{NodeIx, ResourceIx};
 use crate::role::Role;
 use std::borrow::Cow;
 
-/// Location that two nodes must share to satisfy a colocation.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum ColocationPlace<'d> {
-    Node(NodeIx),
-    /// Value of the colocation's node attribute.
-    Value(Option<&'d str>),
-}
-
 /// Property of the dependent that a colocation affects.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum ColocationEffect {
+pub(super) enum ColocationEffect {
     /// Neither node nor role at the moment.
     Nothing,
     /// Node of the dependent.
@@ -29,20 +21,20 @@ pub enum ColocationEffect {
 
 /// Side of a colocation.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum ColocationSide {
+pub(super) enum ColocationSide {
     Dependent,
     Primary,
 }
 
 impl<'d> Draft<'d> {
     /// Returns a colocation by its index.
-    pub fn colocation(&self, at: u32) -> &'d Colocation {
+    pub(super) fn colocation(&self, at: u32) -> &'d Colocation {
         &self.constraints.colocations[at as usize]
     }
 
     /// Returns the colocations that have `resource` on this side, most important first: its own, and those of its
     /// parents that apply to it. Usually this is a single list, which is borrowed.
-    pub fn colocations(&self, resource: ResourceIx, end: ColocationSide) -> Cow<'d, [u32]> {
+    pub(super) fn colocations(&self, resource: ResourceIx, end: ColocationSide) -> Cow<'d, [u32]> {
         if self.facts[resource].is_primitive() && self.facts[resource].parent.is_none() {
             return Cow::Borrowed(self.own_colocations(resource, end));
         }
@@ -73,16 +65,6 @@ impl<'d> Draft<'d> {
             Kind::Clone => {
                 self.collect_own(here, end, list);
                 self.collect_parents(here, origin, end, list);
-            }
-            Kind::Bundle(replicas) => {
-                let container = replicas.iter().any(|replica| replica.container == origin);
-                let promoting = self.facts[here].children.iter().any(|&part| {
-                    let inside = part == origin || self.facts[origin].parent == Some(part);
-                    inside && self.progress.is_promoting(part)
-                });
-                if here == origin || container || promoting {
-                    self.collect_own(here, end, list);
-                }
             }
         }
     }
@@ -145,16 +127,13 @@ impl<'d> Draft<'d> {
         });
     }
 
-    /// Returns `true` if the scores of the dependent affect the choice of the primary's node. A connection into a
-    /// bundle does not move a running container, because any node can establish it. A disabled resource does not
-    /// push others away.
-    pub fn has_influence(&self, of: &Colocation) -> bool {
+    /// Returns `true` if the scores of the dependent affect the choice of the primary's node. A disabled resource does
+    /// not push others away.
+    pub(crate) fn has_influence(&self, of: &Colocation) -> bool {
         if of.score.value() < 0 && self.is_disabled(of.dependent) {
             return false;
         }
-        let active = || self.facts.active_on(of.primary).len();
-        let travels = colocation::can_leave_container(self.facts, of.dependent) && !self.facts[of.primary].failed;
-        !(travels && active() == 1) && (of.influence || active() == 0)
+        of.influence || self.facts.active_on(of.primary).is_empty()
     }
 
     /// Returns `true` if all parts of a resource are managed and must stay stopped, whatever their scores are.
@@ -166,33 +145,12 @@ impl<'d> Draft<'d> {
         !self.facts.any_part(resource, &is_wanted)
     }
 
-    /// Returns the location of `node` for a colocation of `resource`. For colocations with a bundle, a node inside the
-    /// bundle counts as the node that runs its container.
-    fn colocation_place(&self, node: NodeIx, attribute: Option<&str>, resource: ResourceIx) -> ColocationPlace<'d> {
-        let mut node = node;
-        if let Some(container) = self.facts[node].container() {
-            let inside = self.facts[node].bundle && self.facts.top_level(resource) == self.facts.top_level(container);
-            if (inside || self.facts[resource].meta.attribute_target_host)
-                && let Some(host) = self.placed.node(container)
-            {
-                node = host;
-            }
+    /// Returns `true` if a colocation treats two nodes as the same location.
+    pub(crate) fn is_same_place(&self, of: &Colocation, node: NodeIx, other: NodeIx) -> bool {
+        match &of.node_attribute {
+            None => node == other,
+            Some(name) => self.facts[node].attributes.get(name) == self.facts[other].attributes.get(name),
         }
-        match attribute {
-            None => ColocationPlace::Node(node),
-            Some(name) => ColocationPlace::Value(self.facts[node].attributes.get(name).map(String::as_str)),
-        }
-    }
-
-    /// Returns `true` if a colocation treats two nodes, each given with its resource, as the same location.
-    pub fn is_same_place(
-        &self,
-        of: &Colocation,
-        (node, resource): (NodeIx, ResourceIx),
-        (other, beside): (NodeIx, ResourceIx),
-    ) -> bool {
-        let attribute = of.node_attribute.as_deref();
-        self.colocation_place(node, attribute, resource) == self.colocation_place(other, attribute, beside)
     }
 
     /// Returns what a colocation affects at this time. `dependent` is the colocation's dependent, or a part of it.
@@ -209,7 +167,12 @@ impl<'d> Draft<'d> {
     }
 
     /// Like [`Draft::current_effect`], as if the primary had a node and the dependent had none.
-    pub fn potential_effect(&self, dependent: ResourceIx, primary: ResourceIx, of: &Colocation) -> ColocationEffect {
+    pub(crate) fn potential_effect(
+        &self,
+        dependent: ResourceIx,
+        primary: ResourceIx,
+        of: &Colocation,
+    ) -> ColocationEffect {
         let instance = self.resource_with_role(dependent);
         let promotable = self.facts[instance].parent.is_some_and(|parent| self.is_promotable_clone(parent));
         if of.dependent_role >= Some(Role::Unpromoted) && promotable && self.placed.is_assigned(instance) {
@@ -226,19 +189,15 @@ impl<'d> Draft<'d> {
     }
 
     /// Returns `true` if a resource is a promotable clone.
-    pub fn is_promotable_clone(&self, resource: ResourceIx) -> bool {
+    pub(crate) fn is_promotable_clone(&self, resource: ResourceIx) -> bool {
         self.facts[resource].is_clone() && self.facts[resource].is_promotable()
     }
 
-    /// Returns the resource that holds the role: for a cloned member its group, for a container its inner instance.
-    pub fn resource_with_role(&self, resource: ResourceIx) -> ResourceIx {
+    /// Returns the resource that holds the role: for a cloned member its group.
+    pub(crate) fn resource_with_role(&self, resource: ResourceIx) -> ResourceIx {
         let Some(parent) = self.facts[resource].parent else { return resource };
         match &self.facts[parent].kind {
             Kind::Group if self.facts[parent].parent.is_some() => parent,
-            Kind::Bundle(replicas) => {
-                let replica = replicas.iter().find(|replica| replica.container == resource);
-                replica.and_then(|replica| replica.child).unwrap_or(resource)
-            }
             _ => resource,
         }
     }
@@ -262,7 +221,7 @@ impl<'d> Draft<'d> {
         for (node, total) in self.facts.all_nodes().zip(&mut row).filter(|(_, total)| **total != ABSENT) {
             match target {
                 None => add_to(total, -score),
-                Some(target) if self.is_same_place(of, (node, dependent), (target, primary)) => {
+                Some(target) if self.is_same_place(of, node, target) => {
                     if score < MANDATORY {
                         add_to(total, score);
                     }
@@ -284,7 +243,7 @@ impl<'d> Draft<'d> {
         // No instance is promoted next to a primary that is banned from its node and stays only because it cannot move.
         let target = self.placed.node(primary);
         let target = target.filter(|&node| !required || !matches!(self.scores[(primary, node)], NEVER..0));
-        if !target.is_some_and(|target| self.is_same_place(of, (node, dependent), (target, primary))) {
+        if !target.is_some_and(|target| self.is_same_place(of, node, target)) {
             if required {
                 self.priority[instance.at()] = NEVER;
             }
@@ -299,28 +258,27 @@ impl<'d> Draft<'d> {
     }
 
     /// Forbids all nodes that share no location with one of `hosts`, and adds the scores of `hosts` to the others.
-    pub fn allow_only(&mut self, dependent: ResourceIx, primary: ResourceIx, of: &Colocation, hosts: &[(NodeIx, i32)]) {
+    pub(crate) fn allow_only(&mut self, dependent: ResourceIx, of: &Colocation, hosts: &[(NodeIx, i32)]) {
         for node in self.facts.all_nodes() {
             let score = self.scores[(dependent, node)];
             if score != ABSENT {
-                let host = hosts.iter().find(|(host, _)| self.is_same_place(of, (node, dependent), (*host, primary)));
+                let host = hosts.iter().find(|(host, _)| self.is_same_place(of, node, *host));
                 self.scores[(dependent, node)] = host.map_or(NEVER, |&(_, of_host)| add(score, of_host));
             }
         }
     }
 
     /// Applies a colocation with a primary of any kind to the scores or the promotion priority of `dependent`.
-    pub fn colocate(&mut self, dependent: ResourceIx, primary: ResourceIx, of: &Colocation) {
+    pub(crate) fn colocate(&mut self, dependent: ResourceIx, primary: ResourceIx, of: &Colocation) {
         match &self.facts[primary].kind {
             Kind::Primitive => self.colocate_with_primitive(dependent, primary, of),
             Kind::Group => self.colocate_with_group(dependent, primary, of),
             Kind::Clone => self.colocate_with_clone(dependent, primary, of),
-            Kind::Bundle(_) => self.colocate_with_bundle(dependent, primary, of),
         }
     }
 
     /// Like [`Draft::colocate`], for a dependent of any kind. In a colocated group, the first member decides.
-    pub fn colocate_dependent(&mut self, dependent: ResourceIx, primary: ResourceIx, of: &Colocation) {
+    pub(crate) fn colocate_dependent(&mut self, dependent: ResourceIx, primary: ResourceIx, of: &Colocation) {
         let here = &self.facts[dependent];
         if !here.is_group() {
             self.colocate(dependent, primary, of);

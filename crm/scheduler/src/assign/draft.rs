@@ -14,14 +14,12 @@ use crate::role::Role;
 use config::Score;
 
 /// Assignment under construction. Vectors are indexed by [`ResourceIx`] unless stated otherwise.
-pub struct Draft<'d> {
+pub(super) struct Draft<'d> {
     pub facts: &'d Facts<'d>,
     pub constraints: &'d Constraints,
     pub scores: ScoreTable,
     pub placed: Placements<'d>,
     pub progress: Progress,
-    /// Set if at least one node runs in a virtual machine or container.
-    pub has_guests: bool,
     /// Current role of each primitive.
     pub role: Vec<Role>,
     /// Target role; `Unknown` means that the resource runs if it gets a node.
@@ -52,7 +50,7 @@ pub struct Draft<'d> {
 
 impl<'d> Draft<'d> {
     /// Creates a draft with empty node lists and no decisions.
-    pub fn new(facts: &'d Facts<'d>, constraints: &'d Constraints) -> Draft<'d> {
+    pub(super) fn new(facts: &'d Facts<'d>, constraints: &'d Constraints) -> Draft<'d> {
         let count = facts.resources.len();
         let promoted = |at: &usize| constraints.locations[*at].role == Some(Role::Promoted);
         let next_role = |next: &(Role, Box<Reason>)| next.0;
@@ -62,7 +60,6 @@ impl<'d> Draft<'d> {
             scores: ScoreTable::new(count, facts.nodes.len()),
             placed: Placements::new(facts),
             progress: Progress::new(count),
-            has_guests: facts.nodes.iter().any(|node| node.container().is_some()),
             role: facts.resources.iter().map(|it| it.role).collect(),
             next_role: facts
                 .resources
@@ -84,22 +81,22 @@ impl<'d> Draft<'d> {
     }
 
     /// Adds to the score of a node for a resource and all its parts.
-    pub fn add_score(&mut self, resource: ResourceIx, node: NodeIx, score: i32) {
+    pub(crate) fn add_score(&mut self, resource: ResourceIx, node: NodeIx, score: i32) {
         self.facts.each_part(resource, &mut |part| self.scores.add(part, node, score));
     }
 
     /// Forbids every node to a resource and all its parts.
-    pub fn forbid_all_nodes(&mut self, resource: ResourceIx) {
+    pub(crate) fn forbid_all_nodes(&mut self, resource: ResourceIx) {
         self.facts.each_part(resource, &mut |part| self.scores.row_mut(part).fill(NEVER));
     }
 
     /// Returns the current role of a resource: the highest one of its parts.
-    pub fn role_now(&self, resource: ResourceIx) -> Role {
+    pub(crate) fn role_now(&self, resource: ResourceIx) -> Role {
         self.highest_role(resource, &self.role)
     }
 
     /// Returns the target role of a resource: the highest one of its parts.
-    pub fn role_next(&self, resource: ResourceIx) -> Role {
+    pub(crate) fn role_next(&self, resource: ResourceIx) -> Role {
         self.highest_role(resource, &self.next_role)
     }
 
@@ -110,12 +107,12 @@ impl<'d> Draft<'d> {
     }
 
     /// Returns `true` if a resource or one of its parts is blocked or frozen.
-    pub fn is_blocked(&self, resource: ResourceIx) -> bool {
+    pub(super) fn is_blocked(&self, resource: ResourceIx) -> bool {
         self.facts.any_part(resource, &|part| self.facts[part].blocked.is_some() || self.frozen[part.at()].is_some())
     }
 
     /// Adds a reason for the node of a resource, or for the lack of one. Duplicates are ignored.
-    pub fn add_reason(&mut self, resource: ResourceIx, reason: Reason) {
+    pub(crate) fn add_reason(&mut self, resource: ResourceIx, reason: Reason) {
         let reasons = &mut self.reasons[resource.at()];
         if !reasons.contains(&reason) {
             reasons.push(reason);
@@ -123,7 +120,7 @@ impl<'d> Draft<'d> {
     }
 
     /// Returns the finished assignment.
-    pub fn finish(mut self) -> Assignment {
+    pub(super) fn finish(mut self) -> Assignment {
         if let Some(ledger) = &self.ledger {
             ledger.restore_scores(&mut self.scores);
         }

@@ -6,7 +6,12 @@ use crate::index::{NodeIx, ResourceIx};
 
 impl Draft<'_> {
     /// Chooses a node for each member in order. Returns the node of a colocated group.
-    pub fn assign_group(&mut self, group: ResourceIx, prefer: Option<NodeIx>, stop_if_fail: bool) -> Option<NodeIx> {
+    pub(crate) fn assign_group(
+        &mut self,
+        group: ResourceIx,
+        prefer: Option<NodeIx>,
+        stop_if_fail: bool,
+    ) -> Option<NodeIx> {
         if self.placed.is_assigned(group) {
             return self.placed.node(group);
         }
@@ -29,7 +34,7 @@ impl Draft<'_> {
 
     /// Applies a colocation with a group. A mandatory one depends on the last member, which requires all others; an
     /// optional one depends on the node of the first.
-    pub fn colocate_with_group(&mut self, dependent: ResourceIx, group: ResourceIx, of: &Colocation) {
+    pub(crate) fn colocate_with_group(&mut self, dependent: ResourceIx, group: ResourceIx, of: &Colocation) {
         if !self.placed.is_assigned(group) {
             return;
         }

@@ -9,7 +9,7 @@ use std::borrow::Cow;
 
 /// Parameters for merging the scores of colocated resources.
 #[derive(Clone, Copy)]
-pub struct ScoreMerge {
+pub(super) struct ScoreMerge {
     /// Resource whose node is chosen.
     pub target: ResourceIx,
     /// `Primary` to merge the scores of dependents, and then of their dependents; `Dependent` for those of primaries.
@@ -25,7 +25,7 @@ pub struct ScoreMerge {
 impl Draft<'_> {
     /// Merges the scores of a dependent into those of `target`, the primary or one of its parts, if the colocation has
     /// influence. A node that is forbidden to the dependent of a clone stays available for the clone's instances.
-    pub fn add_dependent_scores(&mut self, of: &Colocation, target: ResourceIx) {
+    pub(crate) fn add_dependent_scores(&mut self, of: &Colocation, target: ResourceIx) {
         if !self.has_influence(of) {
             return;
         }
@@ -42,7 +42,13 @@ impl Draft<'_> {
 
     /// Adds the scores of `source` to `row`, then those of the resources colocated with `source`, each multiplied by
     /// the colocation scores along the chain. Without a colocation, the scores of `source` itself are not added.
-    pub fn merge_scores(&mut self, row: &mut [i32], source: ResourceIx, of: Option<&Colocation>, merge: ScoreMerge) {
+    pub(crate) fn merge_scores(
+        &mut self,
+        row: &mut [i32],
+        source: ResourceIx,
+        of: Option<&Colocation>,
+        merge: ScoreMerge,
+    ) {
         if !self.progress.begin_merge(source) {
             return;
         }
@@ -108,7 +114,7 @@ impl Draft<'_> {
     /// resources, only forbidden and mandatory nodes count. Clones follow none, because they run on several nodes.
     fn merge_primaries(&mut self, row: &mut [i32], source: ResourceIx, merge: ScoreMerge) {
         let target = &self.facts[merge.target];
-        if target.is_collective() || self.facts.clone_of(merge.target).is_some() {
+        if target.is_clone() || self.facts.clone_of(merge.target).is_some() {
             return;
         }
         let mut before = None;
@@ -125,7 +131,7 @@ impl Draft<'_> {
             }
             before.get_or_insert_with(|| row.to_vec());
             if assigned {
-                self.require_node_of(row, of, merge.target);
+                self.require_node_of(row, of);
             } else if !self.progress.count_merge() {
                 break;
             } else if of.implied {
@@ -147,11 +153,11 @@ impl Draft<'_> {
     }
 
     /// Forbids all nodes except that of an assigned primary, if it is a primitive or group.
-    fn require_node_of(&self, row: &mut [i32], of: &Colocation, target: ResourceIx) {
-        let single = !self.facts[of.primary].is_collective();
+    fn require_node_of(&self, row: &mut [i32], of: &Colocation) {
+        let single = !self.facts[of.primary].is_clone();
         let Some(node) = self.placed.node(of.primary).filter(|_| single) else { return };
         for (other, total) in self.facts.all_nodes().zip(row).filter(|(_, total)| counts(**total)) {
-            if !self.is_same_place(of, (other, target), (node, of.primary)) {
+            if !self.is_same_place(of, other, node) {
                 *total = NEVER;
             }
         }
@@ -179,7 +185,7 @@ impl Draft<'_> {
             }
             *total = sum;
         };
-        if of.node_attribute.is_none() && !self.has_guests {
+        if of.node_attribute.is_none() {
             // Each node is a separate location.
             let nodes = row.iter_mut().zip(scores).zip(self.placed.usable_nodes());
             for ((total, &score), &usable) in nodes.filter(|((total, _), _)| counts(**total)) {
@@ -188,7 +194,7 @@ impl Draft<'_> {
             return;
         }
         for (node, total) in self.facts.all_nodes().zip(row).filter(|(_, total)| counts(**total)) {
-            add_one(total, self.best_score(scores, source, of, (node, merge.target)));
+            add_one(total, self.best_score(scores, of, node));
         }
     }
 
@@ -230,10 +236,10 @@ impl Draft<'_> {
     }
 
     /// Returns the best score of the usable nodes that share a location with `node`.
-    fn best_score(&self, scores: &[i32], source: ResourceIx, of: &Colocation, node: (NodeIx, ResourceIx)) -> i32 {
+    fn best_score(&self, scores: &[i32], of: &Colocation, node: NodeIx) -> i32 {
         let mut best = NEVER;
         for (other, &score) in self.facts.all_nodes().zip(scores) {
-            if score > best && self.placed.is_usable(other) && self.is_same_place(of, node, (other, source)) {
+            if score > best && self.placed.is_usable(other) && self.is_same_place(of, node, other) {
                 best = score;
             }
         }

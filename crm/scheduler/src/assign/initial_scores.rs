@@ -3,25 +3,18 @@
 use super::draft::Draft;
 use super::ledger::ScoreCause;
 use super::score::{ABSENT, MANDATORY, NEVER, add};
-use crate::constraint::{Location, name};
-use crate::facts::bundle::Replica;
+use crate::constraint::Location;
 use crate::facts::failure;
-use crate::facts::resource::Kind;
 use crate::index::{NodeIx, ResourceIx};
 use crate::reason::Reason;
 use crate::situation::Discovery;
 use config::Score;
-use std::collections::BTreeSet;
 
 impl Draft<'_> {
     /// Sets all scores that do not depend on the placement of other resources.
-    pub fn set_initial_scores(&mut self) {
+    pub(crate) fn set_initial_scores(&mut self) {
         self.list_nodes();
         self.note_cause(|| ScoreCause::Listed);
-        self.list_nodes_in_bundles();
-        self.note_cause(|| ScoreCause::Home);
-        self.apply_containers();
-        self.apply_guest_orders();
         self.apply_bans();
         self.apply_health();
         for (at, location) in self.constraints.locations.iter().enumerate() {
@@ -38,108 +31,20 @@ impl Draft<'_> {
         self.apply_exclusive_discovery();
     }
 
-    /// In a symmetric cluster, allows all nodes to every resource, except nodes inside bundles and removed nodes.
+    /// In a symmetric cluster, allows all nodes to every resource.
     fn list_nodes(&mut self) {
         let written = &self.facts.situation.configuration.nodes;
         let nodes: Vec<(NodeIx, i32)> = self
             .facts
             .all_nodes()
-            .filter(|&node| !self.facts[node].bundle && !self.is_node_removed(node))
             .map(|node| (node, written.iter().find(|written| written.name == self.facts[node].name)))
             .map(|(node, written)| (node, written.map_or(0, |written| written.score.value())))
             .collect();
         for resource in self.facts.all_resources() {
-            // The implicit connection to a guest has no constraints of its own and follows its host.
-            let here = &self.facts[resource];
-            if self.facts.options.symmetric_cluster || (here.implicit && here.connects.is_some()) {
+            if self.facts.options.symmetric_cluster {
                 nodes.iter().for_each(|&(node, score)| self.scores[(resource, node)] = score);
             }
         }
-    }
-
-    fn list_nodes_in_bundles(&mut self) {
-        let facts = self.facts;
-        let replicas = facts.resources.iter().filter_map(|resource| match &resource.kind {
-            Kind::Bundle(replicas) => Some(replicas),
-            Kind::Primitive | Kind::Group | Kind::Clone => None,
-        });
-        for replica in replicas.flatten() {
-            self.forbid_configured_node(replica);
-            if let (Some(child), Some(node)) = (replica.child, replica.node) {
-                self.list_node_inside(child, node);
-            }
-        }
-    }
-
-    /// Forbids the node inside a container, if it is also configured as a node, to the resources before the bundle. It
-    /// is reserved for the bundle's inner resource.
-    fn forbid_configured_node(&mut self, replica: &Replica) {
-        let (Some(node), Some(connection)) = (replica.node, replica.connection) else { return };
-        if self.is_node_configured(node) && self.facts.options.symmetric_cluster {
-            (0..connection.at()).for_each(|earlier| self.scores[(ResourceIx::new(earlier), node)] = NEVER);
-        }
-    }
-
-    fn is_node_configured(&self, node: NodeIx) -> bool {
-        let name = &self.facts[node].name;
-        self.facts.situation.configuration.nodes.iter().any(|written| written.name == *name)
-    }
-
-    /// Returns `true` for a remote node that is known only from the status, because its connection was removed.
-    fn is_node_removed(&self, node: NodeIx) -> bool {
-        match self.facts[node].connection.map(|connection| &self.facts[connection]) {
-            Some(connection) => connection.removed || connection.connects != Some(node),
-            None => self.facts[node].is_remote() && !self.is_node_configured(node),
-        }
-    }
-
-    /// Restricts the inner resource of a container to the node inside the container.
-    fn list_node_inside(&mut self, child: ResourceIx, node: NodeIx) {
-        const SCORE_INSIDE: i32 = 500;
-        self.scores.row_mut(child).fill(ABSENT);
-        self.scores[(child, node)] = SCORE_INSIDE;
-        if let Some(clone) = self.facts[child].parent {
-            self.scores[(clone, node)] = NEVER;
-        }
-    }
-
-    /// Restricts connections, fence devices and the hosts of guest nodes to members, and resources in a container to
-    /// the node that the container provides. Unmanaged resources are skipped, because they cannot move.
-    fn apply_containers(&mut self) {
-        for resource in self.facts.all_resources() {
-            let here = &self.facts[resource];
-            if !here.managed {
-                continue;
-            }
-            if here.connects.is_some() || here.fence_device {
-                self.allow_members_only(resource);
-            }
-            let Some(container) = here.container else { continue };
-            if let Some(node) = here.connects {
-                if !self.facts[node].bundle {
-                    self.allow_members_only(container);
-                }
-                continue;
-            }
-            let connected = |of: ResourceIx| self.facts[of].connects;
-            let inside = connected(container)
-                .or_else(|| self.facts[container].contents.iter().find_map(|&content| connected(content)));
-            if let Some(node) = inside {
-                let others = self.facts.all_nodes().filter(|&other| other != node);
-                others.for_each(|other| self.scores.forbid(resource, other));
-                self.note_cause(|| ScoreCause::LivesElsewhere);
-            }
-        }
-    }
-
-    fn allow_members_only(&mut self, resource: ResourceIx) {
-        let inside_bundle = self.facts[resource].connects.is_some_and(|node| self.facts[node].bundle);
-        for node in self.facts.all_nodes() {
-            if self.facts[node].connection.is_some() || (inside_bundle && self.facts[node].is_remote()) {
-                self.scores.forbid(resource, node);
-            }
-        }
-        self.note_cause(|| ScoreCause::MembersOnly);
     }
 
     /// Forbids nodes because of recorded failures or unusable agents, and all nodes to removed resources that must
@@ -185,13 +90,6 @@ impl Draft<'_> {
     /// gets all of them, because it decides for the others.
     fn apply_location(&mut self, resource: ResourceIx, location: &Location, extent: LocationExtent) {
         let here = &self.facts[resource];
-        if let Kind::Bundle(replicas) = &here.kind {
-            self.apply_location_to_one(resource, location, LocationExtent::Full);
-            for part in replicas.iter().flat_map(|replica| [Some(replica.container), replica.address]).flatten() {
-                self.apply_location(part, location, LocationExtent::Full);
-            }
-            return;
-        }
         self.apply_location_to_one(resource, location, extent);
         let together = here.is_group() && here.meta.collocated;
         let held = together && here.children.first().is_some_and(|&first| self.held_node(first).is_some());
@@ -218,7 +116,7 @@ impl Draft<'_> {
     /// Restricts resources with exclusive discovery to the nodes that their location constraints name.
     fn apply_exclusive_discovery(&mut self) {
         for resource in self.facts.all_resources() {
-            let top = name::below_bundle(self.facts, resource);
+            let top = self.facts.top_level(resource);
             if self.scores.is_exclusive(resource) || self.scores.is_exclusive(top) {
                 self.scores.forbid_unnamed(resource);
             }
@@ -256,19 +154,14 @@ impl Draft<'_> {
 
     /// Forbids nodes with too many failures. For an anonymous clone, this applies to all instances.
     fn apply_failures(&mut self) {
-        let failed = self.facts.failures.counts.keys();
-        let counted: BTreeSet<(ResourceIx, NodeIx)> = failed
-            .flat_map(|&(resource, node)| [Some(resource), self.facts[resource].container].map(|of| (of, node)))
-            .filter_map(|(resource, node)| Some((resource?, node)))
-            .collect();
-        for (resource, node) in counted {
+        for &(resource, node) in self.facts.failures.counts.keys() {
             let cleared = self.facts.failures.get(resource, node).is_some_and(|failures| failures.clear.is_some());
             if cleared || !self.has_failed_too_often(resource, node) {
                 continue;
             }
-            let top = name::below_bundle(self.facts, resource);
+            let top = self.facts.top_level(resource);
             let shared = self.facts[top].is_clone() && !self.facts[resource].unique;
-            let failures = failure::failures_against(self.facts, resource, node);
+            let failures = self.facts.failures.count(resource, node).min(failure::INFINITE);
             let node_name = self.facts[node].name.clone();
             self.add_reason(resource, Reason::TooManyFailures { node: node_name, count: failures });
             self.add_score(if shared { top } else { resource }, node, NEVER);
@@ -278,13 +171,13 @@ impl Draft<'_> {
     }
 
     /// Returns `true` if the failures of a resource on a node, none ignored, have reached its migration threshold.
-    pub fn has_failed_too_often(&self, resource: ResourceIx, node: NodeIx) -> bool {
+    pub(crate) fn has_failed_too_often(&self, resource: ResourceIx, node: NodeIx) -> bool {
         let here = &self.facts[resource];
         let threshold = here.meta.migration_threshold.unwrap_or(i64::from(MANDATORY));
         if threshold == 0 || here.failure_ignored {
             return false;
         }
-        let failures = failure::failures_against(self.facts, resource, node);
+        let failures = self.facts.failures.count(resource, node).min(failure::INFINITE);
         failures > 0 && failures >= threshold
     }
 

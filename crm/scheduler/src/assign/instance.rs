@@ -1,4 +1,4 @@
-//! Instances of a clone or bundle: their number is limited, and running instances keep their nodes if possible.
+//! Instances of a clone: their number is limited, and running instances keep their nodes if possible.
 
 use super::draft::Draft;
 use super::ledger::ScoreCause;
@@ -7,7 +7,13 @@ use crate::index::{NodeIx, ResourceIx};
 
 impl Draft<'_> {
     /// Chooses nodes for up to `most` instances, with up to `per_node` on each node.
-    pub fn assign_instances(&mut self, collective: ResourceIx, instances: &[ResourceIx], most: i64, per_node: i64) {
+    pub(crate) fn assign_instances(
+        &mut self,
+        collective: ResourceIx,
+        instances: &[ResourceIx],
+        most: i64,
+        per_node: i64,
+    ) {
         let can_have = |&node: &NodeIx| self.scores[(collective, node)] != ABSENT && self.placed.is_usable(node);
         let nodes = self.facts.all_nodes().filter(can_have).count();
         *self.placed.instance_counts(collective) = vec![0; self.facts.nodes.len()];
@@ -95,12 +101,12 @@ impl Draft<'_> {
     }
 
     /// Returns `true` if all primitives in a resource are managed.
-    pub fn is_managed(&self, resource: ResourceIx) -> bool {
+    pub(super) fn is_managed(&self, resource: ResourceIx) -> bool {
         self.facts.primitives(resource).iter().all(|part| self.managed[part.at()])
     }
 
     /// Returns the node that a resource or one of its parts keeps regardless of scores, because it is unmanaged.
-    pub fn held_node(&self, resource: ResourceIx) -> Option<NodeIx> {
+    pub(crate) fn held_node(&self, resource: ResourceIx) -> Option<NodeIx> {
         let parts = self.facts.primitives(resource);
         parts.into_iter().filter(|part| !self.managed[part.at()]).find_map(|part| self.facts.current_node(part))
     }
@@ -188,7 +194,7 @@ impl Draft<'_> {
         chosen
     }
 
-    /// Forbids nodes that are unusable, forbidden to the clone or bundle, or full.
+    /// Forbids nodes that are unusable, forbidden to the clone, or full.
     fn forbid_full_nodes(&mut self, collective: ResourceIx, instance: ResourceIx, per_node: u32) {
         for node in self.facts.all_nodes() {
             // This includes nodes that are not on the list: `ABSENT` is negative.

@@ -1,4 +1,4 @@
-//! Order in which the instances of a clone or bundle are assigned.
+//! Order in which the instances of a clone are assigned.
 
 use super::colocation::ColocationSide;
 use super::draft::Draft;
@@ -8,8 +8,8 @@ use crate::index::{NodeIx, ResourceIx};
 use std::cmp::Ordering;
 
 impl Draft<'_> {
-    /// Sorts the instances of one clone or bundle in the order in which they get their nodes.
-    pub fn sort_instances(&mut self, instances: Vec<ResourceIx>) -> Vec<ResourceIx> {
+    /// Sorts the instances of one clone in the order in which they get their nodes.
+    pub(crate) fn sort_instances(&mut self, instances: Vec<ResourceIx>) -> Vec<ResourceIx> {
         // Insertion sort, because the comparison merges scores and therefore modifies the draft.
         let mut sorted: Vec<SortCriteria> = Vec::with_capacity(instances.len());
         for instance in instances {
@@ -21,7 +21,7 @@ impl Draft<'_> {
     }
 
     /// Compares two instances; the lesser one is assigned first.
-    pub fn compare_instances(&mut self, one: ResourceIx, other: ResourceIx) -> Ordering {
+    pub(crate) fn compare_instances(&mut self, one: ResourceIx, other: ResourceIx) -> Ordering {
         let (one, other) = (self.sort_criteria(one), self.sort_criteria(other));
         self.compare_criteria(&one, &other)
     }
@@ -59,7 +59,7 @@ impl Draft<'_> {
         by_state.then_with(|| self.compare_by_colocation(one.instance, here, there)).then_with(by_number)
     }
 
-    /// Compares two nodes by the scores of the resources that are colocated with the clone or bundle of `instance`.
+    /// Compares two nodes by the scores of the resources that are colocated with the clone of `instance`.
     fn compare_by_colocation(&mut self, instance: ResourceIx, one: NodeIx, other: NodeIx) -> Ordering {
         let Some(parent) = self.facts[instance].parent else { return Ordering::Equal };
         let mut row = vec![ABSENT; self.facts.nodes.len()];
@@ -88,7 +88,7 @@ struct SortCriteria {
     instance: ResourceIx,
     /// Number of nodes on which the instance is active.
     active: usize,
-    /// Set if the current node is not forbidden to the clone or bundle.
+    /// Set if the current node is not forbidden to the clone.
     allowed: bool,
     /// Current node, if it is allowed.
     current: Option<NodeIx>,

@@ -10,14 +10,6 @@ use crate::reason::Reason;
 pub enum ScoreCause {
     /// Symmetric cluster: every node is allowed, with the score configured for the node.
     Listed,
-    /// Inner resource of a bundle: it runs only on the node in its own container.
-    Home,
-    /// Connections, fence devices and hosts of guests run on members of the cluster only.
-    MembersOnly,
-    /// The resource runs only on the node that its container provides.
-    LivesElsewhere,
-    /// The host of the guest starts after the resource, so the resource cannot run in the guest.
-    HostWaits,
     /// Location constraint, by its index in [`crate::constraint::Constraints::locations`].
     Location(usize),
     /// Health of the node.
@@ -58,8 +50,6 @@ pub enum ScoreCause {
     NoRoom,
     /// The maximum number of instances is reached.
     EnoughInstances,
-    /// The container of a connection is on a remote node, which only one member can reach.
-    Container,
 }
 
 /// Change of the score of a node for a resource.
@@ -79,7 +69,7 @@ pub struct ScoreChange {
 
 /// Score changes of the watched resources.
 #[derive(Debug, Default)]
-pub struct Ledger {
+pub(crate) struct Ledger {
     watched: Vec<ResourceIx>,
     /// Scores of the watched resources when the last cause was recorded.
     seen: Vec<Vec<i32>>,
@@ -91,12 +81,12 @@ pub struct Ledger {
 
 impl Ledger {
     /// Returns the changes of node scores and the changes of promotion scores, both in order.
-    pub fn entries(self) -> (Vec<ScoreChange>, Vec<ScoreChange>) {
+    pub(crate) fn entries(self) -> (Vec<ScoreChange>, Vec<ScoreChange>) {
         (self.entries, self.promotions)
     }
 
     /// Restores the scores with which the nodes of the watched resources were chosen.
-    pub fn restore_scores(&self, scores: &mut ScoreTable) {
+    pub(crate) fn restore_scores(&self, scores: &mut ScoreTable) {
         let watched = self.watched.iter().zip(&self.seen).zip(&self.closed);
         for ((&resource, seen), _) in watched.filter(|(_, closed)| **closed) {
             scores.row_mut(resource).copy_from_slice(seen);
@@ -106,14 +96,14 @@ impl Ledger {
 
 impl Draft<'_> {
     /// Starts to record the score changes of these resources.
-    pub fn start_ledger(&mut self, watched: Vec<ResourceIx>) {
+    pub(crate) fn start_ledger(&mut self, watched: Vec<ResourceIx>) {
         let seen = watched.iter().map(|&resource| self.scores.row(resource).to_vec()).collect();
         let closed = vec![false; watched.len()];
         self.ledger = Some(Box::new(Ledger { watched, seen, closed, ..Ledger::default() }));
     }
 
     /// Ends the record of node scores for a clone's instances. The choice of promoted instances reuses these scores.
-    pub fn close_ledger(&mut self, clone: ResourceIx) {
+    pub(crate) fn close_ledger(&mut self, clone: ResourceIx) {
         let Some(ledger) = &mut self.ledger else { return };
         for (&watched, closed) in ledger.watched.iter().zip(&mut ledger.closed) {
             *closed |= self.facts.any_part(clone, &|part| part == watched);
@@ -121,7 +111,7 @@ impl Draft<'_> {
     }
 
     /// Records a change of the promotion score of an instance on its node.
-    pub fn note_promotion(
+    pub(crate) fn note_promotion(
         &mut self,
         resource: ResourceIx,
         node: NodeIx,
@@ -134,7 +124,7 @@ impl Draft<'_> {
     }
 
     /// Records the cause of all score changes since the last call.
-    pub fn note_cause(&mut self, cause: impl FnOnce() -> ScoreCause) {
+    pub(crate) fn note_cause(&mut self, cause: impl FnOnce() -> ScoreCause) {
         let Some(ledger) = &mut self.ledger else { return };
         let cause = cause();
         let watched = ledger.watched.iter().zip(&mut ledger.seen).zip(&ledger.closed);
@@ -149,12 +139,12 @@ impl Draft<'_> {
     }
 
     /// Returns the number of recorded score changes, for [`Draft::shorten_ledger`].
-    pub fn ledger_length(&self) -> usize {
+    pub(crate) fn ledger_length(&self) -> usize {
         self.ledger.as_ref().map_or(0, |ledger| ledger.entries.len())
     }
 
     /// Removes all recorded score changes after the first `length`. The scores must already be restored.
-    pub fn shorten_ledger(&mut self, length: usize) {
+    pub(crate) fn shorten_ledger(&mut self, length: usize) {
         let Some(ledger) = &mut self.ledger else { return };
         ledger.entries.truncate(length);
         let watched = ledger.watched.iter().zip(&mut ledger.seen).zip(&ledger.closed);

@@ -8,7 +8,7 @@ use crate::facts::Facts;
 use crate::index::{NodeIx, ResourceIx};
 
 /// Nodes chosen so far, and the expected state and remaining capacity of all nodes.
-pub struct Placements<'d> {
+pub(super) struct Placements<'d> {
     facts: &'d Facts<'d>,
     /// By resource: set if the assignment is decided, with or without a node.
     assigned: Vec<bool>,
@@ -16,7 +16,7 @@ pub struct Placements<'d> {
     node: Vec<Option<(NodeIx, i32)>>,
     /// By resource: members, instances or parts, in the order of their assignment.
     children: Vec<Vec<ResourceIx>>,
-    /// By clone or bundle: number of instances on each node, counted during the assignment.
+    /// By clone: number of instances on each node, counted during the assignment.
     instances: Vec<Vec<u32>>,
     /// By node: expected state, and whether the node can run resources in this state.
     outlook: Vec<Outlook>,
@@ -30,7 +30,7 @@ pub struct Placements<'d> {
 
 impl<'d> Placements<'d> {
     /// Creates placements without any assignment, with the current state of all nodes.
-    pub fn new(facts: &'d Facts<'d>) -> Placements<'d> {
+    pub(super) fn new(facts: &'d Facts<'d>) -> Placements<'d> {
         let (resources, nodes) = (facts.resources.len(), facts.nodes.len());
         let mut by_name: Vec<NodeIx> = facts.all_nodes().collect();
         by_name.sort_by(|&one, &other| facts[one].name.cmp(&facts[other].name));
@@ -56,43 +56,43 @@ impl<'d> Placements<'d> {
     }
 
     /// Returns the expected state of a node.
-    pub fn outlook(&self, node: NodeIx) -> Outlook {
+    pub(super) fn outlook(&self, node: NodeIx) -> Outlook {
         self.outlook[node.at()]
     }
 
     /// Sets the expected state of a node, which determines whether it can run resources.
-    pub fn set_outlook(&mut self, node: NodeIx, outlook: Outlook) {
+    pub(crate) fn set_outlook(&mut self, node: NodeIx, outlook: Outlook) {
         self.outlook[node.at()] = outlook;
         self.usable[node.at()] = outlook.trouble(&self.facts[node]).is_none();
     }
 
     /// Returns `true` if a node can run resources, regardless of scores.
-    pub fn is_usable(&self, node: NodeIx) -> bool {
+    pub(super) fn is_usable(&self, node: NodeIx) -> bool {
         self.usable[node.at()]
     }
 
     /// Returns [`Placements::is_usable`] of every node.
-    pub fn usable_nodes(&self) -> &[bool] {
+    pub(crate) fn usable_nodes(&self) -> &[bool] {
         &self.usable
     }
 
     /// Returns `true` if at least one usable node is not forbidden in a row of scores.
-    pub fn has_usable_node(&self, row: &[i32]) -> bool {
+    pub(crate) fn has_usable_node(&self, row: &[i32]) -> bool {
         row.iter().zip(&self.usable).any(|(&score, &usable)| score >= 0 && usable)
     }
 
     /// Returns `true` if the assignment of a resource is decided, with or without a node.
-    pub fn is_assigned(&self, resource: ResourceIx) -> bool {
+    pub(crate) fn is_assigned(&self, resource: ResourceIx) -> bool {
         self.assigned[resource.at()]
     }
 
     /// Returns the node of a resource: its own, or that of the first child that has one.
-    pub fn node(&self, resource: ResourceIx) -> Option<NodeIx> {
+    pub(super) fn node(&self, resource: ResourceIx) -> Option<NodeIx> {
         self.node_and_score(resource).map(|(node, _)| node)
     }
 
     /// Like [`Placements::node`], with the score of the node at the time of the choice.
-    pub fn node_and_score(&self, resource: ResourceIx) -> Option<(NodeIx, i32)> {
+    pub(crate) fn node_and_score(&self, resource: ResourceIx) -> Option<(NodeIx, i32)> {
         if self.facts[resource].is_primitive() {
             return self.node[resource.at()];
         }
@@ -100,7 +100,7 @@ impl<'d> Placements<'d> {
     }
 
     /// Assigns a primitive to a node with this score, or to none.
-    pub fn assign(&mut self, primitive: ResourceIx, choice: Option<(NodeIx, i32)>) {
+    pub(super) fn assign(&mut self, primitive: ResourceIx, choice: Option<(NodeIx, i32)>) {
         self.unassign(primitive);
         self.assigned[primitive.at()] = true;
         self.node[primitive.at()] = choice;
@@ -110,13 +110,13 @@ impl<'d> Placements<'d> {
         }
     }
 
-    /// Marks a group, clone or bundle as assigned, after all its parts.
-    pub fn mark_assigned(&mut self, resource: ResourceIx) {
+    /// Marks a group or clone as assigned, after all its parts.
+    pub(crate) fn mark_assigned(&mut self, resource: ResourceIx) {
         self.assigned[resource.at()] = true;
     }
 
     /// Reverts the assignment of a resource and all its parts.
-    pub fn unassign(&mut self, resource: ResourceIx) {
+    pub(crate) fn unassign(&mut self, resource: ResourceIx) {
         self.facts.each_part(resource, &mut |part| {
             self.assigned[part.at()] = false;
             if let Some((node, _)) = self.node[part.at()].take() {
@@ -127,32 +127,32 @@ impl<'d> Placements<'d> {
     }
 
     /// Returns the members, instances or parts of a resource in the order of their assignment.
-    pub fn children(&self, resource: ResourceIx) -> &[ResourceIx] {
+    pub(super) fn children(&self, resource: ResourceIx) -> &[ResourceIx] {
         &self.children[resource.at()]
     }
 
     /// Sets the order of a clone's instances.
-    pub fn set_order(&mut self, clone: ResourceIx, instances: Vec<ResourceIx>) {
+    pub(crate) fn set_order(&mut self, clone: ResourceIx, instances: Vec<ResourceIx>) {
         self.children[clone.at()] = instances;
     }
 
-    /// Returns the number of instances of a clone or bundle on each node. The caller updates it.
-    pub fn instance_counts(&mut self, collective: ResourceIx) -> &mut Vec<u32> {
+    /// Returns the number of instances of a clone on each node. The caller updates it.
+    pub(crate) fn instance_counts(&mut self, collective: ResourceIx) -> &mut Vec<u32> {
         &mut self.instances[collective.at()]
     }
 
-    /// Returns the number of instances of a clone or bundle on a node.
-    pub fn instances_on(&self, collective: ResourceIx, node: NodeIx) -> u32 {
+    /// Returns the number of instances of a clone on a node.
+    pub(crate) fn instances_on(&self, collective: ResourceIx, node: NodeIx) -> u32 {
         self.instances[collective.at()][node.at()]
     }
 
     /// Returns the remaining capacities of all nodes.
-    pub fn capacities(&self) -> &Capacities {
+    pub(crate) fn capacities(&self) -> &Capacities {
         &self.capacities
     }
 
     /// Returns the node of each primitive and the expected state of each node.
-    pub fn into_parts(self) -> (Vec<Option<NodeIx>>, Vec<Outlook>) {
+    pub(crate) fn into_parts(self) -> (Vec<Option<NodeIx>>, Vec<Outlook>) {
         (self.node.into_iter().map(|choice| choice.map(|(node, _)| node)).collect(), self.outlook)
     }
 }

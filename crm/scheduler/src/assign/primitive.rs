@@ -13,18 +13,19 @@ use crate::role::Role;
 use config::OperationName;
 
 impl Draft<'_> {
-    /// Chooses the node of a resource and returns it, except for clones and bundles. `prefer` is chosen unless another
+    /// Chooses the node of a resource and returns it, except for clones. `prefer` is chosen unless another
     /// node is better. If there is no node, `stop_if_fail` stops the resource; otherwise the caller may try again.
-    pub fn assign(&mut self, resource: ResourceIx, prefer: Option<NodeIx>, stop_if_fail: bool) -> Option<NodeIx> {
+    pub(super) fn assign(
+        &mut self,
+        resource: ResourceIx,
+        prefer: Option<NodeIx>,
+        stop_if_fail: bool,
+    ) -> Option<NodeIx> {
         match self.facts[resource].kind {
             Kind::Primitive => self.assign_primitive(resource, prefer, stop_if_fail),
             Kind::Group => self.assign_group(resource, prefer, stop_if_fail),
             Kind::Clone => {
                 self.assign_clone(resource, prefer, stop_if_fail);
-                None
-            }
-            Kind::Bundle(_) => {
-                self.assign_bundle(resource, prefer, stop_if_fail);
                 None
             }
         }
@@ -65,7 +66,6 @@ impl Draft<'_> {
         };
         self.set_node(resource, choice, stop_if_fail);
         self.progress.set_assigning(resource, false);
-        self.update_connected_node(resource);
         choice.map(|(node, _)| node)
     }
 
@@ -152,7 +152,7 @@ impl Draft<'_> {
     }
 
     /// Returns the best node with its score. The preferred node wins if it is as good, then the current node. Forbidden
-    /// and unusable nodes are excluded, except guest nodes, whose connection is expected to start.
+    /// and unusable nodes are excluded.
     fn choose_node(&mut self, resource: ResourceIx, prefer: Option<NodeIx>) -> Option<(NodeIx, i32)> {
         let freest = self.apply_capacity(resource);
         let current = self.facts.current_node(resource);
@@ -160,7 +160,7 @@ impl Draft<'_> {
         let score = |node| self.scores[(resource, node)];
         let as_good = |&node: &NodeIx| score(node) >= score(best).max(0) && self.placed.is_usable(node);
         let chosen = prefer.or(freest).filter(as_good).unwrap_or_else(|| self.prefer_current(resource, best, current));
-        let usable = self.placed.is_usable(chosen) || self.facts[chosen].is_guest();
+        let usable = self.placed.is_usable(chosen);
         (usable && score(chosen) >= 0).then(|| (chosen, score(chosen)))
     }
 
@@ -179,28 +179,12 @@ impl Draft<'_> {
     }
 
     /// Assigns all primitives in a resource to a node with this score, or to none.
-    pub fn set_node(&mut self, resource: ResourceIx, choice: Option<(NodeIx, i32)>, stop_if_fail: bool) {
+    pub(crate) fn set_node(&mut self, resource: ResourceIx, choice: Option<(NodeIx, i32)>, stop_if_fail: bool) {
         for part in self.facts.primitives(resource) {
             self.placed.assign(part, choice);
             if choice.is_none() && stop_if_fail {
                 self.next_role[part.at()] = Role::Stopped;
             }
         }
-    }
-
-    /// Updates the expected state of a remote node after its connection was assigned: online if the connection will
-    /// run, otherwise shutting down. A connection that failed and is unmanaged counts as down.
-    fn update_connected_node(&mut self, connection: ResourceIx) {
-        let Some(node) = self.facts[connection].connects else { return };
-        let lost = self.facts[connection].failed && !self.managed[connection.at()];
-        let stops = self.next_role[connection.at()] == Role::Stopped;
-        let mut outlook = self.placed.outlook(node);
-        if self.placed.node(connection).is_some() && !stops && !lost {
-            outlook.online = true;
-            outlook.unclean &= !self.facts[node].unseen;
-        } else {
-            outlook.shutdown = true;
-        }
-        self.placed.set_outlook(node, outlook);
     }
 }

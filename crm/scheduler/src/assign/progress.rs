@@ -15,7 +15,7 @@ const MERGES_PER_SCHEDULE: u32 = 1_000_000;
 const MERGE_SHARE: u32 = 50;
 
 /// Decisions in progress. Vectors are indexed by [`ResourceIx`].
-pub struct Progress {
+pub(super) struct Progress {
     /// Set while the node of the resource is being chosen.
     assigning: Vec<bool>,
     /// For clones: set when the choice of promoted instances has started.
@@ -31,7 +31,7 @@ pub struct Progress {
 
 impl Progress {
     /// Creates the state before the first decision.
-    pub fn new(resources: usize) -> Progress {
+    pub(super) fn new(resources: usize) -> Progress {
         let none = vec![false; resources];
         Progress {
             assigning: none.clone(),
@@ -44,37 +44,37 @@ impl Progress {
     }
 
     /// Returns `true` while the node of a resource is being chosen.
-    pub fn is_assigning(&self, resource: ResourceIx) -> bool {
+    pub(crate) fn is_assigning(&self, resource: ResourceIx) -> bool {
         self.assigning[resource.at()]
     }
 
     /// Starts or ends the choice of a node. Returns `true` if it was in progress before.
-    pub fn set_assigning(&mut self, resource: ResourceIx, assigning: bool) -> bool {
+    pub(crate) fn set_assigning(&mut self, resource: ResourceIx, assigning: bool) -> bool {
         std::mem::replace(&mut self.assigning[resource.at()], assigning)
     }
 
     /// Returns `true` if the choice of a clone's promoted instances has started.
-    pub fn is_promoting(&self, clone: ResourceIx) -> bool {
+    pub(crate) fn is_promoting(&self, clone: ResourceIx) -> bool {
         self.promoting[clone.at()]
     }
 
     /// Starts the choice of a clone's promoted instances.
-    pub fn begin_promoting(&mut self, clone: ResourceIx) {
+    pub(crate) fn begin_promoting(&mut self, clone: ResourceIx) {
         self.promoting[clone.at()] = true;
     }
 
     /// Excludes the scores of a resource from merging, or includes them again.
-    pub fn set_merging(&mut self, resource: ResourceIx, merging: bool) {
+    pub(crate) fn set_merging(&mut self, resource: ResourceIx, merging: bool) {
         self.merging[resource.at()] = merging;
     }
 
     /// Returns `true` while the scores of a resource are merged into those of another, or are excluded.
-    pub fn is_merging(&self, resource: ResourceIx) -> bool {
+    pub(crate) fn is_merging(&self, resource: ResourceIx) -> bool {
         self.merging[resource.at()]
     }
 
     /// Starts to merge the scores of a resource. Returns `false` if it has started already or the chain is too long.
-    pub fn begin_merge(&mut self, resource: ResourceIx) -> bool {
+    pub(crate) fn begin_merge(&mut self, resource: ResourceIx) -> bool {
         if self.merging[resource.at()] || self.depth >= MAX_DEPTH {
             return false;
         }
@@ -84,28 +84,28 @@ impl Progress {
     }
 
     /// Ends a merge started by [`Progress::begin_merge`].
-    pub fn end_merge(&mut self, resource: ResourceIx) {
+    pub(crate) fn end_merge(&mut self, resource: ResourceIx) {
         self.merging[resource.at()] = false;
         self.depth -= 1;
     }
 
     /// Returns the maximum number of merges for a decision that starts now.
-    pub fn merges_for_decision(&self) -> u32 {
+    pub(crate) fn merges_for_decision(&self) -> u32 {
         MERGES_PER_DECISION.min(self.merges_left_in_all / MERGE_SHARE)
     }
 
     /// Sets the number of merges allowed from now on.
-    pub fn allow_merges(&mut self, merges: u32) {
+    pub(crate) fn allow_merges(&mut self, merges: u32) {
         self.merges_left = merges;
     }
 
     /// Returns the number of merges still allowed.
-    pub fn merges_left(&self) -> u32 {
+    pub(crate) fn merges_left(&self) -> u32 {
         self.merges_left
     }
 
     /// Counts a merge. Returns `false` if the limit is reached.
-    pub fn count_merge(&mut self) -> bool {
+    pub(crate) fn count_merge(&mut self) -> bool {
         let allowed = self.merges_left > 0;
         if allowed {
             self.merges_left -= 1;

@@ -11,17 +11,15 @@ use crate::reason::Reason;
 use crate::role::Role;
 use crate::word;
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
 
 impl Draft<'_> {
     /// Adds promotion scores to the scores that determine the nodes of the instances.
-    pub fn add_promotion_scores(&mut self, clone: ResourceIx) {
+    pub(crate) fn add_promotion_scores(&mut self, clone: ResourceIx) {
         for instance in self.placed.children(clone).to_vec() {
             let parts = self.facts.primitives(instance).into_iter();
             let names: Vec<String> = parts.flat_map(|part| self.promotion_attributes(part)).collect();
             for node in self.facts.all_nodes() {
-                let has_one = self.facts[node].is_guest()
-                    || names.iter().any(|name| self.facts[node].attributes.contains_key(name));
+                let has_one = names.iter().any(|name| self.facts[node].attributes.contains_key(name));
                 if self.scores[(instance, node)] == ABSENT || !self.placed.is_usable(node) || !has_one {
                     continue;
                 }
@@ -51,20 +49,9 @@ impl Draft<'_> {
         if self.scores[(instance, node)] < 0 || !self.promotion_score_applies(instance, node) {
             return None;
         }
-        let attributes = self.attributes_for(instance, node)?;
+        let attributes = &self.facts[node].attributes;
         let text = self.promotion_attributes(instance).into_iter().find_map(|name| attributes.get(&name))?;
         Some(word::parse_score(text).map_or(0, |score| score.value()))
-    }
-
-    /// Returns the attributes of a node, or those of its host if the resource is configured to use them.
-    fn attributes_for(&self, resource: ResourceIx, node: NodeIx) -> Option<&BTreeMap<String, String>> {
-        let container = self.facts[node].container().filter(|_| self.facts[resource].meta.attribute_target_host);
-        let host = match container {
-            None => Some(node),
-            Some(container) if self.placed.is_assigned(resource) => self.placed.node(container),
-            Some(container) => self.facts.current_node(container),
-        };
-        Some(&self.facts[host?].attributes)
     }
 
     fn promotion_score_applies(&self, instance: ResourceIx, node: NodeIx) -> bool {
@@ -82,7 +69,7 @@ impl Draft<'_> {
     }
 
     /// Chooses the promoted instances of a clone.
-    pub fn choose_promoted(&mut self, clone: ResourceIx) {
+    pub(crate) fn choose_promoted(&mut self, clone: ResourceIx) {
         self.progress.begin_promoting(clone);
         self.close_ledger(clone);
         for instance in self.placed.children(clone).to_vec() {
@@ -246,9 +233,8 @@ impl Draft<'_> {
         }
         let node = self.placed.node(instance)?;
         let possible = if self.is_managed(instance) {
-            let has_host = self.facts[node].container().is_none_or(|host| self.placed.node(host).is_some());
             let free = i64::from(self.placed.instances_on(clone, node)) < per_node;
-            self.priority[instance.at()] >= 0 && self.placed.is_usable(node) && has_host && free
+            self.priority[instance.at()] >= 0 && self.placed.is_usable(node) && free
         } else {
             // The managed members of a group still follow its constraints.
             let is_managed = |&member: &ResourceIx| self.is_managed(member);
@@ -266,7 +252,7 @@ impl Draft<'_> {
     }
 
     /// Applies a colocation with the instances in the required role to a dependent without a node.
-    pub fn colocate_with_promoted(&mut self, dependent: ResourceIx, clone: ResourceIx, of: &Colocation) {
+    pub(crate) fn colocate_with_promoted(&mut self, dependent: ResourceIx, clone: ResourceIx, of: &Colocation) {
         let mut hosts = Vec::new();
         for &instance in self.placed.children(clone) {
             let Some((host, score)) = self.placed.node_and_score(instance) else { continue };
@@ -278,20 +264,19 @@ impl Draft<'_> {
                 continue;
             }
             for node in self.facts.all_nodes() {
-                if self.scores[(dependent, node)] != ABSENT && self.is_same_place(of, (node, dependent), (host, clone))
-                {
+                if self.scores[(dependent, node)] != ABSENT && self.is_same_place(of, node, host) {
                     self.scores.add(dependent, node, of.score.value());
                 }
             }
         }
         let both_promoted = of.dependent_role == Some(Role::Promoted) && of.primary_role == Some(Role::Promoted);
         if of.score.is_mandatory() && !both_promoted {
-            self.allow_only(dependent, clone, of, &hosts);
+            self.allow_only(dependent, of, &hosts);
         }
     }
 
     /// Applies a colocation with the instances at the same location to the promotion of a dependent that has a node.
-    pub fn prioritize_beside(&mut self, dependent: ResourceIx, clone: ResourceIx, of: &Colocation) {
+    pub(crate) fn prioritize_beside(&mut self, dependent: ResourceIx, clone: ResourceIx, of: &Colocation) {
         let beside = self.has_neighbour(dependent, clone, of);
         let instance = self.resource_with_role(dependent);
         let priority = &mut self.priority[instance.at()];

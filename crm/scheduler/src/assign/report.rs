@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 impl Assignment {
     /// Returns the scores of nodes at all decisions, without duplicates.
     #[must_use]
-    pub fn score_lines(&self, facts: &Facts<'_>) -> Vec<ScoreLine> {
+    pub(crate) fn score_lines(&self, facts: &Facts<'_>) -> Vec<ScoreLine> {
         let mut lines: BTreeSet<_> =
             self.promotion_choices.iter().map(|&(of, on, score)| (true, of, on, score)).collect();
         for (resource, row) in &self.choices {

@@ -27,7 +27,7 @@ const MAX_NEIGHBORS: usize = 64;
 
 /// Claim of a resource to a node.
 #[derive(Clone)]
-pub struct Claim {
+pub(super) struct Claim {
     resource: ResourceIx,
     node: NodeIx,
     neighbors: Neighbors,
@@ -54,7 +54,7 @@ impl Draft<'_> {
 }
 
 /// Returns an assignment in which more resources run than in `best`, or `best` if none is found.
-pub fn rescue(
+pub(crate) fn rescue(
     facts: &Facts<'_>,
     constraints: &Constraints,
     watched: &[ResourceIx],
@@ -92,7 +92,7 @@ pub fn rescue(
 
 /// Returns `true` for a configured primitive or group that runs on one node.
 fn is_single(facts: &Facts<'_>, resource: ResourceIx) -> bool {
-    !facts[resource].removed && !facts[facts.top_level(resource)].is_collective()
+    !facts[resource].removed && !facts[facts.top_level(resource)].is_clone()
 }
 
 /// Returns the neighbors of a primitive. `None` if it has too many, none outside its group, or no influence on them.

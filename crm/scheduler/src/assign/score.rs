@@ -3,17 +3,17 @@
 use config::Score;
 
 /// Score of plus infinity, which makes a node or colocation mandatory.
-pub const MANDATORY: i32 = 1_000_000;
+pub(crate) const MANDATORY: i32 = 1_000_000;
 /// Score of minus infinity, which forbids a node.
-pub const NEVER: i32 = -MANDATORY;
+pub(crate) const NEVER: i32 = -MANDATORY;
 /// Value for a node that is not on the resource's list, for example because no constraint allows it.
-pub const ABSENT: i32 = i32::MIN;
+pub(crate) const ABSENT: i32 = i32::MIN;
 /// Temporary value during a merge: a positive score became negative, and no more scores are added to it.
-pub const TURNED_NEGATIVE: i32 = NEVER * 100;
+pub(crate) const TURNED_NEGATIVE: i32 = NEVER * 100;
 
 /// Returns the sum of two scores. Minus infinity takes precedence over plus infinity.
 #[must_use]
-pub fn add(one: i32, other: i32) -> i32 {
+pub(crate) fn add(one: i32, other: i32) -> i32 {
     if one <= NEVER || other <= NEVER {
         NEVER
     } else if one >= MANDATORY || other >= MANDATORY {
@@ -24,13 +24,13 @@ pub fn add(one: i32, other: i32) -> i32 {
 }
 
 /// Adds `score` to the score of a node. If the node was absent from the list, it is listed with `score`.
-pub fn add_to(total: &mut i32, score: i32) {
+pub(crate) fn add_to(total: &mut i32, score: i32) {
     *total = if *total == ABSENT { score.clamp(NEVER, MANDATORY) } else { add(*total, score) };
 }
 
 /// Returns `score` times `factor`, rounded. A product other than 0 is not rounded to 0.
 #[must_use]
-pub fn scale(score: i32, factor: f32) -> i32 {
+pub(crate) fn scale(score: i32, factor: f32) -> i32 {
     let exact = factor * score as f32;
     // The cast truncates, so adding 0.5 away from zero first rounds the value.
     let rounded = if exact < 0.0 { exact - 0.5 } else { exact + 0.5 } as i32;
@@ -45,7 +45,7 @@ pub fn scale(score: i32, factor: f32) -> i32 {
 
 /// Converts a score to the type used in the configuration and in reports.
 #[must_use]
-pub fn to_score(score: i32) -> Score {
+pub(crate) fn to_score(score: i32) -> Score {
     Score::new(i64::from(score))
 }
 

@@ -7,7 +7,7 @@ use std::ops::{Index, IndexMut, Range};
 
 /// Table with a row per resource and a column per node; [`ABSENT`] if the node is not on the resource's list.
 #[derive(Clone, Debug, Default)]
-pub struct ScoreTable {
+pub(crate) struct ScoreTable {
     /// Number of scores in a row.
     width: usize,
     scores: Vec<i32>,
@@ -19,7 +19,7 @@ pub struct ScoreTable {
 
 impl ScoreTable {
     /// Creates a table with empty node lists.
-    pub fn new(resources: usize, nodes: usize) -> ScoreTable {
+    pub(crate) fn new(resources: usize, nodes: usize) -> ScoreTable {
         let scores = vec![ABSENT; resources * nodes];
         ScoreTable { width: nodes, scores, exclusive: BTreeMap::new(), spare: Vec::new() }
     }
@@ -29,23 +29,23 @@ impl ScoreTable {
     }
 
     /// Returns the scores of all nodes for a resource.
-    pub fn row(&self, resource: ResourceIx) -> &[i32] {
+    pub(crate) fn row(&self, resource: ResourceIx) -> &[i32] {
         &self.scores[self.range(resource)]
     }
 
     /// Returns the scores of all nodes for a resource as a mutable slice.
-    pub fn row_mut(&mut self, resource: ResourceIx) -> &mut [i32] {
+    pub(crate) fn row_mut(&mut self, resource: ResourceIx) -> &mut [i32] {
         let range = self.range(resource);
         &mut self.scores[range]
     }
 
     /// Adds to the score of a node for a resource. A node that was not on the resource's list is put on it.
-    pub fn add(&mut self, resource: ResourceIx, node: NodeIx, score: i32) {
+    pub(crate) fn add(&mut self, resource: ResourceIx, node: NodeIx, score: i32) {
         add_to(&mut self[(resource, node)], score);
     }
 
     /// Forbids a node to a resource, if it is on the resource's list.
-    pub fn forbid(&mut self, resource: ResourceIx, node: NodeIx) {
+    pub(crate) fn forbid(&mut self, resource: ResourceIx, node: NodeIx) {
         let score = &mut self[(resource, node)];
         if *score != ABSENT {
             *score = NEVER;
@@ -54,17 +54,17 @@ impl ScoreTable {
 
     /// Enables exclusive discovery for a resource, and returns the flags of the nodes that its location constraints
     /// name.
-    pub fn exclusive_nodes(&mut self, resource: ResourceIx) -> &mut [bool] {
+    pub(crate) fn exclusive_nodes(&mut self, resource: ResourceIx) -> &mut [bool] {
         self.exclusive.entry(resource).or_insert_with(|| vec![false; self.width])
     }
 
     /// Returns `true` if a resource has exclusive discovery.
-    pub fn is_exclusive(&self, resource: ResourceIx) -> bool {
+    pub(crate) fn is_exclusive(&self, resource: ResourceIx) -> bool {
         self.exclusive.contains_key(&resource)
     }
 
     /// Forbids a resource all nodes that its location constraints with exclusive discovery do not name.
-    pub fn forbid_unnamed(&mut self, resource: ResourceIx) {
+    pub(crate) fn forbid_unnamed(&mut self, resource: ResourceIx) {
         let range = self.range(resource);
         let named = self.exclusive.get(&resource);
         for (at, score) in self.scores[range].iter_mut().enumerate() {
@@ -75,12 +75,12 @@ impl ScoreTable {
     }
 
     /// Returns a work row with arbitrary content; see [`ScoreTable::return_row`].
-    pub fn spare_row(&mut self) -> Vec<i32> {
+    pub(crate) fn spare_row(&mut self) -> Vec<i32> {
         self.spare.pop().unwrap_or_else(|| vec![0; self.width])
     }
 
     /// Stores an unused row for later.
-    pub fn return_row(&mut self, row: Vec<i32>) {
+    pub(crate) fn return_row(&mut self, row: Vec<i32>) {
         self.spare.push(row);
     }
 }

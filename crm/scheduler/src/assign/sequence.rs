@@ -12,21 +12,13 @@ use std::cmp::{Ordering, Reverse};
 const CHAIN_PIECE_LENGTH: u32 = 100;
 
 impl Draft<'_> {
-    /// Assigns all resources. After the split points of long chains, connections come first, because they determine
-    /// which remote nodes are usable. If the migration of a connection was interrupted, its target is preferred.
-    pub fn assign_all(&mut self) {
+    /// Assigns all resources, beginning with the split points of long chains.
+    pub(crate) fn assign_all(&mut self) {
         for deep in self.split_points() {
             self.assign(deep, None, true);
         }
-        let sequence = self.assignment_order();
-        let (connections, others): (Vec<_>, Vec<_>) =
-            sequence.into_iter().partition(|&top| self.facts[top].connects.is_some());
-        for connection in connections {
-            let target = self.facts[connection].partial_migration.map(|(_, target)| target);
-            self.assign(connection, target, true);
-        }
-        for other in others {
-            self.assign(other, None, true);
+        for top in self.assignment_order() {
+            self.assign(top, None, true);
         }
     }
 

@@ -180,9 +180,9 @@ fn what_avoids_another_goes_elsewhere_or_nowhere() {
 
 #[test]
 fn it_stays_unless_another_node_is_worth_more_than_its_stickiness() {
-    let world = |wish| {
+    let world = |preference| {
         let sticky = primitive("ip", &[("resource-stickiness", "50")]);
-        World::new(&["n1", "n2"]).resource(sticky).runs("ip", "n1", 0).location("ip", "n2", wish, None).placed()
+        World::new(&["n1", "n2"]).resource(sticky).runs("ip", "n1", 0).location("ip", "n2", preference, None).placed()
     };
     assert_eq!(world(49).of("ip"), Some("n1"));
     assert_eq!(world(51).of("ip"), Some("n2"));

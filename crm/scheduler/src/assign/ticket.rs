@@ -13,7 +13,7 @@ use crate::situation::LossPolicy;
 
 impl Draft<'_> {
     /// Applies all ticket constraints.
-    pub fn apply_tickets(&mut self) {
+    pub(crate) fn apply_tickets(&mut self) {
         for (at, rule) in self.constraints.tickets.iter().enumerate() {
             let ticket = self.facts.tickets.get(&rule.ticket).cloned().unwrap_or_default();
             if !ticket.granted || ticket.standby {
@@ -64,7 +64,7 @@ impl Draft<'_> {
     }
 
     /// Forbids all promotions of a clone if its promoted role requires a ticket that is not granted, or is in standby.
-    pub fn apply_tickets_to_promotion(&mut self, clone: ResourceIx) {
+    pub(crate) fn apply_tickets_to_promotion(&mut self, clone: ResourceIx) {
         let lost = self.constraints.tickets.iter().position(|rule| {
             let ticket = self.facts.tickets.get(&rule.ticket);
             rule.resource == clone

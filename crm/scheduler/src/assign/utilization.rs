@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const MAX_COMPANIONS: usize = 1000;
 
 /// Remaining capacity of each node, by name of the capacity.
-pub struct Capacities {
+pub(super) struct Capacities {
     /// Set if the placement strategy uses capacities.
     counts: bool,
     /// Set if at least one resource requires a capacity.
@@ -26,7 +26,7 @@ pub struct Capacities {
 
 impl Capacities {
     /// Creates the full capacities of all nodes, before any resource is assigned.
-    pub fn new(facts: &Facts<'_>) -> Self {
+    pub(super) fn new(facts: &Facts<'_>) -> Self {
         let counts = facts.options.placement_strategy != PlacementStrategy::Default;
         let left = if counts { facts.nodes.iter().map(|node| node.utilization.clone()).collect() } else { Vec::new() };
         let needed = counts && facts.resources.iter().any(|it| !it.utilization.is_empty());
@@ -34,12 +34,12 @@ impl Capacities {
     }
 
     /// Subtracts the requirements of a resource from the capacity of a node.
-    pub fn subtract(&mut self, facts: &Facts<'_>, node: NodeIx, resource: ResourceIx) {
+    pub(crate) fn subtract(&mut self, facts: &Facts<'_>, node: NodeIx, resource: ResourceIx) {
         self.adjust(facts, node, resource, -1);
     }
 
     /// Adds the requirements of a resource back to the capacity of a node.
-    pub fn add_back(&mut self, facts: &Facts<'_>, node: NodeIx, resource: ResourceIx) {
+    pub(crate) fn add_back(&mut self, facts: &Facts<'_>, node: NodeIx, resource: ResourceIx) {
         self.adjust(facts, node, resource, 1);
     }
 
@@ -55,7 +55,7 @@ impl Capacities {
     }
 
     /// Returns `Less` if `one` has more left in the majority of the capacities in which the nodes differ.
-    pub fn compare(&self, one: NodeIx, other: NodeIx) -> Ordering {
+    pub(super) fn compare(&self, one: NodeIx, other: NodeIx) -> Ordering {
         let (one, other) = (&self.left[one.at()], &self.left[other.at()]);
         let names: BTreeSet<&String> = one.keys().chain(other.keys()).collect();
         let left = |of: &BTreeMap<String, i64>, name| of.get(name).copied().unwrap_or(0);
@@ -91,7 +91,7 @@ impl Companions {
 impl<'d> Draft<'d> {
     /// Forbids nodes with too little capacity for a resource and all resources that must run with it. If no node has
     /// enough for all, only the resource itself counts, and the node with the most remaining capacity is returned.
-    pub fn apply_capacity(&mut self, resource: ResourceIx) -> Option<NodeIx> {
+    pub(crate) fn apply_capacity(&mut self, resource: ResourceIx) -> Option<NodeIx> {
         if !self.placed.capacities().needed {
             return None;
         }
@@ -200,11 +200,6 @@ impl<'d> Draft<'d> {
                     && let Some(&first) = self.placed.children(resource).first()
                 {
                     self.add_need(first, companions, counted, need);
-                }
-            }
-            Kind::Bundle(replicas) => {
-                if let Some(replica) = replicas.first() {
-                    self.add_need(replica.container, companions, counted, need);
                 }
             }
         }

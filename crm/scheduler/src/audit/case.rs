@@ -2,7 +2,7 @@
 
 use super::graph::Graph;
 use super::history::{self, Activity, ActivityState};
-use super::node::{Node, NodeAccess, Nodes};
+use super::node::{Node, Nodes};
 use super::options::AuditOptions;
 use super::subject::Subjects;
 use super::tree::Primitive;
@@ -10,8 +10,8 @@ use super::violation::{AuditRule, Violation};
 use crate::graph::Carrier;
 use crate::role::Role;
 use crate::schedule::{Schedule, ScheduledAction, ScheduledOperation};
-use crate::situation::{ResourceKind, Situation};
-use config::{AgentRef, LossPolicy, OnFail, OperationName};
+use crate::situation::Situation;
+use config::{LossPolicy, OnFail, OperationName};
 
 /// Effect of an action on a resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,8 +51,6 @@ pub(super) struct SubjectStep {
 pub(super) struct Fence {
     pub(super) at: usize,
     pub(super) node: usize,
-    /// Set if fence devices fence the node. A guest is fenced by the stop or the fencing of its host.
-    pub(super) real: bool,
 }
 
 /// Situation and schedule, with the indexes that the checks need.
@@ -75,8 +73,6 @@ pub(super) struct Case<'a> {
     /// For each action, a bit set of the `fences` that are complete before it, in `blocks` words.
     fenced: Vec<u64>,
     blocks: usize,
-    /// For each node, the virtual machine or container in which it runs, if any.
-    pub(super) container: Vec<Option<usize>>,
     /// Indexes of actions on unknown nodes.
     pub(super) lost: Vec<usize>,
     /// Nodes and roles of each subject after the transition.
@@ -88,7 +84,6 @@ impl<'a> Case<'a> {
         let options = AuditOptions::from_situation(situation);
         let mut nodes = Nodes::of(situation, &options);
         let mut subjects = Subjects::of(situation);
-        add_connected_nodes(&subjects, &mut nodes);
         let mut known: Vec<Vec<Activity<'a>>> = Vec::new();
         for status in &situation.status {
             let Some(node) = nodes.of_status(status) else { continue };
@@ -98,9 +93,6 @@ impl<'a> Case<'a> {
                     known.resize_with(subject + 1, Vec::new);
                 }
                 known[subject].push(history::read_history(history, node));
-                if history.agent.is_connection() {
-                    nodes.add(&history.id, NodeAccess::Connection);
-                }
             }
         }
         let mut case = Case {
@@ -117,7 +109,6 @@ impl<'a> Case<'a> {
             fence_of: Vec::new(),
             fenced: Vec::new(),
             blocks: 0,
-            container: Vec::new(),
             lost: Vec::new(),
             after: Vec::new(),
         };
@@ -135,7 +126,6 @@ impl<'a> Case<'a> {
             case.fence_of[fence.node] = Some(number);
         }
         case.record_fences();
-        case.find_containers();
         case.after = (0..count).map(|subject| case.final_placement(subject)).collect();
         case
     }
@@ -143,10 +133,7 @@ impl<'a> Case<'a> {
     fn read_actions(&mut self, nodes: &mut Nodes<'a>) {
         for (at, action) in self.schedule.actions.iter().enumerate() {
             let Some(on) = action.node.as_deref() else { continue };
-            let found = nodes
-                .find(on)
-                .or_else(|| self.subjects.is_bundle_node(on).then(|| nodes.add(on, NodeAccess::Connection)));
-            let Some(node) = found else {
+            let Some(node) = nodes.find(on) else {
                 self.lost.push(at);
                 continue;
             };
@@ -160,8 +147,10 @@ impl<'a> Case<'a> {
                         SubjectStep { at, verb: action_verb(action), carrier: action.carrier, name, subject, node };
                     self.steps[subject].push(step);
                 }
-                None if matches!(action.operation, ScheduledOperation::Fence(_)) => {
-                    self.fences.push(Fence { at, node, real: action.carrier == Carrier::Fencing });
+                None if matches!(action.operation, ScheduledOperation::Fence(_))
+                    && action.carrier == Carrier::Fencing =>
+                {
+                    self.fences.push(Fence { at, node });
                 }
                 None => {}
             }
@@ -191,31 +180,6 @@ impl<'a> Case<'a> {
         }
     }
 
-    fn find_containers(&mut self) {
-        self.container = vec![None; self.nodes.len()];
-        let bundles = self.situation.configuration.resources.iter().filter_map(|it| match &it.kind {
-            ResourceKind::Bundle(bundle) => Some((it.id.as_str(), bundle.container.technology.as_str())),
-            _ => None,
-        });
-        for (bundle, technology) in bundles {
-            for (at, node) in self.nodes.iter().enumerate() {
-                let number = node.name.strip_prefix(bundle).and_then(|rest| rest.strip_prefix('-'));
-                if let Some(number) = number.filter(|it| it.bytes().all(|byte| byte.is_ascii_digit())) {
-                    self.container[at] = self.subjects.find(&format!("{bundle}-{technology}-{number}"));
-                }
-            }
-        }
-        for subject in 0..self.subjects.all.len() {
-            let it = self.subjects.primitive(subject);
-            if it.written.is_some()
-                && let Some(guest) = it.guest()
-                && let Some(at) = self.nodes.iter().position(|node| node.name == guest)
-            {
-                self.container[at] = Some(subject);
-            }
-        }
-    }
-
     /// Returns `true` if the fencing of `node` is complete before the action `at`.
     pub(super) fn fenced_before(&self, node: usize, at: usize) -> bool {
         self.fence_of[node].is_some_and(|number| self.fenced[at * self.blocks + number / 64] >> (number % 64) & 1 == 1)
@@ -226,34 +190,9 @@ impl<'a> Case<'a> {
         self.steps[subject].iter().filter(move |step| step.verb == verb)
     }
 
-    /// Returns `true` if a primitive is the connection to a node inside a bundle.
-    pub(super) fn is_bundle_connection(&self, primitive: usize) -> bool {
-        let it = &self.subjects.primitives[primitive];
-        it.bundle.is_some() && it.written.is_none() && self.subjects.is_bundle_node(it.id)
-    }
-
-    /// Returns `true` if a primitive is the container of a bundle.
-    pub(super) fn is_container(&self, primitive: usize) -> bool {
-        let it = &self.subjects.primitives[primitive];
-        let technology = it.bundle.and_then(|bundle| match &bundle.kind {
-            ResourceKind::Bundle(parts) => Some((bundle.id.as_str(), parts.container.technology.as_str())),
-            _ => None,
-        });
-        it.written.is_none()
-            && technology.is_some_and(|(bundle, technology)| {
-                let rest = it.id.strip_prefix(bundle).and_then(|rest| rest.strip_prefix('-'));
-                rest.is_some_and(|rest| rest.starts_with(technology))
-            })
-    }
-
     /// Returns the primitive that a subject (see [`super::subject`]) stands for.
     pub(super) fn primitive(&self, subject: usize) -> &Primitive<'a> {
         self.subjects.primitive(subject)
-    }
-
-    /// Returns the container that the meta attributes of a resource name. Its stop also ends the resource.
-    pub(super) fn container_of(&self, subject: usize) -> Option<usize> {
-        self.subjects.find(self.primitive(subject).wish.container()?)
     }
 
     /// Returns the action of a step.
@@ -264,35 +203,9 @@ impl<'a> Case<'a> {
     /// Returns where a resource runs or may run before the transition, except on nodes that count as down.
     pub(super) fn activities(&self, subject: usize) -> impl Iterator<Item = &Activity<'a>> {
         // Without fencing, a lost node cannot be confirmed off. Waiting for that would never end, so it counts as down.
-        let believed_gone = |it: &Activity<'a>| {
-            !self.options.fencing
-                && match self.nodes[it.node].reach {
-                    NodeAccess::Member => !self.nodes[it.node].can_stop_resources(),
-                    NodeAccess::Connection => !self.is_reachable(it.node),
-                }
-        };
-        // A resource that could not be stopped has ended with its container.
-        let has_ended = move |it: &Activity<'a>| {
-            let mut container = self.container_of(subject).into_iter().flat_map(|container| &self.known[container]);
-            self.ignores_stop(subject)
-                || container.any(|outer| outer.node == it.node && outer.last_restart > it.last_call)
-        };
+        let believed_gone = |it: &Activity<'a>| !self.options.fencing && !self.nodes[it.node].can_stop_resources();
         self.known[subject].iter().filter(move |it| {
-            it.doing == ActivityState::Runs && !believed_gone(it) && !(it.stop_failed && has_ended(it))
-        })
-    }
-
-    /// Returns `true` if a remote node has a connection or will get one; for a guest, if its host runs. In a host that
-    /// is only being started, no resource runs yet.
-    fn is_reachable(&self, node: usize) -> bool {
-        if let Some(host) = self.container[node] {
-            return self.known[host]
-                .iter()
-                .any(|it| it.doing == ActivityState::Runs && self.nodes[it.node].can_stop_resources());
-        }
-        self.subjects.find(self.nodes[node].name).is_some_and(|connection| {
-            let up = |it: &Activity<'a>| it.is_confirmed() && self.nodes[it.node].can_stop_resources();
-            self.known[connection].iter().any(up) || self.planned_steps(connection, StepVerb::Start).next().is_some()
+            it.doing == ActivityState::Runs && !believed_gone(it) && !(it.stop_failed && self.ignores_stop(subject))
         })
     }
 
@@ -300,7 +213,7 @@ impl<'a> Case<'a> {
     pub(super) fn is_stuck(&self, subject: usize, node: usize) -> bool {
         let it = self.primitive(subject);
         let maintained = |of: usize| self.activities(of).any(|it| self.nodes[it.node].maintenance);
-        if !it.wish.is_managed(&self.options) || self.nodes[node].maintenance || maintained(subject) {
+        if !it.meta.is_managed(&self.options) || self.nodes[node].maintenance || maintained(subject) {
             return true;
         }
         let failed = |of: usize| self.known[of].iter().any(|it| it.node == node && it.stop_failed);
@@ -322,14 +235,14 @@ impl<'a> Case<'a> {
         }
         let one = |of: usize| self.primitive(of).clone.is_none();
         let holds = |of: usize| {
-            let managed = self.primitive(of).wish.is_managed(&self.options);
+            let managed = self.primitive(of).meta.is_managed(&self.options);
             let runs = self.known[of].iter().any(|it| it.node == node && it.doing == ActivityState::Runs);
             // A resource that is not cloned is blocked on all nodes at once.
             let stop_failed = one(of) && self.known[of].iter().any(|it| it.stop_failed);
             runs && !managed || stop_failed || self.is_blocked(of, node)
         };
         let doubled = one(subject)
-            && self.primitive(subject).wish.blocks_multiple_active()
+            && self.primitive(subject).meta.blocks_multiple_active()
             && self.activities(subject).count() > 1;
         doubled || holds(subject) || self.group_instances(subject).any(holds) || self.is_frozen(subject)
     }
@@ -387,14 +300,6 @@ impl<'a> Case<'a> {
         stays.any(|it| self.fence_of[it.node].is_none())
     }
 
-    /// Returns `true` if the resource that hosts `node` stops, which also ends all resources on the node.
-    pub(super) fn host_ends(&self, node: usize) -> bool {
-        self.container[node].is_some_and(|host| {
-            self.planned_steps(host, StepVerb::Stop).next().is_some()
-                && self.planned_steps(host, StepVerb::MigrateFrom).next().is_none()
-        })
-    }
-
     /// Returns `true` if a failed stop counts as successful (`on-fail = "ignore"`).
     fn ignores_stop(&self, subject: usize) -> bool {
         let written = self.primitive(subject).written;
@@ -415,7 +320,6 @@ impl<'a> Case<'a> {
                 || self.activities(subject).filter(|other| other.is_confirmed() && other.node == it.node).count();
             let stays = (stops == 0 || several && stops < here())
                 && self.fence_of[it.node].is_none()
-                && !self.host_ends(it.node)
                 && !found.iter().any(|(node, _)| *node == it.node);
             if stays {
                 found.push((it.node, it.role));
@@ -444,23 +348,19 @@ impl<'a> Case<'a> {
     /// Returns `true` if a resource can be promoted.
     pub(super) fn is_promotable(&self, subject: usize) -> bool {
         let it = self.primitive(subject);
-        let bundle = it.bundle.is_some_and(|bundle| match &bundle.kind {
-            ResourceKind::Bundle(bundle) => bundle.container.promoted_max.is_some(),
-            _ => false,
-        });
-        bundle || it.clone.is_some_and(|clone| self.subjects.reader().parent_meta(clone).promotable())
+        it.clone.is_some_and(|clone| self.subjects.reader().parent_meta(clone).promotable())
     }
 
     /// Returns the violation of a rule by the fencing of a node.
-    pub(super) fn fence_violation(&self, rule: AuditRule, fence: &Fence, says: &str) -> Violation {
+    pub(super) fn fence_violation(&self, rule: AuditRule, fence: &Fence, message: &str) -> Violation {
         let action = &self.schedule.actions[fence.at];
         let node = self.nodes[fence.node].name;
-        let says = format!("{} of {node} {says}", action.operation);
-        Violation { rule, action: Some(action.id), resource: None, node: Some(node.to_owned()), says }
+        let message = format!("{} of {node} {message}", action.operation);
+        Violation { rule, action: Some(action.id), resource: None, node: Some(node.to_owned()), message }
     }
 
-    /// Returns the violation of a rule by a step. `says` completes the description of the step.
-    pub(super) fn step_violation(&self, rule: AuditRule, step: &SubjectStep, says: impl AsRef<str>) -> Violation {
+    /// Returns the violation of a rule by a step. `message` completes the description of the step.
+    pub(super) fn step_violation(&self, rule: AuditRule, step: &SubjectStep, message: impl AsRef<str>) -> Violation {
         let action = self.action(step);
         let resource = action.resource.as_deref().unwrap_or_default();
         let node = self.nodes[step.node].name;
@@ -469,23 +369,8 @@ impl<'a> Case<'a> {
             action: Some(action.id),
             resource: Some(resource.to_owned()),
             node: Some(node.to_owned()),
-            says: format!("{} of {resource} on {node} {}", action.operation, says.as_ref()),
+            message: format!("{} of {resource} on {node} {}", action.operation, message.as_ref()),
         }
-    }
-}
-
-/// Adds the nodes that resources define: remote nodes and guests.
-fn add_connected_nodes<'a>(subjects: &Subjects<'a>, nodes: &mut Nodes<'a>) {
-    for it in &subjects.primitives {
-        if it.agent.is_some_and(AgentRef::is_connection) {
-            nodes.add(it.id, NodeAccess::Connection);
-        }
-        if let Some(guest) = it.guest() {
-            nodes.add(guest, NodeAccess::Connection);
-        }
-    }
-    for node in nodes.all.iter_mut().filter(|node| subjects.is_bundle_node(node.name)) {
-        node.reach = NodeAccess::Connection;
     }
 }
 

@@ -1,20 +1,18 @@
 //! Audit rule: nodes are fenced only if fencing is enabled, allowed and justified.
 
 use super::case::{Case, Fence};
-use super::node::NodeAccess;
 use super::violation::{AuditRule, Violation};
 use crate::situation::{LossPolicy, OperationStatus};
 use config::NoQuorumPolicy;
 
 pub(super) fn check(case: &Case<'_>, found: &mut Vec<Violation>) {
-    for fence in case.fences.iter().filter(|fence| fence.real) {
+    for fence in &case.fences {
         let node = &case.nodes[fence.node];
         if !case.options.fencing {
             found.push(case.fence_violation(AuditRule::Fencing, fence, "is planned although fencing is disabled"));
         }
-        let ours = node.status.is_some_and(|status| status.member == Some(true));
-        let connection = node.reach == NodeAccess::Connection;
-        if !case.situation.quorate && case.options.policy != NoQuorumPolicy::Ignore && !ours && !connection {
+        let ours = node.status.is_some_and(|status| status.presence.is_member());
+        if !case.situation.quorate && case.options.policy != NoQuorumPolicy::Ignore && !ours {
             found.push(case.fence_violation(
                 AuditRule::Fencing,
                 fence,
@@ -31,22 +29,11 @@ pub(super) fn check(case: &Case<'_>, found: &mut Vec<Violation>) {
 /// Returns `true` if the situation gives any reason to fence the node. Whether the reason is sufficient is not checked.
 fn has_fencing_reason(case: &Case<'_>, fence: &Fence) -> bool {
     let node = &case.nodes[fence.node];
-    if node.reach == NodeAccess::Member {
-        return !(node.present || node.leaving)
-            || node.terminate
-            || must_fence_itself(case)
-            || has_failure(case, fence.node)
-            || ticket_lost(case);
-    }
-    // Reasons to fence a remote node: missing status, lost connection, lost or fenced host, failed operation.
-    let unheard = node.status.is_none() && case.options.startup_fencing;
-    let connection = case.subjects.find(node.name);
-    let gone = |host: usize| !case.nodes[host].present || case.fence_of[host].is_some();
-    let lost = connection.is_none_or(|connection| {
-        let known = &case.known[connection];
-        known.is_empty() || known.iter().any(|it| it.failed || it.pending || gone(it.node))
-    });
-    unheard || lost || has_failure(case, fence.node) || node.terminate || ticket_lost(case)
+    !(node.present || node.leaving)
+        || node.terminate
+        || must_fence_itself(case)
+        || has_failure(case, fence.node)
+        || ticket_lost(case)
 }
 
 /// Returns `true` if this partition has no quorum and its policy is to fence itself.

@@ -45,7 +45,7 @@ fn follows_unmovable_member(case: &Case<'_>, step: &SubjectStep) -> bool {
 /// Returns the violated option, if any: the target role or `stop-all-resources`.
 fn violated_option(case: &Case<'_>, step: &SubjectStep) -> Option<&'static str> {
     let it = case.primitive(step.subject);
-    match it.wish.target_role() {
+    match it.meta.target_role() {
         Some(Role::Stopped) => Some("violates target role Stopped"),
         Some(Role::Unpromoted) if step.verb == StepVerb::Promote => Some("violates target role Unpromoted"),
         _ if case.options.stop_all && !it.agent.is_some_and(config::AgentRef::is_fencing) => {
@@ -126,12 +126,6 @@ impl<'c, 'a> Bans<'c, 'a> {
         captures: &[String],
     ) {
         for &primitive in scope.primitives(name) {
-            let it = &self.case.subjects.primitives[primitive];
-            // Constraints on a bundle do not apply to the resource inside, which follows its container, nor to
-            // connections: a member connects to containers on remote nodes.
-            if it.bundle.is_some() && (it.written.is_some() || self.case.is_bundle_connection(primitive)) {
-                continue;
-            }
             self.by_primitive[primitive].push(Ban { constraint, role, captures: captures.to_vec() });
         }
     }

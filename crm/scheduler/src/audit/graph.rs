@@ -110,8 +110,8 @@ fn describe_action(action: &ScheduledAction) -> String {
     format!("{}{resource}{node} ({})", action.operation, action.id)
 }
 
-fn shape_violation(action: Option<u32>, says: String) -> Violation {
-    Violation { rule: AuditRule::Shape, action, resource: None, node: None, says }
+fn shape_violation(action: Option<u32>, message: String) -> Violation {
+    Violation { rule: AuditRule::Shape, action, resource: None, node: None, message }
 }
 
 /// Converts dependencies from ids to indexes, which are equal in most schedules.

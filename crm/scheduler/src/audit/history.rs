@@ -40,10 +40,6 @@ pub(super) struct Activity<'a> {
     pub(super) came: bool,
     /// `true` if the last stop failed.
     pub(super) stop_failed: bool,
-    /// Sequence number on this node of the last call that has a result.
-    pub(super) last_call: i64,
-    /// Sequence number on this node of the last successful start or stop.
-    pub(super) last_restart: i64,
 }
 
 impl Activity<'_> {
@@ -67,8 +63,6 @@ pub(super) fn read_history(history: &ResourceHistory, node: usize) -> Activity<'
         sent_to: None,
         came: false,
         stop_failed: false,
-        last_call: 0,
-        last_restart: 0,
     };
     history.operations.iter().for_each(|op| apply_operation(&mut now, op));
     now
@@ -93,7 +87,6 @@ fn apply_operation<'a>(now: &mut Activity<'a>, op: &'a OperationHistory) {
         return;
     }
     now.pending = false;
-    now.last_call = op.call;
     let answered = matches!(op.status, OperationStatus::Done | OperationStatus::Failed);
     let expected = answered && (op.expected_exit_code < 0 || op.exit_code == op.expected_exit_code);
     let probe = op.name == OperationName::Monitor && op.interval_ms == 0;
@@ -109,9 +102,6 @@ fn apply_operation<'a>(now: &mut Activity<'a>, op: &'a OperationHistory) {
         return;
     }
     let fine = answered && matches!(op.exit_code, 0 | 190);
-    if fine && matches!(op.name, OperationName::Start | OperationName::Stop) {
-        now.last_restart = op.call;
-    }
     match op.name {
         OperationName::Stop if fine => set_stopped(now),
         OperationName::Stop => {

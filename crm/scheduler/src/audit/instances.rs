@@ -2,12 +2,10 @@
 
 use super::case::{Case, StepVerb, SubjectStep};
 use super::graph::PrecedenceSearch;
-use super::tree::{InstanceKind, Primitive};
+use super::tree::InstanceKind;
 use super::violation::{AuditRule, Violation};
 use crate::graph::Carrier;
 use crate::role::Role;
-use crate::situation::ResourceKind;
-use crate::word;
 
 pub(super) fn check(case: &Case<'_>, before: &mut PrecedenceSearch<'_>, found: &mut Vec<Violation>) {
     for (primitive, subjects) in case.subjects.primitives.iter().zip(&case.subjects_of) {
@@ -15,15 +13,10 @@ pub(super) fn check(case: &Case<'_>, before: &mut PrecedenceSearch<'_>, found: &
             InstanceKind::Alone => continue,
             InstanceKind::Unique | InstanceKind::Anonymous => {
                 let Some(clone) = primitive.clone else { continue };
-                let wish = case.subjects.reader().parent_meta(clone);
-                let all = InstanceLimit { all: wish.clone_max(case.nodes.len()), one_node: wish.node_max() };
-                let promoted = InstanceLimit { all: wish.promoted_max(), one_node: wish.promoted_node_max() };
+                let meta = case.subjects.reader().parent_meta(clone);
+                let all = InstanceLimit { all: meta.clone_max(case.nodes.len()), one_node: meta.node_max() };
+                let promoted = InstanceLimit { all: meta.promoted_max(), one_node: meta.promoted_node_max() };
                 [(StepVerb::Start, all), (StepVerb::Promote, promoted)]
-            }
-            InstanceKind::Replica => {
-                let Some((replicas, promoted)) = replica_limits(primitive) else { continue };
-                let one = |all| InstanceLimit { all, one_node: 1 };
-                [(StepVerb::Start, one(replicas)), (StepVerb::Promote, one(promoted))]
             }
         };
         for (verb, limit) in limits {
@@ -32,15 +25,6 @@ pub(super) fn check(case: &Case<'_>, before: &mut PrecedenceSearch<'_>, found: &
             family.check_transition(before, found);
         }
     }
-}
-
-/// Returns the number of replicas of a bundle, and the number of promoted ones.
-fn replica_limits(inside: &Primitive<'_>) -> Option<(i64, i64)> {
-    let ResourceKind::Bundle(bundle) = &inside.bundle?.kind else { return None };
-    let number = |text: &Option<String>| Some(word::split_integer(text.as_deref()?)?.0);
-    let promoted = number(&bundle.container.promoted_max);
-    let asked = if inside.wish.promotable() { inside.wish.promoted_max() } else { 0 };
-    Some((number(&bundle.container.replicas).or(promoted).unwrap_or(1), promoted.unwrap_or(asked)))
 }
 
 /// Maximum number of instances, in total and per node.
@@ -86,15 +70,16 @@ impl InstanceCheck<'_, '_> {
         let nodes: Vec<usize> = after.filter(|(_, role)| self.counts_role(*role)).map(|(node, _)| *node).collect();
         let count = |nodes: usize| i64::try_from(nodes).unwrap_or(i64::MAX);
         if count(nodes.len()) > self.limit.all {
-            let says = format!("results in {} {}, but the limit is {}", nodes.len(), self.limit_name(), self.limit.all);
-            found.push(self.case.step_violation(AuditRule::Instances, first, says));
+            let message =
+                format!("results in {} {}, but the limit is {}", nodes.len(), self.limit_name(), self.limit.all);
+            found.push(self.case.step_violation(AuditRule::Instances, first, message));
         }
         for up in self.planned_additions().chain(self.arrivals()) {
             let here = nodes.iter().filter(|node| **node == up.node).count();
             if count(here) > self.limit.one_node {
                 let (what, most) = (self.limit_name(), self.limit.one_node);
-                let says = format!("results in {here} {what} on this node, but the limit is {most}");
-                found.push(self.case.step_violation(AuditRule::Instances, up, says));
+                let message = format!("results in {here} {what} on this node, but the limit is {most}");
+                found.push(self.case.step_violation(AuditRule::Instances, up, message));
             }
         }
     }
@@ -115,25 +100,25 @@ impl InstanceCheck<'_, '_> {
                 self.planned_additions().filter(|other| other.at != up.at && !before.precedes(up.at, other.at)).count();
             let at_once = i64::try_from((active + others + 1).saturating_sub(gone)).unwrap_or(i64::MAX);
             if at_once > self.limit.all {
-                let says = format!(
+                let message = format!(
                     "may temporarily result in {at_once} {}, but the limit is {}",
                     self.limit_name(),
                     self.limit.all
                 );
-                found.push(self.case.step_violation(AuditRule::Instances, up, says));
+                found.push(self.case.step_violation(AuditRule::Instances, up, message));
             }
         }
     }
 
     /// Returns the number of active instances. An old instance does not count if the plan starts it again on the same
-    /// node, because its start has no result or its host stops.
+    /// node, because its start has no result.
     fn active_instances(&self, subject: usize) -> usize {
         let repeated = |node: usize| {
             let mut starts = self.case.planned_steps(subject, StepVerb::Start);
             self.verb == StepVerb::Start && starts.any(|start| start.node == node)
         };
         let active = self.case.activities(subject).filter(|it| it.is_confirmed() && self.counts_role(it.role));
-        active.filter(|it| !((it.pending || self.case.host_ends(it.node)) && repeated(it.node))).count()
+        active.filter(|it| !(it.pending && repeated(it.node))).count()
     }
 
     /// Returns the steps that stop or demote an active instance.

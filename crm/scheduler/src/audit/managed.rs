@@ -8,7 +8,7 @@ pub(super) fn check(case: &Case<'_>, found: &mut Vec<Violation>) {
     for steps in &case.steps {
         let mut acts = steps.iter().filter(|step| step.carrier == Carrier::Agent && changes_resource(step)).peekable();
         let Some(first) = acts.peek() else { continue };
-        let managed = case.primitive(first.subject).wish.is_managed(&case.options);
+        let managed = case.primitive(first.subject).meta.is_managed(&case.options);
         for step in acts.filter(|step| !managed || case.nodes[step.node].maintenance) {
             found.push(case.step_violation(AuditRule::Managed, step, "changes an unmanaged resource"));
         }

@@ -3,25 +3,14 @@
 use super::options::AuditOptions;
 use super::setting;
 use crate::rule::RuleContext;
-use crate::situation::{self, NodeKind, NodeStatus, Situation};
+use crate::situation::{self, NodeStatus, Presence, Situation};
 use std::collections::BTreeMap;
-
-/// Way in which requests of the DC reach a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum NodeAccess {
-    /// Directly: the node is a cluster member.
-    Member,
-    /// Through the connection resource that has the name of the remote or guest node.
-    Connection,
-}
 
 /// Configuration and reported state of a node.
 #[derive(Debug)]
 pub(super) struct Node<'a> {
     /// Name of the node.
     pub(super) name: &'a str,
-    /// Way in which requests of the DC reach the node.
-    pub(super) reach: NodeAccess,
     /// Entry in the configuration, if any.
     pub(super) written: Option<&'a situation::Node>,
     /// Reported status, if any.
@@ -44,10 +33,9 @@ pub(super) struct Node<'a> {
 
 impl<'a> Node<'a> {
     /// Creates a node of which only the name is known.
-    pub(super) fn with_name(name: &'a str, reach: NodeAccess) -> Node<'a> {
+    pub(super) fn with_name(name: &'a str) -> Node<'a> {
         Node {
             name,
-            reach,
             written: None,
             status: None,
             present: false,
@@ -62,13 +50,13 @@ impl<'a> Node<'a> {
 
     /// Returns `true` if the node is a member that can stop resources.
     pub(super) fn can_stop_resources(&self) -> bool {
-        let manager = self.status.is_some_and(|status| status.peer == Some(true));
+        let manager = self.status.is_some_and(|status| status.presence == Presence::Online);
         self.present || (self.leaving && manager)
     }
 
     /// Returns the reason why no resource may start on the node, if any. The rule `managed` checks maintenance mode.
     pub(super) fn start_obstacle(&self) -> Option<&'static str> {
-        if self.reach == NodeAccess::Member && !self.present {
+        if !self.present {
             Some("is offline")
         } else if self.leaving {
             Some("is shutting down")
@@ -92,7 +80,6 @@ impl<'a> Node<'a> {
             all.entry(name.to_owned()).or_insert_with(|| value.to_owned());
         }
         let id = self.written.map_or(self.name, |node| &node.id);
-        let kind = if self.reach == NodeAccess::Member { kind } else { "remote" };
         let dc = situation.dc.as_deref().is_some_and(|dc| dc == id || dc == self.name);
         for (name, value) in
             [("#uname", self.name), ("#id", id), ("#kind", kind), ("#is_dc", if dc { "true" } else { "false" })]
@@ -105,7 +92,7 @@ impl<'a> Node<'a> {
     /// Reads the reported status of the node.
     pub(super) fn read_status(&mut self, status: &'a NodeStatus, options: &AuditOptions, now_ms: i64) {
         self.status = Some(status);
-        let (mut standby, mut maintenance, mut shutdown, mut terminate) = (None, None, None, None);
+        let (mut standby, mut maintenance) = (None, None);
         let context = RuleContext { now_ms, ..RuleContext::default() };
         let reported = setting::effective_values(&status.attributes, &context);
         let written = self.written.into_iter().flat_map(|node| setting::effective_values(&node.attributes, &context));
@@ -113,24 +100,17 @@ impl<'a> Node<'a> {
             let place = match name {
                 "standby" => &mut standby,
                 "maintenance" => &mut maintenance,
-                "shutdown" => &mut shutdown,
-                "terminate" => &mut terminate,
                 _ => continue,
             };
             place.get_or_insert(value);
         }
         self.standby = setting::parse_boolean(standby) == Some(true);
         self.maintenance = setting::parse_boolean(maintenance) == Some(true);
-        self.leaving = shutdown.is_some_and(|since| !since.is_empty() && since != "0");
-        self.terminate = terminate.is_some_and(|it| setting::parse_boolean(Some(it)) != Some(false));
-        let is = |text: &Option<String>, word: &str| text.as_deref().is_some_and(|it| it.eq_ignore_ascii_case(word));
-        let (member, manager) = (status.member == Some(true), status.peer == Some(true));
-        let down = status.expected.is_none() || is(&status.expected, "down");
-        self.present = member && manager && is(&status.join, "member") && !(self.terminate && options.fencing);
-        self.joining = (member || manager) && !self.present;
-        self.gone = !member
-            && !manager
-            && (down || self.leaving || !options.fencing || is(&status.join, "down") && self.terminate);
+        (self.leaving, self.terminate) = (status.shutdown.is_some(), status.terminate);
+        self.present = status.presence == Presence::Online && !(self.terminate && options.fencing);
+        self.joining = status.presence.is_member() && !self.present;
+        self.gone =
+            status.presence == Presence::Offline || !status.presence.is_member() && (self.leaving || !options.fencing);
     }
 }
 
@@ -148,36 +128,31 @@ impl<'a> Nodes<'a> {
     pub(super) fn of(situation: &'a Situation, options: &AuditOptions) -> Nodes<'a> {
         let mut nodes = Nodes::default();
         for written in &situation.configuration.nodes {
-            let reach = if written.kind == NodeKind::Remote { NodeAccess::Connection } else { NodeAccess::Member };
-            let at = nodes.add(&written.name, reach);
+            let at = nodes.add(&written.name);
             nodes.by_id.insert(&written.id, at);
             let node = &mut nodes.all[at];
             node.written = Some(written);
             node.gone = !options.fencing || !options.startup_fencing;
-            let says = |name| {
+            let flag = |name| {
                 setting::parse_boolean(setting::effective_value(&written.attributes, name, situation.now_ms))
                     == Some(true)
             };
-            (node.standby, node.maintenance) = (says("standby"), says("maintenance"));
+            (node.standby, node.maintenance) = (flag("standby"), flag("maintenance"));
         }
         for status in &situation.status {
-            let reach = if status.remote { NodeAccess::Connection } else { NodeAccess::Member };
-            let known = nodes.by_id.get(status.id.as_str()).copied().filter(|_| !status.remote);
-            let at = known.unwrap_or_else(|| nodes.add(&status.name, reach));
+            let known = nodes.by_id.get(status.id.as_str()).copied();
+            let at = known.unwrap_or_else(|| nodes.add(&status.name));
             nodes.all[at].read_status(status, options, situation.now_ms);
         }
         nodes
     }
 
     /// Returns the index of a node. A new node is added.
-    pub(super) fn add(&mut self, name: &'a str, reach: NodeAccess) -> usize {
+    pub(super) fn add(&mut self, name: &'a str) -> usize {
         let next = self.all.len();
         let at = *self.by_name.entry(name).or_insert(next);
         if at == next {
-            self.all.push(Node::with_name(name, reach));
-        } else if reach == NodeAccess::Connection {
-            // The status of a remote node does not always have the `remote` flag.
-            self.all[at].reach = reach;
+            self.all.push(Node::with_name(name));
         }
         at
     }
@@ -194,7 +169,7 @@ impl<'a> Nodes<'a> {
 
     /// Returns the index of the node that a status belongs to.
     pub(super) fn of_status(&mut self, status: &NodeStatus) -> Option<usize> {
-        let known = self.by_id.get(status.id.as_str()).copied().filter(|_| !status.remote);
+        let known = self.by_id.get(status.id.as_str()).copied();
         known.or_else(|| self.find(&status.name))
     }
 }

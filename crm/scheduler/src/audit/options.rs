@@ -24,10 +24,10 @@ pub(super) struct AuditOptions {
 impl AuditOptions {
     pub(super) fn from_situation(situation: &Situation) -> AuditOptions {
         let context = RuleContext { now_ms: situation.now_ms, ..RuleContext::default() };
-        let mut said = PropertyOptions::default();
+        let mut configured = PropertyOptions::default();
         let sets = setting::active_sets(&situation.configuration.properties, &context);
-        sets.into_iter().for_each(|set| said.fill(&set.values));
-        let properties = Properties::from(&said);
+        sets.into_iter().for_each(|set| configured.fill(&set.values));
+        let properties = Properties::from(&configured);
         // If fencing is disabled, or the cluster never had quorum, resources are stopped instead.
         let fences = properties.fencing_enabled && !situation.never_quorate;
         let policy = Some(properties.no_quorum_policy).filter(|policy| *policy != NoQuorumPolicy::Fence || fences);

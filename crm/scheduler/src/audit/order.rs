@@ -4,7 +4,6 @@ mod stuck;
 
 use super::case::{Case, StepVerb, SubjectStep};
 use super::graph::PrecedenceSearch;
-use super::node::NodeAccess;
 use super::scope::ConstraintNames;
 use super::violation::{AuditRule, Violation};
 use crate::graph::Carrier;
@@ -45,7 +44,7 @@ fn check_kept_orders(
     dropped: &BTreeSet<usize>,
     found: &mut Vec<Violation>,
 ) {
-    let mut pairs = OrderCheck { case, scope, before, wish: false, found };
+    let mut pairs = OrderCheck { case, scope, before, is_optional: false, found };
     pairs.check_groups();
     let orders = case.situation.configuration.constraints.orders.iter().enumerate();
     for (_, order) in orders.filter(|(at, order)| !dropped.contains(at) && is_active(case, order)) {
@@ -90,7 +89,7 @@ struct OrderCheck<'p, 'c, 'g, 'a> {
     scope: &'c ConstraintNames<'a>,
     before: &'p mut PrecedenceSearch<'g>,
     /// `true` if the current order is optional: it applies only if both actions are planned.
-    wish: bool,
+    is_optional: bool,
     found: &'p mut Vec<Violation>,
 }
 
@@ -100,7 +99,7 @@ impl OrderCheck<'_, '_, '_, '_> {
         let primitives = &self.case.subjects.primitives;
         for (at, pair) in primitives.windows(2).enumerate() {
             let (Some((group, _)), Some((next, _))) = (pair[0].group, pair[1].group) else { continue };
-            if !std::ptr::eq(group, next) || !pair[0].wish.ordered() {
+            if !std::ptr::eq(group, next) || !pair[0].meta.ordered() {
                 continue;
             }
             let (first, then) = ([at], [at + 1]);
@@ -126,10 +125,10 @@ impl OrderCheck<'_, '_, '_, '_> {
 
     /// Checks an order and, if it is symmetrical, its reverse. A set in the constraint can have a kind of its own.
     fn check_pair(&mut self, order: &OrderConstraint, kind: OrderKind, first: OrderSide<'_>, then: OrderSide<'_>) {
-        self.wish = kind == OrderKind::Optional;
+        self.is_optional = kind == OrderKind::Optional;
         // Only mandatory orders apply to groups that start in part.
         let half = kind != OrderKind::Mandatory && !(self.is_complete(first) && self.is_complete(then));
-        if !order.require_all || half || self.needs_only_some(first) || self.is_paired_by_host(first, then) {
+        if !order.require_all || half || self.needs_only_some(first) {
             return;
         }
         if kind == OrderKind::Serialize {
@@ -142,10 +141,7 @@ impl OrderCheck<'_, '_, '_, '_> {
             () => StepPairing::Any,
         };
         self.check_steps(&order.id, first, then, same);
-        // Optional orders of bundles have no reverse.
-        let one_way = kind == OrderKind::Optional && (self.is_in_bundle(first) || self.is_in_bundle(then));
         if order.symmetrical
-            && !one_way
             && let (Some(first_down), Some(then_down)) = (reverse_verb(first.verb), reverse_verb(then.verb))
         {
             let first = OrderSide { verb: first_down, ..first };
@@ -209,20 +205,10 @@ impl OrderCheck<'_, '_, '_, '_> {
         }
     }
 
-    /// Returns the planned steps on one side of an order, except those of addresses and connections of bundles.
+    /// Returns the planned steps on one side of an order.
     fn steps(&self, side: OrderSide<'_>) -> Vec<SubjectStep> {
-        let own = side.primitives.iter().filter(|at| !self.comes_with_bundle(**at));
-        let subjects = own.flat_map(|&at| &self.case.subjects_of[at]);
+        let subjects = side.primitives.iter().flat_map(|&at| &self.case.subjects_of[at]);
         subjects.flat_map(|&subject| self.case.planned_steps(subject, side.verb)).copied().collect()
-    }
-
-    /// Returns `true` if replicas of a bundle come first, and each replica or instance waits only for the one on its
-    /// own host. The audit does not know the hosts of replicas.
-    fn is_paired_by_host(&self, first: OrderSide<'_>, then: OrderSide<'_>) -> bool {
-        let primitive = |at: &usize| &self.case.subjects.primitives[*at];
-        let filled = |at: &usize| primitive(at).bundle.is_some() && primitive(at).written.is_some();
-        let several = |at: &usize| primitive(at).bundle.is_some() || primitive(at).clone.is_some();
-        first.primitives.iter().any(filled) && then.primitives.iter().any(several)
     }
 
     /// Returns `false` if one side of an order starts a group of which some members will not run.
@@ -233,16 +219,6 @@ impl OrderCheck<'_, '_, '_, '_> {
                 self.case.subjects.primitives[at].group.is_none()
                     || subjects.iter().any(|&subject| !self.case.after[subject].is_empty())
             })
-    }
-
-    fn is_in_bundle(&self, side: OrderSide<'_>) -> bool {
-        side.primitives.iter().any(|&at| self.case.subjects.primitives[at].bundle.is_some())
-    }
-
-    /// Returns `true` if a primitive is an address or connection of a bundle.
-    fn comes_with_bundle(&self, at: usize) -> bool {
-        let it = &self.case.subjects.primitives[at];
-        it.bundle.is_some() && it.written.is_none() && !self.case.is_container(at)
     }
 
     /// Returns `true` if other actions do not have to wait for this stop.
@@ -257,78 +233,8 @@ impl OrderCheck<'_, '_, '_, '_> {
                     .is_some_and(|(source, _)| source == self.case.nodes[first.node].name)
             })
         };
-        // A live migration does not end the resource. Resources in a guest end with its host, whatever their order is.
+        // A live migration does not end the resource.
         first.verb == StepVerb::Stop && leaves()
-            || first.carrier == Carrier::Nobody && self.case.container[first.node].is_some()
-    }
-
-    /// Returns `true` if the order cannot be kept: `then` starts the node on which `first` starts, or `first` stops the
-    /// node on which `then` runs.
-    fn is_node_dependency(&self, first: &SubjectStep, then: &SubjectStep) -> bool {
-        let carries = |carrier: &SubjectStep, carried: &SubjectStep| {
-            let node = &self.case.nodes[carried.node];
-            let connection = self.case.subjects.find(node.name).filter(|_| node.reach == NodeAccess::Connection);
-            [self.case.container[carried.node], connection].contains(&Some(carrier.subject))
-        };
-        let inside_too = || first.node == then.node && self.case.primitive(then.subject).bundle.is_some();
-        match (first.verb, then.verb) {
-            (StepVerb::Start, StepVerb::Start) => carries(then, first) || inside_too(),
-            (StepVerb::Stop, StepVerb::Stop | StepVerb::Demote) => carries(first, then),
-            _ => false,
-        }
-    }
-
-    /// Returns `true` if an optional order does not apply: `then` hosts a guest for which `first` or its clone waits.
-    fn is_reversed_by_guest(&mut self, first: &SubjectStep, then: &SubjectStep) -> bool {
-        let hosts = self.case.container.contains(&Some(then.subject));
-        self.wish && hosts && (self.before.precedes(then.at, first.at) || self.hosts_another(first, then))
-    }
-
-    /// Returns `true` if another instance of the same clone as `first` starts in the guest that `then` hosts.
-    fn hosts_another(&self, first: &SubjectStep, then: &SubjectStep) -> bool {
-        let primitive = self.case.subjects.all[first.subject].primitive;
-        let mut starts =
-            self.case.subjects_of[primitive].iter().flat_map(|&it| self.case.planned_steps(it, StepVerb::Start));
-        starts.any(|start| self.case.container[start.node] == Some(then.subject))
-    }
-
-    /// Returns `true` if `first` starts in a guest whose host starts after `then`.
-    fn starts_before_host(&mut self, first: &SubjectStep, then: &SubjectStep) -> bool {
-        let host = self.case.container[first.node].filter(|_| first.verb == StepVerb::Start);
-        let mut starts = host.into_iter().flat_map(|host| self.case.planned_steps(host, StepVerb::Start));
-        starts.any(|start| self.before.precedes(then.at, start.at))
-    }
-
-    /// Returns `true` if `first` is a clone instance that stops after all demotions, and one of them is implied by the
-    /// stop of the guest that `then` hosts.
-    fn is_demoted_with_guest(&mut self, first: &SubjectStep, then: &SubjectStep) -> bool {
-        let primitive = self.case.subjects.all[first.subject].primitive;
-        let inside = |step: &&SubjectStep| self.case.container[step.node] == Some(then.subject);
-        let demotions =
-            self.case.subjects_of[primitive].iter().flat_map(|&it| self.case.planned_steps(it, StepVerb::Demote));
-        let implied = demotions.filter(|step| step.carrier == Carrier::Nobody).find(inside);
-        (first.verb, then.verb) == (StepVerb::Stop, StepVerb::Stop)
-            && implied.is_some_and(|demotion| self.before.precedes(then.at, demotion.at))
-    }
-
-    /// Returns `true` if `first` can only stop after `then`. Either `then` runs in a guest whose host stops before
-    /// `first`, or `first` hosts a guest in which `then`, or an action after it, must stop first.
-    fn must_stop_later(&mut self, first: &SubjectStep, then: &SubjectStep) -> bool {
-        if first.verb != StepVerb::Stop || !matches!(then.verb, StepVerb::Stop | StepVerb::Demote) {
-            return false;
-        }
-        let mut hosts =
-            self.case.container[then.node].into_iter().flat_map(|host| self.case.planned_steps(host, StepVerb::Stop));
-        if hosts.any(|host| self.before.precedes(host.at, first.at)) {
-            return true;
-        }
-        let inside =
-            |step: &&SubjectStep| step.verb == StepVerb::Stop && self.case.container[step.node] == Some(first.subject);
-        let mut inside = self.case.steps.iter().flatten().filter(inside);
-        inside.any(|inner| {
-            let outlasts = inner.subject == then.subject || self.before.precedes(then.at, inner.at);
-            outlasts && self.before.precedes(inner.at, first.at)
-        })
     }
 
     /// Returns `true` if `first` belongs to a group instance that does not start completely. Other resources wait only
@@ -359,19 +265,12 @@ impl OrderCheck<'_, '_, '_, '_> {
                     && !self.case.is_surplus(first.subject)
                     && !self.case.is_surplus(then.subject)
                     && !self.is_exempt_stop(first)
-                    && !self.is_node_dependency(first, &then)
                     && !self.is_incomplete_group(first, &then);
-                if concerns
-                    && !self.before.precedes(first.at, then.at)
-                    && !self.is_reversed_by_guest(first, &then)
-                    && !self.starts_before_host(first, &then)
-                    && !self.is_demoted_with_guest(first, &then)
-                    && !self.must_stop_later(first, &then)
-                {
+                if concerns && !self.before.precedes(first.at, then.at) {
                     let action = self.case.action(first);
                     let resource = action.resource.as_deref().unwrap_or_default();
-                    let says = format!("does not wait for the {} of {resource} (order {id})", action.operation);
-                    self.found.push(self.case.step_violation(AuditRule::Order, &then, says));
+                    let message = format!("does not wait for the {} of {resource} (order {id})", action.operation);
+                    self.found.push(self.case.step_violation(AuditRule::Order, &then, message));
                 }
             }
         }
@@ -387,8 +286,8 @@ impl OrderCheck<'_, '_, '_, '_> {
                     && !self.before.precedes(then.at, first.at)
                 {
                     let resource = self.case.subjects.all[first.subject].name;
-                    let says = format!("may run at the same time as that of {resource} (order {id})");
-                    self.found.push(self.case.step_violation(AuditRule::Order, &then, says));
+                    let message = format!("may run at the same time as that of {resource} (order {id})");
+                    self.found.push(self.case.step_violation(AuditRule::Order, &then, message));
                 }
             }
         }
@@ -411,26 +310,15 @@ impl OrderCheck<'_, '_, '_, '_> {
         };
         let comes = |step: &SubjectStep| step.carrier == Carrier::Agent && !repeated(step);
         let Some(up) = self.steps(then).into_iter().find(comes) else { return };
-        let counts = |at: &&usize| {
-            let it = &self.case.subjects.primitives[**at];
-            it.bundle.is_none()
-                || if wanted == Role::Promoted { it.written.is_some() } else { self.case.is_container(**at) }
-        };
         let runs = |at: &usize| {
             let after = self.case.subjects_of[*at].iter().flat_map(|&subject| &self.case.after[subject]);
             let mut subjects = self.case.subjects_of[*at].iter();
             after.into_iter().any(|(_, role)| *role >= wanted)
                 || subjects.any(|&subject| self.case.may_stay(subject, None))
         };
-        // One replica of a bundle is sufficient, as is one instance of a clone.
-        let bundle = |at: &usize| self.case.subjects.primitives[*at].bundle.map(|bundle| bundle.id.as_str());
-        let replica = |at: &usize| {
-            let others = first.primitives.iter().filter(counts).filter(|other| bundle(other) == bundle(at));
-            bundle(at).is_some() && others.into_iter().any(runs)
-        };
-        if !first.primitives.iter().filter(counts).all(|at| runs(at) || replica(at)) {
-            let says = format!("is planned without {} (order {})", order.first, order.id);
-            self.found.push(self.case.step_violation(AuditRule::Order, &up, says));
+        if !first.primitives.iter().all(runs) {
+            let message = format!("is planned without {} (order {})", order.first, order.id);
+            self.found.push(self.case.step_violation(AuditRule::Order, &up, message));
         }
     }
 }

@@ -2,7 +2,6 @@
 
 use super::case::{Case, StepVerb, SubjectStep};
 use super::graph::PrecedenceSearch;
-use super::single::host_ends_before;
 use super::violation::{AuditRule, Violation};
 use crate::graph::Carrier;
 
@@ -14,9 +13,7 @@ pub(super) fn check(case: &Case<'_>, before: &mut PrecedenceSearch<'_>, found: &
             for probe in case.planned_steps(subject, StepVerb::Probe) {
                 let here = probe.node == start.node;
                 let concerns = it.once || here;
-                // Resources in a guest end when its host stops, so the probe does not matter.
-                let ended = !here && host_ends_before(case, before, probe.node, start.at);
-                if concerns && !before.precedes(probe.at, start.at) && !ended {
+                if concerns && !before.precedes(probe.at, start.at) {
                     let on = case.nodes[probe.node].name;
                     found.push(case.step_violation(
                         AuditRule::Probe,

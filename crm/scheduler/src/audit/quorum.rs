@@ -2,7 +2,6 @@
 
 use super::case::{Case, StepVerb};
 use super::history::ActivityState;
-use super::node::NodeAccess;
 use super::tree::StartCondition;
 use super::violation::{AuditRule, Violation};
 use crate::graph::Carrier;
@@ -24,7 +23,7 @@ pub(super) fn check(case: &Case<'_>, found: &mut Vec<Violation>) {
             // Resources that were running may start again in the same role, also after a failure.
             NoQuorumPolicy::Freeze => case.known[step.subject].iter().any(|it| {
                 let node = &case.nodes[it.node];
-                let ours = node.reach == NodeAccess::Connection || case.options.fencing || node.can_stop_resources();
+                let ours = case.options.fencing || node.can_stop_resources();
                 let ran = it.doing == ActivityState::Runs && (!promotes || it.role == Role::Promoted);
                 ours && (ran || it.missed && !promotes)
             }),

@@ -14,7 +14,7 @@ impl<'a> ConstraintNames<'a> {
         let mut by_name: BTreeMap<&'a str, Vec<usize>> = BTreeMap::new();
         for (at, it) in case.subjects.primitives.iter().enumerate() {
             let template = it.written.and_then(|written| written.template.as_deref());
-            let around = [it.group.map(|(group, _)| group), it.clone, it.bundle];
+            let around = [it.group.map(|(group, _)| group), it.clone];
             let around = around.into_iter().flatten().map(|resource: &Resource| resource.id.as_str());
             for name in std::iter::once(it.id).chain(template).chain(around) {
                 by_name.entry(name).or_default().push(at);

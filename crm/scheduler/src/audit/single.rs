@@ -62,15 +62,7 @@ fn duplicate_reason(
     (!here.pending).then(|| "is planned although the resource may already run there: no stop comes first".to_owned())
 }
 
-/// Returns `true` if `node` is a guest whose host stops before the action at `at`.
-pub(super) fn host_ends_before(case: &Case<'_>, before: &mut PrecedenceSearch<'_>, node: usize, at: usize) -> bool {
-    let Some(host) = case.container[node] else { return false };
-    let mut stops = case.planned_steps(host, StepVerb::Stop);
-    stops.any(|stop| before.precedes(stop.at, at))
-}
-
-/// Returns `true` if `subject` ends on `node` before the action at `at`: by its own stop or that of its container or of
-/// the node's host. The connection to a guest also ends when the guest starts again.
+/// Returns `true` if `subject` stops on `node` before the action at `at`.
 pub(super) fn ends_before(
     case: &Case<'_>,
     before: &mut PrecedenceSearch<'_>,
@@ -78,18 +70,5 @@ pub(super) fn ends_before(
     node: usize,
     at: usize,
 ) -> bool {
-    let stops = |of: usize, before: &mut PrecedenceSearch<'_>| {
-        let mut stops = case.planned_steps(of, StepVerb::Stop).filter(|stop| stop.node == node);
-        stops.any(|stop| before.precedes(stop.at, at))
-    };
-    let id = case.primitive(subject).id;
-    let leads_into = case.nodes.iter().position(|guest| guest.name == id).and_then(|guest| case.container[guest]);
-    let begins = |host: usize, before: &mut PrecedenceSearch<'_>| {
-        let mut starts = case.planned_steps(host, StepVerb::Start).filter(|start| start.carrier == Carrier::Agent);
-        starts.any(|start| before.precedes(start.at, at))
-    };
-    stops(subject, before)
-        || case.container_of(subject).is_some_and(|container| stops(container, before))
-        || host_ends_before(case, before, node, at)
-        || leads_into.is_some_and(|host| begins(host, before))
+    case.planned_steps(subject, StepVerb::Stop).any(|stop| stop.node == node && before.precedes(stop.at, at))
 }

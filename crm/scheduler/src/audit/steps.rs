@@ -24,8 +24,8 @@ pub(super) fn check(case: &Case<'_>, before: &mut PrecedenceSearch<'_>, found: &
             for then in group {
                 for first in group.iter().filter(|first| ACTION_SEQUENCE.contains(&(first.verb, then.verb))) {
                     if !before.precedes(first.at, then.at) {
-                        let says = format!("does not wait for its {}", case.action(first).operation);
-                        found.push(case.step_violation(AuditRule::Steps, then, says));
+                        let message = format!("does not wait for its {}", case.action(first).operation);
+                        found.push(case.step_violation(AuditRule::Steps, then, message));
                     }
                 }
             }

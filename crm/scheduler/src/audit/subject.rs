@@ -1,13 +1,13 @@
 //! Maps resource names in histories and schedules to subjects.
 //!
 //! A primitive or a numbered instance of a globally unique clone is one subject and runs once. All instances of an
-//! anonymous clone, or all replicas of a bundle, are also one subject. They are identified by node, since the numbers
+//! anonymous clone are also one subject. They are identified by node, since the numbers
 //! in their names have no meaning.
 
 use super::names::Names;
 use super::options::AuditOptions;
 use super::tree::{InstanceKind, Primitive, PrimitiveReader, StartCondition};
-use crate::situation::{Resource, ResourceKind, Situation};
+use crate::situation::Situation;
 use config::AgentRef;
 use std::collections::BTreeMap;
 
@@ -28,7 +28,6 @@ pub(super) struct Subjects<'a> {
     /// Configured primitives, then those found only in histories and schedules.
     pub(super) primitives: Vec<Primitive<'a>>,
     by_id: BTreeMap<&'a str, usize>,
-    bundles: Vec<&'a Resource>,
     names: Names<'a>,
     /// Index of the subject, by number of the name.
     of_name: Vec<usize>,
@@ -39,10 +38,8 @@ impl<'a> Subjects<'a> {
     pub(super) fn of(situation: &'a Situation) -> Subjects<'a> {
         let reader = PrimitiveReader::new(situation);
         let primitives = reader.all_primitives();
-        let resources = &situation.configuration.resources;
         let mut subjects = Subjects {
             by_id: primitives.iter().enumerate().map(|(at, it)| (it.id, at)).collect(),
-            bundles: resources.iter().filter(|it| matches!(it.kind, ResourceKind::Bundle(_))).collect(),
             reader,
             primitives,
             names: Names::default(),
@@ -79,9 +76,7 @@ impl<'a> Subjects<'a> {
             self.by_id.get(base).copied().filter(|_| number.is_some()).filter(instance)
         });
         let primitive = written.unwrap_or_else(|| {
-            let of = |bundle: &&&'a Resource| name.strip_prefix(&*bundle.id).is_some_and(|rest| rest.starts_with('-'));
-            let bundle = self.bundles.iter().find(of).copied();
-            self.primitives.push(self.reader.unconfigured_primitive(name, agent, bundle));
+            self.primitives.push(self.reader.unconfigured_primitive(name, agent));
             self.primitives.len() - 1
         });
         let it = &self.primitives[primitive];
@@ -99,12 +94,6 @@ impl<'a> Subjects<'a> {
         self.names.find(name).map(|number| self.of_name[number])
     }
 
-    /// Returns `true` if this is the name of a node inside a bundle.
-    pub(super) fn is_bundle_node(&self, node: &str) -> bool {
-        let number = |bundle: &&Resource| node.strip_prefix(&*bundle.id)?.strip_prefix('-').map(|it| it.parse::<u32>());
-        self.bundles.iter().any(|bundle| matches!(number(bundle), Some(Ok(_))))
-    }
-
     /// Returns the primitive that a subject stands for.
     pub(super) fn primitive(&self, subject: usize) -> &Primitive<'a> {
         &self.primitives[self.all[subject].primitive]
@@ -113,7 +102,7 @@ impl<'a> Subjects<'a> {
     /// Returns the conditions for starting the resource of a subject.
     pub(super) fn needs(&self, subject: usize, options: &AuditOptions) -> StartCondition {
         let it = self.primitive(subject);
-        it.wish.start_condition(it.agent, options)
+        it.meta.start_condition(it.agent, options)
     }
 
     /// Returns the reader of the configuration.

@@ -31,8 +31,6 @@ const TWO: &str = "[resources.db]\nagent = \"ocf:test:Dummy\"\nprefer = { a = 50
 const NAMED_LIKE_A_NODE: &str = "[resources.db]\nagent = \"ocf:test:Dummy\"\nprefer = { a = 50 }\n\
                                  [resources.a]\nagent = \"ocf:test:Dummy\"\nprefer = { a = 50 }\n";
 const DB_THEN_A: &str = "[[order]]\nfirst = \"db\"\nthen = \"a\"\n";
-const IN_BOX: &str = "[resources.box]\nagent = \"ocf:test:Dummy\"\n\
-                      [resources.web]\nagent = \"ocf:test:Dummy\"\nmeta = { container = \"box\" }\n";
 const PAIR: &str = "[resources.db]\nagent = \"ocf:test:Dummy\"\n[resources.web]\nagent = \"ocf:test:Dummy\"\n\
                     [groups.pair]\nmembers = [\"db\", \"web\"]\n";
 const CLONE: &str = "[resources.p]\nagent = \"ocf:test:Dummy\"\n[clones.ps]\nresource = \"p\"\nclone-max = 2\n";
@@ -43,8 +41,6 @@ const LIVE_TWO: &str = "[resources.web]\nagent = \"ocf:test:Dummy\"\nallow-migra
                         [resources.db]\nagent = \"ocf:test:Dummy\"\nprefer = { b = 50 }\n";
 const LIVE_CLONE: &str = "[resources.p]\nagent = \"ocf:test:Dummy\"\nallow-migrate = true\n\
                           [clones.ps]\nresource = \"p\"\nglobally-unique = true\nclone-max = 2\n";
-const REMOTE: &str = "[resources.far]\nagent = \"ocf:pacemaker:remote\"\nparams = { server = \"10.0.0.7\" }\n\
-                      [resources.web]\nagent = \"ocf:test:Dummy\"\nprefer = { far = 100 }\n";
 
 /// Situation and a schedule for it.
 struct World {
@@ -55,7 +51,7 @@ struct World {
 /// Fault planted in a schedule, and the violation that the audit must report.
 struct Fault {
     rule: AuditRule,
-    says: &'static str,
+    message: &'static str,
     cluster: (&'static str, &'static str),
     happens: &'static str,
     damage: fn(&mut World),
@@ -85,9 +81,6 @@ const FAULTS: &[Fault] = &[
     }),
     fault(AuditRule::Single, "may already run there", (WEB, ""), "op-fail web:monitor=10s:1@a", |it| {
         it.remove("stop web a");
-    }),
-    fault(AuditRule::Single, "may already run there", (IN_BOX, ""), "op-fail web:stop:1@a", |it| {
-        it.named("start web a").after.clear();
     }),
     fault(AuditRule::Probe, "the probe on b", (WEB, ""), "fresh", |it| it.forget("monitor web b")),
     fault(AuditRule::Instances, "results in 3 instances, but the limit is 2", (CLONE, ""), "fresh", |it| {
@@ -120,7 +113,6 @@ const FAULTS: &[Fault] = &[
     }),
     fault(AuditRule::Place, "is offline", (WEB, ""), "node-down c\nrest\nnode-standby a", |it| it.move_to("c")),
     fault(AuditRule::Place, "is in standby", (WEB, ""), "node-standby c\nrest\nnode-standby a", |it| it.move_to("c")),
-    fault(AuditRule::Place, "not connected yet", (REMOTE, ""), "fresh", |it| it.forget("start far a")),
     fault(AuditRule::Place, "does not exist", (WEB, ""), "fresh", |it| it.move_from("a", "z")),
     fault(AuditRule::Unclean, "wait for the fencing of a", (WEB, ""), "node-fail a", |it| {
         let fence = it.id("reboot a");
@@ -247,12 +239,12 @@ const APART: &str = "[[colocation]]\ndependent = \"web\"\nprimary = \"db\"\nscor
 
 const fn fault(
     rule: AuditRule,
-    says: &'static str,
+    message: &'static str,
     cluster: (&'static str, &'static str),
     happens: &'static str,
     damage: fn(&mut World),
 ) -> Fault {
-    Fault { rule, says, cluster, happens, damage }
+    Fault { rule, message, cluster, happens, damage }
 }
 
 impl World {
@@ -413,14 +405,14 @@ fn problem(it: &Fault) -> Option<String> {
     (it.damage)(&mut world);
     let found = audit(&world.situation, &world.schedule);
     let rules: BTreeSet<AuditRule> = found.iter().map(|violation| violation.rule).collect();
-    let told: Vec<String> = found.iter().map(ToString::to_string).collect();
-    let seen = rules == BTreeSet::from([it.rule]) && told.iter().any(|line| line.contains(it.says));
-    (!seen).then(|| format!("{told:#?}"))
+    let messages: Vec<String> = found.iter().map(ToString::to_string).collect();
+    let seen = rules == BTreeSet::from([it.rule]) && messages.iter().any(|line| line.contains(it.message));
+    (!seen).then(|| format!("{messages:#?}"))
 }
 
 #[test]
 fn every_planted_fault_is_seen_and_nothing_else() {
-    let about = |it: &Fault| format!("{:?} {:?} {:?}", it.rule, it.says, it.happens);
+    let about = |it: &Fault| format!("{:?} {:?} {:?}", it.rule, it.message, it.happens);
     let wrong = FAULTS.iter().filter_map(|it| Some(format!("{}: {}", about(it), problem(it)?)));
     assert_eq!(wrong.collect::<Vec<_>>(), Vec::<String>::new());
 }
@@ -439,7 +431,7 @@ fn remains(it: &Fault) -> Option<String> {
 
 #[test]
 fn a_fault_is_cut_out() {
-    let about = |it: &Fault| format!("{:?} {:?} {:?}", it.rule, it.says, it.happens);
+    let about = |it: &Fault| format!("{:?} {:?} {:?}", it.rule, it.message, it.happens);
     let wrong = FAULTS.iter().filter_map(|it| Some(format!("{}: {}", about(it), remains(it)?)));
     assert_eq!(wrong.collect::<Vec<_>>(), Vec::<String>::new());
 }

@@ -1,4 +1,4 @@
-//! Audit rule: mandatory colocations are satisfied after the transition. Those of sets and bundles are not checked.
+//! Audit rule: mandatory colocations are satisfied after the transition. Those of sets are not checked.
 
 use super::case::{Case, StepVerb, SubjectStep};
 use super::scope::ConstraintNames;
@@ -24,7 +24,7 @@ fn check_groups(case: &Case<'_>, found: &mut Vec<Violation>) {
     for (subject, it) in case.subjects.all.iter().enumerate() {
         let primitive = &case.subjects.primitives[it.primitive];
         let Some((group, place)) = primitive.group.filter(|(_, place)| *place > 0) else { continue };
-        if !primitive.wish.collocated() {
+        if !primitive.meta.collocated() {
             continue;
         }
         let previous = &case.subjects.primitives[it.primitive - 1];
@@ -37,8 +37,8 @@ fn check_groups(case: &Case<'_>, found: &mut Vec<Violation>) {
         for up in planned_arrivals(case, subject, Role::Started) {
             let there = case.after[beside].iter().any(|(node, _)| *node == up.node);
             if !there && !case.may_stay(beside, Some(up.node)) {
-                let says = format!("is planned without {name}, the previous member of group {}", group.id);
-                found.push(case.step_violation(AuditRule::Together, up, says));
+                let message = format!("is planned without {name}, the previous member of group {}", group.id);
+                found.push(case.step_violation(AuditRule::Together, up, message));
             }
         }
     }
@@ -63,10 +63,8 @@ fn constrained_role(named: Option<Role>) -> Role {
 }
 
 fn check_colocation(case: &Case<'_>, scope: &ConstraintNames<'_>, it: &Colocation, found: &mut Vec<Violation>) {
-    let of_bundle = |at: &usize| case.subjects.primitives[*at].bundle.is_some();
     let (dependents, primaries) = (scope.primitives(&it.dependent), scope.primitives(&it.primary));
-    // Colocations with a bundle depend on the hosts of its containers, which the audit does not know.
-    if primaries.is_empty() || dependents.iter().chain(primaries).any(of_bundle) {
+    if primaries.is_empty() {
         return;
     }
     let (dependent_role, primary_role) = (constrained_role(it.dependent_role), constrained_role(it.primary_role));
@@ -125,8 +123,8 @@ fn check_colocation(case: &Case<'_>, scope: &ConstraintNames<'_>, it: &Colocatio
                 let follows =
                     |dependent: usize| there(dependent, dependent_role, up.node) && !case.is_stuck(dependent, up.node);
                 if dependents.iter().any(|&dependent| follows(dependent)) {
-                    let says = format!("is planned together with {} (colocation {})", it.dependent, it.id);
-                    found.push(case.step_violation(AuditRule::Together, up, says));
+                    let message = format!("is planned together with {} (colocation {})", it.dependent, it.id);
+                    found.push(case.step_violation(AuditRule::Together, up, message));
                 }
             }
         }

@@ -10,14 +10,12 @@ use config::{AgentRef, MetaAttributes, MultipleActive, NoQuorumPolicy, OnFail, O
 /// Way in which the instances of a primitive are identified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum InstanceKind {
-    /// Primitive outside clones and bundles: there is one instance.
+    /// Primitive outside clones: there is one instance.
     Alone,
     /// Numbered instance of a globally unique clone.
     Unique,
     /// Instance of an anonymous clone, identified by its node.
     Anonymous,
-    /// Resource in a bundle, identified by its container, which is also its node.
-    Replica,
 }
 
 /// Conditions for starting a resource.
@@ -36,27 +34,18 @@ pub(super) enum StartCondition {
 pub(super) struct Primitive<'a> {
     /// Resource id.
     pub(super) id: &'a str,
-    /// Configuration entry; `None` if the resource is not configured or is implied by a bundle or guest.
+    /// Configuration entry; `None` if the resource is not configured.
     pub(super) written: Option<&'a Resource>,
     /// Parent group, and the index in it.
     pub(super) group: Option<(&'a Resource, usize)>,
     /// Parent clone.
     pub(super) clone: Option<&'a Resource>,
-    /// Parent bundle.
-    pub(super) bundle: Option<&'a Resource>,
     /// Way in which instances are identified.
     pub(super) sort: InstanceKind,
     /// Resource agent.
     pub(super) agent: Option<&'a AgentRef>,
     /// Effective meta attributes.
-    pub(super) wish: EffectiveMeta,
-}
-
-impl<'a> Primitive<'a> {
-    /// Returns the guest node that the resource hosts.
-    pub(super) fn guest(&self) -> Option<&'a str> {
-        self.written?.meta.iter().find_map(|set| set.values.remote_node.as_deref())
-    }
+    pub(super) meta: EffectiveMeta,
 }
 
 /// Meta attributes of a primitive: its own, then those of its parents, then the defaults.
@@ -72,11 +61,6 @@ impl EffectiveMeta {
     /// Returns the configured target role of the resource.
     pub(super) fn target_role(&self) -> Option<Role> {
         self.0.target_role
-    }
-
-    /// Returns the name of the container in which the resource runs.
-    pub(super) fn container(&self) -> Option<&str> {
-        self.0.container.as_deref()
     }
 
     /// Returns `true` if the cluster manages the resource.
@@ -104,7 +88,7 @@ impl EffectiveMeta {
                 StartCondition::Fencing
             }
             Some(Requires::Unfencing) => StartCondition::Quorum,
-            None if agent.is_some_and(|agent| agent.is_fencing() || agent.is_connection()) => StartCondition::Quorum,
+            None if agent.is_some_and(AgentRef::is_fencing) => StartCondition::Quorum,
             None if options.fencing => StartCondition::Fencing,
             None if options.policy == NoQuorumPolicy::Ignore => StartCondition::Nothing,
             None => StartCondition::Quorum,
@@ -172,17 +156,12 @@ impl<'a> PrimitiveReader<'a> {
         let mut found = Vec::new();
         for top in &self.situation.configuration.resources {
             match &top.kind {
-                ResourceKind::Primitive(_) => found.push(self.read_primitive(top, None, None, None)),
+                ResourceKind::Primitive(_) => found.push(self.read_primitive(top, None, None)),
                 ResourceKind::Group(members) => self.add_members(top, members, None, &mut found),
                 ResourceKind::Clone(body) => match &body.kind {
                     ResourceKind::Group(members) => self.add_members(body, members, Some(top), &mut found),
-                    _ => found.push(self.read_primitive(body, None, Some(top), None)),
+                    _ => found.push(self.read_primitive(body, None, Some(top))),
                 },
-                ResourceKind::Bundle(bundle) => {
-                    found.extend(
-                        bundle.primitive.iter().map(|inside| self.read_primitive(inside, None, None, Some(top))),
-                    );
-                }
             }
         }
         found
@@ -196,9 +175,7 @@ impl<'a> PrimitiveReader<'a> {
         found: &mut Vec<Primitive<'a>>,
     ) {
         let members = members.iter().filter(|member| matches!(member.kind, ResourceKind::Primitive(_)));
-        found.extend(
-            members.enumerate().map(|(at, member)| self.read_primitive(member, Some((group, at)), clone, None)),
-        );
+        found.extend(members.enumerate().map(|(at, member)| self.read_primitive(member, Some((group, at)), clone)));
     }
 
     fn read_primitive(
@@ -206,30 +183,20 @@ impl<'a> PrimitiveReader<'a> {
         written: &'a Resource,
         group: Option<(&'a Resource, usize)>,
         clone: Option<&'a Resource>,
-        bundle: Option<&'a Resource>,
     ) -> Primitive<'a> {
         let agent = written.agent();
-        let parents = [group.map(|(group, _)| group), clone, bundle];
-        let mut wish = EffectiveMeta::default();
+        let parents = [group.map(|(group, _)| group), clone];
+        let mut meta = EffectiveMeta::default();
         for owner in std::iter::once(written).chain(parents.into_iter().flatten()) {
-            self.add_own_meta(owner, agent, &mut wish);
+            self.add_own_meta(owner, agent, &mut meta);
         }
-        self.add_defaults(agent, &mut wish);
-        let mut primitive = Primitive {
-            id: &written.id,
-            written: Some(written),
-            group,
-            clone,
-            bundle,
-            sort: InstanceKind::Alone,
-            agent,
-            wish,
-        };
-        primitive.sort = match (clone, bundle) {
-            (None, None) => InstanceKind::Alone,
-            (_, Some(_)) => InstanceKind::Replica,
-            (Some(clone), None) if self.is_globally_unique(clone) => InstanceKind::Unique,
-            (Some(_), None) => InstanceKind::Anonymous,
+        self.add_defaults(agent, &mut meta);
+        let mut primitive =
+            Primitive { id: &written.id, written: Some(written), group, clone, sort: InstanceKind::Alone, agent, meta };
+        primitive.sort = match clone {
+            None => InstanceKind::Alone,
+            Some(clone) if self.is_globally_unique(clone) => InstanceKind::Unique,
+            Some(_) => InstanceKind::Anonymous,
         };
         primitive
     }
@@ -242,27 +209,19 @@ impl<'a> PrimitiveReader<'a> {
         })
     }
 
-    /// Returns a primitive that is not configured: a removed resource, or one that is implied by `bundle`.
-    pub(super) fn unconfigured_primitive(
-        &self,
-        id: &'a str,
-        agent: Option<&'a AgentRef>,
-        bundle: Option<&'a Resource>,
-    ) -> Primitive<'a> {
-        let mut wish = EffectiveMeta::default();
-        if let Some(bundle) = bundle {
-            self.add_own_meta(bundle, None, &mut wish);
-        }
-        self.add_defaults(agent, &mut wish);
-        Primitive { id, written: None, group: None, clone: None, bundle, sort: InstanceKind::Alone, agent, wish }
+    /// Returns a primitive that was removed from the configuration.
+    pub(super) fn unconfigured_primitive(&self, id: &'a str, agent: Option<&'a AgentRef>) -> Primitive<'a> {
+        let mut meta = EffectiveMeta::default();
+        self.add_defaults(agent, &mut meta);
+        Primitive { id, written: None, group: None, clone: None, sort: InstanceKind::Alone, agent, meta }
     }
 
     /// Returns the meta attributes of a group or clone itself.
     pub(super) fn parent_meta(&self, written: &'a Resource) -> EffectiveMeta {
-        let mut wish = EffectiveMeta::default();
-        self.add_own_meta(written, None, &mut wish);
-        self.add_defaults(None, &mut wish);
-        wish
+        let mut meta = EffectiveMeta::default();
+        self.add_own_meta(written, None, &mut meta);
+        self.add_defaults(None, &mut meta);
+        meta
     }
 
     fn add_own_meta(&self, owner: &'a Resource, agent: Option<&AgentRef>, into: &mut EffectiveMeta) {
@@ -280,7 +239,7 @@ impl<'a> PrimitiveReader<'a> {
     /// Returns `true` if instances of a clone are numbered. This requires agents that support it, and `globally-unique`
     /// or room for several instances on a node.
     fn is_globally_unique(&self, clone: &'a Resource) -> bool {
-        let wish = self.parent_meta(clone);
-        wish.0.globally_unique.unwrap_or(wish.node_max() > 1) && clone.knows_instances()
+        let meta = self.parent_meta(clone);
+        meta.0.globally_unique.unwrap_or(meta.node_max() > 1) && clone.knows_instances()
     }
 }

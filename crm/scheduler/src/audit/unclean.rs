@@ -2,7 +2,6 @@
 
 use super::case::{Case, Fence, StepVerb, SubjectStep};
 use super::history::ActivityState;
-use super::node::NodeAccess;
 use super::tree::StartCondition;
 use super::violation::{AuditRule, Violation};
 use crate::graph::Carrier;
@@ -36,7 +35,7 @@ fn unfenced_members(case: &Case<'_>) -> Vec<usize> {
     }
     let unclean = |at: &usize| {
         let node = &case.nodes[*at];
-        node.reach == NodeAccess::Member && !node.present && !node.gone && !node.joining && case.fence_of[*at].is_none()
+        !node.present && !node.gone && !node.joining && case.fence_of[*at].is_none()
     };
     (0..case.nodes.len()).filter(unclean).collect()
 }
@@ -55,7 +54,6 @@ fn check_start(case: &Case<'_>, step: &SubjectStep, needs: StartCondition, left:
     }
     let waits = |fence: &&Fence| match needs {
         StartCondition::Nothing => false,
-        StartCondition::Quorum if cannot_run_on(case, step.subject, fence.node) => false,
         // A recorded state on that node is sufficient: resources that require only quorum do not wait for fencing.
         StartCondition::Quorum => has_no_record(case, step.subject, fence.node),
         StartCondition::Fencing => true,
@@ -72,21 +70,6 @@ fn check_start(case: &Case<'_>, step: &SubjectStep, needs: StartCondition, left:
     }
 }
 
-/// Returns `true` if a resource can never run on a node: the node is inside another bundle, or no configured connection
-/// leads to it.
-fn cannot_run_on(case: &Case<'_>, subject: usize, node: usize) -> bool {
-    let name = case.nodes[node].name;
-    if case.subjects.is_bundle_node(name) {
-        let it = case.primitive(subject);
-        // Addresses, containers and connections of a bundle run outside its containers.
-        let bundle = it.bundle.filter(|_| it.written.is_some()).map(|bundle| bundle.id.as_str());
-        return bundle != name.rsplit_once('-').map(|(bundle, _)| bundle);
-    }
-    let written = |connection: usize| case.primitive(connection).written.is_some();
-    let leads = case.container[node].is_some() || case.subjects.find(name).is_some_and(written);
-    case.nodes[node].reach == NodeAccess::Connection && !leads
-}
-
 /// Returns `true` if no state of a resource is recorded on a node.
 fn has_no_record(case: &Case<'_>, subject: usize, node: usize) -> bool {
     !case.known[subject].iter().any(|it| it.node == node && it.doing != ActivityState::Unknown)
@@ -96,13 +79,8 @@ fn has_no_record(case: &Case<'_>, subject: usize, node: usize) -> bool {
 fn check_implied_stop(case: &Case<'_>, step: &SubjectStep, found: &mut Vec<Violation>) {
     let runs = case.known[step.subject].iter().any(|it| it.node == step.node && it.doing == ActivityState::Runs);
     let waits = case.subjects.needs(step.subject, &case.options) == StartCondition::Fencing;
-    // Resources in a bundle end with their container, so they need not wait for the pseudo-action that stands for the
-    // fencing of a replica. For a guest, this pseudo-action follows the stop of its host: all resources inside wait.
-    let in_bundle = case.primitive(step.subject).bundle.is_some();
-    let spared = |fence: &Fence| if fence.real { !waits } else { in_bundle };
-    match case.fence_of[step.node].map(|number| &case.fences[number]) {
-        Some(_) if case.fenced_before(step.node, step.at) => {}
-        Some(fence) if spared(fence) => {}
+    match case.fence_of[step.node] {
+        Some(_) if !waits || case.fenced_before(step.node, step.at) => {}
         Some(_) => {
             found.push(case.step_violation(AuditRule::Unclean, step, "does not wait for the fencing that implies it"))
         }

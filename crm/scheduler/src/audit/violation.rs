@@ -15,12 +15,12 @@ pub struct Violation {
     /// Affected node, if any.
     pub node: Option<String>,
     /// Description, without a full stop.
-    pub says: String,
+    pub message: String,
 }
 
 impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} (rule {}", self.says, self.rule.word())?;
+        write!(f, "{} (rule {}", self.message, self.rule.word())?;
         match self.action {
             Some(id) => write!(f, ", action {id})"),
             None => f.write_str(")"),

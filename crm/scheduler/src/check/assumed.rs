@@ -20,11 +20,11 @@ use std::sync::Arc;
 /// names of the offered primitives. Clones that already run or have promotion scores do not change.
 #[must_use]
 pub fn with_promotion_offered(situation: &Situation) -> (Situation, Vec<String>) {
-    let said = attribute_names(situation);
+    let known_names = attribute_names(situation);
     let clones = situation.configuration.resources.iter().filter(|resource| is_promotable(resource));
     let primitives = clones.flat_map(Resource::with_contents).filter(|part| part.parts().is_empty());
     let mut offered: Vec<String> = primitives.map(|part| part.id.clone()).collect();
-    offered.retain(|name| !said.contains(&format!("master-{name}")));
+    offered.retain(|name| !known_names.contains(&format!("master-{name}")));
     if offered.is_empty() {
         return (situation.clone(), offered);
     }
@@ -57,9 +57,9 @@ pub fn with_ideal_attributes(started: &Situation) -> Situation {
     with_assumptions(started, true)
 }
 
-fn with_assumptions(started: &Situation, wishes: bool) -> Situation {
+fn with_assumptions(started: &Situation, requested: bool) -> Situation {
     let (mut situation, _) = with_promotion_offered(started);
-    let said = attribute_names(started);
+    let known_names = attribute_names(started);
     let mut configuration = Configuration::clone(&situation.configuration);
     for location in &mut configuration.constraints.locations {
         let LocationPreference::Rules(rules) = &mut location.preference else { continue };
@@ -68,8 +68,8 @@ fn with_assumptions(started: &Situation, wishes: bool) -> Situation {
                 RuleScore::Score(score) => *score < Score::ZERO,
                 RuleScore::Attribute(_) => false,
             };
-            if keeps_away || wishes {
-                assume_conditions(&mut rule.rule, &said, !keeps_away);
+            if keeps_away || requested {
+                assume_conditions(&mut rule.rule, &known_names, !keeps_away);
             }
         }
     }
@@ -90,12 +90,12 @@ fn attribute_names(situation: &Situation) -> BTreeSet<String> {
 }
 
 /// Makes conditions on attributes that are not set match or not match.
-fn assume_conditions(rule: &mut Rule, said: &BTreeSet<String>, holds: bool) {
+fn assume_conditions(rule: &mut Rule, known_names: &BTreeSet<String>, holds: bool) {
     for condition in &mut rule.conditions {
         match condition {
-            Condition::Rule(inner) => assume_conditions(inner, said, holds),
+            Condition::Rule(inner) => assume_conditions(inner, known_names, holds),
             Condition::Attribute { attribute, comparison, value, source, .. }
-                if !attribute.starts_with('#') && !said.contains(attribute) =>
+                if !attribute.starts_with('#') && !known_names.contains(attribute) =>
             {
                 // Every node has this attribute.
                 "#uname".clone_into(attribute);

@@ -1,6 +1,6 @@
 //! Finds resources that should run in the present cluster but do not.
 
-use super::{Finding, is_disabled, is_in_bundle, unpromoted_clones};
+use super::{Finding, is_disabled, unpromoted_clones};
 use crate::explain::first_obstacles;
 use crate::facts::{self, Facts};
 use crate::index::ResourceIx;
@@ -13,25 +13,25 @@ use std::collections::BTreeSet;
 #[must_use]
 pub fn missing_resources(rest: &Situation) -> Vec<Finding> {
     let facts = facts::read(rest);
-    let written = |it: &ResourceIx| facts[*it].is_primitive() && !facts[*it].implicit && !facts[*it].removed;
+    let written = |it: &ResourceIx| facts[*it].is_primitive() && !facts[*it].removed;
     let primitives = || facts.all_resources().filter(written);
     let works = |name: &str| primitives().any(|it| base(&facts[it].id) == name && runs_online(&facts, it));
     let mut seen = BTreeSet::new();
-    let idle = primitives().map(|it| (it, base(&facts[it].id))).filter(|&(it, name)| {
-        seen.insert(name) && !is_disabled(&facts, it) && !is_in_bundle(&facts, name) && !works(name)
-    });
+    let idle = primitives()
+        .map(|it| (it, base(&facts[it].id)))
+        .filter(|&(it, name)| seen.insert(name) && !is_disabled(&facts, it) && !works(name));
     let names: Vec<&str> = idle.map(|(_, name)| name).collect();
     let quorum = "there is no quorum: nothing can be started".to_owned();
     let mut found: Vec<Finding> = Vec::new();
     found.extend((!rest.quorate).then_some(Finding { absent: None, behind: None, words: quorum }));
     let unpromoted = unpromoted_clones(rest);
-    let told: Vec<&str> = unpromoted.iter().map(|(name, _)| name.as_str()).chain(names.iter().copied()).collect();
+    let listed: Vec<&str> = unpromoted.iter().map(|(name, _)| name.as_str()).chain(names.iter().copied()).collect();
     found.extend(unpromoted.iter().map(|(name, why)| {
         let words = format!("{name} should be promoted and is not: {why}");
         Finding { absent: Some(name.clone()), behind: None, words }
     }));
     found.extend(names.iter().zip(first_obstacles(rest, &names)).map(|(name, block)| {
-        let why = block.as_ref().map(|block| format!(": {}", block.short_line(&told))).unwrap_or_default();
+        let why = block.as_ref().map(|block| format!(": {}", block.short_line(&listed))).unwrap_or_default();
         let words = format!("{name} should run and does not{why}");
         Finding { absent: Some((*name).to_owned()), behind: block.and_then(|block| block.behind), words }
     }));

@@ -16,7 +16,6 @@ pub(super) fn find_disturbances(rest: &Situation, found: &mut Vec<String>) {
     for resource in facts.all_resources().filter(|&it| facts[it].is_primitive() && facts.clone_of(it).is_some()) {
         let here = &facts[resource];
         if let Some(&node) = here.on.first()
-            && !facts[facts.top_level(resource)].is_bundle()
             && looked_at.insert(base(&here.id))
         {
             found.extend(describe_disturbance(&facts, resource, node));

@@ -1,4 +1,4 @@
-//! Colocations: resolves names, splits sets into pairs and adds those implied by groups, bundles and guests.
+//! Colocations: resolves names, splits sets into pairs and adds those implied by groups.
 
 use super::{Colocation, Constraints, name};
 use crate::facts::{Facts, resource::Kind};
@@ -9,12 +9,8 @@ use config::Score;
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
-/// Score for running a connection on the node of its container, if other nodes are possible. It outweighs usual scores,
-/// but is not mandatory.
-const CONTAINER_NODE_SCORE: i64 = 10_000;
-
-/// Resolves all configured colocations, and adds those implied by groups, bundles and guests.
-pub fn resolve(facts: &Facts<'_>, constraints: &mut Constraints) {
+/// Resolves all configured colocations, and adds those implied by groups.
+pub(crate) fn resolve(facts: &Facts<'_>, constraints: &mut Constraints) {
     let mut found = Vec::new();
     let all = facts.situation.configuration.constraints.colocations.iter();
     for written in all.filter(|written| super::is_active(facts, written.lifetime.as_ref())) {
@@ -24,7 +20,7 @@ pub fn resolve(facts: &Facts<'_>, constraints: &mut Constraints) {
             resolve_sets(facts, written, &mut found);
         }
     }
-    for resource in facts.all_resources() {
+    for resource in facts.all_resources().filter(|&it| facts[it].is_group() && is_collocated(facts, it)) {
         add_implied(facts, resource, &mut found);
     }
     remove_duplicates(&mut found);
@@ -174,63 +170,25 @@ fn add_between_sets(
     }
 }
 
-/// Adds implied colocations: group members follow the previous one, and resources of a container follow the container.
-fn add_implied(facts: &Facts<'_>, resource: ResourceIx, found: &mut Vec<Colocation>) {
-    let here = &facts[resource];
-    let mut add = |id: &str, score, dependent: ResourceIx, primary, influence| {
-        found.push(Colocation {
-            id: id.to_string(),
-            score,
-            dependent,
-            dependent_role: None,
-            primary,
-            primary_role: None,
-            node_attribute: None,
-            influence,
-            implied: true,
-        });
-    };
-    match &here.kind {
-        Kind::Group if is_collocated(facts, resource) => {
-            for pair in here.children.windows(2) {
-                add(&here.id, Score::MANDATORY, pair[1], pair[0], facts.is_critical(pair[1]));
-            }
-        }
-        Kind::Bundle(replicas) => {
-            for replica in replicas {
-                if let Some(address) = replica.address {
-                    add(&here.id, Score::MANDATORY, address, replica.container, true);
-                }
-            }
-        }
-        Kind::Group | Kind::Clone | Kind::Primitive => {}
-    }
-    let beside = here.container.filter(|&container| here.managed && is_bound_to_container(facts, resource, container));
-    if let Some(container) = beside {
-        let score =
-            if can_leave_container(facts, resource) { Score::new(CONTAINER_NODE_SCORE) } else { Score::MANDATORY };
-        add(&facts[container].id, score, resource, container, true);
-    }
+/// Adds the colocation of each member of a group with the previous one.
+fn add_implied(facts: &Facts<'_>, group: ResourceIx, found: &mut Vec<Colocation>) {
+    found.extend(facts[group].children.windows(2).map(|pair| Colocation {
+        id: facts[group].id.clone(),
+        score: Score::MANDATORY,
+        dependent: pair[1],
+        dependent_role: None,
+        primary: pair[0],
+        primary_role: None,
+        node_attribute: None,
+        influence: facts.is_critical(pair[1]),
+        implied: true,
+    }));
 }
 
 /// Returns `true` if the members of a group must run on the same node (`collocated`).
 #[must_use]
-pub fn is_collocated(facts: &Facts<'_>, group: ResourceIx) -> bool {
+pub(crate) fn is_collocated(facts: &Facts<'_>, group: ResourceIx) -> bool {
     facts[group].meta.collocated
-}
-
-/// Returns `true` if `resource` is colocated with its container. For the host of a guest node, this applies only to the
-/// connection: the resources inside are bound to the guest node.
-fn is_bound_to_container(facts: &Facts<'_>, resource: ResourceIx, container: ResourceIx) -> bool {
-    facts[resource].connects.is_some()
-        || (facts[container].connects.is_none()
-            && !facts[container].contents.iter().any(|&inside| facts[inside].connects.is_some()))
-}
-
-/// Returns `true` if a connection can run on a different node than its container, as connections into bundles can.
-#[must_use]
-pub fn can_leave_container(facts: &Facts<'_>, resource: ResourceIx) -> bool {
-    facts[resource].connects.is_some_and(|node| facts[node].bundle)
 }
 
 /// Lists the colocations by dependent and by primary, sorted by the importance of the other resource.
@@ -253,7 +211,7 @@ impl Constraints {
 }
 
 /// Inserts a colocation into a list sorted by the importance of the other resource, before equal ones.
-pub fn insert_by_importance(
+pub(crate) fn insert_by_importance(
     facts: &Facts<'_>,
     all: &[Colocation],
     list: &mut Vec<u32>,
@@ -266,10 +224,9 @@ pub fn insert_by_importance(
     list.insert(place, at);
 }
 
-/// Compares resources by priority, then kind (bundle, promotable clone, clone, group, primitive), then name.
+/// Compares resources by priority, then kind (promotable clone, clone, group, primitive), then name.
 fn compare_importance(facts: &Facts<'_>, one: ResourceIx, other: ResourceIx) -> Ordering {
     let kind = |resource: ResourceIx| match facts[resource].kind {
-        Kind::Bundle(_) => 0,
         Kind::Clone if facts[resource].is_promotable() => 1,
         Kind::Clone => 2,
         Kind::Group => 3,

@@ -12,7 +12,7 @@ use regex_lite::Regex;
 use std::collections::BTreeMap;
 
 /// Resolves all configured location constraints.
-pub fn resolve(facts: &Facts<'_>, constraints: &mut Constraints) {
+pub(crate) fn resolve(facts: &Facts<'_>, constraints: &mut Constraints) {
     let nodes = facts.all_nodes().map(|node| (facts[node].name.to_ascii_lowercase(), node)).collect();
     let mut resolver = LocationResolver { facts, nodes, found: &mut constraints.locations };
     let all = facts.situation.configuration.constraints.locations.iter();

@@ -5,7 +5,7 @@ use crate::index::ResourceIx;
 
 /// Returns the resources that `name` refers to. An unknown name refers to none.
 #[must_use]
-pub fn resources(facts: &Facts<'_>, name: &str) -> Vec<ResourceIx> {
+pub(crate) fn resources(facts: &Facts<'_>, name: &str) -> Vec<ResourceIx> {
     match facts.names.get(name) {
         Some(NameTarget::Resource(resource)) => resolve_inner_name(facts, name, *resource).into_iter().collect(),
         Some(NameTarget::Several(several)) => {
@@ -17,13 +17,13 @@ pub fn resources(facts: &Facts<'_>, name: &str) -> Vec<ResourceIx> {
 
 /// Returns the resource that a constraint on a tag or template applies to for this member.
 fn constrained_resource(facts: &Facts<'_>, member: ResourceIx) -> Option<ResourceIx> {
-    let top = below_bundle(facts, member);
+    let top = facts.top_level(member);
     if facts[top].is_clone() { Some(top) } else { resolve_inner_name(facts, &facts[member].base, member) }
 }
 
 /// Returns `true` if `name` is a tag or template.
 #[must_use]
-pub fn is_tag_or_template(facts: &Facts<'_>, name: &str) -> bool {
+pub(crate) fn is_tag_or_template(facts: &Facts<'_>, name: &str) -> bool {
     matches!(facts.names.get(name), Some(NameTarget::Several(_)))
 }
 
@@ -33,17 +33,7 @@ fn resolve_inner_name(facts: &Facts<'_>, name: &str, resource: ResourceIx) -> Op
     if facts[resource].id == name {
         return Some(resource);
     }
-    let top = below_bundle(facts, resource);
+    let top = facts.top_level(resource);
     let recorded = |at: ResourceIx| facts[at].history.iter().any(|(_, history)| history.id == name);
     facts.primitives(top).into_iter().any(recorded).then_some(top)
-}
-
-/// Returns the outermost resource that contains `resource` and is not a bundle, or `resource` itself.
-#[must_use]
-pub fn below_bundle(facts: &Facts<'_>, resource: ResourceIx) -> ResourceIx {
-    let mut top = resource;
-    while let Some(parent) = facts[top].parent.filter(|&parent| !facts[parent].is_bundle()) {
-        top = parent;
-    }
-    top
 }

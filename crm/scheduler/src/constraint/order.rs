@@ -9,7 +9,7 @@ use crate::situation::{self, DroppedOrder, OrderAction, OrderKind, ResourceSet};
 use std::collections::BTreeSet;
 
 /// Resolves all configured orders, except the weakest one of each cycle.
-pub fn resolve(facts: &Facts<'_>, constraints: &mut Constraints) {
+pub(crate) fn resolve(facts: &Facts<'_>, constraints: &mut Constraints) {
     resolve_except(facts, &BTreeSet::new(), constraints);
     if circle::may_have_cycle(facts, constraints) {
         let in_force = |order: &situation::OrderConstraint| super::is_active(facts, order.lifetime.as_ref());
@@ -59,7 +59,7 @@ fn task_for(action: OrderAction) -> Task {
 
 /// Returns the task that reverses another one.
 #[must_use]
-pub fn reverse_task(task: Task) -> Task {
+pub(crate) fn reverse_task(task: Task) -> Task {
     match task {
         Task::Start => Task::Stop,
         Task::Stop => Task::Start,
@@ -110,7 +110,7 @@ impl OrderResolver<'_, '_> {
 
     /// Returns the number of instances of a clone that are sufficient for the order; `None` if all are required.
     fn sufficient_instances(&self, first: ResourceIx, first_task: Task) -> Option<u32> {
-        if !self.facts[first].is_collective() || !matches!(first_task, Task::Start | Task::Promote) {
+        if !self.facts[first].is_clone() || !matches!(first_task, Task::Start | Task::Promote) {
             return None;
         }
         let least = u32::try_from(self.facts[first].meta.clone_min).unwrap_or(0);

@@ -7,7 +7,7 @@ use crate::role::Role;
 use crate::situation::{LossPolicy, TicketConstraint};
 
 /// Resolves all configured ticket constraints.
-pub fn resolve(facts: &Facts<'_>, constraints: &mut Constraints) {
+pub(crate) fn resolve(facts: &Facts<'_>, constraints: &mut Constraints) {
     let all = facts.situation.configuration.constraints.tickets.iter();
     for written in all.filter(|written| super::is_active(facts, written.lifetime.as_ref())) {
         if written.sets.is_empty() {

@@ -39,8 +39,7 @@ impl Explainer<'_, '_> {
         if unwanted || !self.lacks_quorum(resource) || self.runs_as_planned(resource) {
             return None;
         }
-        let members = self.facts.all_nodes().filter(|&node| !self.facts[node].is_remote());
-        let away: Vec<NodeIx> = members.filter(|&node| !self.facts[node].online).collect();
+        let away: Vec<NodeIx> = self.facts.all_nodes().filter(|&node| !self.facts[node].online).collect();
         let (who, effect) = match away.len() {
             0 => (String::new(), "shows which votes are missing".to_string()),
             number => {
@@ -283,11 +282,7 @@ impl Explainer<'_, '_> {
             NodeTrouble::Standby | NodeTrouble::StandbyForFailure | NodeTrouble::Maintenance => {
                 Some(self.end_standby(node))
             }
-            NodeTrouble::Unclean
-            | NodeTrouble::NotConnected
-            | NodeTrouble::Offline
-            | NodeTrouble::Leaving
-            | NodeTrouble::Joining => None,
+            NodeTrouble::Unclean | NodeTrouble::Offline | NodeTrouble::Leaving | NodeTrouble::Joining => None,
         };
         let because = Reason::Unusable { node: here.name.clone(), trouble }.to_string();
         Some(Obstacle::of(because).with_remedy(remedy))

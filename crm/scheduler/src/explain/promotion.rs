@@ -68,7 +68,7 @@ impl Explainer<'_, '_> {
         let (mut unusable, mut remedies) = (Vec::new(), Vec::new());
         // Obstacles, with the nodes that they apply to.
         let mut ways: Vec<(String, Vec<NodeIx>)> = Vec::new();
-        for node in self.facts.all_nodes().filter(|&node| !self.facts[node].bundle || self.has_instance(clone, node)) {
+        for node in self.facts.all_nodes() {
             if let Some(block) = self.node_obstacle(node) {
                 unusable.push(block.because);
                 remedies.extend(block.remedies);
@@ -227,11 +227,9 @@ impl Explainer<'_, '_> {
         self.hindering_entries(instance).into_iter().filter_map(remedy).collect()
     }
 
-    /// Returns the clone that a resource is, belongs to or, for a bundle, contains.
+    /// Returns the clone that a resource is or belongs to.
     pub(super) fn clone_of(&self, resource: ResourceIx) -> Option<ResourceIx> {
-        let is_clone = |it: &ResourceIx| self.facts[*it].is_clone();
-        let around = successors(Some(resource), |&inner| self.facts[inner].parent).find(is_clone);
-        around.or_else(|| self.facts[resource].children.iter().copied().find(is_clone))
+        successors(Some(resource), |&inner| self.facts[inner].parent).find(|&it| self.facts[it].is_clone())
     }
 
     /// Returns the clone instance that a primitive is or belongs to.
@@ -244,9 +242,5 @@ impl Explainer<'_, '_> {
         let is_there = |part: &ResourceIx| self.assignment.node(*part) == Some(node);
         let part = self.facts.primitives(clone).into_iter().find(is_there)?;
         self.instance_of(clone, part)
-    }
-
-    fn has_instance(&self, clone: ResourceIx, node: NodeIx) -> bool {
-        self.instance_on(clone, node).is_some()
     }
 }

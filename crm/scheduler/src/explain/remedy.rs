@@ -151,7 +151,7 @@ impl Explainer<'_, '_> {
                 let of = &self.constraints.colocations[*at as usize];
                 let primary = &self.facts[of.primary];
                 match place {
-                    _ if primary.is_collective() => None,
+                    _ if primary.is_clone() => None,
                     Some(place) if *place == entry.node => Some(format!("while {} is placed here", primary.id)),
                     Some(_) | None => Some(format!("until {} is placed here", primary.id)),
                 }

@@ -7,8 +7,8 @@ use crate::loss::simulate_until_idle;
 use crate::situation::Situation;
 use crate::{constraint, facts, plan_facts, schedule};
 
-/// A guest node that runs `web`. A failure of `bad`, which starts after `web`, fences the host of the guest.
-const GUEST: &str = r#"
+/// A failure of `bad`, which starts after `web`, fences its node.
+const FENCED: &str = r#"
 [cluster]
 name = "test"
 [nodes.a]
@@ -18,13 +18,9 @@ addresses = ["10.0.0.2"]
 [fencing.power]
 agent = "fence_test"
 nodes = ["a", "b"]
-[resources.vm]
-agent = "ocf:pacemaker:Dummy"
-remote-node = "guest"
-prefer = { a = 100 }
 [resources.web]
 agent = "ocf:pacemaker:Dummy"
-prefer = { guest = 100 }
+prefer = { a = 100 }
 [resources.bad]
 agent = "ocf:pacemaker:Dummy"
 prefer = { a = 100 }
@@ -34,7 +30,7 @@ operations = [{ name = "monitor", interval = "10s", on-fail = "fence" }]
 
 #[test]
 fn an_explanation_is_made_from_the_plan_that_is_carried_out() {
-    let parsed = config::parse(GUEST);
+    let parsed = config::parse(FENCED);
     let config = parsed.config.unwrap_or_else(|| panic!("{:?}", parsed.problems));
     let started = Situation::just_started(config.written, 1_800_000_000_000);
     let mut situation = simulate_until_idle(&started).expect("the cluster becomes idle");
@@ -151,7 +147,7 @@ then-action = "start"
 "#;
 
 /// Returns the explanation of a resource after the injections `happens` in an idle cluster.
-fn told(file: &str, offered: bool, happens: &[(&str, &str)], resource: &str) -> String {
+fn explained(file: &str, offered: bool, happens: &[(&str, &str)], resource: &str) -> String {
     let parsed = config::parse(file);
     let config = parsed.config.unwrap_or_else(|| panic!("{:?}", parsed.problems));
     let started = Situation::just_started(config.written, 1_800_000_000_000);
@@ -208,21 +204,26 @@ fn the_real_reason_is_told_when_nobody_is_promoted() {
         ),
         (plain.clone(), true, &[], "dbs has no `promotable = true`"),
     ] {
-        let told = told(&file, offered, happens, "ip");
-        let told = told.split_whitespace().collect::<Vec<_>>().join(" ");
-        assert!(told.contains(words), "{words}: {told}");
+        let explained = explained(&file, offered, happens, "ip");
+        let explained = explained.split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(explained.contains(words), "{words}: {explained}");
         // Running the address or file system next to a replica must never be suggested.
-        assert!(!told.contains("so that `[[colocation]]`") && !told.contains("so that `[[order]]`"), "{told}");
+        assert!(
+            !explained.contains("so that `[[colocation]]`") && !explained.contains("so that `[[order]]`"),
+            "{explained}"
+        );
     }
 }
 
 #[test]
 fn an_instance_says_what_its_promotion_lacks() {
     let forbidden = "[[location]]\nresource = \"dbs\"\nrole = \"promoted\"\nnode = \"b\"\nscore = \"never\"\n";
-    let told = told(&format!("{DATABASE}{forbidden}"), true, &[("node-standby", "a")], "dbs");
-    assert!(told.contains("db:1: stays on b, not promoted:"), "{told}");
-    assert!(told.contains("no instance of dbs is promoted; this one: `[[location]]` in line 27 forbids its promotion"));
-    assert!(!told.contains("it must run with"), "it does not follow itself: {told}");
+    let explained = explained(&format!("{DATABASE}{forbidden}"), true, &[("node-standby", "a")], "dbs");
+    assert!(explained.contains("db:1: stays on b, not promoted:"), "{explained}");
+    assert!(
+        explained.contains("no instance of dbs is promoted; this one: `[[location]]` in line 27 forbids its promotion")
+    );
+    assert!(!explained.contains("it must run with"), "it does not follow itself: {explained}");
 }
 
 #[test]
@@ -230,6 +231,6 @@ fn what_a_promotion_waits_for_is_named() {
     let wait = "[resources.disk]\nagent = \"ocf:pacemaker:Dummy\"\ntarget-role = \"stopped\"\n[[order]]\nfirst = \"disk\"\n\
                 then = \"dbs\"\nthen-action = \"promote\"\n";
     let file = DATABASE.to_owned() + wait;
-    let told = told(&file, true, &[], "dbs");
-    assert!(told.contains("not promoted yet") && told.contains("it is promoted after disk"), "{told}");
+    let explained = explained(&file, true, &[], "dbs");
+    assert!(explained.contains("not promoted yet") && explained.contains("it is promoted after disk"), "{explained}");
 }

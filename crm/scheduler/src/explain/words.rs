@@ -10,9 +10,6 @@ use crate::role::Role;
 use crate::rule::date;
 use crate::situation::LocationSubject;
 
-/// Seconds per day.
-const DAY: i64 = 86_400;
-
 impl Explainer<'_, '_> {
     /// Describes the cause of a score change.
     pub(super) fn describe_entry(&self, entry: &ScoreChange) -> String {
@@ -24,12 +21,6 @@ impl Explainer<'_, '_> {
         let node = &self.facts[entry.node].name;
         match &entry.cause {
             ScoreCause::Listed => "the node's default score for all resources".to_string(),
-            ScoreCause::Home => "it runs only inside this container".to_string(),
-            ScoreCause::MembersOnly => {
-                "connections, fence devices and hosts of guests run on cluster members only".to_string()
-            }
-            ScoreCause::LivesElsewhere => "it runs only on the node inside its container".to_string(),
-            ScoreCause::HostWaits => format!("the host of {node} starts after it"),
             ScoreCause::Claim(resource, node) => {
                 format!(
                     "{} is placed on {} first, or it could not run",
@@ -65,7 +56,6 @@ impl Explainer<'_, '_> {
             }
             ScoreCause::NoRoom => format!("{whom} has enough instances of it"),
             ScoreCause::EnoughInstances => "there are enough instances of it already".to_string(),
-            ScoreCause::Container => "only another member can reach the node that runs its container".to_string(),
             ScoreCause::NotOffered => format!("its agent does not offer it for promotion on {node}"),
             ScoreCause::EnoughPromoted => {
                 "the maximum number of instances is promoted already (`promoted-max`)".to_string()
@@ -156,7 +146,7 @@ impl Explainer<'_, '_> {
                 [] => ", and none is promoted".to_string(),
                 nodes => format!(", which is promoted on {}", self.join_node_names(nodes)),
             },
-            _ if self.facts[of.primary].is_collective() => String::new(),
+            _ if self.facts[of.primary].is_clone() => String::new(),
             Some(place) if place == entry.node => ", which is placed here".to_string(),
             Some(place) => format!(", which is placed on {}", self.node_name(place)),
             None => ", which is placed nowhere".to_string(),
@@ -180,7 +170,5 @@ impl Explainer<'_, '_> {
 
 /// Formats seconds since 1970 as a UTC time.
 pub(super) fn format_time(seconds: i64) -> String {
-    let (year, month, day) = date::date_from_days(seconds.div_euclid(DAY));
-    let rest = seconds.rem_euclid(DAY);
-    format!("{year:04}-{month:02}-{day:02} {:02}:{:02}:{:02} UTC", rest / 3600, rest / 60 % 60, rest % 60)
+    date::to_calendar(seconds).strftime("%F %T UTC").to_string()
 }

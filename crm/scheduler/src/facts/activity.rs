@@ -1,4 +1,4 @@
-//! Current activity and failures of resources. Groups, clones and bundles include their members and instances.
+//! Current activity and failures of resources. Groups and clones include their members and instances.
 
 use super::Facts;
 use super::meta::Requires;
@@ -6,7 +6,7 @@ use crate::index::{NodeIx, ResourceIx};
 use smallvec::SmallVec;
 
 impl Facts<'_> {
-    /// Calls `visit` for `resource`, its children (members, instances, parts of a bundle), and their children.
+    /// Calls `visit` for `resource`, its children (members, instances), and their children.
     pub(crate) fn each_part(&self, resource: ResourceIx, visit: &mut impl FnMut(ResourceIx)) {
         visit(resource);
         self[resource].children.iter().for_each(|&child| self.each_part(child, visit));

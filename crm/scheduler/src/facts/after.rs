@@ -35,20 +35,19 @@ impl<'a> Facts<'a> {
             let resource = action.resource.as_deref().and_then(|name| self.resource_named(name));
             let node = action.node.as_deref().and_then(|name| self.node_named(name));
             if let (Some(resource), Some(node)) = (resource, node) {
-                changed[resource.at()] |= next.run_action(action, resource, node, &mut changed);
+                changed[resource.at()] |= next.run_action(action, resource, node);
             }
         }
         for resource in self.all_resources().filter(|it| changed[it.at()]) {
             next.resources[resource.at()].settle(&self.nodes);
             apply_target_role(&mut next, resource);
         }
-        next.update_connected_nodes(&changed);
         next.collect_nodes();
         complete_roles(&mut next);
         next
     }
 
-    /// Updates the nodes of groups, clones and bundles, which are those of their parts.
+    /// Updates the nodes of groups and clones, which are those of their parts.
     fn collect_nodes(&mut self) {
         // Children come after their parents.
         for resource in (0..self.resources.len()).rev() {
@@ -64,13 +63,7 @@ impl<'a> Facts<'a> {
     }
 
     /// Runs an action of a resource. Returns `true` if it changes where the resource runs, or in which role.
-    fn run_action(
-        &mut self,
-        action: &ScheduledAction,
-        resource: ResourceIx,
-        node: NodeIx,
-        changed: &mut [bool],
-    ) -> bool {
+    fn run_action(&mut self, action: &ScheduledAction, resource: ResourceIx, node: NodeIx) -> bool {
         let promotable = self[resource].is_promotable() || self[self.top_level(resource)].is_promotable();
         let lowest = if promotable { Role::Unpromoted } else { Role::Started };
         let it = &mut self.resources[resource.at()];
@@ -79,10 +72,7 @@ impl<'a> Facts<'a> {
             ScheduledOperation::Agent(OperationName::MigrateFrom) => it.enter(node, Role::Started),
             ScheduledOperation::Agent(OperationName::Promote) => it.enter(node, Role::Promoted),
             ScheduledOperation::Agent(OperationName::Demote) => it.enter(node, Role::Unpromoted),
-            ScheduledOperation::Agent(OperationName::Stop) => {
-                it.leave(node);
-                self.end_guests(resource, changed);
-            }
+            ScheduledOperation::Agent(OperationName::Stop) => it.leave(node),
             ScheduledOperation::Agent(OperationName::Monitor) if action.interval_ms == 0 => {
                 it.known_on.push(node);
                 return false;
@@ -125,8 +115,7 @@ impl<'a> Facts<'a> {
     /// Ends everything that runs on a node, with all effects of failures there. A member stays offline.
     fn fence_node(&mut self, node: NodeIx, changed: &mut [bool]) {
         let it = &mut self.nodes[node.at()];
-        (it.online, it.speaks, it.pending, it.unclean) = (false, false, false, false);
-        (it.shutdown, it.remote_fenced) = (false, true);
+        (it.online, it.pending, it.unclean, it.shutdown) = (false, false, false, false);
         it.standby_for.clear();
         it.fence.clear();
         let name = it.name.clone();
@@ -136,35 +125,6 @@ impl<'a> Facts<'a> {
             it.leave(node);
             it.known_on.retain(|on| *on != node);
             it.bans.retain(|(on, _)| *on != node);
-        }
-    }
-
-    /// Ends all resources in the guest nodes that `host` runs.
-    fn end_guests(&mut self, host: ResourceIx, changed: &mut [bool]) {
-        let guests: Vec<NodeIx> = self[host].contents.iter().filter_map(|&inside| self[inside].connects).collect();
-        for guest in guests {
-            for (it, changed) in self.resources.iter_mut().zip(&mut *changed).filter(|(it, _)| it.on.contains(&guest)) {
-                *changed = true;
-                it.leave(guest);
-            }
-        }
-    }
-
-    /// Updates the remote and guest nodes whose connection or host changed.
-    fn update_connected_nodes(&mut self, changed: &[bool]) {
-        for node in self.all_nodes() {
-            let Some(connection) = self[node].connection else { continue };
-            let ends = [Some(connection), self[node].container()];
-            if !ends.iter().flatten().any(|end| changed[end.at()]) {
-                continue;
-            }
-            let online = ends.iter().flatten().all(|&end| !self[end].on.is_empty() && !self[end].failed);
-            let it = &mut self.nodes[node.at()];
-            it.online = online;
-            if online {
-                (it.unclean, it.unseen, it.remote_needs_reset, it.remote_fenced) = (false, false, false, false);
-                it.fence.clear();
-            }
         }
     }
 }

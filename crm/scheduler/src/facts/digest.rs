@@ -34,7 +34,7 @@ pub enum ParameterChange {
 impl ParameterChange {
     /// Returns `true` if a parameter is known to have changed.
     #[must_use]
-    pub fn is_changed(self) -> bool {
+    pub(crate) fn is_changed(self) -> bool {
         matches!(self, ParameterChange::Reload | ParameterChange::Restart)
     }
 }
@@ -140,12 +140,6 @@ fn current_texts<'f>(
 ) -> Texts<'f> {
     let mut parameters = operation::parameters(facts, resource, Some(node));
     parameters.extend(own_texts(facts, resource, node, name, interval_ms));
-    // The connection into a container uses the node that runs the container as its address.
-    if parameters.get("addr").is_some_and(|address| address == "#uname")
-        && let Some(host) = facts[resource].container.and_then(|container| facts[container].on.first())
-    {
-        parameters.insert("addr".into(), facts[*host].name.as_str().into());
-    }
     parameters.retain(|name| !name.starts_with("CRM_meta_") && name != "crm_feature_set");
     if interval_ms > 0 {
         let timeout_ms = timeout::timeout_ms(facts, resource, name, interval_ms);

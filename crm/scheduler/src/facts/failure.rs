@@ -60,20 +60,6 @@ pub(super) fn unexpired_count(count: &FailureCount, timeout_ms: i64, now_ms: i64
     }
 }
 
-/// Returns the number of failures that count against running `resource` on `node`. Outside bundles, a container
-/// includes the failures of the resources inside it.
-#[must_use]
-pub fn failures_against(facts: &Facts<'_>, resource: ResourceIx, node: NodeIx) -> i64 {
-    let inside = facts[resource].contents.iter().filter(|_| !is_bundle_part(facts, resource));
-    let inside: i64 = inside.map(|&content| facts.failures.count(content, node)).sum();
-    facts.failures.count(resource, node).saturating_add(inside).min(INFINITE)
-}
-
-/// Returns `true` if a resource is a direct part of a bundle, such as a container or a connection into one.
-pub(crate) fn is_bundle_part(facts: &Facts<'_>, resource: ResourceIx) -> bool {
-    facts[resource].parent.is_some_and(|parent| facts[parent].is_bundle())
-}
-
 /// Reads the recorded failures of all nodes. `owners` returns the primitives that a recorded name stands for, without
 /// duplicates.
 pub(super) fn read(facts: &mut Facts<'_>, owners: impl Fn(&Facts<'_>, &str) -> Vec<ResourceIx>) {

@@ -3,17 +3,14 @@
 //! ```text
 //! for each readable node:
 //!   for each history: find its resource (owner) -> replay its operations (replay) -> apply the result (effect)
-//! remote nodes become readable when their connection is known to be up, so this repeats until none is added
 //! ```
 
 mod effect;
 mod expiry;
-mod fencing;
 mod lock;
 mod migration;
 pub(crate) mod outcome;
 mod owner;
-mod remote;
 mod removed;
 mod replay;
 pub(crate) mod running;
@@ -26,36 +23,25 @@ use crate::index::{NodeIx, ResourceIx};
 use crate::reason::Reason;
 use crate::role::Role;
 use crate::situation::ResourceHistory;
-use crate::word;
-use effect::DeferredResults;
 use owner::Owners;
 
 /// Interprets the histories of all nodes and adds the results to the facts.
 pub(super) fn apply(facts: &mut Facts<'_>) {
     let mut owners = Owners::from_facts(facts);
     failure::read(facts, |facts, name| owners.sharing_counts(facts, name));
-    let mut reader = HistoryReader { read: vec![false; facts.nodes.len()], later: DeferredResults::default() };
-    for node in facts.reporting.clone().into_iter().flatten() {
-        if facts[node].is_remote() {
-            remote::mark_seen(facts, node);
+    let mut later = DeferredResults::default();
+    for (node, status) in facts.reporting.clone().into_iter().zip(&facts.situation.status) {
+        let Some(node) = node.filter(|&node| is_readable(facts, node) && later.read.insert(node)) else { continue };
+        for (position, history) in status.resources.iter().enumerate() {
+            later.read_history(facts, &mut owners, (node, position), history);
         }
     }
-    while reader.read_nodes(facts, &mut owners, false) {}
-    if facts.options.fencing_enabled {
-        reader.read_nodes(facts, &mut owners, true);
+    for (resource, node, guess) in later.guessed {
+        effect::apply_guess(facts, resource, node, guess);
     }
-    for (resource, node, guess) in std::mem::take(&mut reader.later.guessed) {
-        effect::apply_guess(facts, resource, node, guess, &mut reader.later);
-    }
-    for &container in &reader.later.containers {
-        for node in facts[container].on.clone() {
-            facts.resources[container.at()].must_stop_on.push((node, Reason::ContentFailed));
-        }
-    }
-    for &(resource, node) in &reader.later.unanswered {
+    for (resource, node) in later.unanswered {
         effect::assume_active(facts, resource, node);
     }
-    remote::finish_nodes(facts, &reader.read);
     removed::keep_healthy_instances(facts);
     lock::update_locks(facts);
     update_failure_counts(facts);
@@ -64,37 +50,18 @@ pub(super) fn apply(facts: &mut Facts<'_>) {
     complete_roles(facts);
 }
 
-/// Progress of reading the histories of all nodes.
-#[derive(Debug)]
-struct HistoryReader {
-    /// For each node: `true` if its histories were read.
-    read: Vec<bool>,
-    later: DeferredResults,
+/// Results of replays that are applied after all histories were read.
+#[derive(Debug, Default)]
+struct DeferredResults {
+    /// Nodes whose histories were read. A second status of a node is ignored.
+    read: std::collections::BTreeSet<NodeIx>,
+    /// Resources that may still run on an unreachable node after their failure expired.
+    unanswered: Vec<(ResourceIx, NodeIx)>,
+    /// Results that are based only on a failed probe or stop. They depend on whether the resource runs elsewhere.
+    guessed: Vec<(ResourceIx, NodeIx, effect::ReplayResult)>,
 }
 
-impl HistoryReader {
-    /// Reads the histories of all readable nodes, or with `all` of every node, that were not read yet. Returns `true`
-    /// if there were any.
-    fn read_nodes<'a>(&mut self, facts: &mut Facts<'a>, owners: &mut Owners<'a>, all: bool) -> bool {
-        let mut progress = false;
-        for at in 0..facts.reporting.len() {
-            let Some(node) = facts.reporting[at] else { continue };
-            if self.read[node.at()] || !(all || is_readable(facts, node)) {
-                continue;
-            }
-            self.read[node.at()] = true;
-            progress = true;
-            if facts[node].is_remote() {
-                remote::update_state(facts, node);
-                remote::mark_seen(facts, node);
-            }
-            for (position, history) in facts.situation.status[at].resources.iter().enumerate() {
-                self.read_history(facts, owners, (node, position), history);
-            }
-        }
-        progress
-    }
-
+impl DeferredResults {
     fn read_history<'a>(
         &mut self,
         facts: &mut Facts<'a>,
@@ -113,38 +80,24 @@ impl HistoryReader {
         let played = replay::replay(facts, resource, node, history);
         let because = played.cause();
         if played.unanswered && !played.role.is_running() {
-            self.later.unanswered.push((resource, node));
+            self.unanswered.push((resource, node));
         }
         let guessed = played.guessed;
         let (role, on_fail, unconfirmed) = (played.role, played.on_fail, history.unconfirmed);
         let result = effect::ReplayResult { role, on_fail, because, unconfirmed };
-        // A guess is applied later, when the state on other nodes is known. Exceptions are connections and hosts, which
-        // make other histories readable, and anonymous clones, which may have an instance on each node.
-        let here = &facts[resource];
-        let leads = here.connects.is_some() || !here.contents.is_empty();
-        if guessed && !leads && owner::anonymous_clone(facts, resource).is_none() {
-            self.later.guessed.push((resource, node, result));
+        // A guess is applied later, when the state on other nodes is known. But anonymous clones may have an instance
+        // on each node.
+        if guessed && owner::anonymous_clone(facts, resource).is_none() {
+            self.guessed.push((resource, node, result));
         } else {
-            effect::apply(facts, resource, node, result, &mut self.later);
+            effect::apply(facts, resource, node, result);
         }
         apply_target_role(facts, resource);
     }
 }
 
 fn is_readable(facts: &Facts<'_>, node: NodeIx) -> bool {
-    if facts[node].is_remote() {
-        return remote::is_readable(facts, node);
-    }
     facts.options.fencing_enabled || facts.options.shutdown_lock || facts[node].online
-}
-
-/// Returns the delay in milliseconds before a lost connection is retried (`reconnect_interval`); 0 for none.
-#[must_use]
-pub fn reconnect_interval_ms(facts: &Facts<'_>, resource: ResourceIx) -> i64 {
-    if facts[resource].connects.is_none() {
-        return 0;
-    }
-    facts[resource].params.get("reconnect_interval").and_then(|text| word::parse_interval_ms(text)).unwrap_or(0)
 }
 
 /// Sets the recheck time to `at_ms` (since 1970) if that is in the future and earlier than the current recheck time.

@@ -3,7 +3,7 @@
 use super::options::ClusterOptions;
 use crate::role::Role;
 use config::{AgentRef, MetaAttributes, RestartType, Score};
-pub use config::{MultipleActive, Requires};
+pub(crate) use config::{MultipleActive, Requires};
 
 /// Effective meta attributes of a resource.
 #[derive(Clone, Debug)]
@@ -58,8 +58,6 @@ pub struct Meta {
     pub max_unavailable: Option<usize>,
     /// `restart-type = restart`: a restart of the first resource of an optional order also restarts this one.
     pub restart_type_restart: bool,
-    /// `container-attribute-target = host`: uses node attributes of the bundle's host instead of the container's node.
-    pub attribute_target_host: bool,
     /// Reason why the resource is unmanaged, if it is: a setting (`is-managed`, `maintenance-mode`) or a description.
     pub unmanaged_reason: Option<&'static str>,
 }
@@ -67,8 +65,6 @@ pub struct Meta {
 /// Properties of a resource that determine the defaults of its meta attributes.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct MetaContext<'n> {
-    /// Agent of a primitive.
-    pub(crate) agent: Option<&'n AgentRef>,
     /// `true` for a group.
     pub(crate) group: bool,
     /// `true` for a clone.
@@ -81,7 +77,6 @@ pub(crate) struct MetaContext<'n> {
 
 /// Returns the effective meta attributes for these `attributes`. `requires` is not set yet (see [`requires`]).
 pub(crate) fn read(attributes: &MetaAttributes, nature: MetaContext<'_>, options: &ClusterOptions) -> Meta {
-    let connection = nature.agent.is_some_and(AgentRef::is_connection);
     let clone_node_max = attributes.clone_node_max.unwrap_or(1);
     let globally_unique = attributes.globally_unique.unwrap_or(clone_node_max > 1);
     let promotable = match nature.parent {
@@ -107,8 +102,7 @@ pub(crate) fn read(attributes: &MetaAttributes, nature: MetaContext<'_>, options
         failure_timeout_ms: attributes
             .failure_timeout
             .map_or(0, |time| i64::try_from(time.as_millis()).unwrap_or(i64::MAX)),
-        // By default, the connection to a guest or into a bundle restarts with its host and does not migrate.
-        allow_migrate: attributes.allow_migrate.unwrap_or(connection && attributes.container.is_none()),
+        allow_migrate: attributes.allow_migrate.unwrap_or(false),
         allow_unhealthy_nodes: attributes.allow_unhealthy_nodes.unwrap_or(false),
         notify: attributes.notify.unwrap_or(false),
         interleave: attributes.interleave.unwrap_or(false),
@@ -129,7 +123,6 @@ pub(crate) fn read(attributes: &MetaAttributes, nature: MetaContext<'_>, options
             .and_then(|most| usize::try_from(most).ok())
             .filter(|most| *most > 0),
         restart_type_restart: attributes.restart_type == Some(RestartType::Restart),
-        attribute_target_host: attributes.other("container-attribute-target") == Some("host"),
         unmanaged_reason: if options.maintenance_mode {
             Some("maintenance-mode")
         } else if maintenance {
@@ -150,11 +143,10 @@ pub(crate) fn requires(
     unfencing: bool,
 ) -> Requires {
     let device = agent.is_some_and(AgentRef::is_fencing);
-    let connection = agent.is_some_and(AgentRef::is_connection);
     match attributes.requires {
         Some(Requires::Unfencing) if device || !options.fencing_enabled => Requires::Quorum,
         Some(requires) => requires,
-        None if device || connection => Requires::Quorum,
+        None if device => Requires::Quorum,
         None if unfencing && options.fencing_enabled => Requires::Unfencing,
         None if options.fencing_enabled => Requires::Fencing,
         None if options.no_quorum_policy == super::options::NoQuorumPolicy::Ignore => Requires::Nothing,

@@ -5,20 +5,6 @@ use crate::reason::Reason;
 use config::Score;
 use std::collections::BTreeMap;
 
-/// Kind of a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum NodeKind {
-    /// Full member of the cluster.
-    Member,
-    /// Remote node, reached through a connection resource of its own.
-    Remote,
-    /// Guest node: a virtual machine or container that is itself a resource.
-    Guest {
-        /// Resource that hosts the node.
-        container: ResourceIx,
-    },
-}
-
 /// A node and its current state.
 #[derive(Clone, Debug)]
 pub struct Node {
@@ -26,24 +12,12 @@ pub struct Node {
     pub id: String,
     /// Name of the node.
     pub name: String,
-    /// Kind of the node.
-    pub kind: NodeKind,
-    /// The connection resource of a remote or guest node.
-    pub connection: Option<ResourceIx>,
-    /// `true` for a guest node inside a bundle's container.
-    pub bundle: bool,
-    /// `true` if the node is a member with a running resource manager, or if the connection to it is up.
+    /// `true` if the node is a member with a running resource manager.
     pub online: bool,
-    /// For members: `true` if the resource manager is running and can receive requests.
-    pub speaks: bool,
     /// `true` while the node is joining and cannot be used yet.
     pub pending: bool,
     /// `true` if it is unknown what the node runs. The node must be fenced, or return if there is no fencing.
     pub unclean: bool,
-    /// `true` if the node was not seen since the cluster started, or if a new connection can show its state.
-    pub unseen: bool,
-    /// `true` if the node is expected to be a member.
-    pub expected_up: bool,
     /// `true` if an operator put the node in standby, or if it is joining.
     pub standby: bool,
     /// Resources whose failures put the node in standby (`on-fail = "standby"`).
@@ -52,14 +26,8 @@ pub struct Node {
     pub maintenance: bool,
     /// `true` if the node requests a shutdown.
     pub shutdown: bool,
-    /// `true` if resources are probed on the node (see `resource-discovery-enabled`).
-    pub discovery: bool,
     /// `true` for vote-only (ping) nodes, which run no resources.
     pub votes_only: bool,
-    /// For remote and guest nodes: `true` if only fencing can restore the node.
-    pub remote_needs_reset: bool,
-    /// For remote nodes: `true` if the node was fenced since its connection was last up.
-    pub remote_fenced: bool,
     /// Recorded time of the last unfencing (`#node-unfenced`); 0 if there was none.
     pub unfenced_at: i64,
     /// Built-in attributes (`#uname`, `#kind`, ...), transient and permanent ones. Earlier kinds override later ones.
@@ -75,35 +43,13 @@ pub struct Node {
 }
 
 impl Node {
-    /// Returns `true` if the node is reached through a connection resource.
-    #[must_use]
-    pub fn is_remote(&self) -> bool {
-        !matches!(self.kind, NodeKind::Member)
-    }
-
     /// Returns `true` if the node is the DC, according to the situation.
     #[must_use]
     pub fn is_dc(&self) -> bool {
         self.attributes.get("#is_dc").is_some_and(|dc| dc == "true")
     }
 
-    /// Returns `true` if a resource hosts the node.
-    #[must_use]
-    pub fn is_guest(&self) -> bool {
-        matches!(self.kind, NodeKind::Guest { .. })
-    }
-
-    /// Returns the resource that hosts the node, if any.
-    #[must_use]
-    pub fn container(&self) -> Option<ResourceIx> {
-        match self.kind {
-            NodeKind::Guest { container } => Some(container),
-            NodeKind::Member | NodeKind::Remote => None,
-        }
-    }
-
-    /// Returns `true` if the state of the node allows it to run resources. [`crate::assign`] determines whether the
-    /// host of a guest node will run.
+    /// Returns `true` if the state of the node allows it to run resources.
     #[must_use]
     pub fn is_usable(&self) -> bool {
         self.online && !self.pending && !self.unclean && !self.is_in_standby() && !self.shutdown && !self.maintenance

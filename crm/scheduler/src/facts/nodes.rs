@@ -1,8 +1,8 @@
-//! Reads all nodes (configured ones and those implied by connection resources), and the reported state of each.
+//! Reads the configured nodes, and the reported state of each.
 //!
 //! Nodes are sorted by name, with numbers in names compared as numbers. This order also decides ties between nodes.
 
-use super::node::{Node, NodeKind};
+use super::node::Node;
 use super::options::{ClusterOptions, HealthStrategy};
 use super::sets;
 use super::unclean;
@@ -23,45 +23,18 @@ pub(crate) struct NodeTable {
     pub(crate) by_name: BTreeMap<String, NodeIx>,
     /// Node of each entry in the situation's status, if it is configured.
     pub(crate) reporting: Vec<Option<NodeIx>>,
-    /// Number of nodes, without those that exist only inside bundles.
-    pub(crate) outside_bundles: usize,
 }
 
-/// Reads the nodes. `connected` names the remote and guest nodes, `inside` the nodes inside bundles.
-pub(crate) fn read(
-    situation: &Situation,
-    options: &ClusterOptions,
-    connected: &[String],
-    inside: &[String],
-    warnings: &mut Vec<String>,
-) -> NodeTable {
+/// Reads the nodes.
+pub(crate) fn read(situation: &Situation, options: &ClusterOptions, warnings: &mut Vec<String>) -> NodeTable {
     let context = RuleContext { now_ms: situation.now_ms, ..RuleContext::default() };
     // Reserves room for all nodes, because they are large and expensive to move.
-    let most = situation.configuration.nodes.len() + connected.len() + inside.len();
-    let mut nodes: Vec<Node> = Vec::with_capacity(most);
+    let mut nodes: Vec<Node> = Vec::with_capacity(situation.configuration.nodes.len());
     let mut known: BTreeMap<&str, ()> = BTreeMap::new();
     for written in &situation.configuration.nodes {
         if known.insert(&written.name, ()).is_none() {
             nodes.push(from_written(written, options, &context));
         }
-    }
-    let mut outside_bundles = 0;
-    for (at, name) in connected.iter().chain(inside).enumerate() {
-        if at == connected.len() {
-            outside_bundles = nodes.len();
-        }
-        if known.insert(name, ()).is_none() {
-            let implied = situation::Node {
-                id: name.clone(),
-                name: name.clone(),
-                kind: situation::NodeKind::Remote,
-                ..situation::Node::default()
-            };
-            nodes.push(from_written(&implied, options, &context));
-        }
-    }
-    if inside.is_empty() {
-        outside_bundles = nodes.len();
     }
     nodes.sort_by(|left, right| compare_names(&left.name, &right.name));
     let by_name: BTreeMap<String, NodeIx> =
@@ -80,32 +53,22 @@ pub(crate) fn read(
     for node in &mut nodes {
         add_built_in_attributes(node, situation, options);
     }
-    NodeTable { nodes, by_name, reporting, outside_bundles }
+    NodeTable { nodes, by_name, reporting }
 }
 
 fn from_written(written: &situation::Node, options: &ClusterOptions, context: &RuleContext<'_>) -> Node {
     let permanent: BTreeMap<String, String> = sets::merged_values(&written.attributes, context).into_iter().collect();
-    let member = written.kind != situation::NodeKind::Remote;
     Node {
         id: written.id.clone(),
         name: written.name.clone(),
-        kind: if member { NodeKind::Member } else { NodeKind::Remote },
-        connection: None,
-        bundle: false,
         online: false,
-        speaks: false,
         pending: false,
-        unclean: member && options.fencing_enabled && options.startup_fencing,
-        unseen: true,
-        expected_up: false,
+        unclean: options.fencing_enabled && options.startup_fencing,
         standby: false,
         standby_for: Vec::new(),
         maintenance: false,
         shutdown: false,
-        discovery: true,
         votes_only: written.kind == situation::NodeKind::Ping,
-        remote_needs_reset: false,
-        remote_fenced: false,
         unfenced_at: 0,
         attributes: BTreeMap::new(),
         permanent,
@@ -122,29 +85,21 @@ fn add_permanent(node: &mut Node) {
     }
 }
 
-/// Reads the reported state of a node. The connection of a remote or guest node decides later whether it is online.
+/// Reads the reported state of a node.
 fn apply_status(node: &mut Node, status: &NodeStatus, options: &ClusterOptions, context: &RuleContext<'_>) {
     node.attributes = sets::merged_values(&status.attributes, context).into_iter().collect();
     add_permanent(node);
     let transient = sets::to_integers(sets::merged_values(&status.utilization, context));
     node.utilization.extend(transient);
-    read_flags(node, options);
-    if node.is_remote() {
-        node.unclean = false;
-        node.unseen = false;
-        node.shutdown = node.requests_shutdown();
-        node.remote_fenced = status.fenced.as_deref().is_some_and(|fenced| fenced != "0");
-    } else {
-        unclean::judge_member(node, status, options, context.now_ms);
-    }
+    read_flags(node);
+    unclean::read_presence(node, status, options, context.now_ms);
 }
 
-/// Reads standby, maintenance mode and `resource-discovery-enabled` from the node's attributes.
-fn read_flags(node: &mut Node, options: &ClusterOptions) {
-    let says = |name: &str| node.attributes.get(name).and_then(|value| word::parse_boolean(value));
-    node.standby |= says("standby") == Some(true);
-    node.maintenance |= says("maintenance") == Some(true);
-    node.discovery = says("resource-discovery-enabled") != Some(false) || !node.is_remote() || !options.fencing_enabled;
+/// Reads standby and maintenance mode from the node's attributes.
+fn read_flags(node: &mut Node) {
+    let flag = |name: &str| node.attributes.get(name).and_then(|value| word::parse_boolean(value));
+    node.standby |= flag("standby") == Some(true);
+    node.maintenance |= flag("maintenance") == Some(true);
 }
 
 /// Adds the built-in attributes, which nodes without a reported status have too.
@@ -159,8 +114,7 @@ fn add_built_in_attributes(node: &mut Node, situation: &Situation, options: &Clu
     let cluster_name = Some(options.cluster_name.clone()).filter(|name| !name.is_empty());
     let site = node.attributes.get("site-name").cloned().or_else(|| cluster_name.clone());
     // Nodes with `role = "remote"` differ from members only in this attribute.
-    let kind = if node.is_remote() { "remote" } else { node.permanent.get("#kind").map_or("cluster", String::as_str) };
-    let kind = kind.to_owned();
+    let kind = node.permanent.get("#kind").map_or("cluster", String::as_str).to_owned();
     let mut built_in = |name: &str, value: Option<String>| {
         if let Some(value) = value {
             node.attributes.insert(name.to_string(), value);
@@ -198,7 +152,7 @@ fn health_score(node: &Node, options: &ClusterOptions) -> Score {
 
 /// Compares names: letters without regard to case, sequences of digits as numbers.
 #[must_use]
-pub fn compare_names(left: &str, right: &str) -> Ordering {
+pub(crate) fn compare_names(left: &str, right: &str) -> Ordering {
     let (mut left, mut right) = (left.as_bytes(), right.as_bytes());
     loop {
         match (left.first(), right.first()) {

@@ -7,40 +7,10 @@ use crate::index::{NodeIx, ResourceIx};
 use crate::role::Role;
 use crate::rule::RuleContext;
 use crate::word;
-use config::{AgentRef, OnFail as Reaction, Operation, OperationOptions};
+use config::{Operation, OperationOptions};
 use std::borrow::Cow;
-use std::time::Duration;
 
-/// Reaction to a failed operation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum OnFail {
-    /// No reaction.
-    Ignore,
-    /// Demote the resource. It may be promoted again afterwards.
-    Demote,
-    /// Stop the resource and start it again, on the same node or another one.
-    Restart,
-    /// Stop the resource and start it on another node.
-    Ban,
-    /// Leave the resource as it is. The cluster no longer acts on it.
-    Block,
-    /// Stop the resource and keep it stopped.
-    Stop,
-    /// Move all resources off the node.
-    Standby,
-    /// Fence the node.
-    Fence,
-    /// Restart the container in which the resource runs.
-    RestartContainer,
-    /// Reset the connection to a remote node.
-    ResetRemote,
-}
-
-/// Creates an operation that the configuration does not contain.
-pub(crate) fn implicit_operation<'a>(name: &str, interval: Duration, timeout: Option<Duration>) -> Cow<'a, Operation> {
-    let options = OperationOptions { timeout, ..OperationOptions::default() };
-    Cow::Owned(Operation { name: name.to_owned(), interval, options, ..Operation::default() })
-}
+pub use config::OnFail;
 
 /// Returns the operation that is configured for this name and interval. A disabled one counts if no other exists: its
 /// options still apply to results from before. Both halves of a live migration may be configured as `migrate`.
@@ -101,7 +71,7 @@ fn shortest_monitor<'f>(resource: &'f Resource<'_>) -> Option<&'f Operation> {
 pub fn on_failure(facts: &Facts<'_>, resource: ResourceIx, name: &str, interval_ms: u64) -> (OnFail, Role) {
     let options = options(facts, resource, name, interval_ms);
     let on_fail = on_fail(facts, resource, name, interval_ms, &options);
-    (on_fail, fail_role(facts, resource, name, on_fail, &options))
+    (on_fail, fail_role(name, on_fail, &options))
 }
 
 /// Returns the reaction to a failure: the configured one if the operation allows it, or else the default.
@@ -113,71 +83,51 @@ fn on_fail(
     options: &OperationOptions,
 ) -> OnFail {
     let it = &facts[resource];
-    let probe_or_start = name == "start" || (name == "monitor" && interval_ms == 0);
-    let connection = it.agent.as_deref().is_some_and(AgentRef::is_connection) && it.container.is_none();
     let written = match options.on_fail {
         Some(written) => allowed_reaction(facts, written, name, interval_ms, options),
         None if name == "demote" => on_fail_of_promoted_monitor(facts, it),
         None => None,
     };
-    match written {
-        _ if connection && !it.managed && !probe_or_start => OnFail::Stop,
-        Some(Reaction::Block) => OnFail::Block,
-        Some(Reaction::Fence) => OnFail::Fence,
-        Some(Reaction::Standby) => OnFail::Standby,
-        Some(Reaction::Ignore) => OnFail::Ignore,
-        Some(Reaction::Ban) => OnFail::Ban,
-        Some(Reaction::Stop) => OnFail::Stop,
-        Some(Reaction::Restart) => OnFail::Restart,
-        Some(Reaction::Demote) => OnFail::Demote,
-        Some(Reaction::RestartContainer) | None if it.container.is_some() => OnFail::RestartContainer,
-        _ if connection && !probe_or_start => OnFail::ResetRemote,
-        _ if name == "stop" && facts.options.fencing_enabled => OnFail::Fence,
-        _ if name == "stop" => OnFail::Block,
+    written.unwrap_or(match name {
+        "stop" if facts.options.fencing_enabled => OnFail::Fence,
+        "stop" => OnFail::Block,
         _ => OnFail::Restart,
-    }
+    })
 }
 
 /// Returns the configured reaction, or a replacement, if the operation allows it.
 fn allowed_reaction(
     facts: &Facts<'_>,
-    written: Reaction,
+    written: OnFail,
     name: &str,
     interval_ms: u64,
     options: &OperationOptions,
-) -> Option<Reaction> {
+) -> Option<OnFail> {
     let promoted_monitor = name == "monitor" && interval_ms > 0 && options.role == Some(Role::Promoted);
     match written {
-        Reaction::Fence if !facts.options.fencing_enabled => Some(Reaction::Stop),
-        Reaction::Demote if name != "promote" && !promoted_monitor => None,
-        Reaction::Stop | Reaction::Standby if name == "stop" => None,
+        OnFail::Fence if !facts.options.fencing_enabled => Some(OnFail::Stop),
+        OnFail::Demote if name != "promote" && !promoted_monitor => None,
+        OnFail::Stop | OnFail::Standby if name == "stop" => None,
         other => Some(other),
     }
 }
 
 /// Returns the reaction to a failed demotion: that of a monitor for the promoted role, unless it is `demote`.
-fn on_fail_of_promoted_monitor(facts: &Facts<'_>, resource: &Resource<'_>) -> Option<Reaction> {
+fn on_fail_of_promoted_monitor(facts: &Facts<'_>, resource: &Resource<'_>) -> Option<OnFail> {
     let promoted = recurring_monitors(resource).filter(|it| it.options.role == Some(Role::Promoted));
     let written = |it: &Operation| own_options(it, &rule_context(facts, resource, "monitor", it.interval_ms())).on_fail;
-    promoted.filter_map(written).find(|written| *written != Reaction::Demote)
+    promoted.filter_map(written).find(|written| *written != OnFail::Demote)
 }
 
-fn fail_role(facts: &Facts<'_>, resource: ResourceIx, name: &str, on_fail: OnFail, options: &OperationOptions) -> Role {
-    match on_fail {
-        OnFail::Stop => return Role::Stopped,
-        OnFail::ResetRemote if has_reconnect_delay(&facts[resource]) => return Role::Stopped,
-        _ => {}
+fn fail_role(name: &str, on_fail: OnFail, options: &OperationOptions) -> Role {
+    if on_fail == OnFail::Stop {
+        return Role::Stopped;
     }
     options.role_after_failure.unwrap_or(if name == "promote" { Role::Unpromoted } else { Role::Started })
 }
 
 pub(super) fn milliseconds(text: &str) -> Option<u64> {
     word::parse_interval_ms(text).and_then(|value| u64::try_from(value).ok())
-}
-
-/// Returns `true` if a lost connection is retried only after a delay.
-fn has_reconnect_delay(resource: &Resource<'_>) -> bool {
-    resource.params.get("reconnect_interval").and_then(|interval| milliseconds(interval)).is_some_and(|it| it > 0)
 }
 
 /// Returns the parameters that an agent receives on a node. Rules may depend on the node's attributes.

@@ -4,7 +4,7 @@ use super::sets;
 use crate::rule::RuleContext;
 use crate::situation::Situation;
 use crate::word;
-pub use config::{HealthStrategy, NoQuorumPolicy, PlacementStrategy};
+pub(crate) use config::{HealthStrategy, NoQuorumPolicy, PlacementStrategy};
 use config::{OPERATION_TIMEOUT, Properties, PropertyOptions, Score};
 use std::ops::Deref;
 use std::time::Duration;

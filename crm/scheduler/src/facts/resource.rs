@@ -1,6 +1,5 @@
 //! A resource or instance: its definition, and its state on the nodes.
 
-use super::bundle::Replica;
 use super::meta::Meta;
 use super::sets::Texts;
 use crate::index::{NodeIx, ResourceIx};
@@ -22,14 +21,12 @@ pub enum Kind {
     Group,
     /// A clone; its children are the instances.
     Clone,
-    /// A bundle; its children are the implicit resources of all replicas.
-    Bundle(Vec<Replica>),
 }
 
 /// Definition of a resource, completed by templates, parents and defaults. Instances of a clone share it.
 #[derive(Clone, Debug)]
 pub struct ResourceDefinition<'a> {
-    /// Resource in the configuration; `None` for implicit and removed resources.
+    /// Resource in the configuration; `None` for removed resources.
     pub written: Option<&'a situation::Resource>,
     /// Agent of a primitive.
     pub agent: Option<Cow<'a, AgentRef>>,
@@ -41,7 +38,7 @@ pub struct ResourceDefinition<'a> {
     pub params: Texts<'a>,
     /// Capacities that the resource requires, by name.
     pub utilization: BTreeMap<String, i64>,
-    /// Operations from the configuration, or those that the cluster defines for an implicit resource.
+    /// Operations from the configuration.
     pub operations: Vec<Cow<'a, Operation>>,
     /// `true` for a fence device.
     pub fence_device: bool,
@@ -59,10 +56,9 @@ pub struct Resource<'a> {
     pub base: String,
     /// Number of the clone instance, also for members of a cloned group.
     pub instance: Option<u32>,
-    /// Group, clone or bundle that contains the resource.
+    /// Group or clone that contains the resource.
     pub parent: Option<ResourceIx>,
-    /// Members of a group, instances of a clone, implicit resources of a bundle (replica by replica: address,
-    /// container, connection; then the clone of the primitive inside, if any).
+    /// Members of a group, or instances of a clone.
     pub children: Vec<ResourceIx>,
     /// Kind of the resource.
     pub kind: Kind,
@@ -70,16 +66,6 @@ pub struct Resource<'a> {
     pub unique: bool,
     /// `true` if the resource was removed from the configuration.
     pub removed: bool,
-    /// `true` if the cluster created the resource: part of a bundle, or the connection to a guest node.
-    pub implicit: bool,
-    /// For a connection: the remote or guest node that it leads to.
-    pub connects: Option<NodeIx>,
-    /// Virtual machine or container in which the resource runs.
-    pub container: Option<ResourceIx>,
-    /// Resources that run inside this one.
-    pub contents: Vec<ResourceIx>,
-    /// The only nodes on which the resource may run. For resources inside a bundle: the node of their replica.
-    pub only_on: Option<Vec<NodeIx>>,
 
     // State according to the histories (`facts/history`).
     /// Highest current role. For groups and clones, the highest role of their members.
@@ -162,18 +148,6 @@ impl Resource<'_> {
         matches!(self.kind, Kind::Clone)
     }
 
-    /// Returns `true` for a bundle.
-    #[must_use]
-    pub fn is_bundle(&self) -> bool {
-        matches!(self.kind, Kind::Bundle(_))
-    }
-
-    /// Returns `true` for a clone or bundle, which have instances.
-    #[must_use]
-    pub fn is_collective(&self) -> bool {
-        matches!(self.kind, Kind::Clone | Kind::Bundle(_))
-    }
-
     /// Returns `true` for a promotable clone or an instance of one.
     #[must_use]
     pub fn is_promotable(&self) -> bool {
@@ -212,11 +186,6 @@ impl<'a> Resource<'a> {
             kind,
             unique: false,
             removed: false,
-            implicit: false,
-            connects: None,
-            container: None,
-            contents: Vec::new(),
-            only_on: None,
             role: Role::Stopped,
             on: Vec::new(),
             failed_on: Vec::new(),

@@ -5,30 +5,15 @@ use super::table::Table;
 use crate::rule::{self, RuleContext};
 use crate::situation::AttributeSet;
 use config::Options;
-use smallvec::SmallVec;
+use config::written::strongest_first;
 use std::borrow::{Borrow, Cow};
 use std::collections::BTreeMap;
 
 /// Values by name, mostly borrowed from the configuration.
 pub type Texts<'a> = Table<Cow<'a, str>>;
 
-/// Id of the set of cluster options that takes precedence over all others, whatever their scores.
-const BOOTSTRAP_SET: &str = "cib-bootstrap-options";
-
 /// Value that removes an option from a stronger set. A weaker set can set the option again.
 const UNSET: &str = "#default";
-
-/// Returns the sets in order of precedence.
-pub(crate) fn strongest_first<'s, T: 's>(
-    sets: impl IntoIterator<Item = &'s AttributeSet<T>>,
-) -> impl Iterator<Item = &'s AttributeSet<T>> {
-    let mut ordered: SmallVec<[(usize, &AttributeSet<T>); 4]> = sets.into_iter().enumerate().collect();
-    if ordered.len() > 1 {
-        ordered
-            .sort_by_key(|(at, set)| (set.id != BOOTSTRAP_SET, std::cmp::Reverse(set.score), std::cmp::Reverse(*at)));
-    }
-    ordered.into_iter().map(|(_, set)| set)
-}
 
 /// Adds the typed options of `sets` to `into`. Options that are already set keep their values.
 pub(crate) fn add_options<'s, T: Options + 's>(
@@ -123,7 +108,7 @@ mod tests {
         assert_eq!(read(&[set("x", 0, "first"), set("y", 5, "second")]), "second");
         assert_eq!(read(&[set("x", 5, "first"), set("y", 0, "second")]), "first");
         assert_eq!(read(&[set("x", 0, "first"), set("y", 0, "second")]), "second");
-        assert_eq!(read(&[set(BOOTSTRAP_SET, 0, "first"), set("y", 9, "second")]), "first");
+        assert_eq!(read(&[set(config::written::BOOTSTRAP_SET, 0, "first"), set("y", 9, "second")]), "first");
     }
 
     #[test]

@@ -47,7 +47,7 @@ impl<T: Ord + Borrow<str>> Table<T> {
     }
 
     /// Inserts a pair if there is no value with this name.
-    pub fn insert_if_absent(&mut self, name: &str, pair: impl FnOnce() -> (T, T)) {
+    pub(crate) fn insert_if_absent(&mut self, name: &str, pair: impl FnOnce() -> (T, T)) {
         if let Err(at) = self.position(name) {
             self.0.insert(at, pair());
         }

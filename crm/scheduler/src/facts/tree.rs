@@ -1,11 +1,10 @@
 //! The resource tree: the configuration, completed by templates, parents and defaults, with instances for clones.
 
 use super::meta::{self, MetaContext};
-use super::node::NodeKind;
 use super::resource::{Kind, Resource, ResourceDefinition};
 use super::sets::{self, Texts};
-use super::{Facts, NameTarget, bundle, guest};
-use crate::index::{NodeIx, ResourceIx};
+use super::{Facts, NameTarget};
+use crate::index::ResourceIx;
 use crate::rule::RuleContext;
 use crate::situation::{self, ResourceKind};
 use config::{AgentRef, MetaAttributes, Options, Score};
@@ -26,15 +25,12 @@ pub(crate) struct TreePosition {
 pub(crate) fn build(facts: &mut Facts<'_>) {
     let situation = facts.situation;
     // Reserves room for all resources, because they are large and expensive to move.
-    let most =
-        situation.configuration.resources.iter().map(|written| estimate_size(written, facts.nodes_counted)).sum();
+    let most = situation.configuration.resources.iter().map(|written| estimate_size(written, facts.nodes.len())).sum();
     facts.resources.reserve(usize::min(most, MAX_RESERVED));
     for written in &situation.configuration.resources {
         let top = add_resource(facts, written, TreePosition::default());
         facts.tops.push(top);
     }
-    guest::add_connections(facts);
-    guest::link_containers(facts);
     add_list_names(facts);
     update_fencing_options(facts);
     manage_wholes(facts);
@@ -55,7 +51,7 @@ fn manage_wholes(facts: &mut Facts<'_>) {
 /// Maximum number of resources for which memory is reserved in advance.
 const MAX_RESERVED: usize = 4096;
 
-/// Estimates the number of resources created for a configured one. Ignores the options of clones and bundles.
+/// Estimates the number of resources created for a configured one. Ignores the options of clones.
 fn estimate_size(written: &situation::Resource, nodes: usize) -> usize {
     let with_members = |it: &situation::Resource| match &it.kind {
         ResourceKind::Group(members) => 1 + members.len(),
@@ -63,12 +59,11 @@ fn estimate_size(written: &situation::Resource, nodes: usize) -> usize {
     };
     match &written.kind {
         ResourceKind::Clone(body) => 1 + nodes * with_members(body),
-        ResourceKind::Bundle(_) => 1 + 4 * nodes,
         _ => with_members(written),
     }
 }
 
-/// Adds a configured resource with its members, instances or replicas.
+/// Adds a configured resource with its members or instances.
 pub(crate) fn add_resource<'a>(
     facts: &mut Facts<'a>,
     written: &'a situation::Resource,
@@ -93,7 +88,6 @@ pub(crate) fn add_resource<'a>(
             group
         }
         ResourceKind::Clone(body) => add_clone(facts, written, body, place),
-        ResourceKind::Bundle(parts) => bundle::add_bundle(facts, written, parts, place),
     }
 }
 
@@ -228,11 +222,10 @@ pub(crate) fn new_resource<'a>(
     }
     sets::add_options(&mut attributes, &facts.situation.configuration.resource_defaults, &context);
     let nature = MetaContext {
-        agent: agent.as_deref(),
         group: matches!(kind, Kind::Group),
         clone: matches!(kind, Kind::Clone),
         parent: parent.map(|parent| &parent.meta),
-        nodes: facts.nodes_counted,
+        nodes: facts.nodes.len(),
     };
     let mut meta = meta::read(&attributes, nature, &facts.options);
     meta.requires = meta::requires(&attributes, agent.as_deref(), &facts.options, facts.unfencing);
@@ -257,34 +250,12 @@ pub(crate) fn new_resource<'a>(
     resource
 }
 
-/// Adds a resource to the list and to the index by name, and links a connection to its node.
+/// Adds a resource to the list and to the index by name.
 pub(crate) fn register<'a>(facts: &mut Facts<'a>, resource: Resource<'a>) -> ResourceIx {
     let at = ResourceIx::new(facts.resources.len());
     facts.names.entry(resource.id.clone()).or_insert(NameTarget::Resource(at));
-    let connection = resource.agent.as_deref().is_some_and(AgentRef::is_connection);
-    let node = connection.then(|| facts.node_named(&resource.id)).flatten();
     facts.resources.push(resource);
-    if let Some(node) = node.filter(|node| facts[*node].is_remote()) {
-        link_node(facts, at, node);
-    }
     at
-}
-
-/// Links `connection` to `node`. Remote nodes may be unclean at startup, as members may. The state of a guest depends
-/// on its host.
-fn link_node(facts: &mut Facts<'_>, connection: ResourceIx, node: NodeIx) {
-    let container = facts[connection].container;
-    facts.resources[connection.at()].connects = Some(node);
-    let startup_fencing = facts.options.fencing_enabled && facts.options.startup_fencing;
-    let node = &mut facts.nodes[node.at()];
-    node.connection = Some(connection);
-    match container {
-        Some(container) => {
-            node.kind = NodeKind::Guest { container };
-            node.attributes.insert("#kind".into(), "container".into());
-        }
-        None => node.unclean |= node.unseen && startup_fencing,
-    }
 }
 
 /// Adds the names that stand for several resources: tags and templates.
@@ -342,14 +313,8 @@ fn update_fencing_options(facts: &mut Facts<'_>) {
     }
 }
 
-/// Adds a primitive that was removed from the configuration but has a history. It gets the default options. If it is a
-/// connection, its node exists until the connection is stopped.
-pub(crate) fn add_removed(
-    facts: &mut Facts<'_>,
-    id: String,
-    agent: AgentRef,
-    container: Option<ResourceIx>,
-) -> ResourceIx {
+/// Adds a primitive that was removed from the configuration but has a history. It gets the default options.
+pub(crate) fn add_removed(facts: &mut Facts<'_>, id: String, agent: AgentRef) -> ResourceIx {
     let mut resource = new_resource(
         facts,
         id,
@@ -359,7 +324,6 @@ pub(crate) fn add_removed(
         MetaAttributes::default(),
     );
     resource.removed = true;
-    resource.container = container;
     let at = register(facts, resource);
     facts.tops.push(at);
     at

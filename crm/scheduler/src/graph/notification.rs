@@ -55,7 +55,7 @@ impl NotifyAbout {
 
     /// Returns the name of the reported action after its end, such as `running` for a start.
     #[must_use]
-    pub fn completed_name(self) -> &'static str {
+    pub(crate) fn completed_name(self) -> &'static str {
         match self {
             NotifyAbout::Start => "running",
             NotifyAbout::Stop => "stopped",

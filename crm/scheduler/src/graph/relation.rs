@@ -32,40 +32,40 @@ pub struct Terms(u32);
 
 impl Terms {
     /// No effect.
-    pub const NONE: Terms = Terms(0);
+    pub(crate) const NONE: Terms = Terms(0);
     /// If both actions run, the first ends before the second begins.
-    pub const ORDERED: Terms = Terms(1);
+    pub(crate) const ORDERED: Terms = Terms(1);
     /// The second action is impossible if the first is.
-    pub const THEN_WANTS_POSSIBLE: Terms = Terms(1 << 1);
+    pub(crate) const THEN_WANTS_POSSIBLE: Terms = Terms(1 << 1);
     /// When the first action is needed, so is the second.
-    pub const FIRST_NEEDS_THEN: Terms = Terms(1 << 2);
+    pub(crate) const FIRST_NEEDS_THEN: Terms = Terms(1 << 2);
     /// When the second action is needed, so is the first.
-    pub const THEN_NEEDS_FIRST: Terms = Terms(1 << 3);
+    pub(crate) const THEN_NEEDS_FIRST: Terms = Terms(1 << 3);
     /// When the second action (a stop) is needed, so is the first (the demotion before it).
-    pub const PROMOTED_NEEDS_FIRST: Terms = Terms(1 << 4);
+    pub(crate) const PROMOTED_NEEDS_FIRST: Terms = Terms(1 << 4);
     /// The second action requires a minimum number of possible first actions (see [`super::Action::enough`]).
-    pub const ENOUGH: Terms = Terms(1 << 5);
+    pub(crate) const ENOUGH: Terms = Terms(1 << 5);
     /// The order is asymmetric: it does not apply to the reverse actions.
-    pub const ASYMMETRIC: Terms = Terms(1 << 6);
+    pub(crate) const ASYMMETRIC: Terms = Terms(1 << 6);
     /// The relation applies only if both actions are on the same node.
-    pub const SAME_NODE: Terms = Terms(1 << 7);
+    pub(crate) const SAME_NODE: Terms = Terms(1 << 7);
     /// The relation applies only if the first action is not part of a live migration.
-    pub const UNLESS_MIGRATING: Terms = Terms(1 << 8);
+    pub(crate) const UNLESS_MIGRATING: Terms = Terms(1 << 8);
     /// The first action frees capacity that the second needs.
-    pub const LOAD: Terms = Terms(1 << 9);
+    pub(crate) const LOAD: Terms = Terms(1 << 9);
     /// The actions never run at the same time, in whichever order (`serialize`).
-    pub const NOT_TOGETHER: Terms = Terms(1 << 12);
+    pub(crate) const NOT_TOGETHER: Terms = Terms(1 << 12);
     /// The actions undo and redo a state of one resource (stop and start, demote and promote). The first is needed if
     /// the second is needed or impossible.
-    pub const REDO: Terms = Terms(1 << 15);
+    pub(crate) const REDO: Terms = Terms(1 << 15);
     /// The second action is impossible if the first is needed but impossible.
-    pub const THEN_WANTS_DONE: Terms = Terms(1 << 16);
+    pub(crate) const THEN_WANTS_DONE: Terms = Terms(1 << 16);
 
     /// The first action is unnecessary if the second runs (a reload before a restart).
-    pub const THEN_CANCELS_FIRST: Terms = Terms(1 << 17);
+    pub(crate) const THEN_CANCELS_FIRST: Terms = Terms(1 << 17);
     /// The live migration with the first action is replaced by a stop and a start if the second is needed and its
     /// resource starts again.
-    pub const THEN_ENDS_MIGRATION: Terms = Terms(1 << 18);
+    pub(crate) const THEN_ENDS_MIGRATION: Terms = Terms(1 << 18);
 
     /// Returns the terms of a mandatory order: the second action requires the first, and is repeated with it.
     #[must_use]
@@ -75,7 +75,7 @@ impl Terms {
 
     /// Returns the terms for stop and start (or demote and promote) of one resource: each requires the other.
     #[must_use]
-    pub const fn redo() -> Terms {
+    pub(crate) const fn redo() -> Terms {
         Terms(Self::ORDERED.0 | Self::FIRST_NEEDS_THEN.0 | Self::REDO.0 | Self::THEN_WANTS_DONE.0)
     }
 
@@ -94,13 +94,13 @@ impl Terms {
 
     /// Returns `true` if any flag of `other` is set.
     #[must_use]
-    pub const fn intersects(self, other: Terms) -> bool {
+    pub(crate) const fn intersects(self, other: Terms) -> bool {
         self.0 & other.0 != 0
     }
 
     /// Returns the flags that are set in `self` or `other`.
     #[must_use]
-    pub const fn union(self, other: Terms) -> Terms {
+    pub(crate) const fn union(self, other: Terms) -> Terms {
         Terms(self.0 | other.0)
     }
 

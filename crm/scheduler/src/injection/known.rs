@@ -89,7 +89,7 @@ mod tests {
     use super::Injection;
     use crate::situation::Situation;
 
-    fn told(option: &str, value: &str) -> Result<(), String> {
+    fn check_value(option: &str, value: &str) -> Result<(), String> {
         let file = "[cluster]\nname = \"t\"\n[nodes.alpha]\naddresses = [\"10.0.0.1\"]\n\
                     [fencing.pdu]\nagent = \"fence_apc\"\nnodes = [\"alpha\"]\n\
                     [resources.web]\nagent = \"ocf:heartbeat:nginx\"\n[clones.webs]\nresource = \"web\"\n\
@@ -113,7 +113,7 @@ mod tests {
             ),
             ("utilization", "database:cpu=1", "there is no node or resource database; there are: alpha, webs, web"),
         ] {
-            assert_eq!(told(option, value), Err(message.to_owned()), "{option} {value}");
+            assert_eq!(check_value(option, value), Err(message.to_owned()), "{option} {value}");
         }
     }
 
@@ -127,7 +127,7 @@ mod tests {
             ("property", "startup-probes=false"),
             ("utilization", "web:cpu=1"),
         ] {
-            assert_eq!(told(option, value), Ok(()), "{option} {value}");
+            assert_eq!(check_value(option, value), Ok(()), "{option} {value}");
         }
     }
 }

@@ -37,10 +37,6 @@ pub(super) fn plan_directly<'a>(
             wanted.place_primitives(top, &final_places(end, top));
         }
     }
-    // An unclean node stays unclean in this plan, even if its state is known in `end`.
-    for node in facts.all_nodes().filter(|&node| facts[node].is_remote() && !assignment.outlook[node.at()].unclean) {
-        wanted.assignment.outlook[node.at()].online = end[node].online;
-    }
     for node in facts.all_nodes().filter(|&node| end[node].is_usable()) {
         wanted.facts.nodes[node.at()].standby_for.clear();
     }

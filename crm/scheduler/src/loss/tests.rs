@@ -18,7 +18,7 @@ nodes = ["a", "b", "c"]
 "#;
 
 /// Returns the effects of losing each set of `size` nodes, one line each: `a: web moves to b`.
-fn told(resources: &str, size: usize) -> Vec<String> {
+fn described(resources: &str, size: usize) -> Vec<String> {
     let parsed = config::parse(&format!("{NODES}{resources}"));
     let config = parsed.config.unwrap_or_else(|| panic!("{:?}", parsed.problems));
     let started = Situation::just_started(config.written, 1_800_000_000_000);
@@ -47,26 +47,26 @@ fn told(resources: &str, size: usize) -> Vec<String> {
 #[test]
 fn a_resource_moves_and_the_rest_is_left_alone() {
     let web = "[resources.web]\nagent = \"ocf:heartbeat:nginx\"\nprefer = { a = 50 }\n";
-    assert_eq!(told(web, 1), ["a: web moves to b"]);
+    assert_eq!(described(web, 1), ["a: web moves to b"]);
 }
 
 #[test]
 fn what_may_run_nowhere_else_stops() {
     let web = "[resources.web]\nagent = \"ocf:heartbeat:nginx\"\navoid = [\"b\", \"c\"]\n";
-    assert_eq!(told(web, 1), ["a: web stops on a"]);
+    assert_eq!(described(web, 1), ["a: web stops on a"]);
 }
 
 #[test]
 fn a_fence_device_that_has_nowhere_to_go_is_no_loss() {
     let device = "[resources.f]\nagent = \"fence:fence_ipmilan\"\navoid = [\"b\", \"c\"]\n";
-    assert_eq!(told(device, 1), Vec::<String>::new());
+    assert_eq!(described(device, 1), Vec::<String>::new());
 }
 
 #[test]
 fn what_starts_after_a_neighbour_is_disturbed_by_its_loss() {
     let two = "[resources.db]\nagent = \"ocf:heartbeat:pgsql\"\nprefer = { a = 50 }\n\
                [resources.web]\nagent = \"ocf:heartbeat:nginx\"\nprefer = { b = 50 }\nafter = \"db\"\n";
-    assert_eq!(told(two, 1), ["a: web disturbed on b, to b", "a: db moves to b", "b: web moves to c"]);
+    assert_eq!(described(two, 1), ["a: web disturbed on b, to b", "a: db moves to b", "b: web moves to c"]);
 }
 
 #[test]
@@ -94,8 +94,8 @@ fn what_does_not_fit_stops() {
 #[test]
 fn two_of_three_nodes_are_the_quorum() {
     let web = "[resources.web]\nagent = \"ocf:heartbeat:nginx\"\nprefer = { c = 50 }\n";
-    let told = told(web, 2);
-    assert_eq!(told.iter().filter(|line| line.ends_with("no quorum")).count(), 3, "{told:?}");
+    let described = described(web, 2);
+    assert_eq!(described.iter().filter(|line| line.ends_with("no quorum")).count(), 3, "{described:?}");
     let stops = ["a+b: web stops on c", "a+c: web stops on c", "b+c: web stops on c"];
-    assert!(stops.iter().all(|line| told.contains(&(*line).to_owned())), "{told:?}");
+    assert!(stops.iter().all(|line| described.contains(&(*line).to_owned())), "{described:?}");
 }

@@ -7,7 +7,7 @@ use crate::graph::{ActionKey, Carrier, Graph, Task, Terms};
 use crate::index::{ActionIx, NodeIx};
 
 /// Relates stops that free capacity to starts and migrations that need it.
-pub fn relate_capacity(facts: &Facts<'_>, graph: &mut Graph, edges: &mut Edges) {
+pub(crate) fn relate_capacity(facts: &Facts<'_>, graph: &mut Graph, edges: &mut Edges) {
     if facts.options.placement_strategy == PlacementStrategy::Default {
         return;
     }

@@ -11,7 +11,7 @@ use crate::schedule::is_in_transition;
 const MAX_PAIRWISE_INSTANCES: usize = 500;
 
 /// Adds the order between the steps of each clone and, with `ordered`, between the instances of all but large clones.
-pub fn relate_clones(facts: &Facts<'_>, graph: &Graph, wholes: &Wholes, edges: &mut Edges) {
+pub(crate) fn relate_clones(facts: &Facts<'_>, graph: &Graph, wholes: &Wholes, edges: &mut Edges) {
     for clone in facts.all_resources().filter(|&resource| facts[resource].is_clone()) {
         order_steps(clone, wholes, edges);
         block_promotion_before_demotion(facts, graph, wholes, edges, clone);
@@ -26,7 +26,7 @@ pub fn relate_clones(facts: &Facts<'_>, graph: &Graph, wholes: &Wholes, edges: &
 
 /// Orders the instances of large clones: each waits for the previous one that has an action. This requires that
 /// propagation is finished. Relating all pairs would take too long.
-pub fn relate_large_clones(facts: &Facts<'_>, graph: &Graph, wholes: &Wholes, edges: &mut Edges) {
+pub(crate) fn relate_large_clones(facts: &Facts<'_>, graph: &Graph, wholes: &Wholes, edges: &mut Edges) {
     let long = |&resource: &ResourceIx| {
         let here = &facts[resource];
         here.is_clone() && here.meta.ordered && here.children.len() > MAX_PAIRWISE_INSTANCES

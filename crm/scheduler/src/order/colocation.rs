@@ -11,7 +11,7 @@ use crate::role::Role;
 use std::collections::BTreeMap;
 
 /// Adds the edges of mandatory colocations and anti-colocations.
-pub fn relate_colocations(
+pub(crate) fn relate_colocations(
     facts: &Facts<'_>,
     constraints: &Constraints,
     graph: &mut Graph,
@@ -33,7 +33,7 @@ pub fn relate_colocations(
             }
         } else if colocation.implied && !facts[dependent].managed && !facts[dependent].on.is_empty() {
             // An unmanaged member stays where it runs, even if an earlier one cannot start.
-        } else if colocation.score.is_mandatory() && !facts[primary].is_collective() {
+        } else if colocation.score.is_mandatory() && !facts[primary].is_clone() {
             let (come, primary_come) = (task_entering_role(dependent_role), task_entering_role(primary_role));
             if facts[primary].is_group() {
                 require_group_member(facts, graph, wholes, (primary, primary_come), (dependent, come), edges);

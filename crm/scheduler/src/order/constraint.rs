@@ -1,6 +1,5 @@
 //! Turns order constraints into edges: between whole resources, or instance by instance for interleaved clones.
 
-use super::bundle;
 use super::edge::{Edges, common_terms};
 use super::pseudo_action::{Verb, Whole, Wholes};
 use crate::assign::Assignment;
@@ -15,12 +14,12 @@ use crate::situation::OrderKind;
 use std::collections::BTreeMap;
 
 /// Data needed to turn constraints into edges.
-pub struct EdgeBuilder<'r, 'a> {
+pub(crate) struct EdgeBuilder<'r, 'a> {
     /// Facts about the cluster.
     pub facts: &'r Facts<'a>,
     /// Target node and role of each resource.
     pub assignment: &'r Assignment,
-    /// Pseudo-actions of groups, clones and bundles.
+    /// Pseudo-actions of groups and clones.
     pub wholes: &'r Wholes,
     /// Actions of the transition.
     pub graph: &'r mut Graph,
@@ -28,17 +27,8 @@ pub struct EdgeBuilder<'r, 'a> {
     pub edges: &'r mut Edges,
 }
 
-/// Instance of a clone, or replica of a bundle.
-#[derive(Clone, Copy)]
-struct Instance {
-    /// Resource that others wait for and that is promoted: the instance, or the resource inside a replica.
-    first: ResourceIx,
-    /// Resource that waits for others and is assigned to a node: the instance, or the container of a replica.
-    place: ResourceIx,
-}
-
 /// Adds the edges of all order constraints.
-pub fn relate_constraints(constraints: &Constraints, relating: &mut EdgeBuilder<'_, '_>) {
+pub(crate) fn relate_constraints(constraints: &Constraints, relating: &mut EdgeBuilder<'_, '_>) {
     for order in &constraints.orders {
         relating.add_order(order);
     }
@@ -89,10 +79,6 @@ impl EdgeBuilder<'_, '_> {
     /// Adds the edges of an order constraint between two resources.
     fn add_order(&mut self, order: &Order) {
         let terms = order_terms(self.facts, order);
-        let told = self.facts[order.first].is_bundle() && self.facts[order.first].meta.notify;
-        if told && matches!(order.first_task, Task::Stop | Task::Demote) {
-            return;
-        }
         let (first, then) = ((order.first, order.first_task), (order.then, order.then_task));
         if let Some(enough) = order.enough {
             if order.symmetry == OrderSymmetry::Inverse {
@@ -105,29 +91,11 @@ impl EdgeBuilder<'_, '_> {
             self.interleave(order, terms);
         } else {
             self.relate_resources(first, then, terms);
-            self.relate_guest_host(first, then, terms);
         }
     }
 
     fn connect(&mut self, first: (ResourceIx, Task), then: (ResourceIx, Task), terms: Terms) {
-        let here = &self.facts[first.0];
-        if here.is_bundle() && here.meta.notify {
-            self.connect_notified_bundle(first, then, terms);
-            return;
-        }
         self.edges.connect(self.graph, self.wholes, first, then, terms);
-    }
-
-    /// Relates a bundle with notifications. Unlike the clone inside it, a bundle has no pseudo-action for finished
-    /// notifications. The order therefore refers to the beginning of its step, not to its end.
-    fn connect_notified_bundle(&mut self, first: (ResourceIx, Task), then: (ResourceIx, Task), terms: Terms) {
-        self.edges.connect(self.graph, self.wholes, first, then, terms.without(Terms::ORDERED));
-        if let Some(whole) = Verb::from_task(first.1).and_then(|verb| self.wholes.get(first.0, verb)) {
-            let begin = RelationPoint::Action(whole.begin);
-            let then = RelationPoint::Task(then.0, then.1);
-            let relation = Relation { first: begin, then, terms: common_terms(terms, Terms::ORDERED), node: None };
-            self.edges.add_relations(self.graph, self.wholes, &[relation]);
-        }
     }
 
     /// Adds the edges between two resources of any type.
@@ -145,7 +113,7 @@ impl EdgeBuilder<'_, '_> {
         if terms.contains(Terms::THEN_WANTS_POSSIBLE) {
             self.add_impossible_action(first);
         }
-        let (one, other) = (self.facts[first.0].is_collective(), self.facts[then.0].is_collective());
+        let (one, other) = (self.facts[first.0].is_clone(), self.facts[then.0].is_clone());
         if !one && !other {
             self.connect(first, then, terms);
             if terms.contains(Terms::THEN_NEEDS_FIRST) && then.1 == Task::Stop && self.facts[then.0].is_group() {
@@ -192,11 +160,7 @@ impl EdgeBuilder<'_, '_> {
 
     /// Returns the parts of a resource that are assigned to nodes: its instances, or the resource itself.
     fn assigned_parts(&self, resource: ResourceIx) -> Vec<ResourceIx> {
-        if self.facts[resource].is_collective() {
-            self.instances(resource).into_iter().map(|instance| instance.place).collect()
-        } else {
-            vec![resource]
-        }
+        if self.facts[resource].is_clone() { self.facts[resource].children.clone() } else { vec![resource] }
     }
 
     /// Returns the actions that represent a primitive or group on each node.
@@ -247,7 +211,7 @@ impl EdgeBuilder<'_, '_> {
 
     /// Adds an impossible action if a resource depends on a start, promotion or demotion that will not take place. This
     /// includes promotions and demotions of resources that are not promotable.
-    pub fn add_impossible_action(&mut self, first: (ResourceIx, Task)) {
+    pub(crate) fn add_impossible_action(&mut self, first: (ResourceIx, Task)) {
         let (resource, task) = first;
         let here = &self.facts[resource];
         let comes = match task {
@@ -280,7 +244,7 @@ impl EdgeBuilder<'_, '_> {
     }
 
     /// Like [`EdgeBuilder::add_impossible_action`], for relations between different resources from earlier stages.
-    pub fn add_impossible_actions(&mut self, relations: &[Relation]) {
+    pub(crate) fn add_impossible_actions(&mut self, relations: &[Relation]) {
         for relation in relations {
             let RelationPoint::Task(first, task) = relation.first else { continue };
             let then = match relation.then {
@@ -299,50 +263,30 @@ impl EdgeBuilder<'_, '_> {
             Task::Stop | Task::Demote => order.first,
             _ => order.then,
         };
-        self.facts[order.first].is_collective()
-            && self.facts[order.then].is_collective()
-            && self.facts[dependent].meta.interleave
+        self.facts[order.first].is_clone() && self.facts[order.then].is_clone() && self.facts[dependent].meta.interleave
     }
 
     /// Relates each instance to the one on the same node.
     fn interleave(&mut self, order: &Order, terms: Terms) {
         let down = matches!(order.first_task, Task::Stop | Task::Demote);
         let mut by_node: BTreeMap<NodeIx, ResourceIx> = BTreeMap::new();
-        for instance in self.instances(order.first) {
-            for node in self.instance_nodes(instance.place, down) {
-                by_node.entry(node).or_insert(instance.first);
+        for &instance in &self.facts[order.first].children {
+            for node in self.instance_nodes(instance, down) {
+                by_node.entry(node).or_insert(instance);
             }
         }
-        for instance in self.instances(order.then) {
-            let nodes = self.instance_nodes(instance.place, down);
+        for &then in &self.facts[order.then].children {
+            let nodes = self.instance_nodes(then, down);
             let Some(&node) = nodes.first() else { continue };
-            let promotion = matches!(order.then_task, Task::Promote | Task::Demote);
-            let then = if promotion { instance.first } else { instance.place };
             if let Some(&first) = by_node.get(&node) {
                 self.relate_resources((first, order.first_task), (then, order.then_task), terms);
             } else if !down && terms.contains(Terms::THEN_WANTS_POSSIBLE) {
                 // An asymmetric order does not stop running instances.
-                let runs = self.instance_nodes(instance.place, true).contains(&node);
+                let runs = self.instance_nodes(then, true).contains(&node);
                 let asymmetric = if runs { common_terms(terms, Terms::ASYMMETRIC) } else { Terms::NONE };
                 self.block_instance(then, order.first, Terms::THEN_WANTS_POSSIBLE | asymmetric);
             }
         }
-    }
-
-    /// Returns the instances of a clone, or the replicas of a bundle.
-    fn instances(&self, resource: ResourceIx) -> Vec<Instance> {
-        let replicas = bundle::replicas(self.facts, resource);
-        if !self.facts[resource].is_bundle() {
-            return self.facts[resource]
-                .children
-                .iter()
-                .map(|&child| Instance { first: child, place: child })
-                .collect();
-        }
-        replicas
-            .iter()
-            .map(|replica| Instance { first: replica.child.unwrap_or(replica.container), place: replica.container })
-            .collect()
     }
 
     /// Blocks an instance that has no instance of `first` on its node.
@@ -380,8 +324,8 @@ impl EdgeBuilder<'_, '_> {
     fn require_some_instances(&mut self, order: &Order, enough: u32) {
         let mark = self.graph.add_mark(format!("clone-one-or-more:{}", order.id));
         self.graph[mark].enough = enough;
-        for instance in self.instances(order.first) {
-            self.count_toward_mark((instance.first, order.first_task), mark);
+        for &instance in &self.facts[order.first].children {
+            self.count_toward_mark((instance, order.first_task), mark);
         }
         self.order_after_mark(mark, (order.then, order.then_task), order.kind, order.symmetry);
     }

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 /// Drops orders that are part of a cycle, the least firm first. An order is dropped only if it closes a cycle with the
 /// orders that remain at that point.
-pub fn remove_cycles(graph: &Graph, edges: &mut Edges, firmness: impl Fn(&Edge) -> Firmness) {
+pub(crate) fn remove_cycles(graph: &Graph, edges: &mut Edges, firmness: impl Fn(&Edge) -> Firmness) {
     let Some(knot) = find_cycles(graph, &edges.list) else { return };
     let tied = |edge: &Edge| knot[edge.first.at()] && knot[edge.then.at()] && is_order_in_transition(graph, edge);
     let tied =
@@ -36,7 +36,7 @@ pub fn remove_cycles(graph: &Graph, edges: &mut Edges, firmness: impl Fn(&Edge) 
 
 /// Returns for each action whether it is in a cycle of orders that are at least as firm as `least`. `None`: no cycles.
 #[must_use]
-pub fn actions_in_cycles(
+pub(crate) fn actions_in_cycles(
     graph: &Graph,
     edges: &[Edge],
     firmness: impl Fn(&Edge) -> Firmness,
@@ -134,47 +134,8 @@ fn components(arcs: &[Arc], by: u32) -> BTreeMap<u32, u32> {
     ends.sort_unstable();
     ends.dedup();
     let local = |action: u32| ends.binary_search(&action).expect("every end of an arc is in the list");
-    let mut after: Vec<Vec<usize>> = vec![Vec::new(); ends.len()];
-    let mut before: Vec<Vec<usize>> = vec![Vec::new(); ends.len()];
-    for arc in come {
-        let (first, then) = (local(arc.first), local(arc.then));
-        after[first].push(then);
-        before[then].push(first);
-    }
-    let mut component = vec![u32::MAX; ends.len()];
-    for (number, start) in postorder(&after).into_iter().rev().enumerate() {
-        let mut open = vec![start];
-        while let Some(at) = open.pop() {
-            if component[at] == u32::MAX {
-                component[at] = to_u32(number);
-                open.extend(&before[at]);
-            }
-        }
-    }
-    ends.into_iter().zip(component).collect()
-}
-
-/// Returns all points of a graph in the postorder of a depth-first search.
-fn postorder(after: &[Vec<usize>]) -> Vec<usize> {
-    let mut order: Vec<usize> = Vec::with_capacity(after.len());
-    let mut seen = vec![false; after.len()];
-    for start in 0..after.len() {
-        if std::mem::replace(&mut seen[start], true) {
-            continue;
-        }
-        let mut path = vec![(start, 0)];
-        while let Some((at, next)) = path.pop() {
-            if let Some(&then) = after[at].get(next) {
-                path.push((at, next + 1));
-                if !std::mem::replace(&mut seen[then], true) {
-                    path.push((then, 0));
-                }
-            } else {
-                order.push(at);
-            }
-        }
-    }
-    order
+    let numbers = config::strong_components(ends.len(), come.map(|arc| (local(arc.first), local(arc.then))));
+    ends.into_iter().zip(numbers.into_iter().map(to_u32)).collect()
 }
 
 #[cfg(test)]
@@ -269,7 +230,7 @@ mod tests {
                 let terms = if firm { Terms::ORDERED } else { Terms::ORDERED | Terms::NOT_TOGETHER };
                 edges.add(actions[one], actions[other], terms);
             }
-            let mut expected = Edges { list: edges.list.clone(), ..Edges::default() };
+            let mut expected = Edges { list: edges.list.clone() };
             one_by_one(&graph, &mut expected);
             remove_cycles(&graph, &mut edges, loose);
             let terms = |edges: &Edges| edges.list.iter().map(|edge| edge.terms).collect::<Vec<_>>();

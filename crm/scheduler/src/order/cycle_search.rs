@@ -7,7 +7,7 @@ use crate::schedule::{is_in_transition, is_order_in_transition};
 
 /// Returns for each action whether it is in a cycle or between two cycles; `None` without cycles. Takes linear time.
 #[must_use]
-pub fn find_cycles(graph: &Graph, edges: &[Edge]) -> Option<Vec<bool>> {
+pub(crate) fn find_cycles(graph: &Graph, edges: &[Edge]) -> Option<Vec<bool>> {
     let mut open: Vec<bool> = graph.actions.iter().map(is_in_transition).collect();
     let arcs = || edges.iter().filter(|edge| is_order_in_transition(graph, edge)).map(|edge| (edge.first, edge.then));
     let none_behind = remove_free_actions(&mut open, arcs);

@@ -17,22 +17,20 @@ pub struct Edge {
 }
 
 /// Terms by which the first action affects the second.
-pub const FORWARD: Terms = Terms::FIRST_NEEDS_THEN
+pub(crate) const FORWARD: Terms = Terms::FIRST_NEEDS_THEN
     .union(Terms::THEN_WANTS_POSSIBLE)
     .union(Terms::THEN_WANTS_DONE)
     .union(Terms::ASYMMETRIC)
     .union(Terms::REDO);
 
 /// Terms by which the second action affects the first.
-pub const BACKWARD: Terms = Terms::THEN_NEEDS_FIRST.union(Terms::PROMOTED_NEEDS_FIRST);
+pub(crate) const BACKWARD: Terms = Terms::THEN_NEEDS_FIRST.union(Terms::PROMOTED_NEEDS_FIRST);
 
 /// Edges of a transition under construction.
 #[derive(Debug, Default)]
 pub struct Edges {
     /// All edges.
     pub list: Vec<Edge>,
-    /// Container of each resource, by resource index. The stop of a container does not wait for probes of its contents.
-    pub hosts: Vec<Option<ResourceIx>>,
 }
 
 impl Edges {
@@ -77,7 +75,7 @@ impl Edges {
 
     /// Makes actions that follow the stop of a primitive wait for its probes too. Before they finish, it is unknown
     /// whether there is anything to stop.
-    pub fn relate_probes(
+    pub(crate) fn relate_probes(
         &mut self,
         graph: &Graph,
         first: (ResourceIx, Task),
@@ -85,8 +83,7 @@ impl Edges {
         thens: &[ActionIx],
         terms: Terms,
     ) {
-        let inside = self.hosts.get(first.0.at()).copied().flatten() == Some(then);
-        if inside || first.1 != Task::Stop || first.0 == then || !terms.contains(Terms::ORDERED) || thens.is_empty() {
+        if first.1 != Task::Stop || first.0 == then || !terms.contains(Terms::ORDERED) || thens.is_empty() {
             return;
         }
         let probes: SmallVec<[ActionIx; 1]> = graph.tasks(first.0, Task::Monitor).collect();
@@ -115,7 +112,7 @@ impl Edges {
     }
 
     /// Adds the edges for relations from earlier stages.
-    pub fn add_relations(&mut self, graph: &Graph, wholes: &Wholes, relations: &[Relation]) {
+    pub(crate) fn add_relations(&mut self, graph: &Graph, wholes: &Wholes, relations: &[Relation]) {
         for relation in relations {
             self.relate_probes_of_stop(graph, relation);
             match (relation.first, relation.then) {
@@ -160,7 +157,7 @@ impl Edges {
 
 /// Returns the terms that are also in `mask`.
 #[must_use]
-pub fn common_terms(terms: Terms, mask: Terms) -> Terms {
+pub(crate) fn common_terms(terms: Terms, mask: Terms) -> Terms {
     terms.without(terms.without(mask))
 }
 

@@ -5,7 +5,7 @@ use crate::graph::{ActionKey, Graph, Task, Terms};
 use crate::index::ResourceIx;
 
 /// Adds the order between the members of each ordered group.
-pub fn relate_groups(relating: &mut EdgeBuilder<'_, '_>) {
+pub(crate) fn relate_groups(relating: &mut EdgeBuilder<'_, '_>) {
     let (facts, assignment, wholes) = (relating.facts, relating.assignment, relating.wholes);
     for group in facts.all_resources().filter(|&resource| facts[resource].is_group()) {
         if let Some(stop) = wholes.get(group, super::Verb::Stop)

@@ -11,7 +11,7 @@ use crate::schedule::is_in_transition;
 use std::collections::BTreeSet;
 
 /// Replaces migrations that were given up, or whose target cannot start the resource, with a stop and a start.
-pub fn replace_given_up(graph: &mut Graph) {
+pub(crate) fn replace_given_up(graph: &mut Graph) {
     let starts: Vec<ActionIx> = (0..graph.actions.len())
         .map(ActionIx::new)
         .filter(|&at| graph[at].key.task == Task::Start && graph[at].migratable)
@@ -36,7 +36,7 @@ pub fn replace_given_up(graph: &mut Graph) {
 
 /// Gives up live migrations that would wait for themselves because of mandatory orders: a resource that they depend on
 /// restarts in between, so the migrating resource must stop too. Returns `true` if there are any.
-pub fn give_up_cyclic(graph: &mut Graph, edges: &[Edge], firmness: impl Fn(&Graph, &Edge) -> Firmness) -> bool {
+pub(crate) fn give_up_cyclic(graph: &mut Graph, edges: &[Edge], firmness: impl Fn(&Graph, &Edge) -> Firmness) -> bool {
     let step = |action: &Action| matches!(action.key.task, Task::MigrateTo | Task::MigrateFrom) && is_migrating(action);
     if !graph.actions.iter().any(step) {
         return false;
@@ -77,7 +77,7 @@ fn arrival_step(graph: &Graph, resource: ResourceIx) -> Option<ActionIx> {
 }
 
 /// Makes the migration of a resource wait for actions that are ordered before its start on the target or its stop.
-pub fn relate_migrations(facts: &Facts<'_>, graph: &Graph, edges: &mut Edges) {
+pub(crate) fn relate_migrations(facts: &Facts<'_>, graph: &Graph, edges: &mut Edges) {
     let mut more: Vec<Edge> = Vec::new();
     for edge in &edges.list {
         let (first, then) = (&graph[edge.first], &graph[edge.then]);
@@ -102,10 +102,6 @@ pub fn relate_migrations(facts: &Facts<'_>, graph: &Graph, edges: &mut Edges) {
                 more.extend(stops().map(|first| Edge { first, ..*edge }));
             }
         }
-        // Only the last step of the migration needs the connection to the target node.
-        if then.key.node.is_some() && facts[one].connects == then.key.node {
-            continue;
-        }
         if edge.terms.contains(Terms::ORDERED) && then.key == ActionKey::whole(other, Task::Start) {
             more.extend(members_wait(facts, graph, (edge.first, one), other));
         }
@@ -129,10 +125,6 @@ pub fn relate_migrations(facts: &Facts<'_>, graph: &Graph, edges: &mut Edges) {
         };
         if let (Some(before), Some(begin)) = (before, first_step(graph, other)) {
             more.push(Edge { first: before, then: begin, terms: Terms::ORDERED });
-            // A host does not migrate before its contents were probed on other nodes.
-            let inside = facts[one].container == Some(other) && first.key.task == Task::Stop;
-            let probes = graph.tasks(one, Task::Monitor).filter(|_| inside);
-            more.extend(probes.map(|probe| Edge { first: probe, then: begin, terms: Terms::ORDERED }));
         }
     }
     edges.list.extend(more);

@@ -26,7 +26,7 @@ struct NotifyMarks {
 }
 
 /// Adds the notifications of every clone that has `notify` enabled.
-pub fn add_notifications(
+pub(crate) fn add_notifications(
     facts: &Facts<'_>,
     assignment: &Assignment,
     graph: &mut Graph,
@@ -132,22 +132,22 @@ impl NotifyBuilder<'_, '_> {
         if fences.is_empty() {
             return;
         }
-        let mut all_told: Vec<ActionIx> = Vec::new();
+        let mut all_notified: Vec<ActionIx> = Vec::new();
         for &primitive in primitives {
             let (before, stays) = self.nodes_before_and_after(primitive, Verb::Stop);
             for node in before {
                 if !stays.contains(&node) && !self.stops_for_others(clone, primitive, node) {
                     continue;
                 }
-                let told = self.add_notification(primitive, node, (NotifyKind::After, NotifyAbout::Stop));
-                fences.iter().for_each(|&fence| self.edges.add(fence, told, Terms::ORDERED));
-                all_told.push(told);
+                let notification = self.add_notification(primitive, node, (NotifyKind::After, NotifyAbout::Stop));
+                fences.iter().for_each(|&fence| self.edges.add(fence, notification, Terms::ORDERED));
+                all_notified.push(notification);
             }
         }
         let monitors: Vec<ActionIx> =
             primitives.iter().flat_map(|&primitive| self.recurring_monitors(primitive)).collect();
         for monitor in monitors {
-            all_told.iter().for_each(|&told| self.edges.add(told, monitor, Terms::ORDERED));
+            all_notified.iter().for_each(|&notification| self.edges.add(notification, monitor, Terms::ORDERED));
         }
     }
 
@@ -195,13 +195,6 @@ impl NotifyBuilder<'_, '_> {
         here.online && !here.pending && !here.unclean && !fenced
     }
 
-    /// Returns `true` if the node that holds a remote node's connection is fenced. No agent can be called through the
-    /// connection before it is restored.
-    fn is_connection_lost(&self, connection: ResourceIx) -> bool {
-        let fenced = |&host: &NodeIx| self.graph.find(ActionKey::node(Task::Fence, host)).is_some();
-        self.facts[connection].on.iter().any(fenced)
-    }
-
     fn notify_between(
         &mut self,
         primitive: ResourceIx,
@@ -210,24 +203,19 @@ impl NotifyBuilder<'_, '_> {
         after: ActionIx,
         before: ActionIx,
     ) {
-        let told = self.add_notification(primitive, node, notify);
-        self.edges.add(after, told, Terms::ORDERED);
-        self.edges.add(told, before, Terms::ORDERED);
+        let notification = self.add_notification(primitive, node, notify);
+        self.edges.add(after, notification, Terms::ORDERED);
+        self.edges.add(notification, before, Terms::ORDERED);
     }
 
     /// Adds the notification of one instance.
     fn add_notification(&mut self, primitive: ResourceIx, node: NodeIx, notify: (NotifyKind, NotifyAbout)) -> ActionIx {
         let key = ActionKey { notify: Some(notify), ..ActionKey::on_node(primitive, Task::Notify, node) };
-        let told = self.graph.ensure(key, Carrier::Agent, true);
-        if let Some(connection) = self.facts[node].connection.filter(|&connection| self.is_connection_lost(connection))
-        {
-            let starts = self.graph.tasks(connection, Task::Start);
-            starts.for_each(|start| self.edges.add(start, told, Terms::ORDERED));
+        let notification = self.graph.ensure(key, Carrier::Agent, true);
+        if self.graph[notification].because.is_empty() {
+            self.graph[notification].because.push(Reason::Notification);
         }
-        if self.graph[told].because.is_empty() {
-            self.graph[told].because.push(Reason::Told);
-        }
-        told
+        notification
     }
 
     fn recurring_monitors(&self, primitive: ResourceIx) -> Vec<ActionIx> {

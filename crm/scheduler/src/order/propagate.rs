@@ -55,7 +55,7 @@ impl EdgeIndex {
 
 /// Propagates need and impossibility. Actions for which `fixed` returns `true` are unmanaged: they can become
 /// impossible, but not needed.
-pub fn propagate(graph: &mut Graph, edges: &[Edge], fixed: impl Fn(&Action) -> bool) {
+pub(crate) fn propagate(graph: &mut Graph, edges: &[Edge], fixed: impl Fn(&Action) -> bool) {
     let actions = graph.actions.len();
     let mut wave = Propagation {
         leaving: EdgeIndex::new(actions, edges.iter().map(|edge| edge.first)),

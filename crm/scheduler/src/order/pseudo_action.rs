@@ -1,13 +1,12 @@
-//! Pseudo-actions of groups, clones and bundles as a whole, before and after the actions of their parts.
+//! Pseudo-actions of groups and clones as a whole, before and after the actions of their parts.
 
-use super::bundle;
 use super::edge::{Edge, Edges};
 use crate::facts::Facts;
 use crate::graph::{ActionKey, Carrier, Graph, Task, Terms};
 use crate::index::{ActionIx, ResourceIx};
 use crate::schedule::is_in_transition;
 
-/// Action that the parts of a group, clone or bundle perform together.
+/// Action that the parts of a group or clone perform together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verb {
     /// Start the parts.
@@ -26,7 +25,7 @@ impl Verb {
 
     /// Returns the verb that a task belongs to.
     #[must_use]
-    pub fn from_task(task: Task) -> Option<Verb> {
+    pub(crate) fn from_task(task: Task) -> Option<Verb> {
         match task {
             Task::Start | Task::Started => Some(Verb::Start),
             Task::Stop | Task::Stopped => Some(Verb::Stop),
@@ -38,7 +37,7 @@ impl Verb {
 
     /// Returns the task of the parts, and of the pseudo-action before the first of them.
     #[must_use]
-    pub fn begin_task(self) -> Task {
+    pub(crate) fn begin_task(self) -> Task {
         match self {
             Verb::Start => Task::Start,
             Verb::Stop => Task::Stop,
@@ -49,7 +48,7 @@ impl Verb {
 
     /// Returns the task of the pseudo-action after the last part.
     #[must_use]
-    pub fn done_task(self) -> Task {
+    pub(crate) fn done_task(self) -> Task {
         match self {
             Verb::Start => Task::Started,
             Verb::Stop => Task::Stopped,
@@ -86,16 +85,7 @@ pub struct Whole {
     pub demand: ActionIx,
 }
 
-/// Properties of a group, clone or bundle that affect its parts.
-#[derive(Clone, Copy)]
-struct WholeKind {
-    /// `true` if one possible part is enough.
-    any: bool,
-    /// `true` for a bundle.
-    bundle: bool,
-}
-
-/// Pseudo-actions of all groups, clones and bundles, by resource.
+/// Pseudo-actions of all groups and clones, by resource.
 #[derive(Debug)]
 pub struct Wholes {
     by_resource: Vec<[Option<Whole>; 4]>,
@@ -108,14 +98,7 @@ impl Wholes {
         self.by_resource[resource.at()][verb.index()]
     }
 
-    /// Returns the pseudo-actions for the start of the clone inside a bundle.
-    #[must_use]
-    pub fn start_inside(&self, facts: &Facts<'_>, bundle: ResourceIx) -> Option<Whole> {
-        let inside = facts[bundle].children.iter().copied().find(|&child| facts[child].is_clone())?;
-        self.get(inside, Verb::Start)
-    }
-
-    /// Creates the pseudo-actions of all groups, clones and bundles.
+    /// Creates the pseudo-actions of all groups and clones.
     #[must_use]
     pub fn create(facts: &Facts<'_>, graph: &mut Graph) -> Wholes {
         let mut by_resource = vec![[None; 4]; facts.resources.len()];
@@ -139,7 +122,7 @@ impl Wholes {
 
     /// Makes later actions wait for the parts of a group or clone whose *done* pseudo-action is not in the transition.
     /// This happens while the result of a start is pending, and while an unmanaged part prevents the stop of the whole.
-    pub fn await_parts(&self, facts: &Facts<'_>, graph: &Graph, edges: &mut Edges) {
+    pub(crate) fn await_parts(&self, facts: &Facts<'_>, graph: &Graph, edges: &mut Edges) {
         let mut more = Vec::new();
         for (resource, verb) in facts.all_resources().flat_map(|it| [(it, Verb::Start), (it, Verb::Stop)]) {
             let Some(whole) = self.get(resource, verb).filter(|whole| !is_in_transition(&graph[whole.done])) else {
@@ -161,7 +144,7 @@ impl Wholes {
     }
 
     /// Makes a repeated start wait for the actions before its group or clone, which does not start as a whole.
-    pub fn delay_repeated_starts(&self, facts: &Facts<'_>, graph: &Graph, edges: &mut Edges) {
+    pub(crate) fn delay_repeated_starts(&self, facts: &Facts<'_>, graph: &Graph, edges: &mut Edges) {
         for part in facts.all_resources().filter(|&part| facts[part].start_pending) {
             let parents = std::iter::successors(facts[part].parent, |&parent| facts[parent].parent);
             let begins = parents.filter_map(|parent| Some(self.get(parent, Verb::Start)?.begin));
@@ -177,29 +160,20 @@ impl Wholes {
         }
     }
 
-    /// Relates groups, clones and bundles to their parts.
-    pub fn relate_parts(&self, facts: &Facts<'_>, graph: &mut Graph, edges: &mut Edges) {
+    /// Relates groups and clones to their parts.
+    pub(crate) fn relate_parts(&self, facts: &Facts<'_>, graph: &mut Graph, edges: &mut Edges) {
         for resource in facts.all_resources() {
             for verb in Verb::ALL {
                 let Some(whole) = self.get(resource, verb) else { continue };
                 edges.add(whole.begin, whole.done, Terms::ORDERED);
-                let of = WholeKind { any: facts[resource].is_collective(), bundle: facts[resource].is_bundle() };
-                let any = of.any;
+                let any = facts[resource].is_clone();
                 if any {
                     graph[whole.begin].enough = 1;
                     graph[whole.done].enough = 1;
                 }
-                if of.bundle && is_needed_inside(facts, graph, resource, verb) {
-                    graph[whole.begin].needed = true;
-                }
                 let mut missing = false;
-                let parts = if facts[resource].is_bundle() {
-                    bundle::bundle_parts(facts, resource)
-                } else {
-                    facts[resource].children.clone()
-                };
-                for child in parts {
-                    missing |= self.relate_part(graph, edges, whole, child, verb, of) == 0;
+                for &child in &facts[resource].children {
+                    missing |= self.relate_part(graph, edges, whole, child, verb, any) == 0;
                 }
                 if missing && !any && verb.is_up() {
                     graph[whole.done].possible = false;
@@ -210,8 +184,8 @@ impl Wholes {
         }
     }
 
-    /// Relates a group, clone or bundle to one part. A group can finish only if all its members can; for a clone or
-    /// bundle, one part is enough. Returns the number of the part's actions.
+    /// Relates a group or clone to one part. A group can finish only if all its members can; for a clone (`any`), one
+    /// part is enough. Returns the number of the part's actions.
     fn relate_part(
         &self,
         graph: &Graph,
@@ -219,29 +193,24 @@ impl Wholes {
         whole: Whole,
         part: ResourceIx,
         verb: Verb,
-        of: WholeKind,
+        any: bool,
     ) -> usize {
-        let any = of.any;
-        let bundle = of.bundle;
         let count = if any { Terms::ENOUGH } else { Terms::THEN_WANTS_POSSIBLE };
         let up = Terms::FIRST_NEEDS_THEN | count;
         let down = Terms::FIRST_NEEDS_THEN | Terms::THEN_WANTS_POSSIBLE;
-        let mut part_of = |begin: ActionIx, done: ActionIx, demand: ActionIx, opens: bool| {
+        let mut part_of = |begin: ActionIx, done: ActionIx, demand: ActionIx| {
             edges.add(whole.begin, begin, Terms::ORDERED);
-            let opening = if opens { up } else { count };
-            edges.add(begin, whole.begin, if any { opening } else { opening.without(count) });
+            edges.add(begin, whole.begin, if any { up } else { up.without(count) });
             edges.add(done, whole.done, up | Terms::ORDERED);
             edges.add(whole.demand, demand, down);
         };
         if let Some(inner) = self.get(part, verb) {
-            // A restart inside a container does not begin an action of the bundle while the container keeps running.
-            let promotion = matches!(verb, Verb::Promote | Verb::Demote);
-            part_of(inner.begin, inner.done, inner.demand, promotion || !bundle);
+            part_of(inner.begin, inner.done, inner.demand);
             return 1;
         }
         let actions: Vec<ActionIx> = graph.tasks(part, verb.begin_task()).collect();
         for &action in &actions {
-            part_of(action, action, action, true);
+            part_of(action, action, action);
         }
         if let Some(resource) = graph[whole.done].key.resource {
             edges.relate_probes(graph, (part, verb.begin_task()), resource, &[whole.done], Terms::ORDERED);
@@ -250,20 +219,7 @@ impl Wholes {
     }
 }
 
-/// Returns `true` if a resource inside a bundle needs an action before propagation starts.
-fn is_needed_inside(facts: &Facts<'_>, graph: &Graph, bundle: ResourceIx, verb: Verb) -> bool {
-    let mut children = bundle::replicas(facts, bundle).iter().filter_map(|replica| replica.child);
-    children.any(|child| graph.tasks(child, verb.begin_task()).any(|action| graph[action].needed))
-}
-
-/// Returns `true` if `resource`, one of its parents, or the clone inside a bundle is promotable.
+/// Returns `true` if `resource` or one of its parents is promotable.
 fn is_promotable(facts: &Facts<'_>, resource: ResourceIx) -> bool {
-    let mut at = Some(resource);
-    while let Some(here) = at {
-        if facts[here].is_promotable() {
-            return true;
-        }
-        at = facts[here].parent;
-    }
-    facts[resource].is_bundle() && facts[resource].children.iter().any(|&child| facts[child].is_promotable())
+    std::iter::successors(Some(resource), |&here| facts[here].parent).any(|here| facts[here].is_promotable())
 }

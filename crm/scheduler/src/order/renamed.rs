@@ -10,7 +10,7 @@ use crate::schedule::is_in_transition;
 use crate::word::without_instance_number;
 
 /// Makes every start wait for the stops of removed instances with the same base name.
-pub fn relate_renamed(facts: &Facts<'_>, graph: &Graph, edges: &mut Edges) {
+pub(crate) fn relate_renamed(facts: &Facts<'_>, graph: &Graph, edges: &mut Edges) {
     let name = |it: ResourceIx| without_instance_number(&facts[it].id);
     for old in facts.all_resources().filter(|&it| facts[it].removed && facts[it].parent.is_none()) {
         let stops: Vec<_> = graph.tasks(old, Task::Stop).filter(|&stop| is_in_transition(&graph[stop])).collect();

@@ -9,7 +9,7 @@ use crate::graph::{ActionKey, Graph, Task, Terms};
 use crate::index::{ActionIx, NodeIx};
 
 /// Relates the parts of ordered resources directly, if a resource cannot be stopped.
-pub fn relate_stuck(facts: &Facts<'_>, constraints: &Constraints, graph: &Graph, edges: &mut Edges) {
+pub(crate) fn relate_stuck(facts: &Facts<'_>, constraints: &Constraints, graph: &Graph, edges: &mut Edges) {
     if !facts.resources.iter().any(|it| it.blocked.is_some()) {
         return;
     }
@@ -36,7 +36,7 @@ fn relate_parts(facts: &Facts<'_>, order: &Order, graph: &Graph, edges: &mut Edg
         let stuck = blocked && facts[here].online && !fenced;
         let terms = if stuck { Terms::THEN_WANTS_POSSIBLE } else { Terms::THEN_WANTS_DONE };
         for &(then, there) in &thens {
-            if here == there || stuck && !facts[order.then].is_collective() {
+            if here == there || stuck && !facts[order.then].is_clone() {
                 edges.add(first, then, terms);
                 // If an instance cannot stop for a restart, it is not demoted for it either.
                 let promoted = graph[then].key.resource;

@@ -29,8 +29,8 @@ impl fmt::Display for Reason {
                 write!(f, "{operation} of {resource} failed on {node} with exit code {exit_code}")?;
                 return exit_code_meaning(*exit_code).map_or(Ok(()), |meaning| write!(f, " ({meaning})"));
             }
-            Reason::AgentFailed { resource, operation, node, said } => {
-                return write!(f, "{} of {resource} failed on {node}: {said}", operation.as_str());
+            Reason::AgentFailed { resource, operation, node, agent_reason } => {
+                return write!(f, "{} of {resource} failed on {node}: {agent_reason}", operation.as_str());
             }
             Reason::FencingLimit(failure) => {
                 return write!(
@@ -46,8 +46,6 @@ impl fmt::Display for Reason {
             Reason::AgentUnable { operation } => {
                 return write!(f, "its agent reported that it cannot run there ({})", operation.as_str());
             }
-            Reason::Unconnectable(node) => return write!(f, "no node can connect to {node}"),
-            Reason::HostStops(host) => return write!(f, "its host {host} stops"),
             Reason::NodeUnclean { node, because } => return write!(f, "{node} is unclean: {because}"),
             Reason::Unusable { node, trouble } => return write!(f, "{node} {trouble}"),
             Reason::NotLetIn(node) => return write!(f, "{node} is not unfenced yet"),
@@ -78,12 +76,11 @@ impl fmt::Display for Reason {
                 return write!(f, "{resource} {event}: {because}");
             }
             Reason::Follows { resource, event, because: None } => return write!(f, "{resource} {event}"),
-            Reason::Wished(Role::Promoted) => "it is selected for promotion",
-            Reason::Wished(_) => "it is assigned to this node",
+            Reason::Assigned(Role::Promoted) => "it is selected for promotion",
+            Reason::Assigned(_) => "it is assigned to this node",
             Reason::StopAll => "stop-all-resources is set",
             Reason::NotConfigured => "it is no longer configured",
             Reason::Maintenance => "it is in maintenance mode",
-            Reason::RemoteLeaves => "its remote node is shutting down",
             Reason::LockExpired => "its lock to the node expired (shutdown-lock-limit)",
             Reason::LockVoid => "it was locked to its node, but runs on another one",
             Reason::OtherRole => "the monitor is for another role",
@@ -92,13 +89,11 @@ impl fmt::Display for Reason {
             Reason::ParametersChanged => "its parameters were changed",
             Reason::AgentChanged => "its agent was changed",
             Reason::Failed => "it failed",
-            Reason::ContentFailed => "a resource inside it failed",
             Reason::FailureExpired => "its failure expired (failure-timeout)",
             Reason::SeveralActive => "it runs on several nodes",
             Reason::MigrationLeft => "an interrupted migration left it there",
             Reason::MigrationInterrupted => "its live migration was interrupted",
             Reason::MigrationCutOff => "a node was lost during its migration",
-            Reason::ConnectionRetried => "the connection will be retried later",
             Reason::NoQuorum => "there is no quorum",
             Reason::Frozen => "there is no quorum, and resources stay as they are",
             Reason::NotPromoted => "it is no longer selected for promotion",
@@ -110,7 +105,7 @@ impl fmt::Display for Reason {
             Reason::StartPending => "its start was requested, and the result is unknown",
             Reason::Watched => "it runs and needs a recurring monitor",
             Reason::WatchedStopped => "it must not run here, which a recurring monitor checks",
-            Reason::Told => "its clone notifies all instances of every step (`notify`)",
+            Reason::Notification => "its clone notifies all instances of every step (`notify`)",
             Reason::OrderOnly => "it only orders other actions",
         };
         f.write_str(words)
@@ -121,7 +116,6 @@ impl fmt::Display for NodeTrouble {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             NodeTrouble::Unclean => "is unclean: its state is unknown, and it must be fenced",
-            NodeTrouble::NotConnected => "is not connected",
             NodeTrouble::Offline => "is offline",
             NodeTrouble::Leaving => "is shutting down",
             NodeTrouble::Standby => "is in standby",

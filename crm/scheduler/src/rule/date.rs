@@ -2,8 +2,11 @@
 
 use crate::situation::{DateParts, DateTest};
 use crate::word;
+use jiff::civil::{Date, DateTime, ISOWeekDate, Weekday};
+use jiff::{SignedDuration, Span};
 
 const DAY: i64 = 86_400;
+const EPOCH: DateTime = DateTime::constant(1970, 1, 1, 0, 0, 0, 0);
 
 /// Time range of a date condition, in seconds since 1970. Both ends are included.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -51,7 +54,7 @@ pub fn holds(test: DateTest, range: DateRange, spec: Option<&DateParts>, now_ms:
 /// Returns the next time (milliseconds since 1970) at which the result of [`holds`] may change. For a specification,
 /// this is the next second, minute, hour or day, depending on its smallest unit.
 #[must_use]
-pub fn next_change_ms(test: DateTest, range: DateRange, spec: Option<&DateParts>, now_ms: i64) -> Option<i64> {
+pub(crate) fn next_change_ms(test: DateTest, range: DateRange, spec: Option<&DateParts>, now_ms: i64) -> Option<i64> {
     let now = now_ms.div_euclid(1000);
     let change = match test {
         _ if range.broken => None,
@@ -80,22 +83,19 @@ pub fn next_change_ms(test: DateTest, range: DateRange, spec: Option<&DateParts>
 
 /// Returns `true` if a time matches all parts of a specification.
 fn matches_spec(spec: &DateParts, now: i64) -> bool {
-    let days = now.div_euclid(DAY);
-    let second = now.rem_euclid(DAY);
-    let (year, month, day) = date_from_days(days);
-    let (week_year, week, weekday) = week_from_days(days);
+    let time = to_calendar(now);
     spec.parts.iter().all(|(name, range)| {
         let value = match name.as_str() {
-            "seconds" => second % 60,
-            "minutes" => second / 60 % 60,
-            "hours" => second / 3600,
-            "monthdays" => day,
-            "weekdays" => weekday,
-            "yeardays" => days - days_from_date(year, 1, 1) + 1,
-            "months" => month,
-            "weeks" => week,
-            "years" => year,
-            "weekyears" => week_year,
+            "seconds" => time.second().into(),
+            "minutes" => time.minute().into(),
+            "hours" => time.hour().into(),
+            "monthdays" => time.day().into(),
+            "weekdays" => time.weekday().to_monday_one_offset().into(),
+            "yeardays" => time.day_of_year().into(),
+            "months" => time.month().into(),
+            "weeks" => time.iso_week_date().week().into(),
+            "years" => time.year().into(),
+            "weekyears" => time.iso_week_date().year().into(),
             // Other parts, such as the former `moon`, are ignored.
             _ => return true,
         };
@@ -131,12 +131,17 @@ fn add_duration(start: i64, duration: &DateParts) -> Option<i64> {
             _ => {}
         }
     }
-    let (year, month, day) = date_from_days(start.div_euclid(DAY));
-    let month = (month - 1).saturating_add(months.clamp(-1_200_000, 1_200_000));
-    let (year, month) = (year + month.div_euclid(12), month.rem_euclid(12) + 1);
-    let day = day.min(month_length(year, month));
-    let begin = days_from_date(year, month, day) * DAY + start.rem_euclid(DAY);
-    Some(begin.saturating_add(seconds))
+    let begin = to_calendar(start).saturating_add(Span::new().try_months(months).ok()?);
+    Some(to_seconds(begin).saturating_add(seconds))
+}
+
+/// Converts seconds since 1970 to a date and time in UTC, within the years -9999 to 9999.
+pub(crate) fn to_calendar(seconds: i64) -> DateTime {
+    EPOCH.saturating_add(SignedDuration::from_secs(seconds))
+}
+
+fn to_seconds(time: DateTime) -> i64 {
+    time.duration_since(EPOCH).as_secs()
 }
 
 /// Parses a time and returns seconds since 1970. The date can be a calendar date (`2026-07-01`, `20260701`), an ordinal
@@ -150,49 +155,36 @@ pub fn parse_time(text: &str) -> Option<i64> {
     }
     let split = text.find(['T', ' ']).unwrap_or(text.len());
     let (date, time) = text.split_at(split);
-    let days = parse_date(date)?;
+    let midnight = to_seconds(parse_date(date)?.into());
     let time = time.trim_start_matches(['T', ' ']);
     if time.is_empty() {
-        return Some(days * DAY);
+        return Some(midnight);
     }
     let (time, offset) = split_offset(time);
-    Some(days * DAY + time_of_day(time.trim())? - offset_seconds(offset.trim())?)
+    Some(midnight + time_of_day(time.trim())? - offset_seconds(offset.trim())?)
 }
 
-fn parse_date(date: &str) -> Option<i64> {
-    if !date.is_ascii() {
-        return None;
-    }
+fn parse_date(date: &str) -> Option<Date> {
     let (year, rest) = date.split_at_checked(4)?;
-    let year: i64 = parse_digits(year)?;
-    let rest = rest.strip_prefix('-').unwrap_or(rest);
+    let (year, rest) = (parse_digits(year)?, rest.strip_prefix('-').unwrap_or(rest));
+    // Returns a month or week, and the day in it.
+    let split = |text: &str| {
+        let (first, day) = text.split_at_checked(2)?;
+        Some((
+            parse_digits(first)?,
+            if day.is_empty() { 1 } else { parse_digits(day.strip_prefix('-').unwrap_or(day))? },
+        ))
+    };
     if let Some(rest) = rest.strip_prefix('W') {
-        let (week, day) = rest.split_at_checked(2)?;
-        let day = day.strip_prefix('-').unwrap_or(day);
-        let (week, day) = (parse_digits(week)?, if day.is_empty() { 1 } else { parse_digits(day)? });
-        if !(1..=53).contains(&week) || !(1..=7).contains(&day) {
-            return None;
-        }
-        return Some(first_week(year) + (week - 1) * 7 + day - 1);
+        let (week, day) = split(rest)?;
+        return Some(ISOWeekDate::new(year, week, Weekday::from_monday_one_offset(day).ok()?).ok()?.date());
     }
-    let first = days_from_date(year, 1, 1);
+    let first = Date::new(year, 1, 1).ok()?;
     match rest.len() {
         0 => Some(first),
-        2 => month_day(year, parse_digits(rest)?, 1),
-        3 => {
-            let day: i64 = parse_digits(rest)?;
-            (1..=next_year_start(year) - first).contains(&day).then_some(first + day - 1)
-        }
-        _ => {
-            let (month, day) = rest.split_at_checked(2)?;
-            month_day(year, parse_digits(month)?, parse_digits(day.strip_prefix('-').unwrap_or(day))?)
-        }
+        3 => first.with().day_of_year(parse_digits(rest)?).build().ok(),
+        _ => split(rest).and_then(|(month, day)| Date::new(year, month, day).ok()),
     }
-}
-
-fn month_day(year: i64, month: i64, day: i64) -> Option<i64> {
-    let valid = (1..=12).contains(&month) && (1..=month_length(year, month)).contains(&day);
-    valid.then(|| days_from_date(year, month, day))
 }
 
 /// Splits a time of day into the local time and its offset from UTC.
@@ -223,78 +215,16 @@ fn time_of_day(time: &str) -> Option<i64> {
     if parts.is_empty() || parts.len() > 3 {
         return None;
     }
-    let part = |at: usize| parts.get(at).map_or(Some(0), |part| parse_digits(part));
+    let part = |at: usize| parts.get(at).map_or(Some(0_i64), |part| parse_digits(part));
     let (hours, minutes, seconds) = (part(0)?, part(1)?, part(2)?);
     let total = hours * 3600 + minutes * 60 + seconds;
     (hours <= 24 && minutes < 60 && seconds < 60 && total <= DAY).then_some(total)
 }
 
 /// Parses a number of at most four digits.
-fn parse_digits(text: &str) -> Option<i64> {
+fn parse_digits<T: std::str::FromStr>(text: &str) -> Option<T> {
     let digits = !text.is_empty() && text.len() <= 4 && text.bytes().all(|byte| byte.is_ascii_digit());
     text.parse().ok().filter(|_| digits)
-}
-
-fn is_leap_year(year: i64) -> bool {
-    year % 4 == 0 && (year % 100 != 0 || year % 400 == 0)
-}
-
-fn month_length(year: i64, month: i64) -> i64 {
-    match month {
-        2 if is_leap_year(year) => 29,
-        2 => 28,
-        4 | 6 | 9 | 11 => 30,
-        _ => 31,
-    }
-}
-
-fn next_year_start(year: i64) -> i64 {
-    days_from_date(year + 1, 1, 1)
-}
-
-/// Returns the number of days from 1970 to a date of the Gregorian calendar.
-#[must_use]
-pub fn days_from_date(year: i64, month: i64, day: i64) -> i64 {
-    // Years begin in March here, so that the leap day is the last one.
-    let year = if month <= 2 { year - 1 } else { year };
-    let era = year.div_euclid(400);
-    let of_era = year.rem_euclid(400);
-    let of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    era * 146_097 + of_era * 365 + of_era / 4 - of_era / 100 + of_year - 719_468
-}
-
-/// Returns year, month and day for a number of days since 1970.
-#[must_use]
-pub fn date_from_days(days: i64) -> (i64, i64, i64) {
-    let days = days + 719_468;
-    let era = days.div_euclid(146_097);
-    let of_era = days.rem_euclid(146_097);
-    let year = (of_era - of_era / 1460 + of_era / 36_524 - of_era / 146_096) / 365;
-    let of_year = of_era - (365 * year + year / 4 - year / 100);
-    let month = (5 * of_year + 2) / 153;
-    let day = of_year - (153 * month + 2) / 5 + 1;
-    let month = if month < 10 { month + 3 } else { month - 9 };
-    (era * 400 + year + i64::from(month <= 2), month, day)
-}
-
-/// Returns the Monday of a year's first ISO week, which contains 4 January, in days since 1970.
-fn first_week(year: i64) -> i64 {
-    let fourth = days_from_date(year, 1, 4);
-    fourth - (fourth + 3).rem_euclid(7)
-}
-
-/// Returns ISO year, week and weekday (1: Monday) for a number of days since 1970.
-fn week_from_days(days: i64) -> (i64, i64, i64) {
-    let (year, _, _) = date_from_days(days);
-    let weekday = (days + 3).rem_euclid(7) + 1;
-    let year = if days < first_week(year) {
-        year - 1
-    } else if days >= first_week(year + 1) {
-        year + 1
-    } else {
-        year
-    };
-    (year, (days - first_week(year)) / 7 + 1, weekday)
 }
 
 #[cfg(test)]
@@ -324,16 +254,6 @@ mod tests {
     }
 
     #[test]
-    fn days_go_there_and_back() {
-        for days in (-200_000..200_000).step_by(37) {
-            let (year, month, day) = date_from_days(days);
-            assert_eq!(days_from_date(year, month, day), days);
-        }
-        // 1 January 2021 was a Friday of the last week of 2020.
-        assert_eq!(week_from_days(days_from_date(2021, 1, 1)), (2020, 53, 5));
-    }
-
-    #[test]
     fn a_range_may_have_a_length() {
         let month = DateParts { parts: vec![("months".to_string(), "1".to_string())] };
         let range = DateRange::new(DateTest::InRange, Some("2024-01-31"), None, Some(&month));
@@ -351,6 +271,8 @@ mod tests {
             noon
         ));
         assert!(!matches_spec(&spec(&[("hours", "9-16"), ("weekdays", "1-2")]), noon));
+        let new_year = parse_time("2021-01-01").expect("a valid time");
+        assert!(matches_spec(&spec(&[("weekyears", "2020"), ("weeks", "53"), ("weekdays", "5")]), new_year));
         let next = next_change_ms(DateTest::Spec, DateRange::default(), Some(&spec(&[("hours", "9")])), noon * 1000);
         assert_eq!(next, parse_time("2026-07-01 13:00:00").map(|next| next * 1000));
     }

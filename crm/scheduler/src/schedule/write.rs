@@ -52,13 +52,13 @@ fn instances_without_partner<'f>(
 
 /// Returns `true` if an action is part of the transition.
 #[must_use]
-pub fn is_in_transition(action: &Action) -> bool {
+pub(crate) fn is_in_transition(action: &Action) -> bool {
     (action.needed || action.always_shown) && action.possible && !action.hidden
 }
 
 /// Returns `true` if an order is part of the transition, provided that both of its actions are.
 #[must_use]
-pub fn is_order_in_transition(graph: &Graph, edge: &Edge) -> bool {
+pub(crate) fn is_order_in_transition(graph: &Graph, edge: &Edge) -> bool {
     edge.terms.contains(Terms::ORDERED)
         && !(edge.terms.contains(Terms::UNLESS_MIGRATING) && is_migration_stop(&graph[edge.first]))
 }

@@ -4,32 +4,49 @@ use super::{AttributeSet, ResourceHistory, Value};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
+/// Part that a node takes in the cluster.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Presence {
+    /// The cluster has not seen the node, which may run anything.
+    #[default]
+    Unseen,
+    /// The node left cleanly, or was fenced.
+    Offline,
+    /// The node left without notice.
+    Lost,
+    /// The node is in the ring, but takes no orders yet.
+    Joining {
+        /// Start of `node-pending-timeout`, seconds since 1970, if that applies.
+        since: Option<i64>,
+    },
+    /// The node takes orders.
+    Online,
+    /// The node is in the ring, but its resource manager has failed or was refused. Only Pacemaker reports this.
+    Unresponsive,
+}
+
+impl Presence {
+    /// Returns `true` if the node is in the ring.
+    pub(crate) fn is_member(self) -> bool {
+        !matches!(self, Presence::Unseen | Presence::Offline | Presence::Lost)
+    }
+}
+
 /// Reported status of a node.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct NodeStatus {
-    /// Id of the node. For a remote or guest node: its name.
+    /// Id of the node.
     pub id: String,
     /// Name of the node.
     pub name: String,
-    /// `true` for a remote or guest node.
-    pub remote: bool,
-    /// `true` if the node is a member of the ring; `None` if not reported.
-    pub member: Option<bool>,
-    /// Time at which the node became a member, seconds since 1970, if reported.
-    pub member_since: Option<i64>,
-    /// `true` if the node's resource manager is connected to the others; `None` if not reported.
-    pub peer: Option<bool>,
-    /// Time at which the resource manager connected, seconds since 1970, if reported.
-    pub peer_since: Option<i64>,
-    /// Reported join state (`down`, `pending`, `member`, `banned`).
-    pub join: Option<String>,
-    /// Reported expected state (`down`, `member`).
-    pub expected: Option<String>,
-    /// For remote nodes: set, and not `0`, if the node was fenced since it was last seen.
-    pub fenced: Option<String>,
-    /// For remote nodes: maintenance state when the node was last seen.
-    pub in_maintenance: Option<String>,
-    /// Temporary attributes, deleted when the node leaves: promotion scores, `shutdown`, ...
+    /// Part that the node takes in the cluster.
+    pub presence: Presence,
+    /// Time of a request for a clean shutdown, seconds since 1970, or 0 if the time is unknown.
+    pub shutdown: Option<i64>,
+    /// `true` if fencing of the node was requested.
+    pub terminate: bool,
+    /// Temporary attributes, deleted when the node leaves: promotion scores, for example.
     pub attributes: Vec<AttributeSet>,
     /// Temporary capacities, deleted when the node leaves.
     pub utilization: Vec<AttributeSet>,

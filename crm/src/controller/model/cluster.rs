@@ -1,7 +1,7 @@
 //! Clusters that the model checker examines.
 
-use crate::cib::{Cib, Durable, ProposedFile};
-use crate::node::{Moment, NodeOptions};
+use crate::shell::Moment;
+use cib::{Cib, Durable, ProposedFile};
 use config::NodeId;
 use std::time::Instant;
 
@@ -72,7 +72,7 @@ impl Cluster {
             names: NAMES[..members].iter().map(|it| name(it)).collect(),
             remote: remote.map(name),
             other_file: ProposedFile::parse(&texts[1]).unwrap(),
-            files: texts.map(|text| Cib::new(NodeOptions::first_durable(text)).unwrap()),
+            files: texts.map(|text| Cib::new(Durable::first(text)).unwrap()),
             start: Instant::now(),
         }
     }

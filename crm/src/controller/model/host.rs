@@ -1,10 +1,10 @@
 //! A member with its disk, and what surrounds the members. Each has a key: equal keys mean equal futures.
 
 use super::cluster::Cluster;
-use crate::cib::{Durable, History, LastKnown};
 use crate::controller::{Controller, SyncedView};
 use crate::remote::Ballot;
 use arbiter::VoteGrant;
+use cib::{Durable, History, LastKnown};
 use config::FencingAction;
 use fencing::FencingAttempt;
 use membership::{Incarnation, Release};
@@ -38,7 +38,7 @@ impl Host {
     /// Returns a host that has booted with this disk.
     pub(super) fn boot(cluster: &Cluster, at: usize, disk: Durable, ring_number: u64, incarnation: u64) -> Host {
         let (me, cib) = (cluster.names[at].clone(), cluster.read(&disk));
-        let founding = (incarnation == 0).then_some(crate::node::Founding::Init);
+        let founding = (incarnation == 0).then_some(api::Founding::Init);
         let controller = Controller::new(me, Incarnation(incarnation), Release::current(), cib, founding);
         let (is_slow, is_deaf, is_off) = (false, false, false);
         Host { controller, disk, writing: None, ring_number, runs: false, is_slow, is_deaf, is_off, result: None }

@@ -2,7 +2,7 @@
 
 use super::cluster::{Cluster, Members};
 use super::search::World;
-use crate::cib::{Durable, Generation};
+use cib::{Durable, Generation};
 
 /// Result of a check: the violation as a sentence.
 pub(super) type Verdict = Result<(), String>;

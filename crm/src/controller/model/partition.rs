@@ -6,16 +6,18 @@ use super::cluster::{Cluster, Members};
 use super::host::{Host, Outside, RemoteHost};
 use super::laws;
 use super::step::{Action, Hitch};
-use crate::cib::tests::{start, web};
-use crate::cib::*;
-use crate::control::ControlResponse;
 use crate::controller::{Controller, ControllerOutput};
-use crate::node::ClientId;
+use crate::examples::{start, web};
 use crate::remote::RemoteCommand;
+use crate::shell::ClientId;
+use api::control::ControlResponse;
+use api::control::Revocation;
+use api::{Author, ForcedQuorum, OverrideEdit, TicketEdit};
 use arbiter::{Arbitration, ConnectionId, VoteDecision};
 use bytes::Bytes;
+use cib::*;
 use config::{FencingAction, NodeId, NodeMode, OperationName};
-use membership::{Channel, Configuration, Delivery, Guarantee, Incarnation, Release, RingId, Term, View};
+use membership::{Configuration, Delivery, Incarnation, Release, RingId, Term, View};
 use resource_agents::{ActionReport, Operation, OrderId, Outcome};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
@@ -142,7 +144,7 @@ impl<'c> Partition<'c> {
     }
 
     fn force(&mut self, by: usize, view: u64, number: u64, fence: bool) {
-        let given_up = self.hosts[&by].controller.cib.nodes_to_give_up();
+        let given_up = self.hosts[&by].controller.cib.cluster().nodes_to_give_up();
         let nodes = self.hosts.values().map(|host| host.controller.me.clone()).collect();
         let vouched = if fence { BTreeSet::new() } else { given_up.clone() };
         if !fence {
@@ -242,8 +244,6 @@ impl<'c> Partition<'c> {
                 from: sender.me.clone(),
                 incarnation: sender.incarnation,
                 configuration: Configuration::Regular,
-                channel: Channel::Cluster,
-                guarantee: Guarantee::Agreed,
                 payload,
             };
             self.listeners().iter().for_each(|at| self.with(at, |it| it.on_delivery(&delivery)));
@@ -281,7 +281,7 @@ impl<'c> Partition<'c> {
     fn ask_arbiters(&mut self) -> bool {
         let Some(first) = self.listeners().iter().next().filter(|_| self.reaches_arbiter) else { return false };
         let now = self.cluster.start;
-        for arbiter in self.hosts[&first].controller.cib.arbiters().into_iter().cloned().collect::<Vec<_>>() {
+        for arbiter in self.hosts[&first].controller.cib.votes().arbiters().into_iter().cloned().collect::<Vec<_>>() {
             let mut arbitration = Arbitration::new(self.outside.grants.get(&arbiter.fingerprint).cloned(), now);
             let mut outputs = Vec::new();
             for at in self.listeners().iter() {
@@ -325,7 +325,8 @@ impl<'c> Partition<'c> {
             let RemoteHost { runs, reports, .. } = &mut self.outside.remote;
             let report = RemoteReport::Result { report: perform(runs, order, &operation), wall_ms: 0 };
             // The worst case: the node has deleted all earlier reports.
-            let known = self.hosts.values().map(|host| host.controller.cib.last_remote_report(node, incarnation));
+            let known =
+                self.hosts.values().map(|host| host.controller.cib.status.nodes.last_remote_report(node, incarnation));
             *reports = known.fold(*reports, u64::max) + 1;
             let report = NumberedReport { number: *reports, deleted: *reports - 1, report };
             let change = CibChange::Remote { node: node.clone(), change: RemoteChange::Report { incarnation, report } };
@@ -353,7 +354,7 @@ impl<'c> Partition<'c> {
             let is_known =
                 |it: &History| it.activity() != Activity::Unknown && !it.is_unconfirmed() || !it.pending.is_empty();
             cib.online_incarnation(node).is_some()
-                && !cib.is_vote_only(node)
+                && !cib.cluster().is_vote_only(node)
                 && !cib.history(node, &web()).is_some_and(is_known)
         };
         let Some(node) = cib.config.nodes.keys().filter(is_unknown).find(|node| probed.insert((*node).clone())) else {

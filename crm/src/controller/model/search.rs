@@ -7,8 +7,8 @@ use super::host::{Host, Outside};
 use super::laws::{self, Verdict};
 use super::partition::{Effects, Partition};
 use super::step::{Action, Fault, Hitch, Step};
-use crate::cib::tests::web;
-use crate::cib::{Activity, Durable, History, NodeNumbers};
+use crate::examples::web;
+use cib::{Activity, Durable, History, NodeNumbers};
 use membership::Term;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::ops::Deref;
@@ -207,7 +207,8 @@ impl Search {
         let mut actions: Vec<(Members, Action)> = Vec::new();
         // While a forced partition switches off the other hosts, they are switched on only to join it.
         let is_forced = |at: usize| !world.hosts[at].is_off && world.hosts[at].disk.generation.term.epoch > 0;
-        let is_switching_off = world.hosts().any(|host| host.controller.cib.voters_to_switch_off().next().is_some());
+        let is_switching_off =
+            world.hosts().any(|host| host.controller.cib.votes().voters_to_switch_off().next().is_some());
         let can_form = |members: &Members| {
             !is_switching_off || !members.iter().any(|at| world.hosts[at].is_off) || members.iter().any(is_forced)
         };
@@ -230,7 +231,7 @@ impl Search {
             }
             hitches.extend(members.subsets().filter(|deaf| *deaf != members).map(Hitch::Deaf));
             let has_arbiter =
-                !world.first(members).controller.cib.arbiters().is_empty() || action == Action::Reconfigure;
+                !world.first(members).controller.cib.votes().arbiters().is_empty() || action == Action::Reconfigure;
             hitches.extend((has_arbiter && members.0 < 4).then_some(Hitch::NoArbiter));
             hitches.extend(matches!(action, Action::Fence(_)).then_some(Hitch::LateResult));
             steps.extend(hitches.into_iter().map(|hitch| Step::Act(members, action, hitch)));
@@ -272,10 +273,10 @@ impl Search {
         let nodes = || self.cluster.names.iter().chain(&self.cluster.remote).enumerate();
         let has_dc = members.iter().any(|at| self.cluster.names[at] == synced.dc);
         let is_behind = members.iter().any(|at| world.hosts[at].is_slow || world.hosts[at].result.is_some());
-        let mut doubtful = cib.nodes_in_doubt();
-        doubtful.extend(cib.voters_to_switch_off().cloned());
+        let mut doubtful = cib.cluster().nodes_in_doubt();
+        doubtful.extend(cib.votes().voters_to_switch_off().cloned());
         let mut possible = vec![
-            (Action::CatchUp, is_behind || !cib.arbiters().is_empty()),
+            (Action::CatchUp, is_behind || !cib.votes().arbiters().is_empty()),
             (Action::Connect, world.outside.remote.is_booting),
             (Action::Shrink, has_dc && controller.wanted_electorate().is_some_and(|(_, grows)| !grows)),
             (Action::Change(facts.changes), quorum.quorate && facts.changes < 2),
@@ -288,7 +289,7 @@ impl Search {
         let is_stopped = |history: &History| history.activity() == Activity::Inactive && history.pending.is_empty();
         let is_free = |node| {
             cib.online_incarnation(node).is_none()
-                || cib.is_vote_only(node)
+                || cib.cluster().is_vote_only(node)
                 || cib.history(node, &web()).is_some_and(is_stopped)
         };
         let may_start = self.bound.has_service
@@ -302,8 +303,9 @@ impl Search {
             let may_fence = quorum.quorate && self.bound.has_service || quorum.opponent.as_ref() == Some(node);
             let is_new = members.iter().all(|at| world.hosts[at].result.is_none());
             possible.push((Action::Fence(at), has_dc && is_target && may_fence && is_new));
-            let can_run =
-                (members.has(at) || is_remote) && cib.online_incarnation(node).is_some() && !cib.is_vote_only(node);
+            let can_run = (members.has(at) || is_remote)
+                && cib.online_incarnation(node).is_some()
+                && !cib.cluster().is_vote_only(node);
             possible.push((Action::Start(at), may_start && can_run && !cib.status.nodes[node].leaving));
             possible.extend(members.iter().map(|by| (Action::Leave(at, by), members.has(at) && is_free(node))));
         }

@@ -2,8 +2,8 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
 use std::time::Duration;
 
 const METADATA: &str = r#"<resource-agent name="Dummy">
@@ -25,7 +25,7 @@ fn started(rest: &str) -> Cluster {
 }
 
 fn ordered(cluster: &Cluster, what: &str) -> usize {
-    cluster.told("alpha", EventKind::Ordered).iter().filter(|text| text.starts_with(what)).count()
+    cluster.logged("alpha", EventKind::Ordered).iter().filter(|text| text.starts_with(what)).count()
 }
 
 #[test]
@@ -57,7 +57,7 @@ fn an_instance_has_one_advised_monitor() {
         cluster.agents_metadata = ROLES;
         cluster.join(&[THREE]);
         cluster.pass(Duration::from_secs(10));
-        let orders = cluster.told("alpha", EventKind::Ordered);
+        let orders = cluster.logged("alpha", EventKind::Ordered);
         let monitors: Vec<_> = orders.iter().filter(|text| text.starts_with("monitor many on alpha every")).collect();
         assert_eq!(monitors, [&format!("monitor many on alpha every {interval}")]);
     }

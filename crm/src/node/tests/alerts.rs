@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// Returns the alerts of one kind: the node that sent each, and its variables.
-fn told(cluster: &Cluster, kind: &str) -> Vec<(String, BTreeMap<String, String>)> {
+fn logged(cluster: &Cluster, kind: &str) -> Vec<(String, BTreeMap<String, String>)> {
     let of_kind = cluster.alerts.iter().filter(|(_, variables)| variables["CRM_alert_kind"] == kind);
     of_kind.map(|(node, variables)| (node.to_string(), variables.clone())).collect()
 }
@@ -17,14 +17,14 @@ fn each_event_is_told_once_to_each_recipient() {
         "[alerts.page]\nrun = \"/usr/local/bin/page\"\nrecipients = [\"ops\", \"boss\"]\nenv = { sender = \"ha\" }\n";
     let mut cluster = Cluster::started(THREE, &(service("web") + alert));
     cluster.pass(Duration::from_secs(10));
-    let operations = told(&cluster, "resource").into_iter();
+    let operations = logged(&cluster, "resource").into_iter();
     let started: Vec<_> = operations.filter(|(_, it)| it["CRM_alert_task"] == "start").collect();
     let home = cluster.place("web").unwrap();
     let recipients: Vec<&str> = started.iter().map(|(_, it)| it["CRM_alert_recipient"].as_str()).collect();
     assert_eq!(recipients, ["ops", "boss"]);
     let is_probe = |it: &BTreeMap<String, String>| it["CRM_alert_interval"] == "0" && it["CRM_alert_task"] == "monitor";
     assert!(
-        !told(&cluster, "resource").iter().any(|(_, it)| is_probe(it)),
+        !logged(&cluster, "resource").iter().any(|(_, it)| is_probe(it)),
         "probes with the expected result are not \
      reported"
     );
@@ -40,11 +40,11 @@ fn each_event_is_told_once_to_each_recipient() {
     cluster.join(&[&rest]);
     cluster.pass(Duration::from_secs(10));
     let dc = cluster.dc().to_string();
-    let lost_nodes = told(&cluster, "node");
+    let lost_nodes = logged(&cluster, "node");
     assert_eq!(lost_nodes.len(), 2, "{lost_nodes:#?}");
     let (by, of) = &lost_nodes[0];
     assert_eq!((by, of["CRM_alert_node"].as_str(), of["CRM_alert_desc"].as_str()), (&dc, lost, "lost"));
-    let fenced = told(&cluster, "fencing");
+    let fenced = logged(&cluster, "fencing");
     assert_eq!(fenced.len(), 2, "{fenced:#?}");
     assert!(fenced[0].1["CRM_alert_desc"].contains(&format!("of {lost}")), "{fenced:#?}");
 }

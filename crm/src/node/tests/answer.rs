@@ -2,9 +2,10 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
-use crate::cib::OverrideEdit;
-use crate::control::{ControlRequest, ControlResponse};
-use crate::node::{ClientId, Input};
+use crate::node::Input;
+use crate::shell::ClientId;
+use api::OverrideEdit;
+use api::control::{ControlRequest, ControlResponse};
 use config::TargetRole;
 use std::collections::BTreeMap;
 

@@ -7,10 +7,11 @@
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
 use super::remote::far;
-use crate::cib::OverrideEdit;
-use crate::control::{ControlRequest, ControlResponse};
-use crate::node::{ClientId, Input};
-use crate::summary::ClusterActivity;
+use crate::node::Input;
+use crate::shell::ClientId;
+use api::OverrideEdit;
+use api::control::{ControlRequest, ControlResponse};
+use api::summary::ClusterActivity;
 use config::{NodeId, TargetRole};
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -24,14 +25,14 @@ const WISHES: u64 = 12;
 /// Client that renames the database.
 const RENAMER: ClientId = ClientId(WISHES);
 
-struct Story {
+struct Scenario {
     cluster: Cluster,
     random: fastrand::Rng,
-    wishes: u64,
+    requested: u64,
     granted: BTreeSet<u64>,
 }
 
-fn wish(number: u64) -> String {
+fn wanted(number: u64) -> String {
     format!("wish{number}")
 }
 
@@ -41,21 +42,21 @@ fn text(db: &str) -> String {
     let mut rest = far() + &service("edge") + "prefer = { far = 100 }\n" + &service("web") + &service(db);
     rest += "prefer = { far = \"never\" }\n";
     for number in 0..WISHES {
-        rest += &service(&wish(number));
+        rest += &service(&wanted(number));
         rest += "target-role = \"stopped\"\n";
     }
     let job = format!("[jobs.backup]\nrun = \"save\"\nschedule = \"* * * * *\"\nwith = \"{db}\"\n");
     file(THREE, &format!("{rest}{job}[[colocation]]\ndependent = \"web\"\nprimary = \"{db}\"\n"))
 }
 
-impl Story {
-    fn new(seed: u64) -> Story {
+impl Scenario {
+    fn new(seed: u64) -> Scenario {
         let mut cluster = Cluster::new(THREE, &text("db--0"));
         // In every other scenario, plans are so slow that much happens meanwhile.
         cluster.plans_late = seed % 2 == 1;
         cluster.boot_remote("far");
         cluster.join(&[THREE]);
-        Story { cluster, random: fastrand::Rng::with_seed(seed), wishes: 0, granted: BTreeSet::new() }
+        Scenario { cluster, random: fastrand::Rng::with_seed(seed), requested: 0, granted: BTreeSet::new() }
     }
 
     fn anybody(&mut self) -> &'static str {
@@ -84,7 +85,7 @@ impl Story {
                     self.break_views();
                 }
             }
-            13..17 => self.make_a_wish(),
+            13..17 => self.request_change(),
             17 => self.rename(),
             18..20 => {
                 let name = node(self.anybody());
@@ -172,14 +173,15 @@ impl Story {
         self.cluster.step(&name, Input::Request { client: RENAMER, request });
     }
 
-    fn make_a_wish(&mut self) {
+    fn request_change(&mut self) {
         let name = node(self.anybody());
-        if self.wishes == WISHES || !self.cluster.nodes.contains_key(&name) {
+        if self.requested == WISHES || !self.cluster.nodes.contains_key(&name) {
             return;
         }
-        let edit = OverrideEdit::TargetRole { resource: resource(&wish(self.wishes)), role: Some(TargetRole::Stopped) };
-        let client = ClientId(self.wishes);
-        self.wishes += 1;
+        let edit =
+            OverrideEdit::TargetRole { resource: resource(&wanted(self.requested)), role: Some(TargetRole::Stopped) };
+        let client = ClientId(self.requested);
+        self.requested += 1;
         self.cluster.step(&name, Input::Request { client, request: ControlRequest::Override { edit } });
     }
 
@@ -215,7 +217,7 @@ impl Story {
         cluster.pass(Duration::from_secs(60));
     }
 
-    fn judge(&mut self) {
+    fn check(&mut self) {
         let summary = self.cluster.summary("beta");
         assert!(self.living() == THREE && self.cluster.nodes.values().all(|node| node.is_quorate()));
         assert_eq!(summary.activity, ClusterActivity::Idle, "{summary:#?}");
@@ -224,7 +226,7 @@ impl Story {
         for number in &self.granted {
             let roles = &self.cluster.nodes[&node("gamma")].cib().durable.overrides.target_roles;
             assert_eq!(
-                roles.get(&resource(&wish(*number))),
+                roles.get(&resource(&wanted(*number))),
                 Some(&TargetRole::Stopped),
                 "change {number} was \
              acknowledged"
@@ -239,34 +241,34 @@ impl Story {
 #[test]
 #[expect(clippy::disallowed_methods, reason = "the environment chooses the scenarios")]
 fn whatever_happens_nothing_runs_twice_and_nothing_acknowledged_is_lost() {
-    let (mut granted, mut told_idle) = (0, 0);
+    let (mut granted, mut has_reported_idle) = (0, 0);
     // `SEED` repeats a scenario, and `NEW` runs more of them.
     let given = |name: &str| std::env::var(name).ok().and_then(|text| text.parse::<u64>().ok());
     let new = (0..given("NEW").unwrap_or(NEW)).map(|_| fastrand::u64(KNOWN..));
     let seeds: Vec<u64> = given("SEED").map_or_else(|| (0..KNOWN).chain(new).collect(), |seed| vec![seed]);
     for &seed in &seeds {
-        let mut story = Story::new(seed);
-        let told = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
+        let mut scenario = Scenario::new(seed);
+        let logged = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
             for step in 0..STEPS {
-                story.step();
+                scenario.step();
                 if step % 5 == 0 {
-                    story.cluster.wait_idle(THREE[step as usize / 5 % THREE.len()]);
+                    scenario.cluster.wait_idle(THREE[step as usize / 5 % THREE.len()]);
                 }
             }
-            story.mend();
-            story.judge();
+            scenario.mend();
+            scenario.check();
         }));
         assert!(
-            told.is_ok(),
+            logged.is_ok(),
             "scenario {seed} failed (to repeat it: SEED={seed}); its last events:\n{}",
-            story.cluster.last_events(80)
+            scenario.cluster.last_events(80)
         );
-        granted += story.granted.len();
-        told_idle += story.cluster.told_idle;
+        granted += scenario.granted.len();
+        has_reported_idle += scenario.cluster.has_reported_idle;
     }
     if seeds.len() == 1 {
         return;
     }
     assert!(granted > 50, "too few changes were acknowledged: {granted}");
-    assert!(told_idle > 500, "too few clients got the reply that the cluster is idle: {told_idle}");
+    assert!(has_reported_idle > 500, "too few clients got the reply that the cluster is idle: {has_reported_idle}");
 }

@@ -2,10 +2,10 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node};
-use crate::cib::{Attribute, AttributeTarget, OUTDATED_COPY};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
-use crate::summary::{ClusterActivity, ResourceCondition};
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
+use api::summary::{ClusterActivity, ResourceCondition};
+use api::{Attribute, AttributeTarget, OUTDATED_COPY};
 use std::time::Duration;
 
 const CLONE: &str = "[resources.many]\nagent = \"command\"\nstart = \"up\"\nstop = \"down\"\ncheck = \"check\"\n\
@@ -31,7 +31,7 @@ fn promoted(cluster: &Cluster) -> Vec<String> {
 
 /// Sets the promotion score of the instance on `name`.
 fn wants(cluster: &mut Cluster, name: &str, score: &str) {
-    let subject = AttributeTarget::Life { node: node(name) };
+    let subject = AttributeTarget::Transient { node: node(name) };
     let attribute = Attribute { subject, name: "master-many".to_owned(), value: Some(score.to_owned()) };
     let answer = cluster.ask(name, ControlRequest::SetAttribute { attribute });
     assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
@@ -111,7 +111,7 @@ fn a_lower_number_of_instances_stops_only_one_that_nothing_needs() {
         let text = file(THREE, &format!("{clone}clone-max = 2\n{rest}"));
         cluster.ask("alpha", ControlRequest::apply(text, None));
         rests(&mut cluster, "alpha");
-        let mut orders = cluster.told("alpha", EventKind::Ordered);
+        let mut orders = cluster.logged("alpha", EventKind::Ordered);
         orders.retain(|order| !order.starts_with("notify"));
         assert_eq!(orders, ["stop many on beta"], "{clone}");
     }
@@ -231,7 +231,7 @@ fn a_cloned_group_runs_everywhere_in_its_order() {
 
 /// Returns the orders that contain these words.
 fn orders(cluster: &Cluster, words: &str) -> usize {
-    cluster.told("alpha", EventKind::Ordered).iter().filter(|text| text.contains(words)).count()
+    cluster.logged("alpha", EventKind::Ordered).iter().filter(|text| text.contains(words)).count()
 }
 
 #[test]
@@ -242,13 +242,13 @@ fn two_promotable_clones_are_promoted_at_once_whatever_else_is_noted_meanwhile()
     let before = orders(&cluster, "notify many");
     cluster.hanging.extend(["notify many".to_owned(), "notify many-b".to_owned()]);
     for resource in ["many", "many-b"] {
-        let subject = AttributeTarget::Life { node: node("beta") };
+        let subject = AttributeTarget::Transient { node: node("beta") };
         let attribute = Attribute { subject, name: format!("master-{resource}"), value: Some("10".to_owned()) };
         cluster.ask("beta", ControlRequest::SetAttribute { attribute });
     }
     let remark = |cluster: &mut Cluster, value: &str| {
         let attribute = Attribute {
-            subject: AttributeTarget::Life { node: node("gamma") },
+            subject: AttributeTarget::Transient { node: node("gamma") },
             name: "remark".to_owned(),
             value: Some(value.to_owned()),
         };

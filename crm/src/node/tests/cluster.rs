@@ -4,19 +4,18 @@
 
 use super::guests::GUEST_RESOURCE;
 use super::remote::RemoteHosts;
-use crate::cib::{Durable, Generation, JobRun, LastKnown};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::{Event, EventKind};
-use crate::host_check::HostReport;
-use crate::node::{
-    ClientId, Effect, Founding, Input, InvocationKey, Moment, Node, NodeOptions, SchedulerRequest, StopKind,
-};
+use crate::node::{Effect, Input, InvocationKey, Node, NodeOptions, SchedulerRequest};
 use crate::planning::schedule;
 use crate::remote::RemoteInput;
+use crate::shell::{ClientId, Moment, StopKind};
+use api::control::{ControlRequest, ControlResponse};
+use api::event::{Event, EventKind};
+use api::{Founding, HostReport, JobRun};
 use bytes::Bytes;
+use cib::{Durable, Generation, LastKnown};
 use config::{Config, JobId, NodeId, ResourceId};
 use fencing::FencerOptions;
-use membership::{Channel, Configuration, Delivery, Guarantee, Incarnation, Notice, Release, RingId, View};
+use membership::{Configuration, Delivery, Incarnation, Notice, Release, RingId, View};
 use resource_agents::{ExecutorOptions, Exit, Invocation, InvocationResult};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -80,7 +79,7 @@ struct Part {
     ring: RingId,
     members: BTreeMap<NodeId, Incarnation>,
     seq: u64,
-    said: VecDeque<(NodeId, Bytes)>,
+    unordered: VecDeque<(NodeId, Bytes)>,
 }
 
 /// Running invocation.
@@ -154,7 +153,7 @@ pub(super) struct Cluster {
     pub(super) is_deceived: bool,
     pub(super) replies: Vec<(NodeId, ClientId, ControlResponse)>,
     /// Number of replies that reported an idle cluster.
-    pub(super) told_idle: u64,
+    pub(super) has_reported_idle: u64,
     pub(super) events: Vec<(NodeId, Event)>,
     pub(super) stops: BTreeMap<NodeId, String>,
     /// Node whose views and messages are recorded, and the record.
@@ -180,7 +179,7 @@ impl Cluster {
     /// Creates a cluster whose fence agents print this metadata.
     #[expect(clippy::disallowed_methods, reason = "tests need one Instant to begin with; it is never asked again")]
     pub(super) fn described(names: &[&str], text: &str, metadata: &'static str) -> Cluster {
-        let durable = NodeOptions::first_durable(text.to_owned());
+        let durable = Durable::first(text.to_owned());
         let mut cluster = Cluster {
             nodes: BTreeMap::new(),
             now: Moment { at: Instant::now(), wall_ms: 1_000_000 },
@@ -218,7 +217,7 @@ impl Cluster {
             fenced: Vec::new(),
             is_deceived: false,
             replies: Vec::new(),
-            told_idle: 0,
+            has_reported_idle: 0,
             events: Vec::new(),
             stops: BTreeMap::new(),
             recorded: None,
@@ -266,10 +265,10 @@ impl Cluster {
         self.stops.remove(&node(name));
         self.ended.remove(&node(name));
         self.nodes.insert(node(name), Node::new(options).unwrap());
-        let life = Incarnation(self.incarnations);
+        let incarnation = Incarnation(self.incarnations);
         self.number += 1;
         let ring = RingId { number: self.number, representative: node(name) };
-        self.parts.push(Part { ring, members: [(node(name), life)].into(), seq: 0, said: VecDeque::new() });
+        self.parts.push(Part { ring, members: [(node(name), incarnation)].into(), seq: 0, unordered: VecDeque::new() });
     }
 
     /// Cuts the power of a host: its daemon and services end at once.
@@ -289,7 +288,7 @@ impl Cluster {
         self.reserved.remove(&node(name));
         self.invocations.retain(|running| running.node.as_str() != name);
         self.writing.remove(&node(name));
-        self.questions.retain(|(asker, _)| asker.as_str() != name);
+        self.questions.retain(|(requester, _)| requester.as_str() != name);
         self.close_connections(&node(name));
     }
 
@@ -297,14 +296,14 @@ impl Cluster {
     pub(super) fn join(&mut self, groups: &[&[&str]]) {
         for group in groups {
             let members: BTreeMap<NodeId, Incarnation> =
-                group.iter().map(|name| (node(name), self.life(&node(name)).expect("a running node"))).collect();
+                group.iter().map(|name| (node(name), self.incarnation(&node(name)).expect("a running node"))).collect();
             for part in &mut self.parts {
                 part.members.retain(|name, _| !members.contains_key(name));
             }
             self.number += 1;
             let representative = members.keys().next().unwrap().clone();
             let ring = RingId { number: self.number, representative };
-            self.parts.push(Part { ring: ring.clone(), members: members.clone(), seq: 0, said: VecDeque::new() });
+            self.parts.push(Part { ring: ring.clone(), members: members.clone(), seq: 0, unordered: VecDeque::new() });
             for name in members.keys() {
                 self.miss_silent(name, &members);
                 let came_along = [name.clone()].into();
@@ -335,7 +334,7 @@ impl Cluster {
         }
     }
 
-    fn life(&self, name: &NodeId) -> Option<Incarnation> {
+    fn incarnation(&self, name: &NodeId) -> Option<Incarnation> {
         self.nodes.get(name)?;
         self.parts.iter().rev().find_map(|part| part.members.get(name).copied())
     }
@@ -366,7 +365,7 @@ impl Cluster {
             Effect::Dismissals(dismissals) => drop(self.dismissals.insert(name.clone(), dismissals)),
             Effect::Multicast(bytes) => {
                 if let Some(part) = self.parts.iter_mut().rev().find(|part| part.members.contains_key(name)) {
-                    part.said.push_back((name.clone(), bytes));
+                    part.unordered.push_back((name.clone(), bytes));
                 }
             }
             // The test cluster has no ring that could use the file.
@@ -437,6 +436,13 @@ impl Cluster {
             }
             Effect::Reply { client, response } => self.replies.push((name.clone(), client, response)),
             Effect::Event(event) => self.events.push((name.clone(), event)),
+            Effect::ReadIncidents(request) => {
+                let own = self.events.iter().filter(|(node, _)| node == name);
+                let reply = request.reply(own.map(|(_, event)| event.clone()));
+                if !self.unable.contains_key(name) {
+                    self.step(name, Input::IncidentsRead(reply));
+                }
+            }
             Effect::CheckHost(id, needs) => {
                 let devices = needs.devices.iter().map(|(device, target)| format!("{} for {target}", device.name));
                 let report = HostReport { devices: devices.collect(), ..HostReport::default() };
@@ -463,7 +469,7 @@ impl Cluster {
 
     /// Records the start of a job: the only one for its scheduled time, while the job runs nowhere else.
     fn record_job_run(&mut self, name: &NodeId, job: &JobId) {
-        let run = self.nodes[name].cib().current_run(job).expect("only a recorded run starts").clone();
+        let run = self.nodes[name].cib().jobs().current_run(job).expect("only a recorded run starts").clone();
         let is_same = |known: &&JobRun| run.due_ms.is_some() && known.due_ms == run.due_ms;
         let former = self.job_runs.iter().find(is_same);
         assert!(former.is_none(), "two runs for one time: {former:?}, {run:?}\n{}", self.last_events(40));
@@ -496,7 +502,7 @@ impl Cluster {
     pub(super) fn deliver_to(&mut self, hears: &dyn Fn(&NodeId) -> bool) -> bool {
         let mut any = false;
         for place in 0..self.parts.len() {
-            let Some((from, payload)) = self.parts[place].said.pop_front() else { continue };
+            let Some((from, payload)) = self.parts[place].unordered.pop_front() else { continue };
             any = true;
             self.parts[place].seq += 1;
             let part = &self.parts[place];
@@ -507,8 +513,7 @@ impl Cluster {
                 let configuration = Configuration::Regular;
                 let payload = payload.clone();
                 let (ring, from) = (ring.clone(), from.clone());
-                let (channel, guarantee) = (Channel::Cluster, Guarantee::Agreed);
-                let delivery = Delivery { ring, seq, from, incarnation, configuration, channel, guarantee, payload };
+                let delivery = Delivery { ring, seq, from, incarnation, configuration, payload };
                 self.step(member, Input::Delivered(delivery));
             }
         }
@@ -598,10 +603,10 @@ impl Cluster {
             }
             "migrate_from" => i32::from(!self.running.contains(&here)),
             "notify" => {
-                let told =
+                let logged =
                     |name: &str| running.invocation.env.get(&format!("OCF_RESKEY_CRM_meta_notify_{name}")).cloned();
-                let (when, about) = (told("type").unwrap(), told("operation").unwrap());
-                let nodes = told(&format!("{about}_uname")).unwrap_or_default();
+                let (when, about) = (logged("type").unwrap(), logged("operation").unwrap());
+                let nodes = logged(&format!("{about}_uname")).unwrap_or_default();
                 self.notified.push((format!("{when} {about} on {}", running.node), nodes));
                 0
             }
@@ -718,7 +723,7 @@ impl Cluster {
     }
 
     fn expect_nothing_left(&mut self, name: &NodeId) {
-        self.told_idle += 1;
+        self.has_reported_idle += 1;
         let Some(node) = self.nodes.get(name) else { return };
         let left =
             node.member.with_situation(self.now, |now| schedule(now).expect("a safe plan").graph).expect("a member");
@@ -735,7 +740,7 @@ impl Cluster {
         for part in &self.parts {
             let members: Vec<&Node> = part.members.keys().filter_map(|name| self.nodes.get(name)).collect();
             let synced: Vec<&&Node> = members.iter().filter(|node| node.is_synced()).collect();
-            for pair in synced.windows(2).filter(|_| part.said.is_empty()) {
+            for pair in synced.windows(2).filter(|_| part.unordered.is_empty()) {
                 assert_eq!(pair[0].cib(), pair[1].cib(), "members of {} differ", part.ring);
                 assert_eq!(pair[0].dc(), pair[1].dc());
             }
@@ -775,39 +780,41 @@ impl Cluster {
     }
 
     /// Returns the texts of a node's events of one kind, in order.
-    pub(super) fn told(&self, name: &str, kind: EventKind) -> Vec<String> {
+    pub(super) fn logged(&self, name: &str, kind: EventKind) -> Vec<String> {
         let events = self.events.iter().filter(|(who, event)| who.as_str() == name && event.kind == kind);
         events.map(|(_, event)| event.text.clone()).collect()
     }
 
     /// Returns the incarnations of all nodes that are in a view, even if they have stopped.
-    pub(super) fn lives(&self) -> BTreeMap<NodeId, Incarnation> {
+    pub(super) fn incarnations(&self) -> BTreeMap<NodeId, Incarnation> {
         self.parts.iter().flat_map(|part| part.members.clone()).collect()
     }
 
     /// Installs a view of these incarnations, some of which may belong to nodes that do not respond.
-    pub(super) fn join_lives(&mut self, lives: &BTreeMap<NodeId, Incarnation>) {
+    pub(super) fn join_incarnations(&mut self, incarnations: &BTreeMap<NodeId, Incarnation>) {
         self.number += 1;
-        let ring = RingId { number: self.number, representative: lives.keys().next().unwrap().clone() };
-        self.parts = vec![Part { ring: ring.clone(), members: lives.clone(), seq: 0, said: VecDeque::new() }];
-        for name in lives.keys() {
-            let view = View { ring: ring.clone(), members: lives.clone(), came_along: [name.clone()].into() };
+        let ring = RingId { number: self.number, representative: incarnations.keys().next().unwrap().clone() };
+        self.parts =
+            vec![Part { ring: ring.clone(), members: incarnations.clone(), seq: 0, unordered: VecDeque::new() }];
+        for name in incarnations.keys() {
+            let view = View { ring: ring.clone(), members: incarnations.clone(), came_along: [name.clone()].into() };
             self.step(name, Input::View(view));
         }
     }
 
     /// Installs a view in which the ring still delivers the messages of the old one.
     pub(super) fn join_keeping_words(&mut self, names: &[&str]) {
-        let said: VecDeque<_> = self.parts.iter_mut().flat_map(|part| std::mem::take(&mut part.said)).collect();
+        let unordered: VecDeque<_> =
+            self.parts.iter_mut().flat_map(|part| std::mem::take(&mut part.unordered)).collect();
         self.join(&[names]);
         let part = self.parts.last_mut().unwrap();
-        let fresh = std::mem::replace(&mut part.said, said);
-        part.said.extend(fresh);
+        let fresh = std::mem::replace(&mut part.unordered, unordered);
+        part.unordered.extend(fresh);
     }
 
     /// Returns the message that is delivered next.
     pub(super) fn next_message(&self) -> Option<Bytes> {
-        self.parts.iter().find_map(|part| part.said.front()).map(|(_, payload)| payload.clone())
+        self.parts.iter().find_map(|part| part.unordered.front()).map(|(_, payload)| payload.clone())
     }
 
     /// Sends a message in the name of a node.
@@ -815,7 +822,7 @@ impl Cluster {
         self.carry_out(&node(name), Effect::Multicast(Bytes::copy_from_slice(bytes)));
     }
 
-    pub(super) fn summary(&mut self, name: &str) -> crate::summary::Summary {
+    pub(super) fn summary(&mut self, name: &str) -> api::summary::Summary {
         match self.ask(name, ControlRequest::Status) {
             ControlResponse::Summary(summary) => *summary,
             other => panic!("{other:?}"),
@@ -844,7 +851,7 @@ impl Cluster {
     /// Discards the messages of a node that were not delivered yet.
     pub(super) fn hold_back(&mut self, name: &str) {
         for part in &mut self.parts {
-            part.said.retain(|(from, _)| from.as_str() != name);
+            part.unordered.retain(|(from, _)| from.as_str() != name);
         }
     }
 }

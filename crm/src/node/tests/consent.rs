@@ -2,11 +2,11 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, service};
-use crate::cib::{OverrideEdit, Revocation};
-use crate::control::{ControlRequest, ControlResponse, Refusal};
-use crate::event::EventKind;
 use crate::message::Message;
 use crate::node::Input;
+use api::OverrideEdit;
+use api::control::{ControlRequest, ControlResponse, Refusal, Revocation};
+use api::event::EventKind;
 use config::NodeMode;
 use std::time::Duration;
 
@@ -80,8 +80,11 @@ fn one_that_cannot_take_it_keeps_all_from_it_and_is_named() {
             nothing_changed(&cluster, &file(THREE, ""));
         }
     }
-    let told = cluster.told("alpha", EventKind::Configuration);
-    assert!(told.last().unwrap().contains("a cluster file from gamma was refused: gamma: it is not here"), "{told:?}");
+    let logged = cluster.logged("alpha", EventKind::Configuration);
+    assert!(
+        logged.last().unwrap().contains("a cluster file from gamma was refused: gamma: it is not here"),
+        "{logged:?}"
+    );
     cluster.unable.clear();
     assert!(matches!(cluster.ask("alpha", apply(&moved(""))), ControlResponse::Done { changed: true, .. }));
 }
@@ -212,7 +215,7 @@ fn a_check_of_the_hosts_ends_without_a_member_that_hangs() {
     let mut cluster = Cluster::started(THREE, "");
     cluster.unable.insert(node("gamma"), None);
     check_new_device(&mut cluster);
-    cluster.pass(crate::host_check::REPORT_TIMEOUT);
+    cluster.pass(api::REPORT_TIMEOUT);
     let ControlResponse::HostsChecked { reports, silent } = cluster.answer() else { panic!("another response") };
     assert_eq!((reports.len(), silent), (2, [node("gamma")].into()));
 }

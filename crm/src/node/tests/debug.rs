@@ -2,9 +2,9 @@
 
 use super::THREE;
 use super::cluster::{Cluster, node, resource, service};
-use crate::cib::OverrideEdit;
-use crate::control::{ControlRequest, ControlResponse};
-use crate::summary::ClusterActivity;
+use api::OverrideEdit;
+use api::control::{ControlRequest, ControlResponse};
+use api::summary::ClusterActivity;
 use config::{NodeMode, OperationName};
 use resource_agents::Outcome;
 use std::time::Duration;

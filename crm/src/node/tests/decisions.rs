@@ -2,8 +2,8 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, service};
-use crate::control::ControlRequest;
-use crate::summary::ClusterActivity;
+use api::control::ControlRequest;
+use api::summary::ClusterActivity;
 use std::time::Duration;
 
 const STOP_ORDER: &str =
@@ -107,37 +107,4 @@ fn several_instances_are_promoted_on_one_site() {
     come_to_rest(&mut cluster);
     let promoted = cluster.promoted.iter().filter(|(_, name)| name == "many-promoted").map(|(on, _)| on.clone());
     assert_eq!(promoted.collect::<Vec<_>>(), [node("alpha"), node("beta")]);
-}
-
-/// Returns a cluster in which a resource in a container cannot be stopped, after a change of this resource.
-fn with_failed_stop_in_box(of_box: &str, change_of_content: &str) -> Cluster {
-    let content = "[resources.in-box]\nagent = \"ocf:test:Dummy\"\nmeta = { container = \"box\" }\n";
-    let mut cluster = Cluster::started(THREE, &format!("{NO_FENCING}{}{content}", service("box")));
-    cluster.failing.insert("stop in-box".to_owned());
-    change(&mut cluster, &format!("{NO_FENCING}{}{of_box}{content}{change_of_content}", service("box")));
-    cluster
-}
-
-#[test]
-fn a_resource_that_cannot_stop_starts_again_in_its_restarted_container() {
-    let mut cluster = with_failed_stop_in_box("", "params = { port = 2 }\n");
-    assert!(cluster.calls.contains_key("stop box") && cluster.place("in-box").is_some());
-    let summary = cluster.summary("alpha");
-    assert!(summary.resources.iter().all(|it| it.nodes.len() == 1), "{:#?}", summary.resources);
-}
-
-#[test]
-fn a_container_restarts_only_once_for_a_resource_that_stays_stopped() {
-    let mut cluster = with_failed_stop_in_box("", DISABLED);
-    cluster.calls.clear();
-    come_to_rest(&mut cluster);
-    assert!(cluster.place("box").is_some() && !cluster.calls.contains_key("stop box"));
-    assert_eq!(cluster.place("in-box"), None);
-}
-
-#[test]
-fn a_failed_stop_in_an_unmanaged_container_blocks_the_resource() {
-    let mut cluster = with_failed_stop_in_box("managed = false\n", "params = { port = 2 }\n");
-    assert!(cluster.calls.contains_key("stop in-box") && !cluster.calls.contains_key("start in-box"));
-    assert!(cluster.explain("in-box").contains("blocked"), "{}", cluster.explain("in-box"));
 }

@@ -2,8 +2,8 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, service};
-use crate::cib::OverrideEdit;
-use crate::control::{ControlRequest, ControlResponse};
+use api::OverrideEdit;
+use api::control::{ControlRequest, ControlResponse};
 use config::NodeMode;
 use fencing::FencingPurpose;
 use std::time::Duration;
@@ -196,7 +196,7 @@ fn no_restart_of_a_daemon_hides_that_an_off_did_nothing() {
             isolate_gamma(&mut cluster);
             let case = format!("{purpose:?}, {name} restarts after {seconds} s");
             assert_eq!(cluster.place("web").as_deref(), Some("gamma"), "{case}");
-            assert!(cluster.nodes[&node("alpha")].cib().last_fencing(&node("gamma")).is_none(), "{case}");
+            assert!(cluster.nodes[&node("alpha")].cib().fencing().last_fencing(&node("gamma")).is_none(), "{case}");
             assert_eq!(cluster.switched, ["off gamma", "on gamma"], "{case}");
         }
     }
@@ -360,7 +360,7 @@ fn a_failed_attempt_outdates_the_checks() {
     let mut cluster = cluster();
     cluster.fencing_fails = 1000;
     isolate_gamma(&mut cluster);
-    let gamma = cluster.nodes[&node("alpha")].cib().readiness().pop().unwrap();
+    let gamma = cluster.nodes[&node("alpha")].cib().fencing().readiness().pop().unwrap();
     assert!(gamma.missing.is_some_and(|why| why.contains("does not answer")) && gamma.next_attempt_ms.is_some());
 }
 

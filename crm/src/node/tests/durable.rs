@@ -2,9 +2,8 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
-use crate::cib::OverrideEdit;
-use crate::cib::{ConfigBase, Revision, text_checksum};
-use crate::control::{ControlRequest, ControlResponse, Refusal};
+use api::control::{ControlRequest, ControlResponse, Refusal};
+use api::{ConfigBase, OverrideEdit, Revision, text_checksum};
 use config::NodeMode;
 use std::time::Duration;
 
@@ -130,8 +129,8 @@ fn a_client_whose_change_was_lost_with_the_view_does_not_hear_done() {
 fn a_change_swallowed_by_a_breaking_view_is_sent_again_and_applied_once() {
     let mut cluster = Cluster::started(THREE, "");
     let before = cluster.nodes[&node("alpha")].generation();
-    let said = |cluster: &Cluster| cluster.nodes[&node("alpha")].cib().status.counters[&node("gamma")].value;
-    let said_before = said(&cluster);
+    let text = |cluster: &Cluster| cluster.nodes[&node("alpha")].cib().status.counters[&node("gamma")].value;
+    let said_before = text(&cluster);
     cluster.request("gamma", standby("beta"));
     // The view ends before any member delivers the change.
     cluster.deliver_to(&|_| false);
@@ -141,7 +140,7 @@ fn a_change_swallowed_by_a_breaking_view_is_sent_again_and_applied_once() {
     let generation = cluster.nodes[&node("alpha")].generation();
     assert_eq!((generation.index, generation.term.view > before.term.view), (1, true));
     // In each view, a node also reports its risks.
-    assert_eq!(said(&cluster), said_before + 2);
+    assert_eq!(text(&cluster), said_before + 2);
 }
 
 #[test]
@@ -211,7 +210,7 @@ fn nodes_set_up_with_different_files_agree_on_one_and_say_so() {
     cluster.settle();
     assert!(
         cluster
-            .told("beta", crate::event::EventKind::Alert)
+            .logged("beta", api::event::EventKind::Alert)
             .iter()
             .any(|text| text.contains("different cluster files"))
     );

@@ -2,9 +2,9 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
-use crate::cib::OverrideEdit;
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
+use api::OverrideEdit;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
 use config::TargetRole;
 use std::time::Duration;
 
@@ -34,7 +34,7 @@ fn with_guest(machine: &str) -> Cluster {
     cluster.join(&[THREE]);
     cluster.pass(Duration::from_secs(5));
     expect_places(&cluster, "beta", GUEST);
-    assert!(cluster.told("alpha", EventKind::FencingRequested).is_empty(), "{}", cluster.last_events(60));
+    assert!(cluster.logged("alpha", EventKind::FencingRequested).is_empty(), "{}", cluster.last_events(60));
     cluster.calls.clear();
     cluster.events.clear();
     cluster
@@ -48,7 +48,7 @@ fn expect_places(cluster: &Cluster, machine: &str, web: &str) {
 
 /// Returns the starts and stops that have succeeded, in order.
 fn changes(cluster: &Cluster) -> Vec<String> {
-    let results = cluster.told("alpha", EventKind::Result);
+    let results = cluster.logged("alpha", EventKind::Result);
     let changes = results.iter().filter(|text| text.starts_with("st")).filter_map(|text| text.split_once(": ok"));
     changes.map(|(change, _)| change.to_owned()).collect()
 }
@@ -61,7 +61,7 @@ fn services_leave_a_guest_before_its_resource_stops() {
     cluster.pass(SETTLING);
     expect_places(&cluster, "", "alpha");
     assert_eq!(changes(&cluster)[0], "stop web on inner", "{}", cluster.last_events(60));
-    assert!(cluster.told("alpha", EventKind::FencingRequested).is_empty(), "{}", cluster.last_events(60));
+    assert!(cluster.logged("alpha", EventKind::FencingRequested).is_empty(), "{}", cluster.last_events(60));
 }
 
 #[test]

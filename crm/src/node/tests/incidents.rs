@@ -2,10 +2,10 @@
 
 use super::THREE;
 use super::cluster::{Cluster, node, service};
-use crate::control::ControlRequest;
-use crate::event::EventKind;
-use crate::incident::{Incident, incidents};
 use crate::node::Input;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
+use api::incident::{Incident, incidents};
 use membership::Notice;
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -19,7 +19,7 @@ fn started() -> Cluster {
 }
 
 /// Returns the incidents in the events of one node.
-fn told_by(cluster: &Cluster, name: &str) -> Vec<Incident> {
+fn reported_by(cluster: &Cluster, name: &str) -> Vec<Incident> {
     let events = cluster.events.iter().filter(|(node, _)| node.as_str() == name);
     incidents(events.map(|(_, event)| event.clone()))
 }
@@ -29,7 +29,7 @@ fn a_lost_node_is_one_incident_under_one_id_with_measured_outages() {
     let mut cluster = started();
     let place = cluster.place("web").unwrap();
     let rest: Vec<&str> = THREE.iter().copied().filter(|name| *name != place).collect();
-    assert_eq!(told_by(&cluster, rest[0]), [], "starting services is not an incident");
+    assert_eq!(reported_by(&cluster, rest[0]), [], "starting services is not an incident");
     cluster.power_off(&place);
     for name in &rest {
         let quiet = Notice::Quiet { peer: node(&place), silence: Duration::from_millis(750) };
@@ -39,8 +39,8 @@ fn a_lost_node_is_one_incident_under_one_id_with_measured_outages() {
     cluster.join(&[&rest]);
     cluster.pass(MINUTE);
     for name in &rest {
-        let told = told_by(&cluster, name);
-        let [incident] = told.as_slice() else { panic!("{told:#?}") };
+        let found = reported_by(&cluster, name);
+        let [incident] = found.as_slice() else { panic!("{found:#?}") };
         assert_eq!(incident.id.0, 1);
         assert_eq!(incident.cause, format!("{place} was lost"));
         let kinds: BTreeSet<EventKind> = incident.steps.iter().map(|step| step.event.kind).collect();
@@ -73,10 +73,10 @@ fn failures_within_a_view_are_counted_and_end_when_the_cluster_is_idle() {
     cluster.ask("alpha", ControlRequest::Restart { resource: super::cluster::resource("db") });
     cluster.pass(MINUTE);
     for name in THREE {
-        let told = told_by(&cluster, name);
-        let ids: Vec<u64> = told.iter().map(|incident| incident.id.0).collect();
+        let found = reported_by(&cluster, name);
+        let ids: Vec<u64> = found.iter().map(|incident| incident.id.0).collect();
         assert_eq!(ids, [1, 2, 3]);
-        for (incident, service) in told.iter().zip(["web", "web", "db"]) {
+        for (incident, service) in found.iter().zip(["web", "web", "db"]) {
             let [outage] = incident.outages.as_slice() else { panic!("{incident:#?}") };
             assert_eq!(outage.service.as_str(), service);
             assert!(outage.down_ms.is_some() && outage.unnoticed_ms > 0, "{outage:?}");
@@ -91,8 +91,8 @@ fn both_halves_of_a_split_give_it_the_same_id() {
     cluster.join(&[&["alpha"], &["beta", "gamma"]]);
     cluster.pass(Duration::from_secs(5));
     for name in THREE {
-        let told = told_by(&cluster, name);
-        assert_eq!(told.last().map(|incident| incident.id.0), Some(1), "{name}");
+        let found = reported_by(&cluster, name);
+        assert_eq!(found.last().map(|incident| incident.id.0), Some(1), "{name}");
     }
     let stored = |name| cluster.nodes[&node(name)].cib().durable.last_incident;
     assert_eq!((stored("alpha"), stored("beta")), (0, 1), "only a quorum changes the durable part");
@@ -104,10 +104,26 @@ fn the_numbers_continue_after_all_nodes_were_off() {
     for number in [1, 2] {
         cluster.running.retain(|(_, running)| running.as_str() != "web");
         cluster.pass(MINUTE);
-        assert_eq!(told_by(&cluster, "beta").last().map(|incident| incident.id.0), Some(number));
+        assert_eq!(reported_by(&cluster, "beta").last().map(|incident| incident.id.0), Some(number));
         THREE.iter().for_each(|name| cluster.power_off(name));
         THREE.iter().for_each(|name| cluster.boot(name));
         cluster.join(&[THREE]);
         cluster.pass(MINUTE);
     }
+}
+
+#[test]
+fn a_missed_incident_comes_from_the_next_member_if_one_does_not_reply() {
+    let mut cluster = started();
+    cluster.power_off("gamma");
+    cluster.join(&[&["alpha", "beta"]]);
+    cluster.pass(MINUTE);
+    cluster.boot("gamma");
+    cluster.join(&[THREE]);
+    cluster.pass(MINUTE);
+    cluster.unable.insert(node("alpha"), None);
+    cluster.request("gamma", ControlRequest::MissedIncidents);
+    cluster.pass(Duration::from_secs(2));
+    let ControlResponse::MissedIncidents { incidents, .. } = cluster.answer() else { panic!("no incidents") };
+    assert_eq!((incidents[0].cause.as_str(), &incidents[0].reported_by), ("gamma was lost", &Some(node("beta"))));
 }

@@ -2,11 +2,12 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, service};
-use crate::cib::{Durable, Generation};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
-use crate::node::{Effect, Input, Moment, NodeOptions};
+use crate::node::{Effect, Input};
+use crate::shell::Moment;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
 use bytes::Bytes;
+use cib::{Durable, Generation};
 use config::NodeId;
 use std::time::Duration;
 
@@ -29,7 +30,7 @@ fn ring_nodes(cluster: &Cluster, name: &str) -> Option<Vec<String>> {
 /// Restarts a node without state, with this cluster file.
 fn reinstall(cluster: &mut Cluster, name: &str, text: String) {
     cluster.power_off(name);
-    cluster.disks.insert(node(name), NodeOptions::first_durable(text));
+    cluster.disks.insert(node(name), Durable::first(text));
     cluster.rings.remove(&node(name));
     cluster.boot(name);
 }
@@ -57,7 +58,7 @@ fn an_introduction_is_used_until_the_cib_has_caught_up() {
     assert_eq!(next_introduction(&mut cluster, "beta"), None, "beta has no state");
     introduce(&mut cluster, "gamma", "beta", &bytes);
     introduce(&mut cluster, "gamma", "beta", &bytes);
-    let events = cluster.told("beta", EventKind::Configuration);
+    let events = cluster.logged("beta", EventKind::Configuration);
     assert_eq!(events.iter().filter(|text| text.contains("out of date")).count(), 1);
     cluster.join(&[&["beta"]]);
     cluster.settle();
@@ -142,7 +143,7 @@ fn removed_nodes_that_have_quorum_together_are_dismissed() {
     assert!(format!("{reply:?}").contains("beta was removed"), "{reply:?}");
     dismiss(&mut cluster, "gamma");
     assert!(cluster.nodes.contains_key(&node("gamma")) && !has_state(&cluster, "gamma"));
-    assert!(cluster.told("gamma", EventKind::Alert).iter().any(|text| text.contains("gamma was removed")));
+    assert!(cluster.logged("gamma", EventKind::Alert).iter().any(|text| text.contains("gamma was removed")));
     assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
 }
 
@@ -301,7 +302,7 @@ fn an_old_disk_whose_key_may_be_revoked_gives_up_its_state() {
 #[test]
 fn restored_nodes_that_have_quorum_together_join_the_cluster_that_still_runs() {
     let (mut cluster, mut restored) = grown_without(&THREE[..2]);
-    restored = Durable { generation: restored.generation, ..NodeOptions::first_durable(restored.text) };
+    restored = Durable { generation: restored.generation, ..Durable::first(restored.text) };
     restored.generation.term.cluster += 1;
     for name in &THREE[..2] {
         cluster.disks.insert(node(name), restored.clone());
@@ -320,7 +321,7 @@ fn a_restored_cluster_dismisses_the_nodes_whose_certificates_are_revoked() {
     let mut cluster = Cluster::started(&["alpha"], "");
     cluster.power_off("alpha");
     let revoked = [("sha256:00".to_owned(), node("beta"))].into();
-    cluster.disks.insert(node("alpha"), Durable { revoked, ..NodeOptions::first_durable(file(&["alpha"], "")) });
+    cluster.disks.insert(node("alpha"), Durable { revoked, ..Durable::first(file(&["alpha"], "")) });
     cluster.boot("alpha");
     cluster.join(&[&["alpha"]]);
     cluster.run();

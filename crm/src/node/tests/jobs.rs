@@ -3,13 +3,14 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
-use crate::cib::{CibChange, JobChange, JobRun, JobState, NextTime, OverrideEdit};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
 use crate::message::Message;
 use crate::node::Input;
-use crate::risk::RiskKind;
-use crate::summary::JobSummary;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
+use api::risk::RiskKind;
+use api::summary::JobSummary;
+use api::{JobRun, OverrideEdit};
+use cib::{CibChange, JobChange, JobState, NextTime};
 use config::{JobId, TargetRole};
 use std::time::Duration;
 
@@ -64,7 +65,7 @@ fn a_job_runs_once_at_its_time_where_its_resource_runs() {
     assert_eq!((found.next_ms, found.runs.len(), cluster.job_runs.len()), (Some(DUE + DAY), 1, 1));
     let run = &found.runs[0];
     assert_eq!((run.due_ms, run.started_ms, run.node.as_str(), failure(run)), (Some(DUE), DUE, place.as_str(), None));
-    assert_eq!(cluster.told("gamma", EventKind::Result).last(), Some(&format!("job backup on {place}: ok, 0 ms")));
+    assert_eq!(cluster.logged("gamma", EventKind::Result).last(), Some(&format!("job backup on {place}: ok, 0 ms")));
     assert!(risks(&mut cluster).is_empty());
 }
 
@@ -372,7 +373,7 @@ fn a_run_for_another_time_than_the_next_one_is_ignored() {
     for (due, runs) in [(DUE - 1, 0), (DUE, 1)] {
         let mut cluster = daily(Duration::from_secs(1));
         let alpha = &cluster.nodes[&node("alpha")];
-        let (ring, incarnation) = (alpha.view().unwrap().ring.clone(), cluster.lives()[&node("alpha")]);
+        let (ring, incarnation) = (alpha.view().unwrap().ring.clone(), cluster.incarnations()[&node("alpha")]);
         let (node, due_ms, started_ms) = (node("alpha"), Some(due), cluster.now.wall_ms);
         let run = Box::new(JobRun { number: 1, due_ms, author: None, node, incarnation, started_ms, end: None });
         let (job, change) = (JobId::new("backup").unwrap(), JobChange::Begin { run, next: None });

@@ -2,10 +2,11 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, service};
-use crate::cib::{NodeState, OverrideEdit};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
-use crate::summary::NodeCondition;
+use api::OverrideEdit;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
+use api::summary::NodeCondition;
+use cib::NodeState;
 use config::NodeMode;
 use std::time::Duration;
 
@@ -109,7 +110,7 @@ fn a_node_that_cannot_leave_says_what_it_waits_for() {
     for asked in THREE {
         let risks = cluster.summary(asked).risks;
         assert!(risks.iter().any(|risk| risk.text.contains(words)), "{asked}: {risks:?}");
-        let alerts = cluster.told(asked, EventKind::Alert);
+        let alerts = cluster.logged(asked, EventKind::Alert);
         assert_eq!(alerts.iter().filter(|text| text.contains(words)).count(), 1, "{asked}: {alerts:?}");
     }
     cluster.failing.clear();
@@ -131,7 +132,7 @@ fn what_needs_a_service_that_was_left_running_does_not_stop() {
     cluster.join(&[&["alpha", "beta"]]);
     cluster.pass(Duration::from_secs(60));
     assert_eq!((cluster.place("db"), cluster.place("web")), (on("gamma"), on("beta")));
-    let orders = cluster.told("alpha", EventKind::Ordered);
+    let orders = cluster.logged("alpha", EventKind::Ordered);
     assert!(!orders.iter().any(|text| text.starts_with("stop ")), "{orders:?}");
 }
 
@@ -181,7 +182,7 @@ fn expect_machine_keeps_running(cluster: &mut Cluster) {
     cluster.pass(Duration::from_secs(60));
     assert_eq!(cluster.place("vm"), on("gamma"), "{}", cluster.last_events(40));
     let starts = |cluster: &Cluster| {
-        let orders = cluster.told("alpha", EventKind::Ordered);
+        let orders = cluster.logged("alpha", EventKind::Ordered);
         orders.iter().filter(|text| text.starts_with("start vm") || text.starts_with("stop vm on")).count()
     };
     cluster.fenced.clear();

@@ -3,9 +3,9 @@
 
 use super::THREE;
 use super::cluster::{Cluster, node, resource, service};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
-use crate::summary::{ClusterActivity, ResourceCondition};
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
+use api::summary::{ClusterActivity, ResourceCondition};
 use std::time::Duration;
 
 const MINUTE: Duration = Duration::from_secs(60);
@@ -80,7 +80,7 @@ fn a_service_that_cannot_be_stopped_has_two_nodes_fenced_and_is_then_blocked() {
         assert!(note.contains(words), "{words}: {note}");
     }
     for name in THREE {
-        let alerts = cluster.told(name, EventKind::Alert);
+        let alerts = cluster.logged(name, EventKind::Alert);
         assert_eq!(alerts.iter().filter(|text| **text == note).count(), 1, "{name}: {alerts:?}");
     }
     let explained = cluster.explain("web");

@@ -2,10 +2,10 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
-use crate::cib::{Attribute, AttributeTarget, OverrideEdit};
-use crate::control::{ControlRequest, ControlResponse, PreviewCommand, Refusal};
-use crate::event::EventKind;
-use crate::summary::{ClusterActivity, NodeCondition, ResourceCondition, ResourceSummary};
+use api::control::{ControlRequest, ControlResponse, PreviewCommand, Refusal};
+use api::event::EventKind;
+use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, ResourceSummary};
+use api::{Attribute, AttributeTarget, OverrideEdit};
 use config::{NodeMode, TargetRole};
 use std::time::Duration;
 
@@ -28,7 +28,7 @@ fn plan(cluster: &mut Cluster, text: String) -> (Vec<String>, Vec<String>, Vec<S
     else {
         panic!("{:?}", cluster.replies)
     };
-    let what = |actions: Vec<crate::control::PlannedAction>| actions.into_iter().map(|action| action.what).collect();
+    let what = |actions: Vec<api::control::PlannedAction>| actions.into_iter().map(|action| action.what).collect();
     (differences, what(preview.actions), what(stopped))
 }
 
@@ -77,7 +77,7 @@ fn a_plan_with_a_new_node_fences_nobody() {
     let mut cluster = started(&service("web"));
     let (differences, actions, stopped) =
         plan(&mut cluster, file(&["alpha", "beta", "gamma", "delta"], &service("web")));
-    assert!(differences.iter().any(|told| told == "node delta: added"), "{differences:?}");
+    assert!(differences.iter().any(|found| found == "node delta: added"), "{differences:?}");
     assert_eq!((actions, stopped), (Vec::<String>::new(), Vec::<String>::new()));
 }
 
@@ -117,10 +117,10 @@ fn what_else_stops_is_told_before_a_member_of_a_group_is_disabled() {
     let restart = ControlRequest::Preview { command: PreviewCommand::Restart(resource("one")) };
     let ControlResponse::Preview(preview) = cluster.ask("beta", restart) else { panic!("no answer") };
     let place = cluster.place("three").expect("nothing was changed");
-    let told = preview.actions.into_iter().map(|action| action.what);
-    let told: Vec<String> = told.filter(|what| !what.starts_with("monitor")).collect();
+    let found = preview.actions.into_iter().map(|action| action.what);
+    let found: Vec<String> = found.filter(|what| !what.starts_with("monitor")).collect();
     let steps = ["stop three", "stop two", "stop one", "start one", "start two", "start three"];
-    assert_eq!(told, steps.map(|action| format!("{action} on {place}")), "the members after it restart too");
+    assert_eq!(found, steps.map(|action| format!("{action} on {place}")), "the members after it restart too");
     assert_eq!(preview.outages, []);
 
     // Disabling `two` in the cluster file has the same effect. If `two` also leaves the group, nothing else stops.
@@ -160,7 +160,7 @@ fn a_member_leaves_its_group_and_the_others_go_on() {
     // Without it in the file, those after it in the group would stop first: see `removed`.
     let alone = service("two") + "target-role = \"stopped\"\n";
     apply(&mut cluster, &(service("one") + &alone + &service("three") + &group("\"one\", \"three\"")));
-    let orders = cluster.told("alpha", EventKind::Ordered);
+    let orders = cluster.logged("alpha", EventKind::Ordered);
     let stops: Vec<&String> = orders.iter().filter(|order| order.starts_with("stop ")).collect();
     assert!(stops.len() == 1 && stops[0].starts_with("stop two"), "{orders:?}");
 }
@@ -221,7 +221,7 @@ fn while_a_service_is_probed_again_it_counts_as_running() {
     cluster.hanging.clear();
     cluster.events.clear();
     cluster.pass(Duration::from_secs(60));
-    let orders = cluster.told("alpha", EventKind::Ordered);
+    let orders = cluster.logged("alpha", EventKind::Ordered);
     assert_eq!(orders.iter().filter(|order| order.starts_with("stop web")).count(), 1, "{orders:?}");
     assert!(cluster.place("web").is_some());
 }
@@ -230,7 +230,7 @@ const PROMOTABLE: &str = "[resources.many]\nagent = \"command\"\nstart = \"up\"\
                           [clones.all]\nresource = \"many\"\n";
 
 fn note(cluster: &mut Cluster, name: &str, score: &str) {
-    let subject = AttributeTarget::Life { node: node(name) };
+    let subject = AttributeTarget::Transient { node: node(name) };
     let attribute = Attribute { subject, name: "master-many".to_owned(), value: Some(score.to_owned()) };
     let response = cluster.ask(name, ControlRequest::SetAttribute { attribute });
     assert!(matches!(response, ControlResponse::Done { .. }), "{response:?}");

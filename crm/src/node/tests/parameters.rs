@@ -2,9 +2,9 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource};
-use crate::cib::{Attribute, AttributeTarget, OverrideEdit};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
+use api::{Attribute, AttributeTarget, OverrideEdit};
 use std::time::Duration;
 
 const METADATA: &str = r#"<resource-agent name="Dummy">
@@ -44,7 +44,7 @@ fn apply(cluster: &mut Cluster, rest: &str) {
 
 /// Returns the number of orders that begin with these words.
 fn ordered(cluster: &Cluster, what: &str) -> usize {
-    cluster.told("beta", EventKind::Ordered).iter().filter(|text| text.starts_with(what)).count()
+    cluster.logged("beta", EventKind::Ordered).iter().filter(|text| text.starts_with(what)).count()
 }
 
 /// Returns the parameter `ip` of the last call.
@@ -56,7 +56,7 @@ fn last_ip<'c>(cluster: &'c Cluster, call: &str) -> &'c str {
 fn a_demoted_instance_restarts() {
     let mut cluster = started(&clone(1, "promotable = true\n"));
     for (name, score) in [("alpha", "10"), ("gamma", "1000")] {
-        let subject = AttributeTarget::Life { node: node(name) };
+        let subject = AttributeTarget::Transient { node: node(name) };
         let attribute = Attribute { subject, name: "master-many".to_owned(), value: Some(score.to_owned()) };
         change(&mut cluster, ControlRequest::SetAttribute { attribute });
     }

@@ -3,7 +3,7 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, service};
-use crate::summary::{ClusterActivity, NodeCondition};
+use api::summary::{ClusterActivity, NodeCondition};
 use std::time::Duration;
 
 /// Returns a cluster file in which `place` has this meta attribute, with or without a rule.

@@ -2,8 +2,8 @@
 
 use super::THREE;
 use super::cluster::{Cluster, node, resource, service};
-use crate::cib::OverrideEdit;
-use crate::control::{ControlRequest, ControlResponse, Interruption, Preview, PreviewCommand};
+use api::OverrideEdit;
+use api::control::{ControlRequest, ControlResponse, Interruption, Preview, PreviewCommand};
 use std::time::Duration;
 
 fn started(rest: &str) -> Cluster {
@@ -68,16 +68,16 @@ fn fencing_a_node_and_sending_it_away_can_be_looked_at_first() {
     let mut cluster = started(&service("web"));
     to_another_node(&mut cluster, "web");
     let place = cluster.place("web").unwrap();
-    let told = |preview: &Preview, what: &str| preview.actions.iter().any(|action| action.what.starts_with(what));
+    let found = |preview: &Preview, what: &str| preview.actions.iter().any(|action| action.what.starts_with(what));
     let leave = foresee(&mut cluster, PreviewCommand::Leave([node(&place)].into()));
-    assert!(told(&leave, &format!("stop web on {place}")) && told(&leave, "start web on"), "{leave:?}");
+    assert!(found(&leave, &format!("stop web on {place}")) && found(&leave, "start web on"), "{leave:?}");
     assert_eq!(leave.interruptions, [away("web", 10, false)]);
     let fence =
         foresee(&mut cluster, PreviewCommand::Fence { node: node(&place), purpose: fencing::FencingPurpose::Fence });
-    assert!(told(&fence, &format!("fence {place}")) && told(&fence, "start web on"), "{fence:?}");
+    assert!(found(&fence, &format!("fence {place}")) && found(&fence, "start web on"), "{fence:?}");
     assert_eq!(fence.interruptions, [away("web", 5, true)], "the duration of fencing is not known yet");
     let all = foresee(&mut cluster, PreviewCommand::Leave(THREE.iter().map(|name| node(name)).collect()));
-    assert!(!told(&all, "start"), "{all:?}");
+    assert!(!found(&all, "start"), "{all:?}");
 
     let confirm = ControlRequest::Preview { command: PreviewCommand::ConfirmFenced(node(&place)) };
     let ControlResponse::Refused { message, .. } = cluster.ask("beta", confirm) else { panic!("it is online") };

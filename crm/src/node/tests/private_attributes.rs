@@ -2,9 +2,9 @@
 
 use super::THREE;
 use super::cluster::{Cluster, node};
-use crate::cib::{Attribute, AttributeTarget};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
+use api::{Attribute, AttributeTarget};
 use std::time::Duration;
 
 /// Sets a private attribute of the node `of` through the daemon of `name`.
@@ -17,10 +17,10 @@ fn set_private(cluster: &mut Cluster, name: &str, of: &str, value: Option<&str>)
 
 /// Returns the private attribute of each node, as known to `name`.
 fn known_to(cluster: &mut Cluster, name: &str) -> Vec<(String, String)> {
-    let ControlResponse::Attributes { private, lives, .. } = cluster.ask(name, ControlRequest::Attributes) else {
+    let ControlResponse::Attributes { private, transient, .. } = cluster.ask(name, ControlRequest::Attributes) else {
         panic!("no attributes")
     };
-    assert!(lives.values().all(|notes| !notes.contains_key("lsn")), "{lives:?}");
+    assert!(transient.values().all(|notes| !notes.contains_key("lsn")), "{transient:?}");
     private.into_iter().map(|(node, values)| (node.to_string(), values["lsn"].clone())).collect()
 }
 
@@ -39,11 +39,11 @@ fn a_private_attribute_set_in_each_notification_does_not_end_the_transition() {
     set_private(&mut cluster, "alpha", "alpha", Some("0"));
     cluster.settle();
     assert_eq!(status(&cluster), before, "private attributes are not part of the CIB");
-    let subject = AttributeTarget::Life { node: node("beta") };
+    let subject = AttributeTarget::Transient { node: node("beta") };
     let attribute = Attribute { subject, name: "master-many".to_owned(), value: Some("10".to_owned()) };
     cluster.request("beta", ControlRequest::SetAttribute { attribute });
     let mut notified = cluster.notified.len();
-    let aborted = cluster.told("alpha", EventKind::Aborted).len();
+    let aborted = cluster.logged("alpha", EventKind::Aborted).len();
     for _ in 0..400 {
         if cluster.notified.len() > notified {
             notified = cluster.notified.len();
@@ -56,7 +56,7 @@ fn a_private_attribute_set_in_each_notification_does_not_end_the_transition() {
         }
     }
     assert_eq!(cluster.promoted.len(), 1, "{}", cluster.last_events(30));
-    assert_eq!(cluster.told("alpha", EventKind::Aborted).len(), aborted, "{}", cluster.last_events(30));
+    assert_eq!(cluster.logged("alpha", EventKind::Aborted).len(), aborted, "{}", cluster.last_events(30));
 }
 
 #[test]
@@ -104,7 +104,7 @@ fn private_attributes_end_with_the_daemon() {
 fn the_first_setting_decides_if_an_attribute_is_private() {
     let mut cluster = Cluster::started(THREE, "");
     let note = |value: Option<&str>| {
-        let subject = AttributeTarget::Life { node: node("beta") };
+        let subject = AttributeTarget::Transient { node: node("beta") };
         ControlRequest::SetAttribute {
             attribute: Attribute { subject, name: "lsn".to_owned(), value: value.map(str::to_owned) },
         }

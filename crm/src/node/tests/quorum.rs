@@ -2,10 +2,10 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, service};
-use crate::cib::{ArbiterReply, CibChange};
-use crate::control::{ControlRequest, ControlResponse, Refusal};
-use crate::event::EventKind;
 use crate::message::Message;
+use api::control::{ControlRequest, ControlResponse, Refusal};
+use api::event::EventKind;
+use cib::{ArbiterReply, CibChange};
 use membership::Quorum;
 use std::time::Duration;
 
@@ -87,17 +87,17 @@ fn a_change_of_the_voters_does_not_wait_for_a_remote_node_to_store_it() {
 fn of_two_nodes_quorum_keeps_none_alive_before_the_other_is_off() {
     let mut cluster = Cluster::started(&["alpha", "beta"], &(service("web") + "[quorum]\ntwo-node = true\n"));
     cluster.pass(Duration::from_secs(60));
-    let lives = |cluster: &Cluster| {
+    let incarnations = |cluster: &Cluster| {
         let alpha = &cluster.nodes[&node("alpha")];
         alpha.may_keep_running(alpha.view().map(|view| &view.ring))
     };
-    assert!(lives(&cluster) && cluster.place("web").as_deref() == Some("alpha"));
+    assert!(incarnations(&cluster) && cluster.place("web").as_deref() == Some("alpha"));
     cluster.power_off("beta");
     cluster.join(&[&["alpha"]]);
-    assert!(!lives(&cluster), "beta may claim quorum as well");
+    assert!(!incarnations(&cluster), "beta may claim quorum as well");
     cluster.run();
     assert_eq!(cluster.fenced, [node("beta")]);
-    assert!(lives(&cluster));
+    assert!(incarnations(&cluster));
 }
 
 #[test]
@@ -215,8 +215,8 @@ fn what_was_proposed_beside_another_change_is_proposed_again() {
 fn who_hangs_is_excluded_where_the_arbiter_can_make_up_for_it() {
     let mut cluster = pair_with_arbiter();
     cluster.kill_daemon("beta");
-    let lives = cluster.lives();
-    cluster.join_lives(&lives);
+    let incarnations = cluster.incarnations();
+    cluster.join_incarnations(&incarnations);
     cluster.pass(Duration::from_secs(4));
     assert!(cluster.nodes[&node("alpha")].is_synced());
     arbiter_says(&mut cluster, "alpha", true);
@@ -254,7 +254,7 @@ fn a_node_without_its_disk_does_not_make_a_quorum() {
     for name in ["beta", "gamma"] {
         cluster.power_off(name);
     }
-    *cluster.disks.get_mut(&node("beta")).unwrap() = crate::node::NodeOptions::first_durable(new.text);
+    *cluster.disks.get_mut(&node("beta")).unwrap() = cib::Durable::first(new.text);
     cluster.boot("beta");
     cluster.boot("gamma");
     cluster.join(&[&["beta", "gamma"], &["alpha"]]);
@@ -284,7 +284,7 @@ fn a_node_without_its_disk_does_not_found_a_cluster_with_one_that_was_never_ther
     assert_eq!(count(&cluster, "beta"), "no 0 of 3", "gamma may be back with another disk");
     assert!(matches!(cluster.ask("beta", force(&["alpha"], false)), ControlResponse::Done { .. }));
     assert_eq!(count(&cluster, "beta"), "yes 2 of 3", "an operator may found it without alpha");
-    let new = crate::node::NodeOptions::first_durable(file(THREE, ""));
+    let new = cib::Durable::first(file(THREE, ""));
     cluster.power_off("beta");
     cluster.power_off("gamma");
     cluster.disks.insert(node("gamma"), new);
@@ -309,7 +309,7 @@ fn a_new_disk_does_not_complete_the_votes_that_last_man_standing_has_left() {
     assert!(matches!(cluster.ask("gamma", apply(&text)), ControlResponse::Done { changed: true, .. }));
     cluster.power_off("alpha");
     cluster.power_off("gamma");
-    cluster.disks.insert(node("alpha"), crate::node::NodeOptions::first_durable(file(THREE, LAST_MAN)));
+    cluster.disks.insert(node("alpha"), cib::Durable::first(file(THREE, LAST_MAN)));
     cluster.boot("alpha");
     cluster.boot("beta");
     cluster.join(&[&["alpha", "beta"]]);
@@ -331,7 +331,7 @@ fn a_node_is_added_when_old_and_new_have_stored_it() {
     assert!(cluster.fenced.is_empty(), "a node that was never there is not fenced");
     // gamma returns with a new disk and the old list of voters, and must not be quorate by it.
     cluster.power_off("gamma");
-    cluster.disks.insert(node("gamma"), crate::node::NodeOptions::first_durable(file(THREE, "")));
+    cluster.disks.insert(node("gamma"), cib::Durable::first(file(THREE, "")));
     cluster.boot("gamma");
     cluster.join(&[&["gamma"], &["alpha", "beta"]]);
     cluster.run();
@@ -343,7 +343,7 @@ fn a_node_is_added_when_old_and_new_have_stored_it() {
 fn a_node_with_a_new_disk_does_not_cost_the_quorum_when_another_is_added() {
     let four = file(&["alpha", "beta", "gamma", "delta"], "");
     let mut cluster = Cluster::started(THREE, "");
-    let new = crate::node::NodeOptions::first_durable(cluster.disks[&node("beta")].text.clone());
+    let new = cib::Durable::first(cluster.disks[&node("beta")].text.clone());
     cluster.power_off("beta");
     cluster.disks.insert(node("beta"), new);
     cluster.boot("beta");
@@ -383,7 +383,7 @@ fn nodes_are_added_while_another_is_away() {
 fn a_revoked_certificate_is_known_to_all_and_to_their_disks() {
     let mut cluster = Cluster::started(THREE, "");
     let revoke =
-        |certificate: String| ControlRequest::Revoke(crate::cib::Revocation { node: node("gamma"), certificate });
+        |certificate: String| ControlRequest::Revoke(api::control::Revocation { node: node("gamma"), certificate });
     let ControlResponse::Refused { message, .. } = cluster.ask("alpha", revoke("gamma".to_owned())) else { panic!() };
     assert!(message.contains("is not a certificate fingerprint"), "{message}");
     let certificate = config::format_fingerprint(&[7; 32]);
@@ -438,7 +438,7 @@ fn a_node_that_only_votes_runs_nothing_and_is_not_fenced() {
     cluster.pass(Duration::from_secs(60));
     assert!(cluster.fenced.is_empty());
     let state = cluster.nodes[&node("beta")].cib().status.nodes[&node("alpha")].state;
-    assert_eq!(state, crate::cib::NodeState::Offline, "a vote-only node needs no fencing");
+    assert_eq!(state, cib::NodeState::Offline, "a vote-only node needs no fencing");
     cluster.boot("alpha");
     cluster.join(&[THREE]);
     left(&mut cluster, &["alpha", "beta"]);
@@ -484,7 +484,7 @@ fn forced_quorum_fences_first_and_ends_when_a_majority_is_back() {
     cluster.run();
     assert_eq!(count(&cluster, "beta"), "yes 2 of 3");
     assert_eq!(cluster.disks[&node("beta")].forced, None);
-    assert!(cluster.told("beta", EventKind::Quorum).iter().any(|text| text.contains("no longer forced")));
+    assert!(cluster.logged("beta", EventKind::Quorum).iter().any(|text| text.contains("no longer forced")));
 }
 
 #[test]
@@ -594,7 +594,7 @@ fn a_node_only_votes_from_now_on_once_it_runs_nothing() {
     let voting = file(THREE, &rest).replace("\"10.0.0.1\"]", "\"10.0.0.1\"]\nrole = \"arbiter\"");
     let ControlResponse::Refused { message, .. } = cluster.ask("beta", apply(&voting)) else { panic!() };
     assert!(message.contains("alpha cannot become a vote-only node: it may run web"), "{message}");
-    let standby = crate::cib::OverrideEdit::Node { node: node("alpha"), mode: Some(config::NodeMode::Standby) };
+    let standby = api::OverrideEdit::Node { node: node("alpha"), mode: Some(config::NodeMode::Standby) };
     cluster.ask("beta", ControlRequest::Override { edit: standby });
     cluster.pass(Duration::from_secs(10));
     let answer = cluster.ask("beta", apply(&voting));
@@ -612,7 +612,7 @@ fn a_probe_that_fails_before_there_is_quorum_is_no_failure() {
     cluster.answers.insert("check web".to_owned(), 1);
     cluster.join(&[&["alpha"]]);
     cluster.run();
-    assert!(!cluster.told("alpha", EventKind::Result).is_empty(), "it was probed");
+    assert!(!cluster.logged("alpha", EventKind::Result).is_empty(), "it was probed");
     cluster.answers.clear();
     cluster.join(&[THREE]);
     cluster.pass(Duration::from_secs(30));

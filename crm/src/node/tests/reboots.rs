@@ -2,9 +2,9 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, service};
-use crate::cib::{RebootStage, Reboots};
-use crate::control::{ControlRequest, ControlResponse, RebootAction};
-use crate::risk::RiskKind;
+use api::control::{ControlRequest, ControlResponse, RebootAction};
+use api::risk::RiskKind;
+use api::{RebootStage, Reboots};
 use std::time::Duration;
 
 const TWO: &[&str] = &["alpha", "beta"];

@@ -7,20 +7,20 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
-use crate::cib::{
-    ArbiterReply, Attribute, AttributeTarget, Author, Cib, CibChange, ForcedQuorum, JobChange, JobEnd, OverrideEdit,
-    RebootStage, RebootTurn, Reboots, RemoteChange, RemoteSession, Revocation, TicketEdit,
-};
-use crate::control::ControlRequest;
 use crate::controller::Controller;
 use crate::message::Message;
-use crate::node::{Input, Moment, NodeOptions};
-use crate::risk::{Risk, RiskKind};
+use crate::node::Input;
+use crate::shell::Moment;
+use api::control::{ControlRequest, Revocation};
+use api::risk::{Risk, RiskKind};
+use api::{
+    Attribute, AttributeTarget, Author, ForcedQuorum, JobEnd, OverrideEdit, RebootStage, RebootTurn, Reboots,
+    TicketEdit,
+};
+use cib::{ArbiterReply, Cib, CibChange, JobChange, RemoteChange, RemoteSession};
 use config::{AgentRef, DeviceId, JobId, NodeId, NodeMode, OperationName, TargetRole};
 use fencing::{DeviceCheck, UnfencingMode};
-use membership::{
-    Channel, Configuration, Delivery, FIRST_PROTOCOL, Guarantee, Incarnation, Release, RingId, Versions, View,
-};
+use membership::{Configuration, Delivery, FIRST_PROTOCOL, Incarnation, Release, RingId, Versions, View};
 use resource_agents::{Advice, AdvisedMonitor, Outcome};
 use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;
@@ -65,7 +65,7 @@ fn write_record(text: &str, inputs: &[Input]) -> String {
     for (number, input) in inputs.iter().enumerate() {
         match input {
             Input::View(view) => {
-                let members = view.members.iter().map(|(name, life)| format!(" {name}={}", life.0));
+                let members = view.members.iter().map(|(name, incarnation)| format!(" {name}={}", incarnation.0));
                 lines.push(format!("view {}{}", view.ring.number, members.collect::<String>()));
             }
             Input::Delivered(delivery) => lines.push(format!("{} {}", delivery.from, escape(&delivery.payload))),
@@ -82,7 +82,7 @@ fn write_record(text: &str, inputs: &[Input]) -> String {
 fn replay(record: &str, now: Instant) -> (String, Vec<String>) {
     let (first, lines) = record.split_once('\n').unwrap();
     let text = String::from_utf8(unescape(first.strip_prefix("file ").unwrap())).unwrap();
-    let cib = Cib::new(NodeOptions::first_durable(text)).unwrap();
+    let cib = Cib::new(cib::Durable::first(text)).unwrap();
     let release =
         Release { name: "0.1.0".to_owned(), protocol: Versions { oldest: FIRST_PROTOCOL, newest: FIRST_PROTOCOL } };
     let mut view: Option<View> = None;
@@ -90,15 +90,16 @@ fn replay(record: &str, now: Instant) -> (String, Vec<String>) {
     let (mut written, mut names) = (first.to_owned() + "\n", Vec::new());
     for (line, seq) in lines.lines().zip(1..) {
         let (word, rest) = line.split_once(' ').unwrap_or((line, ""));
-        let controller_of =
-            |life| Controller::new(node(ME), life, release.clone(), cib.clone(), Some(crate::node::Founding::Init));
+        let controller_of = |incarnation| {
+            Controller::new(node(ME), incarnation, release.clone(), cib.clone(), Some(api::Founding::Init))
+        };
         match word {
             "view" => {
                 let (number, members) = rest.split_once(' ').unwrap();
                 let members: BTreeMap<NodeId, Incarnation> = members
                     .split(' ')
                     .map(|member| member.split_once('=').unwrap())
-                    .map(|(name, life)| (node(name), Incarnation(life.parse().unwrap())))
+                    .map(|(name, incarnation)| (node(name), Incarnation(incarnation.parse().unwrap())))
                     .collect();
                 let representative = members.keys().next().unwrap().clone();
                 let ring = RingId { number: number.parse().unwrap(), representative };
@@ -128,8 +129,6 @@ fn replay(record: &str, now: Instant) -> (String, Vec<String>) {
                     from: node(from),
                     incarnation: view.members[&node(from)],
                     configuration: Configuration::Regular,
-                    channel: Channel::Cluster,
-                    guarantee: Guarantee::Agreed,
                     payload,
                 });
             }
@@ -194,7 +193,7 @@ fn record() -> String {
             edit(OverrideEdit::Move { resource: db.clone(), to: Some(alpha.clone()) }),
             edit(OverrideEdit::Move { resource: db.clone(), to: None }),
             edit(OverrideEdit::Ban { resource: db.clone(), node: node("gamma"), banned: true }),
-            ControlRequest::SetAttribute { attribute: attribute(AttributeTarget::Life { node: alpha.clone() }) },
+            ControlRequest::SetAttribute { attribute: attribute(AttributeTarget::Transient { node: alpha.clone() }) },
             ControlRequest::SetPrivateAttribute {
                 node: alpha.clone(),
                 name: "p".to_owned(),
@@ -205,6 +204,7 @@ fn record() -> String {
             ControlRequest::Revoke(Revocation { node: alpha, certificate: format!("sha256:{}", "7f".repeat(32)) }),
             ControlRequest::Upgrade { dry_run: false },
             ControlRequest::CheckHosts { text: file(THREE, &service("new")) },
+            ControlRequest::MissedIncidents,
             // The file without `db` deletes its history.
             ControlRequest::apply(file(THREE, &service("web")), None),
         ]

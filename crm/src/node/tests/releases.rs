@@ -2,8 +2,8 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, service};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
 use membership::{FIRST_PROTOCOL, Release, Versions};
 use std::time::Duration;
 
@@ -113,7 +113,7 @@ fn a_daemon_restarts_while_its_services_run() {
         // Longer than the token timeout: a node that has crashed would be fenced now.
         cluster.pass(Duration::from_secs(10));
         assert!(cluster.replies.is_empty() && cluster.fenced.is_empty(), "{:?}", cluster.replies);
-        assert!(cluster.told(rest[0], EventKind::Lost).is_empty(), "a planned restart is not a failure");
+        assert!(cluster.logged(rest[0], EventKind::Lost).is_empty(), "a planned restart is not a failure");
         let busy = ControlRequest::RestartDaemon { node: node(other) };
         assert!(refusal(cluster.ask(other, busy)).contains(&format!("the daemon of {place} is restarting")));
         cluster.boot(&place);

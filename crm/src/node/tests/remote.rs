@@ -2,14 +2,16 @@
 
 use super::THREE;
 use super::cluster::{Cluster, Running, file, node, resource, service};
-use crate::cib::{Attribute, AttributeTarget, CibChange, OverrideEdit, RemoteSession};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
 use crate::message::Message;
-use crate::node::{ClientId, Effect, Input, InvocationKey, RemoteEvent, StopKind};
+use crate::node::{Effect, Input, InvocationKey, RemoteEvent};
 use crate::remote::{FromRemote, RemoteEffect, RemoteInput, RemoteNode, RemoteOptions, ToRemote};
-use crate::summary::NodeCondition;
+use crate::shell::{ClientId, StopKind};
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
+use api::summary::NodeCondition;
+use api::{Attribute, AttributeTarget, OverrideEdit};
 use bytes::Bytes;
+use cib::{CibChange, RemoteSession};
 use config::{NodeId, OperationName, TargetRole};
 use membership::{Incarnation, Release};
 use resource_agents::{ExecutorOptions, Exit};
@@ -359,7 +361,7 @@ fn a_member_without_quorum_cannot_stop_the_services_of_a_remote_node() {
 fn services_continue_while_all_members_are_off_and_their_attributes_survive_each_member() {
     let mut cluster = with_far();
     let attribute = Attribute {
-        subject: AttributeTarget::Life { node: node("far") },
+        subject: AttributeTarget::Transient { node: node("far") },
         name: "master-web".to_owned(),
         value: Some("10".to_owned()),
     };
@@ -446,7 +448,7 @@ fn programs_on_a_remote_node_see_the_status_and_change_only_their_own_node() {
     let refused = ask(ControlRequest::Fence { node: node("alpha"), purpose: Default::default() });
     assert!(matches!(refused, ControlResponse::Refused { .. }), "{refused:?}");
     assert!(matches!(ask(ControlRequest::Config), ControlResponse::Refused { .. }));
-    assert!(cluster.told("alpha", EventKind::FencingRequested).is_empty());
+    assert!(cluster.logged("alpha", EventKind::FencingRequested).is_empty());
 }
 
 #[test]
@@ -494,8 +496,8 @@ fn a_job_runs_once_on_a_remote_node_although_a_member_fails() {
     cluster.ask("beta", ControlRequest::Restart { resource: resource("web") });
     cluster.run();
     assert_eq!(runs(&cluster), 0, "{}", cluster.last_events(40));
-    let told = cluster.last_events(40);
-    assert!(told.contains("killed because web stopped on far"), "{told}");
+    let logged = cluster.last_events(40);
+    assert!(logged.contains("killed because web stopped on far"), "{logged}");
 }
 
 #[test]
@@ -532,7 +534,7 @@ fn a_remote_node_that_returns_before_the_request_to_fence_it_is_not_fenced() {
     cluster.connect_remote_nodes();
     cluster.say("alpha", &request);
     cluster.pass(Duration::from_secs(30));
-    assert!(cluster.told("beta", EventKind::FencingRequested).is_empty(), "{}", cluster.last_events(40));
+    assert!(cluster.logged("beta", EventKind::FencingRequested).is_empty(), "{}", cluster.last_events(40));
     assert_eq!(cluster.place("web").as_deref(), Some("far"));
 }
 
@@ -561,7 +563,8 @@ fn a_remote_node_runs_the_orders_of_forced_quorum_in_a_view_with_an_old_number()
     ["alpha", "beta"].into_iter().for_each(|name| cluster.power_off(name));
     cluster.ask("gamma", super::quorum::force(&["alpha", "beta"], false));
     cluster.pass(Duration::from_secs(10));
-    let found = ["db", "web"].map(|name| cluster.nodes[&node("gamma")].cib().active_nodes(&resource(name)));
+    let found =
+        ["db", "web"].map(|name| cluster.nodes[&node("gamma")].cib().status.nodes.active_nodes(&resource(name)));
     let places = ["db", "web"].map(|name| cluster.place(name).iter().map(|it| node(it)).collect::<Vec<_>>());
     assert!(found == places && found.iter().all(|it| it.len() == 1), "{}", cluster.last_events(40));
 }

@@ -2,8 +2,8 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
 use std::time::Duration;
 
 fn apply(cluster: &mut Cluster, rest: &str) {
@@ -154,8 +154,8 @@ fn a_removed_clone_stops_with_the_options_of_its_old_file() {
         assert!(cluster.running.is_empty(), "{:?}", cluster.running);
         let (_, stop) = cluster.calls.iter().find(|(call, _)| call.starts_with("stop many")).expect("it was stopped");
         for (name, value) in expected {
-            let told = stop.get(&format!("OCF_RESKEY_CRM_meta_{name}")).map(String::as_str);
-            assert_eq!(told, Some(*value), "{name}: {stop:#?}");
+            let found = stop.get(&format!("OCF_RESKEY_CRM_meta_{name}")).map(String::as_str);
+            assert_eq!(found, Some(*value), "{name}: {stop:#?}");
         }
     }
 }
@@ -168,8 +168,8 @@ fn the_agent_recognises_a_surplus_instance() {
     cluster.run();
     let (call, stop) = cluster.calls.iter().find(|(call, _)| call.starts_with("stop many")).expect("it was stopped");
     for (name, value) in [("globally_unique", "true"), ("clone", "3")] {
-        let told = stop.get(&format!("OCF_RESKEY_CRM_meta_{name}")).map(String::as_str);
-        assert_eq!(told, Some(value), "{name} of {call}: {stop:#?}");
+        let found = stop.get(&format!("OCF_RESKEY_CRM_meta_{name}")).map(String::as_str);
+        assert_eq!(found, Some(value), "{name} of {call}: {stop:#?}");
     }
 }
 
@@ -221,7 +221,7 @@ fn a_resource_whose_instances_get_other_names_stops_before_the_new_ones_start() 
         apply(&mut cluster, new);
         cluster.pass(Duration::from_secs(30));
         assert_eq!(cluster.running.len(), instances, "{new}: {:?}\n{}", cluster.running, cluster.last_events(30));
-        let alerts = cluster.told("alpha", EventKind::Alert);
+        let alerts = cluster.logged("alpha", EventKind::Alert);
         assert!(!alerts.iter().any(|text| text.contains("bug") || text.contains("only run once")), "{alerts:?}");
     }
 }
@@ -243,8 +243,8 @@ fn an_unmanaged_resource_keeps_running_outside_the_cluster() {
         else {
             panic!("no plan")
         };
-        let says = format!("{name} is unmanaged: it keeps running on {place}, outside the cluster");
-        assert!(differences.contains(&says), "{differences:?}");
+        let message = format!("{name} is unmanaged: it keeps running on {place}, outside the cluster");
+        assert!(differences.contains(&message), "{differences:?}");
         assert!(preview.actions.iter().all(|action| !action.what.contains(&format!("stop {name}"))), "{preview:?}");
         apply(&mut cluster, &new);
         cluster.pass(Duration::from_secs(30));

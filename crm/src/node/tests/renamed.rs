@@ -3,9 +3,9 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
-use crate::cib::{Attribute, AttributeTarget, OverrideEdit};
-use crate::control::{ControlRequest, ControlResponse, PreviewCommand};
-use crate::event::EventKind;
+use api::control::{ControlRequest, ControlResponse, PreviewCommand};
+use api::event::EventKind;
+use api::{Attribute, AttributeTarget, OverrideEdit};
 use config::TargetRole;
 use std::time::Duration;
 
@@ -17,14 +17,14 @@ fn apply(cluster: &mut Cluster, rest: &str) {
 
 /// Returns the orders since `events` was cleared.
 fn orders(cluster: &Cluster) -> Vec<String> {
-    let told = cluster.events.iter().filter(|(_, event)| event.kind == EventKind::Ordered);
-    told.map(|(_, event)| event.text.clone()).collect()
+    let logged = cluster.events.iter().filter(|(_, event)| event.kind == EventKind::Ordered);
+    logged.map(|(_, event)| event.text.clone()).collect()
 }
 
 /// Returns the nodes on which the cluster believes that a resource runs.
 fn believed(cluster: &Cluster, name: &str) -> Vec<String> {
     let cib = cluster.nodes[&node("beta")].cib();
-    cib.active_nodes(&resource(name)).iter().map(ToString::to_string).collect()
+    cib.status.nodes.active_nodes(&resource(name)).iter().map(ToString::to_string).collect()
 }
 
 const GROUP: &str = "[groups.g]\nmembers = [\"disk\", \"db\"]\n";
@@ -182,7 +182,7 @@ fn a_promoted_instance_stays_promoted_and_keeps_its_score() {
     let promotable = format!("{CLONE}promotable = true\n");
     let mut cluster = Cluster::started(THREE, &promotable);
     let set_score = |cluster: &mut Cluster, name: &str, score: &str| {
-        let subject = AttributeTarget::Life { node: node(name) };
+        let subject = AttributeTarget::Transient { node: node(name) };
         let attribute = Attribute { subject, name: "master-many".to_owned(), value: Some(score.to_owned()) };
         cluster.ask(name, ControlRequest::SetAttribute { attribute });
         cluster.pass(Duration::from_secs(30));

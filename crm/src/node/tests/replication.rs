@@ -3,10 +3,10 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, service};
-use crate::cib::{OverrideEdit, TicketEdit};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
 use crate::node::Input;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
+use api::{OverrideEdit, TicketEdit};
 use std::time::Duration;
 
 const TWO: &[&str] = &["alpha", "beta"];
@@ -44,7 +44,7 @@ fn nothing_starts_on_a_node_until_a_quorum_has_stored_its_return() {
     cluster.join(&[THREE]);
     cluster.run();
     assert_eq!(cluster.place("web"), None);
-    assert_ne!(cluster.summary("alpha").activity, crate::summary::ClusterActivity::Idle);
+    assert_ne!(cluster.summary("alpha").activity, api::summary::ClusterActivity::Idle);
     cluster.slow_disks.remove(&node("beta"));
     cluster.run();
     assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
@@ -131,7 +131,7 @@ fn forced_quorum_switches_off_all_other_nodes_before_it_starts_anything() {
         .request("alpha", ControlRequest::ForceQuorum { given_up: [node("beta"), node("gamma")].into(), fence: true });
     cluster.run();
     assert_eq!((cluster.fenced.len(), cluster.place("web").as_deref()), (2, Some("alpha")));
-    let mut fencings = cluster.nodes[&node("alpha")].cib().fencings();
+    let mut fencings = cluster.nodes[&node("alpha")].cib().fencing().fencings();
     assert!(fencings.all(|entry| entry.action == config::FencingAction::Off));
 }
 
@@ -165,7 +165,7 @@ fn after_forced_quorum_a_node_that_has_booted_does_not_trust_the_evidence_of_its
     cluster.join(&[&FIVE[..2]]);
     cluster.pass(Duration::from_secs(5));
     assert_eq!((cluster.place("web"), cluster.fenced.len()), (None, 0), "they may be booting to join");
-    assert!(cluster.told("beta", EventKind::Alert).iter().any(|text| text.contains("omega must be fenced")));
+    assert!(cluster.logged("beta", EventKind::Alert).iter().any(|text| text.contains("omega must be fenced")));
     cluster.pass(Duration::from_secs(60));
     assert_eq!((cluster.place("web").as_deref(), cluster.fenced.len()), (Some("alpha"), 3));
 }
@@ -175,7 +175,7 @@ fn after_forced_quorum_the_boot_of_a_remote_node_ends_the_evidence() {
     let mut cluster = Cluster::new(THREE, &file(THREE, &(super::remote::far() + &web_on("alpha"))));
     cluster.boot_remote("far");
     let mut cluster = force_in(cluster, THREE, 1);
-    let in_doubt = |cluster: &Cluster| cluster.nodes[&node("alpha")].cib().nodes_in_doubt().len();
+    let in_doubt = |cluster: &Cluster| cluster.nodes[&node("alpha")].cib().cluster().nodes_in_doubt().len();
     cluster.kill_remote("far", false);
     cluster.boot_remote("far");
     cluster.pass(Duration::from_secs(1));
@@ -194,7 +194,7 @@ fn the_evidence_of_forced_quorum_stays_if_the_others_cannot_have_quorum() {
         reboot(&mut cluster, returning);
         cluster.join(&[&names[..if returning == "alpha" { 2 } else { 3 }]]);
         cluster.run();
-        assert!(cluster.nodes[&node("beta")].cib().nodes_in_doubt().is_empty(), "{returning} has returned");
+        assert!(cluster.nodes[&node("beta")].cib().cluster().nodes_in_doubt().is_empty(), "{returning} has returned");
     }
 }
 
@@ -315,7 +315,7 @@ fn the_vote_of_an_old_disk_does_not_count_where_a_peer_knows_better() {
     cluster.join(&[&["beta", "gamma"]]);
     cluster.run();
     assert!(!is_quorate(&cluster, "gamma"));
-    assert!(cluster.told("gamma", EventKind::Alert).iter().any(|text| text.contains("beta has an old disk")));
+    assert!(cluster.logged("gamma", EventKind::Alert).iter().any(|text| text.contains("beta has an old disk")));
     cluster.join(&[THREE]);
     cluster.run();
     assert!(cluster.disks.values().all(|disk| disk.text.ends_with("# third\n")));

@@ -3,9 +3,9 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
-use crate::cib::{Attribute, AttributeTarget, OverrideEdit};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
+use api::{Attribute, AttributeTarget, OverrideEdit};
 use config::NodeMode;
 use std::time::Duration;
 
@@ -22,7 +22,7 @@ const CONNECTED: &str = "[[location]]\nresource = \"web\"\nrule = \"not_defined 
                          score = \"never\"\n";
 
 fn set_attribute(cluster: &mut Cluster, name: &str, attribute: &str, value: Option<&str>) {
-    let subject = AttributeTarget::Life { node: node(name) };
+    let subject = AttributeTarget::Transient { node: node(name) };
     let attribute = Attribute { subject, name: attribute.to_owned(), value: value.map(str::to_owned) };
     let answer = cluster.ask(name, ControlRequest::SetAttribute { attribute });
     assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
@@ -59,8 +59,8 @@ fn restart_daemons(cluster: &mut Cluster, names: &[&str]) {
 
 /// Returns the orders since `events` was cleared that interrupt or start a service.
 fn changes(cluster: &Cluster) -> Vec<String> {
-    let told = cluster.events.iter().filter(|(_, event)| event.kind == EventKind::Ordered);
-    let texts = told.map(|(_, event)| event.text.clone());
+    let logged = cluster.events.iter().filter(|(_, event)| event.kind == EventKind::Ordered);
+    let texts = logged.map(|(_, event)| event.text.clone());
     texts.filter(|text| !text.starts_with("probe") && !text.starts_with("monitor")).collect()
 }
 
@@ -89,7 +89,7 @@ fn a_promoted_instance_stays_promoted_when_its_daemon_restarts() {
     let mut cluster = database();
     restart_daemons(&mut cluster, &["alpha"]);
     expect_no_change(&mut cluster);
-    assert!(cluster.told("beta", EventKind::Ordered).iter().any(|text| text.starts_with("probe many")));
+    assert!(cluster.logged("beta", EventKind::Ordered).iter().any(|text| text.starts_with("probe many")));
     assert_eq!(attribute(&cluster, "alpha", "master-many").as_deref(), Some("100"));
 }
 
@@ -251,5 +251,5 @@ fn a_node_that_left_without_services_forgets_its_attributes() {
     set_attribute(&mut cluster, &place, "pingd", Some("100"));
     cluster.step(&node(&place), crate::node::Input::Shutdown);
     cluster.pass(Duration::from_secs(5));
-    assert_eq!(cluster.remembered[&node(&place)], crate::cib::LastKnown::default());
+    assert_eq!(cluster.remembered[&node(&place)], cib::LastKnown::default());
 }

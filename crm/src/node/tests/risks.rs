@@ -2,11 +2,11 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
-use crate::cib::OverrideEdit;
-use crate::control::ControlRequest;
-use crate::event::EventKind;
 use crate::node::Input;
-use crate::risk::{HostProblem, ProblemKind, RiskKind};
+use api::OverrideEdit;
+use api::control::ControlRequest;
+use api::event::EventKind;
+use api::risk::{HostProblem, ProblemKind, RiskKind};
 use config::NodeMode;
 use std::time::Duration;
 
@@ -26,14 +26,14 @@ fn a_full_disk_is_shown_by_every_member_until_there_is_room() {
     for name in THREE {
         let [disk] = &shown(&mut cluster, name, RiskKind::Disk)[..] else { panic!("{name} does not show one disk") };
         assert!(disk.contains("beta cannot write its state: No space left on device"), "{disk}");
-        assert!(cluster.told(name, EventKind::Alert).iter().any(|text| text == disk), "{name} did not announce it");
+        assert!(cluster.logged(name, EventKind::Alert).iter().any(|text| text == disk), "{name} did not announce it");
     }
     cluster.step(&node("beta"), Input::Stored(generation));
     cluster.settle();
     cluster.pass(Duration::from_secs(2));
     for name in THREE {
         assert_eq!(shown(&mut cluster, name, RiskKind::Disk), Vec::<String>::new(), "{name}");
-        let ended = cluster.told(name, EventKind::Configuration);
+        let ended = cluster.logged(name, EventKind::Configuration);
         assert!(ended.iter().any(|text| text.starts_with("resolved: beta cannot write")), "{name}: {ended:?}");
     }
 }
@@ -182,6 +182,6 @@ fn constraints_that_cannot_be_applied_are_a_risk_on_every_member() {
     for name in THREE {
         let [risk] = &shown(&mut cluster, name, RiskKind::Configuration)[..] else { panic!("{name} shows one risk") };
         assert!(risk.contains("remove one of their order constraints"), "{risk}");
-        assert!(cluster.told(name, EventKind::Alert).iter().any(|text| text == risk), "{name} did not announce it");
+        assert!(cluster.logged(name, EventKind::Alert).iter().any(|text| text == risk), "{name} did not announce it");
     }
 }

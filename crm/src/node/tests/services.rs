@@ -2,10 +2,11 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
-use crate::cib::{NodeState, OverrideEdit};
-use crate::control::{ControlRequest, ControlResponse, Refusal};
-use crate::event::EventKind;
-use crate::summary::{ClusterActivity, ResourceCondition};
+use api::OverrideEdit;
+use api::control::{ControlRequest, ControlResponse, Refusal};
+use api::event::EventKind;
+use api::summary::{ClusterActivity, ResourceCondition};
+use cib::NodeState;
 use config::{NodeId, NodeMode, TargetRole};
 use std::time::Duration;
 
@@ -83,8 +84,8 @@ fn a_lost_nodes_service_starts_elsewhere_only_after_it_was_fenced() {
     cluster.pass(Duration::from_secs(120));
     assert_eq!(cluster.fenced, [node(&place)]);
     assert!(cluster.place("web").is_some_and(|now| now != place));
-    assert_eq!(cluster.told(rest[0], EventKind::FencingFailed).len(), 2);
-    assert_eq!(cluster.told(rest[0], EventKind::Fenced).len(), 1);
+    assert_eq!(cluster.logged(rest[0], EventKind::FencingFailed).len(), 2);
+    assert_eq!(cluster.logged(rest[0], EventKind::Fenced).len(), 1);
 }
 
 #[test]
@@ -139,15 +140,15 @@ fn an_order_of_an_older_view_is_not_carried_out() {
     let mut cluster = Cluster::new(THREE, &file(THREE, &service("web")));
     cluster.join(&[THREE]);
     // Stop when the orders of the probes are sent, but not delivered.
-    while cluster.told("alpha", EventKind::Plan).is_empty() {
+    while cluster.logged("alpha", EventKind::Plan).is_empty() {
         assert!(cluster.deliver());
     }
     cluster.join_keeping_words(THREE);
-    let before = cluster.told("beta", EventKind::Ordered).len();
+    let before = cluster.logged("beta", EventKind::Ordered).len();
     assert_eq!(before, 0);
     cluster.pass(Duration::from_secs(30));
     assert!(cluster.place("web").is_some(), "the orders of the new view are run");
-    let orders: Vec<_> = cluster.told("beta", EventKind::Ordered);
+    let orders: Vec<_> = cluster.logged("beta", EventKind::Ordered);
     assert_eq!(orders.iter().filter(|text| text.contains("probe web on beta")).count(), 1, "{orders:?}");
 }
 
@@ -161,7 +162,7 @@ fn a_restarted_daemon_finds_its_services_running_and_nothing_moves() {
     cluster.pass(Duration::from_secs(30));
     assert_eq!(cluster.place("web"), Some(place.clone()));
     assert!(cluster.fenced.is_empty());
-    let starts = cluster.told("alpha", EventKind::Ordered).iter().filter(|text| text.starts_with("start")).count();
+    let starts = cluster.logged("alpha", EventKind::Ordered).iter().filter(|text| text.starts_with("start")).count();
     assert_eq!(starts, 1);
 }
 
@@ -239,8 +240,8 @@ fn a_daemon_that_is_back_at_once_finds_its_services_as_it_left_them() {
     let mut cluster = started();
     let place = cluster.place("web").unwrap();
     let orders = |cluster: &Cluster| {
-        let told = others(&place).into_iter().flat_map(|name| cluster.told(name, EventKind::Ordered));
-        told.filter(|text| text.starts_with("start web") || text.starts_with("stop web")).count()
+        let logged = others(&place).into_iter().flat_map(|name| cluster.logged(name, EventKind::Ordered));
+        logged.filter(|text| text.starts_with("start web") || text.starts_with("stop web")).count()
     };
     let before = orders(&cluster);
     daemon_dies(&mut cluster, &place);
@@ -352,7 +353,7 @@ fn a_service_stops_with_its_first_parameters_and_those_of_the_stop() {
 fn a_restart_stops_and_starts_once() {
     let mut cluster = started();
     let count = |cluster: &Cluster, word: &str| {
-        cluster.told("alpha", EventKind::Ordered).iter().filter(|text| text.starts_with(word)).count()
+        cluster.logged("alpha", EventKind::Ordered).iter().filter(|text| text.starts_with(word)).count()
     };
     assert!(matches!(
         cluster.ask("beta", ControlRequest::Restart { resource: resource("web") }),
@@ -385,7 +386,7 @@ fn back_from_a_fencing_that_was_none(reaction: &str) -> (Cluster, String) {
 #[test]
 fn a_node_that_was_fenced_and_still_runs_does_as_it_is_told() {
     let (mut cluster, place) = back_from_a_fencing_that_was_none("stop");
-    assert!(cluster.told(&place, EventKind::Alert).iter().any(|text| text.contains("is not reliable")));
+    assert!(cluster.logged(&place, EventKind::Alert).iter().any(|text| text.contains("is not reliable")));
     cluster.pass(Duration::from_secs(5));
     assert!(cluster.place("web").is_some(), "once");
     assert_eq!(cluster.nodes.len(), 3);
@@ -505,7 +506,7 @@ fn a_probe_that_fails_on_another_node_does_not_interrupt_a_service() {
     let mut cluster = unable_on_beta("");
     cluster.join(&[THREE]);
     cluster.pass(Duration::from_secs(60));
-    let ordered = cluster.told("alpha", EventKind::Ordered);
+    let ordered = cluster.logged("alpha", EventKind::Ordered);
     assert_eq!(ordered, ["probe web on beta", "stop web on beta"], "it may run there");
     assert_eq!((cluster.place("web").as_deref(), cluster.fenced.len()), (Some("alpha"), 0));
     let failures = cluster.summary("gamma").failures;
@@ -519,7 +520,7 @@ fn a_node_that_cannot_say_whether_a_service_runs_is_fenced_and_the_service_goes_
     cluster.join(&[THREE]);
     cluster.pass_with_losses(Duration::from_secs(60));
     assert_eq!((cluster.place("web").as_deref(), &*cluster.fenced), (Some("alpha"), &[node("beta")][..]));
-    assert_eq!(cluster.told("alpha", EventKind::Ordered), ["probe web on beta", "stop web on beta"]);
+    assert_eq!(cluster.logged("alpha", EventKind::Ordered), ["probe web on beta", "stop web on beta"]);
 }
 
 #[test]

@@ -2,8 +2,8 @@
 
 use super::THREE;
 use super::cluster::{Cluster, node, service};
-use crate::cib::{OverrideEdit, TicketEdit};
-use crate::control::{ControlRequest, ControlResponse, Refusal};
+use api::control::{ControlRequest, ControlResponse, Refusal};
+use api::{OverrideEdit, TicketEdit};
 use std::time::Duration;
 
 fn ticket_edit(ticket: &str, edit: TicketEdit) -> OverrideEdit {
@@ -152,7 +152,7 @@ fn a_site_that_stopped_as_a_whole_has_no_ticket_until_it_is_granted_again() {
     cluster.pass(Duration::from_secs(60));
     assert!(cluster.place("web").is_none() && cluster.place("free").is_some());
     assert!(
-        cluster.told("alpha", crate::event::EventKind::Alert).iter().any(|text| text.contains("ticket grant here"))
+        cluster.logged("alpha", api::event::EventKind::Alert).iter().any(|text| text.contains("ticket grant here"))
     );
     assert!(matches!(say(&mut cluster, "here", TicketEdit::Activate), ControlResponse::Refused { .. }));
     assert!(changed(&say(&mut cluster, "here", TicketEdit::Grant)));

@@ -2,10 +2,10 @@
 
 use super::THREE;
 use super::cluster::{Cluster, node, resource, service};
-use crate::cib::{Attribute, AttributeTarget, OverrideEdit};
-use crate::control::{ControlRequest, ControlResponse};
-use crate::event::EventKind;
-use crate::summary::ClusterActivity;
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
+use api::summary::ClusterActivity;
+use api::{Attribute, AttributeTarget, OverrideEdit};
 use config::{NodeMode, TargetRole};
 use std::time::Duration;
 
@@ -32,7 +32,7 @@ fn send(cluster: &mut Cluster, from: &str, to: Option<&str>) {
 
 /// Sets an attribute as an agent does during an operation. This drops the transition.
 fn note(cluster: &mut Cluster, name: &str, attribute: &str, value: &str) {
-    let subject = AttributeTarget::Life { node: node(name) };
+    let subject = AttributeTarget::Transient { node: node(name) };
     let attribute = Attribute { subject, name: attribute.to_owned(), value: Some(value.to_owned()) };
     let answer = cluster.ask(name, ControlRequest::SetAttribute { attribute });
     assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
@@ -298,11 +298,11 @@ fn a_machine_is_sent_back_only_after_its_stop_where_it_came_from() {
     cluster.hanging.clear();
     rest(&mut cluster, "alpha");
     assert_eq!(cluster.place("vm").as_deref(), Some(here.as_str()), "{}", cluster.last_events(60));
-    let told = cluster.told("alpha", EventKind::Result);
+    let logged = cluster.logged("alpha", EventKind::Result);
     let orders = |what: String| {
         let events = cluster.events.iter().filter(|(name, _)| name.as_str() == "alpha");
         let found: Vec<_> = events.enumerate().filter(|(_, (_, event))| event.text.starts_with(&what)).collect();
-        found.first().map(|(at, _)| *at).unwrap_or_else(|| panic!("{what}: {told:?}"))
+        found.first().map(|(at, _)| *at).unwrap_or_else(|| panic!("{what}: {logged:?}"))
     };
     let stopped = orders(format!("stop vm on {here}: ok"));
     assert!(stopped < orders(format!("migrate vm away from {there}")), "{}", cluster.last_events(80));
@@ -327,7 +327,7 @@ fn a_machine_that_is_found_at_both_ends_after_it_was_sent_is_brought_down_to_one
         rest(&mut cluster, &here);
         assert!(cluster.place("vm").is_some(), "once");
         assert!(cluster.fenced.is_empty());
-        let alerts = cluster.told("alpha", EventKind::Alert);
+        let alerts = cluster.logged("alpha", EventKind::Alert);
         assert!(!alerts.iter().any(|alert| alert.contains("unsafe")), "{alerts:?}");
     }
 }
@@ -372,9 +372,12 @@ fn members_of_a_clone_are_told_although_an_agent_noted_something_while_it_starte
     assert_eq!(cluster.promoted.len(), 1);
     for (step, nodes) in [("start", "alpha beta gamma"), ("promote", "beta")] {
         for name in THREE {
-            let told = format!("post {step} on {name}");
-            let told: Vec<&String> = cluster.notified.iter().filter(|(it, _)| *it == told).map(|(_, of)| of).collect();
-            let [of] = told.as_slice() else { panic!("post {step} on {name}: {told:?} of {:#?}", cluster.notified) };
+            let logged = format!("post {step} on {name}");
+            let logged: Vec<&String> =
+                cluster.notified.iter().filter(|(it, _)| *it == logged).map(|(_, of)| of).collect();
+            let [of] = logged.as_slice() else {
+                panic!("post {step} on {name}: {logged:?} of {:#?}", cluster.notified)
+            };
             let mut of: Vec<&str> = of.split(' ').collect();
             of.sort_unstable();
             assert_eq!(of.join(" "), nodes, "post {step} on {name}");

@@ -1,7 +1,7 @@
 //! Tests for unfencing in a whole cluster.
 
 use super::cluster::{Cluster, file, node, service};
-use crate::event::EventKind;
+use api::event::EventKind;
 use std::time::Duration;
 
 const THREE: &[&str] = &["alpha", "beta", "gamma"];
@@ -39,7 +39,7 @@ fn a_restart_of_the_daemon_does_not_close_the_port() {
         cluster.boot("gamma");
         cluster.join(&[THREE]);
         cluster.pass(Duration::from_secs(30));
-        cluster.told("alpha", EventKind::Ordered).iter().filter(|text| text.starts_with("stop web")).count()
+        cluster.logged("alpha", EventKind::Ordered).iter().filter(|text| text.starts_with("stop web")).count()
     };
     assert_eq!(restart(&mut cluster, Duration::from_millis(200)), 0, "{}", cluster.last_events(60));
 }
@@ -55,7 +55,7 @@ fn nobody_waits_for_a_node_whose_device_refuses() {
     let is_reported =
         |text: &str| text.contains("unfencing of gamma failed") && text.contains("the port does not open");
     assert!(risks.iter().any(|risk| is_reported(&risk.text)), "{risks:?}");
-    assert!(cluster.told("alpha", EventKind::Alert).iter().any(|text| text.contains("unfencing of gamma failed")));
+    assert!(cluster.logged("alpha", EventKind::Alert).iter().any(|text| text.contains("unfencing of gamma failed")));
     cluster.failing.clear();
     cluster.pass(Duration::from_secs(60));
     assert_eq!(cluster.place("web").as_deref(), Some("gamma"), "{}", cluster.last_events(40));

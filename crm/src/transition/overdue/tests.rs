@@ -1,7 +1,7 @@
 //! Tests with nodes that do not report results.
 
 use super::*;
-use crate::cib::tests::{cib, start};
+use crate::examples::{cib, start};
 use config::OperationName;
 use resource_agents::Operation;
 

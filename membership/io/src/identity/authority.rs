@@ -208,7 +208,7 @@ impl Authority {
         self.issue_valid_for(node, role, NODE_VALIDITY)
     }
 
-    /// Like [`Authority::issue_as`], but the certificate expires after `life`.
+    /// Like [`Authority::issue_as`], but the certificate expires after `validity`.
     ///
     /// # Errors
     /// [`IdentityError::Make`] if the system cannot provide random data.
@@ -216,9 +216,9 @@ impl Authority {
         &self,
         node: &NodeId,
         role: CertificateRole,
-        life: Duration,
+        validity: Duration,
     ) -> Result<NodeKeys, IdentityError> {
-        self.create_keys(node, role, SystemTime::now() - CLOCK_TOLERANCE..SystemTime::now() + life)
+        self.create_keys(node, role, SystemTime::now() - CLOCK_TOLERANCE..SystemTime::now() + validity)
     }
 
     /// Like [`Authority::issue`], but valid between these times.

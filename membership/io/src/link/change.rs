@@ -40,7 +40,7 @@ impl Links {
         (self.options.token, self.options.mtu, self.options.mode) = (to.token, to.mtu, to.mode);
         self.options.versions = to.versions;
         if before != (to.token, to.mtu) {
-            self.told_too_big = false;
+            self.logged_too_big = false;
             self.use_setup(setup);
         }
         for peer in self.peers.names().iter().filter(|peer| !to.peers.contains(*peer)) {
@@ -145,7 +145,7 @@ impl Links {
             self.close(now, handle, code::REFUSED, &reason);
         }
         self.remove_links(now, name, 0);
-        if self.peers.remove(name).is_some_and(|peer| peer.life.is_some()) {
+        if self.peers.remove(name).is_some_and(|peer| peer.incarnation.is_some()) {
             self.arrivals.push_back(Arrival::Down(name.clone()));
         }
     }

@@ -6,12 +6,12 @@ use super::*;
 impl Links {
     /// Checks all links if a check is due. To save wake-ups, a check may be up to one interval late.
     pub(super) fn check_paths(&mut self, now: Instant) {
-        if now < self.next_look {
+        if now < self.next_check {
             return;
         }
         // If the check is much later, this node was paused.
-        let slept = now > self.next_look + self.pace.look + self.pace.doubt;
-        self.next_look = now + self.pace.look;
+        let slept = now > self.next_check + self.pace.look + self.pace.doubt;
+        self.next_check = now + self.pace.look;
         for name in self.peers.names() {
             let links = self.peers.get(&name).map_or(0, |peer| peer.paths.len());
             for link in 0..links {
@@ -107,7 +107,7 @@ impl Links {
                 let Some(address) = path.link.and_then(|handle| self.connections.get(handle)).map(|c| c.remote) else {
                     return;
                 };
-                let incarnation = peer.life.unwrap_or(Incarnation(0));
+                let incarnation = peer.incarnation.unwrap_or(Incarnation(0));
                 let event = LinkEvent::Up { peer: name.clone(), incarnation, link, address };
                 self.arrivals.push_back(Arrival::Event(event));
                 return;

@@ -44,12 +44,12 @@ pub(super) enum DialState {
 pub(super) struct DialHistory {
     pause: Duration,
     next_address: usize,
-    told: bool,
+    is_logged: bool,
 }
 
 impl DialHistory {
     pub(super) fn new() -> DialHistory {
-        DialHistory { pause: FIRST_PAUSE, next_address: 0, told: false }
+        DialHistory { pause: FIRST_PAUSE, next_address: 0, is_logged: false }
     }
 
     fn next_pause(&mut self, longest: Duration) -> Duration {
@@ -127,10 +127,10 @@ impl Links {
     /// Asks the peer to dial this node.
     fn send_knock(&mut self, now: Instant, name: &NodeId, link: usize) {
         let Some(path) = self.peers.path_mut(name, link) else { return };
-        path.dial = DialState::Asking { next: now + path.patience.next_pause(KNOCK_PAUSE) };
+        path.dial = DialState::Asking { next: now + path.time_limit.next_pause(KNOCK_PAUSE) };
         let addresses = path.addresses.clone();
-        let unheard = path.patience.pause >= REFUSED_PAUSE && !path.patience.told;
-        path.patience.told |= unheard;
+        let unheard = path.time_limit.pause >= REFUSED_PAUSE && !path.time_limit.is_logged;
+        path.time_limit.is_logged |= unheard;
         if let Some(address) = addresses.first().copied().filter(|_| unheard) {
             let reason = "it does not connect: check that it runs and that its cluster file has this node".to_owned();
             let event = LinkEvent::Unreachable { peer: name.clone(), link, address, reason };
@@ -211,7 +211,7 @@ impl Links {
             path.dial = DialState::Waiting { until: now };
             return;
         }
-        let usual = path.addresses[path.patience.next_address % path.addresses.len()];
+        let usual = path.addresses[path.time_limit.next_address % path.addresses.len()];
         let address = path.heard_of.take().unwrap_or(usual);
         let Some(socket) = self.sockets.find_towards(link, &address) else {
             return self.handle_unanswered(
@@ -267,10 +267,10 @@ impl Links {
         self.peers.schedule_retry(now, name, link, if used.is_some() { REFUSED_PAUSE } else { SILENT_PAUSE });
         let Some(path) = self.peers.path_mut(name, link) else { return };
         let silent = path.link.is_some() && used.is_none();
-        if path.patience.told || silent || path.patience.next_address < path.addresses.len() {
+        if path.time_limit.is_logged || silent || path.time_limit.next_address < path.addresses.len() {
             return;
         }
-        path.patience.told = true;
+        path.time_limit.is_logged = true;
         let reason = match used {
             Some(used) => format!("{reason}; the connection to {used} stays in use"),
             None => reason.to_owned(),
@@ -290,7 +290,7 @@ impl Peers {
     /// Selects the next address of the peer, because the current one is silent.
     fn try_next_address(&mut self, name: &NodeId, link: usize) {
         if let Some(path) = self.path_mut(name, link) {
-            path.patience.next_address += 1;
+            path.time_limit.next_address += 1;
         }
     }
 
@@ -304,8 +304,8 @@ impl Peers {
         if matches!(path.dial, DialState::Never | DialState::Asking { .. }) {
             return;
         }
-        path.patience.next_address += 1;
-        path.dial = DialState::Waiting { until: now + path.patience.next_pause(longest) };
+        path.time_limit.next_address += 1;
+        path.dial = DialState::Waiting { until: now + path.time_limit.next_pause(longest) };
     }
 
     /// Handles a closed connection: immediately dials the last working address again, or asks the peer to dial.
@@ -314,7 +314,7 @@ impl Peers {
         match path.dial {
             DialState::Watching => path.dial = DialState::Waiting { until: now },
             DialState::Asking { .. } => {
-                path.patience = DialHistory::new();
+                path.time_limit = DialHistory::new();
                 path.dial = DialState::Asking { next: now + FIRST_PAUSE };
             }
             DialState::Never | DialState::Waiting { .. } | DialState::Trying { .. } => {}
@@ -328,7 +328,7 @@ impl Peers {
         {
             path.dial = DialState::Watching;
             let works = path.addresses.iter().position(|address| *address == remote).unwrap_or(0);
-            path.patience = DialHistory { next_address: works, ..DialHistory::new() };
+            path.time_limit = DialHistory { next_address: works, ..DialHistory::new() };
         }
     }
 }

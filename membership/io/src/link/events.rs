@@ -75,12 +75,12 @@ impl Links {
         };
         connection.stage = Stage::Greeting { peer, heard: Vec::new(), early: Vec::new() };
         let opened = connection.quic.streams().open(Dir::Uni);
-        let said = opened.is_some_and(|stream| {
+        let is_sent = opened.is_some_and(|stream| {
             let mut stream = connection.quic.send_stream(stream);
             let bytes = hello.encode();
             matches!(stream.write(&bytes), Ok(written) if written == bytes.len()) && stream.finish().is_ok()
         });
-        if !said {
+        if !is_sent {
             self.refuse_connection(now, handle, "it does not accept a hello".to_owned());
         }
     }
@@ -188,10 +188,10 @@ impl Links {
     /// Records the incarnation of a peer. If it is a new one, the state of the previous one is reset.
     fn update_incarnation(&mut self, name: &NodeId, incarnation: Incarnation) {
         let Some(peer) = self.peers.get_mut(name) else { return };
-        if peer.life.replace(incarnation).is_some_and(|before| before != incarnation) {
+        if peer.incarnation.replace(incarnation).is_some_and(|before| before != incarnation) {
             self.end_incarnation(name, "its daemon was restarted");
             if let Some(peer) = self.peers.get_mut(name) {
-                peer.life = Some(incarnation);
+                peer.incarnation = Some(incarnation);
             }
         }
     }
@@ -263,7 +263,7 @@ impl Links {
             let reason = if left { "it left the cluster".to_owned() } else { describe_close(reason) };
             self.arrivals.push_back(Arrival::Event(LinkEvent::Down { peer: name.clone(), link, reason, fault: !left }));
         }
-        if (left || closed(code::FAILED)) && peer.life.take().is_some() {
+        if (left || closed(code::FAILED)) && peer.incarnation.take().is_some() {
             self.arrivals.push_back(Arrival::Down(name.clone()));
         }
         if gone {

@@ -274,7 +274,7 @@ pub(super) struct LinkPath {
     /// Addresses of the peer; several if its name has several.
     pub(super) addresses: Vec<SocketAddr>,
     pub(super) dial: DialState,
-    pub(super) patience: DialHistory,
+    pub(super) time_limit: DialHistory,
     /// Newest open connection of this link.
     pub(super) link: Option<ConnectionHandle>,
     pub(super) health: LinkHealth,
@@ -289,7 +289,7 @@ impl LinkPath {
         LinkPath {
             addresses: Vec::new(),
             dial,
-            patience: DialHistory::new(),
+            time_limit: DialHistory::new(),
             link: None,
             health: LinkHealth::default(),
             knocked: None,

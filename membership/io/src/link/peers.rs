@@ -19,7 +19,7 @@ pub(super) struct Peer {
     /// Connections that frames are sent on.
     pub(super) route: Route,
     /// Incarnation of the last connection, until it is known to have ended.
-    pub(super) life: Option<Incarnation>,
+    pub(super) incarnation: Option<Incarnation>,
     /// Set if ICMP errors report that the peer's port is closed.
     pub(super) suspicion: Option<Suspicion>,
     /// Certificate that the peer presented last.

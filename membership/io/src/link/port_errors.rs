@@ -61,15 +61,15 @@ impl Links {
 
     pub(super) fn suspect_peer(&mut self, now: Instant, complaint: &PortError) {
         let about = connection_id(&complaint.head);
-        let said = |c: &&mut Connection| c.remote == complaint.to && about.is_some() && c.label == about;
-        let Some(connection) = self.connections.iter_mut().filter(|c| c.is_open()).find(said) else { return };
+        let is_meant = |c: &&mut Connection| c.remote == complaint.to && about.is_some() && c.label == about;
+        let Some(connection) = self.connections.iter_mut().filter(|c| c.is_open()).find(is_meant) else { return };
         let Some(name) = connection.peer().cloned() else { return };
         let before = connection.refused.filter(|refused| connection.heard <= refused.since);
         let refused = before.unwrap_or(PortErrorCount { since: now, count: 0 });
         connection.refused = Some(PortErrorCount { count: refused.count + 1, ..refused });
         if let Some(peer) = self.peers.get_mut(&name)
             && peer.suspicion.is_none()
-            && peer.life.is_some()
+            && peer.incarnation.is_some()
         {
             peer.suspicion = Some(Suspicion { since: now, next: now + self.pace.certain / 2, looks: 0 });
             self.probe_links(&name);
@@ -137,7 +137,7 @@ impl Links {
     /// Resets the state of all links to a peer whose incarnation has ended. Returns the number of links.
     pub(super) fn end_incarnation(&mut self, name: &NodeId, reason: &str) -> usize {
         let Some(peer) = self.peers.get_mut(name) else { return 0 };
-        peer.life = None;
+        peer.incarnation = None;
         for (link, path) in peer.paths.iter_mut().enumerate() {
             path.link = None;
             let before = std::mem::take(&mut path.health);

@@ -90,8 +90,8 @@ impl Links {
             Ok(()) => self.counters.packets_out += packets as u64,
             Err(error) => {
                 self.counters.send_errors += 1;
-                if error.raw_os_error() == Some(libc::EMSGSIZE) && !self.told_too_big {
-                    self.told_too_big = true;
+                if error.raw_os_error() == Some(libc::EMSGSIZE) && !self.logged_too_big {
+                    self.logged_too_big = true;
                     self.arrivals.push_back(Arrival::Warning(format!(
                         "packets of {} bytes are too large for the network interface towards {}; \
                          set `mtu` in [cluster] to its MTU minus 48",

@@ -243,10 +243,10 @@ fn is_icmp_error(error: &io::Error) -> bool {
 
 /// Returns `true` for the ICMP error that no process listens on a port.
 fn is_port_unreachable(message: &ControlMessageOwned) -> bool {
-    let told = |error: &libc::sock_extended_err| (error.ee_origin, error.ee_type, error.ee_code);
+    let kind_of = |error: &libc::sock_extended_err| (error.ee_origin, error.ee_type, error.ee_code);
     match message {
-        ControlMessageOwned::Ipv4RecvErr(error, _) => told(error) == (libc::SO_EE_ORIGIN_ICMP, 3, 3),
-        ControlMessageOwned::Ipv6RecvErr(error, _) => told(error) == (libc::SO_EE_ORIGIN_ICMP6, 1, 4),
+        ControlMessageOwned::Ipv4RecvErr(error, _) => kind_of(error) == (libc::SO_EE_ORIGIN_ICMP, 3, 3),
+        ControlMessageOwned::Ipv6RecvErr(error, _) => kind_of(error) == (libc::SO_EE_ORIGIN_ICMP6, 1, 4),
         _ => false,
     }
 }

@@ -21,7 +21,7 @@ impl Links {
                     _ => None,
                 }),
                 link: link.map(|link| link.remote),
-                incarnation: peer.life,
+                incarnation: peer.incarnation,
                 round_trip: path.and_then(|path| path.health.round_trip),
                 silence: link.map(|link| now.saturating_duration_since(link.heard)),
                 certificate: peer.certificate.clone(),

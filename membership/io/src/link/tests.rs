@@ -17,7 +17,7 @@ use std::time::SystemTime;
 
 const TOKEN: Duration = Duration::from_millis(300);
 /// Timeout for every wait in these tests.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIME_LIMIT: Duration = Duration::from_secs(20);
 /// Maximum clock advance per poll if no packet arrives.
 const STEP: Duration = Duration::from_millis(2);
 /// Clock advance per poll if a packet arrives.
@@ -73,20 +73,20 @@ impl TestCluster {
     }
 
     /// Creates a node with this incarnation; `identity` may belong to another node.
-    fn node(&self, name: &str, life: u64, identity: &Identity) -> Node {
-        self.node_on(name, life, identity, self.ports[&node(name)].try_clone().unwrap())
+    fn node(&self, name: &str, incarnation: u64, identity: &Identity) -> Node {
+        self.node_on(name, incarnation, identity, self.ports[&node(name)].try_clone().unwrap())
     }
 
-    fn node_on(&self, name: &str, life: u64, identity: &Identity, udp: UdpSocket) -> Node {
+    fn node_on(&self, name: &str, incarnation: u64, identity: &Identity, udp: UdpSocket) -> Node {
         let options = LinkOptions {
             versions: self.versions.get(&node(name)).copied().unwrap_or(membership::VERSIONS),
             cluster: "test".to_owned(),
             me: node(name),
-            incarnation: Incarnation(life),
+            incarnation: Incarnation(incarnation),
             peers: self.ports.keys().cloned().collect(),
             token: TOKEN,
             mtu: Some(1452),
-            seed: life,
+            seed: incarnation,
             mode: LinkMode::Passive,
         };
         let (socket, _) = Socket::new(udp, 0).unwrap();
@@ -97,8 +97,8 @@ impl TestCluster {
         Node { links, seen: Vec::new() }
     }
 
-    fn valid_node(&self, name: &str, life: u64) -> Node {
-        self.node(name, life, &self.identity(name))
+    fn valid_node(&self, name: &str, incarnation: u64) -> Node {
+        self.node(name, incarnation, &self.identity(name))
     }
 }
 
@@ -145,7 +145,7 @@ impl Node {
 
 /// Runs all nodes until `done` returns `true`. Between turns, sleeps until the next packet, deadline or clock step.
 fn run(nodes: &mut [&mut Node], what: &str, mut done: impl FnMut(&[&mut Node]) -> bool) {
-    let end = now() + PATIENCE;
+    let end = now() + TIME_LIMIT;
     loop {
         for node in nodes.iter_mut() {
             node.run_turn();
@@ -155,7 +155,7 @@ fn run(nodes: &mut [&mut Node], what: &str, mut done: impl FnMut(&[&mut Node]) -
         }
         assert!(
             now() < end,
-            "timed out after {PATIENCE:?}: {what}; seen: {:#?}",
+            "timed out after {TIME_LIMIT:?}: {what}; seen: {:#?}",
             nodes.iter().map(|n| &n.seen).collect::<Vec<_>>()
         );
         let next = nodes.iter_mut().filter_map(|node| node.links.deadline()).min().unwrap_or(end);
@@ -254,7 +254,7 @@ fn check_restart(name: &str) {
     let back = |nodes: &[&mut Node]| {
         let survivor = nodes.iter().find(|survivor| survivor.links.options.me == node(other)).unwrap();
         let fresh = nodes.iter().find(|fresh| fresh.links.options.me == node(name)).unwrap();
-        survivor.links.peers.get(&node(name)).unwrap().life == Some(Incarnation(3)) && fresh.has_link(other)
+        survivor.links.peers.get(&node(name)).unwrap().incarnation == Some(Incarnation(3)) && fresh.has_link(other)
     };
     run(&mut [&mut alpha, &mut beta], "the new incarnation", back);
     assert!(now() - start < Duration::from_secs(5), "{:?}", now() - start);
@@ -370,15 +370,15 @@ fn client_config(bed: &TestCluster, shown: Option<&Identity>) -> rustls::ClientC
 fn a_certificate_of_another_authority_is_refused() {
     let bed = TestCluster::new(&["alpha", "beta"]);
     let other = Authority::create("test").unwrap().issue(&node("alpha")).unwrap().identity();
-    let said = refusals_by_beta(client_config(&bed, Some(&other)), &bed);
-    assert!(said[0].contains("not signed by this cluster's authority"), "{said:?}");
+    let text = refusals_by_beta(client_config(&bed, Some(&other)), &bed);
+    assert!(text[0].contains("not signed by this cluster's authority"), "{text:?}");
 }
 
 #[test]
 fn a_node_without_a_certificate_is_refused() {
     let bed = TestCluster::new(&["alpha", "beta"]);
-    let said = refusals_by_beta(client_config(&bed, None), &bed);
-    assert!(said[0].contains("presented no certificate"), "{said:?}");
+    let text = refusals_by_beta(client_config(&bed, None), &bed);
+    assert!(text[0].contains("presented no certificate"), "{text:?}");
 }
 
 #[test]
@@ -386,15 +386,15 @@ fn an_expired_certificate_is_refused() {
     let bed = TestCluster::new(&["alpha", "beta"]);
     let past = SystemTime::now() - Duration::from_secs(10);
     let old = bed.authority.issue_between(&node("alpha"), past - Duration::from_secs(60), past).unwrap().identity();
-    let said = refusals_by_beta(client_config(&bed, Some(&old)), &bed);
-    assert!(said[0].contains("expired"), "{said:?}");
+    let text = refusals_by_beta(client_config(&bed, Some(&old)), &bed);
+    assert!(text[0].contains("expired"), "{text:?}");
 }
 
 #[test]
 fn a_certificate_of_no_configured_node_is_refused() {
     let bed = TestCluster::new(&["alpha", "beta"]);
-    let said = refusals_by_beta(client_config(&bed, Some(&bed.identity("delta"))), &bed);
-    assert!(said[0].contains("delta"), "{said:?}");
+    let text = refusals_by_beta(client_config(&bed, Some(&bed.identity("delta"))), &bed);
+    assert!(text[0].contains("delta"), "{text:?}");
 }
 
 #[test]

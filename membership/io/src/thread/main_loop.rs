@@ -18,8 +18,6 @@ const MAX_BATCHES: usize = 8;
 const MAX_STALE_BATCHES: usize = 1024;
 /// Maximum number of messages waiting inside the ring.
 const MAX_RING_QUEUE: usize = 2048;
-// Messages of group clients never fill the queue: there is always room for the node's own messages, which go first.
-const _: () = assert!(membership::group::MAX_IN_RING < MAX_RING_QUEUE);
 /// If at least this many frames follow a token, the token is sent ahead of them.
 const BURST: usize = 8;
 /// Time after leaving in which packets from peers are answered with a close, in case the first close was lost.
@@ -36,7 +34,7 @@ enum ThreadState {
     Lingering(Instant),
 }
 
-pub(super) struct Pump {
+pub(super) struct MainLoop {
     ring: Ring,
     flight: FlightRecorder,
     links: Links,
@@ -46,11 +44,11 @@ pub(super) struct Pump {
     token: Duration,
     accelerated_window: u16,
     on_event: Box<dyn Fn(RingEvent) + Send>,
-    life: ThreadState,
+    state: ThreadState,
     /// Ring of the last installed view.
     installed: Option<RingId>,
     scheduling: &'static str,
-    chronicle: StatisticsCollector,
+    collector: StatisticsCollector,
     /// Start of the last turn of the main loop.
     turned: Instant,
     /// Names and addresses of peers that were already reported as unusable.
@@ -64,21 +62,21 @@ pub(super) struct Pump {
     frame_limit: usize,
 }
 
-impl Pump {
+impl MainLoop {
     pub(super) fn new(
-        (ring, flight, chronicle): (Ring, FlightRecorder, StatisticsCollector),
+        (ring, flight, collector): (Ring, FlightRecorder, StatisticsCollector),
         links: Links,
         local: SocketAddr,
         mailbox: Arc<Mailbox>,
         keeper: mpsc::Sender<u64>,
         (token, accelerated_window, nodes): (Duration, u16, BTreeSet<NodeId>),
         on_event: Box<dyn Fn(RingEvent) + Send>,
-    ) -> Pump {
+    ) -> MainLoop {
         let unresolved = BTreeSet::new();
-        let life = ThreadState::Running;
+        let state = ThreadState::Running;
         let (scheduling, turned) = ("ordinary", Instant::now());
         let frame_limit = links.max_frame_size();
-        Pump {
+        MainLoop {
             ring,
             flight,
             links,
@@ -88,10 +86,10 @@ impl Pump {
             token,
             accelerated_window,
             on_event,
-            life,
+            state,
             installed: None,
             scheduling,
-            chronicle,
+            collector,
             turned,
             unresolved,
             nodes,
@@ -150,7 +148,7 @@ impl Pump {
             self.step(now, Input::Wake);
         }
         self.links.flush(now);
-        match self.life {
+        match self.state {
             ThreadState::Leaving(until) if until <= now => self.close_links(now),
             ThreadState::Lingering(until) if until <= now => return Ok(false),
             _ => {}
@@ -163,11 +161,11 @@ impl Pump {
 
     /// Sleeps until the next packet, note or deadline.
     fn wait_for_events(&mut self, again: Option<Duration>) -> io::Result<()> {
-        let end = match self.life {
+        let end = match self.state {
             ThreadState::Running => None,
             ThreadState::Leaving(until) | ThreadState::Lingering(until) => Some(until),
         };
-        let ring = if matches!(self.life, ThreadState::Lingering(_)) { None } else { self.ring.deadline() };
+        let ring = if matches!(self.state, ThreadState::Lingering(_)) { None } else { self.ring.deadline() };
         let now = Instant::now();
         let urgent = ring;
         let deadline = [self.links.deadline(), ring, end, again.map(|after| now + after)].into_iter().flatten().min();
@@ -182,10 +180,11 @@ impl Pump {
             Ok(_) | Err(Errno::EINTR) => {}
             Err(error) => return Err(error.into()),
         }
-        let said = |source: &PollFd<'_>| source.revents().is_some_and(|events| events.contains(PollFlags::POLLERR));
-        let complaints = sources.iter().any(said);
+        let has_error =
+            |source: &PollFd<'_>| source.revents().is_some_and(|events| events.contains(PollFlags::POLLERR));
+        let complaints = sources.iter().any(has_error);
         if let Some(asked) = urgent {
-            self.chronicle.record_late_wakeup(Instant::now().saturating_duration_since(asked.max(now)));
+            self.collector.record_late_wakeup(Instant::now().saturating_duration_since(asked.max(now)));
         }
         // The mailbox is the last of the polled sources.
         if sources.last().and_then(PollFd::revents).is_some_and(|events| events.contains(PollFlags::POLLIN)) {
@@ -243,8 +242,8 @@ impl Pump {
             match note {
                 Note::Stop => return None,
                 Note::Leave => {
-                    if matches!(self.life, ThreadState::Running) {
-                        self.life = ThreadState::Leaving(now + (3 * self.token).max(Duration::from_secs(2)));
+                    if matches!(self.state, ThreadState::Running) {
+                        self.state = ThreadState::Leaving(now + (3 * self.token).max(Duration::from_secs(2)));
                         self.step(now, Input::Leave);
                     }
                 }
@@ -257,7 +256,7 @@ impl Pump {
                     self.process_arrivals(now);
                 }
                 Note::Introduce(to, bytes) => {
-                    if matches!(self.life, ThreadState::Running) {
+                    if matches!(self.state, ThreadState::Running) {
                         to.iter().for_each(|peer| self.links.introduce(now, peer, &bytes));
                     }
                 }
@@ -341,21 +340,21 @@ impl Pump {
             counters: self.links.counters(),
             scheduling: self.scheduling,
             token: self.token,
-            view: self.chronicle.view().cloned(),
-            insight: self.chronicle.statistics(now),
+            view: self.collector.view().cloned(),
+            insight: self.collector.statistics(now),
         }
     }
 
     /// Runs one step of the ring and processes its outputs in order.
     fn step(&mut self, now: Instant, input: Input) {
-        if matches!(self.life, ThreadState::Lingering(_)) {
+        if matches!(self.state, ThreadState::Lingering(_)) {
             return;
         }
         let mut queued = false;
-        self.chronicle.record_input(now, &input);
+        self.collector.record_input(now, &input);
         let mut outputs = self.flight.step(&mut self.ring, now, input).into_iter();
         while let Some(output) = outputs.next() {
-            self.chronicle.record_output(now, &output);
+            self.collector.record_output(now, &output);
             match output {
                 Output::Broadcast(bytes) => {
                     self.links.broadcast(now, &bytes);
@@ -393,19 +392,19 @@ impl Pump {
         if queued {
             self.links.flush(now);
         }
-        if let Some(reason) = self.chronicle.take_loss_description() {
+        if let Some(reason) = self.collector.take_loss_description() {
             self.flight.record_view_change(now, reason);
         }
     }
 
     fn close_links(&mut self, now: Instant) {
         self.links.close_for_leave(now);
-        self.life = ThreadState::Lingering(now + LINGER);
+        self.state = ThreadState::Lingering(now + LINGER);
         (self.on_event)(RingEvent::Left);
     }
 }
 
-impl Drop for Pump {
+impl Drop for MainLoop {
     fn drop(&mut self) {
         self.mailbox.close();
         if thread::panicking() {

@@ -136,8 +136,8 @@ impl World {
         }
         let stored = self.learn(side, &((side.ring.number, index), roll.clone()));
         let members = side.members.keys().cloned().collect();
-        let said = |node: &NodeId| stored.contains(node) || self.mistake == Mistake::SealsAtOnce;
-        if roll.activate_pending(said, &members) {
+        let granted = |node: &NodeId| stored.contains(node) || self.mistake == Mistake::SealsAtOnce;
+        if roll.activate_pending(granted, &members) {
             self.shrunk += u32::from(roll.settled.votes.len() < 4);
             self.learn(side, &((side.ring.number, index + 1), roll));
         }

@@ -304,13 +304,13 @@ async fn announce(watched: WatchedAddresses, used: ActiveAddress, mut neighbours
         if lock(&watched).get(&ip) != Some(&used) {
             break;
         }
-        let told;
-        (neighbours, told) = SharedState::run_blocking(move || {
-            let told = neighbours.announce(ip);
-            (neighbours, told)
+        let announced;
+        (neighbours, announced) = SharedState::run_blocking(move || {
+            let announced = neighbours.announce(ip);
+            (neighbours, announced)
         })
         .await;
-        if let Err(error) = told {
+        if let Err(error) = announced {
             tracing::warn!("cannot announce {ip} on {}: {error}", used.interface);
             break;
         }

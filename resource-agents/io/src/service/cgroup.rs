@@ -78,20 +78,20 @@ impl ServiceGroup {
         pids.into_iter().filter_map(ProcessIdentity::find).collect()
     }
 
-    /// Ends all processes of the group: sends SIGTERM, and SIGKILL to the remaining ones after `patience`.
+    /// Ends all processes of the group: sends SIGTERM, and SIGKILL to the remaining ones after `time_limit`.
     ///
     /// # Errors
     /// Returns the PIDs of processes that cannot be killed.
-    pub(crate) async fn end_all(&self, patience: Duration) -> Result<(), String> {
-        for (signal, wait) in [(Signal::SIGTERM, patience), (Signal::SIGKILL, KILL_WAIT)] {
+    pub(crate) async fn end_all(&self, time_limit: Duration) -> Result<(), String> {
+        for (signal, wait) in [(Signal::SIGTERM, time_limit), (Signal::SIGKILL, KILL_WAIT)] {
             let deadline = Instant::now() + wait;
-            let mut told = BTreeSet::new();
+            let mut signalled = BTreeSet::new();
             loop {
                 let members = self.members();
                 if members.is_empty() && self.remove() {
                     return Ok(());
                 }
-                for member in members.iter().filter(|member| told.insert(member.pid)) {
+                for member in members.iter().filter(|member| signalled.insert(member.pid)) {
                     // The process may have ended in the meantime.
                     let _ = kill(Pid::from_raw(member.pid), signal);
                 }
@@ -106,7 +106,7 @@ impl ServiceGroup {
                 }
             }
         }
-        Err(self.members().iter().map(|life| life.pid.to_string()).collect::<Vec<_>>().join(", "))
+        Err(self.members().iter().map(|incarnation| incarnation.pid.to_string()).collect::<Vec<_>>().join(", "))
     }
 
     /// Removes the group. The kernel refuses this if a process is in it, so success proves that none is left.

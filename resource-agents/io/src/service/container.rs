@@ -154,11 +154,11 @@ impl SharedState {
             Err(verdict) => return verdict,
         };
         // A program that ignores SIGTERM uses all of this time.
-        let patience = (task.timeout / 2).as_secs().max(1);
+        let time_limit = (task.timeout / 2).as_secs().max(1);
         let (main, grace) = match known {
             // The main process has ended, and a query to the engine would prolong the downtime. If an operator has
             // started the container again manually, its removal stops it.
-            Some(main) if !main.is_alive() => (None, patience),
+            Some(main) if !main.is_alive() => (None, time_limit),
             known => match self.inspect(task, container, task.timeout / 4).await {
                 Ok(None) => (known, 0),
                 Ok(Some(found)) => (found.main.or(known), 0),
@@ -171,7 +171,7 @@ impl SharedState {
         };
         if main.is_some_and(ProcessIdentity::is_alive) {
             let args =
-                vec!["stop".to_owned(), "-t".to_owned(), patience.to_string(), self.container_name(&task.resource)];
+                vec!["stop".to_owned(), "-t".to_owned(), time_limit.to_string(), self.container_name(&task.resource)];
             // The result does not matter: the container is removed below, and the end of its main process is checked.
             self.run_engine(container, &BTreeMap::new(), args, task.timeout * 3 / 4).await;
         }
@@ -198,10 +198,10 @@ impl SharedState {
     /// start removes the container.
     async fn stop_without_engine(&self, task: &ServiceTask, main: ProcessIdentity, why: &str) -> Verdict {
         tracing::warn!("{} is stopped by its main process {}: {why}", task.resource, main.pid);
-        for (signal, patience) in [(Signal::SIGTERM, task.timeout / 2), (Signal::SIGKILL, EXIT_TIMEOUT)] {
+        for (signal, time_limit) in [(Signal::SIGTERM, task.timeout / 2), (Signal::SIGKILL, EXIT_TIMEOUT)] {
             // Fails if the process has ended.
             let _ = kill(Pid::from_raw(main.pid), signal);
-            if timeout(patience, main.wait_for_end()).await.is_ok() {
+            if timeout(time_limit, main.wait_for_end()).await.is_ok() {
                 self.notes.delete(&task.resource);
                 return ok();
             }
@@ -299,8 +299,8 @@ impl SharedState {
     /// Returns the outcome for an error of the engine. Its exit status is ambiguous, so the message is examined.
     fn engine_error(&self, container: &Container, finished: &InvocationResult) -> Verdict {
         let engine = container.engine.as_str();
-        let said = reason_of(&redact_env(&finished.stderr, &container.env));
-        let said = said.unwrap_or_else(|| finished.exit.to_string());
+        let text = reason_of(&redact_env(&finished.stderr, &container.env));
+        let text = text.unwrap_or_else(|| finished.exit.to_string());
         let low = finished.stderr.to_lowercase();
         if matches!(finished.exit, Exit::NotStarted(StartError::Missing(_))) {
             return (Outcome::NotInstalled, format!("{engine} is not installed on this node"));
@@ -310,7 +310,7 @@ impl SharedState {
             let why = format!("the image {image} is not on this node; get it with: {command}");
             return (Outcome::NotInstalled, why);
         }
-        (Outcome::Error, format!("{engine}: {said}"))
+        (Outcome::Error, format!("{engine}: {text}"))
     }
 }
 

@@ -92,7 +92,7 @@ impl Neighbours {
 /// Returns the sender of a frame that proves that the sender uses `ip`.
 fn claiming_host(frame: &[u8], ip: IpAddr) -> Option<MacAddr> {
     let frame = EthernetPacket::new(frame)?;
-    let says = match ip {
+    let announces = match ip {
         IpAddr::V4(ip) => {
             frame.get_ethertype() == EtherTypes::Arp
                 && ArpPacket::new(frame.payload()).is_some_and(|arp| arp.get_sender_proto_addr() == ip)
@@ -102,14 +102,14 @@ fn claiming_host(frame: &[u8], ip: IpAddr) -> Option<MacAddr> {
             let packet = packet.and_then(Ipv6Packet::new);
             let packet = packet.filter(|packet| packet.get_next_header() == IpNextHeaderProtocols::Icmpv6);
             packet.is_some_and(|packet| {
-                let said = NeighborAdvertPacket::new(packet.payload());
-                said.is_some_and(|said| {
-                    said.get_icmpv6_type() == Icmpv6Types::NeighborAdvert && said.get_target_addr() == ip
+                let advert = NeighborAdvertPacket::new(packet.payload());
+                advert.is_some_and(|advert| {
+                    advert.get_icmpv6_type() == Icmpv6Types::NeighborAdvert && advert.get_target_addr() == ip
                 })
             })
         }
     };
-    says.then(|| frame.get_source())
+    announces.then(|| frame.get_source())
 }
 
 const BUFFER_FITS: &str = "the buffer has the size of the packet";

@@ -87,13 +87,16 @@ mod tests {
     async fn the_end_of_a_process_is_noticed_also_before_it_is_waited_for() {
         let mut child = Command::new("/bin/sleep").arg("1000").spawn().unwrap();
         let pid = i32::try_from(child.id()).unwrap();
-        let life = ProcessIdentity::find(pid).unwrap();
-        assert!(life.is_alive());
-        assert!(!ProcessIdentity { started: life.started + 1, ..life }.is_alive(), "the PID of another process");
-        let waiting = tokio::spawn(life.wait_for_end());
+        let validity = ProcessIdentity::find(pid).unwrap();
+        assert!(validity.is_alive());
+        assert!(
+            !ProcessIdentity { started: validity.started + 1, ..validity }.is_alive(),
+            "the PID of another process"
+        );
+        let waiting = tokio::spawn(validity.wait_for_end());
         child.kill().unwrap();
         waiting.await.unwrap();
-        assert!(!life.is_alive(), "the process is dead, although no parent has waited for it");
+        assert!(!validity.is_alive(), "the process is dead, although no parent has waited for it");
         child.wait().unwrap();
     }
 }

@@ -105,9 +105,9 @@ impl SharedState {
     }
 
     /// Ends all processes of a program. Returns the verdict to report if that fails.
-    async fn end_group(&self, resource: &ResourceId, note: &ServiceRecord, patience: Duration) -> Option<Verdict> {
+    async fn end_group(&self, resource: &ResourceId, note: &ServiceRecord, time_limit: Duration) -> Option<Verdict> {
         let ended = match &note.group {
-            Some(group) => group.end_all(patience).await,
+            Some(group) => group.end_all(time_limit).await,
             None => Ok(()),
         };
         let Err(left) = ended else {
@@ -158,16 +158,16 @@ impl SharedState {
             lasting: LeftoverPolicy::Free,
         };
         let finished = run(invocation, &self.options.runner).await;
-        let said =
-            reason_of(&finished.stderr).or_else(|| reason_of(&finished.stdout)).map(|said| redact_env(&said, env));
-        let said = said.map(|said| format!(": {said}")).unwrap_or_default();
+        let text =
+            reason_of(&finished.stderr).or_else(|| reason_of(&finished.stdout)).map(|text| redact_env(&text, env));
+        let text = text.map(|text| format!(": {text}")).unwrap_or_default();
         match finished.exit {
             Exit::Code(0) => ok(),
-            Exit::Code(code) => (Outcome::Error, format!("running, but its check failed (exit code {code}){said}")),
+            Exit::Code(code) => (Outcome::Error, format!("running, but its check failed (exit code {code}){text}")),
             Exit::TimedOut => {
                 (Outcome::TimedOut, format!("running, but its check timed out after {:.0?}", task.timeout))
             }
-            other => (Outcome::Error, format!("cannot run the check of the service: {other:?}{said}")),
+            other => (Outcome::Error, format!("cannot run the check of the service: {other:?}{text}")),
         }
     }
 }

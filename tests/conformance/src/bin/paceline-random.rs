@@ -1,8 +1,8 @@
 //! Generates random clusters, checks the plans for them, and compares these with Pacemaker's.
 #![allow(clippy::disallowed_methods, clippy::print_stdout, clippy::print_stderr)]
 
-use conformance::comparison::{self, UNKNOWN};
-use conformance::{after, course, large, properties, random, recorded, refused};
+use conformance::known::KnownDifferences;
+use conformance::{after, comparison, course, large, properties, random, recorded, refused};
 use scheduler::situation::Situation;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -163,25 +163,16 @@ fn print_transitions(clusters: impl Iterator<Item = (String, Situation)>) {
     }
 }
 
-/// Compares plans with Pacemaker's. Fails if a difference has no class in `peer-differences.md`.
+/// Compares plans with Pacemaker's. Fails if a difference is neither predicted nor listed.
 fn compare_clusters(first: u64, count: u64, only: Option<&str>) -> ExitCode {
-    let mut classes: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    let mut differences = KnownDifferences::read("known-random.txt");
     let file = temporary_cib();
     for seed in first..first + count {
         let found = comparison::compare_plans(&random::cib_with_features(seed, only), random::NOW_TEXT, &file);
-        let Some(class) = found.class else { continue };
-        if class == UNKNOWN {
-            found.lines.iter().for_each(|line| println!("{seed}: {line}"));
-        }
-        classes.entry(class).or_default().push(seed.to_string());
+        differences.check(seed, "random cluster", &found);
     }
     let _ = std::fs::remove_file(&file);
-    for (class, seeds) in &classes {
-        println!("{:4} {class}: {}", seeds.len(), seeds.join(" "));
-    }
-    let different: usize = classes.values().map(Vec::len).sum();
-    println!("{different} of {count} plans differ");
-    if classes.contains_key(UNKNOWN) { ExitCode::FAILURE } else { ExitCode::SUCCESS }
+    if differences.finish() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 /// Returns the path of the CIB file that Pacemaker reads.
@@ -194,9 +185,7 @@ fn compare_mutants(arguments: &[String]) -> Option<ExitCode> {
     let [word, directory, first, count] = arguments else { return None };
     let (first, count) = (first.parse::<u64>().ok()?, count.parse::<u64>().ok()?);
     (word == "mutate").then(|| {
-        match recorded::compare_changed_cases(Path::new(directory), first..first + count, &temporary_cib(), |line| {
-            println!("{line}")
-        }) {
+        match recorded::compare_changed_cases(Path::new(directory), first..first + count, &temporary_cib()) {
             Ok(true) => ExitCode::SUCCESS,
             Ok(false) => ExitCode::FAILURE,
             Err(problem) => {

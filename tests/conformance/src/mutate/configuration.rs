@@ -74,7 +74,7 @@ const CLONE_META: [(&str, &[&str]); 9] = [
 ];
 
 fn is_resource(it: &Element) -> bool {
-    ["primitive", "group", "clone", "master", "bundle"].contains(&it.name.as_str()) && !it.get("id").is_empty()
+    ["primitive", "group", "clone", "master"].contains(&it.name.as_str()) && !it.get("id").is_empty()
 }
 
 /// Returns the path of a random configured resource that `wanted` accepts.
@@ -177,11 +177,6 @@ pub(super) fn add_resource(rng: &mut Rng, cib: &mut Element, _now: i64) -> Optio
         let it = copy.at_mut(&inner);
         it.set("id", &format!("added-{}", it.get("id")));
     }
-    // Two resources cannot be the connection to the same node.
-    let remote = copy.is("type", &["remote"]) || !copy.paths(|it| it.get("name") == "remote-node").is_empty();
-    if remote {
-        return None;
-    }
     cib.at_mut(above).children.insert(at + 1, copy);
     Some(format!("resource added: {id}"))
 }
@@ -192,7 +187,7 @@ pub(super) fn clone_resource(rng: &mut Rng, cib: &mut Element, _now: i64) -> Opt
     let free = |it: &Element| !named.contains(&it.get("id").to_string());
     let path = random_resource(rng, cib, |it| ["primitive", "group"].contains(&it.name.as_str()) && free(it))?;
     let (&at, above) = path.split_last()?;
-    let device = |it: &Element| it.get("class") == "stonith" || it.get("type") == "remote";
+    let device = |it: &Element| it.get("class") == "stonith";
     if cib.at(above).name != "resources" || !cib.at(&path).paths(device).is_empty() {
         return None;
     }

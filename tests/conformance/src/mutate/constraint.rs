@@ -5,10 +5,10 @@ use super::{random_item, random_path};
 use crate::element::Element;
 use fastrand::Rng;
 
-/// Returns the name of a random resource for a constraint. Resources inside clones and bundles are excluded.
+/// Returns the name of a random resource for a constraint. Resources inside clones are excluded.
 fn random_resource_name(rng: &mut Rng, cib: &Element) -> Option<String> {
     let inside: Vec<String> = cib
-        .paths(|it| ["clone", "master", "bundle"].contains(&it.name.as_str()))
+        .paths(|it| ["clone", "master"].contains(&it.name.as_str()))
         .iter()
         .flat_map(|path| cib.at(path).children.iter().map(|it| it.get("id").to_string()).collect::<Vec<_>>())
         .collect();
@@ -24,9 +24,9 @@ fn random_pair(rng: &mut Rng, cib: &Element) -> Option<(String, String)> {
 
 fn add_constraint(cib: &mut Element, constraint: Element) -> Option<String> {
     let path = cib.paths(|it| it.name == "constraints").into_iter().next()?;
-    let said: Vec<String> =
+    let message: Vec<String> =
         constraint.attributes.iter().skip(1).map(|(name, value)| format!("{name}={value}")).collect();
-    let text = format!("{} added: {}", constraint.name, said.join(" "));
+    let text = format!("{} added: {}", constraint.name, message.join(" "));
     let constraints = cib.at_mut(&path);
     let mut constraint = constraint;
     constraint.set("id", &format!("added-{}", constraints.children.len()));

@@ -181,14 +181,10 @@ pub(super) fn delete_entry(rng: &mut Rng, cib: &mut Element, _now: i64) -> Optio
 
 /// Moves the history of a running resource to another node, or copies it if `stays` is set.
 fn copy_to_other_node(rng: &mut Rng, cib: &mut Element, stays: bool) -> Option<String> {
-    // The history of a connection stays with that of its container.
-    let path = random_history(rng, cib, |it| is_running(it) && it.get("container").is_empty())?;
+    let path = random_history(rng, cib, is_running)?;
     let (resource, node) = history_owner(cib, &path);
-    let remote: Vec<Path> = cib.paths(|it| it.name == "node_state" && it.get("remote_node") == "true");
-    let inside = |at: &Path| remote.iter().any(|remote| at.starts_with(remote));
-    let mut places = cib.paths(|it| it.name == "lrm_resources");
-    places.retain(|at| !path.starts_with(at) && inside(at) == inside(&path));
-    let others = places;
+    let mut others = cib.paths(|it| it.name == "lrm_resources");
+    others.retain(|at| !path.starts_with(at));
     let to = (!others.is_empty()).then(|| others[rng.usize(0..others.len())].clone())?;
     let copy = cib.at(&path).clone();
     let there = cib.at_mut(&to);

@@ -12,15 +12,10 @@ fn set_membership(state: &mut Element, ring: &str, manager: &str, join: &str, ex
     state.set("expected", expected);
 }
 
-fn is_remote(state: &Element) -> bool {
-    state.get("remote_node") == "true"
-}
-
 /// Returns the path of the status entry of a random cluster node: an online one if `there` is set, else another one.
 fn random_node_state(rng: &mut Rng, cib: &Element, there: bool) -> Option<Path> {
     random_path(rng, cib, |it| {
         it.name == "node_state"
-            && !is_remote(it)
             && !it.get("id").is_empty()
             && (it.is("crmd", &["online"]) && it.get("join") == "member") == there
     })
@@ -59,7 +54,7 @@ pub(super) fn start_joining(rng: &mut Rng, cib: &mut Element, _now: i64) -> Opti
     Some(format!("node joining: {}", node_name(cib, &path)))
 }
 
-/// Sets an attribute of any configured node, including remote nodes.
+/// Sets an attribute of any configured node.
 fn set_node_attribute(rng: &mut Rng, cib: &mut Element, name: &str, values: &[&str]) -> Option<String> {
     let path = random_path(rng, cib, |it| it.name == "node" && !it.get("uname").is_empty())?;
     let value = random_item(rng, values);
@@ -133,21 +128,18 @@ pub(super) fn restart_node(rng: &mut Rng, cib: &mut Element, _now: i64) -> Optio
 
 /// Restarts all nodes.
 pub(super) fn restart_all_nodes(_rng: &mut Rng, cib: &mut Element, _now: i64) -> Option<String> {
-    let states = cib.paths(|it| it.name == "node_state" && !is_remote(it) && !it.get("id").is_empty());
+    let states = cib.paths(|it| it.name == "node_state" && !it.get("id").is_empty());
     for path in &states {
         let state = cib.at_mut(path);
         set_membership(state, "true", "online", "member", "member");
         state.children.clear();
     }
-    let mut remote = cib.paths(|it| it.name == "node_state" && is_remote(it));
-    remote.reverse();
-    remote.iter().for_each(|path| cib.remove(path));
     (!states.is_empty()).then(|| "all nodes restarted".to_string())
 }
 
 /// Requests the shutdown of all nodes.
 pub(super) fn shut_down_all_nodes(_rng: &mut Rng, cib: &mut Element, now: i64) -> Option<String> {
-    let states = cib.paths(|it| it.name == "node_state" && !is_remote(it) && it.is("crmd", &["online"]));
+    let states = cib.paths(|it| it.name == "node_state" && it.is("crmd", &["online"]));
     for path in &states {
         let state = cib.at_mut(path);
         let id = state.get("id").to_string();

@@ -4,8 +4,8 @@
 
 use super::{Cluster, TopResource, chance, random_item};
 use super::{
-    attribute, bundle, container, digest, guest, health, lock, maintenance, member, migration, parameter, remote, rule,
-    set, stop, template, ticket, topology, utilization, variation,
+    attribute, digest, health, lock, maintenance, member, migration, parameter, rule, set, stop, template, ticket,
+    topology, utilization, variation,
 };
 use crate::element::Element;
 use fastrand::Rng;
@@ -16,31 +16,29 @@ type AddFeature = fn(&mut Rng, &Cluster, &mut Element);
 /// Optional feature, with the percentage of clusters that have it.
 struct Feature {
     word: &'static str,
+    /// Number of its sequence of random numbers. With another number, seeds give other clusters.
+    stream: u64,
     percent: u32,
     add: AddFeature,
 }
 
-const FEATURES: [Feature; 20] = [
-    Feature { word: "ticket", percent: 6, add: ticket::add },
-    Feature { word: "set", percent: 6, add: set::add },
-    Feature { word: "template", percent: 5, add: template::add },
-    Feature { word: "rule", percent: 6, add: rule::add },
-    Feature { word: "health", percent: 5, add: health::add },
-    Feature { word: "maintenance", percent: 5, add: maintenance::add },
-    Feature { word: "attribute", percent: 5, add: attribute::add },
-    Feature { word: "topology", percent: 6, add: topology::add },
-    Feature { word: "utilization", percent: 5, add: utilization::add },
-    Feature { word: "migration", percent: 4, add: migration::add },
-    Feature { word: "lock", percent: 3, add: lock::add },
-    Feature { word: "remote", percent: 3, add: remote::add },
-    Feature { word: "guest", percent: 3, add: guest::add },
-    Feature { word: "bundle", percent: 3, add: bundle::add },
-    Feature { word: "stop", percent: 8, add: stop::add },
-    Feature { word: "member", percent: 8, add: member::add },
-    Feature { word: "container", percent: 4, add: container::add },
-    Feature { word: "parameter", percent: 6, add: parameter::add },
-    Feature { word: "variation", percent: 20, add: variation::add },
-    Feature { word: "result", percent: 6, add: variation::add_result },
+const FEATURES: [Feature; 16] = [
+    Feature { word: "ticket", stream: 1, percent: 6, add: ticket::add },
+    Feature { word: "set", stream: 2, percent: 6, add: set::add },
+    Feature { word: "template", stream: 3, percent: 5, add: template::add },
+    Feature { word: "rule", stream: 4, percent: 6, add: rule::add },
+    Feature { word: "health", stream: 5, percent: 5, add: health::add },
+    Feature { word: "maintenance", stream: 6, percent: 5, add: maintenance::add },
+    Feature { word: "attribute", stream: 7, percent: 5, add: attribute::add },
+    Feature { word: "topology", stream: 8, percent: 6, add: topology::add },
+    Feature { word: "utilization", stream: 9, percent: 5, add: utilization::add },
+    Feature { word: "migration", stream: 10, percent: 4, add: migration::add },
+    Feature { word: "lock", stream: 11, percent: 3, add: lock::add },
+    Feature { word: "stop", stream: 15, percent: 8, add: stop::add },
+    Feature { word: "member", stream: 16, percent: 8, add: member::add },
+    Feature { word: "parameter", stream: 18, percent: 6, add: parameter::add },
+    Feature { word: "variation", stream: 19, percent: 20, add: variation::add },
+    Feature { word: "result", stream: 20, percent: 6, add: variation::add_result },
 ];
 
 /// Returns the names of all features.
@@ -53,8 +51,8 @@ pub fn feature_names() -> Vec<&'static str> {
 /// with `+`, that feature in addition to the selected ones.
 pub(super) fn add_features(seed: u64, only: Option<&str>, cluster: &Cluster, text: String) -> String {
     let mut cib = None;
-    for (at, feature) in (1_u64..).zip(&FEATURES) {
-        let mut rng = Rng::with_seed(seed.wrapping_add(at.wrapping_mul(0x9e37_79b9_7f4a_7c15)));
+    for feature in &FEATURES {
+        let mut rng = Rng::with_seed(seed.wrapping_add(feature.stream.wrapping_mul(0x9e37_79b9_7f4a_7c15)));
         let coin = chance(&mut rng, feature.percent);
         let chosen = only.map_or(coin, |word| match word.strip_prefix('+') {
             Some(word) => coin || word == feature.word,

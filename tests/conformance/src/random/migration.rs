@@ -2,7 +2,7 @@
 
 use super::feature::find_resource;
 use super::history::{histories, is_running};
-use super::{Cluster, NOW, ResourceKind, chance, random_item, remote};
+use super::{Cluster, NOW, ResourceKind, chance, random_item};
 use crate::element::Element;
 use crate::mutate::{history_entry, set_value};
 use fastrand::Rng;
@@ -12,11 +12,9 @@ use fastrand::Rng;
 /// If the target has not replied and the migration is cancelled, neither Pacemaker nor paceline stops the resource
 /// there.
 pub(super) fn add(rng: &mut Rng, cluster: &Cluster, cib: &mut Element) {
-    let mut hosts = remote::responsive_members(cluster);
-    let kept = |name: &str| {
-        cluster.nodes.iter().any(|node| node.name == name && node.attributes.iter().all(|(it, _)| it != "maintenance"))
-    };
-    hosts.retain(|host| kept(host));
+    let able = cluster.nodes.iter().filter(|node| super::history::can_run_agents(node.presence));
+    let able = able.filter(|node| node.attributes.iter().all(|(it, _)| it != "maintenance"));
+    let hosts: Vec<&str> = able.map(|node| node.name.as_str()).collect();
     for top in cluster.tops.iter().filter(|top| matches!(top.kind, ResourceKind::Primitive)) {
         if let Some(it) = find_resource(cib, &top.id).filter(|_| chance(rng, 70)) {
             set_value(it, "meta_attributes", "allow-migrate", "true");

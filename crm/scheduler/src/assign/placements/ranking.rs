@@ -29,13 +29,13 @@ impl Placements<'_> {
     }
 
     /// Returns the best node according to a row of scores; `None` if the row lists no node.
-    pub fn best_node(&self, row: &[i32], current: Option<NodeIx>) -> Option<NodeIx> {
+    pub(crate) fn best_node(&self, row: &[i32], current: Option<NodeIx>) -> Option<NodeIx> {
         let listed = self.facts.all_nodes().filter(|node| row[node.at()] != ABSENT);
         listed.min_by(|&one, &other| self.compare_nodes(row, one, other, current))
     }
 
     /// Returns the nodes listed in a row of scores, best first.
-    pub fn sorted_nodes(&self, row: &[i32], current: Option<NodeIx>) -> Vec<NodeIx> {
+    pub(crate) fn sorted_nodes(&self, row: &[i32], current: Option<NodeIx>) -> Vec<NodeIx> {
         let mut nodes: Vec<NodeIx> = self.facts.all_nodes().filter(|node| row[node.at()] != ABSENT).collect();
         nodes.sort_by(|&one, &other| self.compare_nodes(row, one, other, current));
         nodes

@@ -11,7 +11,7 @@ impl OrderCheck<'_, '_, '_, '_> {
     /// Checks the planned stops and demotions of `then`. Optional orders do not apply: nothing stops in `first`.
     pub(super) fn check_stuck(&mut self, id: &str, first: OrderSide<'_>, then: OrderSide<'_>) {
         let down = |side: OrderSide<'_>| matches!(side.verb, StepVerb::Stop | StepVerb::Demote);
-        if self.wish || !down(first) || !down(then) || self.is_in_bundle(first) || self.is_in_bundle(then) {
+        if self.is_optional || !down(first) || !down(then) {
             return;
         }
         let stuck = self.stuck_subjects(first);
@@ -23,11 +23,11 @@ impl OrderCheck<'_, '_, '_, '_> {
             let several = self.case.primitive(step.subject).clone.is_some();
             let uses = |&&(subject, node): &&(usize, usize)| subject != step.subject && (node == step.node || !several);
             if let Some(&(subject, _)) = stuck.iter().find(uses) {
-                let says = format!(
+                let message = format!(
                     "is planned although {} could not be stopped (order {id})",
                     self.case.subjects.all[subject].name
                 );
-                self.found.push(self.case.step_violation(AuditRule::Stuck, &step, says));
+                self.found.push(self.case.step_violation(AuditRule::Stuck, &step, message));
             }
         }
     }
@@ -39,12 +39,11 @@ impl OrderCheck<'_, '_, '_, '_> {
         let remains = |subject: usize, it: &Activity<'_>| {
             let stops = |of: usize| case.planned_steps(of, StepVerb::Stop).any(|step| step.node == it.node);
             it.stop_failed
-                && !case.primitive(subject).wish.forgets_failures()
+                && !case.primitive(subject).meta.forgets_failures()
                 && case.nodes[it.node].can_stop_resources()
                 && case.fence_of[it.node].is_none()
                 && (side.verb == StepVerb::Stop || it.role == Role::Promoted)
                 && !stops(subject)
-                && !case.container_of(subject).is_some_and(stops)
         };
         let subjects = side.primitives.iter().flat_map(|&at| &case.subjects_of[at]).copied();
         let all = subjects.flat_map(|subject| case.activities(subject).map(move |it| (subject, it)));

@@ -3,7 +3,7 @@
 //! A failure expires when its own timeout has passed and no newer failure of the resource on that node still counts.
 //! Valid results of probes never expire, even if another one was expected, because they show the actual state.
 
-use super::outcome::{Outcome, Verdict, code, is_probe, judge};
+use super::outcome::{Outcome, Verdict, classify, code, is_probe};
 use super::replay::is_successful_start_or_stop;
 use crate::facts::failure;
 use crate::facts::operation::{self, OnFail};
@@ -26,10 +26,8 @@ pub(super) fn check_expiry(
     // A missing agent is not a temporary failure.
     let forgettable = (outcome.masked || failed) && op.status != OperationStatus::NotInstalled;
     // Without probes, only a stop can make the state certain again.
-    let is_inside = facts[resource].container.is_some() && facts[resource].connects.is_none();
-    let is_probed = facts.options.startup_probes && !is_inside;
     let is_over = || history.operations.iter().any(|it| it.call > op.call && is_successful_start_or_stop(it));
-    let forgettable = forgettable && (is_probed || is_over());
+    let forgettable = forgettable && (facts.options.startup_probes || is_over());
     let timeout = timeout_ms(facts, resource, Some(history));
     let changed = op.last_change.filter(|_| timeout > 0);
     let Some(ends) = changed.map(|changed| changed.saturating_mul(1000).saturating_add(timeout)) else { return false };
@@ -50,11 +48,10 @@ pub(super) fn check_expiry(
         op.exit_code,
         code::OK | code::NOT_RUNNING | code::PROMOTED | code::DEGRADED | code::DEGRADED_PROMOTED
     );
-    forgettable && counting.unwrap_or(0) == 0 && !waits_for_fencing(facts, resource, op) && !(is_probe(op) && answer)
+    forgettable && counting.unwrap_or(0) == 0 && !(is_probe(op) && answer)
 }
 
-/// Marks failure counts to be cleared if the definition or parameters of the resource changed since the failure. Must
-/// run after the locations of containers are known: parameters of connections into containers depend on them.
+/// Marks failure counts to be cleared if the definition or parameters of the resource changed since the failure.
 pub(super) fn clear_outdated_counts(facts: &mut Facts<'_>) {
     for resource in facts.all_resources() {
         let mut outdated = Vec::new();
@@ -77,19 +74,9 @@ pub(super) fn clear_outdated_counts(facts: &mut Facts<'_>) {
     }
 }
 
-/// Returns `true` if the failure is a lost connection to a remote node that must still be fenced. It does not expire
-/// before that.
-fn waits_for_fencing(facts: &Facts<'_>, resource: ResourceIx, op: &OperationHistory) -> bool {
-    facts.options.fencing_enabled
-        && super::reconnect_interval_ms(facts, resource) > 0
-        && op.interval_ms > 0
-        && facts[resource].connects.is_some_and(|node| !facts[node].is_guest() && !facts[node].remote_fenced)
-}
-
 /// Returns the time after which failures of `resource` expire, in milliseconds; 0 if they never expire.
 pub(super) fn timeout_ms(facts: &Facts<'_>, resource: ResourceIx, history: Option<&ResourceHistory>) -> i64 {
-    let reconnect = super::reconnect_interval_ms(facts, resource);
-    let timeout = if reconnect > 0 { reconnect } else { facts[resource].meta.failure_timeout_ms };
+    let timeout = facts[resource].meta.failure_timeout_ms;
     let blocked = |history| blocked_by_failure(facts, resource, history);
     if timeout > 0 && history.is_some_and(blocked) { 0 } else { timeout }
 }
@@ -98,14 +85,13 @@ pub(super) fn timeout_ms(facts: &Facts<'_>, resource: ResourceIx, history: Optio
 /// because the node is not fenced for it (`fencing-limit`). Such a failure does not expire.
 fn blocked_by_failure(facts: &Facts<'_>, resource: ResourceIx, history: &ResourceHistory) -> bool {
     let failed = |op: &OperationHistory| {
-        let verdict = judge(op, facts[resource].managed).verdict;
+        let verdict = classify(op, facts[resource].managed).verdict;
         matches!(verdict, Verdict::Failed | Verdict::FailedHere | Verdict::FailedEverywhere)
     };
     let blocks = |op: &&OperationHistory| {
         failed(op)
             && operation::find(&facts[resource], op.name.as_str(), op.interval_ms).is_some()
-            && operation::options(facts, resource, op.name.as_str(), op.interval_ms).on_fail
-                == Some(config::OnFail::Block)
+            && operation::options(facts, resource, op.name.as_str(), op.interval_ms).on_fail == Some(OnFail::Block)
     };
     let spares = |op: &&OperationHistory| {
         failed(op) && operation::on_failure(facts, resource, op.name.as_str(), op.interval_ms).0 == OnFail::Fence

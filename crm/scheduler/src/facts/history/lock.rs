@@ -7,7 +7,6 @@ use crate::facts::Facts;
 use crate::index::{NodeIx, ResourceIx};
 use crate::reason::Reason;
 use crate::situation::ResourceHistory;
-use crate::word;
 
 /// Reads a recorded lock of `resource` to `node`.
 pub(super) fn read_lock(facts: &mut Facts<'_>, resource: ResourceIx, node: NodeIx, history: &ResourceHistory) {
@@ -41,7 +40,7 @@ pub(super) fn update_locks(facts: &mut Facts<'_>) {
     for resource in facts.all_resources() {
         let top = facts.top_level(resource);
         let it = &facts[resource];
-        if !it.is_primitive() || facts[top].is_collective() || it.fence_device || it.connects.is_some() {
+        if !it.is_primitive() || facts[top].is_clone() || it.fence_device {
             continue;
         }
         if it.lock.is_some() {
@@ -70,7 +69,7 @@ fn begin_lock(facts: &mut Facts<'_>, resource: ResourceIx, node: NodeIx) {
     if !at.shutdown || at.unclean {
         return;
     }
-    let asked = at.attributes.get("shutdown").and_then(|since| word::split_integer(since)).map(|(since, _)| since);
+    let asked = facts.situation.status.iter().find(|it| it.id == at.id).and_then(|it| it.shutdown);
     let since = asked.filter(|&since| since > 0).unwrap_or(facts.situation.now_ms / 1000);
     let it = &mut facts.resources[resource.at()];
     it.lock = Some(node);

@@ -71,7 +71,7 @@ pub(crate) fn is_probe(operation: &OperationHistory) -> bool {
 
 /// Interprets the result of an operation. `managed` is `true` if the cluster may act on the resource.
 #[must_use]
-pub(crate) fn judge(operation: &OperationHistory, managed: bool) -> Outcome {
+pub(crate) fn classify(operation: &OperationHistory, managed: bool) -> Outcome {
     let probe = is_probe(operation);
     if is_masked_probe(operation) {
         let role = Some(Role::Stopped);
@@ -152,7 +152,7 @@ mod tests {
             status,
             ..OperationHistory::default()
         };
-        let outcome = judge(&op, true);
+        let outcome = classify(&op, true);
         (outcome.verdict, outcome.role)
     }
 

@@ -7,7 +7,6 @@
 
 use super::removed;
 use crate::facts::meta::Requires;
-use crate::facts::resource::Kind;
 use crate::facts::{Facts, failure};
 use crate::index::{NodeIx, ResourceIx};
 use crate::situation::ResourceHistory;
@@ -94,19 +93,12 @@ impl<'a> Owners<'a> {
             return likely;
         }
         if let Some(instances) = self.anonymous.get(without_instance_number(&history.id)) {
-            let found = instances.first().and_then(|&first| match &facts[facts.top_level(first)].kind {
-                Kind::Bundle(replicas) => {
-                    let replica = replicas.iter().find(|replica| replica.node == Some(node));
-                    replica.and_then(|replica| replica.child).filter(|child| instances.contains(child))
-                }
-                _ => free_instance(facts, instances, node),
-            });
+            let found = free_instance(facts, instances, node);
             let clone = instances.first().and_then(|&first| anonymous_clone(facts, first));
             let found = found.filter(|&found| !is_left_behind(facts, clone, found, node));
-            let in_bundle = clone.is_some_and(|clone| facts[clone].parent.is_some());
             return match (found, clone) {
                 (Some(found), _) => Some(found),
-                (None, Some(clone)) if !in_bundle && !history.operations.is_empty() => {
+                (None, Some(clone)) if !history.operations.is_empty() => {
                     removed::add_instance(facts, self, clone, without_instance_number(&history.id))
                         .or_else(|| Some(self.create_removed(facts, history)))
                 }
@@ -181,9 +173,9 @@ fn pending_on(facts: &Facts<'_>, instance: ResourceIx) -> Option<NodeIx> {
 }
 
 /// Returns `true` if the history on `node` gets a surplus instance, so that all configured ones can run elsewhere: the
-/// node (not a guest) is down, the instance does not require fencing, and the clone has fewer instances than nodes.
+/// node is down, the instance does not require fencing, and the clone has fewer instances than nodes.
 fn is_left_behind(facts: &Facts<'_>, clone: Option<ResourceIx>, instance: ResourceIx, node: NodeIx) -> bool {
     let down = !facts[node].online || facts[node].unclean;
     let everywhere = clone.is_some_and(|clone| facts[clone].meta.clone_max >= facts.nodes.len() as i64);
-    facts[instance].meta.requires < Requires::Fencing && down && !facts[node].is_guest() && !everywhere
+    facts[instance].meta.requires < Requires::Fencing && down && !everywhere
 }

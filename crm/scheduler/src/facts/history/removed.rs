@@ -1,7 +1,6 @@
 //! Resources that were removed from the configuration and are known only from their histories.
 
 use super::owner::Owners;
-use crate::facts::node::NodeKind;
 use crate::facts::{Facts, clone, failure, tree};
 use crate::index::ResourceIx;
 use crate::reason::Reason;
@@ -54,10 +53,6 @@ pub(super) fn keep_healthy_instances(facts: &mut Facts<'_>) {
 
 /// Adds a removed primitive with the agent from its history.
 pub(super) fn add_primitive(facts: &mut Facts<'_>, history: &ResourceHistory) -> ResourceIx {
-    let container = history
-        .container
-        .as_deref()
-        .and_then(|container| facts.all_resources().find(|&at| facts[at].is_primitive() && facts[at].id == container));
     // A surplus instance of an unmanaged clone is unmanaged too.
     let base = without_instance_number(&history.id);
     let is_instance = |at: ResourceIx| {
@@ -68,7 +63,7 @@ pub(super) fn add_primitive(facts: &mut Facts<'_>, history: &ResourceHistory) ->
     let sibling = facts.all_resources().find(|&at| is_instance(at) && !facts[at].removed);
     let operations = sibling.map(|at| &facts[at].operations).into_iter().flatten();
     let stops = operations.filter(|operation| operation.name == "stop").cloned().collect();
-    let made = tree::add_removed(facts, history.id.clone(), (*history.agent).clone(), container);
+    let made = tree::add_removed(facts, history.id.clone(), (*history.agent).clone());
     facts.resources[made.at()].definition_mut().operations = stops;
     let left_alone = match facts.options.stop_removed_resources {
         _ if with_clone => Some("its clone is unmanaged"),
@@ -82,29 +77,5 @@ pub(super) fn add_primitive(facts: &mut Facts<'_>, history: &ResourceHistory) ->
     } else {
         resource.next_role = Some((Role::Stopped, Reason::NotConfigured.into()));
     }
-    if let Some(container) = container {
-        facts.resources[container.at()].contents.push(made);
-    }
-    adopt_contents(facts, made);
     made
-}
-
-/// Assigns removed resources to their host `made`. Their histories may have been read before that of the host.
-fn adopt_contents(facts: &mut Facts<'_>, made: ResourceIx) {
-    let name = facts[made].id.clone();
-    let lives_here = |at: &ResourceIx| {
-        let here = &facts[*at];
-        let recorded = || here.history.iter().any(|(_, history)| history.container.as_deref() == Some(name.as_str()));
-        here.removed && here.container.is_none() && *at != made && recorded()
-    };
-    let inside: Vec<ResourceIx> = facts.all_resources().filter(lives_here).collect();
-    for at in inside {
-        facts.resources[at.at()].container = Some(made);
-        facts.resources[made.at()].contents.push(at);
-        if let Some(node) = facts[at].connects {
-            let node = &mut facts.nodes[node.at()];
-            node.kind = NodeKind::Guest { container: made };
-            node.unclean = false;
-        }
-    }
 }

@@ -64,7 +64,7 @@ impl<'a> Replay<'_, 'a> {
         if op.name == OperationName::Notify {
             return;
         }
-        let outcome = outcome::judge(op, self.facts[self.resource].managed);
+        let outcome = outcome::classify(op, self.facts[self.resource].managed);
         let expired = expiry::check_expiry(self.facts, self.resource, self.node, self.history, op, outcome);
         if outcome.masked && !expired {
             self.ban_here(Reason::AgentUnable { operation: op.name });
@@ -75,7 +75,7 @@ impl<'a> Replay<'_, 'a> {
                 self.role = Role::Promoted;
             }
             let node = &self.facts[self.node];
-            let cannot_be_asked = !node.is_remote() && (!node.online || node.unclean);
+            let cannot_be_asked = !node.online || node.unclean;
             self.unanswered |= cannot_be_asked && !outcome.masked && outcome.exit_code != code::NOT_RUNNING;
             if op.interval_ms > 0 && !op.is_last_failure && node.online && !node.unclean {
                 let forgotten = (op.interval_ms, self.node, op.call);
@@ -189,7 +189,7 @@ impl<'a> Replay<'_, 'a> {
 
     /// Drops the reaction to earlier failures if a success ends them.
     fn end_failures(&mut self) {
-        if cleared_by_success(self.on_fail, super::reconnect_interval_ms(self.facts, self.resource)) {
+        if cleared_by_success(self.on_fail) {
             self.drop_reaction();
         }
     }
@@ -215,12 +215,7 @@ impl<'a> Replay<'_, 'a> {
     }
 
     fn handle_failure(&mut self, op: &'a OperationHistory, outcome: Outcome) {
-        if op.status == OperationStatus::NotConnected {
-            self.connection_lost();
-        }
-        if op.name == OperationName::Stop
-            && outcome.verdict == Verdict::FailedHere
-            && !super::fencing::can_fence(self.facts, self.node)
+        if op.name == OperationName::Stop && outcome.verdict == Verdict::FailedHere && !self.facts.can_fence(self.node)
         {
             // Neither the resource nor its node can be stopped, so the resource is blocked.
             let because = self.failure_reason(op);
@@ -241,22 +236,9 @@ impl<'a> Replay<'_, 'a> {
             on_fail = OnFail::Block;
             self.spared = true;
         }
-        let container = self.facts[self.resource].container.filter(|_| op.name == OperationName::Stop);
-        if let Some(container) = container.filter(|_| on_fail == OnFail::RestartContainer) {
-            if self.has_restarted_since(container, op) {
-                on_fail = OnFail::Ignore;
-            } else if !self.facts[container].managed {
-                on_fail = if self.facts.options.fencing_enabled { OnFail::Fence } else { OnFail::Block };
-            }
-        }
-        let containers_stop = on_fail == OnFail::RestartContainer && op.name == OperationName::Stop;
-        if on_fail == OnFail::Ignore || containers_stop {
+        if on_fail == OnFail::Ignore {
             self.handle_success(op, op.expected_exit_code.max(code::OK));
             self.facts.resources[self.resource.at()].failure_ignored = true;
-            if containers_stop && severity(self.on_fail) <= severity(OnFail::Restart) {
-                self.on_fail = OnFail::RestartContainer;
-                self.failure = Some(op);
-            }
             return;
         }
         self.record_failure(op, outcome.exit_code, on_fail, fail_role);
@@ -266,13 +248,6 @@ impl<'a> Replay<'_, 'a> {
             Verdict::FailedEverywhere => self.ban_everywhere(because),
             Verdict::Pending | Verdict::Fine | Verdict::Void | Verdict::Failed => {}
         }
-    }
-
-    /// Returns `true` if `container` has stopped or started on this node after `op`, which has ended its contents.
-    fn has_restarted_since(&self, container: ResourceIx, op: &OperationHistory) -> bool {
-        let history = migration::history_on(self.facts, &self.facts[self.node].name, &self.facts[container].base);
-        let mut later = history.into_iter().flat_map(|it| &it.operations).filter(|it| it.call > op.call);
-        later.any(is_successful_start_or_stop)
     }
 
     fn record_failure(&mut self, op: &'a OperationHistory, exit_code: i32, on_fail: OnFail, fail_role: Role) {
@@ -318,16 +293,6 @@ impl<'a> Replay<'_, 'a> {
         }
     }
 
-    /// Marks the managed connection to this node as failed, whatever the connection's own history says.
-    fn connection_lost(&mut self) {
-        let Some(connection) = self.facts[self.node].connection else { return };
-        let connection = &mut self.facts.resources[connection.at()];
-        if connection.managed {
-            connection.failed = true;
-            connection.recover.get_or_insert(Reason::Failed.into());
-        }
-    }
-
     /// Returns the resource that a ban applies to: for an instance of an anonymous clone, the whole clone.
     fn ban_target(&self) -> ResourceIx {
         super::owner::anonymous_clone(self.facts, self.resource).unwrap_or(self.resource)
@@ -365,7 +330,8 @@ impl<'a> Replay<'_, 'a> {
 
 /// Returns `true` for an operation after which the state of the resource is certain.
 pub(super) fn is_successful_start_or_stop(op: &OperationHistory) -> bool {
-    matches!(op.name, OperationName::Start | OperationName::Stop) && outcome::judge(op, true).verdict == Verdict::Fine
+    matches!(op.name, OperationName::Start | OperationName::Stop)
+        && outcome::classify(op, true).verdict == Verdict::Fine
 }
 
 /// Returns the severity of a reaction. Only the most severe one in a history is applied.
@@ -374,22 +340,19 @@ pub(super) fn severity(on_fail: OnFail) -> u8 {
         OnFail::Ignore => 0,
         OnFail::Demote => 1,
         OnFail::Restart => 2,
-        OnFail::ResetRemote => 3,
-        OnFail::RestartContainer => 4,
-        OnFail::Ban => 5,
-        OnFail::Block => 6,
-        OnFail::Stop => 7,
-        OnFail::Standby => 8,
-        OnFail::Fence => 9,
+        OnFail::Ban => 3,
+        OnFail::Block => 4,
+        OnFail::Stop => 5,
+        OnFail::Standby => 6,
+        OnFail::Fence => 7,
     }
 }
 
 /// Returns `true` if a later success ends the reaction to a failure. Other reactions last until the failure expires or
 /// its history is deleted.
-fn cleared_by_success(on_fail: OnFail, reconnect_interval_ms: i64) -> bool {
+fn cleared_by_success(on_fail: OnFail) -> bool {
     match on_fail {
         OnFail::Stop | OnFail::Fence | OnFail::Ban | OnFail::Standby => false,
-        OnFail::ResetRemote => reconnect_interval_ms == 0,
-        OnFail::Block | OnFail::Ignore | OnFail::Demote | OnFail::Restart | OnFail::RestartContainer => true,
+        OnFail::Block | OnFail::Ignore | OnFail::Demote | OnFail::Restart => true,
     }
 }

@@ -68,11 +68,11 @@ fn handle_multiple_active(facts: &mut Facts<'_>, resource: ResourceIx) {
         }
         MultipleActive::Block => {
             block_resource(facts, resource, Reason::SeveralActive);
-            // A group or bundle that has the policy `block` too is blocked as a whole.
+            // A group that has the policy `block` too is blocked as a whole.
             let parent = facts[resource].parent;
             let whole = parent.filter(|&parent| {
                 let parent = &facts[parent];
-                (parent.is_group() || parent.is_bundle()) && parent.meta.multiple_active == MultipleActive::Block
+                parent.is_group() && parent.meta.multiple_active == MultipleActive::Block
             });
             for child in whole.map(|parent| facts[parent].children.clone()).unwrap_or_default() {
                 block_resource(facts, child, Reason::SeveralActive);

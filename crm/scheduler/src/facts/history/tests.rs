@@ -8,7 +8,7 @@ use crate::reason::Reason;
 use crate::role::Role;
 use crate::situation::{
     AttributeSet, Configuration, FailureRecord, Node, NodeStatus, Operation, OperationHistory, OperationStatus,
-    Resource, ResourceHistory, ResourceKind, Situation, operation_named, sort_operations,
+    Presence, Resource, ResourceHistory, ResourceKind, Situation, operation_named, sort_operations,
 };
 use config::{AgentRef, Options};
 
@@ -75,10 +75,7 @@ impl World {
         let status = |name: &str| NodeStatus {
             id: name.into(),
             name: name.into(),
-            member: Some(true),
-            peer: Some(true),
-            join: Some("member".into()),
-            expected: Some("member".into()),
+            presence: Presence::Online,
             ..NodeStatus::default()
         };
         let device = Resource {
@@ -132,19 +129,13 @@ impl World {
         self
     }
 
-    fn attribute(mut self, node: usize, name: &str, value: &str) -> World {
-        self.0.status[node].attributes.extend(set(&[(name, value)]));
-        self
-    }
-
     fn failures(mut self, node: usize, resource: &str, count: i64, last: Option<i64>) -> World {
         self.0.status[node].failures.push(FailureRecord { resource: resource.into(), count, last });
         self
     }
 
     fn lost(mut self, node: usize) -> World {
-        self.0.status[node].member = Some(false);
-        self.0.status[node].peer = Some(false);
+        self.0.status[node].presence = Presence::Lost;
         self
     }
 }
@@ -379,8 +370,8 @@ fn a_migration_that_failed_may_have_left_it_on_both_nodes() {
 
 #[test]
 fn a_lock_holds_what_ran_on_a_node_that_leaves() {
-    let world = World::db(&[]).property("shutdown-lock", "true").history(0, "db", vec![call(1, "start", 0)]);
-    let world = world.attribute(0, "shutdown", &NOW_S.to_string());
+    let mut world = World::db(&[]).property("shutdown-lock", "true").history(0, "db", vec![call(1, "start", 0)]);
+    world.0.status[0].shutdown = Some(NOW_S);
     let facts = facts::read(&world.0);
     assert_eq!((db(&facts).lock, db(&facts).lock_since), (Some(N1), Some(NOW_S)));
 }

@@ -70,12 +70,12 @@ fn check_move(mover: &str, first: &str) {
     let sockets = &moved.links.sockets;
     let addresses = sockets.numbers().into_iter().map(|number| sockets.get(number).unwrap().address());
     assert_eq!(addresses.collect::<Vec<_>>(), [after], "the old one is closed");
-    let told: Vec<_> =
+    let arrivals: Vec<_> =
         [&alpha, &beta].into_iter().filter(|node| !has_no_link_events(node)).map(|node| &node.seen).collect();
     // The node that was reconfigured first may have reported its peer as unreachable.
     let unreachable = |arrival: &Arrival| matches!(arrival, Arrival::Event(LinkEvent::Unreachable { .. }));
-    let told: Vec<_> = told.into_iter().flatten().filter(|arrival| !unreachable(arrival)).collect();
-    assert!(told.iter().all(|arrival| matches!(arrival, Arrival::Up(_))), "{told:#?}");
+    let arrivals: Vec<_> = arrivals.into_iter().flatten().filter(|arrival| !unreachable(arrival)).collect();
+    assert!(arrivals.iter().all(|arrival| matches!(arrival, Arrival::Up(_))), "{arrivals:#?}");
 }
 
 #[test]

@@ -87,7 +87,7 @@ fn a_handshake_that_is_under_way_when_its_authority_is_dropped_opens_nothing() {
     let bed = TestCluster::new(&["alpha", "beta"]);
     let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
     let greets = |node: &Node| node.links.connections.iter().any(|c| matches!(c.stage, Stage::Greeting { .. }));
-    let end = now() + PATIENCE;
+    let end = now() + TIME_LIMIT;
     while !greets(&alpha) {
         assert!(now() < end && !alpha.has_link("beta"), "the TLS handshake did not finish");
         // Single steps, so that alpha stops after the TLS handshake, before it reads beta's hello.
@@ -112,7 +112,7 @@ fn a_revoked_certificate_ends_its_connection_and_another_one_comes_back() {
         let change = LinkChange { revoked: [revoked].into(), ..unchanged(by) };
         by.links.apply_change(now(), change).unwrap();
         assert!(!by.has_link(name));
-        let told = |node: &Node| {
+        let has_logged = |node: &Node| {
             node.seen.iter().any(|arrival| match arrival {
                 Arrival::Event(LinkEvent::Down { reason, .. } | LinkEvent::RefusedByPeer { reason, .. }) => {
                     reason.contains("was revoked")
@@ -120,7 +120,7 @@ fn a_revoked_certificate_ends_its_connection_and_another_one_comes_back() {
                 _ => false,
             })
         };
-        run(&mut [&mut *by, &mut *of], "the peer learns why", |nodes| told(nodes[1]));
+        run(&mut [&mut *by, &mut *of], "the peer learns why", |nodes| has_logged(nodes[1]));
         let end = now() + 3 * TOKEN;
         run(&mut [&mut *by, &mut *of], "time passes", |nodes| {
             assert!(!nodes[0].has_link(name), "a revoked certificate opens a link");

@@ -27,7 +27,7 @@ fn releases_that_have_no_version_in_common_are_apart_and_both_logs_name_both() {
     for (alpha, beta) in [((3, 3), (4, 9)), ((4, 9), (3, 3))] {
         let bed = bed(alpha, beta);
         let (mut a, mut b) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 1));
-        let told = |node: &Node| {
+        let has_logged = |node: &Node| {
             node.seen.iter().any(|arrival| {
                 let (Arrival::Event(LinkEvent::Refused { reason, .. })
                 | Arrival::Event(LinkEvent::RefusedByPeer { reason, .. })) = arrival
@@ -42,7 +42,7 @@ fn releases_that_have_no_version_in_common_are_apart_and_both_logs_name_both() {
                     )
             })
         };
-        run(&mut [&mut a, &mut b], "both nodes log the reason", |nodes| nodes.iter().all(|node| told(node)));
+        run(&mut [&mut a, &mut b], "both nodes log the reason", |nodes| nodes.iter().all(|node| has_logged(node)));
         assert!(!a.has_link("beta") && !b.has_link("alpha"), "nodes without a common version must not have a link");
     }
 }

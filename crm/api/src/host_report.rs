@@ -1,0 +1,20 @@
+//! Result of the check of a host for a new cluster file.
+
+use config::{AlertId, ResourceId};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+/// Timeout for the reports of all members. A check of a fence device or a container engine may take 20 seconds.
+pub const REPORT_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Problems that one member found.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct HostReport {
+    /// Resources whose agent, unit, program or image is missing, with a description.
+    pub resources: BTreeMap<ResourceId, String>,
+    /// Alerts whose program is missing, with a description.
+    pub alerts: BTreeMap<AlertId, String>,
+    /// Errors of fence devices, without secrets.
+    pub devices: Vec<String>,
+}

@@ -1,0 +1,37 @@
+//! Interface between the daemon and its clients: requests and replies ([`control`]), and the data in them.
+//!
+//! [`summary`], [`event`], [`incident`] and [`risk`] are what operators see. The other types are also parts of the CIB.
+
+pub mod alert;
+mod attribute;
+mod author;
+pub mod control;
+pub mod event;
+mod forced_quorum;
+mod founding;
+mod host_report;
+pub mod incident;
+mod job;
+mod outdated_copy;
+mod override_edit;
+mod readiness;
+mod reboot;
+mod refused_change;
+mod revision;
+pub mod risk;
+pub mod summary;
+mod text;
+
+pub use attribute::{Attribute, AttributeTarget, Attributes, MAX_ATTRIBUTE_NAME, MAX_ATTRIBUTE_VALUE, MAX_ATTRIBUTES};
+pub use author::Author;
+pub use forced_quorum::{ForcedQuorum, describe_forced_quorum};
+pub use founding::{Founding, FoundingMark};
+pub use host_report::{HostReport, REPORT_TIMEOUT};
+pub use job::{JobEnd, JobRun};
+pub use outdated_copy::OUTDATED_COPY;
+pub use override_edit::{OverrideEdit, TicketEdit};
+pub use readiness::{DeviceAnswer, DeviceReadiness, Readiness};
+pub use reboot::{RebootStage, RebootTurn, Reboots};
+pub use refused_change::RefusedChange;
+pub use revision::{ConfigBase, Revision, text_checksum};
+pub use text::{format_count, join_names};

@@ -1,0 +1,246 @@
+//! Status of the cluster for operators, derived from the CIB and the view.
+
+mod condition;
+
+pub use condition::{ClusterActivity, NodeCondition, ResourceCondition};
+
+use crate::risk::Risk;
+use crate::{JobRun, Reboots, Revision, join_names};
+use config::{JobId, NodeId, ResourceId, Schedule};
+use membership::Quorum;
+use serde::{Deserialize, Serialize};
+
+/// Status of the whole cluster, as in `paceline status`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct Summary {
+    /// Cluster name.
+    pub cluster: String,
+    /// Node that created the summary.
+    pub node: NodeId,
+    /// View as text, such as "12/alpha".
+    pub view: String,
+    /// DC; `None` while members are being synchronised.
+    pub dc: Option<NodeId>,
+    /// Quorum state of this partition.
+    pub quorum: Quorum,
+    /// Revision of the cluster file.
+    pub revision: Revision,
+    /// `true` if all nodes support a newer protocol version, which `paceline cluster upgrade` activates.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub upgradable: bool,
+    /// Reboots of hosts that are in progress or planned.
+    #[serde(default, skip_serializing_if = "Reboots::is_complete")]
+    pub reboots: Reboots,
+    /// Remaining work of the cluster.
+    pub activity: ClusterActivity,
+    /// All configured nodes.
+    pub nodes: Vec<NodeSummary>,
+    /// All primitives, in the order of the cluster file.
+    pub resources: Vec<ResourceSummary>,
+    /// Scheduled commands, by name.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub jobs: Vec<JobSummary>,
+    /// Fencing requests that are not confirmed yet.
+    pub fencing: Vec<FencingSummary>,
+    /// Active overrides, with the commands that remove them.
+    pub overrides: Vec<OverrideSummary>,
+    /// Failures that still count, newest last.
+    pub failures: Vec<FailureSummary>,
+    /// Conditions that cost a service with the next failure or change, such as disabled fencing.
+    pub risks: Vec<Risk>,
+}
+
+/// Status of a node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct NodeSummary {
+    /// Name of the node.
+    pub name: NodeId,
+    /// State of the node.
+    pub state: NodeCondition,
+    /// `true` for a remote node, which has no vote.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_remote: bool,
+    /// Resource that runs the node, if it is a guest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub guest_of: Option<ResourceId>,
+    /// Release of the node's daemon, such as "0.1.0"; the last one if the node is offline.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub release: String,
+    /// Explanation of a state that no operator requested.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
+}
+
+/// Status of a job.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct JobSummary {
+    /// Name of the job.
+    pub name: JobId,
+    /// Resource, group or clone that runs on the node of the job.
+    pub with: ResourceId,
+    /// Times at which the job runs.
+    pub schedule: Schedule,
+    /// Next scheduled time, milliseconds since 1970. If it has passed, the job runs as soon as possible.
+    pub next_ms: Option<u64>,
+    /// Last runs, latest last.
+    pub runs: Vec<JobRun>,
+}
+
+/// Status of a primitive.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct ResourceSummary {
+    /// Name of the primitive.
+    pub name: ResourceId,
+    /// Group that contains the primitive.
+    pub group: Option<ResourceId>,
+    /// Clone that contains the primitive, directly or through its group.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub clone: Option<ResourceId>,
+    /// Agent, as in the cluster file.
+    pub agent: String,
+    /// State of the primitive on all nodes together.
+    pub state: ResourceCondition,
+    /// Time since which the primitive has this state or place, milliseconds since 1970. `None` if unknown,
+    /// for example after the daemon restarted while the primitive ran.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since_ms: Option<u64>,
+    /// Nodes where the primitive is active. More than one is a fault unless it belongs to a clone.
+    pub nodes: Vec<NodeId>,
+    /// Nodes where the primitive is promoted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub promoted: Vec<NodeId>,
+    /// `true` if the cluster starts and stops the primitive.
+    #[serde(default = "is_managed")]
+    pub managed: bool,
+    /// `true` if the primitive is disabled.
+    #[serde(default)]
+    pub disabled: bool,
+    /// `true` if the primitive is stopped on purpose: an operator disabled it or a resource that it must run with, or
+    /// another site has the ticket.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub intended: bool,
+    /// Remark as a sentence, for example why the primitive is not in its target state.
+    pub note: Option<String>,
+    /// Name under which agents know the primitive, if it was renamed while it ran.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub service: Option<ResourceId>,
+}
+
+impl ResourceSummary {
+    /// Returns `true` if `name` is that of the primitive, its group or its clone.
+    #[must_use]
+    pub fn has_name(&self, name: &ResourceId) -> bool {
+        self.name == *name || self.group.as_ref() == Some(name) || self.clone.as_ref() == Some(name)
+    }
+}
+
+/// Fencing request that is not confirmed yet.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct FencingSummary {
+    /// Node to fence.
+    pub node: NodeId,
+    /// Reason for the request.
+    pub reason: String,
+    /// Number of failed attempts.
+    pub failed_attempts: u32,
+    /// Error message of the last failed attempt.
+    pub last_failure: Option<String>,
+}
+
+/// Active override.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct OverrideSummary {
+    /// Description, such as "alpha is in standby".
+    pub what: String,
+    /// Command that removes the override, such as "paceline node online alpha".
+    pub undo: String,
+}
+
+/// Failures of a resource on a node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct FailureSummary {
+    /// Failed resource.
+    pub resource: ResourceId,
+    /// Node where the resource failed.
+    pub node: NodeId,
+    /// Number of failures.
+    pub count: u32,
+    /// Last failure, such as "monitor timed out: no answer from port 80".
+    pub last: String,
+    /// Wall clock of the last failure, milliseconds since 1970.
+    pub wall_ms: u64,
+}
+
+/// Returns a warning if there is no quorum.
+#[must_use]
+pub fn quorum_warning(quorum: &Quorum) -> Option<String> {
+    let text = if let Some(opponent) = &quorum.opponent {
+        format!(
+            "no quorum until {opponent} returns or is fenced: services continue to run, but nothing is started. If it is off: paceline fencing confirm {opponent}"
+        )
+    } else if !quorum.blank.is_empty() && quorum.votes == 0 {
+        let names = join_names(&quorum.blank);
+        format!(
+            "no quorum: the state of the cluster is missing on {names}. A new cluster waits for all its nodes. \
+             Otherwise start a node that has the state. If none has: paceline cluster restore; or, to continue with \
+             the file of `paceline config show`: paceline quorum force"
+        )
+    } else if quorum.awaited.is_empty() {
+        let Quorum { votes, expected, needed, .. } = quorum;
+        let text = format!("no quorum ({votes} of {expected} votes, {needed} needed): nothing is started");
+        if quorum.blank.is_empty() {
+            text
+        } else {
+            format!(
+                "{text}. The state of the cluster is missing on {}, and a node without it has no vote. Start the other \
+                 nodes. If they are lost or were removed: paceline quorum force",
+                join_names(&quorum.blank)
+            )
+        }
+    } else {
+        format!("no quorum: waiting for {} to join (`wait-for-all`)", join_names(&quorum.awaited))
+    };
+    (!quorum.quorate).then_some(text)
+}
+
+/// Returns the default of `managed`, for summaries without that field.
+fn is_managed() -> bool {
+    true
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Output of `paceline status --json` from before the states were enums. Programs read it: not one byte may change.
+    #[test]
+    fn programs_read_what_they_always_read() {
+        let example = include_str!("summary/examples/failover.json");
+        let summary: Summary = serde_json::from_str(example).expect("a summary");
+        assert!(matches!(&summary.activity, ClusterActivity::Busy(words) if words.starts_with("2 actions to go")));
+        assert_eq!(serde_json::to_string_pretty(&summary).expect("plain values") + "\n", example);
+    }
+
+    #[test]
+    fn words_of_a_later_release_can_be_read() {
+        use crate::event::EventKind;
+        use crate::risk::RiskKind;
+        fn read<T: serde::de::DeserializeOwned>() -> T {
+            serde_json::from_str("\"a-new-word\"").expect("unknown words are allowed")
+        }
+        assert_eq!((read(), read()), (NodeCondition::Unknown, ResourceCondition::Unknown));
+        assert_eq!((read(), read()), (EventKind::Other, RiskKind::Other));
+    }
+
+    #[test]
+    fn each_condition_is_the_same_word_everywhere() {
+        let in_json = |value: serde_json::Value| value.as_str().map(str::to_owned);
+        for state in NodeCondition::ALL {
+            assert_eq!(in_json(serde_json::json!(state)).as_deref(), Some(state.as_str()));
+        }
+        for state in ResourceCondition::ALL {
+            assert_eq!(in_json(serde_json::json!(state)).as_deref(), Some(state.as_str()));
+        }
+        assert_eq!(in_json(serde_json::json!(ClusterActivity::Idle)).as_deref(), Some("idle"));
+    }
+}

@@ -1,0 +1,550 @@
+//! Applies delivered changes to the CIB. Every member of a view does this with the same arguments in the same order, so
+//! the result must not depend on anything else.
+
+use crate::history::record::is_failure;
+use crate::{
+    ChangeCounter, Cib, CibChange, Cluster, DeviceChange, JobChange, MemberChange, NodeState, Nodes, ProposedFile,
+};
+use api::control::{Refusal, Revocation};
+use api::{Attribute, Author, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange, TicketEdit};
+use config::{AgentRef, Config, JobId, NodeId, Renames, ResourceId, Ticket};
+use fencing::{FencingAttempt, FencingRequest, HistoryEntry, OffReport, OnAttempt, OnPurpose, UnfencingMode};
+use membership::Incarnation;
+use resource_agents::ActionReport;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// Sender and sequence number of a change.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ChangeOrigin {
+    /// Node that sent the change.
+    pub node: NodeId,
+    /// Incarnation of the sender.
+    pub incarnation: Incarnation,
+    /// Sequence number within this incarnation, from 1.
+    pub counter: u64,
+}
+
+/// View in which a change was delivered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ViewContext {
+    /// Ring number of the view.
+    pub view: u64,
+    /// `true` if the view has quorum. Most durable changes require it.
+    pub quorate: bool,
+}
+
+/// Result of applying a change.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Applied {
+    /// The CIB changed. Contains the difference, for the log and the transition engine.
+    Changed(ChangeNews),
+    /// The change had no effect, for example because it is out of date.
+    Unchanged,
+    /// The change was delivered before, and is ignored.
+    Repeated,
+    /// The change was refused, for this reason.
+    Refused(RefusedChange),
+}
+
+/// Difference that a change made to the CIB.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ChangeNews {
+    /// A new cluster file is active. Contains the resources that it renamed.
+    Configured(Renames),
+    /// An operator changed an override.
+    Overridden(OverrideEdit),
+    /// An attribute was set or deleted.
+    Noted(Attribute),
+    /// An operation ended.
+    Recorded {
+        /// Node that ran the operation.
+        node: NodeId,
+        /// Operation and its outcome.
+        report: ActionReport,
+    },
+    /// The failures and results of a resource were deleted (`paceline resource cleanup`).
+    Cleaned {
+        /// Name of the resource; `None` for all.
+        resource: Option<ResourceId>,
+        /// Name of the node; `None` for all.
+        node: Option<NodeId>,
+    },
+    /// A restart of this resource was requested.
+    Restart(ResourceId),
+    /// Fencing of a node was requested.
+    FencingRequested(FencingRequest),
+    /// A fencing attempt failed.
+    FencingFailed {
+        /// Node to fence.
+        target: NodeId,
+        /// Attempt and its error.
+        attempt: FencingAttempt,
+        /// `true` if this has ended a test.
+        is_closed: bool,
+    },
+    /// A report that a node is off has turned out to be wrong.
+    DeviceWrong(OffReport),
+    /// The wait of an unstable node has ended.
+    Stable(NodeId),
+    /// A call to give a node power has ended.
+    SwitchedOn(OnAttempt),
+    /// A node was fenced, or an operator confirmed that it is off.
+    Fenced {
+        /// Entry in the fencing history.
+        entry: HistoryEntry,
+        /// Incarnation that was fenced; `None` if the node was never seen.
+        incarnation: Option<Incarnation>,
+        /// Nodes that must be fenced again, because a live migration may have reached them after their fencing.
+        repeats: Vec<NodeId>,
+    },
+    /// A node started to leave the cluster.
+    Leaving(NodeId),
+    /// Failures of a resource on a node were cleared.
+    FailuresCleared {
+        /// Name of the resource.
+        resource: ResourceId,
+        /// Name of the node.
+        node: NodeId,
+    },
+    /// The arbiter replied: `true` if this view may count the arbiter's votes.
+    Granted(bool),
+    /// New set of nodes whose votes count, active once enough members have stored it.
+    Counting(BTreeSet<NodeId>),
+    /// An operator forced quorum.
+    Forced(ForcedQuorum),
+    /// A certificate was revoked.
+    Revoked(Revocation),
+    /// This protocol version was activated.
+    Upgraded(u8),
+    /// The state of the reboots changed.
+    Reboots,
+    /// The state of a job changed.
+    Job(JobId, JobChange),
+    /// The connections of a remote node changed, or orders to it were lost.
+    Remote {
+        /// Name of the remote node.
+        node: NodeId,
+        /// Resulting changes of the node's state.
+        turns: Vec<MemberChange>,
+    },
+    /// The metadata of a fence agent was read, or could not be read.
+    Described {
+        /// Name of the agent.
+        agent: String,
+        /// Node that must run automatic unfencing; `None` if the agent has none, or its metadata could not be read.
+        automatic_on: Option<UnfencingMode>,
+    },
+    /// The metadata of this OCF agent was read, or the first attempt to read it failed.
+    Advised(AgentRef),
+    /// Unfencing of a node was requested.
+    Unfencing(NodeId),
+    /// An unfencing attempt ended.
+    Unfenced {
+        /// Attempt and its result.
+        attempt: OnAttempt,
+        /// `true` if no device still has to unfence the node.
+        let_in: bool,
+    },
+    /// A node armed or disarmed its watchdog.
+    Armed {
+        /// Name of the node.
+        node: NodeId,
+        /// `true` if the watchdog is armed.
+        armed: bool,
+    },
+    /// The history of a resource on a node was deleted.
+    Forgotten {
+        /// Name of the resource.
+        resource: ResourceId,
+        /// Name of the node.
+        node: NodeId,
+    },
+}
+
+impl Nodes {
+    /// Returns the nodes on which a resource runs, may run or is starting, according to their histories.
+    #[must_use]
+    pub fn active_nodes(&self, resource: &ResourceId) -> Vec<NodeId> {
+        let busy = |history: &crate::History| {
+            matches!(history.activity(), crate::Activity::Active | crate::Activity::Doubtful)
+                || history.is_starting()
+                || history.ran_when_last_known()
+        };
+        let here = |node: &crate::NodeStatus| {
+            node.resources.iter().any(|(id, history)| id.base_name() == resource.base_name() && busy(history))
+        };
+        self.iter().filter(|(_, node)| here(node)).map(|(name, _)| name.clone()).collect()
+    }
+
+    /// Records that a node leaves the cluster.
+    pub fn mark_leaving(&mut self, node: &NodeId) -> Option<ChangeNews> {
+        self.online_incarnation(node)?;
+        let status = self.get_mut(node)?;
+        if std::mem::replace(&mut status.leaving, true) {
+            return None;
+        }
+        Some(ChangeNews::Leaving(node.clone()))
+    }
+}
+
+impl Cluster<'_> {
+    /// Refuses a node that is not in the cluster file.
+    pub fn check_node(self, node: &NodeId) -> Result<(), RefusedChange> {
+        if self.config.nodes.contains_key(node) {
+            return Ok(());
+        }
+        let names: Vec<&str> = self.config.nodes.keys().map(NodeId::as_str).collect();
+        let hint = match config::nearest_name(node.as_str(), names.iter().copied()) {
+            Some(name) => format!("did you mean {name}?"),
+            None => format!("the nodes are {}", names.join(", ")),
+        };
+        Err(RefusedChange::new(Refusal::NotFound, format!("there is no node {node}"), Some(&hint)))
+    }
+
+    /// Refuses a resource that is not in the cluster file.
+    pub fn check_resource(self, name: &ResourceId) -> Result<(), RefusedChange> {
+        if self.is_resource(name) {
+            return Ok(());
+        }
+        let names = self.config.written.resources.iter().flat_map(|resource| resource.with_contents());
+        let names = names.map(|resource| resource.id.as_str());
+        let hint = config::nearest_name(name.as_str(), names).map(|name| format!("did you mean {name}?"));
+        Err(RefusedChange { kind: Refusal::NotFound, message: format!("there is no resource {name}"), hint })
+    }
+}
+
+impl Cib {
+    /// Applies a change that the ring delivered.
+    pub fn apply(&mut self, origin: &ChangeOrigin, change: &CibChange, context: ViewContext) -> Applied {
+        self.apply_with_file(origin, change, context, None)
+    }
+
+    /// Like [`Cib::apply`], and with the same result. If the change has the text of `proposed`, it is not parsed again.
+    pub fn apply_with_file(
+        &mut self,
+        origin: &ChangeOrigin,
+        change: &CibChange,
+        context: ViewContext,
+        proposed: Option<&ProposedFile>,
+    ) -> Applied {
+        if let Some(seen) = self.status.counters.get(&origin.node)
+            && seen.incarnation == origin.incarnation
+            && seen.value >= origin.counter
+        {
+            return Applied::Repeated;
+        }
+        let counter = ChangeCounter { incarnation: origin.incarnation, value: origin.counter };
+        self.status.counters.insert(origin.node.clone(), counter);
+        let unmanaged = self.cluster().unmanaged_before(change);
+        let reactions = self.cluster().reactions_before(change);
+        if matches!(change, CibChange::Leaving { node } if *node == origin.node)
+            && let Some(status) = self.status.nodes.get_mut(&origin.node)
+        {
+            status.has_said_goodbye = true;
+        }
+        match self.apply_change(change, context, proposed) {
+            Ok(Some(news)) => {
+                if is_logged(&news) {
+                    self.log_change();
+                }
+                self.status.end_migrations();
+                self.release(&unmanaged);
+                self.drop_old_failures(&reactions);
+                self.fencing_mut().drop_maintenance_watchdogs();
+                self.end_stopped(context);
+                self.follow_roll_outs(&news, context);
+                let is_ignored = matches!(&news, ChangeNews::Recorded { report, .. }
+                    if is_failure(report) && self.cluster().ignores_failure(&report.resource, report));
+                self.record_failure(change, &news, is_ignored, context);
+                Applied::Changed(news)
+            }
+            Ok(None) => Applied::Unchanged,
+            Err(refused) => Applied::Refused(refused),
+        }
+    }
+
+    fn apply_change(
+        &mut self,
+        change: &CibChange,
+        context: ViewContext,
+        proposed: Option<&ProposedFile>,
+    ) -> Result<Option<ChangeNews>, RefusedChange> {
+        match change {
+            CibChange::Configure { view, .. } if *view != context.view => Err(RefusedChange::new(
+                Refusal::Conflict,
+                "the cluster file was not changed on any node: the members of the cluster changed during the check",
+                Some("check the plan again, then apply the file again"),
+            )),
+            CibChange::Configure { base, text, author, .. } => {
+                self.apply_config(*base, text, author, context, proposed)
+            }
+            CibChange::Override(edit) => self.edit_overrides(edit, context),
+            CibChange::Note { attribute, incarnation } => self.note(attribute, *incarnation, context),
+            CibChange::Record { node, incarnation, report, wall_ms } => {
+                Ok(self.record_result(node, *incarnation, report, *wall_ms, context.quorate))
+            }
+            CibChange::Cleanup { resource, node } => self.cleanup(resource.as_ref(), node.as_ref()),
+            CibChange::Restart(resource) => self.request_restart(resource, context),
+            // A request from an earlier view is ignored: the node may be back, and this view makes its own plan.
+            CibChange::RequestFencing { view, .. } if *view != context.view => Ok(None),
+            CibChange::RequestFencing { target, is_lost: true, .. } if self.online_incarnation(target).is_some() => {
+                Ok(None)
+            }
+            CibChange::RequestFencing { target, incarnation, purpose, failed, reason, wall_ms, .. } => {
+                let may_fence = context.quorate || self.votes().opponent() == Some(target);
+                let request =
+                    may_fence.then(|| self.request_fencing(target, *incarnation, *purpose, failed, reason, *wall_ms));
+                let request = request.flatten();
+                if request.is_some() {
+                    self.status.fenced_for.record(&self.status.nodes, target, failed, reason, *wall_ms);
+                }
+                Ok(request)
+            }
+            CibChange::FencingAttempted { attempt, wall_ms } => {
+                let news = self.record_fencing_attempt(attempt, *wall_ms, context.view);
+                self.store_attempt(attempt, context);
+                Ok(news)
+            }
+            CibChange::ConfirmFenced { view, target, .. } if *view != context.view => Err(RefusedChange::new(
+                Refusal::Conflict,
+                format!("{target} was not confirmed as off: the members have changed meanwhile"),
+                Some("run: paceline status; then decide again"),
+            )),
+            CibChange::ConfirmFenced { target, wall_ms, .. } => self.confirm_fenced(target, *wall_ms, context),
+            CibChange::Leaving { node } => Ok(self.status.nodes.mark_leaving(node)),
+            CibChange::ClearFailures { node, resource, known } => {
+                Ok(self.status.clear_failures(node, resource, *known))
+            }
+            CibChange::Forget { node, resource, known } => Ok(self.status.nodes.delete_history(node, resource, *known)),
+            CibChange::Revoke(revocation) => self.revoke(revocation, context),
+            CibChange::Upgrade { version } => self.activate_protocol(*version, context),
+            CibChange::Reboots { before, after } => self.update_reboots(before, after, context),
+            CibChange::Job { job, change } => self.change_job(job, change, context),
+            CibChange::Granted(grant) => Ok(self.record_arbiter_reply(grant, context)),
+            CibChange::Count { view, nodes } => self.propose_electorate(*view, nodes, context),
+            CibChange::ForceQuorum(forced) => self.force_quorum(forced, context),
+            CibChange::Described { agent, automatic_on } => {
+                Ok(self.fencing_mut().record_agent_metadata(agent, *automatic_on))
+            }
+            CibChange::Advised { agent, advice } => {
+                Ok(self.status.advice.record(&self.definitions, agent, advice.as_ref()))
+            }
+            CibChange::Unfence { view, .. } if *view != context.view => Ok(None),
+            CibChange::Unfence { node, incarnation, .. } => Ok(self.fencing_mut().start_unfencing(node, *incarnation)),
+            CibChange::Device(DeviceChange::CalledOff(report)) => {
+                self.fencing_mut().record_off_report(report);
+                Ok(None)
+            }
+            CibChange::Device(DeviceChange::Overdue(number)) => {
+                self.status.fencing.ask_for_reply(*number);
+                Ok(None)
+            }
+            CibChange::Device(DeviceChange::Running(node, number)) => Ok(self.disprove_report(node, *number, context)),
+            CibChange::Device(DeviceChange::SwitchOn(node)) => self.fencing_mut().switch_on(node, context),
+            CibChange::Device(DeviceChange::SwitchedOn(attempt)) => Ok(match attempt.call.purpose {
+                OnPurpose::Power(_) => self.fencing_mut().record_power_on(attempt),
+                OnPurpose::Unfencing(incarnation) => self.fencing_mut().record_unfencing_attempt(attempt, incarnation),
+            }),
+            CibChange::Armed { node, incarnation, timeout } => {
+                Ok(self.status.fencing.record_watchdog(node, *incarnation, *timeout))
+            }
+            CibChange::Risks { node, incarnation, risks, wall_ms } => {
+                self.record_override_times(*wall_ms);
+                if self.online_incarnation(node) == Some(*incarnation)
+                    && let Some(status) = self.status.nodes.get_mut(node)
+                {
+                    status.risks.clone_from(risks);
+                }
+                Ok(None)
+            }
+            CibChange::Checked { check, wall_ms } => {
+                self.fencing_mut().record_device_check(check, *wall_ms);
+                Ok(None)
+            }
+            CibChange::Stable { node, losses } => Ok(self.status.mark_stable(node, *losses)),
+            CibChange::Remote { node, change } => Ok(self.change_remote_node(node, change, context)),
+        }
+    }
+
+    fn apply_config(
+        &mut self,
+        base: Option<ConfigBase>,
+        text: &str,
+        author: &Author,
+        context: ViewContext,
+        proposed: Option<&ProposedFile>,
+    ) -> Result<Option<ChangeNews>, RefusedChange> {
+        require_quorum(context, "the cluster file was not changed")?;
+        self.durable.check_base(base)?;
+        if text == self.durable.text {
+            return Ok(None);
+        }
+        let known = proposed.filter(|file| file.text == text).map(|file| Arc::clone(&file.config));
+        let Some(config) = known.or_else(|| config::parse_stored(text).config.map(Arc::new)) else {
+            return Err(RefusedChange::new(
+                Refusal::Invalid,
+                "the cluster file is not valid",
+                Some("run: paceline validate"),
+            ));
+        };
+        self.check_new_config(&config)?;
+        let roll = self.votes().roll_for(&config)?;
+        self.durable.author = Some(author.clone());
+        self.durable.revision = self.durable.revision.next();
+        self.create_version(context);
+        let (before, renames) = self.replace_config(text.to_owned(), config);
+        self.set_roll(roll);
+        self.record_removals(&before);
+        self.sync_nodes();
+        self.drop_orphaned_overrides();
+        self.drop_removed_jobs();
+        self.drop_removed_histories();
+        self.status.fenced_for.update(&mut self.status.nodes, &before, &self.definitions);
+        self.drop_outdated_answers(&before);
+        self.fencing_mut().drop_outdated_reports();
+        self.fencing_mut().drop_impossible_power_on();
+        self.prepare_added_nodes(&before);
+        if !self.config.properties.fencing_enabled {
+            // With fencing disabled, open requests no longer block anything.
+            self.status.fencing.open.clear();
+        }
+        let mut open = std::mem::take(&mut self.status.fencing.open);
+        open.values_mut()
+            .for_each(|request| request.action = self.votes().fencing_action(&request.target, request.purpose));
+        self.status.fencing.open = open;
+        let used = |agent: &String| self.config.devices.values().any(|device| device.agent == *agent);
+        self.status.fencing.agents.retain(|agent, _| used(agent));
+        Ok(Some(ChangeNews::Configured(renames)))
+    }
+
+    /// Marks nodes that are new in the cluster file as offline: they run nothing, so they need not be fenced.
+    pub(crate) fn prepare_added_nodes(&mut self, before: &Config) {
+        for node in self.config.nodes.keys().filter(|node| !before.nodes.contains_key(*node)) {
+            self.status.nodes.entry(node.clone()).or_default().state = NodeState::Offline;
+        }
+    }
+
+    /// Checks that a running cluster can switch to this file. Refuses unsupported options, another cluster name, and
+    /// changes of nodes or votes that could cost quorum or hide running services. A running resource may be removed: it
+    /// is stopped with the agent that started it.
+    pub fn check_new_config(&self, config: &Config) -> Result<(), RefusedChange> {
+        let refuse = |what: String, hint: &str| Err(RefusedChange::new(Refusal::Invalid, what, Some(hint)));
+        let stopped = "stop the daemon on every node, replace the file there, and start them again";
+        let now = &self.config;
+        if let Some(first) = config.beyond.first() {
+            let more = config.beyond.len() - 1;
+            let more = if more > 0 { format!(" and {more} more") } else { String::new() };
+            let what = format!("unsupported in this version: {first}{more}");
+            return refuse(what, "run: paceline validate FILE; to see its effect: paceline simulate");
+        }
+        if config.cluster.name != now.cluster.name {
+            return refuse("this version cannot rename a running cluster".to_owned(), stopped);
+        }
+        self.cluster().may_remove_nodes(config)?;
+        self.cluster().may_change_roles(config)?;
+        self.votes().roll_for(config).map(drop)
+    }
+
+    fn edit_overrides(
+        &mut self,
+        edit: &OverrideEdit,
+        context: ViewContext,
+    ) -> Result<Option<ChangeNews>, RefusedChange> {
+        require_quorum(context, "nothing was changed")?;
+        self.check_override(edit)?;
+        let stable = self.status.clear_losses(edit);
+        if !edit.apply_to(&mut self.durable.overrides) {
+            return Ok(stable);
+        }
+        self.create_version(context);
+        Ok(Some(ChangeNews::Overridden(edit.clone())))
+    }
+
+    /// Refuses an override that cannot be applied.
+    pub fn check_override(&self, edit: &OverrideEdit) -> Result<(), RefusedChange> {
+        let (node, resource) = match edit {
+            OverrideEdit::Node { node, .. } => (Some(node), None),
+            // An override can be removed even if its resource is no longer configured.
+            OverrideEdit::TargetRole { role: None, resource }
+            | OverrideEdit::Move { to: None, resource }
+            | OverrideEdit::EndMove { resource, .. }
+            | OverrideEdit::Ban { banned: false, resource, .. } => {
+                let changes = edit.apply_to(&mut self.durable.overrides.clone());
+                (None, Some(resource).filter(|_| !changes))
+            }
+            OverrideEdit::MoveOnce { resource, to } => (Some(to), Some(resource)),
+            OverrideEdit::TargetRole { resource, .. } => (None, Some(resource)),
+            OverrideEdit::Move { resource, to } => (to.as_ref(), Some(resource)),
+            OverrideEdit::Ban { resource, node, .. } => (Some(node), Some(resource)),
+            OverrideEdit::Ticket { ticket, edit } => return self.check_ticket_edit(ticket, *edit),
+        };
+        if let Some(node) = node {
+            self.cluster().check_node(node)?;
+        }
+        resource.map_or(Ok(()), |resource| self.cluster().check_resource(resource))
+    }
+
+    /// Checks a ticket change. Only tickets that the cluster file uses can be granted, which catches typing errors; any
+    /// ticket can be revoked.
+    fn check_ticket_edit(&self, ticket: &str, edit: TicketEdit) -> Result<(), RefusedChange> {
+        let refuse =
+            |message: String| Err(RefusedChange::new(Refusal::Invalid, message, Some("see: paceline ticket list")));
+        match edit {
+            TicketEdit::Revoke => Ok(()),
+            TicketEdit::Standby | TicketEdit::Activate if self.has_ticket(ticket).is_some() => Ok(()),
+            TicketEdit::Standby | TicketEdit::Activate => refuse(format!("this site does not have ticket {ticket}")),
+            TicketEdit::Grant => {
+                let named = &self.config.written.constraints.tickets;
+                if named.iter().any(|rule| rule.ticket == ticket) {
+                    return Ok(());
+                }
+                let near = config::nearest_name(ticket, named.iter().map(|rule| rule.ticket.as_str()));
+                let hint = near.map_or("see: paceline ticket list".to_owned(), |name| format!("did you mean {name}?"));
+                let message = format!("ticket {ticket} is not used in the cluster file");
+                Err(RefusedChange::new(Refusal::NotFound, message, Some(&hint)))
+            }
+        }
+    }
+
+    /// Returns a ticket that was granted to this site, unless all nodes may have been off since.
+    #[must_use]
+    pub fn has_ticket(&self, ticket: &str) -> Option<Ticket> {
+        self.durable.overrides.tickets.get(ticket).copied().filter(|_| self.status.had_quorum)
+    }
+
+    fn request_restart(
+        &mut self,
+        resource: &ResourceId,
+        context: ViewContext,
+    ) -> Result<Option<ChangeNews>, RefusedChange> {
+        require_quorum(context, &format!("{resource} was not restarted"))?;
+        self.cluster().check_resource(resource)?;
+        self.mark_for_restart(resource);
+        Ok(Some(ChangeNews::Restart(resource.clone())))
+    }
+
+    /// Requests a restart of the instances of a resource that are running now.
+    pub fn mark_for_restart(&mut self, resource: &ResourceId) {
+        for primitive in self.definitions.primitives(resource) {
+            self.status.restarts.insert(primitive, self.status.calls + 1);
+        }
+    }
+}
+
+/// Returns `true` for a durable change whose loss must be reported.
+fn is_logged(news: &ChangeNews) -> bool {
+    match news {
+        ChangeNews::Overridden(edit) => !matches!(edit, OverrideEdit::EndMove { .. }),
+        ChangeNews::Noted(attribute) => attribute.is_durable(),
+        other => matches!(other, ChangeNews::Configured(_) | ChangeNews::Forced(_)),
+    }
+}
+
+pub(crate) fn require_quorum(context: ViewContext, consequence: &str) -> Result<(), RefusedChange> {
+    if context.quorate {
+        return Ok(());
+    }
+    let message = format!("this partition has no quorum, so {consequence}");
+    Err(RefusedChange::new(Refusal::NotQuorate, message, Some("see: paceline quorum status")))
+}

@@ -1,0 +1,197 @@
+//! Unfencing: fence devices and agents that require it, and its progress for each node.
+//!
+//! Such a device does not control power. It blocks a port or the access to a disk, which must be enabled again after
+//! the node has joined. The scheduler decides when: after resources that must stop have stopped, and before resources
+//! that need the access start. While unfencing fails, the node is not used, so that nothing waits for it.
+
+use crate::{ChangeNews, Fencing, FencingMut};
+use config::{Device, DeviceId, NodeId};
+use fencing::{OnAttempt, OnCall, OnPurpose, Unfencing, UnfencingMode};
+use membership::Incarnation;
+
+impl<'c> Fencing<'c> {
+    /// Returns a fence agent of the cluster file for which no member has reported metadata, or that it cannot be read.
+    #[must_use]
+    pub fn unread_fence_agent(self) -> Option<&'c str> {
+        let devices = self.cluster.config.devices.values().filter(|_| self.cluster.config.properties.fencing_enabled);
+        let mut agents = devices.map(|device| device.agent.as_str());
+        agents.find(|agent| !self.status.agents.contains_key(*agent))
+    }
+
+    /// Returns `true` if this metadata of a fence agent is new. A member that cannot read it does not replace the
+    /// result of one that can.
+    #[must_use]
+    pub fn is_new_metadata(self, agent: &str, automatic_on: Option<UnfencingMode>) -> bool {
+        let used = self.cluster.config.devices.values().any(|device| device.agent == agent);
+        used && self.status.agents.get(agent).is_none_or(|known| known.is_none() && automatic_on.is_some())
+    }
+
+    /// Returns `true` if no device still has to unfence the member.
+    #[must_use]
+    pub fn is_unfenced(self, node: &NodeId) -> bool {
+        self.blocking_device(node).is_none()
+    }
+
+    /// Returns why a member cannot be unfenced, or the error of the last attempt, until all devices have unfenced it.
+    #[must_use]
+    pub fn unfencing_error(self, node: &NodeId) -> Option<&'c str> {
+        let (_, mode) = self.blocking_device(node)?;
+        if mode == UnfencingMode::OnTarget && self.cluster.config.is_remote(node) {
+            return Some("the fence agent must run on the node itself, which is not possible on remote nodes");
+        }
+        self.current_unfencing(node)?.last_failure.as_deref()
+    }
+
+    /// Returns the next call for each node that must be unfenced, and where its agent must run.
+    #[must_use]
+    pub fn next_unfencings(self) -> Vec<(OnCall, UnfencingMode)> {
+        let fencing = self.status;
+        let wanted = fencing.unfencing.iter().filter(|(node, _)| fencing.open.values().all(|it| it.target != **node));
+        let entries = wanted.filter_map(|(node, unfencing)| {
+            let (device, automatic_on) = self.blocking_device(node)?;
+            let incarnation = self
+                .cluster
+                .nodes
+                .online_incarnation(node)
+                .filter(|incarnation| *incarnation == unfencing.incarnation)?;
+            let (node, device, number) = (node.clone(), device.clone(), unfencing.failed_attempts);
+            Some((OnCall { node, device, number, purpose: OnPurpose::Unfencing(incarnation) }, automatic_on))
+        });
+        entries.collect()
+    }
+
+    /// Returns the first device that must unfence the member and has not done so yet.
+    fn blocking_device(self, node: &NodeId) -> Option<(&'c DeviceId, UnfencingMode)> {
+        self.cluster.nodes.online_incarnation(node).filter(|_| self.cluster.config.properties.fencing_enabled)?;
+        let done = self.current_unfencing(node).map(|unfencing| &unfencing.done);
+        let covers = |device: &&Device| device.plugs.contains_key(node);
+        let lets_in = |device: &'_ Device| self.status.agents.get(&device.agent).copied().flatten();
+        let mut devices = self.cluster.config.devices.values().filter(covers);
+        devices.find_map(|device| {
+            let open = done.is_some_and(|done| done.contains(&device.name));
+            Some((&device.name, lets_in(device).filter(|_| !open)?))
+        })
+    }
+
+    fn current_unfencing(self, node: &NodeId) -> Option<&'c Unfencing> {
+        let unfencing = self.status.unfencing.get(node)?;
+        Some(unfencing).filter(|it| self.cluster.nodes.online_incarnation(node) == Some(it.incarnation))
+    }
+}
+
+impl FencingMut<'_> {
+    /// Records the metadata of a fence agent. `automatic_on` is `None` if it could not be read or has no automatic
+    /// unfencing.
+    pub(crate) fn record_agent_metadata(
+        &mut self,
+        agent: &str,
+        automatic_on: Option<UnfencingMode>,
+    ) -> Option<ChangeNews> {
+        if !self.read().is_new_metadata(agent, automatic_on) {
+            return None;
+        }
+        self.status.agents.insert(agent.to_owned(), automatic_on);
+        Some(ChangeNews::Described { agent: agent.to_owned(), automatic_on })
+    }
+
+    /// Starts unfencing of a node.
+    pub(crate) fn start_unfencing(&mut self, node: &NodeId, incarnation: Incarnation) -> Option<ChangeNews> {
+        if self.cluster.nodes.online_incarnation(node) != Some(incarnation)
+            || self.read().current_unfencing(node).is_some()
+        {
+            return None;
+        }
+        let unfencing = Unfencing { incarnation, done: [].into(), failed_attempts: 0, last_failure: None };
+        self.status.unfencing.insert(node.clone(), unfencing);
+        Some(ChangeNews::Unfencing(node.clone()))
+    }
+
+    /// Records the result of an unfencing attempt.
+    pub(crate) fn record_unfencing_attempt(
+        &mut self,
+        attempt: &OnAttempt,
+        incarnation: Incarnation,
+    ) -> Option<ChangeNews> {
+        let OnCall { node, device, number, .. } = &attempt.call;
+        let known = self.status.unfencing.get_mut(node)?;
+        if known.incarnation != incarnation || known.failed_attempts != *number {
+            return None;
+        }
+        match &attempt.result {
+            Ok(()) => {
+                known.done.insert(device.clone());
+                (known.failed_attempts, known.last_failure) = (0, None);
+            }
+            Err(why) => {
+                known.failed_attempts = known.failed_attempts.saturating_add(1);
+                known.last_failure = Some(why.clone());
+            }
+        }
+        Some(ChangeNews::Unfenced { attempt: attempt.clone(), let_in: self.read().is_unfenced(node) })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::{QUORATE, begin, cib, from, node, web};
+    use crate::{Applied, CibChange, DeviceChange, History};
+    use std::time::Duration;
+
+    fn described(automatic_on: Option<UnfencingMode>) -> CibChange {
+        CibChange::Described { agent: "fence_pdu".to_owned(), automatic_on }
+    }
+
+    fn attempt(number: u32, result: Result<(), String>) -> CibChange {
+        let (node, device) = (node("alpha"), DeviceId::new("pdu").unwrap());
+        let call = OnCall { node: node.clone(), device, number, purpose: OnPurpose::Unfencing(Incarnation(1)) };
+        CibChange::Device(DeviceChange::SwitchedOn(OnAttempt { call, by: node, result, elapsed: Duration::ZERO }))
+    }
+
+    #[test]
+    fn who_can_read_the_metadata_is_believed() {
+        let mut cib = cib();
+        assert_eq!(cib.fencing().unread_fence_agent(), Some("fence_pdu"));
+        cib.apply(&from(1), &described(None), QUORATE);
+        assert_eq!(cib.fencing().unread_fence_agent(), None);
+        assert!(cib.fencing().is_unfenced(&node("alpha")));
+        cib.apply(&from(2), &described(Some(UnfencingMode::Anywhere)), QUORATE);
+        assert!(!cib.fencing().is_unfenced(&node("alpha")));
+        assert_eq!(cib.apply(&from(3), &described(None), QUORATE), Applied::Unchanged);
+    }
+
+    #[test]
+    fn a_node_is_let_in_once_each_time_it_joins() {
+        let mut cib = cib();
+        let alpha = node("alpha");
+        cib.apply(&from(1), &described(Some(UnfencingMode::OnTarget)), QUORATE);
+        assert!(cib.fencing().next_unfencings().is_empty(), "the scheduler decides when");
+        let wanted = |incarnation| CibChange::Unfence {
+            view: QUORATE.view,
+            node: node("alpha"),
+            incarnation: Incarnation(incarnation),
+        };
+        assert_eq!(cib.apply(&from(2), &wanted(8), QUORATE), Applied::Unchanged, "another life");
+        cib.apply(&from(3), &wanted(1), QUORATE);
+        assert_eq!(cib.fencing().next_unfencings().len(), 1);
+        cib.apply(&from(4), &attempt(0, Err("no answer".to_owned())), QUORATE);
+        assert_eq!(
+            (cib.fencing().unfencing_error(&alpha), cib.fencing().next_unfencings()[0].0.number),
+            (Some("no answer"), 1)
+        );
+        assert_eq!(cib.apply(&from(5), &attempt(0, Ok(())), QUORATE), Applied::Unchanged, "a late result");
+        cib.apply(&from(6), &attempt(1, Ok(())), QUORATE);
+        assert!(
+            cib.fencing().is_unfenced(&alpha)
+                && cib.fencing().unfencing_error(&alpha).is_none()
+                && cib.fencing().next_unfencings().is_empty()
+        );
+        cib.status.nodes.get_mut(&alpha).unwrap().resources.insert(web(), History::default());
+        begin(&mut cib, &[("alpha", 3), ("beta", 2)]);
+        assert!(cib.fencing().is_unfenced(&alpha), "only its daemon has restarted, before it was lost");
+        begin(&mut cib, &[("beta", 2)]);
+        cib.status.nodes.get_mut(&alpha).unwrap().resources.clear();
+        begin(&mut cib, &[("alpha", 3), ("beta", 2)]);
+        assert!(!cib.fencing().is_unfenced(&alpha), "it may have been fenced meanwhile, even in the same incarnation");
+    }
+}

@@ -1,0 +1,202 @@
+//! Structure and options of resources according to the cluster file: the group and the clone around a primitive.
+
+use config::written::{Resource, ResourceKind, certainly_applies, possible_values};
+use config::{
+    AgentRef, Config, Discovery, Location, LocationPreference, LocationSubject, MetaAttributes, NodeId, Requires,
+    ResourceId,
+};
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Deref;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// Cluster file together with the removed resources that may still run, which are disabled.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Definitions {
+    config: Arc<Config>,
+    /// Position of the outermost resource around each resource.
+    tops: Arc<BTreeMap<String, usize>>,
+    /// Positions of the location constraints that limit probes, by the resource that they name, if they name only one.
+    discoveries: Arc<BTreeMap<Option<String>, Vec<usize>>>,
+    /// Result of [`Definitions::possibly_unmanaged`].
+    unmanaged: BTreeSet<ResourceId>,
+}
+
+impl Deref for Definitions {
+    type Target = Arc<Config>;
+
+    fn deref(&self) -> &Arc<Config> {
+        &self.config
+    }
+}
+
+impl Definitions {
+    /// Creates the definitions of a cluster file.
+    #[must_use]
+    pub fn new(config: Arc<Config>) -> Definitions {
+        let tops = config.written.resources.iter().enumerate().rev();
+        let tops = tops.flat_map(|(at, top)| top.with_contents().into_iter().map(move |part| (part.id.clone(), at)));
+        let tops = Arc::new(tops.collect());
+        let mut discoveries: BTreeMap<Option<String>, Vec<usize>> = BTreeMap::new();
+        let locations = config.written.constraints.locations.iter().enumerate();
+        for (at, location) in locations.filter(|(_, location)| location.discovery != Discovery::Always) {
+            let name = match &location.subject {
+                LocationSubject::Resource(name) => Some(name.clone()),
+                LocationSubject::Sets(_) | LocationSubject::Pattern { .. } => None,
+            };
+            discoveries.entry(name).or_default().push(at);
+        }
+        let indexed = Definitions { config, tops, discoveries: Arc::new(discoveries), unmanaged: BTreeSet::new() };
+        Definitions { unmanaged: indexed.find_unmanaged(), ..indexed }
+    }
+
+    /// Returns the possible values of a meta attribute of the last resource in `around`, read as the scheduler reads
+    /// it. There are several if a rule decides; `None` means not set.
+    pub(crate) fn possible_values<T>(
+        &self,
+        around: &[&Resource],
+        configured: impl Fn(&MetaAttributes) -> Option<T>,
+    ) -> Vec<Option<T>> {
+        possible_values(&self.written, around, configured)
+    }
+
+    /// Returns the resources from the outermost one down to the clone that contains a primitive; none without a clone.
+    fn chain_to_clone(&self, resource: &ResourceId) -> Vec<&Resource> {
+        let mut around = self.enclosing_chain(resource.base_name());
+        let clone = around.iter().position(|part| matches!(part.kind, ResourceKind::Clone(_)));
+        around.truncate(clone.map_or(0, |at| at + 1));
+        around
+    }
+
+    pub(crate) fn enclosing_chain(&self, name: &str) -> Vec<&Resource> {
+        self.tops.get(name).and_then(|&at| self.written.resources[at].chain(name)).unwrap_or_default()
+    }
+
+    /// Returns the names of all clones and of the groups and primitives in them, each with its clone.
+    #[must_use]
+    pub fn clones(&self) -> BTreeMap<&str, &Resource> {
+        let clones = self.written.resources.iter();
+        let clones = clones.filter(|resource| matches!(resource.kind, ResourceKind::Clone(_)));
+        clones.flat_map(|clone| clone.with_contents().into_iter().map(move |part| (part.id.as_str(), clone))).collect()
+    }
+
+    /// Returns `true` if the resource is in a clone whose instances are certainly identical, so each node may run one.
+    #[must_use]
+    pub fn may_run_everywhere(&self, resource: &ResourceId) -> bool {
+        let clone = self.chain_to_clone(resource);
+        let on_one_node = self.possible_values(&clone, |meta| meta.clone_node_max);
+        let several = on_one_node.into_iter().any(|most| most.is_some_and(|most| most > 1));
+        let unique = self.possible_values(&clone, |meta| meta.globally_unique);
+        let numbered = unique.into_iter().any(|unique| unique.unwrap_or(several));
+        clone.last().is_some_and(|clone| !numbered || !clone.knows_instances())
+    }
+
+    /// Returns the maximum number of instances of a resource that may be promoted at the same time.
+    #[must_use]
+    pub fn promoted_max(&self, resource: &ResourceId) -> usize {
+        let may_be = self.possible_values(&self.chain_to_clone(resource), |meta| meta.promoted_max);
+        let most = may_be.into_iter().map(|most| most.unwrap_or(1)).max();
+        usize::try_from(most.unwrap_or(1)).unwrap_or(0)
+    }
+
+    /// Returns the promotable clone that contains a resource, if any.
+    #[must_use]
+    pub fn promotable_clone(&self, resource: &ResourceId) -> Option<&Resource> {
+        let clone = self.chain_to_clone(resource);
+        let promotable = self.possible_values(&clone, |meta| meta.promotable).contains(&Some(true));
+        clone.last().copied().filter(|_| promotable)
+    }
+
+    /// Returns `true` if a start may have to wait until a lost node is fenced. It never does if the cluster file
+    /// certainly requires less than fencing: the operator has accepted that the resource may run twice.
+    #[must_use]
+    pub(crate) fn may_require_fencing(&self, resource: &ResourceId) -> bool {
+        let less = |requires: &Option<Requires>| matches!(requires, Some(Requires::Quorum | Requires::Nothing));
+        !self.possible_values(&self.enclosing_chain(resource.base_name()), |meta| meta.requires).iter().all(less)
+    }
+
+    /// Returns `true` if live migration may be enabled for a resource.
+    pub(crate) fn may_migrate(&self, resource: &ResourceId) -> bool {
+        self.possible_values(&self.enclosing_chain(resource.base_name()), |meta| meta.allow_migrate)
+            .contains(&Some(true))
+    }
+
+    /// Returns the time without a new failure after which failures expire; `None` if they never do.
+    pub fn failure_timeout(&self, resource: &ResourceId) -> Option<Duration> {
+        let configured = self.possible_values(&self.enclosing_chain(resource.base_name()), |meta| meta.failure_timeout);
+        configured.into_iter().flatten().next().filter(|timeout| !timeout.is_zero())
+    }
+
+    /// Returns `true` if `node` is probed for a resource. Vote-only nodes are not probed, nor are clones with
+    /// `clone-max = 0`, nor guests for the resources of guests, nor nodes where a constraint certainly disables
+    /// resource discovery. In doubt (rules, tags, templates) a node is probed, because it may run the resource.
+    #[must_use]
+    pub fn is_probed(&self, resource: &ResourceId, node: &NodeId) -> bool {
+        if self.nodes.get(node).is_some_and(config::Node::is_vote_only) {
+            return false;
+        }
+        if self.guest_of(node).is_some() && self.guests().any(|(_, runs_guest)| runs_guest == resource) {
+            return false;
+        }
+        let around = self.enclosing_chain(resource.base_name());
+        let clone = self.chain_to_clone(resource);
+        let most = self.possible_values(&clone, |meta| meta.clone_max);
+        if !clone.is_empty() && most.into_iter().all(|most| most.is_some_and(|most| most <= 0)) {
+            return false;
+        }
+        let names = |location: &Location| match &location.preference {
+            LocationPreference::Node(score) => Some(score.node == node.as_str()),
+            LocationPreference::Rules(_) => None,
+        };
+        let keys = around.iter().map(|part| Some(part.id.clone())).chain([None]);
+        let candidates = keys.filter_map(|key| self.discoveries.get(&key)).flatten();
+        let locations = candidates.map(|&at| &self.written.constraints.locations[at]);
+        let locations: Vec<&Location> = locations.filter(|it| certainly_applies(&it.subject, &around)).collect();
+        let closed = |location: &Location| location.discovery == Discovery::Never && names(location) == Some(true);
+        if locations.iter().any(|location| closed(location)) {
+            return false;
+        }
+        let mut opened = locations.iter().filter(|it| it.discovery == Discovery::Exclusive).peekable();
+        opened.peek().is_none() || opened.any(|location| names(location) != Some(false))
+    }
+
+    /// Returns the primitives that a name stands for: the resource itself, or the contents of a group or clone.
+    #[must_use]
+    pub fn primitives(&self, name: &ResourceId) -> Vec<ResourceId> {
+        let around = self.enclosing_chain(name.as_str());
+        let Some(resource) = around.last() else { return vec![name.clone()] };
+        let primitives = resource.with_contents().into_iter().filter(|part| part.parts().is_empty());
+        primitives.filter_map(|part| ResourceId::new(&part.id).ok()).collect()
+    }
+
+    /// Returns the resources that the cluster file makes unmanaged, always or at certain times (rules).
+    pub fn possibly_unmanaged(&self) -> BTreeSet<ResourceId> {
+        self.unmanaged.clone()
+    }
+
+    fn find_unmanaged(&self) -> BTreeSet<ResourceId> {
+        let perhaps = |resource: &&ResourceId| {
+            let around = self.enclosing_chain(resource.base_name());
+            self.possible_values(&around, |meta| meta.managed).contains(&Some(false))
+                || self.possible_values(&around, |meta| meta.maintenance).contains(&Some(true))
+        };
+        self.resources.keys().filter(perhaps).cloned().collect()
+    }
+
+    /// Returns `true` if the resource is configured, and the cluster file does not always make it unmanaged.
+    pub fn may_be_managed(&self, resource: &ResourceId) -> bool {
+        let around = self.enclosing_chain(resource.base_name());
+        !around.is_empty()
+            && self.possible_values(&around, |meta| meta.managed).iter().any(|managed| *managed != Some(false))
+            && self
+                .possible_values(&around, |meta| meta.maintenance)
+                .iter()
+                .any(|maintenance| *maintenance != Some(true))
+    }
+
+    /// Returns the OCF agents of the cluster file.
+    #[must_use]
+    pub fn ocf_agents(&self) -> BTreeSet<&AgentRef> {
+        self.resources.values().filter(|agent| matches!(agent, AgentRef::Ocf { .. })).collect()
+    }
+}

@@ -1,0 +1,137 @@
+//! Resources that left the cluster file while they may have been running. The CIB keeps the file that defined them
+//! until they have stopped, so that they stop as that file says.
+
+use crate::{Activity, Cib, Cluster, Definitions, History, NodeState, ViewContext};
+use config::{Config, Renames, ResourceId};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+/// Removed resources that may still run, and the cluster file that defined them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RemovedResources {
+    /// Content of the cluster file.
+    pub text: String,
+    /// Names of the primitives.
+    pub names: BTreeSet<ResourceId>,
+}
+
+impl Cluster<'_> {
+    /// Returns `true` unless the resource is known to be stopped on every node.
+    pub(crate) fn may_run(self, resource: &ResourceId) -> bool {
+        let mut nodes = self.nodes.iter().filter(|(name, _)| !self.is_vote_only(name));
+        let somewhere = nodes.any(|(name, node)| {
+            let mut known = node.resources.iter().filter(|(id, _)| id.base_name() == resource.as_str()).peekable();
+            let is_known = known.peek().is_some() || !self.definitions.is_probed(resource, name);
+            let stopped = |history: &History| history.activity() == Activity::Inactive && history.pending.is_empty();
+            node.state != NodeState::Offline && !(is_known && known.all(|(_, history)| stopped(history)))
+        });
+        somewhere || self.nodes.is_on_its_way(resource)
+    }
+}
+
+impl Cib {
+    /// Returns `true` if the resource left the cluster file and may still run.
+    #[must_use]
+    pub fn is_stopping(&self, resource: &ResourceId) -> bool {
+        self.stopping().any(|name| name.as_str() == resource.base_name())
+    }
+
+    fn stopping(&self) -> impl Iterator<Item = &ResourceId> {
+        self.durable.removed.iter().flat_map(|old| &old.names).filter(|name| !self.status.stopped.contains(*name))
+    }
+
+    /// Replaces the cluster file. Returns the previous definitions with new names for renamed resources, and these.
+    pub(crate) fn replace_config(&mut self, text: String, config: Arc<Config>) -> (Config, Renames) {
+        self.forget_stopped();
+        self.forget_service_names();
+        let renames = self.renamed_by(&config);
+        self.durable.removed = self.removed_by(&config, &renames);
+        self.rename_resources(&renames, &config);
+        self.begin_roll_outs(&config, &renames);
+        self.durable.text = text;
+        self.config = config;
+        let before = self.definitions.with_names(&renames);
+        self.update_definitions();
+        (before, renames)
+    }
+
+    /// Returns the resources whose old definitions must be kept if `next` replaces the cluster file.
+    fn removed_by(&self, next: &Config, renames: &Renames) -> Vec<RemovedResources> {
+        let goes = |config: &Config| -> BTreeSet<ResourceId> {
+            config.removed_in(next).into_iter().filter(|name| self.cluster().may_run(name)).collect()
+        };
+        let mut kept: Vec<RemovedResources> = self.durable.removed.clone();
+        for old in &mut kept {
+            let goes = config::parse_stored(&old.text).config.map(|config| goes(&config)).unwrap_or_default();
+            old.names.retain(|name| goes.contains(name));
+        }
+        let mut names = goes(&self.config);
+        names.retain(|name| !renames.contains_key(name) && kept.iter().all(|old| !old.names.contains(name)));
+        kept.push(RemovedResources { text: self.durable.text.clone(), names });
+        kept.retain(|old| !old.names.is_empty());
+        kept
+    }
+
+    /// Updates `definitions` after a change of the cluster file or of the removed resources.
+    pub(crate) fn update_definitions(&mut self) {
+        self.definitions = Definitions::new(self.config_with_roll_backs());
+        let mut stop = self.config.written.properties.iter();
+        if !stop.all(|set| set.values.stop_removed_resources != Some(false)) {
+            return;
+        }
+        // The last file first: an older one may order its resources relative to those that the last one removed.
+        for old in self.durable.removed.iter().rev() {
+            let names: BTreeSet<ResourceId> = old.names.difference(&self.status.stopped).cloned().collect();
+            if !names.is_empty()
+                && let Some(config) = config::parse_stored(&old.text).config
+            {
+                self.definitions = Definitions::new(Arc::new(self.definitions.with_removed(&config, &names)));
+            }
+        }
+    }
+
+    /// Ends the use of old definitions and service names whose resources have stopped everywhere. They are dropped from
+    /// the durable part at once if this partition may create a new version, or else with the next version.
+    pub(crate) fn end_stopped(&mut self, context: ViewContext) {
+        if self.durable.removed.is_empty() && self.durable.service_names.is_empty() {
+            return;
+        }
+        let ended: Vec<ResourceId> = self.stopping().filter(|name| !self.cluster().may_run(name)).cloned().collect();
+        if !ended.is_empty() {
+            self.status.stopped.extend(ended);
+            self.update_definitions();
+            self.drop_removed_histories();
+        }
+        if context.quorate && (self.forget_service_names() | !self.status.stopped.is_empty()) {
+            self.forget_stopped();
+            self.create_version(context);
+        }
+    }
+
+    /// Drops stopped resources from the durable part, for a version that is created anyway.
+    pub(crate) fn forget_stopped(&mut self) {
+        let stopped = std::mem::take(&mut self.status.stopped);
+        self.durable.removed.iter_mut().for_each(|old| old.names.retain(|name| !stopped.contains(name)));
+        self.durable.removed.retain(|old| !old.names.is_empty());
+    }
+
+    /// Returns a copy without the removed resources, as it will be once they have stopped.
+    #[must_use]
+    pub fn without_removed(&self) -> Cib {
+        let mut copy = self.clone();
+        copy.durable.removed.clear();
+        copy.update_definitions();
+        copy
+    }
+
+    /// Deletes the histories of resources that are neither configured nor running.
+    pub(crate) fn drop_removed_histories(&mut self) {
+        let known = Arc::clone(&self.definitions);
+        let is_over = |history: &History| history.activity() == Activity::Inactive && history.pending.is_empty();
+        for node in self.status.nodes.values_mut() {
+            node.resources.retain(|id, history| known.resources.contains_key(id.base_name()) || !is_over(history));
+        }
+        self.status.fenced_for.0.retain(|resource, _| known.resources.contains_key(resource));
+    }
+}

@@ -1,0 +1,231 @@
+//! Names under which agents know renamed resources.
+//!
+//! Agents and the daemon name files, containers and processes after a resource. So a renamed resource keeps its name in
+//! all agent calls, on all nodes, until its service has stopped everywhere. Its service therefore keeps running, and
+//! every probe finds it, even on a node that missed the change.
+//!
+//! The CIB and the scheduler use the names of the cluster file. Names are translated where they enter or leave the CIB:
+//! in orders and their results, and in the status that members send each other or keep for their next incarnation.
+
+use crate::{Cib, NodeStatus, OperationRecord, Status};
+use config::{Config, Renames, ResourceId};
+use resource_agents::Operation;
+use serde::{Deserialize, Serialize};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Prefix of the node attributes in which agents store promotion scores. The name of the service follows.
+const SCORE_PREFIX: &str = "master-";
+
+/// Names of services that differ from the names of their resources, by resource. No two services have the same name.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct ServiceNames(BTreeMap<ResourceId, ResourceId>);
+
+impl ServiceNames {
+    /// Returns `true` if agents know all resources by their current names.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Returns the name under which agents know a resource or instance.
+    #[must_use]
+    pub(crate) fn service_of(&self, resource: &ResourceId) -> ResourceId {
+        self.0.get(resource.base_name()).map_or_else(|| resource.clone(), |service| resource.with_base_name(service))
+    }
+
+    /// Returns the resource or instance that agents know under this name.
+    #[must_use]
+    pub(crate) fn resource_of(&self, service: &ResourceId) -> ResourceId {
+        let found = self.0.iter().find(|(_, name)| name.as_str() == service.base_name());
+        found.map_or_else(|| service.clone(), |(resource, _)| service.with_base_name(resource))
+    }
+
+    /// Returns the name of a node attribute that belongs to a resource, given its name for the service: agents store
+    /// promotion scores under the names that they know.
+    pub fn attribute_of_resource<'n>(&self, name: &'n str) -> Cow<'n, str> {
+        let service = name.strip_prefix(SCORE_PREFIX).filter(|_| !self.is_empty());
+        let service = service.and_then(|service| ResourceId::try_from(service.to_owned()).ok());
+        service.map_or(Cow::Borrowed(name), |it| format!("{SCORE_PREFIX}{}", self.resource_of(&it)).into())
+    }
+
+    /// Keeps the service names of renamed resources.
+    fn rename(&mut self, renames: &Renames) {
+        let service =
+            |(old, new): (&ResourceId, &ResourceId)| (new.clone(), self.0.remove(old).unwrap_or_else(|| old.clone()));
+        let services: Vec<(ResourceId, ResourceId)> = renames.iter().map(service).collect();
+        self.0.extend(services.into_iter().filter(|(resource, service)| resource != service));
+    }
+
+    /// Gives new resources another service name if theirs still belongs to the service of a renamed resource.
+    fn resolve_conflicts(&mut self, configured: &BTreeSet<&ResourceId>) {
+        for resource in configured {
+            let is_used = |name: &ResourceId| self.0.values().any(|service| service == name);
+            if self.0.contains_key(*resource) || !is_used(resource) {
+                continue;
+            }
+            let start = &resource.as_str()[..resource.as_str().len().min(config::MAX_NAME - 11)];
+            let mut names = (2_u32..).filter_map(|number| ResourceId::new(&format!("{start}-{number}")).ok());
+            let free = names.find(|name| !is_used(name) && !configured.contains(name));
+            self.0.insert((*resource).clone(), free.expect("there are more numbers than resources"));
+        }
+    }
+}
+
+impl OperationRecord {
+    fn name_resource(&mut self, name: &dyn Fn(&ResourceId) -> ResourceId) {
+        self.report.resource = name(&self.report.resource);
+    }
+}
+
+fn name_keys<V>(map: &mut BTreeMap<ResourceId, V>, name: &dyn Fn(&ResourceId) -> ResourceId) {
+    *map = std::mem::take(map).into_iter().map(|(resource, value)| (name(&resource), value)).collect();
+}
+
+impl NodeStatus {
+    fn name_resources(&mut self, name: &dyn Fn(&ResourceId) -> ResourceId) {
+        name_keys(&mut self.resources, name);
+        for history in self.resources.values_mut() {
+            history.records.iter_mut().chain(&mut history.last_failure).for_each(|record| record.name_resource(name));
+        }
+        self.arrivals = self.arrivals.iter().map(name).collect();
+    }
+}
+
+impl Status {
+    fn name_resources(&mut self, name: &dyn Fn(&ResourceId) -> ResourceId) {
+        self.nodes.values_mut().for_each(|node| node.name_resources(name));
+        name_keys(&mut self.fenced_for.0, name);
+        self.fenced_for.0.values_mut().flatten().for_each(|fenced| name_keys(&mut fenced.failures, name));
+        name_keys(&mut self.restarts, name);
+        self.stopped = self.stopped.iter().map(name).collect();
+        self.incidents.name_resources(name);
+    }
+}
+
+impl ServiceNames {
+    /// Returns the name under which agents know a resource or instance.
+    pub fn service_name(&self, resource: &ResourceId) -> ResourceId {
+        self.service_of(resource)
+    }
+
+    /// Returns the resource or instance that agents know under this name.
+    pub fn named_by_service(&self, service: &ResourceId) -> ResourceId {
+        self.resource_of(service)
+    }
+
+    /// Returns an agent call with the names of services, also in the lists of instances for notifications.
+    pub fn call_by_service(&self, mut operation: Operation) -> Operation {
+        operation.resource = self.service_name(&operation.resource);
+        let is_list = |name: &str| name.starts_with("notify_") && name.ends_with("_resource");
+        let has_names = !self.is_empty();
+        for (_, list) in operation.meta.iter_mut().filter(|(name, _)| has_names && is_list(name)) {
+            let service = |name: &str| {
+                let resource = ResourceId::try_from(name.to_owned());
+                resource.map_or_else(|_| name.to_owned(), |resource| self.service_name(&resource).to_string())
+            };
+            *list = list.split(' ').map(service).collect::<Vec<_>>().join(" ");
+        }
+        operation
+    }
+
+    /// Returns a node's status with the names of services, for a member or for the next incarnation of its daemon.
+    pub fn by_service(&self, mut status: NodeStatus) -> NodeStatus {
+        if !self.is_empty() {
+            status.name_resources(&|resource| self.service_name(resource));
+        }
+        status
+    }
+
+    /// Returns a node's status with the names of resources, given one with the names of services.
+    pub(crate) fn by_resource(&self, mut status: NodeStatus) -> NodeStatus {
+        if !self.is_empty() {
+            status.name_resources(&|service| self.named_by_service(service));
+        }
+        status
+    }
+}
+
+impl Cib {
+    /// Returns the status for other members, whose cluster files may have other names: with the names of services.
+    pub fn status_by_service(&self) -> Cow<'_, Status> {
+        let mut status = Cow::Borrowed(&self.status);
+        if !self.durable.service_names.is_empty() {
+            status.to_mut().name_resources(&|resource| self.durable.service_names.service_name(resource));
+        }
+        status
+    }
+
+    /// Replaces the status by one with the names of services.
+    pub(crate) fn set_status(&mut self, status: Status) {
+        self.status = status;
+        if !self.durable.service_names.is_empty() {
+            let names = self.durable.service_names.clone();
+            self.status.name_resources(&|service| names.resource_of(service));
+        }
+    }
+
+    /// Returns the resources, groups and clones that `next` only renames. Their services can keep running, unless the
+    /// new name belongs to a removed resource that may still run.
+    pub fn renamed_by(&self, next: &Config) -> Renames {
+        let mut renames = self.config.renamed_in(next);
+        let known = || self.status.nodes.values().flat_map(|node| node.resources.keys());
+        let is_used = |name: &ResourceId| self.is_stopping(name) || known().any(|id| id.base_name() == name.as_str());
+        // A name that is in use becomes free if its resource is renamed too.
+        while let Some((old, _)) = renames.iter().find(|(_, new)| !renames.contains_key(*new) && is_used(new)) {
+            renames.remove(&old.clone());
+        }
+        renames
+    }
+
+    /// Uses the new names of resources for everything that is known about them, before `next` replaces the cluster
+    /// file.
+    pub(crate) fn rename_resources(&mut self, renames: &Renames, next: &Config) {
+        if !renames.is_empty() {
+            let name = |old: &ResourceId| {
+                renames.get(old.base_name()).map_or_else(|| old.clone(), |new| old.with_base_name(new))
+            };
+            self.status.name_resources(&name);
+            let overrides = &mut self.durable.overrides;
+            name_keys(&mut overrides.target_roles, &name);
+            name_keys(&mut overrides.moves, &name);
+            name_keys(&mut overrides.bans, &name);
+            overrides.passing_moves = overrides.passing_moves.iter().map(name).collect();
+            name_keys(&mut self.durable.attributes.resource_utilization, &name);
+            let services = renames.iter().filter(|(old, _)| self.config.resources.contains_key(*old));
+            self.durable.service_names.rename(&services.map(|(old, new)| (old.clone(), new.clone())).collect());
+        }
+        if !self.durable.service_names.is_empty() {
+            self.durable.service_names.resolve_conflicts(&next.resources.keys().collect());
+        }
+    }
+
+    /// Lets agents use the current names of renamed resources whose services have stopped everywhere. Returns `true` if
+    /// there were any.
+    pub(crate) fn forget_service_names(&mut self) -> bool {
+        let names = &self.durable.service_names.0;
+        let known = || self.status.nodes.values().flat_map(|node| node.resources.keys());
+        // The stop of a service that has died ends its monitors, and removes what it has left behind.
+        let is_monitored = |resource: &ResourceId| {
+            let histories = self.status.nodes.values().flat_map(|node| &node.resources);
+            let mut records =
+                histories.filter(|(id, _)| id.base_name() == resource.as_str()).flat_map(|(_, it)| &it.records);
+            records.any(|record| record.report.interval.is_some())
+        };
+        let is_over = |resource: &ResourceId| match self.definitions.resources.contains_key(resource) {
+            true => !self.cluster().may_run(resource) && !is_monitored(resource),
+            false => known().all(|id| id.base_name() != resource.as_str()),
+        };
+        let is_free = |resource: &ResourceId| names.values().all(|service| service != resource);
+        let ended = names.iter().filter(|(resource, _)| is_free(resource) && is_over(resource));
+        let ended = ServiceNames(ended.map(|(resource, service)| (resource.clone(), service.clone())).collect());
+        self.durable.service_names.0.retain(|resource, _| !ended.0.contains_key(resource));
+        let temporary = self.status.nodes.values_mut().map(|node| &mut node.attributes);
+        for attributes in temporary.chain(self.durable.attributes.nodes.values_mut()).filter(|_| !ended.is_empty()) {
+            let named = std::mem::take(attributes).into_iter();
+            attributes.extend(named.map(|(name, value)| (ended.attribute_of_resource(&name).into_owned(), value)));
+        }
+        !ended.is_empty()
+    }
+}

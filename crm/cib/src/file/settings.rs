@@ -1,0 +1,119 @@
+//! Settings of resources that depend on the cluster file and also on overrides, attributes or agents.
+
+use crate::{Cib, Cluster};
+use config::pacemaker_value::parse_score;
+use config::written::{Resource, certainly_applies};
+use config::{Location, LocationPreference, NodeId, OnFail, OperationName, OperationOptions, ResourceId, Score};
+use resource_agents::ActionReport;
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+impl Cluster<'_> {
+    /// Returns `true` if a resource certainly must not run on a node: because of a constraint or `resource ban`.
+    #[must_use]
+    pub fn is_banned(self, resource: &ResourceId, node: &NodeId) -> bool {
+        let around = self.definitions.enclosing_chain(resource.base_name());
+        let closed = |location: &Location| match &location.preference {
+            LocationPreference::Node(it) => it.node == node.as_str() && it.score.is_never(),
+            LocationPreference::Rules(_) => false,
+        };
+        let locations = &self.config.written.constraints.locations;
+        let bans = &self.overrides.bans;
+        let banned = |part: &&Resource| bans.get(part.id.as_str()).is_some_and(|nodes| nodes.contains(node));
+        locations.iter().any(|it| closed(it) && certainly_applies(&it.subject, &around)) || around.iter().any(banned)
+    }
+
+    /// Returns `true` if the cluster file has a primitive, group or clone of this name.
+    #[must_use]
+    pub(crate) fn is_resource(self, name: &ResourceId) -> bool {
+        self.config.written.chain(name.as_str()).is_some()
+    }
+
+    /// Returns `true` if the cluster may start and stop this resource on this node. A resource that is unmanaged only
+    /// at certain times (rules) counts as managed; for a known time, check `unmanaged_at` too. A resource that
+    /// is not configured is not managed.
+    #[must_use]
+    pub fn is_managed(self, node: &NodeId, resource: &ResourceId) -> bool {
+        self.definitions.may_be_managed(resource) && !self.is_in_maintenance(node)
+    }
+
+    /// Returns `true` if the resource is managed on this node, and rules do not make it unmanaged (`unmanaged`).
+    pub(crate) fn is_managed_except(
+        self,
+        node: &NodeId,
+        resource: &ResourceId,
+        unmanaged: &BTreeSet<ResourceId>,
+    ) -> bool {
+        !unmanaged.contains(resource.base_name()) && self.is_managed(node, resource)
+    }
+
+    /// Returns `true` if the node or the whole cluster is in maintenance mode.
+    #[must_use]
+    pub fn is_in_maintenance(self, node: &NodeId) -> bool {
+        let of_node = match self.overrides.nodes.get(node) {
+            Some(mode) => *mode == config::NodeMode::Maintenance,
+            None => self.config.nodes.get(node).is_some_and(|node| node.maintenance),
+        };
+        of_node || self.config.properties.maintenance_mode
+    }
+
+    /// Returns `true` if the cluster certainly stops resources on this node that are no longer configured.
+    #[must_use]
+    pub(crate) fn stops_removed(self, node: &NodeId) -> bool {
+        let mut sets = self.config.written.properties.iter();
+        !self.is_in_maintenance(node) && sets.all(|set| set.values.stop_removed_resources != Some(false))
+    }
+
+    /// Returns `true` if `on-fail = "ignore"` is set for this operation, directly, by a template or by the operation
+    /// defaults.
+    pub fn ignores_failure(self, resource: &ResourceId, report: &ActionReport) -> bool {
+        self.reported_options(resource, report).on_fail == Some(OnFail::Ignore)
+    }
+
+    /// Returns the options for the operation of a report, without evaluating rules.
+    pub fn reported_options(self, resource: &ResourceId, report: &ActionReport) -> OperationOptions {
+        self.operation_options(resource, report.name, report.interval.unwrap_or_default())
+    }
+
+    /// Returns the options of an operation, without evaluating rules.
+    pub(crate) fn operation_options(
+        self,
+        resource: &ResourceId,
+        name: OperationName,
+        interval: Duration,
+    ) -> OperationOptions {
+        let chain = self.definitions.enclosing_chain(resource.base_name());
+        let mut resource = chain.last().map(|it| (*it).clone()).unwrap_or_default();
+        self.advice.complete_monitors(self.definitions, &mut resource, chain.iter().any(|it| it.is_promotable()));
+        self.definitions.written.operation_options(&resource.operations, name.as_str(), interval)
+    }
+}
+
+impl Cib {
+    /// Returns `true` if the promotion score of a resource on this node is zero or more, or if no node has a score for
+    /// it: then constraints alone decide.
+    #[must_use]
+    pub fn offers_promotion(&self, resource: &ResourceId, node: &NodeId) -> bool {
+        let names: Vec<String> = self
+            .definitions
+            .primitives(resource)
+            .iter()
+            .map(|name| format!("master-{}", self.durable.service_names.service_name(name)))
+            .collect();
+        let offers = |node: &NodeId| {
+            let noted = self.status.nodes.get(node).map(|status| &status.attributes);
+            let lasting = self.durable.attributes.nodes.get(node);
+            let written = self.config.nodes.get(node).map(|node| &node.attributes);
+            let all = noted.into_iter().chain(lasting).chain(written).flatten();
+            let mut scores = all.filter(|(name, _)| {
+                let name = name.split_once(':').map_or(name.as_str(), |(name, _)| name);
+                names.iter().any(|known| known == name)
+            });
+            scores.next().map(|(_, score)| parse_score(score).is_some_and(|score| score >= Score::ZERO))
+        };
+        offers(node).unwrap_or_else(|| self.config.nodes.keys().all(|node| offers(node).is_none()))
+    }
+}
+
+#[cfg(test)]
+mod tests;

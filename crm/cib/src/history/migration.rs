@@ -1,0 +1,209 @@
+//! Live migrations as both ends recorded them.
+//!
+//! ```text
+//! source  migrate_to -------> ok                              stop
+//! target                           migrate_from ---> ok
+//!                    |<--- on its way --->|
+//! ```
+//!
+//! In between, the source no longer runs the service, and the target has not reported yet that it does. The source's
+//! record is the only trace of the service, so the source must not leave before the target has replied. If the source
+//! is lost, all other nodes are probed for the service before it is started.
+
+use crate::{Activity, Cib, Definitions, History, NodeState, NodeStatus, Nodes, OperationRecord, Status};
+use config::{NodeId, OperationName, ResourceId};
+
+/// Service that was sent to another node by live migration.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct SentMigration {
+    resource: ResourceId,
+    source: NodeId,
+    target: NodeId,
+    /// Call number of the result; `None` while the order is pending.
+    call: Option<u64>,
+}
+
+/// Returns the live migrations of a resource away from `source`, pending or completed.
+fn sent_migrations(source: &NodeId, resource: &ResourceId, history: &History) -> Vec<SentMigration> {
+    let to = |ends: &Option<(NodeId, NodeId)>| ends.as_ref().map(|(_, target)| target.clone());
+    let sends = |name: OperationName| name == OperationName::MigrateTo;
+    let pending = history.pending.values().filter(|it| sends(it.key.name)).map(|it| (to(&it.migration), None));
+    let answered = history.records.iter().filter(|it| sends(it.report.name));
+    let answered = answered.map(|it| (to(&it.migration), Some(it.call)));
+    let all = pending.chain(answered).filter_map(|(target, call)| {
+        Some(SentMigration { resource: resource.clone(), source: source.clone(), target: target?, call })
+    });
+    all.collect()
+}
+
+impl Nodes {
+    /// Returns the migrations from `source` to members that have not reported on the resource since.
+    pub(crate) fn migrations_from(&self, source: &NodeId) -> Vec<SentMigration> {
+        let resources = self.0.get(source).into_iter().flat_map(|status| &status.resources);
+        let sent = resources.flat_map(|(resource, history)| sent_migrations(source, resource, history));
+        sent.filter(|sent| self.is_migrating(sent)).collect()
+    }
+
+    /// Returns `true` if a service is migrating to this node.
+    pub(crate) fn has_incoming_migration(&self, node: &NodeId) -> bool {
+        self.0.keys().any(|source| self.migrations_from(source).iter().any(|sent| sent.target == *node))
+    }
+
+    /// Returns the member other than `node` that a resource is migrating to, if any.
+    pub(crate) fn other_migration_target(&self, resource: &ResourceId, node: &NodeId) -> Option<NodeId> {
+        let sources = self.0.iter().filter_map(|(source, status)| Some((source, status.resources.get(resource)?)));
+        let mut sent = sources.flat_map(|(source, history)| sent_migrations(source, resource, history));
+        sent.find(|sent| sent.target != *node && self.is_migrating(sent)).map(|sent| sent.target)
+    }
+
+    /// Returns `true` while a resource is on its way to another node: no node reports that it runs there.
+    pub(crate) fn is_on_its_way(&self, resource: &ResourceId) -> bool {
+        let all = self.0.iter().flat_map(|(source, status)| status.resources.iter().map(move |it| (source, it)));
+        let mut histories = all.filter(|(_, (id, _))| id.base_name() == resource.as_str());
+        histories
+            .any(|(source, (id, history))| sent_migrations(source, id, history).iter().any(|it| self.is_unanswered(it)))
+    }
+
+    /// Returns `true` while a `migrate_to` from `source` to `target` has no result.
+    fn is_sending(&self, source: &NodeId, target: &NodeId) -> bool {
+        let resources = self.0.get(source).into_iter().flat_map(|status| &status.resources);
+        let mut sent = resources.flat_map(|(resource, history)| sent_migrations(source, resource, history));
+        sent.any(|sent| sent.call.is_none() && sent.target == *target)
+    }
+
+    fn is_migrating(&self, sent: &SentMigration) -> bool {
+        self.online_incarnation(&sent.target).is_some() && self.is_unanswered(sent)
+    }
+
+    /// Returns `true` if the target, which may be lost, has not reported on the resource since the migration.
+    fn is_unanswered(&self, sent: &SentMigration) -> bool {
+        let heard = |history: &History| history.records.iter().any(|record| Some(record.call) > sent.call);
+        let heard = self.history(&sent.target, &sent.resource).is_some_and(heard);
+        self.last_incarnation(&sent.target).is_some() && (sent.call.is_none() || !heard)
+    }
+
+    /// Returns the resources that may have left `source` by live migration, even if no other member received the order.
+    pub(crate) fn possibly_migrated(&self, definitions: &Definitions, source: &NodeId) -> Vec<ResourceId> {
+        let resources = self.0.get(source).into_iter().flat_map(|status| &status.resources);
+        let ran = |history: &History| matches!(history.activity(), Activity::Active | Activity::Doubtful);
+        let unanswered = |id, history| sent_migrations(source, id, history).iter().any(|sent| self.is_unanswered(sent));
+        let known =
+            resources.filter(|(id, history)| (ran(history) || unanswered(id, history)) && definitions.may_migrate(id));
+        known.map(|(resource, _)| resource.clone()).collect()
+    }
+
+    /// Deletes the records of completed live migrations of a resource. Otherwise such a record would look like a
+    /// migration in progress as soon as the service is found at the other end again.
+    pub(crate) fn drop_ended_migrations(&mut self, resource: &ResourceId) {
+        let mut over = Vec::new();
+        for (node, status) in &self.0 {
+            let Some(history) = status.resources.get(resource) else { continue };
+            for record in history.records.iter().filter(|record| self.has_migration_ended(history, record)) {
+                over.push((node.clone(), record.call));
+            }
+        }
+        for (node, call) in over {
+            let history = self.0.get_mut(&node).and_then(|status| status.resources.get_mut(resource));
+            let Some(history) = history else { continue };
+            history.records.retain(|record| record.call != call);
+            // The record may still count as a failure, but no longer as a migration.
+            if let Some(failure) = history.last_failure.as_mut().filter(|failure| failure.call == call) {
+                failure.migration = None;
+            }
+        }
+    }
+
+    fn has_migration_ended(&self, history: &History, record: &OperationRecord) -> bool {
+        let Some((source, target)) = &record.migration else { return false };
+        let other = if record.report.name == OperationName::MigrateTo { target } else { source };
+        let later = |it: &&OperationRecord| it.call > record.call;
+        // A source that still runs the service after the migration has not completed it, whatever its agent reported.
+        let stayed =
+            |it: &OperationRecord| record.report.name == OperationName::MigrateTo && it.activity() == Activity::Active;
+        let here = history.records.iter().filter(later).any(|it| it.report.name.ends_monitors() || stayed(it));
+        let there =
+            || self.history(other, &record.report.resource).is_some_and(|it| it.records.iter().any(|it| later(&it)));
+        // A lost node may return with the service, and without a record of it.
+        let may_come_back = self.0.get(other).is_some_and(|it| matches!(it.state, NodeState::Lost { .. }));
+        let is_off = self.online_incarnation(other).is_none() && !may_come_back;
+        here && history.activity() != Activity::Doubtful && (is_off || there())
+    }
+}
+
+impl Status {
+    /// Removes finished entries of [`crate::Status::migrations`]. If a target was fenced meanwhile, its host may
+    /// have booted, and got the service without its daemon. So it must join or be fenced again. Returns such targets.
+    pub(crate) fn end_migrations(&mut self) -> Vec<NodeId> {
+        let Status { migrations, nodes, fencing, .. } = &mut *self;
+        let mut repeats = Vec::new();
+        migrations.retain(|(source, target)| {
+            let is_being_fenced = fencing.open.values().any(|request| request.target == *target);
+            if is_being_fenced || nodes.is_sending(source, target) {
+                return true;
+            }
+            if let Some(status) = nodes.get_mut(target).filter(|status| status.state == NodeState::Offline) {
+                status.state = NodeState::Unseen;
+                repeats.push(target.clone());
+            }
+            false
+        });
+        repeats
+    }
+}
+
+impl Cib {
+    /// Requires probes of these resources on all nodes before they start anywhere. They may have migrated away from a
+    /// node whose records were deleted, so no record shows where they run. Lost nodes are probed when they return.
+    pub(crate) fn recheck_resources(&mut self, sent: &[ResourceId]) {
+        let names: Vec<NodeId> = self.status.nodes.keys().cloned().collect();
+        names.iter().for_each(|name| self.recheck_resources_on(name, sent));
+    }
+
+    /// Requires probes on the targets of live migrations from a node that joins. If it comes from another partition,
+    /// call numbers cannot be compared: a service may have arrived after the last report of its target.
+    pub(crate) fn recheck_migrations_from(&mut self, source: &NodeId) {
+        let resources = self.status.nodes.get(source).into_iter().flat_map(|status| &status.resources);
+        let all: Vec<SentMigration> =
+            resources.flat_map(|(resource, history)| sent_migrations(source, resource, history)).collect();
+        all.iter().for_each(|sent| self.recheck_resources_on(&sent.target, std::slice::from_ref(&sent.resource)));
+    }
+
+    /// Requires probes of these resources on one node, except those that are never probed there.
+    fn recheck_resources_on(&mut self, node: &NodeId, sent: &[ResourceId]) {
+        let since = self.status.calls.max(1);
+        let looked_for = sent.iter().filter(|resource| self.definitions.is_probed(resource, node));
+        let looked_for: Vec<ResourceId> = looked_for.cloned().collect();
+        let Some(status) = self.status.nodes.get_mut(node) else { return };
+        if matches!(status.state, NodeState::Online { .. } | NodeState::Lost { .. }) {
+            status.arrivals.extend(looked_for);
+            status.recheck_arrivals(since);
+        }
+    }
+}
+
+impl NodeStatus {
+    /// Marks resources that may have arrived by live migration as no longer known to be stopped here, until this node
+    /// has reported on them.
+    pub(crate) fn recheck_arrivals(&mut self, since: u64) {
+        for resource in &self.arrivals {
+            let Some(history) = self.resources.get_mut(resource) else { continue };
+            history.pending.values_mut().for_each(|pending| pending.doubted = true);
+            // If the last record says that the resource was sent away from here, it is kept: no other record shows the
+            // migration.
+            let last = history.records.iter().max_by_key(|record| record.call);
+            let sent = last.is_some_and(|last| last.report.name == OperationName::MigrateTo);
+            if history.activity() == Activity::Inactive && !sent {
+                history.reset_for_probe(since);
+            }
+        }
+    }
+}
+
+impl History {
+    /// Deletes all results and failures, so that a probe follows. The service may have been running since call `since`.
+    pub(crate) fn reset_for_probe(&mut self, since: u64) {
+        self.records.clear();
+        self.clear_failures();
+        self.runs_since = since;
+    }
+}

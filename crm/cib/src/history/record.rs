@@ -1,0 +1,439 @@
+//! Orders and their results in the histories: pending operations, results, and failures that count.
+
+use crate::{
+    Activity, ChangeNews, Cib, Cluster, Definition, FailureCount, FailureSeries, History, NodeState, Nodes,
+    OperationKey, OperationRecord, PendingOrder, Status, is_manual_order,
+};
+use api::RefusedChange;
+use config::{NodeId, OperationName, ResourceId};
+use membership::Incarnation;
+use resource_agents::{ActionReport, Operation, OrderId, Outcome};
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+/// Returns `true` if this result is a failure that counts. For a probe (a single monitor), "not running" and "not
+/// installed" are valid results, not failures. Failed notifications have no effect.
+pub(crate) fn is_failure(report: &ActionReport) -> bool {
+    let runs =
+        matches!(report.outcome, Outcome::Ok | Outcome::Promoted | Outcome::Degraded | Outcome::DegradedPromoted);
+    match report.name {
+        OperationName::Start
+        | OperationName::Promote
+        | OperationName::Demote
+        | OperationName::MigrateTo
+        | OperationName::MigrateFrom
+        | OperationName::Reload => report.outcome != Outcome::Ok,
+        OperationName::Stop => !matches!(report.outcome, Outcome::Ok | Outcome::NotRunning),
+        OperationName::Notify => false,
+        OperationName::Monitor if report.interval.is_some() => !report.outcome.meets(report.expect),
+        OperationName::Monitor => !runs && !matches!(report.outcome, Outcome::NotRunning | Outcome::NotInstalled),
+    }
+}
+
+impl Nodes {
+    /// Deletes the records of a recurring monitor that was cancelled.
+    pub fn cancel_monitor(&mut self, node: &NodeId, resource: &ResourceId, interval: Duration) {
+        let key = OperationKey { name: OperationName::Monitor, interval: Some(interval) };
+        let history = self.get_mut(node).and_then(|status| status.resources.get_mut(resource));
+        if let Some(history) = history {
+            history.end_operation(key);
+        }
+    }
+
+    /// Turns the result of a probe that cannot run into a failure if the service ran when last known. Usually the agent
+    /// counts as unusable on the node, and the service as stopped. But this one was configured and installed, and may
+    /// still run.
+    fn doubt_probe(&self, node: &NodeId, mut report: ActionReport) -> ActionReport {
+        let cannot_run = report.outcome.is_agent_error();
+        let is_probe = report.name == OperationName::Monitor && report.interval.is_none();
+        if cannot_run && is_probe && self.history(node, &report.resource).is_some_and(History::ran_when_last_known) {
+            report.outcome = Outcome::Error;
+        }
+        report
+    }
+
+    /// Deletes the history of a resource on a node, unless an order for it is pending or there is a result later than
+    /// call `known`.
+    pub(crate) fn delete_history(&mut self, node: &NodeId, resource: &ResourceId, known: u64) -> Option<ChangeNews> {
+        let resources = &mut self.get_mut(node)?.resources;
+        let old = |history: &&History| history.records.iter().all(|record| record.call <= known);
+        resources.get(resource).filter(|history| history.pending.is_empty()).filter(old)?;
+        resources.remove(resource);
+        Some(ChangeNews::Forgotten { resource: resource.clone(), node: node.clone() })
+    }
+}
+
+impl<'c> Cluster<'c> {
+    /// Returns the nodes other than `node` whose copy of a resource may prevent a start on `node`, with their status.
+    fn possible_holders(
+        self,
+        node: &NodeId,
+        resource: &ResourceId,
+    ) -> impl Iterator<Item = (&'c NodeId, &'c crate::NodeStatus)> {
+        let fencing = self.config.properties.fencing_enabled && self.definitions.may_require_fencing(resource);
+        let others = self.nodes.iter().filter(move |(name, _)| *name != node);
+        others.filter(move |(_, status)| match status.state {
+            NodeState::Online { .. } => true,
+            // Without fencing, or for a resource that does not require it, the operator chose to start it on another
+            // node as soon as its node is lost.
+            NodeState::Lost { .. } => fencing,
+            NodeState::Unseen | NodeState::Offline => false,
+        })
+    }
+
+    fn other_holder(self, resource: &ResourceId, node: &NodeId) -> Option<&'c NodeId> {
+        if self.definitions.may_run_everywhere(resource) {
+            return None;
+        }
+        let mut holders = self.possible_holders(node, resource).filter(|(_, status)| {
+            let history = status.resources.get(resource);
+            history.is_some_and(|it| it.is_starting() || it.activity() == Activity::Active || it.ran_when_last_known())
+        });
+        holders.next().map(|(name, _)| name)
+    }
+
+    /// Returns another node on which an instance may be promoted, if the limit of promoted instances is reached.
+    fn other_promoted_node(self, resource: &ResourceId, node: &NodeId) -> Option<&'c NodeId> {
+        let promoted = |history: &History| {
+            let promoting = history.pending.values().any(|pending| pending.key.name == OperationName::Promote);
+            promoting
+                || history.is_promoted() && history.activity() != Activity::Inactive
+                || history.ran_when_last_known()
+        };
+        let mut holders = self.possible_holders(node, resource).filter(|(_, status)| {
+            let instances = status.resources.iter().filter(|(id, _)| id.base_name() == resource.base_name());
+            instances.map(|(_, history)| history).any(promoted)
+        });
+        let (first, _) = holders.next()?;
+        let most = self.definitions.promoted_max(resource);
+        (1 + holders.count() >= most).then_some(first)
+    }
+
+    /// Checks that a cleanup can apply to this resource, which may no longer be in the cluster file.
+    pub fn check_cleanup(self, resource: &ResourceId) -> Result<(), RefusedChange> {
+        let mut histories = self.nodes.values().flat_map(|node| node.resources.keys());
+        if histories.any(|id| id.base_name() == resource.as_str()) { Ok(()) } else { self.check_resource(resource) }
+    }
+}
+
+impl Status {
+    /// Clears the failures of a resource on a node, but keeps its other results. Does nothing if there is a failure
+    /// later than call `known`, which the sender had not seen.
+    pub(crate) fn clear_failures(&mut self, node: &NodeId, resource: &ResourceId, known: u64) -> Option<ChangeNews> {
+        let history = self.nodes.get_mut(node)?.resources.get_mut(resource)?;
+        if history.last_failure.as_ref().is_some_and(|failure| failure.call > known) {
+            return None;
+        }
+        let cleared = history.clear_failures();
+        self.fenced_for.drop_stored_failures(node, resource);
+        cleared.then(|| ChangeNews::FailuresCleared { resource: resource.clone(), node: node.clone() })
+    }
+}
+
+impl Cib {
+    /// Records a delivered order as pending, before its node runs it. Orders that would break a guarantee are refused,
+    /// no matter what the DC planned: no start or promotion without quorum, no start while the resource runs on another
+    /// node, no promotion beyond the limit, and nothing on a node that is about to leave.
+    pub fn record_order(
+        &mut self,
+        id: OrderId,
+        operation: &Operation,
+        fingerprint: Option<String>,
+        quorate: bool,
+    ) -> Result<(), String> {
+        let Operation { resource, node, name, .. } = operation;
+        if self.online_incarnation(node).is_none() {
+            return Err(format!("{node} is not online"));
+        }
+        // The node leaves as soon as it finds that it runs nothing, so it must not get any more orders.
+        if self.status.nodes.get(node).is_some_and(|status| status.leaving) && self.cluster().runs_nothing(node) {
+            return Err(format!("{node} is leaving and accepts no more orders"));
+        }
+        let is_configured = self.config.resources.contains_key(resource.base_name()) && !self.is_stopping(resource);
+        if name.brings_up() && !is_configured {
+            return Err(format!("{resource} is no longer configured"));
+        }
+        if self.cluster().is_vote_only(node) && (name.brings_up() || *name == OperationName::Promote) {
+            return Err(format!("{node} is a vote-only node and runs no resources"));
+        }
+        if !quorate && (name.brings_up() || *name == OperationName::Promote) {
+            return Err(format!("a partition without quorum does not {} anything", name.as_str()));
+        }
+        if self.status.is_joining(node) && (name.brings_up() || *name == OperationName::Promote) {
+            return Err(format!("no quorum has stored yet that {node} has joined"));
+        }
+        if name.brings_up()
+            && let Some(other) = self.cluster().other_holder(resource, node)
+        {
+            return Err(format!("{resource} may still run on {other}"));
+        }
+        if name.brings_up()
+            && let Some(target) = self.status.nodes.other_migration_target(resource, node)
+        {
+            return Err(format!("{resource} is migrating to {target}"));
+        }
+        if *name == OperationName::Promote
+            && let Some(other) = self.cluster().other_promoted_node(resource, node)
+        {
+            return Err(format!("{resource} may still be promoted on {other}"));
+        }
+        let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
+        let history = status.resources.entry(resource.clone()).or_default();
+        // A resource that a probe finds running is adopted: it is stopped with the definition of the probe.
+        let probe = *name == OperationName::Monitor && operation.interval.is_none();
+        let redefines = name.brings_up() || *name == OperationName::Reload;
+        if redefines || (probe && (history.started.is_none() || history.runs_since == 0)) {
+            history.started = Some(Definition::of(operation));
+        }
+        let key = OperationKey { name: *name, interval: operation.interval };
+        let Operation { timeout, expect, .. } = *operation;
+        let migration = migration_ends(operation);
+        self.status.migrations.extend(migration.clone().filter(|_| *name == OperationName::MigrateTo));
+        let without_quorum = !quorate;
+        let pending = PendingOrder { key, timeout, expect, fingerprint, migration, without_quorum, doubted: false };
+        history.pending.insert(id, pending);
+        Ok(())
+    }
+
+    pub(crate) fn record_result(
+        &mut self,
+        node: &NodeId,
+        incarnation: Incarnation,
+        report: &ActionReport,
+        wall_ms: u64,
+        quorate: bool,
+    ) -> Option<ChangeNews> {
+        if self.online_incarnation(node) != Some(incarnation) {
+            return None;
+        }
+        let report =
+            &ActionReport { resource: self.durable.service_names.named_by_service(&report.resource), ..report.clone() };
+        // The DC may report a timeout for an order while the node's own result is on its way. The first of them ends
+        // the order. A timeout that arrives second is ignored, so that it does not hide the actual result.
+        let over = |order: OrderId| {
+            let history = self.history(node, &report.resource);
+            history.is_none_or(|history| !history.pending.contains_key(&order))
+        };
+        if report.outcome == Outcome::TimedOut && report.order.is_some_and(over) {
+            return None;
+        }
+        if report.order.is_some_and(is_manual_order) && is_failure(report) {
+            return Some(self.record_manual_failure(node, report));
+        }
+        let report = &self.status.nodes.doubt_probe(node, report.clone());
+        let pending = report.order.and_then(|order| self.history(node, &report.resource)?.pending.get(&order));
+        let without_quorum = !quorate || pending.is_some_and(|pending| pending.without_quorum);
+        let excused = report.name == OperationName::Monitor && report.interval.is_none() && without_quorum;
+        let released = self.history(node, &report.resource).is_some_and(|history| history.released);
+        let stopped_by_hand =
+            released && report.name == OperationName::Monitor && report.outcome == Outcome::NotRunning;
+        let counts = is_failure(report)
+            && !excused
+            && !stopped_by_hand
+            && !self.cluster().ignores_failure(&report.resource, report);
+        let fatal = match report.name {
+            OperationName::Start => self.config.properties.start_failure_is_fatal,
+            name => name == OperationName::Stop,
+        };
+        let expiry = self.definitions.failure_timeout(&report.resource);
+        self.status.calls += 1;
+        let call = self.status.calls;
+        let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
+        let history = status.resources.entry(report.resource.clone()).or_default();
+        // An order that is no longer pending had timed out at the DC, and that failure was counted.
+        history.released = false;
+        let pending = report.order.and_then(|order| history.pending.remove(&order));
+        let is_down = report.name == OperationName::Stop || report.outcome == Outcome::NotRunning;
+        if is_down && !counts && (stopped_by_hand || pending.as_ref().is_some_and(|pending| pending.doubted)) {
+            history.reset_for_probe(call);
+            return Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() });
+        }
+        if report.name == OperationName::Monitor {
+            status.arrivals.remove(&report.resource);
+        }
+        if counts && (report.order.is_none() || pending.is_some()) {
+            history.count_failure(fatal, report, wall_ms, expiry);
+        }
+        let (fingerprint, migration) = match pending {
+            Some(pending) => (pending.fingerprint, pending.migration),
+            None => (history.fingerprint_of(report), None),
+        };
+        let record = OperationRecord { call, report: report.clone(), wall_ms, fingerprint, migration };
+        history.setbacks.add_result(report, counts, wall_ms);
+        let last_failure = history.last_failure.clone();
+        history.keep_record(record);
+        if excused {
+            history.last_failure = last_failure;
+        }
+        self.status.nodes.drop_ended_migrations(&report.resource);
+        Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() })
+    }
+
+    /// Handles a failed manual action: it does not count as a failure. A probe then finds out the state of the service.
+    fn record_manual_failure(&mut self, node: &NodeId, report: &ActionReport) -> ChangeNews {
+        self.status.calls += 1;
+        let since = self.status.calls;
+        let asked = self.definitions.is_probed(&report.resource, node);
+        let resources = self.status.nodes.get_mut(node).map(|status| &mut status.resources);
+        if let Some(history) = resources.and_then(|resources| resources.get_mut(&report.resource)) {
+            history.pending.retain(|order, _| Some(*order) != report.order);
+            if asked {
+                history.reset_for_probe(since);
+            }
+        }
+        ChangeNews::Recorded { node: node.clone(), report: report.clone() }
+    }
+
+    /// Deletes failures and histories, so that resources are probed again. `None` selects all.
+    pub fn cleanup(
+        &mut self,
+        resource: Option<&ResourceId>,
+        node: Option<&NodeId>,
+    ) -> Result<Option<ChangeNews>, RefusedChange> {
+        if let Some(node) = node {
+            self.cluster().check_node(node)?;
+        }
+        let wanted = match resource {
+            Some(resource) => {
+                self.cluster().check_cleanup(resource)?;
+                Some(self.definitions.primitives(resource))
+            }
+            None => None,
+        };
+        let mut cleaned = self.status.fenced_for.cleanup(wanted.as_deref(), node);
+        let unmanaged =
+            BTreeSet::from_iter(self.cluster().unmanaged_services(|history| history.activity() != Activity::Inactive));
+        for (name, status) in self.status.nodes.iter_mut() {
+            if node.is_some_and(|node| node != name) {
+                continue;
+            }
+            for (resource, history) in &mut status.resources {
+                let meant = |wanted: &Vec<ResourceId>| wanted.iter().any(|name| name.as_str() == resource.base_name());
+                if wanted.as_ref().is_none_or(meant) {
+                    cleaned |= history.clear_results(resource);
+                    // An operator may have restarted it by hand, so the probe adopts it as the cluster file defines it.
+                    // Only the daemon can start a changed program or container.
+                    let agent = self.definitions.resources.get(resource.base_name());
+                    history.started.take_if(|started| {
+                        let is_adopted = !started.agent.is_inline() || agent == Some(&started.agent);
+                        is_adopted && unmanaged.contains(&(name.clone(), resource.clone()))
+                    });
+                }
+            }
+        }
+        Ok(cleaned.then(|| ChangeNews::Cleaned { resource: resource.cloned(), node: node.cloned() }))
+    }
+}
+
+impl OperationRecord {
+    /// Returns `true` if this result is a failure, even if the configuration ignores it.
+    #[must_use]
+    pub fn is_failure(&self) -> bool {
+        is_failure(&self.report)
+    }
+}
+
+/// Returns the source and target nodes if the operation is part of a live migration.
+fn migration_ends(operation: &Operation) -> Option<(NodeId, NodeId)> {
+    let node = |name: &str| NodeId::new(operation.meta.get(name)?).ok();
+    matches!(operation.name, OperationName::MigrateTo | OperationName::MigrateFrom)
+        .then(|| Some((node("migrate_source")?, node("migrate_target")?)))
+        .flatten()
+}
+
+impl History {
+    /// Returns `true` if the resource ran, its results were deleted since, and no probe followed.
+    pub fn ran_when_last_known(&self) -> bool {
+        self.is_unconfirmed() || self.activity() == Activity::Unknown && self.runs_since != 0
+    }
+
+    /// Keeps a result as the last one of its slot. An operation that ends recurring monitors deletes their records.
+    /// Results of notifications and successful reloads are not kept. The last failure is kept separately.
+    pub fn keep_record(&mut self, record: OperationRecord) {
+        let key = record.key();
+        if key.name == OperationName::Notify {
+            return;
+        }
+        // A reload changes only the parameters of the running service.
+        if key.name == OperationName::Reload && !record.is_failure() {
+            let once = self.records.iter_mut().filter(|old| old.report.interval.is_none());
+            once.for_each(|old| old.fingerprint.clone_from(&record.fingerprint));
+            return;
+        }
+        if record.is_failure() {
+            self.last_failure = Some(record.clone());
+        }
+        let (slot, ends_monitors) = (record.slot(), key.name.ends_monitors());
+        // A service that could neither be demoted nor stopped may still be promoted, which only both records show.
+        let stop_failed = key.name == OperationName::Stop && record.is_failure();
+        self.records.retain(|old| {
+            let is_kept =
+                old.slot() != slot || stop_failed && old.report.name == OperationName::Demote && old.is_failure();
+            is_kept && !(ends_monitors && old.report.interval.is_some()) && !old.is_unconfirmed()
+        });
+        self.records.push(record);
+        match self.activity() {
+            // The service that failed is still running.
+            Activity::Active if key.name == OperationName::Demote && self.runs_since == 0 => {
+                self.runs_since = self.last_failure.as_ref().map_or(self.last_call(), |failure| failure.call);
+            }
+            Activity::Active if key.name.brings_up() || self.runs_since == 0 => self.runs_since = self.last_call(),
+            Activity::Active | Activity::Doubtful => {}
+            Activity::Inactive | Activity::Unknown => self.runs_since = 0,
+        }
+    }
+
+    /// Deletes the results, the pending orders and the last failure of a recurring operation that has ended.
+    pub fn end_operation(&mut self, key: OperationKey) {
+        self.records.retain(|record| record.key() != key);
+        self.pending.retain(|_, pending| pending.key != key);
+        self.last_failure.take_if(|record| record.key() == key);
+    }
+
+    fn last_call(&self) -> u64 {
+        self.records.iter().map(|record| record.call).max().unwrap_or(0)
+    }
+
+    /// Returns the fingerprint of a recurring monitor that reports without a new order: that of its original order.
+    fn fingerprint_of(&self, report: &ActionReport) -> Option<String> {
+        let same = |record: &&OperationRecord| {
+            record.report.name == report.name && record.report.interval == report.interval && report.order.is_none()
+        };
+        self.records.iter().find(same)?.fingerprint.clone()
+    }
+
+    /// Deletes failures and all results, so that a probe follows. Returns `true` if there were any. A running service
+    /// counts as running until then. While an order is changing the state of the service, its results are kept: nothing
+    /// better is known.
+    fn clear_results(&mut self, resource: &ResourceId) -> bool {
+        self.setbacks = FailureSeries::default();
+        let known = self.clear_failures() || !self.records.is_empty();
+        if !self.pending.values().any(|pending| pending.key.name.ends_monitors()) {
+            self.records = self.last_known_record(resource).into_iter().collect();
+        }
+        known
+    }
+
+    /// Deletes the failures, and nothing else. Returns `true` if there were any.
+    pub(crate) fn clear_failures(&mut self) -> bool {
+        let counted = !std::mem::take(&mut self.failures).is_empty();
+        self.last_failure.take().is_some() || counted
+    }
+
+    fn count_failure(&mut self, fatal: bool, report: &ActionReport, wall_ms: u64, expiry: Option<Duration>) {
+        let last = self.failures.iter().map(|failure| failure.last_wall_ms).max().unwrap_or(wall_ms);
+        let age = Duration::from_millis(wall_ms.saturating_sub(last));
+        if expiry.is_some_and(|expiry| age >= expiry) {
+            self.failures.clear();
+        }
+        let key = OperationKey { name: report.name, interval: report.interval };
+        match self.failures.iter_mut().find(|failure| failure.key == key) {
+            Some(failure) => {
+                failure.count = failure.count.saturating_add(1);
+                failure.fatal |= fatal;
+                failure.last_wall_ms = wall_ms;
+            }
+            None => self.failures.push(FailureCount { key, count: 1, fatal, last_wall_ms: wall_ms }),
+        }
+    }
+}

@@ -1,0 +1,342 @@
+//! Runs of jobs (`[jobs.*]`). They are part of the durable content, so a new DC continues where the last one stopped,
+//! also after a full stop of the cluster.
+//!
+//! ```text
+//!   scheduled time --(DC)--> Begin --(a quorum has stored it)--> the node runs the command --> End
+//! ```
+//!
+//! No scheduled time has two runs: `Begin` is valid only for the time that the CIB has as the next one, and replaces
+//! it. The command starts only when no later partition can lack the `Begin`. An interrupted run is not repeated. If the
+//! resource is not running at a scheduled time, the job runs once when the resource does, even if further times passed.
+//!
+//! Scheduled times only increase, whatever the clocks do: each one is after that of the last run.
+
+use crate::apply::{ChangeNews, ViewContext, require_quorum};
+use crate::{Activity, Cib, Cluster, Jobs, NodeState};
+use api::control::Refusal;
+use api::risk::{Risk, RiskKind};
+use api::{Author, JobEnd, JobRun, RefusedChange};
+use config::{Job, JobId, NodeId, OperationName, ResourceId, Schedule};
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
+
+/// Maximum number of runs to keep for each job.
+const MAX_RUNS: usize = 5;
+
+/// Maximum number of removed jobs whose last scheduled time is kept. Those that ran last are kept.
+const MAX_REMOVED_JOBS: usize = 100;
+
+/// Maximum length of the output that is kept of a run, in characters.
+pub const MAX_JOB_OUTPUT: usize = 2_000;
+
+/// Maximum tolerated error of the cluster's time, in milliseconds. If a run was scheduled or begun later than this in
+/// the future, clocks were wrong.
+const MAX_CLOCK_ERROR_MS: u64 = 24 * 3_600_000;
+
+/// Delay of a run after which the cluster reports it as a risk, in milliseconds.
+const LATE_MS: u64 = 60_000;
+
+/// Runs of one job.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct JobState {
+    /// Next scheduled time; `None` until the DC has determined it for a new job or schedule.
+    #[serde(default)]
+    pub next: Option<NextTime>,
+    /// Scheduled time of the last run that had one, milliseconds since 1970. No run gets this time or an earlier one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_due_ms: Option<u64>,
+    /// Last runs, latest last. Only the latest may not have ended yet.
+    #[serde(default)]
+    pub runs: Vec<JobRun>,
+}
+
+/// Next scheduled time of a job.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NextTime {
+    /// Schedule with this time. The time is void once the job has another schedule.
+    pub schedule: Schedule,
+    /// Wall clock after which the time is the first one, milliseconds since 1970.
+    pub after_ms: u64,
+    /// Scheduled time, milliseconds since 1970; `None` if the schedule has no further time.
+    pub due_ms: Option<u64>,
+}
+
+/// Change of a job's state.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum JobChange {
+    /// Sets the next scheduled time, because the job is new or a clock was wrong.
+    Schedule(NextTime),
+    /// Begins a run.
+    Begin {
+        /// Run without an end.
+        run: Box<JobRun>,
+        /// Scheduled time after the one of this run; `None` if an operator requested the run.
+        next: Option<NextTime>,
+    },
+    /// Ends a run.
+    End {
+        /// Number of the run.
+        number: u64,
+        /// Result.
+        end: JobEnd,
+    },
+    /// Deletes the scheduled times of the last run and of the next one, at the request of an operator.
+    Reset,
+}
+
+/// Next step of a job, as the DC decides it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum JobStep {
+    /// Request this change.
+    Change(JobChange),
+    /// Wait until this wall clock, milliseconds since 1970, or for an event.
+    Wait(Option<u64>),
+}
+
+impl JobState {
+    /// Returns the run that has not ended.
+    #[must_use]
+    pub fn current_run(&self) -> Option<&JobRun> {
+        self.runs.last().filter(|run| run.end.is_none())
+    }
+
+    /// Returns `true` if this scheduled time is not after that of the last run.
+    fn is_used(&self, due_ms: Option<u64>) -> bool {
+        due_ms.is_some() && due_ms <= self.last_due_ms
+    }
+
+    fn next_number(&self) -> u64 {
+        self.runs.last().map_or(1, |run| run.number + 1)
+    }
+
+    /// Returns the next scheduled time, unless the job has a new schedule, or the time was determined with a wrong
+    /// clock.
+    fn valid_next(&self, job: &Job, wall_ms: u64) -> Option<&NextTime> {
+        let is_valid = |next: &&NextTime| {
+            next.schedule == job.schedule && next.after_ms <= wall_ms.saturating_add(MAX_CLOCK_ERROR_MS)
+        };
+        self.next.as_ref().filter(is_valid)
+    }
+}
+
+impl<'c> Cluster<'c> {
+    /// Returns the job that an operator names.
+    pub fn find_job(self, name: &JobId) -> Result<&'c Job, RefusedChange> {
+        self.config.jobs.get(name).ok_or_else(|| {
+            let names = self.config.jobs.keys().map(JobId::as_str);
+            let hint = config::nearest_name(name.as_str(), names).map(|name| format!("did you mean {name}?"));
+            RefusedChange { kind: Refusal::NotFound, message: format!("there is no job {name}"), hint }
+        })
+    }
+
+    /// Returns `true` if a resource runs on a node and no order ends this. A promotable clone must be promoted there.
+    /// `is_up` decides which states count as running.
+    fn serves(self, resource: &ResourceId, node: &NodeId, is_up: impl Fn(Activity) -> bool) -> bool {
+        let Some(status) = self.nodes.get(node) else { return false };
+        let ends = |name| matches!(name, OperationName::Stop | OperationName::Demote | OperationName::MigrateTo);
+        self.definitions.primitives(resource).iter().all(|primitive| {
+            let is_promotable = self.definitions.promotable_clone(primitive).is_some();
+            status.resources.iter().any(|(id, history)| {
+                id.base_name() == primitive.as_str()
+                    && is_up(history.activity())
+                    && (history.is_promoted() || !is_promotable)
+                    && !history.pending.values().any(|order| ends(order.key.name))
+            })
+        })
+    }
+
+    /// Returns `true` if a job that runs on this node can continue: its resource has not stopped there.
+    pub fn can_continue_job(self, job: &JobId, node: &NodeId) -> bool {
+        let job = self.config.jobs.get(job);
+        job.is_some_and(|job| self.serves(&job.with, node, |activity| activity != Activity::Inactive))
+    }
+
+    /// Returns `true` unless the daemon that runs the command has ended. The command of a lost or unseen node may run
+    /// until the node is fenced.
+    fn may_still_run(self, run: &JobRun) -> bool {
+        let properties = &self.config.properties;
+        match self.nodes.get(&run.node).map(|status| (status.state, status.leaving)) {
+            Some((NodeState::Online { incarnation }, _)) => incarnation == run.incarnation,
+            Some((NodeState::Lost { incarnation }, leaving)) => {
+                incarnation == run.incarnation && !leaving && properties.fencing_enabled
+            }
+            Some((NodeState::Unseen, _)) => properties.fencing_enabled && properties.startup_fencing,
+            Some((NodeState::Offline, _)) | None => false,
+        }
+    }
+}
+
+impl<'c> Jobs<'c> {
+    /// Returns the run of a job that has not ended.
+    pub fn current_run(self, job: &JobId) -> Option<&'c JobRun> {
+        self.jobs.get(job)?.current_run()
+    }
+
+    /// Decides what the DC does for a job. `wall_ms` is the median of the members' clocks.
+    pub fn next_job_step(self, job: &Job, wall_ms: u64) -> JobStep {
+        let state = self.jobs.get(&job.name);
+        if let Some(run) = state.and_then(JobState::current_run) {
+            if self.cluster.may_still_run(run) {
+                return JobStep::Wait(None);
+            }
+            let failure = Some(format!("the daemon of {} ended during the run", run.node));
+            let end = JobEnd { wall_ms, failure, output: String::new() };
+            return JobStep::Change(JobChange::End { number: run.number, end });
+        }
+        let schedule = job.schedule.clone();
+        let after_ms = wall_ms.max(state.and_then(|state| state.last_due_ms).unwrap_or(0));
+        let later = || NextTime { due_ms: job.schedule.next_after(after_ms), after_ms: wall_ms, schedule };
+        match state.and_then(|state| state.valid_next(job, wall_ms)).map(|next| next.due_ms) {
+            None => JobStep::Change(JobChange::Schedule(later())),
+            Some(due_ms) if due_ms.is_some_and(|due| due <= wall_ms) => match self.new_run(job, wall_ms) {
+                Some(run) => {
+                    let run = Box::new(JobRun { due_ms, ..run });
+                    JobStep::Change(JobChange::Begin { run, next: Some(later()) })
+                }
+                None => JobStep::Wait(None),
+            },
+            Some(due_ms) => JobStep::Wait(due_ms),
+        }
+    }
+
+    /// Returns a run that would begin now, or `None` if the job's resource does not run on any node.
+    fn new_run(self, job: &Job, wall_ms: u64) -> Option<JobRun> {
+        let number = self.jobs.get(&job.name).map_or(1, JobState::next_number);
+        let can_run = |node: &&NodeId| {
+            self.cluster.nodes.get(*node).is_some_and(|status| !status.leaving)
+                && self.cluster.serves(&job.with, node, |activity| activity == Activity::Active)
+        };
+        let node = self.cluster.config.nodes.keys().filter(|node| self.votes.takes_orders(node)).find(can_run)?;
+        let incarnation = self.cluster.nodes.online_incarnation(node)?;
+        let node = node.clone();
+        Some(JobRun { number, due_ms: None, author: None, node, incarnation, started_ms: wall_ms, end: None })
+    }
+
+    /// Returns the run that an operator requests.
+    pub fn requested_run(self, name: &JobId, author: Author) -> Result<JobRun, RefusedChange> {
+        let job = self.cluster.find_job(name)?;
+        if let Some(run) = self.current_run(name) {
+            let why = format!("{name} was not started: it is already running on {}", run.node);
+            return Err(RefusedChange::new(Refusal::Unavailable, why, Some("see: paceline job status")));
+        }
+        let Some(run) = self.new_run(job, author.wall_ms) else {
+            let why = format!("{name} was not started: {} is not running", job.with);
+            let hint = format!("see: paceline explain {}", job.with);
+            return Err(RefusedChange::new(Refusal::Unavailable, why, Some(&hint)));
+        };
+        Ok(JobRun { author: Some(author), ..run })
+    }
+
+    /// Returns the next scheduled time of a job, milliseconds since 1970. It has passed if the run is late.
+    pub fn next_job_time(self, job: &Job) -> Option<u64> {
+        let next = self.jobs.get(&job.name)?.next.as_ref()?;
+        next.due_ms.filter(|_| next.schedule == job.schedule)
+    }
+
+    /// Returns the risks that the last run of a job failed or lies in the future, or that a run is late.
+    pub fn job_risks(self, wall_ms: u64) -> Vec<Risk> {
+        let describe = |job: &Job| {
+            let Job { name, with, .. } = job;
+            let state = self.jobs.get(name)?;
+            if let Some(due) = state.last_due_ms.filter(|due| *due > wall_ms.saturating_add(MAX_CLOCK_ERROR_MS)) {
+                let text = format!(
+                    "job {name} does not run until after {}, because its last run was scheduled for that time. Check \
+                     the clocks of all nodes. If they are right now: paceline job reset {name}",
+                    format_minute(due)
+                );
+                return Some(Risk::new(RiskKind::Job, name, text));
+            }
+            let last = state.runs.last();
+            let late = self.next_job_time(job).filter(|due| due + LATE_MS <= wall_ms);
+            if let Some(due) = late.filter(|_| last.is_none_or(|run| run.end.is_some())) {
+                let text = format!(
+                    "job {name} has not run at {}, because {with} was not running. It runs as soon as {with} does; see: \
+                     paceline explain {with}",
+                    format_minute(due)
+                );
+                return Some(Risk::new(RiskKind::Job, name, text));
+            }
+            let run = last?;
+            let failure = run.end.as_ref()?.failure.as_ref()?;
+            let text = format!(
+                "job {name} failed on {}: {failure}. To see its output: paceline job status {name}; to run it again: \
+                 paceline job run {name}",
+                run.node
+            );
+            Some(Risk::new(RiskKind::Job, name, text))
+        };
+        self.cluster.config.jobs.values().filter_map(describe).collect()
+    }
+}
+
+impl Cib {
+    /// Applies a change of a job's state. Changes that are out of date have no effect.
+    pub(crate) fn change_job(
+        &mut self,
+        name: &JobId,
+        change: &JobChange,
+        context: ViewContext,
+    ) -> Result<Option<ChangeNews>, RefusedChange> {
+        require_quorum(context, &format!("the state of {name} was not changed"))?;
+        let Some(job) = self.config.jobs.get(name) else { return Ok(None) };
+        let mut state = self.durable.jobs.get(name).cloned().unwrap_or_default();
+        match change {
+            JobChange::Schedule(next) if next.schedule != job.schedule || state.is_used(next.due_ms) => {
+                return Ok(None);
+            }
+            JobChange::Schedule(next) if state.valid_next(job, next.after_ms).is_some() => return Ok(None),
+            JobChange::Schedule(next) => state.next = Some(next.clone()),
+            JobChange::Begin { run, next } => {
+                let due_ms = state.valid_next(job, run.started_ms).and_then(|next| next.due_ms);
+                let is_due = run.due_ms.is_none() || (run.due_ms == due_ms && !state.is_used(due_ms));
+                let is_next = state.current_run().is_none() && run.number == state.next_number();
+                let is_here = self.online_incarnation(&run.node) == Some(run.incarnation)
+                    && self.cluster().serves(&job.with, &run.node, |activity| activity == Activity::Active);
+                if !is_due || !is_next || !is_here {
+                    if run.author.is_none() {
+                        return Ok(None);
+                    }
+                    let why = format!("{name} was not started: its state has changed meanwhile");
+                    return Err(RefusedChange::new(Refusal::Conflict, why, Some("see: paceline job status")));
+                }
+                state.last_due_ms = run.due_ms.or(state.last_due_ms);
+                state.next = next.clone().or(state.next.take()).filter(|next| !state.is_used(next.due_ms));
+                state.runs.push((**run).clone());
+                state.runs.drain(..state.runs.len().saturating_sub(MAX_RUNS));
+            }
+            JobChange::End { number, end } => {
+                let current = state.runs.last_mut().filter(|run| run.end.is_none() && run.number == *number);
+                let Some(run) = current else { return Ok(None) };
+                run.end = Some(end.clone());
+            }
+            JobChange::Reset if state.last_due_ms.is_none() => return Ok(None),
+            JobChange::Reset => (state.last_due_ms, state.next) = (None, None),
+        }
+        self.durable.jobs.insert(name.clone(), state);
+        self.create_version(context);
+        Ok(Some(ChangeNews::Job(name.clone(), change.clone())))
+    }
+
+    /// Deletes the state of jobs that are no longer configured, except for the scheduled time of the last run. A job
+    /// that is added again needs it if the clocks have gone back.
+    pub(crate) fn drop_removed_jobs(&mut self) {
+        let mut removed = Vec::new();
+        for (name, state) in self.durable.jobs.iter_mut().filter(|(name, _)| !self.config.jobs.contains_key(*name)) {
+            *state = JobState { last_due_ms: state.last_due_ms, ..JobState::default() };
+            removed.push((Reverse(state.last_due_ms), name.clone()));
+        }
+        removed.sort();
+        for (at, (Reverse(last_due_ms), name)) in removed.into_iter().enumerate() {
+            if at >= MAX_REMOVED_JOBS || last_due_ms.is_none() {
+                self.durable.jobs.remove(&name);
+            }
+        }
+    }
+}
+
+/// Formats a time as "2026-11-02 14:03 UTC".
+pub fn format_minute(wall_ms: u64) -> String {
+    let time = i64::try_from(wall_ms).ok().and_then(|wall_ms| Timestamp::from_millisecond(wall_ms).ok());
+    time.map(|time| time.strftime("%Y-%m-%d %H:%M UTC").to_string()).unwrap_or_default()
+}

@@ -1,0 +1,304 @@
+//! Cluster information base (CIB): configuration and status of the cluster, versioned. It changes only through messages
+//! and views, which the ring delivers to all members in the same order, so every member of a view has the same CIB.
+
+mod active_override;
+mod apply;
+mod attribute;
+mod change;
+mod fence;
+mod file;
+mod history;
+mod incident;
+mod job;
+mod members;
+mod parts;
+mod quorum;
+mod reboot;
+mod replication;
+mod status;
+
+pub use active_override::ActiveOverride;
+pub use apply::{Applied, ChangeNews, ChangeOrigin, ViewContext};
+pub use change::{CibChange, DeviceChange, DurableChange};
+pub use fence::limit::{BlockedResource, FencedFor, FencingCauses, describe_blocked};
+pub use fence::off_reports::OpenReport;
+pub use fence::power_on::PowerOn;
+pub use fence::unstable::Losses;
+pub use file::advice::AgentAdvice;
+pub use file::definitions::Definitions;
+pub use file::proposed_file::ProposedFile;
+pub use file::removed::RemovedResources;
+pub use file::roll_back::{RollBack, RollOut};
+pub use file::service_name::ServiceNames;
+pub use history::manual_operation::{is_manual_order, manual_order_id};
+pub use history::restart_backoff::FailureSeries;
+pub use incident::Incidents;
+pub use job::{JobChange, JobState, JobStep, MAX_JOB_OUTPUT, NextTime, format_minute};
+pub use members::handover::MemberChange;
+pub use members::nodes::Nodes;
+pub use members::number::NodeNumbers;
+pub use members::remote::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
+pub use parts::{Cluster, Fencing, Jobs, Votes};
+pub use quorum::electorate::ArbiterReply;
+pub use reboot::{RebootStep, RemoteReboot};
+pub use replication::generation::Generation;
+pub use replication::last_known::{Evidence, LastKnown};
+pub use replication::lineage::{ChangeId, ChangeLog, Lineage};
+pub use status::{
+    Activity, ChangeCounter, Definition, FailureCount, FencingStatus, History, NodeState, NodeStatus, OperationKey,
+    OperationRecord, PendingOrder, RecordSlot, Status,
+};
+
+use api::{Attributes, Author, ForcedQuorum, Reboots, Revision};
+use config::{Config, JobId, NodeId, Overrides, Problem, ResourceId};
+use membership::VoterRoll;
+use parts::FencingMut;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// Durable part of the CIB, stored as JSON on the disk of every node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Durable {
+    /// Version of this content.
+    pub generation: Generation,
+    /// Changes by operators and agents that this content has.
+    #[serde(default)]
+    pub changes: ChangeLog,
+    /// Last version that each node is known to have stored, and that a quorum has too.
+    #[serde(default)]
+    pub stored_by: BTreeMap<NodeId, Generation>,
+    /// Active protocol version, which all nodes support.
+    #[serde(default = "first_protocol", skip_serializing_if = "is_first_protocol")]
+    pub protocol: u8,
+    /// Cluster file exactly as the operator wrote it, including comments.
+    pub text: String,
+    /// Revision of the cluster file.
+    #[serde(default)]
+    pub revision: Revision,
+    /// Author of the cluster file; `None` for the initial file.
+    #[serde(default)]
+    pub author: Option<Author>,
+    /// Operator overrides of the cluster file.
+    pub overrides: Overrides,
+    /// Permanent attributes, set by agents and operators.
+    #[serde(default)]
+    pub attributes: Attributes,
+    /// Number of each node, for agents that identify nodes by number.
+    #[serde(default)]
+    pub numbers: NodeNumbers,
+    /// Nodes whose votes count; `None` if these are all voting nodes of the cluster file.
+    #[serde(default)]
+    pub roll: Option<VoterRoll>,
+    /// Set after an operator forced quorum, until a majority of all nodes counts again.
+    #[serde(default)]
+    pub forced: Option<ForcedQuorum>,
+    /// Fingerprints of revoked certificates, with the nodes that they were issued for.
+    #[serde(default)]
+    pub revoked: BTreeMap<String, NodeId>,
+    /// Version that last removed each node from the ring. It stays if the node is added again.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub removals: BTreeMap<NodeId, Generation>,
+    /// [`Status::strays`] at the time of this version.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub strays: BTreeSet<NodeId>,
+    /// Last fencings and failed fencing attempts.
+    #[serde(default)]
+    pub fencings: fencing::History,
+    /// [`FencingStatus::wrong`] at the time of this version.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub wrong_reports: Vec<fencing::OffReport>,
+    /// [`FencingStatus::failed_calls`] at the time of this version.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub failed_calls: Vec<fencing::DeviceCheck>,
+    /// Number of the last incident; 0 if there was none.
+    #[serde(default)]
+    pub last_incident: u64,
+    /// Resources that left the cluster file and may still run, oldest file first.
+    #[serde(default)]
+    pub removed: Vec<RemovedResources>,
+    /// Names under which agents know renamed resources.
+    #[serde(default, skip_serializing_if = "ServiceNames::is_empty")]
+    pub service_names: ServiceNames,
+    /// Reboots of hosts.
+    #[serde(default, skip_serializing_if = "Reboots::is_complete")]
+    pub reboots: Reboots,
+    /// Next scheduled time and last runs of each job.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub jobs: BTreeMap<JobId, JobState>,
+    /// Resources that use an old definition, because that of the cluster file failed.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub roll_backs: BTreeMap<ResourceId, RollBack>,
+}
+
+impl Durable {
+    /// Returns the durable state of a node that was just set up with this cluster file.
+    #[must_use]
+    pub fn first(text: String) -> Durable {
+        Durable {
+            changes: ChangeLog::default(),
+            stored_by: BTreeMap::new(),
+            generation: Generation::default(),
+            protocol: membership::VERSIONS.oldest,
+            text,
+            revision: Revision::default(),
+            author: None,
+            overrides: Overrides::default(),
+            attributes: Attributes::default(),
+            numbers: NodeNumbers::default(),
+            roll: None,
+            forced: None,
+            removals: BTreeMap::new(),
+            strays: BTreeSet::new(),
+            revoked: BTreeMap::new(),
+            fencings: fencing::History::default(),
+            wrong_reports: Vec::new(),
+            failed_calls: Vec::new(),
+            last_incident: 0,
+            removed: Vec::new(),
+            roll_backs: BTreeMap::new(),
+            service_names: ServiceNames::default(),
+            reboots: Reboots::default(),
+            jobs: BTreeMap::new(),
+        }
+    }
+}
+
+fn first_protocol() -> u8 {
+    membership::FIRST_PROTOCOL
+}
+
+fn is_first_protocol(version: &u8) -> bool {
+    *version == membership::FIRST_PROTOCOL
+}
+
+/// Configuration and status of the whole cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(into = "CibParts", try_from = "CibParts")]
+pub struct Cib {
+    /// Durable part, which is stored on disk.
+    pub durable: Durable,
+    /// `durable.text`, parsed.
+    pub config: Arc<Config>,
+    /// `config` and the resources of `durable.removed`, disabled.
+    pub definitions: Definitions,
+    /// Volatile part: not stored on disk, but sent in snapshots and rebuilt by probes.
+    pub status: Status,
+}
+
+/// Parts of a [`Cib`] from which the others follow.
+#[derive(Serialize, Deserialize)]
+struct CibParts {
+    durable: Durable,
+    status: Status,
+}
+
+impl From<Cib> for CibParts {
+    fn from(cib: Cib) -> CibParts {
+        CibParts { durable: cib.durable, status: cib.status }
+    }
+}
+
+impl TryFrom<CibParts> for Cib {
+    type Error = &'static str;
+
+    fn try_from(CibParts { durable, status }: CibParts) -> Result<Cib, &'static str> {
+        let cib = Cib::new(durable).map_err(|_| "the cluster file is invalid")?;
+        Ok(Cib { status, ..cib })
+    }
+}
+
+impl Cluster<'_> {
+    /// Returns `true` if `node` runs resources according to this CIB, but is offline in `others`, the status of
+    /// another partition. A missing probe shows nothing: a node that has just booted may wait for its unfencing.
+    pub fn counts_as_off(self, node: &NodeId, others: &Status) -> bool {
+        let state = others.nodes.get(node).map(|node| node.state);
+        let runs = |it: &History| matches!(it.activity(), Activity::Active | Activity::Doubtful) || it.is_starting();
+        let has_service = self.nodes.get(node).is_some_and(|status| status.resources.values().any(runs));
+        state == Some(NodeState::Offline) && !self.nodes.is_off(node) && has_service && !self.runs_nothing(node)
+    }
+}
+
+impl Cib {
+    /// Creates the CIB of a node that has not joined a view yet, with this durable part and no status of resources.
+    ///
+    /// # Errors
+    /// Returns the problems of the cluster file if it is invalid or needs features that this version does not support.
+    pub fn new(mut durable: Durable) -> Result<Cib, Vec<Problem>> {
+        let parsed = config::parse_stored(&durable.text);
+        let Some(config) = parsed.config.filter(|config| config.beyond.is_empty()) else { return Err(parsed.problems) };
+        let nodes = Nodes(config.nodes.keys().map(|node| (node.clone(), NodeStatus::default())).collect());
+        durable.numbers.assign(config.nodes.keys());
+        let config = Arc::new(config);
+        let (wrong, failed_calls) = (durable.wrong_reports.clone(), durable.failed_calls.clone());
+        let fencing = FencingStatus { wrong, failed_calls, ..FencingStatus::default() };
+        let status = Status { nodes, fencing, strays: durable.strays.clone(), ..Status::default() };
+        let mut cib = Cib { durable, definitions: Definitions::new(Arc::clone(&config)), config, status };
+        cib.update_definitions();
+        Ok(cib)
+    }
+
+    /// Returns a copy in which another cluster file is active, to plan what the file would change.
+    #[must_use]
+    pub fn with_config(&self, text: String, config: Arc<Config>) -> Cib {
+        let mut copy = self.clone();
+        copy.replace_config(text, config);
+        copy.sync_nodes();
+        copy.drop_orphaned_overrides();
+        copy.prepare_added_nodes(&self.config);
+        // Metadata of new agents is read only after the file becomes active, so planning continues without it.
+        while let Some(agent) = copy.fencing().unread_fence_agent().map(str::to_owned) {
+            copy.status.fencing.agents.insert(agent, None);
+        }
+        copy.status.advice.skip_unread(&copy.definitions);
+        copy
+    }
+
+    /// Returns the operation history of a resource on a node, if any.
+    #[must_use]
+    pub fn history(&self, node: &NodeId, resource: &ResourceId) -> Option<&History> {
+        self.status.nodes.history(node, resource)
+    }
+
+    /// Returns the incarnation of a node, if it is online.
+    #[must_use]
+    pub fn online_incarnation(&self, node: &NodeId) -> Option<membership::Incarnation> {
+        self.status.nodes.online_incarnation(node)
+    }
+
+    /// Adds a status and a number for each new node, and removes those of nodes that are no longer configured.
+    fn sync_nodes(&mut self) {
+        let configured = &self.config.nodes;
+        self.status.nodes.retain(|node, _| configured.contains_key(node));
+        self.status.counters.retain(|node, _| configured.contains_key(node));
+        self.status.stored_by.retain(|node, _| configured.contains_key(node));
+        self.status.losses.retain(|node, _| configured.contains_key(node));
+        self.status.joining.retain(|node| configured.contains_key(node));
+        self.status.strays.retain(|node| !configured.contains_key(node));
+        for node in configured.keys() {
+            self.status.nodes.entry(node.clone()).or_default();
+        }
+        self.durable.numbers.assign(configured.keys());
+    }
+
+    /// Removes overrides and utilization of resources that are no longer configured, and bans from removed nodes. A
+    /// resource that is added later under the same name must not get them.
+    fn drop_orphaned_overrides(&mut self) {
+        let mut overrides = std::mem::take(&mut self.durable.overrides);
+        overrides.target_roles.retain(|resource, _| self.cluster().is_resource(resource));
+        overrides.moves.retain(|resource, _| self.cluster().is_resource(resource));
+        overrides.passing_moves.retain(|resource| overrides.moves.contains_key(resource));
+        overrides.bans.retain(|resource, _| self.cluster().is_resource(resource));
+        for nodes in overrides.bans.values_mut() {
+            nodes.retain(|node| self.config.nodes.contains_key(node));
+        }
+        overrides.bans.retain(|_, nodes| !nodes.is_empty());
+        self.durable.overrides = overrides;
+        let mut noted = std::mem::take(&mut self.durable.attributes.resource_utilization);
+        noted.retain(|resource, _| self.cluster().is_resource(resource));
+        self.durable.attributes.resource_utilization = noted;
+    }
+}
+
+#[cfg(test)]
+pub mod tests;

@@ -1,0 +1,153 @@
+//! Reboots of hosts, one at a time. `paceline cluster reboot` reboots nodes in turn, and other programs can request the
+//! permission to reboot their host. The state is durable: it survives the reboot of any node, and a new DC continues.
+//!
+//! ```text
+//!   Emptying --------> Preparing ------> Rebooting --> Returned --> turn of the next node
+//!   resources move     the command runs  the host      the DC checks that
+//!   to other nodes                       restarts      the node is healthy
+//!                                                      ^
+//!   Permitted: another program reboots the host -------'
+//! ```
+//!
+//! The first problem stops all of this until an operator continues or cancels.
+
+use crate::apply::{ChangeNews, ViewContext, require_quorum};
+use crate::{Cib, Fencing, Nodes, Votes};
+use api::control::Refusal;
+use api::risk::{Risk, RiskKind};
+use api::{RebootStage, RebootTurn, Reboots, RefusedChange};
+use config::NodeId;
+use serde::{Deserialize, Serialize};
+
+impl Nodes {
+    /// Returns `true` if all members reach the arbiter, or if there is none.
+    fn reaches_arbiter(&self) -> bool {
+        let online = self.iter().filter(|(node, _)| self.online_incarnation(node).is_some());
+        !online.flat_map(|(_, status)| &status.risks).any(|risk| risk.kind == RiskKind::Arbiter)
+    }
+}
+
+impl Votes<'_> {
+    /// Checks that the cluster keeps its quorum while a node reboots.
+    pub fn may_reboot(self, node: &NodeId) -> Result<(), RefusedChange> {
+        self.cluster.check_node(node)?;
+        let refuse = |why: String, hint: String| {
+            let why = format!("{node} was not rebooted: {why}");
+            Err(RefusedChange::new(Refusal::Unavailable, why, Some(&hint)))
+        };
+        if self.cluster.nodes.online_incarnation(node).is_none() {
+            return refuse(format!("{node} is offline"), "see: paceline status".to_owned());
+        }
+        if self.keeps_quorum_without(node, self.cluster.nodes.reaches_arbiter()) {
+            return Ok(());
+        }
+        let ring: Vec<&NodeId> = self.cluster.config.ring_nodes().map(|node| &node.name).collect();
+        let offline = ring.iter().filter(|name| self.cluster.nodes.online_incarnation(name).is_none());
+        let offline: Vec<&str> = offline.map(|node| node.as_str()).collect();
+        let remedy = match offline.as_slice() {
+            [] if ring.len() == 2 => {
+                "set `two-node = true` in [quorum], or add an arbiter (docs/arbiter.md)".to_owned()
+            }
+            [] => "see: paceline quorum status".to_owned(),
+            names => format!("first start {}", names.join(", ")),
+        };
+        refuse("without it, the cluster loses quorum, and all services stop".to_owned(), remedy)
+    }
+}
+
+impl Fencing<'_> {
+    /// Returns the reason why a node that has rebooted is not healthy, if it is not.
+    pub fn problem_after_reboot(self, turn: &RebootTurn) -> Option<String> {
+        let node = &turn.node;
+        let status = self.cluster.nodes.get(node)?;
+        if self.cluster.nodes.online_incarnation(node).is_none() {
+            return Some(format!("{node} is offline"));
+        }
+        let failed = status.resources.iter().find(|(_, history)| history.last_failure.is_some());
+        let failed = failed.map(|(resource, _)| format!("{resource} failed on {node}"));
+        let unfencing = || Some(format!("unfencing of {node} failed: {}", self.unfencing_error(node)?));
+        let is_new = |risk: &&Risk| !turn.known.iter().any(|known| known.is_same(risk));
+        failed.or_else(unfencing).or_else(|| status.risks.iter().find(is_new).map(|risk| risk.text.clone()))
+    }
+}
+
+impl Cib {
+    /// Replaces the state of the reboots, unless it has changed since `before`.
+    pub(crate) fn update_reboots(
+        &mut self,
+        before: &Reboots,
+        after: &Reboots,
+        context: ViewContext,
+    ) -> Result<Option<ChangeNews>, RefusedChange> {
+        require_quorum(context, "no node reboots")?;
+        if self.durable.reboots != *before {
+            let why = format!("nothing was changed, because this has changed meanwhile: {}", self.durable.reboots);
+            return Err(RefusedChange::new(Refusal::Conflict, why, Some("see: paceline status")));
+        }
+        if before == after {
+            return Ok(None);
+        }
+        let next = after.turn.as_ref().map(|turn| (&turn.node, &turn.stage));
+        if next != before.turn.as_ref().map(|turn| (&turn.node, &turn.stage))
+            && let Some((node, stage)) = next
+            && *stage != RebootStage::Returned
+        {
+            self.votes().may_reboot(node)?;
+        }
+        self.durable.reboots = after.clone();
+        self.create_version(context);
+        Ok(Some(ChangeNews::Reboots))
+    }
+
+    /// Returns the step of its reboot that a remote node must run now.
+    pub fn remote_reboot(&self, node: &NodeId) -> Option<RemoteReboot> {
+        let Reboots { turn, command, problem, .. } = &self.durable.reboots;
+        let turn = turn.as_ref().filter(|turn| turn.node == *node && problem.is_none())?;
+        let step = match &turn.stage {
+            RebootStage::Preparing { incarnation } if self.online_incarnation(node) == Some(*incarnation) => {
+                RebootStep::Prepare(command.clone())
+            }
+            RebootStage::Rebooting { boot } if self.status.nodes.get(node)?.boot == *boot => RebootStep::Reboot,
+            _ => return None,
+        };
+        Some(RemoteReboot { turn_ms: turn.wall_ms, step })
+    }
+
+    /// Takes the result of the step that a remote node had to run.
+    pub(crate) fn end_reboot_step(
+        &mut self,
+        node: &NodeId,
+        turn_ms: u64,
+        result: &Result<(), String>,
+        context: ViewContext,
+    ) -> Option<ChangeNews> {
+        self.remote_reboot(node).filter(|step| step.turn_ms == turn_ms)?;
+        let before = self.durable.reboots.clone();
+        let after = match result.clone().and_then(|()| self.votes().may_reboot(node).map_err(|refused| refused.message))
+        {
+            Ok(()) => before.with_stage(RebootStage::Rebooting { boot: self.status.nodes.get(node)?.boot.clone() }),
+            Err(problem) => before.with_problem(problem),
+        };
+        // Without quorum, the node reports it again later.
+        self.update_reboots(&before, &after, context).ok()?
+    }
+}
+
+/// Step of a reboot that a remote node must run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RemoteReboot {
+    /// Wall clock at the start of the node's turn, which identifies the turn.
+    pub turn_ms: u64,
+    /// Step to run.
+    pub step: RebootStep,
+}
+
+/// Steps of a reboot, in their order.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum RebootStep {
+    /// Run this command, if any.
+    Prepare(Option<String>),
+    /// Reboot the host.
+    Reboot,
+}

@@ -1,0 +1,10 @@
+//! Versions of the CIB, and what nodes know about those of others. See `docs/durability.md`.
+
+pub(crate) mod digest;
+pub(crate) mod generation;
+pub(crate) mod joining;
+pub(crate) mod last_known;
+pub(crate) mod lineage;
+pub(crate) mod protocol;
+pub(crate) mod removals;
+pub(crate) mod strays;

@@ -1,0 +1,131 @@
+//! Last known state of services whose results no longer count: after a cleanup, and after a restart of their node's
+//! daemon. Until a probe has confirmed the state, a service counts as it was before. Otherwise the scheduler would stop
+//! or move other services in the meantime, only to restore them after the probe.
+
+use crate::{Activity, Cib, Generation, History, NodeState, NodeStatus, OperationRecord, RecordSlot};
+use config::{NodeId, OperationName, ResourceId};
+use resource_agents::{ActionReport, Outcome};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+/// Call number of records that no probe has confirmed yet. Results have higher numbers.
+const UNCONFIRMED: u64 = 0;
+
+/// Knowledge that a daemon keeps for its next incarnation, until its host boots.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LastKnown {
+    /// Status of its node, with the names of services.
+    pub node: NodeStatus,
+    /// Facts about the cluster; `None` unless the node had quorum since its boot, and has not begun to leave.
+    pub evidence: Option<Evidence>,
+}
+
+/// Facts that a restart of the daemon does not invalidate, because its host was never off.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Evidence {
+    /// Version at which the facts held. A newer one may follow the return of a node.
+    pub generation: Generation,
+    /// Nodes that were known to be off.
+    pub offline: BTreeSet<NodeId>,
+    /// Tickets of this site. The disk may still have others, because it can be behind `generation`.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub tickets: BTreeSet<String>,
+}
+
+impl OperationRecord {
+    /// Returns `true` if the record is the last known state, which a probe must confirm.
+    #[must_use]
+    pub fn is_unconfirmed(&self) -> bool {
+        self.call == UNCONFIRMED
+    }
+}
+
+impl History {
+    /// Returns `true` if the service counts as it was before its results were deleted, until a probe has confirmed it.
+    #[must_use]
+    pub fn is_unconfirmed(&self) -> bool {
+        self.records.iter().any(OperationRecord::is_unconfirmed)
+    }
+
+    /// Returns the last known state of a running service as a record that a probe must confirm. The time is that of the
+    /// last operation that ran once, so that it is the same after every recurring monitor.
+    pub(crate) fn last_known_record(&self, resource: &ResourceId) -> Option<OperationRecord> {
+        let changing = self.pending.values().any(|pending| pending.key.name.ends_monitors());
+        if self.activity() != Activity::Active || changing {
+            return None;
+        }
+        let outcome = if self.is_promoted() { Outcome::Promoted } else { Outcome::Ok };
+        let report = ActionReport {
+            order: None,
+            resource: resource.clone(),
+            name: OperationName::Monitor,
+            interval: None,
+            outcome,
+            expect: outcome,
+            reason: None,
+            elapsed: Duration::ZERO,
+        };
+        let single = self.records.iter().find(|record| record.slot() == RecordSlot::Single);
+        let wall_ms = single.map_or(0, |record| record.wall_ms);
+        Some(OperationRecord { call: UNCONFIRMED, report, wall_ms, fingerprint: None, migration: None })
+    }
+}
+
+impl NodeStatus {
+    /// Returns what the next incarnation of the node's daemon needs if the host does not boot in between: the temporary
+    /// attributes, and the services that run. After a node has left and runs nothing, the next one needs nothing.
+    #[must_use]
+    pub fn last_known(&self) -> NodeStatus {
+        let known = |(id, history): (&ResourceId, &History)| {
+            let record = history.last_known_record(id)?;
+            let (runs_since, started) = (history.runs_since, history.started.clone());
+            Some((id.clone(), History { records: vec![record], runs_since, started, ..History::default() }))
+        };
+        let resources: BTreeMap<ResourceId, History> = self.resources.iter().filter_map(known).collect();
+        if self.leaving && resources.is_empty() {
+            return NodeStatus::default();
+        }
+        NodeStatus { attributes: self.attributes.clone(), resources, ..NodeStatus::default() }
+    }
+
+    /// Deletes what an earlier incarnation of the daemon knew. The cluster knows better: since then, the node was
+    /// fenced or has stopped its services.
+    pub(crate) fn drop_last_known(&mut self) {
+        if self.state == NodeState::Unseen {
+            self.attributes.clear();
+        }
+        self.resources.retain(|_, history| !history.is_unconfirmed());
+    }
+}
+
+impl Cib {
+    /// Returns the facts for the next incarnation of a daemon that stays in the cluster.
+    pub fn evidence(&self) -> Option<Evidence> {
+        let offline = self.status.nodes.keys().filter(|node| self.status.nodes.is_off(node)).cloned().collect();
+        let tickets = self.durable.overrides.tickets.keys().cloned().collect();
+        self.status.had_quorum.then_some(Evidence { generation: self.durable.generation, offline, tickets })
+    }
+
+    /// Adopts what the previous incarnation of this node's daemon knew.
+    pub fn restore_last_known(&mut self, me: &NodeId, known: LastKnown) {
+        let own = self.durable.service_names.by_resource(known.node);
+        if let Some(status) = self.status.nodes.get_mut(me) {
+            status.attributes = own.attributes;
+            status.resources = own.resources;
+        }
+        let stored = self.durable.generation;
+        let is_valid = |evidence: &Evidence| {
+            let revives_ticket = self.durable.overrides.tickets.keys().any(|it| !evidence.tickets.contains(it));
+            // Quorum that was forced, but not stored, is no quorum in the history on the disk.
+            let history = |version: Generation| (version.term.cluster, version.term.epoch);
+            let follows = evidence.generation >= stored && history(evidence.generation) == history(stored);
+            follows && stored != Generation::default() && !revives_ticket
+        };
+        if let Some(Evidence { offline, .. }) = known.evidence.filter(is_valid) {
+            self.status.had_quorum = true;
+            let nodes = self.status.nodes.iter_mut().filter(|(name, _)| offline.contains(*name) && *name != me);
+            nodes.for_each(|(_, status)| status.mark_offline());
+        }
+    }
+}

@@ -1,0 +1,416 @@
+//! Status of nodes and resources: operation histories, failures, pending orders and fencing.
+
+use crate::{
+    ActiveOverride, AgentAdvice, FailureSeries, FencingCauses, Generation, Incidents, Losses, Nodes, OpenReport,
+    PowerOn,
+};
+use api::DeviceAnswer;
+use api::risk::Risk;
+use config::{AgentRef, NodeId, OperationName, ResourceId};
+use fencing::{DeviceCheck, FencingRequest, OffReport, RequestId, Unfencing, UnfencingMode};
+use membership::{ArbiterReplies, Incarnation, Release};
+use resource_agents::{ActionReport, Operation, OrderId, Outcome};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+/// Volatile part of the CIB.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Status {
+    /// Status of every configured node.
+    pub nodes: Nodes,
+    /// Fencing requests, unfencing, and replies of fence devices.
+    pub fencing: FencingStatus,
+    /// Fencings caused by failures of resources.
+    #[serde(default, skip_serializing_if = "FencingCauses::is_empty")]
+    pub fenced_for: FencingCauses,
+    /// Recent losses of each node.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub losses: BTreeMap<NodeId, Losses>,
+    /// Settings that OCF agents recommend.
+    #[serde(default, skip_serializing_if = "AgentAdvice::is_empty")]
+    pub advice: AgentAdvice,
+    /// Set once a view had quorum, until all members that know this have booted or left.
+    pub had_quorum: bool,
+    /// Wall clock at the start of the view if a member was set up for a new cluster, milliseconds since 1970.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub founding_ms: Option<u64>,
+    /// Replies of the arbiters for this view.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub arbiter_replies: ArbiterReplies,
+    /// Members of this view that joined without stored data. Their votes do not count until all nodes are online, or
+    /// until a quorum has sent them the data and they have stored it.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub blank: BTreeSet<NodeId>,
+    /// Nodes on which nothing starts until a quorum has stored a version that follows their return.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub joining: BTreeSet<NodeId>,
+    /// Nodes that are not in the cluster file, but may run services. Nothing starts until they are confirmed as off.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub strays: BTreeSet<NodeId>,
+    /// Source and target of live migrations that run, or that ran while the target was being fenced.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub migrations: BTreeSet<(NodeId, NodeId)>,
+    /// News for [`crate::Durable::stored_by`], which the next version takes.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub stored_by: BTreeMap<NodeId, Generation>,
+    /// Call number of the last recorded result. The next result gets the next number, which orders results in time.
+    pub calls: u64,
+    /// Requested restarts (`paceline resource restart`): instances started before this call number must restart.
+    pub restarts: BTreeMap<ResourceId, u64>,
+    /// Roll-outs that are rolled back if an instance fails.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub roll_outs: BTreeMap<ResourceId, crate::RollOut>,
+    /// Removed resources that have stopped, but are still in the durable part.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub stopped: BTreeSet<ResourceId>,
+    /// Last applied change of each node, so that a repeated change is applied only once.
+    #[serde(default)]
+    pub counters: BTreeMap<NodeId, ChangeCounter>,
+    /// Active overrides with the wall clock at which the cluster noticed them, milliseconds since 1970.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub overridden_since: Vec<(ActiveOverride, u64)>,
+    /// Open incidents.
+    #[serde(default, skip_serializing_if = "Incidents::is_unused")]
+    pub incidents: Incidents,
+}
+
+/// Last delivered change of one node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChangeCounter {
+    /// Incarnation of the node.
+    pub incarnation: Incarnation,
+    /// Highest sequence number that was delivered.
+    pub value: u64,
+}
+
+/// Status of one node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeStatus {
+    /// Membership state, which shows if the node may still run resources.
+    pub state: NodeState,
+    /// Release of the node's daemon, or of the last one if the node is offline.
+    #[serde(default, skip_serializing_if = "Release::is_unknown")]
+    pub release: Release,
+    /// Set after the node requested to leave; its resources are being stopped.
+    pub leaving: bool,
+    /// Set once the member itself has announced that it leaves. A request of another one may not have reached it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_said_goodbye: bool,
+    /// Temporary attributes.
+    #[serde(default)]
+    pub attributes: BTreeMap<String, String>,
+    /// Histories of resources in the current incarnation of the node.
+    pub resources: BTreeMap<ResourceId, History>,
+    /// Resources that may have arrived by live migration although no record shows it, until this node has reported on
+    /// them.
+    #[serde(default)]
+    pub arrivals: BTreeSet<ResourceId>,
+    /// Risks of the node's host, as reported by the node.
+    #[serde(default)]
+    pub risks: Vec<Risk>,
+    /// Members that this remote node is connected to; empty for all other nodes.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub connected_to: BTreeSet<NodeId>,
+    /// Identity of the boot in which the node was last online; empty if it is off.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub boot: String,
+    /// Incarnation with which this remote node has left. Its daemon ends when it learns of that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub left: Option<Incarnation>,
+    /// Number of this remote node's last report, with the incarnation that sent it; `None` for all other nodes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_report: Option<(Incarnation, u64)>,
+}
+
+impl Default for NodeStatus {
+    fn default() -> Self {
+        NodeStatus {
+            state: NodeState::Unseen,
+            release: Release::default(),
+            leaving: false,
+            has_said_goodbye: false,
+            attributes: BTreeMap::new(),
+            resources: BTreeMap::new(),
+            arrivals: BTreeSet::new(),
+            risks: Vec::new(),
+            connected_to: BTreeSet::new(),
+            boot: String::new(),
+            left: None,
+            last_report: None,
+        }
+    }
+}
+
+/// Membership state of a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum NodeState {
+    /// Not seen since this cluster started. It may run resources, so it is unclean unless `startup-fencing = false`.
+    Unseen,
+    /// Member of the view.
+    Online {
+        /// Incarnation of the node.
+        incarnation: Incarnation,
+    },
+    /// No longer a member, and may still run resources, until it is fenced or returns.
+    Lost {
+        /// Incarnation that was lost.
+        incarnation: Incarnation,
+    },
+    /// Known to run nothing, for example after a clean shutdown or confirmed fencing.
+    Offline,
+}
+
+/// Operation history of one resource on one node.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct History {
+    /// Last result in each [`RecordSlot`].
+    pub records: Vec<OperationRecord>,
+    /// Last failure since failures were cleared, even if a later operation succeeded.
+    #[serde(default)]
+    pub last_failure: Option<OperationRecord>,
+    /// Orders that were delivered and have no result yet.
+    pub pending: BTreeMap<OrderId, PendingOrder>,
+    /// Failures that count against `migration-threshold`, by operation.
+    pub failures: Vec<FailureCount>,
+    /// Series of failures that restarts did not fix.
+    #[serde(default)]
+    pub setbacks: FailureSeries,
+    /// Call number since which the resource runs, or may run although its results were deleted; 0 otherwise.
+    #[serde(default)]
+    pub runs_since: u64,
+    /// `true` since the resource is managed again, until its next result: people may have stopped it in the meantime.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub released: bool,
+    /// Definition used by the last start or reload in this incarnation of the node, or by the probe that found the
+    /// service. A stop uses it too, even if the cluster file has changed since.
+    #[serde(default)]
+    pub started: Option<Definition>,
+}
+
+/// Definition of a running service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Definition {
+    /// Agent that controls the service.
+    pub agent: AgentRef,
+    /// Parameters of the agent.
+    pub params: BTreeMap<String, String>,
+}
+
+impl Definition {
+    /// Returns the agent and parameters of `operation`.
+    #[must_use]
+    pub fn of(operation: &Operation) -> Definition {
+        Definition { agent: operation.agent.clone(), params: operation.params.clone() }
+    }
+}
+
+/// State of a service according to the records of a [`History`], without the configuration.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Activity {
+    /// There is no result.
+    Unknown,
+    /// The service is stopped.
+    Inactive,
+    /// The service is running.
+    Active,
+    /// The last operation failed, and the service may or may not be running.
+    Doubtful,
+}
+
+impl History {
+    /// Returns the state according to the latest record. Pending orders are ignored.
+    #[must_use]
+    pub fn activity(&self) -> Activity {
+        self.records.iter().max_by_key(|record| record.call).map_or(Activity::Unknown, OperationRecord::activity)
+    }
+
+    /// Returns `true` if the resource was promoted according to the latest record that shows its role.
+    #[must_use]
+    pub fn is_promoted(&self) -> bool {
+        let known = self.records.iter().filter_map(|record| Some((record.call, record.shows_promoted()?)));
+        known.max_by_key(|(call, _)| *call).is_some_and(|(_, promoted)| promoted)
+    }
+
+    /// Returns the number of counted failures of all operations.
+    #[must_use]
+    pub fn failure_count(&self) -> u32 {
+        self.failures.iter().fold(0, |sum, failure| sum.saturating_add(failure.count))
+    }
+
+    /// Returns `true` if an order that may start the resource is pending.
+    #[must_use]
+    pub fn is_starting(&self) -> bool {
+        self.pending.values().any(|pending| pending.key.name.brings_up())
+    }
+}
+
+/// Identifies an operation: name, and interval for recurring monitors.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct OperationKey {
+    /// Name of the operation.
+    pub name: OperationName,
+    /// Interval; `None` for a single call.
+    pub interval: Option<Duration>,
+}
+
+/// Group of results of which only the last one is kept.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RecordSlot {
+    /// Operations that run once: only the last one shows the current state.
+    Single,
+    /// A recurring monitor, or one half of a live migration.
+    Keyed(OperationKey),
+}
+
+/// Result of an operation.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OperationRecord {
+    /// Call number, which orders all results of the cluster in time.
+    pub call: u64,
+    /// Operation and its outcome.
+    pub report: ActionReport,
+    /// Wall clock of the reporting node, milliseconds since 1970.
+    pub wall_ms: u64,
+    /// Fingerprint of the parameters: [`PendingOrder::fingerprint`] of the order.
+    #[serde(default)]
+    pub fingerprint: Option<String>,
+    /// Source and target of a live migration.
+    #[serde(default)]
+    pub migration: Option<(NodeId, NodeId)>,
+}
+
+impl OperationRecord {
+    /// Returns the slot in which this result replaces the previous one.
+    #[must_use]
+    pub fn slot(&self) -> RecordSlot {
+        match self.key() {
+            key @ OperationKey { name: OperationName::MigrateTo | OperationName::MigrateFrom, .. } => {
+                RecordSlot::Keyed(key)
+            }
+            key if key.interval.is_some() => RecordSlot::Keyed(key),
+            _ => RecordSlot::Single,
+        }
+    }
+
+    /// Returns the state that this result shows, if it is the latest.
+    pub(crate) fn activity(&self) -> Activity {
+        match (self.report.name, self.report.outcome) {
+            (OperationName::Stop, Outcome::Ok | Outcome::NotRunning) => Activity::Inactive,
+            // After a migration the service runs on the other node, or nowhere.
+            (OperationName::MigrateTo, Outcome::Ok) => Activity::Inactive,
+            (OperationName::Demote, Outcome::NotRunning) => Activity::Inactive,
+            (OperationName::Start | OperationName::MigrateFrom, Outcome::Ok) => Activity::Active,
+            (OperationName::Promote | OperationName::Demote | OperationName::Reload, Outcome::Ok) => Activity::Active,
+            (OperationName::Monitor, Outcome::Ok | Outcome::Promoted) => Activity::Active,
+            (OperationName::Monitor, Outcome::Degraded | Outcome::DegradedPromoted) => Activity::Active,
+            (OperationName::Monitor, Outcome::NotRunning | Outcome::NotInstalled) => Activity::Inactive,
+            // If a probe cannot run, the service is not active there; the scheduler avoids the node.
+            (
+                OperationName::Monitor,
+                Outcome::InsufficientPrivilege
+                | Outcome::InvalidParameter
+                | Outcome::NotConfigured
+                | Outcome::Unimplemented,
+            ) if self.report.interval.is_none() => Activity::Inactive,
+            _ => Activity::Doubtful,
+        }
+    }
+
+    /// Returns `true` if this result shows the resource promoted; `None` if it does not show the role.
+    fn shows_promoted(&self) -> Option<bool> {
+        match (self.report.name, self.report.outcome) {
+            (_, Outcome::Promoted | Outcome::FailedPromoted | Outcome::DegradedPromoted) => Some(true),
+            // A failed promotion may have taken effect.
+            (OperationName::Promote, outcome) => Some(outcome != Outcome::NotRunning),
+            // A failed demotion may have had no effect.
+            (OperationName::Demote, outcome) if outcome != Outcome::Ok => Some(outcome != Outcome::NotRunning),
+            (
+                OperationName::Demote | OperationName::Start | OperationName::Stop | OperationName::Monitor,
+                Outcome::Ok,
+            ) => Some(false),
+            (OperationName::Monitor, Outcome::NotRunning) => Some(false),
+            _ => None,
+        }
+    }
+
+    /// Returns the name and interval of the operation.
+    #[must_use]
+    pub fn key(&self) -> OperationKey {
+        OperationKey { name: self.report.name, interval: self.report.interval }
+    }
+}
+
+/// Order without a result yet.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PendingOrder {
+    /// Name and interval of the operation.
+    pub key: OperationKey,
+    /// Timeout for the call of the agent.
+    pub timeout: Duration,
+    /// Outcome that the plan assumes; see [`resource_agents::Operation::expect`].
+    pub expect: Outcome,
+    /// Fingerprint of the parameters, which the scheduler compares with that of the current configuration.
+    #[serde(default)]
+    pub fingerprint: Option<String>,
+    /// Source and target of a live migration.
+    #[serde(default)]
+    pub migration: Option<(NodeId, NodeId)>,
+    /// Set if there was no quorum at the time of the order. Some agents need it to set attributes in probes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub without_quorum: bool,
+    /// Set if the service may have arrived by migration since the order. A "not running" result is then inconclusive.
+    #[serde(default)]
+    pub doubted: bool,
+}
+
+/// Number of failures of one operation of a resource on a node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FailureCount {
+    /// Name and interval of the operation.
+    pub key: OperationKey,
+    /// Number of failures since they were last cleared.
+    pub count: u32,
+    /// Set if one failure is enough: a failed stop, or a failed start while `start-failure-is-fatal` is set.
+    pub fatal: bool,
+    /// Wall clock of the last failure, milliseconds since 1970.
+    pub last_wall_ms: u64,
+}
+
+/// Fencing status of the whole cluster.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FencingStatus {
+    /// Open requests, by id.
+    pub open: BTreeMap<RequestId, FencingRequest>,
+    /// Completed fencings and failed attempts that are not stored in the durable part yet.
+    #[serde(default)]
+    pub unstored: fencing::History,
+    /// Number of the next request.
+    pub next: u64,
+    /// Node on which each fence agent must run for automatic unfencing, according to its metadata. `None` if the agent
+    /// has none or no member could read it.
+    #[serde(default)]
+    pub agents: BTreeMap<String, Option<UnfencingMode>>,
+    /// Progress of unfencing for each node.
+    #[serde(default)]
+    pub unfencing: BTreeMap<NodeId, Unfencing>,
+    /// Last replies of fence devices to checks if they could fence a node.
+    #[serde(default)]
+    pub answers: Vec<DeviceAnswer>,
+    /// Reports of devices that a node is off, by number, until it has booted or replied.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub off_reports: BTreeMap<u64, OpenReport>,
+    /// Reports that have turned out to be wrong. Their devices are not used for their nodes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub wrong: Vec<OffReport>,
+    /// Calls that failed to fence a running node, although the checks had passed. Good checks do not replace them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub failed_calls: Vec<DeviceCheck>,
+    /// Nodes that devices must switch on again.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub power_on: BTreeMap<NodeId, PowerOn>,
+    /// Incarnation and timeout of each node that has armed its watchdog. The entry of a lost node is kept.
+    #[serde(default)]
+    pub armed: BTreeMap<NodeId, (Incarnation, Duration)>,
+}

@@ -1,0 +1,101 @@
+//! Connects the [checks of hosts](crate::host_check) to clients and to the ring.
+
+use super::changes;
+use crate::host_check::{CheckId, CheckStep, CheckedFile, HostNeeds, OpenCheck, OpenChecks};
+use crate::node::member::Answer;
+use crate::node::peers::remote_nodes::RemoteNodes;
+use crate::node::plan::what_if::refusal_response;
+use crate::node::{Effect, Member};
+use crate::remote::ToRemote;
+use crate::shell::{ClientId, Moment};
+use api::RefusedChange;
+use api::control::{ControlResponse, Refusal};
+use config::NodeId;
+
+/// Requests the reports of all members for a cluster file. When they have arrived, the client gets them, or `file` is
+/// applied.
+pub(crate) fn request(
+    member: &mut Member,
+    checks: &mut OpenChecks,
+    remote: &RemoteNodes,
+    now: Moment,
+    client: ClientId,
+    text: &str,
+    mut file: Option<CheckedFile>,
+) -> Answer {
+    member.check_change_allowed()?;
+    let config = match member.controller.parse_file(text) {
+        Ok(config) => config,
+        Err(problems) => return Ok(Some(ControlResponse::Invalid { problems })),
+    };
+    let cib = member.cib();
+    let online = config.nodes.keys().filter(|node| cib.online_incarnation(node).is_some()).cloned().collect();
+    let needs = HostNeeds { online, ..HostNeeds::added_by(&config, &cib.config) };
+    // Masked passwords would count as failed logins, and the file is refused for them anyway.
+    let is_needless = needs.devices.is_empty() && needs.watchdogs.is_empty() || config::is_masked(text);
+    if let Some(CheckedFile { text, base }) = file.take_if(|_| is_needless) {
+        return changes::apply(member, now, client, text, base);
+    }
+    let mut watchdogs = needs.watchdogs.clone();
+    watchdogs.retain(|node, _| cib.config.is_remote(node) && needs.online.contains(node));
+    let members = member.view().into_iter().flat_map(|view| view.members.keys());
+    let id = checks.begin(now.at, &member.me, client, members.chain(watchdogs.keys()).cloned().collect(), file);
+    for (node, path) in watchdogs {
+        remote.send(member, &node, ToRemote::CheckWatchdog(id.clone(), path));
+    }
+    member.controller.send_host_check(id, CheckStep::Request(needs));
+    Ok(None)
+}
+
+/// Handles a message of a check.
+pub(crate) fn on_step(
+    member: &mut Member,
+    checks: &mut OpenChecks,
+    now: Moment,
+    from: NodeId,
+    id: CheckId,
+    step: CheckStep,
+) {
+    match step {
+        CheckStep::Request(needs) => {
+            let others = member.view().into_iter().flat_map(|view| view.members.keys());
+            let needs = needs.checked_by(&member.me, std::iter::once(&id.node).chain(others));
+            member.effects.push(Effect::CheckHost(id, Box::new(needs)));
+        }
+        CheckStep::Report(report) => {
+            checks.record_report(&id, from, report);
+            reply_to_clients(member, checks, now);
+        }
+    }
+}
+
+/// Replies to the clients whose checks have ended.
+pub(crate) fn reply_to_clients(member: &mut Member, checks: &mut OpenChecks, now: Moment) {
+    for check in checks.take_ended(now.at) {
+        let client = check.client;
+        if let Some(response) = finish_check(member, now, check).unwrap_or_else(|it| Some(refusal_response(it))) {
+            member.reply(client, response);
+        }
+    }
+}
+
+fn finish_check(
+    member: &mut Member,
+    now: Moment,
+    OpenCheck { client, file, reports, silent, .. }: OpenCheck,
+) -> Answer {
+    let Some(CheckedFile { text, base }) = file else {
+        return Ok(Some(ControlResponse::HostsChecked { reports, silent }));
+    };
+    let errors: Vec<String> = reports.into_values().flat_map(|report| report.devices).collect();
+    let (kind, why) = match (errors.is_empty(), silent.first()) {
+        (true, None) => return changes::apply(member, now, client, text, base),
+        (true, Some(node)) => (Refusal::Unavailable, format!("{node} did not check the fence devices in time")),
+        (false, _) => (Refusal::Invalid, format!("a fence device does not work: {}", errors.join("; "))),
+    };
+    Err(RefusedChange::new(
+        kind,
+        format!("nothing was changed: {why}"),
+        Some("to skip this check, set \"force\": true"),
+    ))
+}

@@ -1,0 +1,98 @@
+//! Responses to clients that only read the CIB of this node.
+
+use crate::node::Member;
+use crate::node::plan::what_if::unsynced_refusal;
+use crate::shell::Moment;
+use api::RefusedChange;
+use api::control::{ControlResponse, NodeReport, QuorumSetting, Refusal};
+use config::{NodeId, NodeMode, ResourceId};
+
+/// Returns the present input of the scheduler as JSON.
+pub(crate) fn situation_response(member: &Member, now: Moment) -> Result<ControlResponse, RefusedChange> {
+    let situation = member.with_situation(now, |situation| situation.for_scheduler())?;
+    match serde_json::to_value(&situation) {
+        Ok(situation) => Ok(ControlResponse::Situation { situation }),
+        Err(error) => {
+            let message = format!("cannot encode the scheduler's input: {error}");
+            Err(RefusedChange::new(Refusal::Unavailable, message, Some("please report it, with the cluster file")))
+        }
+    }
+}
+
+pub(crate) fn quorum_response(member: &Member) -> Result<ControlResponse, RefusedChange> {
+    let (Some(view), Some(quorum)) = (member.view(), member.quorum()) else {
+        return Err(unsynced_refusal(&member.controller.awaited_members()));
+    };
+    let members = view.members.keys().cloned().collect();
+    let cib = member.cib();
+    let setting = QuorumSetting {
+        options: cib.config.quorum.clone(),
+        nodes: cib.config.ring_nodes().map(|node| (node.name.clone(), node.votes)).collect(),
+        all_seen: cib.status.had_quorum,
+        forced: cib.durable.forced.clone(),
+    };
+    Ok(ControlResponse::Quorum {
+        quorum: quorum.clone(),
+        view: view.ring.to_string(),
+        members,
+        setting: Box::new(setting),
+    })
+}
+
+pub(crate) fn fencing_response(member: &Member) -> ControlResponse {
+    let cib = member.cib();
+    let open = cib.status.fencing.open.values().cloned().collect();
+    ControlResponse::Fencing {
+        open,
+        history: cib.fencing().fencings().cloned().collect(),
+        readiness: cib.fencing().readiness(),
+    }
+}
+
+pub(crate) fn attributes_response(member: &Member) -> ControlResponse {
+    let cib = member.cib();
+    let transient = cib.status.nodes.iter().map(|(name, node)| (name.clone(), node.attributes.clone()));
+    ControlResponse::Attributes {
+        node: member.me.clone(),
+        transient: transient.collect(),
+        lasting: cib.durable.attributes.clone(),
+        private: member.controller.private_attributes(),
+    }
+}
+
+pub(crate) fn nodes_response(member: &Member) -> Result<ControlResponse, RefusedChange> {
+    let Some(view) = member.view() else { return Err(unsynced_refusal(&member.controller.awaited_members())) };
+    let cib = member.cib();
+    let runs = cib.config.nodes.values().filter(|node| !cib.cluster().is_vote_only(&node.name));
+    let report = |node: &config::Node| NodeReport {
+        name: node.name.clone(),
+        number: cib.durable.numbers.number_of(&node.name).unwrap_or_default(),
+        member: view.members.contains_key(&node.name),
+        mode: cib.durable.overrides.nodes.get(&node.name).copied().unwrap_or(match node {
+            node if node.maintenance => NodeMode::Maintenance,
+            node if node.standby => NodeMode::Standby,
+            _ => NodeMode::Online,
+        }),
+    };
+    Ok(ControlResponse::Nodes { node: member.me.clone(), nodes: runs.map(report).collect() })
+}
+
+pub(crate) fn operations_response(
+    member: &Member,
+    node: Option<&NodeId>,
+    resource: Option<&ResourceId>,
+) -> Result<ControlResponse, RefusedChange> {
+    if !member.is_synced() {
+        return Err(unsynced_refusal(&member.controller.awaited_members()));
+    }
+    let cib = member.cib();
+    node.map_or(Ok(()), |node| cib.cluster().check_node(node))?;
+    let here = |name: &NodeId| node.is_none_or(|wanted| wanted == name);
+    let meant = |id: &ResourceId| resource.is_none_or(|wanted| wanted == id || wanted.as_str() == id.base_name());
+    let nodes = cib.status.nodes.iter().filter(|(name, _)| here(name));
+    let histories = nodes.flat_map(|(name, status)| status.resources.iter().map(move |(id, of)| (name, id, of)));
+    let reports = histories
+        .filter(|(_, id, _)| meant(id))
+        .flat_map(|(name, id, of)| cib.cluster().operation_reports(name, id, of));
+    Ok(ControlResponse::Operations { operations: reports.collect() })
+}

@@ -1,0 +1,92 @@
+//! Conditions under which this node may keep running. Otherwise it must reset itself, and other nodes may rely on that
+//! (`agent = "watchdog"` and `"sbd"`).
+
+use crate::node::{Effect, Member};
+use crate::shell::Moment;
+use cib::{CibChange, NodeStatus};
+use config::{FencingReaction, NodeId};
+use fencing::watchdog::{Watchdog, watchdog_of};
+use membership::{Electorate, RingId};
+use std::time::Duration;
+
+/// State of this node's watchdog.
+#[derive(Debug, Default)]
+pub(crate) struct WatchdogState {
+    /// Timeout of the watchdog, while it is armed.
+    pub(crate) armed: Option<Duration>,
+    /// View of the last report and the timeout in it, until all members know it.
+    reported: Option<(u64, Option<Duration>)>,
+}
+
+impl WatchdogState {
+    /// Reports the timeout of this node's armed watchdog, if the other members know a different one.
+    pub(crate) fn report(&mut self, member: &mut Member) {
+        let Some(view) = member.controller.synced().map(|synced| synced.view.ring.number) else { return };
+        let incarnation = member.controller.incarnation();
+        let known = member.cib().status.fencing.armed.get(&member.me);
+        let known = known.filter(|(known, _)| *known == incarnation).map(|(_, timeout)| *timeout);
+        // While the watchdog must be disarmed or get another timeout, other nodes must not rely on it.
+        let timeout = watchdog(member).map(|wanted| wanted.timeout).filter(|timeout| Some(*timeout) == self.armed);
+        if known == timeout {
+            self.reported = None;
+        } else if self.reported != Some((view, timeout)) {
+            self.reported = Some((view, timeout));
+            let node = member.me.clone();
+            member.controller.submit_change(CibChange::Armed { node, incarnation, timeout });
+        }
+    }
+}
+
+/// See [`crate::node::Node::watchdog`].
+pub(crate) fn watchdog(member: &Member) -> Option<Watchdog> {
+    watchdog_of(&member.cib().config, &member.me).filter(|_| !member.cib().cluster().is_in_maintenance(&member.me))
+}
+
+/// See [`crate::node::Node::may_keep_running`].
+pub(crate) fn may_keep_running(member: &Member, ring: Option<&RingId>) -> bool {
+    let incarnation = member.controller.incarnation();
+    let mut open = member.cib().status.fencing.open.values().filter(|request| request.target == member.me);
+    let is_condemned = open.any(|request| request.incarnation.is_none_or(|meant| meant == incarnation));
+    let is_present = ring.is_some() && ring == member.view().map(|view| &view.ring);
+    !is_condemned
+        && (is_present && (has_quorum(member) || is_last_online(member))
+            || member.cib().status.nodes.get(&member.me).is_none_or(NodeStatus::is_idle))
+}
+
+/// Returns `true` if every other node is known to be off, as when the whole cluster shuts down: then no other node
+/// can start what runs here. Vote-only nodes must be online, because they could vote for another partition.
+fn is_last_online(member: &Member) -> bool {
+    let cib = member.cib();
+    let mut voters = cib.config.nodes.keys().filter(|node| cib.cluster().is_vote_only(node));
+    member.is_synced()
+        && cib.cluster().nodes_in_doubt().is_empty()
+        && voters.all(|node| cib.online_incarnation(node).is_some())
+}
+
+/// Returns `true` if this partition is quorate or, before it is synchronised, has enough votes for quorum.
+fn has_quorum(member: &Member) -> bool {
+    let Some(view) = member.view().filter(|_| !member.is_synced()) else { return member.is_quorate() };
+    let here = |node: &NodeId| view.members.contains_key(node);
+    let carries = |electorate: &Electorate| electorate.tally(here, false).has_quorum();
+    match &member.cib().durable.roll {
+        Some(roll) => roll.electorates().all(carries),
+        None => carries(&Electorate::from_config(&member.cib().config)),
+    }
+}
+
+/// Reacts if the cluster has recorded this node as fenced although it runs. `fencing-reaction = "panic"` resets the
+/// host. Otherwise a member stops its daemon, and a node that has just returned only reports an alert.
+pub(crate) fn react_to_fencing(member: &mut Member, now: Moment, is_member: bool) {
+    let reason = "this node was confirmed off but is running: its fence device is not reliable";
+    match member.cib().config.properties.fencing_reaction {
+        FencingReaction::Panic => {
+            let reason = format!("{reason}; resetting the host (fencing-reaction = \"panic\")");
+            member.record_alert(now, reason.clone());
+            member.effects.push(Effect::Reset { reason });
+            member.stopped = true;
+            member.outputs.clear();
+        }
+        FencingReaction::Stop if is_member => member.stop(now, reason.to_owned()),
+        FencingReaction::Stop => member.record_alert(now, reason.to_owned()),
+    }
+}

@@ -1,0 +1,124 @@
+//! Clients of this node: their users, and those that wait for the summary or for an idle cluster.
+
+use super::{Answer, summary_context};
+use crate::controller::WorkLeft;
+use crate::node::plan::what_if::unsynced_refusal;
+use crate::node::{Member, event_text};
+use crate::shell::{ClientId, Moment};
+use api::control::{ControlResponse, Refusal};
+use api::{RefusedChange, join_names};
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+/// Maximum number of clients that wait for the cluster to become idle.
+const MAX_WAITERS: usize = 256;
+
+/// Maximum number of running operations to list when the wait for an idle cluster times out.
+const MAX_NAMED: usize = 3;
+
+/// Maximum time that a client can wait for an idle cluster.
+const MAX_WAIT: Duration = Duration::from_secs(24 * 3600);
+
+/// Clients that wait for the summary or for an idle cluster, and the users of all clients.
+#[derive(Debug, Default)]
+pub(crate) struct Clients {
+    idle: Vec<(ClientId, Instant)>,
+    /// Clients that wait for the summary while a plan for it is being made.
+    summary: Vec<ClientId>,
+    /// User names of the clients.
+    users: BTreeMap<ClientId, String>,
+}
+
+impl Clients {
+    pub(crate) fn deadline(&self) -> Option<Instant> {
+        self.idle.iter().map(|(_, deadline)| *deadline).min()
+    }
+
+    /// Adds a client that waits for the summary.
+    pub(crate) fn await_summary(&mut self, client: ClientId) {
+        self.summary.push(client);
+    }
+
+    /// Removes and returns all clients that wait for the summary.
+    pub(crate) fn take_summary_waiters(&mut self) -> Vec<ClientId> {
+        std::mem::take(&mut self.summary)
+    }
+
+    /// Records the user of a client.
+    pub(crate) fn record_user(&mut self, client: ClientId, user: String) {
+        self.users.insert(client, user);
+    }
+
+    /// Returns the name of a client's user.
+    pub(crate) fn user_of(&self, client: ClientId) -> &str {
+        self.users.get(&client).map_or("somebody", String::as_str)
+    }
+
+    /// Returns `true` if both clients belong to the same user.
+    pub(crate) fn has_same_user(&self, one: ClientId, other: ClientId) -> bool {
+        self.users.get(&one) == self.users.get(&other)
+    }
+
+    pub(crate) fn remove_client(&mut self, client: ClientId) {
+        self.users.remove(&client);
+        self.summary.retain(|waiting| *waiting != client);
+        self.idle.retain(|(waiting, _)| *waiting != client);
+    }
+}
+
+/// Adds a client that waits for an idle cluster.
+pub(crate) fn wait_idle(member: &mut Member, now: Moment, client: ClientId, timeout_ms: u64) -> Answer {
+    if member.clients.idle.len() >= MAX_WAITERS {
+        return Err(RefusedChange::new(Refusal::Unavailable, "too many clients wait for an idle cluster", None));
+    }
+    let time_limit = Duration::from_millis(timeout_ms).min(MAX_WAIT);
+    member.clients.idle.push((client, now.at + time_limit));
+    reply_to_waiters(member, now);
+    Ok(None)
+}
+
+/// Replies to the clients that wait for an idle cluster, when it is idle or their timeout has passed.
+pub(crate) fn reply_to_waiters(member: &mut Member, now: Moment) {
+    if member.clients.idle.is_empty() {
+        return;
+    }
+    let left = member.work_left();
+    let idle = left == WorkLeft::Nothing && member.is_quorate() && member.controller.is_outbox_empty();
+    if !idle && member.clients.deadline().is_none_or(|deadline| now.at < deadline) {
+        return;
+    }
+    let blocked = (!idle).then(|| describe_blockers(member, now, left));
+    let revision = member.revision();
+    let (kind, hint) = match member.quorum() {
+        Some(quorum) if !quorum.quorate => (Refusal::NotQuorate, "see: paceline quorum status"),
+        _ => (Refusal::Unavailable, "see: paceline status"),
+    };
+    let waiting = std::mem::take(&mut member.clients.idle);
+    for (client, deadline) in waiting {
+        match &blocked {
+            None => member.reply(client, ControlResponse::done(revision, false)),
+            Some(why) if deadline <= now.at => {
+                let message = format!("the cluster did not become idle in time: {why}");
+                member.reply(client, ControlResponse::Refused { kind, message, hint: Some(hint.to_owned()) });
+            }
+            Some(_) => member.clients.idle.push((client, deadline)),
+        }
+    }
+}
+
+/// Returns a description of what keeps the cluster from being idle.
+fn describe_blockers(member: &Member, now: Moment, left: WorkLeft) -> String {
+    if !member.is_synced() {
+        return unsynced_refusal(&member.controller.awaited_members()).message;
+    }
+    let cib = member.cib();
+    let activity = crate::summary::cluster_activity(cib, &summary_context(member, now, left)).to_string();
+    let histories = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
+    let histories = histories.flat_map(|(node, status)| status.resources.iter().map(move |(id, of)| (node, id, of)));
+    let calls = histories.flat_map(|(node, id, of)| of.pending.values().map(move |call| (node, id, call.key)));
+    let calls: Vec<String> = calls
+        .take(MAX_NAMED)
+        .map(|(node, id, key)| event_text::describe_call(key.name, key.interval, id, node))
+        .collect();
+    if calls.is_empty() { activity } else { format!("{activity}: {}", join_names(calls)) }
+}

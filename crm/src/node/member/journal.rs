@@ -1,0 +1,90 @@
+//! Recent events, and the clients that follow them.
+
+use super::Answer;
+use crate::node::Effect;
+use crate::shell::{ClientId, Moment};
+use api::RefusedChange;
+use api::control::{ControlResponse, EventQuery, Refusal};
+use api::event::Event;
+use std::collections::{BTreeMap, VecDeque};
+
+/// Maximum number of events kept for later clients.
+const MAX_EVENTS: usize = 1000;
+
+/// Maximum number of clients that follow events.
+const MAX_FOLLOWERS: usize = 64;
+
+/// Recent events and the clients that follow them.
+#[derive(Debug, Default)]
+pub(crate) struct Journal {
+    events: VecDeque<Event>,
+    followers: BTreeMap<ClientId, EventQuery>,
+    /// Start of this incarnation, on both clocks.
+    start: Option<Moment>,
+}
+
+impl Journal {
+    /// Creates a journal with the events of earlier incarnations, oldest first.
+    pub(crate) fn new(events: Vec<Event>) -> Journal {
+        let late = events.len().saturating_sub(MAX_EVENTS);
+        Journal { events: events.into_iter().skip(late).collect(), ..Journal::default() }
+    }
+
+    /// Returns the time for [`Event::steady_ms`].
+    pub(crate) fn steady_ms(&self, now: Moment) -> u64 {
+        let start = self.start.unwrap_or(now);
+        let since = now.at.saturating_duration_since(start.at).as_millis();
+        start.wall_ms.saturating_add(u64::try_from(since).unwrap_or(u64::MAX))
+    }
+
+    /// Records the start of this incarnation. Returns `false` if it is known already.
+    pub(crate) fn record_start(&mut self, now: Moment) -> bool {
+        let is_first = self.start.is_none();
+        self.start.get_or_insert(now);
+        is_first
+    }
+
+    /// Returns the number for the next event.
+    pub(crate) fn next_number(&self, now: Moment) -> u64 {
+        self.events.back().map_or(0, |last| last.number + 1).max(self.steady_ms(now))
+    }
+
+    /// Keeps an event, and sends it to the log and to followers.
+    pub(crate) fn add_event(&mut self, event: Event, effects: &mut Vec<Effect>) {
+        for (client, _) in self.followers.iter().filter(|(_, query)| query.matches(&event)) {
+            effects.push(Effect::Reply { client: *client, response: ControlResponse::Event(event.clone()) });
+        }
+        self.events.push_back(event.clone());
+        if self.events.len() > MAX_EVENTS {
+            self.events.pop_front();
+        }
+        effects.push(Effect::Event(event));
+    }
+
+    /// Adds a follower, and sends it the past events that it asks for.
+    pub(crate) fn add_follower(&mut self, client: ClientId, query: EventQuery, effects: &mut Vec<Effect>) -> Answer {
+        if self.followers.len() >= MAX_FOLLOWERS && !self.is_follower(client) {
+            let (message, hint) =
+                ("too many clients follow the events of this node", "disconnect one of them, or use another node");
+            return Err(RefusedChange::new(Refusal::Unavailable, message, Some(hint)));
+        }
+        let mut reply = |response| effects.push(Effect::Reply { client, response });
+        let missed = query.since.is_some_and(|since| !self.events.iter().any(|event| event.number == since));
+        reply(ControlResponse::EventsBegin { missed });
+        if query.history || query.since.is_some() {
+            let is_new = |event: &&Event| query.since.is_none_or(|since| event.number > since) && query.matches(event);
+            self.events.iter().filter(is_new).cloned().map(ControlResponse::Event).for_each(reply);
+        }
+        self.followers.insert(client, query);
+        Ok(None)
+    }
+
+    pub(crate) fn is_follower(&self, client: ClientId) -> bool {
+        self.followers.contains_key(&client)
+    }
+
+    /// Removes a client that disconnected.
+    pub(crate) fn remove_follower(&mut self, client: ClientId) {
+        self.followers.remove(&client);
+    }
+}

@@ -1,0 +1,368 @@
+//! Remote nodes that are connected to this member: passes on the DC's commands, and sends the cluster their results and
+//! the state of their connections. `remote/node.rs` is the other side.
+
+use crate::controller::ControllerOutput;
+use crate::host_check::CheckStep;
+use crate::message::RestartStep;
+use crate::node::fence::daemon_grace::RETURN_TIMEOUT;
+use crate::node::{Effect, Input, Member, RemoteEvent};
+use crate::planning::unmanaged_at;
+use crate::remote::{FromRemote, RemoteCommand, RemoteRun, ToRemote, ViewNotice, silence_limit};
+use crate::shell::{ClientId, Moment};
+use api::control::{ControlRequest, ControlResponse, Refusal};
+use api::{Attribute, AttributeTarget, HostReport};
+use cib::{ChangeNews, CibChange, RemoteChange, RemoteSession};
+use config::{Config, Job, NodeId};
+use fencing::watchdog::watchdog_of;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+/// Lowest number of the clients of remote nodes. Local clients have lower ones.
+const FIRST_CLIENT: u64 = 1 << 63;
+
+/// Maximum number of clients of one remote node.
+const MAX_CLIENTS: usize = 32;
+
+/// Maximum number of clients of all remote nodes that follow events. The other places are for clients of this member.
+const MAX_FOLLOWERS: usize = 32;
+
+/// Connections to remote nodes.
+#[derive(Debug, Default)]
+pub(crate) struct RemoteNodes {
+    links: BTreeMap<NodeId, RemoteLink>,
+    /// Clients of remote nodes, with their numbers there.
+    clients: BTreeMap<ClientId, (NodeId, u64)>,
+    last_client: u64,
+    /// Active cluster file, and the part of it that remote nodes need.
+    file: Option<(Arc<Config>, String)>,
+}
+
+/// Connection to a remote node.
+#[derive(Debug)]
+struct RemoteLink {
+    session: RemoteSession,
+    /// Time at which this member reports the loss of the connection, unless the node returns.
+    lost_at: Option<Instant>,
+    /// Time before which the connection is not reported: the node was just fenced, so it is probably about to end.
+    silent_until: Option<Instant>,
+    /// View in which this connection was last reported.
+    reported: Option<u64>,
+    /// Last notice, without what it says about orders and reports.
+    notice: Option<ViewNotice>,
+    /// Number of the last report that was confirmed.
+    recorded: u64,
+    /// Cluster file that the node has.
+    file: Option<Arc<Config>>,
+    /// View in which this member has reported that the leaving node runs nothing, while that holds.
+    emptied_in: Option<u64>,
+    /// `true` if the node was notified that it has left.
+    may_end: bool,
+    /// `true` if the daemon has announced its restart.
+    is_restarting: bool,
+}
+
+impl RemoteLink {
+    /// Returns `true` if this member may renew the lease of the node.
+    fn may_keep_running(&self, member: &Member, node: &NodeId) -> bool {
+        let cib = member.cib();
+        member.quorum().is_some_and(membership::Quorum::keeps_services)
+            && cib.online_incarnation(node) == Some(self.session.incarnation)
+            && cib.status.fencing.open.values().all(|request| request.target != *node)
+    }
+
+    /// Returns the runs of jobs on the node that have not ended.
+    fn job_runs(&self, member: &Member, node: &NodeId) -> Vec<RemoteRun> {
+        let cib = member.cib();
+        let listed = |job: &Job| {
+            let run = cib
+                .jobs()
+                .current_run(&job.name)
+                .filter(|run| run.node == *node && run.incarnation == self.session.incarnation)?;
+            let can_continue = cib.cluster().can_continue_job(&job.name, node);
+            let is_stored = member.controller.is_secured(cib.durable.generation);
+            Some(RemoteRun {
+                job: job.clone(),
+                number: run.number,
+                started_ms: run.started_ms,
+                can_continue,
+                is_stored,
+            })
+        };
+        cib.config.jobs.values().filter_map(listed).collect()
+    }
+}
+
+impl RemoteNodes {
+    /// Addresses the replies to clients of remote nodes to these nodes.
+    pub(crate) fn address_replies(&self, effects: Vec<Effect>) -> Vec<Effect> {
+        if self.clients.is_empty() {
+            return effects;
+        }
+        let address = |effect: Effect| match effect {
+            Effect::Reply { client, response } => match self.clients.get(&client) {
+                Some((node, client)) => {
+                    let response = Box::new(response.without_secrets());
+                    let message = Box::new(ToRemote::Reply { client: *client, response });
+                    Effect::ToRemote { node: node.clone(), message }
+                }
+                None => Effect::Reply { client, response },
+            },
+            other => other,
+        };
+        effects.into_iter().map(address).collect()
+    }
+
+    /// Handles an event of a connection. Returns the inputs that follow for the remote node's clients.
+    /// Replies that members would send over the ring are added to `outputs`.
+    pub(crate) fn on_event(
+        &mut self,
+        member: &mut Member,
+        now: Moment,
+        node: NodeId,
+        event: RemoteEvent,
+        outputs: &mut Vec<ControllerOutput>,
+    ) -> Vec<Input> {
+        // These are frequent. A lease changes nothing, and a report nothing until the ring delivers it.
+        let is_routine = |message: &FromRemote| matches!(message, FromRemote::Renew(_) | FromRemote::Report(_));
+        member.moved |= !matches!(&event, RemoteEvent::Received(message) if is_routine(message));
+        match event {
+            RemoteEvent::Connected(session) => {
+                let link = RemoteLink {
+                    session,
+                    lost_at: None,
+                    silent_until: None,
+                    reported: None,
+                    notice: None,
+                    recorded: 0,
+                    file: None,
+                    emptied_in: None,
+                    may_end: false,
+                    is_restarting: false,
+                };
+                self.links.insert(node, link);
+                Vec::new()
+            }
+            RemoteEvent::Disconnected { is_silent } => {
+                let token = member.cib().config.cluster.token;
+                if let Some(link) = self.links.get_mut(&node) {
+                    // Only the daemon may have ended: its service manager starts it again at once.
+                    let grace = if is_silent { Duration::ZERO } else { token };
+                    link.lost_at = Some(now.at + if link.is_restarting { RETURN_TIMEOUT } else { grace });
+                }
+                self.remove_clients(|(of, _)| *of == node)
+            }
+            RemoteEvent::Received(message) => match *message {
+                FromRemote::Report(mut report) => {
+                    report.report.limit_values();
+                    if let Some(link) = self.links.get(&node) {
+                        let change = RemoteChange::Report { incarnation: link.session.incarnation, report };
+                        member.controller.submit_change(CibChange::Remote { node, change });
+                    }
+                    Vec::new()
+                }
+                FromRemote::Request { client, request } => {
+                    self.on_request(member, node, client, *request).into_iter().collect()
+                }
+                FromRemote::Renew(number) => {
+                    if self.links.get(&node).is_some_and(|link| link.may_keep_running(member, &node)) {
+                        self.send(member, &node, ToRemote::Renewed(number));
+                    }
+                    Vec::new()
+                }
+                FromRemote::Restart(Ok(())) => {
+                    self.links.entry(node).and_modify(|link| link.is_restarting = true);
+                    Vec::new()
+                }
+                FromRemote::Restart(Err(why)) => {
+                    outputs.push(ControllerOutput::Restart(
+                        node,
+                        RestartStep::Refused(resource_agents::single_line(&why)),
+                    ));
+                    Vec::new()
+                }
+                FromRemote::WatchdogChecked(id, problem) => {
+                    let devices = problem.iter().map(|problem| resource_agents::single_line(problem)).collect();
+                    let report = CheckStep::Report(HostReport { devices, ..HostReport::default() });
+                    outputs.push(ControllerOutput::HostCheck(node, id, report));
+                    Vec::new()
+                }
+                FromRemote::ClientGone(number) => self.remove_clients(|(of, its)| *of == node && *its == number),
+            },
+        }
+    }
+
+    fn remove_clients(&mut self, is_gone: impl Fn(&(NodeId, u64)) -> bool) -> Vec<Input> {
+        self.clients.extract_if(.., |_, its| is_gone(its)).map(|(client, _)| Input::ClientGone(client)).collect()
+    }
+
+    /// Returns the request as one of a local client, unless it is refused.
+    fn on_request(&mut self, member: &mut Member, node: NodeId, number: u64, request: ControlRequest) -> Option<Input> {
+        if let Some((kind, message)) = self.refuse_request(member, &node, number, &request) {
+            let hint = Some("run the command on a member of the cluster".to_owned());
+            let response = Box::new(ControlResponse::Refused { kind, message, hint });
+            self.send(member, &node, ToRemote::Reply { client: number, response });
+            return None;
+        }
+        let its = (node, number);
+        let known = self.clients.iter().find(|(_, known)| **known == its).map(|(client, _)| *client);
+        let client = known.unwrap_or_else(|| {
+            self.last_client += 1;
+            let client = ClientId(FIRST_CLIENT + self.last_client);
+            self.clients.insert(client, its);
+            client
+        });
+        // Only members have private attributes.
+        let request = match request {
+            ControlRequest::SetPrivateAttribute { node, name, value } => {
+                let subject = AttributeTarget::Transient { node };
+                ControlRequest::SetAttribute { attribute: Attribute { subject, name, value } }
+            }
+            request => request,
+        };
+        Some(Input::Request { client, request })
+    }
+
+    /// Returns the reason why a client of a remote node may not send this request now.
+    fn refuse_request(
+        &self,
+        member: &Member,
+        node: &NodeId,
+        client: u64,
+        request: &ControlRequest,
+    ) -> Option<(Refusal, String)> {
+        if !member.cib().config.nodes.get(node).is_some_and(|remote| request.is_allowed_for_remote(remote)) {
+            let message = format!(
+                "the remote node {node} may only read the status, and set its own attributes unless the cluster defines \
+                 them"
+            );
+            return Some((Refusal::Forbidden, message));
+        }
+        let others = self.clients.values().filter(|(of, number)| of == node && *number != client).count();
+        let followers = || self.clients.keys().filter(|it| member.journal.is_follower(**it)).count();
+        let is_full = others >= MAX_CLIENTS || request.has_events() && followers() >= MAX_FOLLOWERS;
+        is_full.then(|| (Refusal::Unavailable, format!("{} has too many clients on remote nodes", member.me)))
+    }
+
+    /// Passes on a command that the ring has delivered.
+    pub(crate) fn relay_command(&self, member: &mut Member, node: &NodeId, position: u64, command: RemoteCommand) {
+        let Some(term) = member.controller.term() else { return };
+        self.send(member, node, ToRemote::Command { term, position, command });
+    }
+
+    /// Returns `true` if a remote node is connected to this member.
+    pub(crate) fn is_connected(&self, node: &NodeId) -> bool {
+        self.links.get(node).is_some_and(|link| link.lost_at.is_none())
+    }
+
+    /// Sends a message to a remote node, if it is connected.
+    pub(crate) fn send(&self, member: &mut Member, node: &NodeId, message: ToRemote) {
+        if self.is_connected(node) {
+            member.effects.push(Effect::ToRemote { node: node.clone(), message: Box::new(message) });
+        }
+    }
+
+    /// Does not report the connection of a node that was just found to be off, until its silence has ended it.
+    pub(crate) fn suspend_ended(&mut self, member: &Member, now: Moment, change: &CibChange, news: &ChangeNews) {
+        let node = match (change, news) {
+            (_, ChangeNews::Fenced { entry, .. }) => &entry.target,
+            (CibChange::Remote { node, change: RemoteChange::Ended { .. } }, _) => node,
+            _ => return,
+        };
+        let silence = silence_limit(member.cib().config.cluster.token);
+        if let Some(link) = self.links.get_mut(node) {
+            (link.reported, link.silent_until) = (None, Some(now.at + 2 * silence));
+        }
+    }
+
+    /// Returns the time of the next report on a connection. Only members that know the state of the cluster report.
+    pub(crate) fn deadline(&self, member: &Member) -> Option<Instant> {
+        member.controller.synced()?;
+        self.links.values().flat_map(|link| [link.lost_at, link.silent_until]).flatten().min()
+    }
+
+    /// Returns `true` while a remote node that has left is still connected: it may not have learnt of that yet.
+    pub(crate) fn awaits_end(&self) -> bool {
+        self.links.values().any(|link| link.may_end && link.lost_at.is_none())
+    }
+
+    /// Reports connections that the CIB does not have, and sends remote nodes what has changed for them.
+    pub(crate) fn update(&mut self, member: &mut Member, now: Moment) {
+        let Some(counting) = member.controller.view_notice().filter(|_| !self.links.is_empty()) else { return };
+        let view = counting.term.view;
+        let cib = member.controller.cib();
+        let (me, mut changes, mut messages) = (&member.me, Vec::new(), Vec::new());
+        if self.file.as_ref().is_none_or(|(config, _)| !Arc::ptr_eq(config, &cib.config)) {
+            self.file = Some((Arc::clone(&cib.config), config::file_for_remote_nodes(&cib.durable.text)));
+        }
+        self.links.retain(|node, link| {
+            let incarnation = link.session.incarnation;
+            let status = cib.status.nodes.get(node);
+            let present = cib.online_incarnation(node);
+            let is_known =
+                present == Some(incarnation) && status.is_some_and(|status| status.connected_to.contains(me));
+            let mut change = |change| changes.push(CibChange::Remote { node: node.clone(), change });
+            if let Some(lost_at) = link.lost_at {
+                let is_over = lost_at <= now.at;
+                if is_over && is_known {
+                    change(RemoteChange::Disconnected { member: me.clone(), incarnation });
+                }
+                return !is_over;
+            }
+            link.silent_until = link.silent_until.filter(|until| *until > now.at);
+            // Another member may have a newer connection already: then this one is about to end.
+            let is_outdated = link.reported.is_some() && present.is_some_and(|present| present != incarnation);
+            let has_left = status.is_some_and(|status| status.left == Some(incarnation));
+            let is_leaving = is_known && status.is_some_and(|status| status.leaving);
+            let is_emptied = is_leaving && cib.cluster().runs_nothing_except(node, &unmanaged_at(cib, now.wall_ms));
+            if is_emptied && link.emptied_in != Some(view) {
+                change(RemoteChange::Emptied(incarnation));
+            }
+            link.emptied_in = is_emptied.then_some(view);
+            if has_left || !is_known && cib.cluster().is_stopped_guest(node) {
+                link.reported = None;
+            } else if !is_known && !is_outdated && link.silent_until.is_none() && link.reported != Some(view) {
+                link.reported = Some(view);
+                change(RemoteChange::Connected { member: me.clone(), session: link.session.clone() });
+            }
+            let mut send = |message| messages.push((node.clone(), message));
+            let recorded = cib.status.nodes.last_remote_report(node, incarnation);
+            let watchdog = watchdog_of(&cib.config, node).filter(|_| !cib.cluster().is_in_maintenance(node));
+            let armed = cib.status.fencing.armed.get(node).filter(|(by, _)| *by == incarnation).map(|(_, it)| *it);
+            let (jobs, reboot) = (link.job_runs(member, node), cib.remote_reboot(node));
+            let called_off = cib.fencing().reports_to_disprove(node).collect();
+            let has_key_problem = status.is_some_and(|status| !status.risks.is_empty());
+            let notice = ViewNotice { watchdog, armed, called_off, has_key_problem, jobs, reboot, ..counting.clone() };
+            if has_left {
+                // The node obeys only a member whose term it knows.
+                if link.notice.replace(counting.clone()).as_ref() != Some(&counting) || !link.may_end {
+                    send(ToRemote::View(counting.clone()));
+                    send(ToRemote::MayLeave);
+                }
+                link.may_end = true;
+            } else if !is_known {
+                // Until then, the CIB takes no reports.
+                link.notice = None;
+            } else if link.notice.as_ref() != Some(&notice) {
+                (link.notice, link.recorded) = (Some(notice.clone()), recorded);
+                send(ToRemote::View(ViewNotice { pending: cib.status.nodes.pending_orders(node), recorded, ..notice }));
+            } else if link.recorded != recorded {
+                link.recorded = recorded;
+                send(ToRemote::Recorded(recorded));
+            }
+            if let Some((config, text)) = &self.file
+                && link.file.as_ref().is_none_or(|known| !Arc::ptr_eq(known, config))
+            {
+                link.file = Some(Arc::clone(config));
+                send(ToRemote::File(text.clone()));
+            }
+            true
+        });
+        for change in changes {
+            member.controller.submit_change(change);
+        }
+        for (node, message) in messages {
+            self.send(member, &node, message);
+        }
+    }
+}

@@ -1,0 +1,118 @@
+//! Expected downtime of services during a plan, from the duration of the same operations when they last ran.
+
+use crate::schedule::{Action, ActionKind, Schedule};
+use api::control::Interruption;
+use cib::{Activity, Cib};
+use config::{OperationName, ResourceId};
+use scheduler::steps::ActionDependencies;
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+/// Point in time within a plan.
+#[derive(Clone, Copy, Debug, Default)]
+struct PlanTime {
+    /// Time since the start of the plan.
+    time: Duration,
+    /// Set if an earlier action has no known duration: the real time is later.
+    at_least: bool,
+}
+
+/// Returns the services that a plan stops and starts again. For clones only the promoted role counts: when one instance
+/// stops, the others continue.
+pub(crate) fn interruptions(now: &Cib, schedule: &Schedule) -> Vec<Interruption> {
+    let clones = now.definitions.clones();
+    let mut gone: BTreeMap<&str, PlanTime> = BTreeMap::new();
+    let mut back: BTreeMap<&str, PlanTime> = BTreeMap::new();
+    for (action, begin, end) in timeline(now, &schedule.graph.actions) {
+        match &action.kind {
+            ActionKind::Perform { operation, .. } => {
+                let name = operation.resource.base_name();
+                match (operation.name, clones.contains_key(name)) {
+                    (OperationName::Stop, false) | (OperationName::Demote, _) => {
+                        gone.entry(name).or_insert(begin);
+                    }
+                    (OperationName::Start, false) | (OperationName::Promote, _) => {
+                        back.insert(name, end);
+                    }
+                    _ => {}
+                }
+            }
+            ActionKind::Fence { node, .. } => {
+                let histories = now.status.nodes.get(node).into_iter().flat_map(|status| &status.resources);
+                let running = histories.filter(|(_, history)| history.activity() == Activity::Active);
+                let services = running.filter(|(name, it)| it.is_promoted() || !clones.contains_key(name.base_name()));
+                for (name, _) in services {
+                    gone.entry(name.base_name()).or_insert(begin);
+                }
+            }
+            _ => {}
+        }
+    }
+    let interruption = |resource: &ResourceId| {
+        let (gone, back) = (gone.get(resource.as_str())?, back.get(resource.as_str())?);
+        let expected_ms = u64::try_from(back.time.saturating_sub(gone.time).as_millis()).unwrap_or(u64::MAX);
+        Some(Interruption { resource: resource.clone(), expected_ms, at_least: back.at_least })
+    };
+    now.config.resource_order.iter().filter_map(interruption).collect()
+}
+
+/// Returns the duration of a plan that restarts instances one after the other, in milliseconds.
+pub(crate) fn roll_out_ms(now: &Cib, schedule: &Schedule) -> Option<u64> {
+    let ends = timeline(now, &schedule.graph.actions).into_iter().map(|(.., end)| end.time);
+    u64::try_from(ends.max().filter(|_| schedule.continues)?.as_millis()).ok()
+}
+
+/// Returns the actions with their start and end, each after those that it waits for.
+fn timeline<'a>(now: &Cib, actions: &'a [Action]) -> Vec<(&'a Action, PlanTime, PlanTime)> {
+    let mut ends = vec![PlanTime::default(); actions.len()];
+    let mut timeline = Vec::with_capacity(actions.len());
+    for at in scheduler::steps::sort_actions(&action_dependencies(actions)) {
+        let action = &actions[at];
+        let before = action.after.iter().filter_map(|id| ends.get(id.0 as usize));
+        let begin = before.fold(PlanTime::default(), |latest, end| PlanTime {
+            time: latest.time.max(end.time),
+            at_least: latest.at_least || end.at_least,
+        });
+        let took = last_duration(now, &action.kind);
+        ends[at] = PlanTime {
+            time: begin.time.saturating_add(took.unwrap_or_default()),
+            at_least: begin.at_least || took.is_none(),
+        };
+        timeline.push((action, begin, ends[at]));
+    }
+    timeline
+}
+
+/// Returns the duration of this action when it last succeeded, or `None` if it is unknown. Only starts, stops,
+/// promotions, demotions and fencing count; others are assumed to take no time.
+fn last_duration(now: &Cib, kind: &ActionKind) -> Option<Duration> {
+    match kind {
+        ActionKind::Perform { operation, .. } => match operation.name {
+            OperationName::Start | OperationName::Stop | OperationName::Promote | OperationName::Demote => {
+                last_call(now, operation.resource.base_name(), operation.name)
+            }
+            _ => Some(Duration::ZERO),
+        },
+        ActionKind::Fence { node, .. } => now.fencing().last_fencing(node).map(|entry| entry.elapsed),
+        _ => Some(Duration::ZERO),
+    }
+}
+
+/// Returns the duration of the last successful call of this operation. Nodes keep the last call for each resource: the
+/// start where it runs, and the stop where it ran before.
+fn last_call(now: &Cib, resource: &str, name: OperationName) -> Option<Duration> {
+    let histories = now.status.nodes.values().flat_map(|node| &node.resources);
+    let records = histories.filter(|(id, _)| id.base_name() == resource).flat_map(|(_, history)| &history.records);
+    let calls =
+        records.filter(|record| record.report.name == name && record.report.outcome.meets(record.report.expect));
+    calls.max_by_key(|record| record.call).map(|record| record.report.elapsed)
+}
+
+/// Returns for each action the actions that it waits for.
+pub(crate) fn action_dependencies(actions: &[Action]) -> Vec<ActionDependencies> {
+    let waiting = |action: &Action| ActionDependencies {
+        is_mark: matches!(action.kind, ActionKind::Mark { .. }),
+        after: action.after.iter().map(|id| id.0 as usize).collect(),
+    };
+    actions.iter().map(waiting).collect()
+}

@@ -1,0 +1,252 @@
+//! Requests to the scheduler, which take long in a large cluster: plans and previews. Each request holds all its data,
+//! so that another thread can process it while the node continues. The result comes back as an input, and the node then
+//! decides whether it is still valid.
+
+use super::command_preview::{check_reboot, preview_intent};
+use super::what_if::{
+    add_reasons, check_move, completed_move, plan_for, refusal_response, run_scheduler, schedule_with_reasons,
+};
+use crate::planning::Situation;
+use crate::schedule::Schedule;
+use crate::shell::ClientId;
+use api::control::{ControlResponse, PreviewCommand, Refusal};
+use api::{OverrideEdit, Reboots, RefusedChange};
+use cib::{Cib, CibChange, ProposedFile};
+use config::{NodeId, ResourceId};
+use membership::Quorum;
+use resource_agents::OrderId;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// Maximum number of open requests by the clients of one user. Each holds a copy of the CIB.
+const MAX_CLIENT_REQUESTS: usize = 16;
+
+/// Recipient of a result of the scheduler.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Requester {
+    /// The DC, which runs the plan.
+    Dc,
+    /// Clients that wait for the summary, which shows this plan of the DC.
+    People(PlanNumber),
+    /// A single client.
+    Client(ClientId),
+    /// The DC, which ends temporary moves.
+    Moves,
+    /// The DC, which reboots the next node.
+    Reboots,
+}
+
+/// Open requests to the scheduler.
+#[derive(Debug, Default)]
+pub(crate) struct OpenRequests {
+    last: u64,
+    open: BTreeMap<u64, Requester>,
+    /// Number of plans that this node has requested so far.
+    pub(crate) plans: u64,
+}
+
+impl OpenRequests {
+    pub(crate) fn next_number(&self) -> u64 {
+        self.last + 1
+    }
+
+    pub(crate) fn add(&mut self, requester: Requester, request: &SchedulerRequest) {
+        self.last = request.number;
+        self.plans += u64::from(!matches!(request.about, RequestSubject::Reasons(Some(_))));
+        self.open.insert(request.number, requester);
+    }
+
+    /// Removes the request that has this result. Returns its sender, unless that has left.
+    pub(crate) fn close(&mut self, result: &SchedulerResult) -> Option<Requester> {
+        self.open.remove(&result.number)
+    }
+
+    /// Checks that a user may send another request. `is_user` selects the clients of this user.
+    pub(crate) fn check_limit(&self, me: &NodeId, is_user: impl Fn(ClientId) -> bool) -> Result<(), RefusedChange> {
+        let of_user =
+            self.open.values().filter(|requester| matches!(requester, Requester::Client(client) if is_user(*client)));
+        if of_user.count() < MAX_CLIENT_REQUESTS {
+            return Ok(());
+        }
+        let message = format!("{me} is already processing {MAX_CLIENT_REQUESTS} previews and moves for this user");
+        Err(RefusedChange::new(Refusal::Unavailable, message, Some("try again in a moment")))
+    }
+
+    /// Removes the requests of a client that has left.
+    pub(crate) fn remove_client(&mut self, client: ClientId) {
+        self.open.retain(|_, requester| *requester != Requester::Client(client));
+    }
+
+    /// Returns `true` if a plan for the summary is being made.
+    pub(crate) fn has_summary_request(&self) -> bool {
+        self.open.values().any(|requester| matches!(requester, Requester::People(_)))
+    }
+}
+
+/// Subject of a request to the scheduler.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) enum RequestSubject {
+    /// Plan for the DC.
+    Plan,
+    /// Plan with the reasons why resources run nowhere. If the DC's plan is given, only the reasons are added.
+    #[serde(skip)]
+    Reasons(Option<Arc<Schedule>>),
+    /// Consequences of applying this cluster file.
+    File(String),
+    /// Consequences of this command.
+    Intent(PreviewCommand),
+    /// Search for a temporary move that is complete (`paceline resource move` without `--keep`).
+    EndedMove,
+    /// Check of a move. If it is possible, it is submitted.
+    Move(OverrideEdit),
+    /// Check whether a node can reboot without an outage. If so, the change of the first state to the second is
+    /// submitted, in which the node has its turn.
+    Reboot(Box<Reboots>, Box<Reboots>),
+}
+
+/// Request to the scheduler. The request of a client can be serialized for another process.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct SchedulerRequest {
+    number: u64,
+    #[serde(skip)]
+    client: Option<ClientId>,
+    about: RequestSubject,
+    cib: Cib,
+    members: BTreeSet<NodeId>,
+    dc: Option<NodeId>,
+    quorum: Quorum,
+    wall_ms: u64,
+    waiting_for_nodes: bool,
+    is_cold_start: bool,
+}
+
+/// Content of a [`SchedulerResult`].
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) enum ResultContent {
+    /// Schedule, or the reason why there is no safe one.
+    #[serde(skip)]
+    Schedule(Result<Schedule, RefusedChange>),
+    /// Response to a client.
+    Response(ControlResponse),
+    /// Change that a client requested, or the reason for refusing it.
+    Change(Result<CibChange, RefusedChange>),
+    /// Temporary move that is complete, if any.
+    Ended(Option<OverrideEdit>),
+}
+
+/// Result of a [`SchedulerRequest`].
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct SchedulerResult {
+    pub(crate) number: u64,
+    pub(crate) content: ResultContent,
+    /// File that was planned, which will probably be applied next.
+    #[serde(skip)]
+    pub(crate) file: Option<ProposedFile>,
+}
+
+impl SchedulerRequest {
+    /// Creates a request about the present situation.
+    pub(crate) fn new(
+        number: u64,
+        requester: Requester,
+        about: RequestSubject,
+        situation: &Situation<'_>,
+    ) -> SchedulerRequest {
+        SchedulerRequest {
+            number,
+            client: if let Requester::Client(client) = requester { Some(client) } else { None },
+            about,
+            cib: situation.cib.clone(),
+            members: situation.members.clone(),
+            dc: situation.dc.cloned(),
+            quorum: situation.quorum.clone(),
+            wall_ms: situation.wall_ms,
+            waiting_for_nodes: situation.waiting_for_nodes,
+            is_cold_start: situation.is_cold_start,
+        }
+    }
+
+    /// Returns the number that identifies the request.
+    pub(crate) fn number(&self) -> u64 {
+        self.number
+    }
+
+    /// Returns the client that waits for the result, if any.
+    #[must_use]
+    pub fn client(&self) -> Option<ClientId> {
+        self.client
+    }
+
+    /// Removes a pending order from the situation, so that the plan does not wait for its result.
+    pub(crate) fn ignore_order(&mut self, node: &NodeId, resource: &ResourceId, order: OrderId) {
+        let status = self.cib.status.nodes.get_mut(node);
+        if let Some(history) = status.and_then(|status| status.resources.get_mut(resource)) {
+            history.pending.remove(&order);
+        }
+    }
+
+    /// Returns the request with masked values of secret attributes. Rules in a previewed file could compare them.
+    #[must_use]
+    pub fn without_secret_attributes(mut self) -> SchedulerRequest {
+        let (lasting, nodes) = (&mut self.cib.durable.attributes, self.cib.status.nodes.values_mut());
+        let all = lasting.nodes.values_mut().chain([&mut lasting.cluster]).chain(nodes.map(|it| &mut it.attributes));
+        all.flatten().filter(|(name, _)| config::is_secret(name)).for_each(|(_, value)| "*".clone_into(value));
+        self
+    }
+
+    /// Returns a refusal as the result of a client's request.
+    #[must_use]
+    pub fn refuse(&self, message: String, hint: &str) -> SchedulerResult {
+        let refused = RefusedChange::new(Refusal::Unavailable, message, Some(hint));
+        SchedulerResult { number: self.number, content: ResultContent::Response(refusal_response(refused)), file: None }
+    }
+
+    /// Returns `true` if the cluster waits for the result, and not only a client.
+    #[must_use]
+    pub fn is_urgent(&self) -> bool {
+        matches!(self.about, RequestSubject::Plan)
+    }
+
+    /// Runs the scheduler. Takes long in a large cluster.
+    #[must_use]
+    pub fn process(self) -> SchedulerResult {
+        let situation = Situation {
+            cib: &self.cib,
+            members: &self.members,
+            dc: self.dc.as_ref(),
+            quorum: &self.quorum,
+            wall_ms: self.wall_ms,
+            waiting_for_nodes: self.waiting_for_nodes,
+            is_cold_start: self.is_cold_start,
+            looks_ahead: false,
+        };
+        let mut file = None;
+        let content = match self.about {
+            RequestSubject::Plan => ResultContent::Schedule(run_scheduler(&situation)),
+            RequestSubject::Reasons(None) => ResultContent::Schedule(schedule_with_reasons(&situation)),
+            RequestSubject::Reasons(Some(schedule)) => {
+                ResultContent::Schedule(Ok(add_reasons(&situation, Schedule::clone(&schedule))))
+            }
+            RequestSubject::File(text) => ResultContent::Response(match ProposedFile::parse(&text) {
+                Ok(parsed) => plan_for(&situation, file.insert(parsed)),
+                Err(problems) => ControlResponse::Invalid { problems },
+            }),
+            RequestSubject::Intent(intent) => {
+                let preview = preview_intent(&situation, &intent).map(ControlResponse::Preview);
+                ResultContent::Response(preview.unwrap_or_else(refusal_response))
+            }
+            RequestSubject::EndedMove => ResultContent::Ended(completed_move(&situation)),
+            RequestSubject::Move(edit) => {
+                ResultContent::Change(check_move(&situation, &edit).map(|()| CibChange::Override(edit)))
+            }
+            RequestSubject::Reboot(before, after) => {
+                ResultContent::Change(check_reboot(&situation, &after).map(|()| CibChange::Reboots { before, after }))
+            }
+        };
+        SchedulerResult { number: self.number, content, file }
+    }
+}
+
+/// Ring number of a view, and the number of a plan of its DC.
+pub(crate) type PlanNumber = (u64, u64);

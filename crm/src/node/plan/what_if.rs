@@ -1,0 +1,282 @@
+//! Previews: plans for a copy of the CIB. They change nothing, and any member can make them.
+
+use super::interruption::{action_dependencies, interruptions, roll_out_ms};
+use crate::host_check::HostNeeds;
+use crate::node::event_text;
+use crate::planning::{self, Situation, exclusion_reason, schedule, unmanaged_at};
+use crate::schedule::{ActionKind, MisplacedResource, Schedule, TargetPlace, format_reasons};
+use crate::summary::{is_disabled, misplaced_resources};
+use api::control::{ControlResponse, Outage, PlannedAction, Preview, Refusal};
+use api::{OverrideEdit, RefusedChange, join_names};
+use cib::{Activity, Cib, ProposedFile};
+use config::{NodeId, NodeMode, OperationName, ResourceId};
+use scheduler::steps::list_steps;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// Returns the schedule, with the reasons why resources run nowhere or stay where they should not be.
+pub(crate) fn schedule_with_reasons(situation: &Situation<'_>) -> Result<Schedule, RefusedChange> {
+    run_scheduler(situation).map(|schedule| add_reasons(situation, schedule))
+}
+
+/// Adds to a schedule the reasons why resources run nowhere, or stay where they should not be.
+pub(crate) fn add_reasons(situation: &Situation<'_>, mut schedule: Schedule) -> Schedule {
+    let is_down = |name: &ResourceId, places: &[_]| places.is_empty() || schedule.intended.contains(name);
+    let nowhere = schedule.placement.iter().filter(|(name, places)| is_down(name, places));
+    let staying = misplaced_resources(situation.cib, &schedule);
+    let asked: Vec<ResourceId> = nowhere.map(|(name, _)| name).chain(staying.keys()).cloned().collect();
+    for (resource, because) in planning::explain(situation, &asked) {
+        if let Some(node) = staying.get(&resource).cloned() {
+            schedule.staying.insert(resource, MisplacedResource { node, because });
+        } else {
+            schedule.reasons.insert(resource, vec![because]);
+        }
+    }
+    schedule.unpromoted = planning::explain_unpromoted(situation, &unpromoted_clones(situation.cib, &schedule));
+    schedule
+}
+
+/// Returns the placed resources of promotable clones of which no instance is promoted.
+fn unpromoted_clones(cib: &Cib, schedule: &Schedule) -> Vec<ResourceId> {
+    let none = |places: &[TargetPlace]| !places.is_empty() && places.iter().all(|place| !place.promoted);
+    let placed = schedule.placement.iter().filter(|(_, places)| none(places));
+    placed.map(|(name, _)| name).filter(|name| cib.definitions.promotable_clone(name).is_some()).cloned().collect()
+}
+
+/// Returns the differences and actions that a new cluster file would cause.
+pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> ControlResponse {
+    let config = &file.config;
+    let now = situation.cib;
+    if let Err(refused) = now.check_new_config(config) {
+        return refusal_response(refused);
+    }
+    let mut differences = config::diff(&now.config, config);
+    for (old, new) in now.renamed_by(config) {
+        let text = config::describe_rename(old.as_str(), new.as_str());
+        let is_running =
+            now.definitions.primitives(&old).iter().any(|name| !now.status.nodes.active_nodes(name).is_empty());
+        let difference = differences.iter_mut().find(|difference| is_running && **difference == text);
+        difference.into_iter().for_each(|difference| difference.push_str("; it keeps running"));
+    }
+    let cib = now.with_config(file.text.clone(), Arc::clone(config));
+    for name in unmanaged_at(&cib, situation.wall_ms).iter().filter(|name| cib.is_stopping(name)) {
+        let nodes = cib.status.nodes.active_nodes(name);
+        if !nodes.is_empty() {
+            let nodes = join_names(&nodes);
+            differences.push(format!("{name} is unmanaged: it keeps running on {nodes}, outside the cluster"));
+        }
+    }
+    let after = Situation { cib: &cib, looks_ahead: true, ..*situation };
+    let schedule = match schedule_with_reasons(&after) {
+        Ok(schedule) => schedule,
+        Err(refused) => return refusal_response(refused),
+    };
+    let nowhere = |name: &&ResourceId| schedule.placement.get(*name).is_some_and(Vec::is_empty);
+    let stopped = cib.config.resource_order.iter().filter(nowhere);
+    let stopped = stopped.map(|name| PlannedAction {
+        what: format!("{name} runs nowhere"),
+        why: format_reasons(&schedule, name),
+        interrupts: None,
+        fences: None,
+        after: None,
+    });
+    ControlResponse::Plan {
+        base: now.durable.base(),
+        differences,
+        stopped: stopped.collect(),
+        preview: preview(situation, &after, &schedule),
+        warnings: file.warnings.clone(),
+        needs_host_check: HostNeeds::added_by(config, &now.config) != HostNeeds::default(),
+    }
+}
+
+/// Checks whether a move is possible. Fails with the reason if the resource cannot run on the target, or if there is
+/// nothing to move.
+pub(crate) fn check_move(situation: &Situation<'_>, edit: &OverrideEdit) -> Result<(), RefusedChange> {
+    let Some((resource, node)) = edit.destination() else { return Ok(()) };
+    let cib = situation.cib;
+    if cib.online_incarnation(node).is_none() {
+        let message = format!("{resource} cannot be moved to {node}: {node} is not online");
+        return Err(RefusedChange::new(Refusal::Invalid, message, None));
+    }
+    let promotable = cib.definitions.promotable_clone(resource).is_some();
+    if promotable && !cib.offers_promotion(resource, node) {
+        let message = format!("{resource} cannot be promoted on {node}: its agent has set no promotion score there");
+        let hint = format!("see its promotion scores: paceline node attribute {node}");
+        return Err(RefusedChange::new(Refusal::Invalid, message, Some(&hint)));
+    }
+    if !promotable {
+        check_instances(situation, resource, node)?;
+    }
+    let mut copy = cib.clone();
+    edit.apply_to(&mut copy.durable.overrides);
+    let moved = Situation { cib: &copy, ..*situation };
+    let schedule = schedule_with_reasons(&moved)?;
+    for primitive in cib.definitions.primitives(resource) {
+        let there = |places: &Vec<TargetPlace>| {
+            places.iter().any(|place| place.node == *node && (place.promoted || !promotable))
+        };
+        if schedule.placement.get(&primitive).is_some_and(|places| !there(places)) {
+            let why =
+                exclusion_reason(&moved, &primitive, node).unwrap_or_else(|| format_reasons(&schedule, &primitive));
+            let what = if promotable { "promoted on" } else { "moved to" };
+            let message = format!("{resource} cannot be {what} {node}: {why}");
+            let hint = format!("see: paceline explain {resource} --node {node}");
+            return Err(RefusedChange::new(Refusal::Invalid, message, Some(&hint)));
+        }
+    }
+    Ok(())
+}
+
+/// Returns the first temporary move that is complete: the resource runs on the target and would stay without the move,
+/// also after the standby and maintenance modes of other nodes have ended.
+pub(crate) fn completed_move(situation: &Situation<'_>) -> Option<OverrideEdit> {
+    let overrides = &situation.cib.durable.overrides;
+    let moves = overrides.passing_moves.iter().filter_map(|resource| Some((resource, overrides.moves.get(resource)?)));
+    moves.into_iter().find_map(|(resource, at)| {
+        let edit = OverrideEdit::EndMove { resource: resource.clone(), at: at.clone() };
+        let mut copy = situation.cib.clone();
+        edit.apply_to(&mut copy.durable.overrides);
+        let schedule = run_scheduler(&Situation { cib: &copy, ..*situation }).ok()?;
+        let promotable = situation.cib.definitions.promotable_clone(resource).is_some();
+        let is_there = |schedule: &Schedule| {
+            situation.cib.definitions.primitives(resource).iter().all(|primitive| {
+                let places = schedule.placement.get(primitive).map(Vec::as_slice).unwrap_or_default();
+                places.iter().any(|place| place.node == *at && (place.promoted || !promotable))
+            })
+        };
+        let stays = schedule.graph.is_empty() && is_there(&schedule);
+        let returns = stays && enable_all_nodes(&mut copy) && {
+            let later = run_scheduler(&Situation { cib: &copy, ..*situation }).ok()?;
+            !is_there(&later)
+        };
+        (stays && !returns).then_some(edit)
+    })
+}
+
+/// Ends the standby and maintenance modes of all nodes. Returns `true` if any node had one.
+fn enable_all_nodes(cib: &mut Cib) -> bool {
+    let overrides = &mut cib.durable.overrides.nodes;
+    let modes = cib.config.nodes.iter().map(|(name, node)| match overrides.get(name) {
+        Some(mode) => (name, *mode != NodeMode::Online),
+        None => (name, node.standby || node.maintenance),
+    });
+    let disabled: Vec<NodeId> = modes.filter(|(_, disabled)| *disabled).map(|(name, _)| name.clone()).collect();
+    overrides.extend(disabled.iter().map(|name| (name.clone(), NodeMode::Online)));
+    !disabled.is_empty()
+}
+
+/// Refuses to move a clone to a node that already has an instance, because all instances are alike.
+fn check_instances(situation: &Situation<'_>, resource: &ResourceId, node: &NodeId) -> Result<(), RefusedChange> {
+    let cib = situation.cib;
+    let primitives = cib.definitions.primitives(resource);
+    let clones = cib.definitions.clones();
+    if !primitives.iter().any(|primitive| clones.contains_key(primitive.as_str())) {
+        return Ok(());
+    }
+    let schedule = schedule_with_reasons(situation)?;
+    for primitive in primitives {
+        let places = schedule.placement.get(&primitive).map(Vec::as_slice).unwrap_or_default();
+        if places.iter().any(|place| place.node == *node) {
+            let on = join_names(places.iter().map(|place| &place.node));
+            let message = format!("there is nothing to move: {resource} is a clone and runs on {on}");
+            let hint = "to keep it off a node, use `avoid` in the cluster file";
+            return Err(RefusedChange::new(Refusal::Invalid, message, Some(hint)));
+        }
+    }
+    Ok(())
+}
+
+/// Converts a refusal into a response.
+pub(crate) fn refusal_response(refused: RefusedChange) -> ControlResponse {
+    ControlResponse::Refused { kind: refused.kind, message: refused.message, hint: refused.hint }
+}
+
+/// Returns the refusal for requests while no view is synchronised.
+pub(crate) fn unsynced_refusal(awaited: &[NodeId]) -> RefusedChange {
+    let message = if awaited.is_empty() {
+        "this node has not joined its cluster yet".to_owned()
+    } else {
+        format!("the members of a new view are being synchronised (waiting for {})", join_names(awaited))
+    };
+    RefusedChange::new(Refusal::Unavailable, message, Some("try again in a moment"))
+}
+
+/// Returns the actions that do something, each after those that it waits for.
+pub(crate) fn ordered_actions(schedule: &Schedule) -> Vec<PlannedAction> {
+    let actions = &schedule.graph.actions;
+    let steps = list_steps(&action_dependencies(actions));
+    let planned = steps.into_iter().map(|step| (&actions[step.action], step.after));
+    let planned = planned.map(|(action, after)| PlannedAction {
+        what: event_text::describe_action(&action.kind),
+        why: action.cause.to_string(),
+        after,
+        interrupts: interrupted_resource(&action.kind),
+        fences: if let ActionKind::Fence { node, .. } = &action.kind { Some(node.clone()) } else { None },
+    });
+    planned.collect()
+}
+
+/// Returns the resource that an action stops or demotes, if any.
+fn interrupted_resource(kind: &ActionKind) -> Option<ResourceId> {
+    match kind {
+        ActionKind::Perform { operation, .. }
+            if matches!(operation.name, OperationName::Stop | OperationName::Demote) =>
+        {
+            Some(operation.resource.clone())
+        }
+        _ => None,
+    }
+}
+
+/// Runs the scheduler. Fails if all actions that it planned are unsafe.
+pub(crate) fn run_scheduler(situation: &Situation<'_>) -> Result<Schedule, RefusedChange> {
+    schedule(situation).map_err(|bug| {
+        RefusedChange::new(Refusal::Unavailable, bug.to_string(), Some("please report it, with the cluster file"))
+    })
+}
+
+/// Returns the effects of a schedule on services. `now` is the state before it, `after` the input it was made from.
+pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Schedule) -> Preview {
+    let mut actions = ordered_actions(schedule);
+    if actions.iter().any(|action| action.interrupts.is_some()) {
+        // What the cluster does anyway is no effect of the command.
+        let anyway = run_scheduler(now).map(|schedule| ordered_actions(&schedule)).unwrap_or_default();
+        let anyway: BTreeSet<String> = anyway.into_iter().map(|action| action.what).collect();
+        actions.iter_mut().filter(|it| anyway.contains(&it.what)).for_each(|it| it.interrupts = None);
+    }
+    let (interruptions, roll_out_ms) = (interruptions(now.cib, schedule), roll_out_ms(now.cib, schedule));
+    Preview { actions, outages: outages(now.cib, after, schedule), interruptions, roll_out_ms }
+}
+
+/// Returns the resources that run now and would run nowhere after this plan, with reasons. Resources that are disabled
+/// or removed from the cluster file do not count.
+fn outages(now: &Cib, after: &Situation<'_>, schedule: &Schedule) -> Vec<Outage> {
+    let mut balance: BTreeMap<&str, i32> = BTreeMap::new();
+    for action in &schedule.graph.actions {
+        let ActionKind::Perform { operation, .. } = &action.kind else { continue };
+        let change = match operation.name {
+            OperationName::Stop => -1,
+            OperationName::Start | OperationName::MigrateFrom => 1,
+            _ => continue,
+        };
+        *balance.entry(operation.resource.base_name()).or_default() += change;
+    }
+    let runs_on = |name: &ResourceId| {
+        let histories = now.status.nodes.iter().filter(|(node, _)| now.online_incarnation(node).is_some());
+        let histories = histories.flat_map(|(_, status)| &status.resources);
+        let here =
+            histories.filter(|(id, history)| id.base_name() == name.as_str() && history.activity() == Activity::Active);
+        i32::try_from(here.count()).unwrap_or(i32::MAX)
+    };
+    let settings = planning::settings_at(after.cib, after.wall_ms);
+    let facts = &scheduler::facts::read(&settings);
+    let ends = |name: &&ResourceId| {
+        let change = balance.get(name.as_str()).copied().unwrap_or(0);
+        change < 0 && runs_on(name) + change <= 0 && !is_disabled(facts, name)
+    };
+    let names: Vec<ResourceId> = after.cib.config.resource_order.iter().filter(ends).cloned().collect();
+    let mut reasons = planning::explain(after, &names);
+    let outage = |resource: ResourceId| Outage { because: reasons.remove(&resource).unwrap_or_default(), resource };
+    names.into_iter().map(outage).collect()
+}

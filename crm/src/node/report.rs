@@ -1,0 +1,7 @@
+//! Events, alerts and risks.
+
+pub(super) mod alerts;
+pub(super) mod announcer;
+pub(super) mod risks;
+pub(super) mod running_services;
+pub(super) mod status_line;

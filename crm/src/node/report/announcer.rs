@@ -1,0 +1,196 @@
+//! Events about the state of the cluster: views, quorum, the DC and changes of the CIB. Each is announced once.
+
+use super::running_services::RunningServices;
+use crate::node::fence::daemon_grace::ExpectedReturns;
+use crate::node::{Member, event_text};
+use crate::planning::unmanaged_at;
+use crate::shell::Moment;
+use api::event::EventKind;
+use api::{format_count, join_names};
+use cib::{BlockedResource, ChangeNews, ChangeOrigin, JobChange, MemberChange, describe_blocked};
+use config::{NodeId, ResourceId};
+use membership::View;
+use std::collections::BTreeSet;
+
+/// State last announced in events.
+#[derive(Debug, Default)]
+pub(crate) struct Announcer {
+    /// Services that run on any node.
+    pub(crate) serving: RunningServices,
+    quorate: Option<bool>,
+    dc: Option<NodeId>,
+    doubled: Vec<ResourceId>,
+    blocked: Vec<(ResourceId, NodeId)>,
+    /// Set when the resources that run on more than one node may have changed, so that these must be determined again.
+    suspect: bool,
+}
+
+impl Announcer {
+    pub(crate) fn announce_synced(
+        &mut self,
+        member: &mut Member,
+        now: Moment,
+        returns: &ExpectedReturns,
+        turns: &[MemberChange],
+    ) {
+        self.suspect = true;
+        announce_member_changes(member, now, returns, turns);
+        let Some(synced) = member.controller.synced() else { return };
+        let dc = synced.dc.clone();
+        let text =
+            format!("{} with configuration {}", format_count(synced.view.members.len(), "member"), member.revision());
+        let services = self.serving.compare_services(member.cib(), now, returns);
+        member.record_service_event(now, EventKind::Synced, None, text, services);
+        self.announce_quorum(member, now);
+        if self.dc.as_ref() != Some(&dc) {
+            self.dc = Some(dc.clone());
+            member.record_event(now, EventKind::Dc, Some(dc.to_string()), format!("{dc} is DC"));
+        }
+    }
+
+    /// Reports that quorum was gained or lost. Returns `true` if it was.
+    pub(crate) fn announce_quorum(&mut self, member: &mut Member, now: Moment) -> bool {
+        let Some(quorum) = member.quorum().cloned() else { return false };
+        let turned = self.quorate != Some(quorum.quorate);
+        if turned {
+            self.quorate = Some(quorum.quorate);
+            member.record_event(now, EventKind::Quorum, None, event_text::describe_quorum(&quorum));
+        }
+        turned
+    }
+
+    pub(crate) fn announce_news(
+        &mut self,
+        member: &mut Member,
+        now: Moment,
+        returns: &ExpectedReturns,
+        origin: &ChangeOrigin,
+        news: &ChangeNews,
+    ) {
+        if let ChangeNews::Remote { turns, .. } = news
+            && !turns.is_empty()
+        {
+            return announce_member_changes(member, now, returns, turns);
+        }
+        if matches!(
+            news,
+            ChangeNews::Described { automatic_on: None, .. }
+                | ChangeNews::Advised(_)
+                | ChangeNews::Job(_, JobChange::Schedule(_))
+        ) {
+            return;
+        }
+        let (kind, subject, text) = event_text::news_event(news, &origin.node, member.cib());
+        let services = match news {
+            ChangeNews::Recorded { report, .. } => {
+                self.serving.compare_service(member.cib(), returns, report).into_iter().collect()
+            }
+            // If only the daemon of the node had ended, its services counted as running until its fencing was
+            // requested.
+            ChangeNews::FencingRequested(_) => self.serving.compare_services(member.cib(), now, returns),
+            _ => Vec::new(),
+        };
+        member.record_service_event(now, kind, subject, text, services);
+    }
+
+    /// Schedules a check for resources that run on more than one node, if a change may affect them.
+    pub(crate) fn schedule_doubled_check(&mut self, member: &Member, news: &ChangeNews) {
+        let suspect = match news {
+            ChangeNews::Recorded { report, .. } => {
+                self.doubled.contains(&report.resource) || crate::summary::is_duplicated(member.cib(), &report.resource)
+            }
+            _ => !self.doubled.is_empty() || matches!(news, ChangeNews::Configured(_)),
+        };
+        self.suspect |= suspect;
+    }
+
+    /// Returns `true` if it was reported that this resource runs on more than one node.
+    pub(crate) fn has_announced_doubled(&self, resource: &str) -> bool {
+        self.doubled.iter().any(|name| name.as_str() == resource)
+    }
+
+    /// Reports each resource that runs on more than one node, once.
+    pub(crate) fn announce_doubled(&mut self, member: &mut Member, now: Moment) {
+        // In a large cluster, a check of all resources after each result would take most of the time.
+        if !std::mem::take(&mut self.suspect) {
+            return;
+        }
+        let doubled = crate::summary::duplicated_resources(member.cib());
+        let fresh: Vec<ResourceId> = doubled.keys().filter(|name| !self.doubled.contains(*name)).cloned().collect();
+        for name in fresh {
+            let text = format!("{name} runs on {}, but may only run once", join_names(&doubled[&name]));
+            member.record_event(now, EventKind::Alert, Some(name.to_string()), text);
+        }
+        self.doubled = doubled.into_keys().collect();
+    }
+
+    /// Reports, once, that a resource is blocked because `fencing-limit` or quorum prevents fencing of its node.
+    pub(crate) fn announce_blocked(&mut self, member: &mut Member, now: Moment) {
+        let blocked = member.cib().fencing().blocked_by_limit();
+        let key_of = |it: &BlockedResource<'_>| (it.resource.clone(), it.node.clone());
+        let fresh = blocked.iter().filter(|it| !self.blocked.contains(&key_of(it)));
+        let texts: Vec<(String, String)> = fresh.map(|it| (it.resource.to_string(), describe_blocked(it))).collect();
+        self.blocked = blocked.iter().map(key_of).collect();
+        for (resource, text) in texts {
+            member.record_event(now, EventKind::Alert, Some(resource), text);
+        }
+    }
+}
+
+pub(crate) fn announce_view(member: &mut Member, now: Moment, view: &View) {
+    let before: BTreeSet<NodeId> = member.view().map(|view| view.members.keys().cloned().collect()).unwrap_or_default();
+    let gone: Vec<&NodeId> = before.iter().filter(|node| !view.contains(node)).collect();
+    let new: Vec<&NodeId> = view.members.keys().filter(|node| !before.contains(*node)).collect();
+    let mut text = format!("view {}: {}", view.ring, join_names(view.members.keys()));
+    if !gone.is_empty() {
+        text.push_str(&format!("; without {}", join_names(gone)));
+    }
+    if !new.is_empty() && !before.is_empty() {
+        text.push_str(&format!("; new {}", join_names(new)));
+    }
+    member.record_event(now, EventKind::View, None, text);
+}
+
+/// Reports nodes that joined, left or were lost.
+fn announce_member_changes(member: &mut Member, now: Moment, returns: &ExpectedReturns, turns: &[MemberChange]) {
+    let unmanaged = unmanaged_at(member.cib(), now.wall_ms);
+    for turn in turns {
+        let (kind, node, text) = match turn {
+            MemberChange::Joined(node) => (EventKind::View, node, format!("{node} is online")),
+            MemberChange::Lost(node) => {
+                let (kind, text) = returns.describe_loss(node);
+                (kind, node, text)
+            }
+            MemberChange::Left(node) => {
+                match member.cib().cluster().resources_left_running(node, &unmanaged).as_slice() {
+                    [] => (EventKind::View, node, format!("{node} left the cluster")),
+                    behind => {
+                        let text = format!(
+                            "{node} left the cluster, but these services still run there: {}. They are not started on \
+                         other nodes until {node} is back; if {node} is off: paceline fencing confirm {node}",
+                            behind.join(", ")
+                        );
+                        (EventKind::Alert, node, text)
+                    }
+                }
+            }
+            MemberChange::Away(node) => {
+                (EventKind::View, node, format!("{node} is offline; it only votes, so it is not fenced"))
+            }
+            MemberChange::Ended(node) => {
+                (EventKind::View, node, format!("{node} is offline: its resource was stopped"))
+            }
+            MemberChange::NoLongerFenced(node) => {
+                (EventKind::Fenced, node, format!("{node} is online again; its fencing request was closed"))
+            }
+            MemberChange::Doubted(node) => {
+                let text = format!(
+                    "{node} must be fenced or confirmed as off again: quorum was forced without it, and it may have \
+                     fenced the node that has returned"
+                );
+                (EventKind::Alert, node, text)
+            }
+        };
+        member.record_event(now, kind, Some(node.to_string()), text);
+    }
+}

@@ -1,0 +1,100 @@
+//! Converts a situation with Pacemaker's bundles, guests and connections to the situation after a migration.
+
+use crate::bundle::{self, Bundle};
+use crate::remote::{self, is_connection};
+use crate::situation::PacemakerForms;
+use config::RemoteNodeSettings;
+use scheduler::facts::{self, Facts};
+use scheduler::situation::{AttributeSet, NodeStatus, Presence, ResourceHistory, Situation, Value};
+use std::sync::Arc;
+
+/// Converts the configuration and the status. Returns `false` if the situation has none of these forms.
+pub(crate) fn convert_situation(
+    situation: &mut Situation,
+    PacemakerForms { bundles, mut remote }: PacemakerForms,
+) -> bool {
+    let histories = situation.status.iter().flat_map(|node| &node.resources);
+    remote.extend(histories.filter(|history| is_connection(&history.agent)).map(|history| history.id.clone()));
+    // Only `convert_cib` lists the differences.
+    let (configuration, left_out) = (situation.configuration_mut(), &mut Vec::new());
+    let mut entries = configuration.nodes.extract_if(.., |node| remote.contains(&node.name)).collect();
+    let mut nodes = remote::convert_connections(configuration, left_out);
+    nodes.extend(remote::convert_guests(configuration, left_out));
+    remote::add_nodes(configuration, &nodes, &mut entries);
+    bundle::convert_bundles(configuration, &bundles, left_out);
+    remote::convert_contents(configuration, left_out);
+    for node in &mut configuration.nodes {
+        let Some(settings) = nodes.get(&node.name) else { continue };
+        let values = vec![Value::new("#kind", if settings.guest_of.is_some() { "container" } else { "remote" })];
+        node.attributes.insert(0, AttributeSet { values, ..AttributeSet::default() });
+    }
+    // Connections and containers now count as removed resources, so the facts show where they run.
+    if !nodes.is_empty() {
+        let facts = facts::read(situation);
+        let converted: Vec<_> = nodes.iter().map(|(name, settings)| node_status(&facts, name, settings)).collect();
+        situation.status.retain(|node| !nodes.contains_key(&node.name));
+        situation.status.extend(converted);
+    }
+    if !bundles.is_empty() {
+        let before = situation.clone();
+        let facts = facts::read(&before);
+        bundles.iter().for_each(|bundle| convert_replicas(situation, &facts, bundle));
+    }
+    // The status of a remote node that is no longer configured stays, so that the scheduler warns about it.
+    let is_replica = |name: &str| name.rsplit_once('-').is_some_and(|(id, _)| bundles.iter().any(|it| it.id == id));
+    situation.status.retain(|node| !(remote.contains(&node.name) && is_replica(&node.name)));
+    for node in &mut situation.status {
+        node.resources.retain(|history| !is_connection(&history.agent));
+    }
+    !(nodes.is_empty() && bundles.is_empty())
+}
+
+/// Returns the status of a remote node or guest. It is online while its connection works, on whichever member.
+fn node_status(facts: &Facts<'_>, name: &str, settings: &RemoteNodeSettings) -> NodeStatus {
+    let find = |name: &str| facts.resource_named(name).map(|at| &facts[at]);
+    let (connection, host) = (find(name), settings.guest_of.as_deref().and_then(find));
+    let mut status = facts.situation.status.iter().find(|node| node.name == name).cloned().unwrap_or_default();
+    let is_off = host.is_some_and(|host| host.on.is_empty());
+    if is_off {
+        status.resources.clear();
+    }
+    let has_failed = connection.is_some_and(|it| it.failed)
+        || host.is_some_and(|it| it.failed || it.on.iter().any(|&node| facts[node].unclean));
+    let is_online = !is_off && !has_failed && connection.is_some_and(|it| !it.on.is_empty());
+    let absence = if has_failed && !is_off { Presence::Lost } else { Presence::Offline };
+    let presence = if is_online { Presence::Online } else { absence };
+    NodeStatus { id: name.to_owned(), name: name.to_owned(), presence, ..status }
+}
+
+/// Replaces the histories of a bundle's parts by those of replicas, and lets constraints name their clone.
+fn convert_replicas(situation: &mut Situation, facts: &Facts<'_>, bundle: &Bundle) {
+    let Bundle { id, inner, engine, .. } = bundle;
+    let (container, address) = (format!("{id}-{engine}-"), format!("{id}-ip-"));
+    let Some(&[clone, replica]) = facts.situation.configuration.chain(id).as_deref() else { return };
+    config::replace_parts(&mut situation.configuration_mut().constraints, std::slice::from_ref(clone));
+    let agent = Arc::new(replica.agent().cloned().unwrap_or_default());
+    for node in &mut situation.status {
+        node.resources.retain(|history| !history.id.starts_with(&address));
+        for history in &mut node.resources {
+            let Some(number) = history.id.strip_prefix(&container) else { continue };
+            let (name, guest) = (format!("{id}:{number}"), format!("{id}-{number}"));
+            let failures = node.failures.iter_mut().filter(|it| it.resource == history.id);
+            failures.for_each(|it| it.resource.clone_from(&name));
+            // In a container that runs well, the primitive determines the state of the replica.
+            let state = facts.resource_named(&history.id).map(|at| &facts[at]);
+            let runs = state.is_some_and(|it| !it.failed && it.on.iter().any(|&on| facts[on].name == node.name));
+            let guest = facts.situation.status.iter().find(|it| runs && it.name == guest);
+            let mut inside = guest.into_iter().flat_map(|guest| &guest.resources);
+            let inside = inside.find(|it| it.id.split(':').next() == Some(inner.as_str()));
+            let mut operations = inside.unwrap_or(history).operations.clone();
+            operations.retain(|it| inside.is_some() || it.interval_ms == 0 || it.is_last_failure);
+            operations.iter_mut().for_each(|it| it.digest = None);
+            let sets = guest.into_iter().flat_map(|guest| &guest.attributes).chain(&node.attributes);
+            let score =
+                sets.flat_map(|set| &set.values).find(|it| it.name.strip_prefix("master-") == Some(inner.as_str()));
+            let values = score.map(|it| Value { name: format!("master-{name}"), ..it.clone() }).filter(|_| runs);
+            node.attributes.extend(values.map(|value| AttributeSet { values: vec![value], ..AttributeSet::default() }));
+            *history = Arc::new(ResourceHistory { id: name, agent: agent.clone(), operations, ..Default::default() });
+        }
+    }
+}

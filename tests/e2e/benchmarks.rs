@@ -1,0 +1,5 @@
+//! Measurements for `cargo xtask bench`.
+
+pub mod remote_speed;
+pub mod speed;
+pub mod status;

@@ -1,0 +1,97 @@
+//! Runs the commands in `docs/pacemaker.md` that replace Pacemaker, and those that return to it. In the meantime, a
+//! client uses the cluster's database.
+
+use crate::harness::client::{Client, ClientRequest};
+use crate::harness::hosts::{Hosts, SERVICE};
+use crate::harness::pacemaker::{self, PacemakerCluster};
+use crate::harness::page::{self, PageHosts, Part, read_parts};
+use crate::services::database::{self, Database};
+use std::time::Duration;
+
+/// Files that the test requires.
+pub const FILES: &[&str] = &[
+    "/usr/bin/systemd-nspawn",
+    "/usr/sbin/corosync",
+    "/usr/sbin/pacemakerd",
+    "/usr/lib/postgresql/15/bin/postgres",
+    "/usr/lib/ocf/resource.d/heartbeat/pgsql",
+    "/usr/lib/ocf/resource.d/heartbeat/IPaddr2",
+];
+
+const GUIDE: &str = include_str!("../../../docs/pacemaker.md");
+
+/// Commands that convert the configuration, with the names in the guide.
+const CONVERT: &str = "```console
+alpha# cibadmin --query >cib.xml
+alpha# paceline config import cib.xml --name shop --out shop.toml
+```";
+
+/// Waits until Pacemaker is idle.
+const WAIT: [&str; 3] = ["crm_resource", "--wait", "--timeout=60"];
+
+/// Timeout for a reply of the database. Nothing interrupts it, but this host is busy.
+const REPLY_TIMEOUT: Duration = Duration::from_secs(2);
+
+fn resources(data: &str) -> String {
+    let parameters = |of: &str, all: &[(&str, &str)]| -> String {
+        let pairs =
+            all.iter().map(|(name, value)| format!(r#"<nvpair id="{of}-{name}" name="{name}" value="{value}"/>"#));
+        format!(r#"<instance_attributes id="{of}-params">{}</instance_attributes>"#, pairs.collect::<String>())
+    };
+    let monitor = |of: &str| {
+        format!(r#"<operations><op id="{of}-monitor" name="monitor" interval="5s" timeout="60s"/></operations>"#)
+    };
+    let control = format!("{}/pg_ctl", database::POSTGRES);
+    format!(
+        r#"<resources><group id="shop">
+        <primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2">{}{}</primitive>
+        <primitive id="db" class="ocf" provider="heartbeat" type="pgsql">{}{}</primitive>
+        </group></resources>"#,
+        parameters("address", &[("ip", SERVICE), ("cidr_netmask", "24"), ("nic", "eth0")]),
+        monitor("address"),
+        parameters("db", &[("pgctl", &control), ("pgdata", data), ("socketdir", "/run/postgresql")]),
+        monitor("db"),
+    )
+}
+
+/// Replaces Pacemaker and returns to it. The database keeps its process, and replies to every request.
+pub fn there_and_back() -> Result<(), String> {
+    let mut page = PageHosts::start_with("takeover", |machine, directory| {
+        page::write_files(machine, directory)?;
+        pacemaker::install_config(machine)
+    })?;
+    let database = Database::new(page.hosts.directory.join("database"))?;
+    let peer = PacemakerCluster::start(&page.hosts)??;
+    peer.replace_resources(&resources(&database.data()))?;
+    peer.wait_until_idle()?;
+
+    let client = Client::start_with_timeout(&page.hosts.network_of("client"), ClientRequest::Session, REPLY_TIMEOUT)?;
+    client.next_reply(REPLY_TIMEOUT)?;
+    let failed = client.failures();
+    let state = |hosts: &Hosts| -> Result<(&str, String), String> {
+        let holder = hosts.address_holders().first().copied().ok_or("no host has the address")?;
+        Ok((holder, hosts.run(holder, &["pgrep", "--oldest", "--exact", "postgres"])?))
+    };
+    let before = state(&page.hosts)?;
+    for part in read_parts(&format!("{CONVERT}\n{}", GUIDE)) {
+        if let Part::Command { step, .. } = &part
+            && step.command.starts_with("crm_attribute")
+        {
+            pacemaker::wait_until_online(&page.hosts)?;
+            page.hosts.run("alpha", &WAIT)?;
+        }
+        page.run_part(&part)?;
+        let (after, failures) = (state(&page.hosts)?, client.failures() - failed);
+        if after != before || failures > 0 {
+            return Err(format!("{failures} requests failed; the database moved from {before:?} to {after:?}"));
+        }
+    }
+    page.hosts.run("alpha", &WAIT)?;
+    let status = page.hosts.run("alpha", &["crm_mon", "-1"])?;
+    let pause = client.longest_pause(REPLY_TIMEOUT)?;
+    println!("the longest pause between two replies was {} ms", pause.as_millis());
+    if state(&page.hosts)? != before || client.failures() > failed || status.contains("unmanaged") {
+        return Err(format!("Pacemaker does not manage the same services as before:\n{status}"));
+    }
+    Ok(())
+}

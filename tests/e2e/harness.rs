@@ -1,0 +1,16 @@
+//! Test harness: sandboxes, hosts, boards and clients.
+
+pub mod boards;
+pub mod client;
+pub mod echo;
+pub mod fence;
+pub mod hosts;
+pub mod init;
+pub mod observer;
+pub mod pacemaker;
+pub mod page;
+pub mod programs;
+pub mod runner;
+pub mod sandbox;
+pub mod systemd_host;
+pub mod watch;

@@ -1,0 +1,28 @@
+//! Paths of the programs under test, and functions that run commands.
+
+use std::path::PathBuf;
+pub use test_network::{output, run};
+
+/// Returns the directory with `paceline`, `pacelined` and `paceline-arbiter`: `PACELINE_PROGRAMS`, if it is set.
+pub fn directory() -> PathBuf {
+    std::env::var_os("PACELINE_PROGRAMS").map_or_else(build_directory, PathBuf::from)
+}
+
+/// Returns the path of `xtask`, which makes packages of the programs.
+pub fn xtask() -> PathBuf {
+    build_directory().join("xtask")
+}
+
+/// Returns the directory of the programs that were built with this test program.
+fn build_directory() -> PathBuf {
+    let me = std::env::current_exe().unwrap_or_default();
+    me.ancestors().nth(2).map(PathBuf::from).unwrap_or_default()
+}
+
+/// Returns the reason why the programs cannot be used, if there is one.
+pub fn missing() -> Option<String> {
+    ["paceline", "pacelined", "paceline-arbiter"]
+        .iter()
+        .find(|name| !directory().join(name).exists())
+        .map(|name| format!("{name} is not built (cargo xtask test builds it)"))
+}

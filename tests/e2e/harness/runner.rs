@@ -1,0 +1,124 @@
+//! Runs the tests: first the untimed ones in parallel, then the timed and the long ones alone.
+//!
+//! Each test has its own process. It can therefore name its directories, namespaces and control groups after the
+//! process ID, and its output is not mixed with that of other tests.
+
+use super::programs;
+use libtest_mimic::{Arguments, Failed, Trial};
+use std::io::{Read, Seek};
+use std::os::unix::process::CommandExt;
+use std::process::{Command, ExitCode, Stdio};
+
+/// First argument with which this program runs one test in its own process.
+pub const RUN_ONE: &str = "run-one";
+
+/// Kind of the tests that run while no other test does. The filter `[alone]` selects them.
+const ALONE: &str = "alone";
+
+/// Maximum number of tests at the same time. Each one has several daemons, which use limited resources of the kernel.
+const MAX_PARALLEL: usize = 8;
+
+/// Name, requirements and code of a test.
+pub type Test = (&'static str, Needs, fn() -> Result<(), String>);
+
+/// Requirements of a test in addition to the built programs.
+#[derive(Clone, Copy)]
+pub enum Needs {
+    /// No requirements: runs anywhere as any user.
+    Nothing,
+    /// Files from installed packages.
+    Files(&'static [&'static str]),
+    /// Root, namespaces and these files.
+    Root(&'static [&'static str]),
+    /// Like `Root`, but the test takes more than 15 seconds. It only runs with all tests, and alone.
+    Long(&'static [&'static str]),
+    /// The programs of a later release.
+    LaterRelease,
+}
+
+impl Needs {
+    /// Returns the reason why the requirements are not met here.
+    fn missing(&self) -> Option<String> {
+        match self {
+            Needs::Nothing => None,
+            Needs::Files(files) => absent(files),
+            Needs::LaterRelease => std::env::var_os(crate::nodes::releases::LATER)
+                .is_none()
+                .then(|| "needs a second build (cargo xtask upgrade)".into()),
+            Needs::Long(_) if std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "usual") => {
+                Some("takes long (cargo xtask test --all)".into())
+            }
+            Needs::Root(_) | Needs::Long(_) if !nix::unistd::geteuid().is_root() => {
+                Some("needs root (network namespaces)".into())
+            }
+            Needs::Root(files) | Needs::Long(files) => absent(files),
+        }
+    }
+}
+
+/// Returns a message that lists the missing files, if there are any.
+fn absent(files: &[&str]) -> Option<String> {
+    let absent: Vec<_> = files.iter().copied().filter(|file| !std::path::Path::new(file).exists()).collect();
+    (!absent.is_empty()).then(|| format!("not installed: {}", absent.join(", ")))
+}
+
+/// Runs the tests that the command line selects.
+pub fn run_all(untimed: &[Test], timed: &[Test]) -> ExitCode {
+    let arguments = Arguments::from_args();
+    let (long, short): (Vec<&Test>, _) = untimed.iter().partition(|(_, needs, _)| matches!(needs, Needs::Long(_)));
+    // The tests mostly wait for timeouts of the cluster.
+    let cores = std::thread::available_parallelism().map_or(1, usize::from);
+    let threads = arguments.test_threads.unwrap_or((cores * 3 / 2).min(MAX_PARALLEL));
+    let parallel = run_kind(&arguments, short, "", threads);
+    let alone = run_kind(&arguments, timed.iter().chain(long).collect(), ALONE, 1);
+    if parallel && alone { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
+
+/// Runs tests of one kind, `threads` at a time. Returns `true` if none failed.
+fn run_kind(arguments: &Arguments, tests: Vec<&Test>, kind: &str, threads: usize) -> bool {
+    let mut trials = Vec::new();
+    for &(name, needs, _) in tests {
+        let missing = needs.missing().or_else(programs::missing);
+        let trial = Trial::test(name, move || spawn(name)).with_kind(kind).with_ignored_flag(missing.is_some());
+        if !arguments.is_filtered_out(&trial) {
+            missing.inspect(|reason| println!("skipped: {name}: {reason}"));
+            trials.push(trial);
+        }
+    }
+    let arguments = Arguments { test_threads: Some(threads), ..arguments.clone() };
+    trials.is_empty() || !libtest_mimic::run(&arguments, trials).has_failed()
+}
+
+/// Runs a test in a new process. Prints its output, or returns it as the error.
+fn spawn(name: &str) -> Result<(), Failed> {
+    // A pipe would stay open as long as any process that the test has left behind.
+    let mut log = tempfile::tempfile()?;
+    let mut command = Command::new(std::env::current_exe()?);
+    command.args([RUN_ONE, name]).stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log.try_clone()?);
+    // Ctrl-C must not reach a running test: it removes its hosts and namespaces only at its end.
+    let status = command.process_group(0).status()?;
+    let mut output = Vec::new();
+    log.rewind()?;
+    log.read_to_end(&mut output)?;
+    let output = String::from_utf8_lossy(&output);
+    if !status.success() {
+        return Err(format!("{output}{status}").into());
+    }
+    print!("{output}");
+    Ok(())
+}
+
+/// Runs the test with this name in this process.
+pub fn run_one(tests: &[Test], name: &str) -> ExitCode {
+    let result = match tests.iter().filter(|(known, _, _)| *known == name).collect::<Vec<_>>()[..] {
+        [(_, _, test)] => test(),
+        ref found => Err(format!("{} tests have the name {name:?} instead of one", found.len())),
+    };
+    match result {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            println!("{error}");
+            ExitCode::FAILURE
+        }
+    }
+}

@@ -1,0 +1,18 @@
+//! Tests of what users and other programs see: commands, screens, alerts and access.
+
+pub mod access;
+pub mod alerts;
+pub mod api;
+pub mod command;
+pub mod command_errors;
+pub mod console;
+pub mod edit;
+pub mod explain;
+pub mod incident;
+pub mod input;
+pub mod monitoring;
+pub mod operator;
+pub mod risks;
+pub mod secrets;
+pub mod security;
+pub mod terminal;

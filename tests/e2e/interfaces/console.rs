@@ -1,0 +1,134 @@
+//! `paceline console` in a real browser: see `console.js`. Needs the network, for the package that controls the
+//! browser.
+
+use super::api;
+use crate::harness::programs;
+use crate::harness::sandbox::{self, Sandbox, service};
+use std::fs;
+use std::io::{BufRead, BufReader, Read};
+use std::net::TcpListener;
+use std::os::unix::fs::PermissionsExt;
+use std::os::unix::process::CommandExt;
+use std::process::{Child, Command, Stdio};
+
+pub const FILES: &[&str] = &["/usr/bin/chromium", "/usr/bin/node", "/usr/bin/npm"];
+
+pub const COCKPIT: &[&str] =
+    &["/usr/bin/chromium", "/usr/bin/node", "/usr/bin/npm", COCKPIT_SERVER, "/usr/bin/cockpit-bridge"];
+
+const COCKPIT_SERVER: &str = "/usr/lib/cockpit/cockpit-ws";
+
+const SCRIPT: &str = include_str!("console.js");
+
+/// User and group `nobody`.
+const NOBODY: u32 = 65534;
+
+/// Resource whose agent reports a hostile text.
+const HOSTILE: &str = "
+[resources.hostile]
+start = 'echo \"<img src=x onerror=alert(1)>\" >&2; exit 1'
+stop = 'true'
+check = 'exit 7'
+";
+
+/// Running program, which ends when it is dropped.
+struct Program(Child);
+
+impl Drop for Program {
+    fn drop(&mut self) {
+        // It may have ended already.
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+/// Returns a command for a user, in which `paceline` uses the node alpha and the files of the test.
+fn command_as(cluster: &Sandbox, user: u32, program: &str) -> Command {
+    let mut command = Command::new(program);
+    let path = format!("{}:{}:/usr/bin:/bin", cluster.base.display(), programs::directory().display());
+    command.env("PATH", path).env("PACELINE_SOCKET", cluster.node_file("alpha", "control.sock"));
+    command.env("XDG_CONFIG_HOME", cluster.base.join("config")).uid(user).gid(user).current_dir(&cluster.base);
+    command
+}
+
+/// Lets other users reach the node alpha, and installs the package that controls the browser.
+fn prepare(cluster: &Sandbox) -> Result<(), String> {
+    for place in [cluster.node_file("alpha", ".."), cluster.node_file("alpha", "")] {
+        fs::set_permissions(&place, fs::Permissions::from_mode(0o755)).map_err(|error| error.to_string())?;
+    }
+    cluster.shell("alpha", "npm install --silent playwright-core@1.64.1")?.expect_output(0, &[])
+}
+
+/// Starts a console for the cluster of this host, or for the named ones. Returns it with its link.
+fn start(cluster: &Sandbox, user: u32, clusters: &[&str]) -> Result<(Program, String), String> {
+    let mut command = command_as(cluster, user, "paceline");
+    command.args(["console", "--port", "0"]).args(clusters).stdout(Stdio::piped()).stderr(Stdio::null());
+    let mut console = Program(command.spawn().map_err(|error| error.to_string())?);
+    let mut link = String::new();
+    let output = console.0.stdout.take().ok_or("no output")?;
+    BufReader::new(output).read_line(&mut link).map_err(|error| error.to_string())?;
+    Ok((console, link.trim().to_owned()))
+}
+
+/// Test: a failover, a restart, a refused restart, the editor, attacks, and the end of the console.
+pub fn in_browser() -> Result<(), String> {
+    // The outage must last long enough for a browser on a busy host.
+    let db = service("db", "prefer = { beta = 100 }").replacen("set -e\n", "set -e\nsleep 1\n", 1);
+    let services = db + &service("site", "prefer = { alpha = 100 }") + HOSTILE;
+    sandbox::with(&(services + "\n[access]\nviewers = [\"nobody\"]\n"), |cluster| {
+        prepare(cluster)?;
+        cluster.write("console.js", SCRIPT)?;
+        let run = format!("#!/bin/sh\nPACELINE_SANDBOX={} exec paceline \"$@\"\n", cluster.dir.display());
+        let paceline = cluster.write("run", &run)?;
+        fs::set_permissions(&paceline, fs::Permissions::from_mode(0o755)).map_err(|error| error.to_string())?;
+        cluster.write("ssh", api::SSH)?;
+        cluster.write("clusters.toml", "[clusters]\nshop = [\"alpha\"]\nbank = [\"off\"]\n")?;
+        cluster.shell("alpha", "chmod +x ssh && mkdir -p config/paceline && mv clusters.toml config/paceline")?;
+        let (console, link) = start(cluster, 0, &[])?;
+        let (_viewer, viewer) = start(cluster, NOBODY, &[])?;
+        let (_several, several) = start(cluster, 0, &["shop", "bank"])?;
+        let mut command = Command::new("/usr/bin/node");
+        command
+            .arg("console.js")
+            .args([&link, &viewer, &several])
+            .arg(&paceline)
+            .args(std::env::var("PACELINE_SCREENSHOT"));
+        let path = format!("{}:/usr/bin:/bin", programs::directory().display());
+        let mut script = Program(spawn(command.current_dir(&cluster.base).env("PATH", path))?);
+        let mut output = BufReader::new(script.0.stdout.take().ok_or("no output")?);
+        let mut text = String::new();
+        while !text.ends_with("ready\n") && output.read_line(&mut text).map_err(|error| error.to_string())? > 0 {}
+        drop(console);
+        output.read_to_string(&mut text).map_err(|error| error.to_string())?;
+        println!("{text}");
+        if text.ends_with("done\n") { Ok(()) } else { Err(format!("the script failed:\n{text}")) }
+    })
+}
+
+/// Test: the page in a real Cockpit, for an operator: a failover, a restart, and the editor.
+pub fn in_cockpit() -> Result<(), String> {
+    let services = service("db", "prefer = { beta = 100 }") + "[access]\noperators = [\"nobody\"]\n";
+    sandbox::with(&services, |cluster| {
+        prepare(cluster)?;
+        let (programs, base) = (programs::directory(), cluster.base.display());
+        let unpack = format!(
+            "{} package --programs {} --out . && dpkg-deb -x paceline_*.deb files",
+            programs::xtask().display(),
+            programs.display()
+        );
+        cluster.shell("alpha", &unpack)?.expect_output(0, &[])?;
+        let free = TcpListener::bind("127.0.0.1:0").and_then(|listener| listener.local_addr());
+        let port = free.map_err(|error| error.to_string())?.port().to_string();
+        let mut server = command_as(cluster, NOBODY, COCKPIT_SERVER);
+        server.args(["--local-session=/usr/bin/cockpit-bridge", "--no-tls", "--address=127.0.0.1", "--port", &port]);
+        let _server = Program(spawn(server.env("XDG_DATA_DIRS", format!("{base}/files/usr/share:/usr/share")))?);
+        cluster.write("cockpit.js", include_str!("cockpit.js"))?;
+        let mut script = command_as(cluster, 0, "/usr/bin/node");
+        script.args(["cockpit.js", &port]).args(std::env::var("PACELINE_SCREENSHOT"));
+        programs::output(script.env("PACELINE_SANDBOX", &cluster.dir)).map(drop)
+    })
+}
+
+fn spawn(command: &mut Command) -> Result<Child, String> {
+    command.stdout(Stdio::piped()).spawn().map_err(|error| error.to_string())
+}

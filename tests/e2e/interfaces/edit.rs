@@ -1,0 +1,79 @@
+//! Commands that change the active cluster file, checked by the running services and by the file.
+
+use crate::harness::sandbox::{NODES, service, with};
+use std::process::{Child, Stdio};
+
+fn services() -> String {
+    let web = service("web", "prefer = { alpha = 10 }\nmonitor = \"500ms\"");
+    format!("# The page of the shop.{web}{}", service("db", ""))
+}
+
+/// Creates, constrains and deletes resources. Interrupting a resource that is not named requires confirmation.
+pub fn commands() -> Result<(), String> {
+    with(&services(), |sandbox| {
+        let say = |line: &str| sandbox.run_on("beta", &line.split(' ').collect::<Vec<_>>());
+        let file = || sandbox.paceline("gamma", &["config", "show"]);
+
+        let create = ["resource", "create", "job", "run=sleep 3600", "meta", "priority=3", "--wait"];
+        sandbox.run_on("beta", &create)?.expect_output(0, &["resource job: added", "active as configuration"])?;
+        sandbox.wait_for_status("alpha", "job as started", |status| state(status, "job") == Some("started"))?;
+        say("resource create job systemd:job")?.expect_output(1, &["resource job already exists", "hint:"])?;
+
+        say("constraint location web prefers gamma=50 --dry-run")?
+            .expect_output(0, &["stop web on alpha", "because"])?;
+        say("constraint location web prefers gamma=50 --wait")?.expect_output(0, &["active as configuration"])?;
+        if sandbox.running_nodes("web") != ["gamma"] {
+            return Err(format!("web should have moved to gamma, but is on {:?}", sandbox.running_nodes("web")));
+        }
+        say("constraint location web prefers gamma=50")?.expect_output(0, &["nothing changed"])?;
+        say("constraint location web avoids gamma")?.expect_output(1, &["web prefers gamma: 50", "--replace"])?;
+        say("resource delete wbe")?.expect_output(1, &["there is no resource wbe", "did you mean web?"])?;
+
+        say("property set stop-all-resources=true")?
+            .expect_output(2, &["stop web on gamma", "did not name", "--yes"])?;
+        if sandbox.running_nodes("web") != ["gamma"] || file()?.contains("stop-all-resources") {
+            return Err("a refused change was applied".to_owned());
+        }
+        say("property set stop-all-resources=true --yes --wait")?.expect_output(0, &[])?;
+        if !sandbox.running_nodes("web").is_empty() {
+            return Err("web runs although all resources should be stopped".to_owned());
+        }
+        say("property unset stop-all-resources --wait")?.expect_output(0, &["active as configuration"])?;
+
+        say("resource delete job --wait")?.expect_output(0, &["resource job: removed"])?;
+        let text = file()?;
+        if !text.contains("# The page of the shop.\n[resources.web]") || text.contains("job") {
+            return Err(format!("the file lost its comment, or kept the deleted resource:\n{text}"));
+        }
+        sandbox.check_cluster(&NODES)
+    })
+}
+
+fn state<'s>(status: &'s serde_json::Value, name: &str) -> Option<&'s str> {
+    let resources = status["resources"].as_array()?;
+    resources.iter().find(|resource| resource["name"] == name)?["state"].as_str()
+}
+
+/// Operators on all nodes change the file at the same time: no change is lost.
+pub fn at_one_time() -> Result<(), String> {
+    with(&services(), |sandbox| {
+        for place in 0..3 {
+            let change = |node: &str| {
+                let mut command = sandbox.command();
+                command.arg("--socket").arg(sandbox.node_file(node, "control.sock"));
+                command.args(["node", "attribute", node, &format!("note{place}=1")]);
+                command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().map_err(|error| error.to_string())
+            };
+            let begun = NODES.iter().map(|node| change(node)).collect::<Result<Vec<Child>, String>>()?;
+            for child in begun {
+                let ended = child.wait_with_output().map_err(|error| error.to_string())?;
+                if !ended.status.success() {
+                    return Err(format!("a change failed: {}", String::from_utf8_lossy(&ended.stderr)));
+                }
+            }
+        }
+        let text = sandbox.paceline("alpha", &["config", "show"])?;
+        let notes = text.matches("note").count();
+        if notes == 9 { Ok(()) } else { Err(format!("expected 9 changes in the file, found {notes}:\n{text}")) }
+    })
+}

@@ -1,0 +1,144 @@
+//! The operator's commands from end to end, checked by the running processes.
+
+use crate::harness::sandbox::{NODES, Sandbox, service, with};
+use crate::harness::watch;
+
+fn expect_nodes(sandbox: &Sandbox, name: &str, wanted: &[&str]) -> Result<(), String> {
+    let real = sandbox.running_nodes(name);
+    if real == wanted { Ok(()) } else { Err(format!("{name} should run on {wanted:?}, but runs on {real:?}")) }
+}
+
+/// Tests standby, online, move, clear, disable, enable, restart, maintenance and cleanup.
+pub fn commands() -> Result<(), String> {
+    with(&service("web", "prefer = { alpha = 10 }\nmonitor = \"500ms\""), |sandbox| {
+        expect_nodes(sandbox, "web", &["alpha"])?;
+        let say = |arguments: &[&str]| sandbox.paceline("beta", &[arguments, &["--wait"]].concat());
+
+        say(&["node", "standby", "alpha"])?;
+        let elsewhere = sandbox.running_node("web")?;
+        if elsewhere == "alpha" {
+            return Err("web runs on a node in standby".to_owned());
+        }
+        sandbox.expect_status_text("gamma", &["alpha is in standby", "paceline node online alpha"])?;
+        say(&["node", "online", "alpha"])?;
+        expect_nodes(sandbox, "web", &["alpha"])?;
+
+        say(&["resource", "move", "web", "gamma"])?;
+        expect_nodes(sandbox, "web", &["gamma"])?;
+        sandbox.expect_status_text("alpha", &["web was moved to gamma", "paceline resource clear web"])?;
+        sandbox.run_on("beta", &["resource", "move", "web", "gamma"])?.expect_output(0, &["nothing changed"])?;
+        sandbox.run_on("beta", &["resource", "move", "web", "delta"])?.expect_output(1, &["delta", "hint:"])?;
+        sandbox.run_on("beta", &["resource", "move", "wbe", "alpha"])?.expect_output(1, &["wbe", "hint:"])?;
+        say(&["resource", "clear", "web"])?;
+        expect_nodes(sandbox, "web", &["alpha"])?;
+
+        say(&["resource", "disable", "web"])?;
+        expect_nodes(sandbox, "web", &[])?;
+        say(&["resource", "enable", "web"])?;
+        expect_nodes(sandbox, "web", &["alpha"])?;
+
+        let before = watch::service_processes(&sandbox.dir, "web");
+        say(&["resource", "restart", "web"])?;
+        let after = watch::service_processes(&sandbox.dir, "web");
+        if before == after || after.len() != 1 {
+            return Err(format!("unexpected processes after a restart: {after:?}; before: {before:?}"));
+        }
+        maintenance(sandbox)?;
+        sandbox.check_cluster(&NODES)
+    })
+}
+
+fn kill_web(sandbox: &Sandbox) -> Result<(), String> {
+    for (_, pid) in watch::service_processes(&sandbox.dir, "web") {
+        nix::sys::signal::kill(nix::unistd::Pid::from_raw(pid), nix::sys::signal::Signal::SIGKILL)
+            .map_err(|error| error.to_string())?;
+    }
+    Ok(())
+}
+
+/// In maintenance mode a dead service is ignored. Afterwards it starts again, and has not failed. Without maintenance
+/// mode, the failure counts, and `cleanup` deletes it.
+fn maintenance(sandbox: &Sandbox) -> Result<(), String> {
+    sandbox.paceline("beta", &["node", "maintenance", "alpha", "--wait"])?;
+    kill_web(sandbox)?;
+    // Longer than the monitor interval, because there is no event for inactivity.
+    std::thread::sleep(std::time::Duration::from_millis(1500));
+    expect_nodes(sandbox, "web", &[])?;
+    let mark = watch::now_ms();
+    sandbox.paceline("beta", &["node", "online", "alpha"])?;
+    sandbox.wait_for_event("gamma", mark, &["start web on", "ok"])?;
+    sandbox.wait_for_agreement(&NODES)?;
+    sandbox.running_node("web")?;
+    let status = sandbox.paceline("beta", &["status"])?;
+    if status.contains("failed") {
+        return Err(format!("a stop during maintenance counts as a failure:\n{status}"));
+    }
+    let mark = watch::now_ms();
+    kill_web(sandbox)?;
+    sandbox.wait_for_event("gamma", mark, &["start web on", "ok"])?;
+    sandbox.wait_for_agreement(&NODES)?;
+    sandbox.expect_status_text("beta", &["web on alpha failed 1 time", "paceline resource cleanup web"])?;
+    sandbox.paceline("beta", &["resource", "cleanup", "web", "--wait"])?;
+    expect_nodes(sandbox, "web", &["alpha"])
+}
+
+/// The fencing history shows node, device and reason, and survives a power cut of all nodes.
+pub fn history() -> Result<(), String> {
+    with(&service("web", "prefer = { gamma = 10 }\nmonitor = \"1s\""), |sandbox| {
+        let mark = watch::now_ms();
+        sandbox.sandbox("kill", "gamma")?;
+        sandbox.wait_for_event("alpha", mark, &["start web on", "ok"])?;
+        sandbox.wait_for_agreement(&["alpha", "beta"])?;
+        for node in ["alpha", "beta"] {
+            sandbox.run_on(node, &["fencing", "history"])?.expect_output(0, &["gamma", "power"])?;
+        }
+        sandbox.running_node("web")?;
+        // Now no member has the history in memory.
+        for node in ["alpha", "beta"] {
+            sandbox.sandbox("kill", node)?;
+        }
+        for node in NODES {
+            sandbox.sandbox("start", node)?;
+        }
+        let all = |status: &serde_json::Value| NODES.iter().all(|node| watch::is_online(status, node));
+        sandbox.wait_for_status("alpha", "all nodes online", all)?;
+        for node in NODES {
+            sandbox
+                .run_on(node, &["fencing", "history"])?
+                .expect_output(0, &["confirmed", "gamma", "power", "because"])?;
+        }
+        sandbox.check_cluster(&NODES)
+    })
+}
+
+/// A power cut that includes the management board: no device can confirm it, so recovery waits until an operator does.
+pub fn confirmed_by_hand() -> Result<(), String> {
+    with(&service("web", "prefer = { beta = 10 }\nmonitor = \"1s\""), |sandbox| {
+        sandbox
+            .run_on("alpha", &["fencing", "confirm", "beta", "--yes"])?
+            .expect_output(1, &["beta was not confirmed as off", "online", "hint:"])?;
+        let mark = watch::now_ms();
+        sandbox.break_fencing("beta")?;
+        sandbox.request_power("beta", "unplug")?;
+        sandbox.wait_for_event("alpha", mark, &["fencing of beta by", "failed", "no reply"])?;
+        sandbox.run_on("alpha", &["wait", "--timeout", "1s"])?.expect_output(1, &["waiting for beta to be fenced"])?;
+        sandbox
+            .expect_status_text("gamma", &["beta", "UNCLEAN", "no reply", "BLOCKED", "once beta is confirmed off"])?;
+        expect_nodes(sandbox, "web", &[])?;
+
+        sandbox.run_on("alpha", &["fencing", "confirm", "beta"])?.expect_output(2, &["destroy", "--yes"])?;
+        expect_nodes(sandbox, "web", &[])?;
+        sandbox
+            .run_on("alpha", &["fencing", "confirm", "beta", "--yes"])?
+            .expect_output(0, &["beta is now treated as off"])?;
+        sandbox.wait_for_event("gamma", mark, &["beta was confirmed off by an operator"])?;
+        sandbox.check_cluster(&["alpha", "gamma"])?;
+        sandbox.running_node("web")?;
+        sandbox.run_on("gamma", &["fencing", "history"])?.expect_output(0, &["beta", "operator"])?;
+
+        sandbox.repair_fencing("beta")?;
+        sandbox.sandbox("start", "beta")?;
+        sandbox.wait_for_status("alpha", "beta online again", |status| watch::is_online(status, "beta"))?;
+        sandbox.check_cluster(&NODES)
+    })
+}

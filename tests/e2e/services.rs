@@ -1,0 +1,14 @@
+//! Tests of agents and of the services that they run.
+
+pub mod agent_calls;
+pub mod agents;
+pub mod broker;
+pub mod calls;
+pub mod database;
+pub mod drbd;
+pub mod jobs;
+pub mod renamed;
+pub mod replicas;
+pub mod replication;
+pub mod site;
+pub mod systemd;

@@ -206,7 +206,10 @@ impl Merge<'_> {
         {
             let old = self.before.chain(&id).and_then(|chain| chain.last().map(|group| group.parts()));
             let old = old.unwrap_or_default();
-            for member in members {
+            for mut member in members {
+                for parent in self.before.chain(&id).unwrap_or_default().into_iter().rev() {
+                    member.params.splice(0..0, AttributeSet::weakest(&parent.params));
+                }
                 // Before the members that followed it, and after those that are new there: they do not depend on it.
                 let mut later = old.iter().skip_while(|it| it.id != member.id).skip(1).map(|it| &it.id);
                 let place = later.find_map(|name| present.iter().position(|it| it.id == *name));

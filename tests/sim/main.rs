@@ -32,6 +32,8 @@ const NEW_SEEDS: [u64; 2] = [10, 50];
 const DUEL_SEEDS: [u64; 2] = [20, 200];
 /// Numbers of fixed and of new seeds with random cluster files.
 const FILE_SEEDS: [(u64, u64); 2] = [(30, 10), (30, 1_000)];
+/// Seeds with random cluster files that once failed.
+const FAILED_FILE_SEEDS: [u64; 3] = [921_000_891, 462_988_755_413, 766_499_002_866];
 /// Maximum number of seeds until an injected bug must be detected.
 const MAX_MUTATION_SEEDS: u64 = 200;
 /// Number of failed seeds after which a run stops.
@@ -167,7 +169,8 @@ fn run_tests() -> ExitCode {
     let test = |name: &str, (fixed, new): (u64, u64), options: WorldOptions| {
         Trial::test(name, move || {
             println!("sim: {fixed} seeds from 0, and {new} from {first}");
-            let seeds = (0..fixed).chain(first..first + new).collect();
+            let once_failed = FAILED_FILE_SEEDS.into_iter().filter(|_| options.files);
+            let seeds = (0..fixed).chain(once_failed).chain(first..first + new).collect();
             if run_until(seeds, options, MAX_FAILURES) { Ok(()) } else { Err("a seed failed; see above".into()) }
         })
     };

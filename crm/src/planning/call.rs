@@ -132,6 +132,10 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         let is_redefined = || self.redefined.contains(&(action.resource.clone(), action.node.clone()));
         let applies = match name {
             OperationName::Demote => true,
+            // A removed member would inherit the new parameters of its group.
+            OperationName::Notify => {
+                self.recorded_resource(action).is_some_and(|it| self.situation.cib.is_stopping(&it))
+            }
             OperationName::Monitor if action.interval_ms == 0 => history.is_unconfirmed(),
             // While the service was unmanaged, an operator may have restarted it with the new parameters.
             OperationName::Monitor | OperationName::Promote => runs && !history.released && !is_redefined(),

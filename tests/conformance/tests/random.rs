@@ -101,3 +101,9 @@ fn no_instance_starts_in_the_place_of_a_failed_one_whose_stop_is_blocked() {
     let situation = import::read(&random::cib(882_507_009_708)).expect("the generator writes valid CIBs");
     assert_eq!(properties::check_audited_plan(&Situation { now_ms: random::NOW * 1000, ..situation }), [""; 0]);
 }
+
+#[test]
+fn ignored_failures_of_an_anonymous_instance_do_not_move_it_endlessly() {
+    let situation = import::read(&random::cib(920_010_045)).expect("the generator writes valid CIBs");
+    assert_eq!(properties::check_situation(&Situation { now_ms: random::NOW * 1000, ..situation }, 0).wrong, [""; 0]);
+}

@@ -5,6 +5,7 @@ use super::draft::Draft;
 use super::score::{ABSENT, MANDATORY, NEVER, TURNED_NEGATIVE, add, scale};
 use crate::constraint::Colocation;
 use crate::index::{NodeIx, ResourceIx};
+use crate::role::Role;
 use std::borrow::Cow;
 
 /// Parameters for merging the scores of colocated resources.
@@ -165,7 +166,7 @@ impl Draft<'_> {
 
     /// Adds the scaled scores of `source`. Each node gets the best score of all nodes that share its location.
     fn add_scores_of(&self, source: ResourceIx, row: &mut [i32], of: &Colocation, merge: ScoreMerge) {
-        let scores = &self.heard_scores(source, of, merge)[..];
+        let scores = &self.shared_scores(source, of, merge)[..];
         let stickiness = self.facts[merge.target].meta.stickiness.map_or(0, |score| score.value());
         let has_one_node =
             || scores.iter().filter(|&&score| score >= 0).count() == 1 && self.placed.has_usable_node(scores);
@@ -200,8 +201,8 @@ impl Draft<'_> {
 
     /// Returns the scores of `source` that others take into account. A resource that becomes unmanaged must not move
     /// others: the node that it keeps is mandatory only for mandatory colocations. One instance of a clone there is
-    /// enough, also for the stickiness of `source`.
-    fn heard_scores(&self, source: ResourceIx, of: &Colocation, merge: ScoreMerge) -> Cow<'_, [i32]> {
+    /// enough, also for the stickiness of `source`, which attracts neither a second instance nor the promoted role.
+    fn shared_scores(&self, source: ResourceIx, of: &Colocation, merge: ScoreMerge) -> Cow<'_, [i32]> {
         let mut scores = Cow::Borrowed(self.scores.row(source));
         for &(_, node, usual) in self.kept.iter().filter(|(resource, ..)| *resource == source) {
             let enough = merge.factor.abs() < 1.0 || self.has_other_instance(merge.target, node, of);
@@ -210,9 +211,16 @@ impl Draft<'_> {
             }
         }
         let shares_nodes = |clone: ResourceIx| self.facts[clone].meta.clone_node_max > 1;
+        let is_promoted_elsewhere = |node: NodeIx| {
+            let parts = self.facts.primitives(merge.target).into_iter().map(|part| &self.facts[part]);
+            parts.filter(|it| it.role == Role::Promoted).map(|it| it.on.contains(&node)).max() == Some(false)
+        };
         if merge.factor > 0.0
-            && self.facts.clone_of(merge.target).is_some_and(shares_nodes)
             && let &[node] = &self.facts[source].on[..]
+            && (self.facts.clone_of(merge.target).is_some_and(shares_nodes)
+                || self.facts[merge.target].is_clone()
+                    && self.facts[merge.target].is_promotable()
+                    && is_promoted_elsewhere(node))
             && self.has_other_instance(merge.target, node, of)
         {
             let stickiness = self.facts[source].meta.stickiness.map_or(0, |score| score.value());

@@ -178,7 +178,10 @@ impl Draft<'_> {
             return false;
         }
         let failures = self.facts.failures.count(resource, node).min(failure::INFINITE);
-        failures > 0 && failures >= threshold
+        // Anonymous instances share their fail count, and any of them may have got the history of this node.
+        let ignores = |&other: &ResourceIx| self.facts[other].failure_ignored && self.facts[other].base == here.base;
+        let is_ignored = || !here.unique && self.facts.primitives(self.facts.top_level(resource)).iter().any(ignores);
+        failures > 0 && failures >= threshold && !is_ignored()
     }
 
     /// Restricts a resource that is locked to a cleanly stopped node to that node.

@@ -5,7 +5,7 @@ use crate::remote::{self, is_connection};
 use crate::situation::PacemakerForms;
 use config::RemoteNodeSettings;
 use scheduler::facts::{self, Facts};
-use scheduler::situation::{AttributeSet, NodeStatus, Presence, ResourceHistory, Situation, Value};
+use scheduler::situation::{AttributeSet, Node, NodeStatus, Presence, ResourceHistory, Situation, Value};
 use std::sync::Arc;
 
 /// Converts the configuration and the status. Returns `false` if the situation has none of these forms.
@@ -14,7 +14,8 @@ pub(crate) fn convert_situation(
     PacemakerForms { bundles, mut remote }: PacemakerForms,
 ) -> bool {
     let histories = situation.status.iter().flat_map(|node| &node.resources);
-    remote.extend(histories.filter(|history| is_connection(&history.agent)).map(|history| history.id.clone()));
+    let connections: Vec<_> = histories.filter(|it| is_connection(&it.agent)).map(|it| it.id.clone()).collect();
+    remote.extend(connections.iter().cloned());
     // Only `convert_cib` lists the differences.
     let (configuration, left_out) = (situation.configuration_mut(), &mut Vec::new());
     let mut entries = configuration.nodes.extract_if(.., |node| remote.contains(&node.name)).collect();
@@ -40,9 +41,15 @@ pub(crate) fn convert_situation(
         let facts = facts::read(&before);
         bundles.iter().for_each(|bundle| convert_replicas(situation, &facts, bundle));
     }
-    // The status of a remote node that is no longer configured stays, so that the scheduler warns about it.
     let is_replica = |name: &str| name.rsplit_once('-').is_some_and(|(id, _)| bundles.iter().any(|it| it.id == id));
     situation.status.retain(|node| !(remote.contains(&node.name) && is_replica(&node.name)));
+    // A node whose connection is no longer configured cannot be reached, but may still run resources.
+    let is_removed = |it: &&mut NodeStatus| connections.contains(&it.name) && !nodes.contains_key(&it.name);
+    for status in situation.status.iter_mut().filter(is_removed).filter(|it| !it.resources.is_empty()) {
+        status.presence = Presence::Lost;
+        let node = Node { id: status.id.clone(), name: status.name.clone(), ..Node::default() };
+        Arc::make_mut(&mut situation.configuration).nodes.push(node);
+    }
     for node in &mut situation.status {
         node.resources.retain(|history| !is_connection(&history.agent));
     }

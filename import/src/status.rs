@@ -101,8 +101,10 @@ fn read_failures(attributes: &[AttributeSet]) -> Vec<FailureRecord> {
             Some(of) => (of, word::parse_score(value).map_or(0, |score| i64::from(score.value())).max(0), None),
             None => (name.strip_prefix("last-failure-")?, 0, word::split_integer(value).map(|(at, _)| at)),
         };
-        let resource = of.rsplit_once('#').map_or(of, |(resource, _)| resource).to_owned();
-        Some(FailureRecord { resource, count: count.min(INFINITE), last })
+        let (resource, operation) = of.rsplit_once('#').unwrap_or((of, ""));
+        let operation =
+            operation.rsplit_once('_').and_then(|(name, ms)| Some((operation_named(name), ms.parse().ok()?)));
+        Some(FailureRecord { resource: resource.to_owned(), operation, count: count.min(INFINITE), last })
     };
     let values = attributes.iter().flat_map(|set| &set.values);
     values.filter_map(|it| read((&it.name, it.value.as_deref()?))).collect()

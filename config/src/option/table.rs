@@ -23,7 +23,7 @@ pub(super) const fn duration_between(min_millis: u64, max: Duration) -> ValueKin
 }
 
 const fn table_option(name: &'static str, kind: ValueKind, meaning: &'static str) -> Opt {
-    Opt::new(name, kind, OptionDefault::Unset(""), meaning)
+    Opt::new(name, kind, OptionDefault::Unset("none"), meaning)
 }
 
 /// Tables of the cluster file, in the order of `docs/reference.md`.
@@ -837,8 +837,10 @@ pub(crate) static DEFAULTS: Section = Section {
     meaning: "Defaults of resources and operations. `[defaults.resource]` and `[defaults.operation]` are tables of \
               their own.",
     options: &[
-        table_option("resource", ValueKind::Table(&DEFAULTS_RESOURCE), "").also_tried(&["resources", "meta"]),
-        table_option("operation", ValueKind::Table(&DEFAULTS_OPERATION), "").also_tried(&["operations", "op"]),
+        table_option("resource", ValueKind::Table(&DEFAULTS_RESOURCE), "Defaults for all resources.")
+            .also_tried(&["resources", "meta"]),
+        table_option("operation", ValueKind::Table(&DEFAULTS_OPERATION), "Defaults for all operations.")
+            .also_tried(&["operations", "op"]),
         DEFAULT_SETS,
     ],
     shared: &[],

@@ -278,10 +278,11 @@ fn record_failure(
     let operations = &mut Arc::make_mut(&mut status.resources[at]).operations;
     let name = operation_named(operation);
     let recorded = operations.iter().filter(|it| it.name == name).map(|it| it.interval_ms).max();
+    let interval_ms = interval_ms.or(recorded).unwrap_or(0);
     operations.retain(|it| !it.is_last_failure);
     operations.push(OperationHistory {
         name,
-        interval_ms: interval_ms.or(recorded).unwrap_or(0),
+        interval_ms,
         is_last_failure: true,
         call: call.max(0) + 1,
         exit_code,
@@ -290,6 +291,7 @@ fn record_failure(
     });
     sort_operations(operations);
     let count = if fatal { INFINITE } else { 1 };
-    status.failures.push(FailureRecord { resource: resource.to_string(), count, last: Some(now) });
+    let operation = Some((name, interval_ms));
+    status.failures.push(FailureRecord { resource: resource.to_string(), operation, count, last: Some(now) });
     Ok(())
 }

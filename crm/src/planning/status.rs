@@ -126,6 +126,7 @@ fn failure_records<'h>(
     let extra_ms = if applies { u64::try_from(extra.as_millis()).unwrap_or(u64::MAX) } else { 0 };
     history.failures.iter().map(move |failures| FailureRecord {
         resource: id.to_string(),
+        operation: Some((failures.key.name, interval_ms(failures.key))),
         count: if failures.fatal { INFINITE } else { i64::from(failures.count) },
         last: Some(to_seconds(failures.last_wall_ms.saturating_add(extra_ms))),
     })

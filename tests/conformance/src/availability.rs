@@ -49,6 +49,7 @@ pub fn check_idle(situation: &Situation) -> Vec<String> {
         let choices = related.iter().map(|&at| {
             let may_stop = at != wanted && facts[at].on.is_empty();
             let nodes = facts.all_nodes().filter(|&node| is_allowed(&facts, &constraints, at, node));
+            let nodes = nodes.filter(|node| facts[at].on.contains(node) || can_stop(&facts, &constraints, at));
             (at, nodes.map(Some).chain(may_stop.then_some(None)).collect())
         });
         let found = find_placement(&choices.collect::<Vec<_>>(), &links, Placement::new())?;
@@ -101,6 +102,17 @@ fn is_allowed(facts: &Facts<'_>, constraints: &Constraints, at: ResourceIx, node
     let is_banned = it.bans.iter().any(|(on, _)| *on == node);
     let is_wanted = !is_disabled && it.stop_reason.is_none();
     is_wanted && facts[node].is_usable() && !is_avoided && (it.on.contains(&node) || !has_failed && !is_banned)
+}
+
+/// Returns `false` if a running primitive may stop only after a resource that is blocked.
+fn can_stop(facts: &Facts<'_>, constraints: &Constraints, at: ResourceIx) -> bool {
+    let stops = constraints.orders.iter().filter(|it| it.mandatory && [it.first_task, it.then_task] == [Task::Stop; 2]);
+    let mut before = BTreeSet::from([at]);
+    for _ in stops.clone() {
+        let orders = stops.clone().filter(|it| facts.primitives(it.then).iter().any(|then| before.contains(then)));
+        before.extend(orders.flat_map(|it| facts.primitives(it.first)).collect::<Vec<_>>());
+    }
+    facts[at].on.is_empty() || before.iter().all(|&first| facts[first].blocked.is_none())
 }
 
 fn mandatory_links(facts: &Facts<'_>, constraints: &Constraints) -> Vec<Link> {

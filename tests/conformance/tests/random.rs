@@ -103,7 +103,19 @@ fn no_instance_starts_in_the_place_of_a_failed_one_whose_stop_is_blocked() {
 }
 
 #[test]
-fn ignored_failures_of_an_anonymous_instance_do_not_move_it_endlessly() {
-    let situation = import::read(&random::cib(920_010_045)).expect("the generator writes valid CIBs");
-    assert_eq!(properties::check_situation(&Situation { now_ms: random::NOW * 1000, ..situation }, 0).wrong, [""; 0]);
+fn clusters_that_showed_a_fault_keep_the_rules() {
+    for (seed, fault) in [
+        (920_010_045, "ignored failures move an anonymous instance endlessly"),
+        (731_000_012_869, "ignored failures ban the node after their monitor is cancelled"),
+        (731_000_000_899, "the colocation of a later member keeps the first member of a group stopped"),
+        (731_000_008_080, "an instance starts against a colocation of the unpromoted role"),
+        (731_000_008_921, "a member after an unmanaged one ignores the colocation of its clone"),
+        (731_000_008_979, "with shutdown locks and without fencing, an offline node keeps its resources"),
+        (731_000_013_179, "an optional anti-colocation rules out the only node with enough capacity"),
+        (731_000_021_272, "the source of a failed migration counts as healthy"),
+    ] {
+        let situation = import::read(&random::cib(seed)).expect("the generator writes valid CIBs");
+        let found = properties::check_situation(&Situation { now_ms: random::NOW * 1000, ..situation }, 0);
+        assert_eq!([found.wrong, found.doubts].concat(), [""; 0], "{fault}");
+    }
 }

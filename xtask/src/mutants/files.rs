@@ -2,6 +2,8 @@
 
 use super::{Mutant, mutant};
 
+const HOLD: &str = "crm/src/planning/hold.rs";
+
 /// All mutants. Their files are relative to the root of the project.
 pub(super) const MUTANTS: &[Mutant] = &[
     // Faults that paceline once had.
@@ -35,6 +37,15 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "started.params.extend(digest::operation_parameters(self.facts, at, place, name.as_str(), 0));",
         "",
     ),
+    // Actions that must wait.
+    mutant("an action does not wait for an order in progress", HOLD, "waiting.get(&at).cloned()", "None"),
+    mutant(
+        "what follows a held action does not wait for it",
+        HOLD,
+        "add_consequences(facts, &schedule.actions, &mut actions);",
+        "",
+    ),
+    mutant("a promotion or a stop does not wait for a probe", HOLD, ".or_else(probe)", ""),
     // Bugs by authors who did not know the laws.
     mutant(
         "after a reload, the stop gets the parameters from before the reload",

@@ -71,7 +71,7 @@ impl<'d> Draft<'d> {
 
     /// Collects the colocations of a group. The first member stands for the group as dependent, because it decides the
     /// node. The last one stands for it as primary, because it is active only when all are. Later members do not follow
-    /// an unmanaged one, so they get the group's mandatory colocations themselves.
+    /// an unmanaged one, so they get the mandatory colocations of the group and its clone themselves.
     fn collect_group(&self, group: ResourceIx, origin: ResourceIx, end: ColocationSide, list: &mut Cow<'d, [u32]>) {
         let members = &self.facts[group].children;
         let deciding = match end {
@@ -82,6 +82,10 @@ impl<'d> Draft<'d> {
             self.collect_own(group, end, list);
             self.collect_parents(group, origin, end, list);
             if self.facts[group].meta.collocated {
+                // A member that claims a node runs there even if later ones cannot.
+                let last =
+                    members.iter().rposition(|it| end == ColocationSide::Dependent && self.claimants.contains(it));
+                let members = last.map_or(&members[..], |last| &members[..=last]);
                 for &member in members.iter().filter(|&&member| member != origin) {
                     self.collect_colocations(member, origin, end, list);
                 }
@@ -91,10 +95,8 @@ impl<'d> Draft<'d> {
         let mut earlier = members.iter().take_while(|&&member| member != origin);
         if end == ColocationSide::Dependent && earlier.any(|&member| !self.managed[member.at()]) {
             let binds = |at: u32| self.colocation(at).score.is_mandatory() || self.colocation(at).score.is_never();
-            self.own_colocations(group, end)
-                .iter()
-                .filter(|&&at| binds(at))
-                .for_each(|&at| self.insert_colocation(at, end, list));
+            let own = [group].into_iter().chain(self.facts[group].parent).flat_map(|it| self.own_colocations(it, end));
+            own.filter(|&&at| binds(at)).for_each(|&at| self.insert_colocation(at, end, list));
         }
     }
 
@@ -230,7 +232,7 @@ impl<'d> Draft<'d> {
                 Some(_) => {}
             }
         }
-        if score <= NEVER || score >= MANDATORY || self.placed.has_usable_node(&row) {
+        if score <= NEVER || score >= MANDATORY || self.leaves_a_node(dependent, self.scores.row(dependent), &row) {
             self.scores.row_mut(dependent).copy_from_slice(&row);
         }
     }

@@ -34,6 +34,8 @@ pub(super) struct Draft<'d> {
     pub managed: Vec<bool>,
     /// Nodes that unmanaged resources keep, with the score that each node would have if the resource were managed.
     pub kept: Vec<(ResourceIx, NodeIx, i32)>,
+    /// Resources that got no node in an earlier assignment, and claim one.
+    pub claimants: Vec<ResourceIx>,
     /// Reason why a resource is frozen after the loss of a ticket.
     pub frozen: Vec<Option<Reason>>,
     /// Nodes that must be fenced because a ticket was lost, with the reason.
@@ -71,6 +73,7 @@ impl<'d> Draft<'d> {
             promoted_locations: (0..constraints.locations.len()).filter(promoted).collect(),
             managed: facts.resources.iter().map(|it| it.managed).collect(),
             kept: Vec::new(),
+            claimants: Vec::new(),
             frozen: vec![None; count],
             fence: Vec::new(),
             choices: Vec::new(),

@@ -170,18 +170,12 @@ impl Draft<'_> {
         }
     }
 
-    /// Returns `true` if the failures of a resource on a node, none ignored, have reached its migration threshold.
+    /// Returns `true` if the failures of a resource on a node have reached its migration threshold. Ignored ones do not
+    /// count.
     pub(crate) fn has_failed_too_often(&self, resource: ResourceIx, node: NodeIx) -> bool {
-        let here = &self.facts[resource];
-        let threshold = here.meta.migration_threshold.unwrap_or(i64::from(MANDATORY));
-        if threshold == 0 || here.failure_ignored {
-            return false;
-        }
-        let failures = self.facts.failures.count(resource, node).min(failure::INFINITE);
-        // Anonymous instances share their fail count, and any of them may have got the history of this node.
-        let ignores = |&other: &ResourceIx| self.facts[other].failure_ignored && self.facts[other].base == here.base;
-        let is_ignored = || !here.unique && self.facts.primitives(self.facts.top_level(resource)).iter().any(ignores);
-        failures > 0 && failures >= threshold && !is_ignored()
+        let threshold = self.facts[resource].meta.migration_threshold.unwrap_or(i64::from(MANDATORY));
+        let failures = self.facts.failures.get(resource, node).map_or(0, |it| it.count.min(it.relevant));
+        threshold != 0 && failures > 0 && failures >= threshold
     }
 
     /// Restricts a resource that is locked to a cleanly stopped node to that node.

@@ -111,7 +111,7 @@ impl Draft<'_> {
         let before = optional.then(|| self.scores.row(resource).to_vec());
         self.colocate(resource, of.primary, of);
         if let Some(before) = before
-            && !self.placed.has_usable_node(self.scores.row(resource))
+            && !self.leaves_a_node(resource, &before, self.scores.row(resource))
         {
             self.scores.row_mut(resource).copy_from_slice(&before);
         }

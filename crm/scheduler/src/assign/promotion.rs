@@ -244,7 +244,26 @@ impl Draft<'_> {
         (possible && self.scores[(clone, node)] != ABSENT).then_some(node)
     }
 
+    /// Returns `true` if a mandatory colocation of the unpromoted role forbids `node`.
+    fn forbids_unpromoted(&self, of: &Colocation, node: NodeIx) -> bool {
+        let is_here = |part: ResourceIx| {
+            self.placed.node(part).is_some_and(|other| self.is_same_place(of, node, other))
+                && of.primary_role.is_none_or(|role| role == self.next_role[part.at()])
+        };
+        of.dependent_role == Some(Role::Unpromoted)
+            && if self.facts.any_part(of.primary, &is_here) { of.score.is_never() } else { of.score.is_mandatory() }
+    }
+
     fn leave_unpromoted(&mut self, instance: ResourceIx) {
+        // The node was chosen before the role was known.
+        if let Some(node) = self.placed.node(instance).filter(|_| self.is_managed(instance))
+            && self
+                .colocations(instance, ColocationSide::Dependent)
+                .iter()
+                .any(|&at| self.forbids_unpromoted(self.colocation(at), node))
+        {
+            self.set_node(instance, None, true);
+        }
         self.facts.each_part(instance, &mut |part| {
             let has_node = self.placed.node(part).is_some();
             self.next_role[part.at()] = if has_node { Role::Unpromoted } else { Role::Stopped };

@@ -45,6 +45,7 @@ struct Neighbors {
 impl Draft<'_> {
     /// Restricts the neighbors of a resource, so that it can run on the node that it claims.
     pub(super) fn apply_claim(&mut self, claim: &Claim) {
+        self.claimants.push(claim.resource);
         for node in self.facts.all_nodes() {
             let banned = if node == claim.node { &claim.neighbors.apart } else { &claim.neighbors.together };
             banned.iter().for_each(|&resource| self.scores.forbid(resource, node));
@@ -95,7 +96,8 @@ fn is_single(facts: &Facts<'_>, resource: ResourceIx) -> bool {
     !facts[resource].removed && !facts[facts.top_level(resource)].is_clone()
 }
 
-/// Returns the neighbors of a primitive. `None` if it has too many, none outside its group, or no influence on them.
+/// Returns the neighbors of a primitive. `None` if it has too many or no influence on them, or if its group depends on
+/// no other resource.
 fn find_neighbors(facts: &Facts<'_>, constraints: &Constraints, resource: ResourceIx) -> Option<Neighbors> {
     let is_binding = |of: &&Colocation| {
         let is_plain = of.node_attribute.is_none() && of.dependent_role.is_none() && is_single(facts, of.primary);
@@ -120,7 +122,10 @@ fn find_neighbors(facts: &Facts<'_>, constraints: &Constraints, resource: Resour
         }
     }
     let is_outside = |other: &ResourceIx| facts.top_level(*other) != facts.top_level(resource);
-    found.together.iter().chain(&found.apart).any(is_outside).then_some(found)
+    let members = facts[resource].parent.iter().flat_map(|&group| &facts[group].children);
+    let of_members = members.flat_map(|it| &constraints.colocations_of_dependent[it.at()]);
+    let primaries = of_members.map(|&at| &constraints.colocations[at as usize].primary);
+    found.together.iter().chain(&found.apart).chain(primaries).any(is_outside).then_some(found)
 }
 
 /// Returns the nodes that a resource may claim, first those where the fewest running resources must move.

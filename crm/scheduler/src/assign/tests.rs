@@ -118,7 +118,7 @@ impl World {
 /// Records an infinite number of failures, which forbids the node to the resource.
 fn fail_too_often(situation: &mut Situation, node: &str, resource: &str) {
     let status = situation.status.iter_mut().find(|status| status.name == node).expect("node has a status");
-    status.failures.push(FailureRecord { resource: resource.into(), count: INFINITE, last: None });
+    status.failures.push(FailureRecord { resource: resource.into(), operation: None, count: INFINITE, last: None });
 }
 
 fn place(situation: &Situation) -> Placed {

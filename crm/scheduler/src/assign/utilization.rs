@@ -109,7 +109,7 @@ impl<'d> Draft<'d> {
         let nodes: Vec<NodeIx> = self.facts.all_nodes().filter(usable).collect();
         let capacities = self.placed.capacities();
         let enough = nodes.iter().any(|&node| capacities.find_shortage(node, &together).is_none());
-        let alone = self.facts[resource].utilization.iter().map(|(name, &need)| (name.as_str(), need)).collect();
+        let alone = self.own_need(resource);
         let need = if enough { &together } else { &alone };
         let freest =
             nodes.iter().copied().reduce(|best, node| if capacities.compare(node, best).is_lt() { node } else { best });
@@ -124,6 +124,20 @@ impl<'d> Draft<'d> {
             }
         }
         freest.filter(|_| !enough)
+    }
+
+    /// Returns `true` if a change of a primitive's scores leaves it a usable node, and does not rule out the last one
+    /// with enough capacity.
+    pub(super) fn leaves_a_node(&self, resource: ResourceIx, before: &[i32], after: &[i32]) -> bool {
+        let capacities = self.placed.capacities();
+        let fits =
+            |node| self.placed.is_usable(node) && capacities.find_shortage(node, &self.own_need(resource)).is_none();
+        let has_room = |row: &[i32]| self.facts.all_nodes().any(|node| row[node.at()] >= 0 && fits(node));
+        self.placed.has_usable_node(after) && (!capacities.needed || has_room(after) || !has_room(before))
+    }
+
+    fn own_need(&self, resource: ResourceIx) -> RequiredCapacities<'d> {
+        self.facts[resource].utilization.iter().map(|(name, &need)| (name.as_str(), need)).collect()
     }
 
     /// Adds all resources that must run on the node of `resource`, directly or indirectly.

@@ -68,12 +68,14 @@ fn check_colocation(case: &Case<'_>, scope: &ConstraintNames<'_>, it: &Colocatio
         return;
     }
     let (dependent_role, primary_role) = (constrained_role(it.dependent_role), constrained_role(it.primary_role));
-    // A colocation with promoted instances is ignored if the primary is not promotable.
+    // A resource that is not promotable has neither promoted nor unpromoted instances.
     let promotable = |primitives: &[usize]| {
         let subjects = primitives.iter().flat_map(|&at| &case.subjects_of[at]);
         subjects.into_iter().any(|&subject| case.is_promotable(subject))
     };
-    if primary_role == Role::Promoted && !promotable(primaries) {
+    if primary_role == Role::Promoted && !promotable(primaries)
+        || dependent_role == Role::Unpromoted && !promotable(dependents)
+    {
         return;
     }
     let attribute = it.node_attribute.as_deref().filter(|name| *name != "#uname");

@@ -2,8 +2,10 @@
 //! instance number was recorded.
 
 use super::Facts;
+use super::operation::on_failure;
 use crate::index::{NodeIx, ResourceIx};
 use crate::reason::Reason;
+use config::OnFail;
 use std::collections::BTreeMap;
 
 /// Failure counts of primitives on nodes.
@@ -20,6 +22,8 @@ pub struct FailureCount {
     pub count: i64,
     /// Number of recorded failures, including expired ones.
     pub recorded: i64,
+    /// Number of recorded failures that can ban the node: all but those of operations with `on-fail = "ignore"`.
+    pub relevant: i64,
     /// Time of the last failure, in seconds since 1970.
     pub last: Option<i64>,
     /// `true` if failures are recorded and all of them have expired.
@@ -71,6 +75,10 @@ pub(super) fn read(facts: &mut Facts<'_>, owners: impl Fn(&Facts<'_>, &str) -> V
                 let count = counts.entry((resource, node)).or_default();
                 count.recorded = count.recorded.saturating_add(failure.count).min(INFINITE);
                 count.last = count.last.max(failure.last);
+                let on_fail = failure.operation.map(|(name, ms)| on_failure(facts, resource, name.as_str(), ms).0);
+                if on_fail != Some(OnFail::Ignore) {
+                    count.relevant = count.relevant.saturating_add(failure.count);
+                }
             }
         }
     }

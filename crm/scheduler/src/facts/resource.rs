@@ -89,8 +89,6 @@ pub struct Resource<'a> {
     /// Reason why the resource must be stopped before it may run again. If only `failed` is set, the resource is left
     /// as it is (`on-fail = "block"`) or only demoted (`on-fail = "demote"`).
     pub recover: Option<Box<Reason>>,
-    /// `true` if a failure was ignored.
-    pub failure_ignored: bool,
     /// Nodes where the resource must stop even if it is assigned to them, for example after an interrupted migration.
     pub must_stop_on: Vec<(NodeIx, Reason)>,
     /// Nodes on which the history must be deleted, with the reasons.
@@ -195,7 +193,6 @@ impl<'a> Resource<'a> {
             blocked: None,
             failed: false,
             recover: None,
-            failure_ignored: false,
             must_stop_on: Vec::new(),
             forget: Vec::new(),
             lock_since: None,

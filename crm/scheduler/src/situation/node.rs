@@ -1,6 +1,7 @@
 //! Reported status of nodes, and tickets.
 
 use super::{AttributeSet, ResourceHistory, Value};
+use config::OperationName;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -62,6 +63,8 @@ pub struct NodeStatus {
 pub struct FailureRecord {
     /// Name of the resource in the status, with any instance number.
     pub resource: String,
+    /// Name of the operation that failed and its interval in milliseconds, if they were recorded.
+    pub operation: Option<(OperationName, u64)>,
     /// Number of failures. From [`crate::facts::failure::INFINITE`], the resource may not run on the node.
     pub count: i64,
     /// Time of the last failure, seconds since 1970.

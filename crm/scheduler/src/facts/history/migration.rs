@@ -106,6 +106,7 @@ pub(super) fn migrate_from_failed<'a>(replay: &mut Replay<'_, 'a>, from: &'a Ope
     if let Some(node) = replay.facts.node_named(source).filter(|&node| replay.facts[node].online) {
         let resource = &mut replay.facts.resources[replay.resource.at()];
         resource.failed = true;
+        resource.failed_on.push(node);
         resource.recover.get_or_insert(Reason::MigrationInterrupted.into());
         running::record_running(replay.facts, replay.resource, node);
     }

@@ -238,7 +238,6 @@ impl<'a> Replay<'_, 'a> {
         }
         if on_fail == OnFail::Ignore {
             self.handle_success(op, op.expected_exit_code.max(code::OK));
-            self.facts.resources[self.resource.at()].failure_ignored = true;
             return;
         }
         self.record_failure(op, outcome.exit_code, on_fail, fail_role);

@@ -130,7 +130,7 @@ impl World {
     }
 
     fn failures(mut self, node: usize, resource: &str, count: i64, last: Option<i64>) -> World {
-        self.0.status[node].failures.push(FailureRecord { resource: resource.into(), count, last });
+        self.0.status[node].failures.push(FailureRecord { resource: resource.into(), operation: None, count, last });
         self
     }
 
@@ -195,7 +195,7 @@ fn on_fail_says_what_a_failure_leads_to() {
     };
     let world = after("ignore");
     let facts = facts::read(&world.0);
-    assert!(!db(&facts).failed && db(&facts).failure_ignored && db(&facts).role == Role::Started);
+    assert!(!db(&facts).failed && db(&facts).role == Role::Started);
     let world = after("block");
     let facts = facts::read(&world.0);
     assert!(db(&facts).failed && db(&facts).recover.is_none() && db(&facts).blocked.is_some());

@@ -16,7 +16,7 @@ use std::time::Duration;
 
 const LABEL: &[u8] = b"paceline ring record\n";
 /// Version of the format. It must increase with every change to the encoding of the ring's state or of a step.
-const FORMAT: u16 = 8;
+const FORMAT: u16 = 9;
 /// Maximum size of a recording in bytes: the state of a ring with a full window, and the maximum number of steps.
 const MAX_FILE_SIZE: usize = 32 * 1024 * 1024;
 

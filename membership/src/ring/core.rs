@@ -180,6 +180,8 @@ impl Core {
             _ => FrameNews::News,
         };
         let (limit, pause) = (self.timers.token, self.timers.pause);
+        let splits = matches!(frame, Frame::Join(join)
+            if join.candidates.iter().any(|it| self.is_excluded_alive(&it.node, it.incarnation, it.standing)));
         let peer = self.peers.get_mut(from).expect("the caller has checked that the peer exists");
         if contact == FrameNews::Stale {
             if peer.incarnation.is_none() {
@@ -191,9 +193,15 @@ impl Core {
             Frame::Join(f) => {
                 let alive = f.candidates.iter().filter(|c| c.standing == CandidateStatus::Alive);
                 peer.members = alive.map(|c| c.node.clone()).collect();
+                peer.splitting = splits.then_some(f.number);
                 contact = FrameNews::News;
             }
-            Frame::Beat(f) if peer.members.update(&f.members)? => contact = FrameNews::News,
+            Frame::Beat(f) => {
+                peer.splitting.take_if(|number| *number < f.number);
+                if peer.members.update(&f.members)? {
+                    contact = FrameNews::News;
+                }
+            }
             _ => {}
         }
         let first = !peer.is_online(now, limit) && !peer.is_gone();
@@ -277,10 +285,13 @@ impl Core {
 
     // ---- options ----
 
-    /// Applies new options of the ring.
-    pub(crate) fn reconfigure(&mut self, to: Reconfiguration) {
-        let now = self.now;
-        let limit = self.timers.token;
+    /// Applies new options of the ring. Returns `true` if the token timeout became shorter. It then counts from now:
+    /// the time before may include a pause of this node that was too short to be noticed.
+    pub(crate) fn reconfigure(&mut self, to: Reconfiguration) -> bool {
+        let (now, limit, is_shorter) = (self.now, self.timers.token, to.token < self.token);
+        for peer in self.peers.values_mut().filter(|peer| is_shorter && peer.silence(now) < limit) {
+            peer.restart_silence(now, self.timers.pause);
+        }
         let gone = |(node, peer): &(&NodeId, &Peer)| !to.nodes.contains(*node) && peer.is_online(now, limit);
         let gone: Vec<NodeId> = self.peers.iter().filter(gone).map(|(node, _)| node.clone()).collect();
         self.outputs.extend(gone.into_iter().map(|peer| Output::Notice(Notice::PeerLeft { peer })));
@@ -296,6 +307,7 @@ impl Core {
         self.compute_timers(None);
         // Peers must learn the new token timeout at once.
         self.next_beat = now;
+        is_shorter
     }
 
     /// Updates the timers before each heartbeat, because the timeouts of lost peers no longer count.
@@ -357,6 +369,11 @@ impl Core {
         }
     }
 
+    /// Returns `true` if a candidate with this status is excluded, although this node knows that it runs.
+    pub(crate) fn is_excluded_alive(&self, node: &NodeId, incarnation: Incarnation, status: CandidateStatus) -> bool {
+        status.is_lost() && self.candidate_status(node, incarnation) == CandidateStatus::Alive
+    }
+
     /// Returns the first time at which one of `nodes` will have been silent for `limit`.
     pub(crate) fn silence_deadline<'a>(
         &self,
@@ -413,7 +430,7 @@ impl Core {
         others.retain(|other| !members.iter().any(|(member, _)| member == other));
         let now = self.now;
         let wanted = others.iter().all(|other| {
-            let held = self.peers.get(other).is_none_or(|p| p.hold_down.is_some_and(|until| now < until));
+            let held = self.peers.get(other).is_none_or(|p| p.is_held_down(now));
             (invited || !held) && members.iter().all(|(member, _)| self.are_connected(member, other))
         });
         wanted.then_some(others)

@@ -12,6 +12,9 @@
 //! A node cannot take part in the next ring until its disk has confirmed a number for it. Until then it is silent, so
 //! that no node waits for it, and a slow or full disk does not disturb an existing view.
 //!
+//! Nodes that exclude a running node finish their ring before they merge with others. In a merge the exclusion would
+//! spread and cause further ones, so that a large cluster could stay in many small rings.
+//!
 //! Agreement here is for speed. For safety, a node accepts only a commit token with exactly the members it proposes.
 
 use super::commit::Commit;
@@ -229,7 +232,11 @@ impl Gather {
                 false
             }
             None => {
-                let held = core.peer(from).is_some_and(|p| p.hold_down.is_some_and(|until| core.now < until));
+                let held = core.peer(from).is_some_and(|p| p.is_held_down(core.now))
+                    || self
+                        .candidates
+                        .iter()
+                        .any(|(node, (incarnation, status))| core.is_excluded_alive(node, *incarnation, *status));
                 let wants_me = join.proposes(&core.me, core.incarnation);
                 (!held || wants_me) && self.set_candidate(core, from, join.incarnation, CandidateStatus::Alive)
             }

@@ -85,7 +85,13 @@ impl RingMachine {
             Input::LinkUp(peer) => self.core.link_up(&peer),
             Input::LinkDown(peer) => self.core.link_down(&peer),
             Input::RingNumberStored(number) => self.confirm_stored(number),
-            Input::Reconfigure(to) => self.core.reconfigure(to),
+            Input::Reconfigure(to) => {
+                if self.core.reconfigure(to)
+                    && let Phase::Operate(operate) = &mut self.phase
+                {
+                    operate.restart_timeout(&self.core);
+                }
+            }
             Input::Leave => return self.leave(),
             Input::Wake => {}
         }
@@ -158,7 +164,10 @@ impl RingMachine {
             Phase::Recover(p) if long => Phase::Listen(p.into_listen(core)),
             Phase::Commit(p) if long => Phase::Listen(p.into_listen(core)),
             Phase::Gather(p) if long => Phase::Listen(p.into_listen(core)),
-            Phase::Operate(p) => Phase::Operate(p.restart_timeout(core)),
+            Phase::Operate(mut p) => {
+                p.restart_timeout(core);
+                Phase::Operate(p)
+            }
             Phase::Gather(p) => Phase::Gather(p.restart_timeouts(core)),
             other => other,
         };

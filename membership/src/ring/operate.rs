@@ -181,10 +181,9 @@ impl Operate {
         Listen::new(core, Some(PreviousView { log: self.log, estranged: false }), &members)
     }
 
-    /// Handles a shorter pause of this node: restarts the token timeout.
-    pub(crate) fn restart_timeout(mut self, core: &Core) -> Operate {
+    /// Restarts the token timeout, for example after a shorter pause of this node.
+    pub(crate) fn restart_timeout(&mut self, core: &Core) {
         self.token_alive = core.now;
-        self
     }
 
     fn into_gather(self, core: &Core) -> Gather {

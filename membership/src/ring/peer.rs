@@ -46,6 +46,8 @@ pub(crate) struct Peer {
     pub(crate) left: bool,
     /// Time until which this node does not invite the peer to a merge.
     pub(crate) hold_down: Option<Moment>,
+    /// Ring number in the peer's last Join, while the peer forms a ring that excludes a running node.
+    pub(crate) splitting: Option<u64>,
     /// Segments received of an incomplete frame.
     pub(crate) segments: SegmentAssembly,
     /// `true` if the current silence was reported.
@@ -82,6 +84,7 @@ impl Peer {
             down: None,
             left: false,
             hold_down: None,
+            splitting: None,
             segments: SegmentAssembly::default(),
             quiet: false,
             logged_bad: None,
@@ -99,6 +102,11 @@ impl Peer {
         }
         self.heard = now;
         self.quiet = false;
+    }
+
+    /// Returns `true` if this node does not invite the peer to a merge now.
+    pub(crate) fn is_held_down(&self, now: Moment) -> bool {
+        self.splitting.is_some() || self.hold_down.is_some_and(|until| now < until)
     }
 
     /// Records the arrival of a frame.
@@ -143,7 +151,7 @@ impl Peer {
             self.serial = 0;
             (self.hears, self.members) = (DecodedNames::default(), DecodedNames::default());
             (self.down, self.left, self.hold_down, self.pace) = (None, false, None, None);
-            self.ended = false;
+            (self.ended, self.splitting) = (false, None);
         }
         if serial <= self.serial {
             return FrameNews::Stale;

@@ -75,7 +75,9 @@ impl Editor {
             tables.insert(new, table);
         }
         self.rename_in_constraints(old, new);
-        for (section, option) in [("groups", "members"), ("clones", "resource"), ("jobs", "with")] {
+        for (section, option) in
+            [("groups", "members"), ("clones", "resource"), ("jobs", "with"), ("nodes", "guest-of")]
+        {
             for owner in self.names(section) {
                 if let Some(table) = self.table_mut(section, &owner) {
                     rename_text(table, option, old, new);

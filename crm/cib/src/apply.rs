@@ -443,6 +443,7 @@ impl Cib {
         }
         self.cluster().may_remove_nodes(config)?;
         self.cluster().may_change_roles(config)?;
+        self.may_change_guests(config)?;
         self.votes().roll_for(config).map(drop)
     }
 

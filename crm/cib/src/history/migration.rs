@@ -51,9 +51,14 @@ impl Nodes {
 
     /// Returns the member other than `node` that a resource is migrating to, if any.
     pub(crate) fn other_migration_target(&self, resource: &ResourceId, node: &NodeId) -> Option<NodeId> {
+        self.migrations_of(resource).map(|sent| sent.target).find(|target| target != node)
+    }
+
+    /// Returns the migrations of a resource to members that have not reported on it since.
+    fn migrations_of(&self, resource: &ResourceId) -> impl Iterator<Item = SentMigration> {
         let sources = self.0.iter().filter_map(|(source, status)| Some((source, status.resources.get(resource)?)));
-        let mut sent = sources.flat_map(|(source, history)| sent_migrations(source, resource, history));
-        sent.find(|sent| sent.target != *node && self.is_migrating(sent)).map(|sent| sent.target)
+        let sent = sources.flat_map(|(source, history)| sent_migrations(source, resource, history));
+        sent.filter(|sent| self.is_migrating(sent))
     }
 
     /// Returns `true` while a resource is on its way to another node: no node reports that it runs there.
@@ -62,6 +67,11 @@ impl Nodes {
         let mut histories = all.filter(|(_, (id, _))| id.base_name() == resource.as_str());
         histories
             .any(|(source, (id, history))| sent_migrations(source, id, history).iter().any(|it| self.is_unanswered(it)))
+    }
+
+    /// Returns `true` if a `migrate_to` of a resource has ended, and its `target` has not reported on it since.
+    pub(crate) fn has_arrived(&self, resource: &ResourceId, target: &NodeId) -> bool {
+        self.migrations_of(resource).any(|sent| sent.target == *target && sent.call.is_some())
     }
 
     /// Returns `true` while a `migrate_to` from `source` to `target` has no result.
@@ -90,6 +100,14 @@ impl Nodes {
         let known =
             resources.filter(|(id, history)| (ran(history) || unanswered(id, history)) && definitions.may_migrate(id));
         known.map(|(resource, _)| resource.clone()).collect()
+    }
+
+    /// Marks the pending orders for a resource on all nodes but `source`, whose `migrate_to` has just ended. An agent
+    /// may have found nothing to stop before the service arrived, although its result comes later.
+    pub(crate) fn doubt_pending_orders(&mut self, resource: &ResourceId, source: &NodeId) {
+        let others = self.0.iter_mut().filter(|(node, _)| *node != source);
+        let histories = others.filter_map(|(_, status)| status.resources.get_mut(resource));
+        histories.flat_map(|history| history.pending.values_mut()).for_each(|pending| pending.doubted = true);
     }
 
     /// Deletes the records of completed live migrations of a resource. Otherwise such a record would look like a

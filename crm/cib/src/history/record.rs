@@ -236,6 +236,7 @@ impl Cib {
             name => name == OperationName::Stop,
         };
         let expiry = self.definitions.failure_timeout(&report.resource);
+        let has_arrived = self.status.nodes.has_arrived(&report.resource, node);
         self.status.calls += 1;
         let call = self.status.calls;
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
@@ -245,7 +246,10 @@ impl Cib {
         let pending = report.order.and_then(|order| history.pending.remove(&order));
         let is_down = report.name == OperationName::Stop || report.outcome == Outcome::NotRunning;
         if is_down && !counts && (stopped_by_hand || pending.as_ref().is_some_and(|pending| pending.doubted)) {
-            history.reset_for_probe(call);
+            // Without this result, a recorded migration shows that the service may run here. Otherwise a probe must.
+            if stopped_by_hand || !has_arrived {
+                history.reset_for_probe(call);
+            }
             return Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() });
         }
         if report.name == OperationName::Monitor {
@@ -264,6 +268,9 @@ impl Cib {
         history.keep_record(record);
         if excused {
             history.last_failure = last_failure;
+        }
+        if report.name == OperationName::MigrateTo {
+            self.status.nodes.doubt_pending_orders(&report.resource, node);
         }
         self.status.nodes.drop_ended_migrations(&report.resource);
         Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() })

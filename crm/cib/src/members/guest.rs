@@ -3,9 +3,12 @@
 
 use super::handover::MemberChange;
 use crate::{Activity, ChangeNews, Cib, Cluster, History, NodeState, NodeStatus};
-use config::{FencingAction, NodeId, OperationName, ResourceId};
+use api::RefusedChange;
+use api::control::Refusal;
+use config::{Config, FencingAction, NodeId, OperationName, ResourceId};
 use fencing::FencingAttempt;
 use membership::Incarnation;
+use std::cell::LazyCell;
 use std::time::Duration;
 
 /// Returns `true` if a probe or a stop has shown that a resource does not run. A failed monitor does not suffice: the
@@ -52,6 +55,23 @@ impl<'c> Cluster<'c> {
 }
 
 impl Cib {
+    /// Checks that nodes which get another resource are off. The state of that resource would count as proof that they
+    /// are, although it did not start them. A rename is no other resource.
+    pub(crate) fn may_change_guests(&self, next: &Config) -> Result<(), RefusedChange> {
+        let known = next.guests().filter(|(guest, _)| self.config.nodes.contains_key(*guest));
+        let renames = LazyCell::new(|| self.renamed_by(next));
+        for (guest, resource) in known.filter(|(guest, _)| !self.status.nodes.is_off(guest)) {
+            let hint = match self.config.guest_of(guest) {
+                Some(old) if renames.get(old).unwrap_or(old) == resource => continue,
+                Some(old) => format!("first run: paceline resource disable {old}"),
+                None => format!("stop the daemon on {guest} first"),
+            };
+            let what = format!("{guest} cannot become the guest of {resource} while it may run services");
+            return Err(RefusedChange::new(Refusal::Invalid, what, Some(&hint)));
+        }
+        Ok(())
+    }
+
     /// Returns a node on which the resource of a guest must be stopped to fence the guest. After a failed stop, the
     /// scheduler decides whether that node is fenced too.
     pub fn next_guest_stop(&self, guest: &NodeId) -> Option<(&NodeId, &ResourceId)> {

@@ -136,13 +136,30 @@ fn a_guest_that_was_moved_by_hand_keeps_its_services() {
 }
 
 #[test]
+fn a_running_guest_keeps_its_resource() {
+    let mut cluster = with_guest(&service(GUEST_RESOURCE));
+    let text = cluster.disks[&node("alpha")].text.clone();
+    let other = text.replace("guest-of = \"machine", "guest-of = \"other") + &service("other");
+    let renamed = text.replace("guest-of = \"machine", "guest-of = \"vm").replace("resources.machine", "resources.vm");
+    let no_guest = text.replace("guest-of = \"machine\"\n", "");
+    for (text, is_allowed) in [(other, false), (renamed, true), (no_guest, true), (text, false)] {
+        let answer = cluster.ask("alpha", ControlRequest::apply(text, None));
+        assert_eq!(matches!(answer, ControlResponse::Done { .. }), is_allowed, "{answer:?}");
+        cluster.pass(SETTLING);
+        assert_eq!(changes(&cluster), [""; 0]);
+    }
+}
+
+#[test]
 fn a_remote_node_that_became_a_guest_can_be_fenced() {
     let mut cluster = with_guest(&service(GUEST_RESOURCE));
     let as_guest = cluster.disks[&node("alpha")].text.clone();
-    for text in [as_guest.replace("guest-of = \"machine\"\n", ""), as_guest] {
+    let stopped = as_guest.replace("prefer = { beta", "target-role = \"stopped\"\nprefer = { beta");
+    for text in [stopped.clone(), stopped.replace("guest-of = \"machine\"\n", ""), as_guest] {
         cluster.ask("alpha", ControlRequest::apply(text, None));
-        cluster.run();
+        cluster.pass(SETTLING);
     }
+    cluster.calls.clear();
     cluster.kill_remote(GUEST, true);
     cluster.pass(SETTLING);
     expect_places(&cluster, "beta", GUEST);

@@ -160,6 +160,26 @@ fn a_node_leaves_when_the_machine_that_it_sent_has_arrived() {
 }
 
 #[test]
+fn a_stop_that_began_before_the_machine_arrived_proves_nothing() {
+    let (mut cluster, here, there) = on_its_way();
+    cluster.hanging.extend(["stop vm", "fence"].map(str::to_owned));
+    // Without quorum, the target stops what may have arrived.
+    let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != there).collect();
+    cluster.join(&[&others, &[there]]);
+    cluster.run();
+    cluster.join(&[THREE]);
+    cluster.run();
+    cluster.hanging.remove("migrate_to vm");
+    cluster.run();
+    cluster.events.clear();
+    cluster.hanging.clear();
+    cluster.run();
+    let results = cluster.logged(&here, EventKind::Result);
+    let calls = results.iter().filter_map(|text| Some(text.split_once(&format!(" vm on {there}"))?.0));
+    assert_eq!(calls.take(2).collect::<Vec<_>>(), ["stop", "migrate_from"], "{}", cluster.last_events(60));
+}
+
+#[test]
 fn a_target_that_was_fenced_during_the_migration_is_fenced_again() {
     let (mut cluster, here, there) = on_its_way();
     cluster.power_off(there);

@@ -87,6 +87,10 @@ fn push_section(text: &mut String, section: &Section) {
 
 fn format_option(option: &Opt) -> String {
     let kind = match option.kind {
+        // Only `simulate` supports sets of properties.
+        ValueKind::Choice(words) if option.name == "of" => {
+            format_choices(&words.iter().copied().filter(|word| *word != "properties").collect::<Vec<_>>())
+        }
         ValueKind::Choice(words) if option.name == "no-quorum-policy" => format_choices(
             &words.iter().copied().filter(|word| supports_property(option.name, word)).collect::<Vec<_>>(),
         ),

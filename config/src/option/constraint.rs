@@ -134,7 +134,8 @@ pub(crate) static COLOCATION: Section = Section {
             "dependent-role",
             ROLE,
             OptionDefault::Unset("any"),
-            "Role of the dependent to which the constraint applies.",
+            "Role of the dependent to which the constraint applies. Where the unpromoted role is forbidden, an \
+             instance starts only if it has a promotion score before it runs.",
         )
         .peer("rsc-role"),
         Opt::new(

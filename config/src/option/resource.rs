@@ -234,7 +234,7 @@ pub(crate) static SET: Section = Section {
             ValueKind::Choice(&["params", "meta", "utilization", "attributes", "properties", "resource", "operation"]),
             OptionDefault::Required,
             "Target of the values: `params`, `meta` or `utilization` of a resource, `attributes` or `utilization` of a \
-             node, `properties` of the cluster, defaults for every `resource` or `operation`.",
+             node, or defaults for every `resource` or `operation`.",
         ),
         Opt::new(
             "values",
@@ -454,8 +454,8 @@ pub(crate) static RESOURCE: Section = Section {
 
 pub(crate) static TEMPLATE: Section = Section {
     header: "[templates.NAME]",
-    meaning: "Common options of the resources that name this table as their `template`. The options are those of \
-              `[resources.NAME]`. Options of the resource itself take precedence.",
+    meaning: "Common options of the resources that name this table as their `template`. A template has no \
+              `run`, `image` or command lines. Options of the resource itself take precedence.",
     options: &[AGENT, PARAMS, MONITOR, OPERATIONS, UTILIZATION, SETS],
     shared: META,
     later: &[],
@@ -544,8 +544,8 @@ pub(crate) static OPERATION: Section = Section {
             OptionDefault::Unset("restart; for `stop`, fence, or block if fencing is disabled"),
             "Reaction to a failure. `restart`: stop and start again, on the same node or another one. `stop`: stop \
              until the failure is cleared. `block`: change nothing until the failure is cleared. `fence`: fence the \
-             node. `ignore`: ignore the failure. `ban`: stop, and start on another node. `demote`: demote, without a \
-             full restart. `standby`: move all resources off the node.",
+             node. `ignore`: ignore the failure; not for `stop` and `demote`. `ban`: stop, and start on another node. \
+             `demote`: demote, without a full restart. `standby`: move all resources off the node.",
         ),
         Opt::new(
             "role",

@@ -55,6 +55,8 @@ pub struct Assignment {
     pub managed: Vec<bool>,
     /// Promotion score; `None` if the resource is not an instance of a promotable clone.
     pub promotion: Vec<Option<Score>>,
+    /// Instances that a colocation allows on their nodes only in the promoted role.
+    pub promoted_only: Vec<ResourceIx>,
     /// Final scores; see [`Assignment::score`].
     scores: ScoreTable,
     /// Reasons for the target node, or for the lack of one.

@@ -25,7 +25,7 @@ use crate::actions::probe;
 use crate::assign::Assignment;
 use crate::constraint::Constraints;
 use crate::facts::Facts;
-use crate::graph::{Action, Graph, Task, Terms};
+use crate::graph::{Action, ActionKey, Graph, Task, Terms};
 use constraint::EdgeBuilder;
 use edge::Edges;
 use pseudo_action::{Verb, Wholes};
@@ -57,6 +57,7 @@ pub(crate) fn order_actions(
     group::relate_groups(relating);
     clone::relate_clones(facts, &graph, &wholes, &mut edges);
     colocation::relate_colocations(facts, constraints, &mut graph, &wholes, &mut edges);
+    colocation::require_promotions(facts, assignment, &graph, &mut edges);
     capacity::relate_capacity(facts, &mut graph, &mut edges);
     crate::actions::add_final_relations(facts, assignment, &mut graph);
     let starts = probe::planned_starts(facts, &graph);
@@ -65,8 +66,11 @@ pub(crate) fn order_actions(
     relating.add_impossible_actions(&relations);
     edges.add_relations(&graph, &wholes, &relations);
     let before = edges.list.len();
+    let pinned = group::pinned_members(facts, assignment);
+    let is_pinned = |key: ActionKey| key.task == Task::Start && key.resource.is_some_and(|it| pinned.contains(&it));
     loop {
-        propagate::propagate(&mut graph, &edges.list, |action| is_unmanaged(assignment, action));
+        let is_fixed = |action: &Action| is_unmanaged(assignment, action) || is_pinned(action.key);
+        propagate::propagate(&mut graph, &edges.list, is_fixed);
         drop_superfluous(&mut graph, &edges);
         clone::relate_large_clones(facts, &graph, &wholes, &mut edges);
         migration::replace_given_up(&mut graph);

@@ -194,7 +194,10 @@ impl<'s, 'a> PrimitiveChange<'s, 'a> {
     }
 
     fn reload(&self) -> Option<&'s Action> {
-        self.graph.tasks(self.at, Task::Reload).map(|at| &self.graph[at]).find(|action| is_needed(action))
+        self.graph
+            .tasks(self.at, Task::Reload)
+            .map(|at| &self.graph[at])
+            .find(|action| is_needed(action) && !self.stop.is_some_and(is_needed))
     }
 
     fn change(&self, kind: ChangeKind, carried: Option<&Action>, reasons: &[Option<&Action>]) -> Change {

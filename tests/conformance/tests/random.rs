@@ -113,6 +113,8 @@ fn clusters_that_showed_a_fault_keep_the_rules() {
         (731_000_008_979, "with shutdown locks and without fencing, an offline node keeps its resources"),
         (731_000_013_179, "an optional anti-colocation rules out the only node with enough capacity"),
         (731_000_021_272, "the source of a failed migration counts as healthy"),
+        (731_000_017_131, "a group with a blocked member keeps the instances on other nodes from stopping"),
+        (731_000_029_716, "a member restarts although an unmanaged one runs after it"),
     ] {
         let situation = import::read(&random::cib(seed)).expect("the generator writes valid CIBs");
         let found = properties::check_situation(&Situation { now_ms: random::NOW * 1000, ..situation }, 0);

@@ -45,7 +45,6 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "add_consequences(facts, &schedule.actions, &mut actions);",
         "",
     ),
-    mutant("a promotion or a stop does not wait for a probe", HOLD, ".or_else(probe)", ""),
     // Bugs by authors who did not know the laws.
     mutant(
         "after a reload, the stop gets the parameters from before the reload",

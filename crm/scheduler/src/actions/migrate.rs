@@ -11,6 +11,7 @@ use super::Plan;
 use crate::facts::Facts;
 use crate::graph::{Carrier, Task, Terms};
 use crate::index::{NodeIx, ResourceIx};
+use crate::reason::Reason;
 use crate::role::Role;
 use config::AgentRef;
 
@@ -30,6 +31,9 @@ pub(crate) fn plan(
         || matches!(here.agent.as_deref(), Some(AgentRef::Command(_) | AgentRef::Service(_)))
         || here.failed
         || here.start_pending
+        // It would arrive with its old definition, and count as started with the new one.
+        || plan.restart.contains(&resource)
+        || begun.is_some() && plan.reload.contains_key(&resource)
         || here.history.iter().any(|(node, history)| *node == from && here.has_other_agent(history))
         // It must be demoted first, and then it can as well stop.
         || here.role == Role::Promoted
@@ -47,6 +51,11 @@ pub(crate) fn plan(
         let migrate_to = plan.add_action(resource, Task::MigrateTo, from, true);
         plan.graph.relate_actions(migrate_to, migrate_from, Terms::ORDERED | Terms::THEN_WANTS_POSSIBLE);
         parts.push(migrate_to);
+        if plan.reload.contains_key(&resource) {
+            let reload = plan.add_action(resource, Task::Reload, from, true);
+            plan.graph[reload].because.push(Reason::ParametersChanged);
+            [migrate_to, stop].into_iter().for_each(|then| plan.graph.relate_actions(reload, then, Terms::ORDERED));
+        }
         migrate_to
     } else {
         migrate_from

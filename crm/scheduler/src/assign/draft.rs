@@ -34,6 +34,8 @@ pub(super) struct Draft<'d> {
     pub managed: Vec<bool>,
     /// Nodes that unmanaged resources keep, with the score that each node would have if the resource were managed.
     pub kept: Vec<(ResourceIx, NodeIx, i32)>,
+    /// Instances that a colocation allows on their nodes only in the promoted role.
+    pub promoted_only: Vec<ResourceIx>,
     /// Resources that got no node in an earlier assignment, and claim one.
     pub claimants: Vec<ResourceIx>,
     /// Reason why a resource is frozen after the loss of a ticket.
@@ -73,6 +75,7 @@ impl<'d> Draft<'d> {
             promoted_locations: (0..constraints.locations.len()).filter(promoted).collect(),
             managed: facts.resources.iter().map(|it| it.managed).collect(),
             kept: Vec::new(),
+            promoted_only: Vec::new(),
             claimants: Vec::new(),
             frozen: vec![None; count],
             fence: Vec::new(),
@@ -147,6 +150,7 @@ impl<'d> Draft<'d> {
             frozen: self.frozen,
             outlook,
             fence: self.fence,
+            promoted_only: self.promoted_only,
             choices: self.choices,
             promotion_choices: self.promotion_choices,
             ledger,

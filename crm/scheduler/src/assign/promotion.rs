@@ -85,6 +85,7 @@ impl Draft<'_> {
             self.promotion_choices.extend(node.map(|node| (instance, node, score)));
             if self.try_promote(clone, instance, promoted - counted) {
                 promoted += 1 - counted;
+                self.promoted_only.extend(self.needs_promotion(instance).then_some(instance));
             } else {
                 self.leave_unpromoted(instance);
             }
@@ -254,14 +255,16 @@ impl Draft<'_> {
             && if self.facts.any_part(of.primary, &is_here) { of.score.is_never() } else { of.score.is_mandatory() }
     }
 
+    /// Returns `true` if an instance may run on its node only in the promoted role.
+    fn needs_promotion(&self, instance: ResourceIx) -> bool {
+        let Some(node) = self.placed.node(instance).filter(|_| self.is_managed(instance)) else { return false };
+        let colocations = self.colocations(instance, ColocationSide::Dependent);
+        colocations.iter().any(|&at| self.forbids_unpromoted(self.colocation(at), node))
+    }
+
     fn leave_unpromoted(&mut self, instance: ResourceIx) {
         // The node was chosen before the role was known.
-        if let Some(node) = self.placed.node(instance).filter(|_| self.is_managed(instance))
-            && self
-                .colocations(instance, ColocationSide::Dependent)
-                .iter()
-                .any(|&at| self.forbids_unpromoted(self.colocation(at), node))
-        {
+        if self.needs_promotion(instance) {
             self.set_node(instance, None, true);
         }
         self.facts.each_part(instance, &mut |part| {

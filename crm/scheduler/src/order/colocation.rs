@@ -3,6 +3,7 @@
 
 use super::edge::Edges;
 use super::pseudo_action::Wholes;
+use crate::assign::Assignment;
 use crate::constraint::Constraints;
 use crate::facts::Facts;
 use crate::graph::{Graph, Relation, RelationPoint, Task, Terms};
@@ -44,6 +45,16 @@ pub(crate) fn relate_colocations(
             let (come, primary_come) = (task_entering_role(dependent_role), task_entering_role(primary_role));
             let attribute = colocation.node_attribute.as_deref();
             require_clone_instance(facts, graph, attribute, (primary, primary_come), (dependent, come), edges);
+        }
+    }
+}
+
+/// Blocks the start of an instance that must not stay unpromoted on its node, if its promotion is blocked.
+pub(crate) fn require_promotions(facts: &Facts<'_>, assignment: &Assignment, graph: &Graph, edges: &mut Edges) {
+    for part in assignment.promoted_only.iter().flat_map(|&instance| facts.primitives(instance)) {
+        for promote in graph.tasks(part, Task::Promote) {
+            let starts = graph.tasks(part, Task::Start).filter(|&start| graph[start].needed);
+            starts.for_each(|start| edges.add(promote, start, Terms::THEN_WANTS_POSSIBLE));
         }
     }
 }

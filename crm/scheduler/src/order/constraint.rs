@@ -121,6 +121,9 @@ impl EdgeBuilder<'_, '_> {
             }
             return;
         }
+        // A group whose first member is blocked keeps only the instances on its node, like a primitive (`stuck`).
+        let is_stuck = !one && self.facts[first.0].children.first().is_some_and(|&it| self.facts[it].blocked.is_some());
+        let terms = if is_stuck && first.1 == Task::Stop { terms.without(Terms::THEN_WANTS_DONE) } else { terms };
         let local = if other { Terms::NONE } else { common_terms(terms, Terms::FIRST_NEEDS_THEN) };
         self.connect(first, then, terms.without(local | Terms::THEN_NEEDS_FIRST));
         if local != Terms::NONE {

@@ -1,8 +1,11 @@
 //! Order within groups: members start in order and stop in reverse. A restart also restarts later members.
 
 use super::constraint::EdgeBuilder;
+use crate::assign::Assignment;
+use crate::facts::Facts;
 use crate::graph::{ActionKey, Graph, Task, Terms};
 use crate::index::ResourceIx;
+use std::collections::BTreeSet;
 
 /// Adds the order between the members of each ordered group.
 pub(crate) fn relate_groups(relating: &mut EdgeBuilder<'_, '_>) {
@@ -72,6 +75,14 @@ pub(crate) fn relate_groups(relating: &mut EdgeBuilder<'_, '_>) {
             }
         }
     }
+}
+
+/// Returns the members that cannot restart, because an unmanaged one runs after them, with no stopped one in between.
+pub(super) fn pinned_members(facts: &Facts<'_>, assignment: &Assignment) -> BTreeSet<ResourceIx> {
+    let groups = facts.resources.iter().filter(|it| it.is_group() && it.meta.ordered);
+    let running = groups.flat_map(|group| group.children.split(|&member| facts[member].on.is_empty()));
+    let is_managed = |it: &&ResourceIx| assignment.managed[it.at()] || facts[**it].blocked.is_some();
+    running.flat_map(|members| members.iter().rev().skip_while(is_managed)).copied().collect()
 }
 
 /// Restarts a member that already runs on the node to which the member before it migrates.

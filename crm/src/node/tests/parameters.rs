@@ -138,6 +138,20 @@ fn a_migrated_service_is_reloaded_once() {
 }
 
 #[test]
+fn a_service_that_moves_gets_its_new_parameters() {
+    let guest = |ip, level: u32, node: &str| {
+        format!("{}params.level = {level}\nallow-migrate = true\nprefer.{node} = \"mandatory\"\n", service("guest", ip))
+    };
+    for (ip, level, expected) in [(1, 2, [1, 2, 0]), (2, 1, [0, 0, 1])] {
+        let mut cluster = started(&guest(1, 1, "alpha"));
+        apply(&mut cluster, &guest(ip, level, "gamma"));
+        cluster.pass(Duration::from_secs(130));
+        let calls = ["reload guest", "migrate guest", "start guest"].map(|call| ordered(&cluster, call));
+        assert_eq!(calls, expected, "{}", cluster.last_events(40));
+    }
+}
+
+#[test]
 fn a_service_stops_before_another_resource_takes_it_over() {
     for new in [service("one", 2) + &service("two", 1), service("one", 2)] {
         let mut cluster = started(&(service("one", 1) + &service("two", 2)));

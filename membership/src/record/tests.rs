@@ -194,8 +194,8 @@ fn files_that_are_not_whole_are_refused() {
         assert!(Recording::decode(&bytes[..end]).is_err(), "{end}");
     }
     let mut other = bytes.clone();
-    other[21] = 9;
-    assert!(matches!(Recording::decode(&other), Err(RecordError::Format(9))));
+    other[21] = 99;
+    assert!(matches!(Recording::decode(&other), Err(RecordError::Format(99))));
     for at in [23, 40, bytes.len() / 2, bytes.len() - 1] {
         let mut other = bytes.clone();
         other[at] ^= 1;

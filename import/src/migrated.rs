@@ -37,7 +37,9 @@ pub(crate) fn convert_situation(
         situation.status.extend(converted);
     }
     if !bundles.is_empty() {
-        let before = situation.clone();
+        let mut before = situation.clone();
+        // Only the removed containers matter here, and a clone may have very many instances.
+        before.configuration_mut().resources.retain(|resource| resource.agent().is_some());
         let facts = facts::read(&before);
         bundles.iter().for_each(|bundle| convert_replicas(situation, &facts, bundle));
     }
@@ -77,7 +79,8 @@ fn node_status(facts: &Facts<'_>, name: &str, settings: &RemoteNodeSettings) -> 
 fn convert_replicas(situation: &mut Situation, facts: &Facts<'_>, bundle: &Bundle) {
     let Bundle { id, inner, engine, .. } = bundle;
     let (container, address) = (format!("{id}-{engine}-"), format!("{id}-ip-"));
-    let Some(&[clone, replica]) = facts.situation.configuration.chain(id).as_deref() else { return };
+    let configuration = Arc::clone(&situation.configuration);
+    let Some(&[clone, replica]) = configuration.chain(id).as_deref() else { return };
     config::replace_parts(&mut situation.configuration_mut().constraints, std::slice::from_ref(clone));
     let agent = Arc::new(replica.agent().cloned().unwrap_or_default());
     for node in &mut situation.status {

@@ -228,14 +228,13 @@ impl Cib {
         context: ViewContext,
         proposed: Option<&ProposedFile>,
     ) -> Applied {
-        if let Some(seen) = self.status.counters.get(&origin.node)
-            && seen.incarnation == origin.incarnation
-            && seen.value >= origin.counter
-        {
+        let seen = self.status.counters.get(&origin.node).filter(|seen| seen.incarnation == origin.incarnation);
+        if seen.is_none_or(|seen| seen.value < origin.counter) {
+            let counter = ChangeCounter { incarnation: origin.incarnation, value: origin.counter };
+            self.status.counters.insert(origin.node.clone(), counter);
+        } else if !change.is_status_of(&origin.node) {
             return Applied::Repeated;
         }
-        let counter = ChangeCounter { incarnation: origin.incarnation, value: origin.counter };
-        self.status.counters.insert(origin.node.clone(), counter);
         let unmanaged = self.cluster().unmanaged_before(change);
         let reactions = self.cluster().reactions_before(change);
         if matches!(change, CibChange::Leaving { node } if *node == origin.node)

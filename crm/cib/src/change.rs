@@ -3,7 +3,7 @@
 use crate::{ArbiterReply, JobChange, RemoteChange};
 use api::control::Revocation;
 use api::risk::Risk;
-use api::{Attribute, Author, ConfigBase, ForcedQuorum, OverrideEdit, Reboots};
+use api::{Attribute, AttributeTarget, Author, ConfigBase, ForcedQuorum, OverrideEdit, Reboots};
 use config::{AgentRef, JobId, NodeId, ResourceId};
 use fencing::{DeviceCheck, FencingAttempt, FencingPurpose, OffReport, OnAttempt, UnfencingMode};
 use membership::Incarnation;
@@ -258,6 +258,19 @@ pub enum DurableChange<'c> {
 }
 
 impl CibChange {
+    /// Returns `true` for a result or a temporary attribute of `member`. A member brings its own copy of these to each
+    /// view. So if it has sent the change, it does not matter that others have applied it before.
+    #[must_use]
+    pub fn is_status_of(&self, member: &NodeId) -> bool {
+        match self {
+            CibChange::Record { node, .. }
+            | CibChange::Note { attribute: Attribute { subject: AttributeTarget::Transient { node }, .. }, .. } => {
+                node == member
+            }
+            _ => false,
+        }
+    }
+
     /// Returns what a quorum of nodes must store before the client gets the reply that the change is done. Returns
     /// `None` for changes that are done once they are applied.
     ///

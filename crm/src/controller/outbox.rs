@@ -2,6 +2,7 @@
 //! applies them: a view that ends may have lost them.
 
 use cib::CibChange;
+use config::NodeId;
 use std::collections::VecDeque;
 
 /// Maximum number of queued changes. A node with more cannot report to its cluster and must stop.
@@ -49,10 +50,12 @@ impl Outbox {
         self.entries.is_empty()
     }
 
-    /// Removes and returns the changes up to number `applied`, which the CIB of a new view contains. The others must be
-    /// sent again.
-    pub(crate) fn take_contained(&mut self, applied: u64) -> Vec<QueuedChange> {
-        self.drop_through(applied)
+    /// Removes the changes up to number `applied`, which the CIB of a new view contains. Those of the status of this
+    /// node, `me`, stay: it has replaced that status by its own copy, which lacks them.
+    pub(crate) fn remove_contained(&mut self, applied: u64, me: &NodeId) {
+        self.entries.retain(|entry| entry.counter > applied || entry.change.is_status_of(me));
+        // Their clients get the reply that they are done, so they must not be withdrawn.
+        self.entries.iter_mut().for_each(|entry| entry.is_request &= entry.counter > applied);
     }
 
     /// Removes the requests for which no client waits. Much later, they could undo what an operator has done since.
@@ -62,12 +65,8 @@ impl Outbox {
 
     /// Removes a change that was applied, and returns it.
     pub(crate) fn take_applied(&mut self, counter: u64) -> Option<QueuedChange> {
-        self.drop_through(counter).pop()
-    }
-
-    fn drop_through(&mut self, counter: u64) -> Vec<QueuedChange> {
         let until = self.entries.partition_point(|entry| entry.counter <= counter);
-        self.entries.drain(..until).collect()
+        self.entries.drain(..until).next_back()
     }
 
     /// Returns all queued changes, to send them in a new view.

@@ -184,7 +184,7 @@ impl Controller {
         }
         self.record_progress();
         let contained = self.last_contained_change();
-        self.outbox.take_contained(contained);
+        self.outbox.remove_contained(contained, &self.me);
         let answers = self.acknowledge.resume_after_sync(carried, contained, is_overtaken, &self.cib);
         self.push_responses(answers);
         self.outbox.withdraw_requests(|counter| self.acknowledge.is_awaited(counter));

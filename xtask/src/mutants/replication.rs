@@ -70,6 +70,15 @@ const RULES: &[Rule] = &[
         detector: Detector::Test("a_late_fencing_result"),
     },
     Rule {
+        name: "2: a node does not repeat a result that only others have applied",
+        patches: &[(
+            "crm/src/controller/outbox.rs",
+            "entry.change.is_status_of(me)",
+            "!OFF && entry.change.is_status_of(me)",
+        )],
+        detector: Detector::Test("that_only_the_other_members_have_applied"),
+    },
+    Rule {
         name: "2: a late request is sent again",
         patches: &[("crm/src/controller/outbox.rs", "!entry.is_request ||", "OFF || !entry.is_request ||")],
         detector: Detector::Test("a_paused_node_does_not_grant"),

@@ -236,7 +236,7 @@ impl Cib {
             name => name == OperationName::Stop,
         };
         let expiry = self.definitions.failure_timeout(&report.resource);
-        let has_arrived = self.status.nodes.has_arrived(&report.resource, node);
+        let was_sent = self.status.nodes.was_sent_to(&report.resource, node);
         self.status.calls += 1;
         let call = self.status.calls;
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
@@ -247,7 +247,7 @@ impl Cib {
         let is_down = report.name == OperationName::Stop || report.outcome == Outcome::NotRunning;
         if is_down && !counts && (stopped_by_hand || pending.as_ref().is_some_and(|pending| pending.doubted)) {
             // Without this result, a recorded migration shows that the service may run here. Otherwise a probe must.
-            if stopped_by_hand || !has_arrived {
+            if stopped_by_hand || !was_sent {
                 history.reset_for_probe(call);
             }
             return Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() });

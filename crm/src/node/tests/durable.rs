@@ -3,7 +3,7 @@
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
 use api::control::{ControlRequest, ControlResponse, Refusal};
-use api::{ConfigBase, OverrideEdit, Revision, text_checksum};
+use api::{Attribute, AttributeTarget, ConfigBase, OverrideEdit, Revision, text_checksum};
 use config::NodeMode;
 use std::time::Duration;
 
@@ -141,6 +141,33 @@ fn a_change_swallowed_by_a_breaking_view_is_sent_again_and_applied_once() {
     assert_eq!((generation.index, generation.term.view > before.term.view), (1, true));
     // In each view, a node also reports its risks.
     assert_eq!(text(&cluster), said_before + 2);
+}
+
+#[test]
+fn a_result_that_only_the_other_members_have_applied_is_not_lost() {
+    let mut cluster = Cluster::started(THREE, &(service("web") + "prefer = { gamma = 100 }\n"));
+    cluster.pass(Duration::from_secs(5));
+    cluster.hanging.insert("stop web".to_owned());
+    cluster.ask("alpha", standby("gamma"));
+    cluster.run();
+    cluster.hanging.clear();
+    assert!(cluster.work() && cluster.deliver_to(&|name| name.as_str() != "gamma"));
+    cluster.join(&[THREE]);
+    cluster.run();
+    assert_eq!(cluster.place("web").as_deref(), Some("alpha"), "{}", cluster.last_events(20));
+}
+
+#[test]
+fn an_attribute_that_only_the_other_members_have_applied_is_not_lost() {
+    let mut cluster = Cluster::started(THREE, "");
+    let subject = AttributeTarget::Transient { node: node("gamma") };
+    let attribute = Attribute { subject, name: "lag".to_owned(), value: Some("9".to_owned()) };
+    cluster.request("gamma", ControlRequest::SetAttribute { attribute });
+    cluster.deliver_to(&|name| name.as_str() != "gamma");
+    cluster.join(&[THREE]);
+    cluster.settle();
+    assert!(matches!(cluster.answer(), ControlResponse::Done { .. }));
+    assert!(cluster.nodes[&node("alpha")].cib().status.nodes[&node("gamma")].attributes.contains_key("lag"));
 }
 
 #[test]

@@ -115,6 +115,10 @@ fn clusters_that_showed_a_fault_keep_the_rules() {
         (731_000_021_272, "the source of a failed migration counts as healthy"),
         (731_000_017_131, "a group with a blocked member keeps the instances on other nodes from stopping"),
         (731_000_029_716, "a member restarts although an unmanaged one runs after it"),
+        (842_000_018_719, "with `block`, half of a migration leads to a monitor on a third node"),
+        (842_000_018_746, "with `block`, half of a migration stays on a node in standby"),
+        (842_000_025_704, "a member of a running instance starts against an asymmetric order"),
+        (842_000_029_603, "a group with a migrating member loses a serializing order"),
     ] {
         let situation = import::read(&random::cib(seed)).expect("the generator writes valid CIBs");
         let found = properties::check_situation(&Situation { now_ms: random::NOW * 1000, ..situation }, 0);

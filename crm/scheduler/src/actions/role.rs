@@ -147,7 +147,8 @@ fn check_several_active(plan: &Plan<'_, '_>, change: &mut RoleChange) {
             change.expected_on = change.to;
             change.down = Some(Reason::SeveralActive);
         }
-        MultipleActive::Block => {}
+        // Half of a migration does not block a resource, so it is recovered as usual.
+        MultipleActive::Block if !here.managed => {}
         _ => change.down = Some(Reason::SeveralActive),
     }
 }

@@ -33,10 +33,8 @@ pub(super) fn missing_colocation(
             let here = waiting.iter().filter(|other| *other == node).count();
             i64::try_from(here).is_ok_and(|here| is_promotable || here < facts[order.then].meta.clone_node_max)
         };
-        let is_allowed = |node: NodeIx| {
-            let mut parts = facts[order.then].children.iter().flat_map(|it| facts.primitives(*it));
-            parts.any(|part| assignment.score(part, node).is_some_and(|score| score > NEVER))
-        };
+        // The score of an instance would not do: a colocation with an interleaved clone leaves it only one node.
+        let is_allowed = |node: NodeIx| assignment.score(order.then, node).is_some_and(|score| score > NEVER);
         let follows = |it: &Colocation| it.score.is_mandatory() && facts.top_level(it.primary) == order.then;
         let is_followed =
             || constraints.colocations.iter().any(|it| follows(it) && facts.top_level(it.dependent) != order.then);

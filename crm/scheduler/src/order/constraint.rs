@@ -284,10 +284,15 @@ impl EdgeBuilder<'_, '_> {
             if let Some(&first) = by_node.get(&node) {
                 self.relate_resources((first, order.first_task), (then, order.then_task), terms);
             } else if !down && terms.contains(Terms::THEN_WANTS_POSSIBLE) {
-                // An asymmetric order does not stop running instances.
+                // An asymmetric order does not stop running instances, but their stopped members do not start.
                 let runs = self.instance_nodes(then, true).contains(&node);
                 let asymmetric = if runs { common_terms(terms, Terms::ASYMMETRIC) } else { Terms::NONE };
                 self.block_instance(then, order.first, Terms::THEN_WANTS_POSSIBLE | asymmetric);
+                for part in self.facts.primitives(then) {
+                    if asymmetric != Terms::NONE && self.facts[part].on.is_empty() && order.then_task == Task::Start {
+                        self.block_instance(part, order.first, Terms::THEN_WANTS_POSSIBLE);
+                    }
+                }
             }
         }
     }

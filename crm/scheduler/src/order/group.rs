@@ -78,6 +78,7 @@ pub(crate) fn relate_groups(relating: &mut EdgeBuilder<'_, '_>) {
 }
 
 /// Returns the members that cannot restart, because an unmanaged one runs after them, with no stopped one in between.
+/// A member that is blocked by a failure does not count as unmanaged.
 pub(super) fn pinned_members(facts: &Facts<'_>, assignment: &Assignment) -> BTreeSet<ResourceIx> {
     let groups = facts.resources.iter().filter(|it| it.is_group() && it.meta.ordered);
     let running = groups.flat_map(|group| group.children.split(|&member| facts[member].on.is_empty()));

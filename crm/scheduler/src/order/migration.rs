@@ -95,8 +95,8 @@ pub(crate) fn relate_migrations(facts: &Facts<'_>, graph: &Graph, edges: &mut Ed
             more.extend(begin.map(|begin| Edge { first: edge.first, then: begin, terms: Terms::ORDERED }));
         }
         let Some(one) = first.key.resource else { continue };
-        // The order does not apply to migrating parts of a group or clone. The others must not lose it with them.
-        if first.key.task == Task::Stopped && edge.terms.contains(Terms::UNLESS_MIGRATING) {
+        // Migrating parts of a group or clone may lose this order. The others must not lose it with them.
+        if first.key.task == Task::Stopped && edge.terms.intersects(Terms::UNLESS_MIGRATING | Terms::NOT_TOGETHER) {
             let stops = || facts.primitives(one).into_iter().flat_map(|part| graph.tasks(part, Task::Stop));
             if stops().any(|stop| is_migrating(&graph[stop])) {
                 more.extend(stops().map(|first| Edge { first, ..*edge }));

@@ -161,10 +161,11 @@ fn has_no_result(history: Option<&ResourceHistory>) -> bool {
     history.is_none_or(|history| history.operations.iter().all(|op| op.status == OperationStatus::Pending))
 }
 
-/// Returns `true` if the history contains a start, stop or migration later than `than`.
+/// Returns `true` if the history contains a start, a finished stop or a migration later than `than`.
 fn changed_after(history: Option<&ResourceHistory>, than: &OperationHistory, same_node: bool) -> bool {
     let changes = |op: &&OperationHistory| {
-        op.name.brings_up() || matches!(op.name, OperationName::Stop | OperationName::MigrateTo)
+        let has_stopped = op.name == OperationName::Stop && op.status != OperationStatus::Pending;
+        has_stopped || op.name.brings_up() || op.name == OperationName::MigrateTo
     };
     history.is_some_and(|history| history.operations.iter().filter(changes).any(|op| is_later(op, than, same_node)))
 }

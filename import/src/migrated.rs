@@ -5,7 +5,7 @@ use crate::remote::{self, is_connection};
 use crate::situation::PacemakerForms;
 use config::RemoteNodeSettings;
 use scheduler::facts::{self, Facts};
-use scheduler::situation::{AttributeSet, Node, NodeStatus, Presence, ResourceHistory, Situation, Value};
+use scheduler::situation::{AttributeSet, Node, NodeStatus, Presence, ResourceHistory, ResourceKind, Situation, Value};
 use std::sync::Arc;
 
 /// Converts the configuration and the status. Returns `false` if the situation has none of these forms.
@@ -31,15 +31,14 @@ pub(crate) fn convert_situation(
     }
     // Connections and containers now count as removed resources, so the facts show where they run.
     if !nodes.is_empty() {
-        let facts = facts::read(situation);
+        let before = without_clones(situation);
+        let facts = facts::read(&before);
         let converted: Vec<_> = nodes.iter().map(|(name, settings)| node_status(&facts, name, settings)).collect();
         situation.status.retain(|node| !nodes.contains_key(&node.name));
         situation.status.extend(converted);
     }
     if !bundles.is_empty() {
-        let mut before = situation.clone();
-        // Only the removed containers matter here, and a clone may have very many instances.
-        before.configuration_mut().resources.retain(|resource| resource.agent().is_some());
+        let before = without_clones(situation);
         let facts = facts::read(&before);
         bundles.iter().for_each(|bundle| convert_replicas(situation, &facts, bundle));
     }
@@ -56,6 +55,13 @@ pub(crate) fn convert_situation(
         node.resources.retain(|history| !is_connection(&history.agent));
     }
     !(nodes.is_empty() && bundles.is_empty())
+}
+
+/// Returns a copy in which clones count as removed. They may have very many instances, which do not matter here.
+fn without_clones(situation: &Situation) -> Situation {
+    let mut copy = situation.clone();
+    copy.configuration_mut().resources.retain(|resource| !matches!(resource.kind, ResourceKind::Clone(_)));
+    copy
 }
 
 /// Returns the status of a remote node or guest. It is online while its connection works, on whichever member.

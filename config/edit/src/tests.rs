@@ -490,3 +490,9 @@ fn jobs_follow_their_resource_in_the_file_too() {
     assert!(apply_to(&text, FileChange::RenameResource(words("db data"))).contains("with = \"data\""));
     assert!(!apply_to(&text, FileChange::DeleteResources(words("db"))).contains("backup"));
 }
+
+#[test]
+fn a_guest_follows_its_renamed_resource() {
+    let text = format!("{FILE}\n[nodes.vm]\naddresses = [\"10.0.0.99\"]\nrole = \"remote\"\nguest-of = \"db\"\n");
+    assert!(apply_to(&text, FileChange::RenameResource(words("db data"))).contains("guest-of = \"data\""));
+}

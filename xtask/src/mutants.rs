@@ -39,7 +39,7 @@ struct Mutant {
     from: &'static str,
     /// Replacement for the original code.
     to: &'static str,
-    /// Test in `membership` or `rings` that detects the mutant, if the random seeds rarely cover it.
+    /// Test in one of [`Simulation::packages`] that detects the mutant, if the random seeds rarely cover it.
     case: Option<&'static str>,
 }
 
@@ -62,6 +62,8 @@ struct Simulation {
     sources: &'static str,
     /// Arguments of `cargo test` that run it.
     arguments: &'static [&'static str],
+    /// Arguments of `cargo test` that select the packages with tests for single mutants.
+    packages: &'static [&'static str],
     /// Default number of seeds.
     seeds: u64,
 }
@@ -71,6 +73,7 @@ const RINGS: Simulation = Simulation {
     mutants: ring::MUTANTS,
     sources: "membership/src",
     arguments: &["--package", "rings", "--test", "rings", "--", "--nodes", "4"],
+    packages: &["--package=membership", "--package=rings"],
     seeds: 400,
 };
 
@@ -78,6 +81,7 @@ const FILES: Simulation = Simulation {
     mutants: files::MUTANTS,
     sources: "",
     arguments: &["--package", "tests", "--test", "sim", "--", "--files"],
+    packages: &["--package=crm"],
     seeds: 1_000,
 };
 
@@ -96,7 +100,7 @@ pub fn run(options: &MutantsOptions) -> Result<bool> {
         update_copy(root(), &copy)?;
         replace_once(&copy.join(simulation.sources).join(mutant.file), mutant.from, mutant.to)?;
         let noticed = match mutant.case {
-            Some(case) => run_case(&copy, case)?,
+            Some(case) => run_case(&copy, simulation.packages, case)?,
             None => {
                 let command = cargo_in_copy(&copy, &[&["test", "--quiet"], simulation.arguments].concat());
                 run_simulation(command, options.seeds.unwrap_or(simulation.seeds))?
@@ -154,10 +158,10 @@ fn cargo_in_copy(copy: &Path, words: &[&str]) -> Command {
 }
 
 /// Runs a test case. Returns its name if it detected the mutant.
-fn run_case(copy: &Path, case: &str) -> Result<Option<(String, String)>> {
+fn run_case(copy: &Path, packages: &[&str], case: &str) -> Result<Option<(String, String)>> {
     let mut command =
-        cargo_in_copy(copy, &["test", "--quiet", "-p", "membership", "-p", "rings", "--lib", "--", "--exact", case]);
-    let output = command.output().context("cannot run the tests of the ring")?;
+        cargo_in_copy(copy, &[&["test", "--quiet", "--lib"], packages, &["--", "--exact", case]].concat());
+    let output = command.output().context("cannot run cargo test")?;
     let text = String::from_utf8_lossy(&output.stdout);
     if output.status.success() && text.contains("1 passed") {
         return Ok(None);

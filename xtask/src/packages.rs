@@ -98,9 +98,13 @@ pub fn install_missing(all: bool) {
             .status()
             .is_ok_and(|status| status.success())
     };
-    let mut install = vec!["install", "-y", "-qq", "--no-install-recommends"];
-    install.extend(&names);
-    if !(apt(&["update", "-qq"]) && apt(&install)) {
+    let install = |names: &[&str]| apt(&[&["install", "-y", "-qq", "--no-install-recommends"], names].concat());
+    if !apt(&["update", "-qq"]) {
         println!("apt-get could not install them; the tests that need them are skipped");
+    } else if !install(&names) {
+        // One package that conflicts with the host must not keep out the others.
+        for (package, _, purpose) in missing.iter().filter(|(package, _, _)| !install(&[package])) {
+            println!("apt-get could not install {package}; tests with {purpose} are skipped");
+        }
     }
 }

@@ -45,6 +45,8 @@ pub(super) const MUTANTS: &[Mutant] = &[
         "add_consequences(facts, &schedule.actions, &mut actions);",
         "",
     ),
+    mutant("a promotion or a stop does not wait for a probe", HOLD, ".or_else(probe)", "")
+        .by("node::tests::underway::nothing_is_promoted_before_a_node_that_came_back_has_said_what_runs_there"),
     // Bugs by authors who did not know the laws.
     mutant(
         "after a reload, the stop gets the parameters from before the reload",

@@ -520,6 +520,11 @@ impl Cib {
     ) -> Result<Option<ChangeNews>, RefusedChange> {
         require_quorum(context, &format!("{resource} was not restarted"))?;
         self.cluster().check_resource(resource)?;
+        // The arrival would count as the new start.
+        if self.definitions.primitives(resource).iter().any(|it| self.status.nodes.is_on_its_way(it)) {
+            let message = format!("{resource} was not restarted: a live migration is in progress");
+            return Err(RefusedChange::new(Refusal::Unavailable, message, Some("run: paceline wait; then try again")));
+        }
         self.mark_for_restart(resource);
         Ok(Some(ChangeNews::Restart(resource.clone())))
     }

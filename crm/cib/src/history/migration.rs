@@ -8,10 +8,12 @@
 //!
 //! In between, the source no longer runs the service, and the target has not reported yet that it does. The source's
 //! record is the only trace of the service, so the source must not leave before the target has replied. If the source
-//! is lost, all other nodes are probed for the service before it is started.
+//! is lost, all other nodes are probed for the service before it is started. A node that the members have not seen may
+//! be such a source, too.
 
 use crate::{Activity, Cib, Definitions, History, NodeState, NodeStatus, Nodes, OperationRecord, Status};
 use config::{NodeId, OperationName, ResourceId};
+use std::collections::BTreeSet;
 
 /// Service that was sent to another node by live migration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -93,13 +95,19 @@ impl Nodes {
     }
 
     /// Returns the resources that may have left `source` by live migration, even if no other member received the order.
+    /// These are all that are not known to be stopped there: the members may have restarted since the order.
     pub(crate) fn possibly_migrated(&self, definitions: &Definitions, source: &NodeId) -> Vec<ResourceId> {
-        let resources = self.0.get(source).into_iter().flat_map(|status| &status.resources);
-        let ran = |history: &History| matches!(history.activity(), Activity::Active | Activity::Doubtful);
-        let unanswered = |id, history| sent_migrations(source, id, history).iter().any(|sent| self.is_unanswered(sent));
-        let known =
-            resources.filter(|(id, history)| (ran(history) || unanswered(id, history)) && definitions.may_migrate(id));
-        known.map(|(resource, _)| resource.clone()).collect()
+        let may_have_left = |id: &&ResourceId| match self.history(source, id) {
+            Some(history) => {
+                history.activity() != Activity::Inactive
+                    || sent_migrations(source, id, history).iter().any(|sent| self.is_unanswered(sent))
+            }
+            None => !self.is_off(source) && definitions.is_probed(id, source),
+        };
+        // Only histories have the names of unique instances.
+        let recorded = self.0.values().flat_map(|status| status.resources.keys());
+        let all: BTreeSet<&ResourceId> = definitions.resources.keys().chain(recorded).collect();
+        all.into_iter().filter(may_have_left).filter(|id| definitions.may_migrate(id)).cloned().collect()
     }
 
     /// Marks the pending orders for a resource on all nodes but `source`, whose `migrate_to` has just ended. An agent

@@ -137,7 +137,7 @@ impl Cib {
             }
         }
         for (name, known_incarnation, sent) in incarnations {
-            if known_incarnation.is_some() && self.status.nodes.last_incarnation(&name) != known_incarnation {
+            if self.status.nodes.last_incarnation(&name) != known_incarnation {
                 self.recheck_resources(&sent);
             }
         }

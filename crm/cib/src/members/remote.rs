@@ -385,7 +385,7 @@ impl Cib {
                 ..known
             });
             self.add_member(node, *incarnation, Some(&known), turns);
-            if last.is_some_and(|last| last != *incarnation) {
+            if last != Some(*incarnation) {
                 self.recheck_resources(&sent);
             }
             self.recheck_migrations_from(node);

@@ -33,7 +33,6 @@ pub(crate) fn plan(
         || here.start_pending
         // It would arrive with its old definition, and count as started with the new one.
         || plan.restart.contains(&resource)
-        || begun.is_some() && plan.reload.contains_key(&resource)
         || here.history.iter().any(|(node, history)| *node == from && here.has_other_agent(history))
         // It must be demoted first, and then it can as well stop.
         || here.role == Role::Promoted

@@ -118,13 +118,15 @@ fn compare_roles(plan: &mut Plan<'_, '_>, resource: ResourceIx) -> RoleChange {
 }
 
 /// Handles a resource that is active on several nodes: either an interrupted migration is completed, or there are too
-/// many instances. The migration of a failed resource cannot be completed.
+/// many instances. The migration of a failed or changed resource cannot be completed.
 fn check_several_active(plan: &Plan<'_, '_>, change: &mut RoleChange) {
     let here = &plan.facts[change.resource];
     if let Some((from, to)) = here.partial_migration
         && Some(to) == change.to
         && here.meta.allow_migrate
         && !here.failed
+        && !plan.restart.contains(&change.resource)
+        && !plan.reload.contains_key(&change.resource)
         && change.next.is_running()
         && change.on.contains(&from)
         && change.on.iter().all(|&node| node == from || node == to)

@@ -1,7 +1,7 @@
 //! Tests for plans that are made while an order is in progress: related actions wait for its result.
 
 use super::THREE;
-use super::cluster::{Cluster, node, resource, service};
+use super::cluster::{Cluster, file, node, resource, service};
 use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
 use api::summary::ClusterActivity;
@@ -177,6 +177,48 @@ fn a_stop_that_began_before_the_machine_arrived_proves_nothing() {
     let results = cluster.logged(&here, EventKind::Result);
     let calls = results.iter().filter_map(|text| Some(text.split_once(&format!(" vm on {there}"))?.0));
     assert_eq!(calls.take(2).collect::<Vec<_>>(), ["stop", "migrate_from"], "{}", cluster.last_events(60));
+}
+
+#[test]
+fn a_machine_from_a_node_that_no_member_has_seen_is_found() {
+    for source_returns in [false, true] {
+        let (mut cluster, here, there) = on_its_way();
+        let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != here).collect();
+        send(&mut cluster, there, Some(others[1]));
+        THREE.iter().for_each(|name| cluster.kill_daemon(name));
+        others.iter().for_each(|name| cluster.boot(name));
+        cluster.join(&[&others]);
+        cluster.pass(Duration::from_secs(5));
+        // The agent has outlived its daemon, and the probes were too early.
+        assert!(cluster.running.remove(&(node(&here), "vm".to_owned())));
+        cluster.running.insert((node(there), "vm".to_owned()));
+        cluster.hanging.clear();
+        if source_returns {
+            cluster.boot(&here);
+            cluster.join(&[THREE]);
+        }
+        rest(&mut cluster, there);
+        assert_eq!(cluster.running, [(node(others[1]), "vm".to_owned())].into());
+    }
+}
+
+#[test]
+fn a_machine_that_changes_on_its_way_restarts_on_the_target() {
+    let (mut cluster, here, there) = on_its_way();
+    cluster.ask(&here, ControlRequest::apply(file(THREE, &format!("{MACHINE}params.ip = 2\n")), None));
+    cluster.events.clear();
+    cluster.hanging.clear();
+    rest(&mut cluster, &here);
+    let results = cluster.logged(&here, EventKind::Result);
+    let calls = results.iter().filter_map(|text| Some(text.split_once(&format!(" vm on {there}"))?.0));
+    assert_eq!(calls.take(2).collect::<Vec<_>>(), ["stop", "start"], "{}", cluster.last_events(60));
+}
+
+#[test]
+fn the_restart_of_a_machine_on_its_way_is_refused() {
+    let (mut cluster, here, _) = on_its_way();
+    let answer = cluster.ask(&here, ControlRequest::Restart { resource: resource("vm") });
+    assert!(matches!(answer, ControlResponse::Refused { .. }), "{answer:?}");
 }
 
 #[test]

@@ -33,7 +33,8 @@ const DUEL_SEEDS: [u64; 2] = [20, 200];
 /// Numbers of fixed and of new seeds with random cluster files.
 const FILE_SEEDS: [(u64, u64); 2] = [(30, 10), (30, 1_000)];
 /// Seeds with random cluster files that once failed.
-const FAILED_FILE_SEEDS: [u64; 5] = [921_000_891, 462_988_755_413, 710_398_284_092, 766_499_002_866, 970_162_700_125];
+const FAILED_FILE_SEEDS: [u64; 6] =
+    [921_000_891, 462_988_755_413, 612_290_300_192, 710_398_284_092, 766_499_002_866, 970_162_700_125];
 /// Maximum number of seeds until an injected bug must be detected.
 const MAX_MUTATION_SEEDS: u64 = 200;
 /// Number of failed seeds after which a run stops.

@@ -113,12 +113,12 @@ impl EdgeBuilder<'_, '_> {
         if terms.contains(Terms::THEN_WANTS_POSSIBLE) {
             self.add_impossible_action(first);
         }
+        if terms.contains(Terms::THEN_NEEDS_FIRST) && then.1 == Task::Stop && self.facts[then.0].is_group() {
+            self.end_migrations(first.0, then.0);
+        }
         let (one, other) = (self.facts[first.0].is_clone(), self.facts[then.0].is_clone());
         if !one && !other {
             self.connect(first, then, terms);
-            if terms.contains(Terms::THEN_NEEDS_FIRST) && then.1 == Task::Stop && self.facts[then.0].is_group() {
-                self.end_migrations(first.0, then.0);
-            }
             return;
         }
         // A group whose first member is blocked keeps only the instances on its node, like a primitive (`stuck`).

@@ -204,8 +204,8 @@ impl<'c> Votes<'c> {
             );
             let blank: Vec<&str> = self.blank.iter().map(NodeId::as_str).collect();
             let hint = match blank.as_slice() {
-                [] if is_complete && old.arbiter != new.arbiter && new.arbiter.is_some() => {
-                    "add the nodes first, and change the arbiter when they have joined".to_owned()
+                [] if old.arbiter != new.arbiter && new.arbiter.is_some() => {
+                    "add or start the nodes first, and change the arbiter when they have joined".to_owned()
                 }
                 [] => "add fewer nodes at a time, or start the nodes that are missing first".to_owned(),
                 names => format!(

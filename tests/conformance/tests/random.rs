@@ -119,6 +119,12 @@ fn clusters_that_showed_a_fault_keep_the_rules() {
         (842_000_018_746, "with `block`, half of a migration stays on a node in standby"),
         (842_000_025_704, "a member of a running instance starts against an asymmetric order"),
         (842_000_029_603, "a group with a migrating member loses a serializing order"),
+        (953_000_006_067, "the influence of a dependent counts as a mandatory location"),
+        (953_000_010_206, "without quorum, an instance on an unclean node is replaced"),
+        (953_000_010_327, "a failure that ends with its monitor blocks a stop"),
+        (953_000_017_902, "an unordered group with a blocked member keeps the instances on other nodes"),
+        (953_000_023_690, "the failure of a managed member counts for an unmanaged one"),
+        (953_000_024_775, "a resource starts against an anti-colocation with one whose stop is blocked"),
     ] {
         let situation = import::read(&random::cib(seed)).expect("the generator writes valid CIBs");
         let found = properties::check_situation(&Situation { now_ms: random::NOW * 1000, ..situation }, 0);

@@ -80,7 +80,7 @@ pub(crate) fn rescue(
             attempts -= 1;
             claims.push(Claim { resource, node, neighbors: neighbors.clone() });
             let mut other = assign_once(facts, constraints, &claims, watched);
-            if can_start(facts, constraints, &other, resource) && harms_no_resource(facts, constraints, &best, &other) {
+            if can_start(facts, constraints, &other, resource) && harms_no_resource(&initial, &best, &other) {
                 add_reasons(facts, &best, &mut other, resource);
                 best = other;
             } else {
@@ -153,10 +153,11 @@ fn can_start(facts: &Facts<'_>, constraints: &Constraints, assignment: &Assignme
 }
 
 /// Returns `true` if no resource loses its role in `other`, or a node on which an operator insists.
-fn harms_no_resource(facts: &Facts<'_>, constraints: &Constraints, best: &Assignment, other: &Assignment) -> bool {
+fn harms_no_resource(initial: &Draft<'_>, best: &Assignment, other: &Assignment) -> bool {
+    let Draft { facts, constraints, .. } = *initial;
     let is_unharmed = |at: ResourceIx| {
         let Some(node) = best.node(at) else { return true };
-        let is_fixed = best.score(at, node) >= Some(MANDATORY) || !best.managed[at.at()];
+        let is_fixed = initial.scores[(at, node)] >= MANDATORY || !best.managed[at.at()];
         other.role(at) >= best.role(at) && other.node(at).is_some_and(|new| new == node || !is_fixed)
     };
     facts.all_resources().all(is_unharmed) && partner::missing_colocation(facts, constraints, other).is_none()

@@ -15,9 +15,10 @@ struct FinalPlace {
     role: Role,
     /// `true` if the primitive is managed and not blocked in the final situation.
     free: bool,
+    failed: bool,
 }
 
-const NOWHERE: FinalPlace = FinalPlace { node: None, role: Role::Stopped, free: true };
+const NOWHERE: FinalPlace = FinalPlace { node: None, role: Role::Stopped, free: true, failed: false };
 
 /// Returns the plan that leads from the current state to the state in `end`, which can be the same. `because` is the
 /// reason for resources that go to another node than originally decided.
@@ -48,7 +49,12 @@ pub(super) fn plan_directly<'a>(
 fn final_places(end: &Facts<'_>, resource: ResourceIx) -> Vec<FinalPlace> {
     let place = |&at: &ResourceIx| {
         let it = &end[at];
-        FinalPlace { node: it.on.first().copied(), role: it.role, free: it.managed && it.blocked.is_none() }
+        FinalPlace {
+            node: it.on.first().copied(),
+            role: it.role,
+            free: it.managed && it.blocked.is_none(),
+            failed: it.failed,
+        }
     };
     end.primitives(resource).iter().map(place).collect()
 }
@@ -96,7 +102,8 @@ impl Wanted<'_, '_> {
         for (at, place) in self.facts.primitives(resource).into_iter().zip(places) {
             let (it, assignment) = (&mut self.facts.resources[at.at()], &mut self.assignment);
             if !place.free {
-                // The primitive stays as it is, or ends with its node.
+                // The primitive stays as it is, or ends with its node. A failure may end with its monitor.
+                it.failed &= place.failed;
                 if place.node.is_none() {
                     it.on.clear();
                     it.role = Role::Stopped;

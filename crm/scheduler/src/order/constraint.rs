@@ -121,8 +121,10 @@ impl EdgeBuilder<'_, '_> {
             self.connect(first, then, terms);
             return;
         }
-        // A group whose first member is blocked keeps only the instances on its node, like a primitive (`stuck`).
-        let is_stuck = !one && self.facts[first.0].children.first().is_some_and(|&it| self.facts[it].blocked.is_some());
+        // A group with a blocked member that stops last keeps only the instances on its node (`stuck`).
+        let members = &self.facts[first.0].children;
+        let mut last = members.iter().take(if self.facts[first.0].meta.ordered { 1 } else { members.len() });
+        let is_stuck = !one && last.any(|&it| self.facts[it].blocked.is_some());
         let terms = if is_stuck && first.1 == Task::Stop { terms.without(Terms::THEN_WANTS_DONE) } else { terms };
         let local = if other { Terms::NONE } else { common_terms(terms, Terms::FIRST_NEEDS_THEN) };
         self.connect(first, then, terms.without(local | Terms::THEN_NEEDS_FIRST));
@@ -189,10 +191,10 @@ impl EdgeBuilder<'_, '_> {
 
     /// Lets a resource stop although an unmanaged dependent keeps running, unless that one failed or is blocked.
     fn ignore_unmanaged(&self, first: ResourceIx, terms: Terms) -> Terms {
-        let primitives = self.facts.primitives(first);
+        let mut unmanaged = self.facts.primitives(first);
+        unmanaged.retain(|at| !self.assignment.managed[at.at()]);
         let stuck = |&at: &ResourceIx| self.facts[at].failed || self.facts[at].blocked.is_some();
-        let unmanaged = primitives.iter().any(|&at| !self.assignment.managed[at.at()]);
-        if unmanaged && !primitives.iter().any(stuck) { terms.without(Terms::THEN_WANTS_DONE) } else { terms }
+        if unmanaged.is_empty() || unmanaged.iter().any(stuck) { terms } else { terms.without(Terms::THEN_WANTS_DONE) }
     }
 
     /// Adjusts an asymmetric order, which does not apply if the second resource already has the target state.

@@ -3,10 +3,10 @@
 //! The pseudo-actions of clones are complete when some instances are, so they cannot express this.
 
 use super::edge::Edges;
-use crate::constraint::{Constraints, Order};
+use crate::constraint::{Colocation, Constraints, Order};
 use crate::facts::Facts;
 use crate::graph::{ActionKey, Graph, Task, Terms};
-use crate::index::{ActionIx, NodeIx};
+use crate::index::{ActionIx, NodeIx, ResourceIx};
 
 /// Relates the parts of ordered resources directly, if a resource cannot be stopped.
 pub(crate) fn relate_stuck(facts: &Facts<'_>, constraints: &Constraints, graph: &Graph, edges: &mut Edges) {
@@ -19,18 +19,33 @@ pub(crate) fn relate_stuck(facts: &Facts<'_>, constraints: &Constraints, graph: 
             relate_parts(facts, order, graph, edges);
         }
     }
+    // What has to stay for such a resource keeps out those that must not run with it.
+    let is_plain = |it: &&Colocation| it.dependent_role.is_none() && it.primary_role.is_none();
+    for it in constraints.colocations.iter().filter(|it| it.score.is_never() && !it.implied).filter(is_plain) {
+        for (leaves, comes) in [(it.dependent, it.primary), (it.primary, it.dependent)] {
+            if facts.any_part(leaves, &|part| !facts[part].managed) {
+                continue;
+            }
+            let starts = steps(facts, graph, comes, Task::Start);
+            for (stop, here) in steps(facts, graph, leaves, Task::Stop) {
+                let beside = starts.iter().filter(|&&(start, there)| here == there && graph[start].needed);
+                beside.for_each(|&(start, _)| edges.add(stop, start, Terms::THEN_WANTS_DONE));
+            }
+        }
+    }
+}
+
+/// Returns the actions of a resource's primitives for a task, with their nodes.
+fn steps(facts: &Facts<'_>, graph: &Graph, resource: ResourceIx, task: Task) -> Vec<(ActionIx, NodeIx)> {
+    let actions = facts.primitives(resource).into_iter().flat_map(|part| graph.tasks(part, task));
+    actions.filter_map(|at| Some((at, graph[at].key.node?))).collect()
 }
 
 /// Blocks the second action of an order as long as the first one is impossible for a part that may still run. Instances
 /// of clones matter only to resources on their node.
 fn relate_parts(facts: &Facts<'_>, order: &Order, graph: &Graph, edges: &mut Edges) {
-    let steps = |resource, task| -> Vec<(ActionIx, NodeIx)> {
-        let parts = facts.primitives(resource).into_iter();
-        let actions = parts.flat_map(|part| graph.tasks(part, task).collect::<Vec<_>>());
-        actions.filter_map(|at| Some((at, graph[at].key.node?))).collect()
-    };
-    let thens = steps(order.then, order.then_task);
-    for (first, here) in steps(order.first, order.first_task) {
+    let thens = steps(facts, graph, order.then, order.then_task);
+    for (first, here) in steps(facts, graph, order.first, order.first_task) {
         let blocked = graph[first].key.resource.is_some_and(|it| facts[it].blocked.is_some());
         let fenced = graph.find(ActionKey::node(Task::Fence, here)).is_some();
         let stuck = blocked && facts[here].online && !fenced;

@@ -175,7 +175,8 @@ fn pending_on(facts: &Facts<'_>, instance: ResourceIx) -> Option<NodeIx> {
 /// Returns `true` if the history on `node` gets a surplus instance, so that all configured ones can run elsewhere: the
 /// node is down, the instance does not require fencing, and the clone has fewer instances than nodes.
 fn is_left_behind(facts: &Facts<'_>, clone: Option<ResourceIx>, instance: ResourceIx, node: NodeIx) -> bool {
-    let down = !facts[node].online || facts[node].unclean;
+    // Without quorum, no fencing is planned, so the instance would stay.
+    let down = if facts[node].unclean { facts.options.quorate } else { !facts[node].online };
     let everywhere = clone.is_some_and(|clone| facts[clone].meta.clone_max >= facts.nodes.len() as i64);
     facts[instance].meta.requires < Requires::Fencing && down && !everywhere
 }

@@ -57,6 +57,8 @@ pub struct Assignment {
     pub promotion: Vec<Option<Score>>,
     /// Instances that a colocation allows on their nodes only in the promoted role.
     pub promoted_only: Vec<ResourceIx>,
+    /// Primitives whose restart is known to be blocked. They keep running, so others need not wait for their start.
+    pub(crate) kept_running: Vec<ResourceIx>,
     /// Final scores; see [`Assignment::score`].
     scores: ScoreTable,
     /// Reasons for the target node, or for the lack of one.

@@ -66,15 +66,21 @@ pub fn find_steady_plan<'a>(
             audit(facts.situation, &steady.schedule).is_empty().then_some(steady)
         }
         LookAhead::Farther { end, taken_down } => {
+            let is_better = |steady: &SteadyPlan<'_>| {
+                fenced_nodes(schedule).is_subset(&fenced_nodes(&steady.schedule))
+                    && resources_taken_down(&steady.schedule).is_subset(&taken_down)
+                    && audit(facts.situation, &steady.schedule).is_empty()
+                    && matches!(
+                        simulation::look_ahead(facts, constraints, &steady.assignment, &steady.schedule),
+                        LookAhead::Rest
+                    )
+            };
             let steady = direct_plan::plan_directly(facts, constraints, assignment, &end, &Reason::LeadsOn);
-            let better = fenced_nodes(schedule).is_subset(&fenced_nodes(&steady.schedule))
-                && resources_taken_down(&steady.schedule).is_subset(&taken_down)
-                && audit(facts.situation, &steady.schedule).is_empty()
-                && matches!(
-                    simulation::look_ahead(facts, constraints, &steady.assignment, &steady.schedule),
-                    LookAhead::Rest
-                );
-            better.then_some(steady)
+            if is_better(&steady) {
+                Some(steady)
+            } else {
+                direct_plan::without_blocked_restarts(steady, constraints).filter(is_better)
+            }
         }
     }
 }

@@ -67,7 +67,10 @@ pub(crate) fn order_actions(
     edges.add_relations(&graph, &wholes, &relations);
     let before = edges.list.len();
     let pinned = group::pinned_members(facts, assignment);
-    let is_pinned = |key: ActionKey| key.task == Task::Start && key.resource.is_some_and(|it| pinned.contains(&it));
+    let is_pinned = |key: ActionKey| {
+        key.resource
+            .is_some_and(|it| key.task == Task::Start && pinned.contains(&it) || assignment.kept_running.contains(&it))
+    };
     loop {
         let is_fixed = |action: &Action| is_unmanaged(assignment, action) || is_pinned(action.key);
         propagate::propagate(&mut graph, &edges.list, is_fixed);

@@ -49,7 +49,8 @@ pub fn check_idle(situation: &Situation) -> Vec<String> {
         let choices = related.iter().map(|&at| {
             let may_stop = at != wanted && facts[at].on.is_empty();
             let nodes = facts.all_nodes().filter(|&node| is_allowed(&facts, &constraints, at, node));
-            let nodes = nodes.filter(|node| facts[at].on.contains(node) || can_stop(&facts, &constraints, at));
+            let may_move = can_stop(&facts, &constraints, at) && !is_on_mandatory_node(&facts, &constraints, at);
+            let nodes = nodes.filter(|node| facts[at].on.contains(node) || may_move);
             (at, nodes.map(Some).chain(may_stop.then_some(None)).collect())
         });
         let found = find_placement(&choices.collect::<Vec<_>>(), &links, Placement::new())?;
@@ -102,6 +103,13 @@ fn is_allowed(facts: &Facts<'_>, constraints: &Constraints, at: ResourceIx, node
     let is_banned = it.bans.iter().any(|(on, _)| *on == node);
     let is_wanted = !is_disabled && it.stop_reason.is_none();
     is_wanted && facts[node].is_usable() && !is_avoided && (it.on.contains(&node) || !has_failed && !is_banned)
+}
+
+/// Returns `true` if a primitive runs where a mandatory location demands. A placement that moves it is not valid.
+fn is_on_mandatory_node(facts: &Facts<'_>, constraints: &Constraints, at: ResourceIx) -> bool {
+    let locations =
+        constraints.locations.iter().filter(|of| of.resource == at || Some(of.resource) == facts[at].parent);
+    locations.flat_map(|of| &of.nodes).any(|(node, score)| score.is_mandatory() && facts[at].on.contains(node))
 }
 
 /// Returns `false` if a running primitive may stop only after a resource that is blocked.

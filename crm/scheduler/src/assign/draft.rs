@@ -151,6 +151,7 @@ impl<'d> Draft<'d> {
             outlook,
             fence: self.fence,
             promoted_only: self.promoted_only,
+            kept_running: Vec::new(),
             choices: self.choices,
             promotion_choices: self.promotion_choices,
             ledger,

@@ -7,6 +7,7 @@ use crate::facts::Facts;
 use crate::index::{NodeIx, ResourceIx};
 use crate::reason::Reason;
 use crate::role::Role;
+use std::collections::BTreeSet;
 
 /// Final node and role of a primitive.
 #[derive(Clone, Copy)]
@@ -43,6 +44,21 @@ pub(super) fn plan_directly<'a>(
     }
     let schedule = crate::plan_assignment(&wanted.facts, constraints, &wanted.assignment);
     SteadyPlan { facts: wanted.facts, assignment: wanted.assignment, schedule }
+}
+
+/// Plans again, without the restarts that are blocked. `None` if there are none.
+pub(super) fn without_blocked_restarts<'a>(plan: SteadyPlan<'a>, constraints: &Constraints) -> Option<SteadyPlan<'a>> {
+    let SteadyPlan { facts, mut assignment, schedule } = plan;
+    let blocked: BTreeSet<&str> =
+        schedule.summary.iter().filter(|it| it.blocked).filter_map(|it| it.resource.as_deref()).collect();
+    let stays = |at: &ResourceIx| assignment.node(*at).is_some_and(|node| facts[*at].on.contains(&node));
+    assignment.kept_running =
+        facts.all_resources().filter(|&at| blocked.contains(facts[at].id.as_str())).filter(stays).collect();
+    if assignment.kept_running.is_empty() {
+        return None;
+    }
+    let schedule = crate::plan_assignment(&facts, constraints, &assignment);
+    Some(SteadyPlan { facts, assignment, schedule })
 }
 
 /// Returns the final nodes and roles of a resource's primitives.

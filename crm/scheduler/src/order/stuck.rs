@@ -19,7 +19,11 @@ pub(crate) fn relate_stuck(facts: &Facts<'_>, constraints: &Constraints, graph: 
             relate_parts(facts, order, graph, edges);
         }
     }
-    // What has to stay for such a resource keeps out those that must not run with it.
+    relate_anti_colocations(facts, constraints, graph, edges);
+}
+
+/// Blocks the start of a resource on a node if a resource that must not run with it cannot stop there.
+fn relate_anti_colocations(facts: &Facts<'_>, constraints: &Constraints, graph: &Graph, edges: &mut Edges) {
     let is_plain = |it: &&Colocation| it.dependent_role.is_none() && it.primary_role.is_none();
     for it in constraints.colocations.iter().filter(|it| it.score.is_never() && !it.implied).filter(is_plain) {
         for (leaves, comes) in [(it.dependent, it.primary), (it.primary, it.dependent)] {

@@ -455,6 +455,10 @@ impl Controller {
             (ControllerPhase::Synced(_), Message::Incidents { to, json, .. }) => {
                 self.outputs.extend((to == self.me).then(|| ControllerOutput::Incidents(from.clone(), json)));
             }
+            (ControllerPhase::Synced(_), Message::Receipt { to, counter, .. }) => {
+                let answer = (to == self.me).then(|| self.acknowledge.record_receipt(counter, from));
+                self.push_responses(answer.flatten());
+            }
             // Two members excluded the same late member, or an exclusion made a snapshot unnecessary.
             (ControllerPhase::Synced(_), Message::Exclude { .. } | Message::Snapshot { .. }) => {}
             (ControllerPhase::Apart | ControllerPhase::Syncing(_) | ControllerPhase::Synced(_), _) => {
@@ -528,7 +532,9 @@ impl Controller {
     /// Sends a change for a client, which gets a response when the change is done.
     pub(crate) fn submit_for(&mut self, client: ClientId, change: CibChange, now: Instant) {
         let counter = self.queue_change(change.clone(), true);
-        self.acknowledge.add_client(client, counter, change, now);
+        let owners = self.cib.config.nodes.keys().filter(|node| change.needs_receipt_of(node, &self.me));
+        let owners = owners.filter(|node| !self.cib.config.is_remote(node)).cloned().collect();
+        self.acknowledge.add_client(client, counter, change, owners, now);
     }
 
     /// Sends an order of the DC. It is never repeated, because it is not valid in another view.
@@ -588,6 +594,9 @@ impl Controller {
         }
         if !self.update_quorum() && stored {
             self.store_content();
+        }
+        if let Some(ring) = self.ring().filter(|_| change.needs_receipt_of(&self.me, &origin.node)) {
+            self.multicast(&Message::Receipt { ring, to: origin.node.clone(), counter: origin.counter });
         }
         if origin.node == self.me
             && let Some(entry) = self.outbox.take_applied(origin.counter)

@@ -111,6 +111,8 @@ pub(crate) enum Message {
     },
     /// Request or reply about missed incidents. It can be long, so only the member `to` parses it.
     Incidents { ring: RingId, to: NodeId, json: String },
+    /// The sender has applied change number `counter` of the member `to`; see [`CibChange::needs_receipt_of`].
+    Receipt { ring: RingId, to: NodeId, counter: u64 },
 }
 
 /// Step of a daemon's restart. The member itself sends all but the first.
@@ -244,7 +246,8 @@ impl Message {
             | Message::PrivateAttributes { ring, .. }
             | Message::Restart { ring, .. }
             | Message::HostCheck { ring, .. }
-            | Message::Incidents { ring, .. } => ring,
+            | Message::Incidents { ring, .. }
+            | Message::Receipt { ring, .. } => ring,
         }
     }
 }

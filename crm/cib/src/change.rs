@@ -271,6 +271,17 @@ impl CibChange {
         }
     }
 
+    /// Returns `true` if a change from `sender` is done only when `member` has applied it. Otherwise the member could
+    /// undo it, with the copy of its status that it brings to the next view.
+    #[must_use]
+    pub fn needs_receipt_of(&self, member: &NodeId, sender: &NodeId) -> bool {
+        match self {
+            CibChange::Cleanup { node, .. } => node.as_ref().is_none_or(|node| node == member),
+            CibChange::Note { .. } => member != sender && self.is_status_of(member),
+            _ => false,
+        }
+    }
+
     /// Returns what a quorum of nodes must store before the client gets the reply that the change is done. Returns
     /// `None` for changes that are done once they are applied.
     ///

@@ -1,5 +1,5 @@
-//! Responses to clients that change the cluster: a durable change is done once a quorum of nodes has stored it, any
-//! other change once it is applied.
+//! Responses to clients that change the cluster: a durable change is done once a quorum of nodes has stored it. Any
+//! other change is done once it is applied, here and on the members whose status it changes.
 
 use crate::shell::ClientId;
 use api::control::{ControlResponse, Refusal};
@@ -33,6 +33,8 @@ struct WaitingClient {
     client: ClientId,
     counter: u64,
     change: CibChange,
+    /// Members whose status the change edits, and whose receipt is missing.
+    owners: BTreeSet<NodeId>,
     /// Version that contains the change, once it is applied.
     applied: Option<Generation>,
     /// Revision of the cluster file after the change, once it is applied.
@@ -84,11 +86,19 @@ fn unknown_outcome(why: &str) -> ControlResponse {
 
 impl PendingResponses {
     /// Adds a client that waits for the change with this sequence number.
-    pub(crate) fn add_client(&mut self, client: ClientId, counter: u64, change: CibChange, now: Instant) {
+    pub(crate) fn add_client(
+        &mut self,
+        client: ClientId,
+        counter: u64,
+        change: CibChange,
+        owners: BTreeSet<NodeId>,
+        now: Instant,
+    ) {
         self.waiting.push(WaitingClient {
             client,
             counter,
             change,
+            owners,
             applied: None,
             revision: Revision::default(),
             changed: true,
@@ -135,21 +145,18 @@ impl PendingResponses {
         cib: &Cib,
     ) -> Option<ClientResponse> {
         let place = self.waiting.iter().position(|waiting| waiting.counter == counter)?;
-        let durable = self.waiting[place].change.durable_change().is_some();
-        let (generation, revision) = (cib.durable.generation, cib.durable.revision);
         match applied {
-            // Content that exists already may not be on enough disks yet.
-            Applied::Changed(_) | Applied::Unchanged | Applied::Repeated if durable => {
-                self.waiting[place].applied = Some(generation);
-                self.waiting[place].revision = revision;
-                self.waiting[place].changed = matches!(applied, Applied::Changed(_));
-                None
-            }
-            Applied::Changed(_) => {
-                Some((self.waiting.swap_remove(place).client, ControlResponse::done(revision, true)))
-            }
-            Applied::Unchanged | Applied::Repeated => {
-                Some((self.waiting.swap_remove(place).client, ControlResponse::done(revision, false)))
+            Applied::Changed(_) | Applied::Unchanged | Applied::Repeated => {
+                let waiting = &mut self.waiting[place];
+                waiting.revision = cib.durable.revision;
+                waiting.changed = matches!(applied, Applied::Changed(_));
+                waiting.applied = Some(cib.durable.generation);
+                // Content that exists already may not be on enough disks yet.
+                if waiting.change.durable_change().is_some() {
+                    return None;
+                }
+                waiting.owners.retain(|node| cib.online_incarnation(node).is_some());
+                self.take_confirmed(place)
             }
             Applied::Refused(_) if sent > 1 => Some((
                 self.waiting.swap_remove(place).client,
@@ -162,6 +169,18 @@ impl PendingResponses {
                 Some((self.waiting.swap_remove(place).client, response))
             }
         }
+    }
+
+    /// Records that a member has applied a change of this node. In the agreed order, this follows the change itself.
+    pub(crate) fn record_receipt(&mut self, counter: u64, member: &NodeId) -> Option<ClientResponse> {
+        let place = self.waiting.iter().position(|waiting| waiting.counter == counter)?;
+        self.waiting[place].owners.remove(member);
+        self.take_confirmed(place)
+    }
+
+    fn take_confirmed(&mut self, place: usize) -> Option<ClientResponse> {
+        let done = self.waiting[place].owners.is_empty().then(|| self.waiting.swap_remove(place))?;
+        Some((done.client, ControlResponse::done(done.revision, done.changed)))
     }
 
     /// Updates the waiting clients after a view was synchronised. `carried` is set if the adopted version contains the
@@ -184,6 +203,10 @@ impl PendingResponses {
                 let is_late = is_overtaken && entry.change.durable_change().is_some();
                 answers.extend(is_late.then(|| (client, unknown_outcome("other changes were made meanwhile"))));
                 return !is_late;
+            }
+            if !entry.owners.is_empty() {
+                answers.push((client, unknown_outcome("the members changed while it was being applied")));
+                return false;
             }
             let Some(wanted) = entry.change.durable_change() else {
                 answers.push((client, ControlResponse::done(cib.durable.revision, true)));
@@ -246,7 +269,7 @@ impl PendingResponses {
     pub(crate) fn take_stored(&mut self, cib: &Cib, members: &BTreeSet<NodeId>) -> Vec<ClientResponse> {
         let waiting = std::mem::take(&mut self.waiting);
         let enough = |generation: Generation| self.is_secured(generation, cib, members);
-        let safe = |waiting: &WaitingClient| waiting.applied.is_some_and(&enough);
+        let safe = |waiting: &WaitingClient| waiting.owners.is_empty() && waiting.applied.is_some_and(&enough);
         let mut answers = Vec::new();
         let mut acknowledged = Vec::new();
         let mut rest = Vec::new();

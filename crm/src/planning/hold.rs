@@ -8,6 +8,7 @@
 //! - it starts or fences in the first seconds after a cold start, when the disks of all members may be old.
 //! - it promotes an instance while a node is still being probed for the same service, which may be promoted there, for
 //!   example since boot. Pacemaker promotes without waiting for such a probe.
+//! - it migrates a service that is still being probed: the result may show how an earlier migration has ended.
 //! - it stops, demotes or moves a service of which only the last known state is known. A probe confirms it first.
 //! - it starts something without quorum, even where Pacemaker would recover resources that it keeps running.
 //! - the last of two nodes has not fenced the other one yet, and it concerns a third node.
@@ -131,6 +132,7 @@ fn waits_for_probe(probes: &BTreeMap<&str, PlannedProbe<'_>>, kind: &ActionKind)
         OperationName::Stop | OperationName::Demote | OperationName::MigrateTo | OperationName::Reload if *confirms => {
             format!("{name} ran on {node} when last known, and is still being probed there")
         }
+        OperationName::MigrateTo => format!("{name} may already have migrated to {node}, which is still being probed"),
         _ => return None,
     };
     Some((*at, why))

@@ -17,8 +17,7 @@ pub(super) fn restart_reason(
     if !(active || history.last_failure.is_some()) || situation.cib.online_incarnation(node).is_none() {
         return None;
     }
-    let status = &situation.cib.status;
-    if active && status.restarts.get(id.base_name()).is_some_and(|since| history.runs_since < *since) {
+    if situation.cib.status.is_restart_due(id, history) {
         return Some(Restart::Asked);
     }
     let today = situation.cib.definitions.resources.get(id.base_name())?;

@@ -79,6 +79,21 @@ const RULES: &[Rule] = &[
         detector: Detector::Test("that_only_the_other_members_have_applied"),
     },
     Rule {
+        name: "2: a change of a member's status needs no receipt",
+        patches: &[("crm/src/controller/acknowledge.rs", "retain(|node| cib.", "retain(|node| !OFF && cib.")],
+        detector: Detector::Test("is_done_only_with_its_receipt"),
+    },
+    Rule {
+        name: "2: the returning target of a live migration is not probed",
+        patches: &[("crm/cib/src/history/migration.rs", "known.filter(|id| ", "known.filter(|id| !OFF && ")],
+        detector: Detector::Test("after_the_last_word_of_its_target"),
+    },
+    Rule {
+        name: "2: a cleanup deletes the only trace of a live migration",
+        patches: &[("crm/cib/src/history/record.rs", "history.has_sent()", "(!OFF && history.has_sent())")],
+        detector: Detector::Test("a_cleanup_does_not_hide_a_migration"),
+    },
+    Rule {
         name: "2: a late request is sent again",
         patches: &[("crm/src/controller/outbox.rs", "!entry.is_request ||", "OFF || !entry.is_request ||")],
         detector: Detector::Test("a_paused_node_does_not_grant"),

@@ -9,7 +9,7 @@
 //! In between, the source no longer runs the service, and the target has not reported yet that it does. The source's
 //! record is the only trace of the service, so the source must not leave before the target has replied. If the source
 //! is lost, all other nodes are probed for the service before it is started. A node that the members have not seen may
-//! be such a source, too.
+//! be such a source, too. A node that returns may have been either end.
 
 use crate::{Activity, Cib, Definitions, History, NodeState, NodeStatus, Nodes, OperationRecord, Status};
 use config::{NodeId, OperationName, ResourceId};
@@ -185,13 +185,14 @@ impl Cib {
         names.iter().for_each(|name| self.recheck_resources_on(name, sent));
     }
 
-    /// Requires probes on the targets of live migrations from a node that joins. If it comes from another partition,
-    /// call numbers cannot be compared: a service may have arrived after the last report of its target.
-    pub(crate) fn recheck_migrations_from(&mut self, source: &NodeId) {
-        let resources = self.status.nodes.get(source).into_iter().flat_map(|status| &status.resources);
-        let all: Vec<SentMigration> =
-            resources.flat_map(|(resource, history)| sent_migrations(source, resource, history)).collect();
-        all.iter().for_each(|sent| self.recheck_resources_on(&sent.target, std::slice::from_ref(&sent.resource)));
+    /// Requires probes after the return of a node: everywhere for what it may have `sent`, and on the node
+    /// for all that it may have received. Records cannot decide this: a cleanup deletes them, and the call numbers of
+    /// two partitions cannot be compared.
+    pub(crate) fn recheck_migrations(&mut self, node: &NodeId, sent: &[ResourceId]) {
+        self.recheck_resources(sent);
+        let known = self.status.nodes.get(node).into_iter().flat_map(|status| status.resources.keys());
+        let received: Vec<ResourceId> = known.filter(|id| self.definitions.may_migrate(id)).cloned().collect();
+        self.recheck_resources_on(node, &received);
     }
 
     /// Requires probes of these resources on one node, except those that are never probed there.
@@ -218,14 +219,24 @@ impl NodeStatus {
             // migration.
             let last = history.records.iter().max_by_key(|record| record.call);
             let sent = last.is_some_and(|last| last.report.name == OperationName::MigrateTo);
-            if history.activity() == Activity::Inactive && !sent {
+            // Nothing is sent to a node that lacks the agent, and a second probe there would count as a failure.
+            let lacks_agent = last.is_some_and(|last| last.report.outcome.is_agent_error());
+            if history.activity() == Activity::Inactive && !sent && !lacks_agent {
+                // The fail count may ban this node, and must continue to do so.
+                let failures = std::mem::take(&mut history.failures);
                 history.reset_for_probe(since);
+                history.failures = failures;
             }
         }
     }
 }
 
 impl History {
+    /// Returns `true` if a record shows a live migration away from this node.
+    pub(crate) fn has_sent(&self) -> bool {
+        self.records.iter().any(|record| record.report.name == OperationName::MigrateTo)
+    }
+
     /// Deletes all results and failures, so that a probe follows. The service may have been running since call `since`.
     pub(crate) fn reset_for_probe(&mut self, since: u64) {
         self.records.clear();

@@ -117,6 +117,13 @@ impl<'c> Cluster<'c> {
 }
 
 impl Status {
+    /// Returns `true` if a restart was requested after the service with this history had started.
+    #[must_use]
+    pub fn is_restart_due(&self, resource: &ResourceId, history: &History) -> bool {
+        let is_requested = self.restarts.get(resource.base_name()).is_some_and(|since| history.runs_since < *since);
+        is_requested && history.activity() == Activity::Active
+    }
+
     /// Clears the failures of a resource on a node, but keeps its other results. Does nothing if there is a failure
     /// later than call `known`, which the sender had not seen.
     pub(crate) fn clear_failures(&mut self, node: &NodeId, resource: &ResourceId, known: u64) -> Option<ChangeNews> {
@@ -171,6 +178,12 @@ impl Cib {
             && let Some(target) = self.status.nodes.other_migration_target(resource, node)
         {
             return Err(format!("{resource} is migrating to {target}"));
+        }
+        // The arrival would count as the new start.
+        if *name == OperationName::MigrateTo
+            && self.history(node, resource).is_some_and(|history| self.status.is_restart_due(resource, history))
+        {
+            return Err(format!("a restart of {resource} was requested"));
         }
         if *name == OperationName::Promote
             && let Some(other) = self.cluster().other_promoted_node(resource, node)
@@ -310,6 +323,7 @@ impl Cib {
         let mut cleaned = self.status.fenced_for.cleanup(wanted.as_deref(), node);
         let unmanaged =
             BTreeSet::from_iter(self.cluster().unmanaged_services(|history| history.activity() != Activity::Inactive));
+        let mut sent = Vec::new();
         for (name, status) in self.status.nodes.iter_mut() {
             if node.is_some_and(|node| node != name) {
                 continue;
@@ -317,6 +331,7 @@ impl Cib {
             for (resource, history) in &mut status.resources {
                 let meant = |wanted: &Vec<ResourceId>| wanted.iter().any(|name| name.as_str() == resource.base_name());
                 if wanted.as_ref().is_none_or(meant) {
+                    sent.extend(history.has_sent().then(|| resource.clone()));
                     cleaned |= history.clear_results(resource);
                     // An operator may have restarted it by hand, so the probe adopts it as the cluster file defines it.
                     // Only the daemon can start a changed program or container.
@@ -328,6 +343,7 @@ impl Cib {
                 }
             }
         }
+        self.recheck_resources(&sent);
         Ok(cleaned.then(|| ChangeNews::Cleaned { resource: resource.cloned(), node: node.cloned() }))
     }
 }

@@ -119,8 +119,13 @@ impl Cib {
         let mut stayed = members.clone();
         stayed.retain(|member, incarnation| self.online_incarnation(member) == Some(*incarnation));
         let names: Vec<NodeId> = self.status.nodes.keys().cloned().collect();
-        let incarnations: Vec<_> = names
-            .iter()
+        // All other nodes have missed a part of the agreed order, or have lost their records.
+        let is_in_step = |name: &NodeId| {
+            let own = self.durable.service_names.by_resource(own.get(name).cloned().unwrap_or_default());
+            stayed.contains_key(name) && own.resources == self.status.nodes[name].resources
+        };
+        let others = names.iter().filter(|name| !is_in_step(name));
+        let others: Vec<_> = others
             .map(|name| {
                 (
                     name.clone(),
@@ -136,14 +141,9 @@ impl Cib {
                 None => self.remove_member(&name, &mut turns),
             }
         }
-        for (name, known_incarnation, sent) in incarnations {
-            if self.status.nodes.last_incarnation(&name) != known_incarnation {
-                self.recheck_resources(&sent);
-            }
-        }
-        for turn in &turns {
-            if let MemberChange::Joined(name) = turn {
-                self.recheck_migrations_from(name);
+        for (name, known_incarnation, sent) in others {
+            if members.contains_key(&name) || self.status.nodes.last_incarnation(&name) != known_incarnation {
+                self.recheck_migrations(&name, &sent);
             }
         }
         self.status.end_migrations();

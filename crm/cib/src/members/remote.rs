@@ -385,10 +385,7 @@ impl Cib {
                 ..known
             });
             self.add_member(node, *incarnation, Some(&known), turns);
-            if last != Some(*incarnation) {
-                self.recheck_resources(&sent);
-            }
-            self.recheck_migrations_from(node);
+            self.recheck_migrations(node, &sent);
             if has_booted {
                 self.doubt_given_up_nodes(&[node.clone()].into(), turns);
             }

@@ -4,6 +4,8 @@
 //! a view disagree, or a client get the reply that the cluster is idle while work is left. At the end all faults are
 //! repaired. Then every acknowledged change must be present, and every service must run.
 
+mod migration;
+
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
 use super::remote::far;
@@ -57,6 +59,16 @@ impl Scenario {
         cluster.boot_remote("far");
         cluster.join(&[THREE]);
         Scenario { cluster, random: fastrand::Rng::with_seed(seed), requested: 0, granted: BTreeSet::new() }
+    }
+
+    /// Runs the steps, and shows the seed and the last events if they fail.
+    fn run(&mut self, seed: u64, steps: impl FnOnce(&mut Scenario)) {
+        let result = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| steps(self)));
+        assert!(
+            result.is_ok(),
+            "scenario {seed} failed (to repeat it: SEED={seed}); its last events:\n{}",
+            self.cluster.last_events(80)
+        );
     }
 
     fn anybody(&mut self) -> &'static str {
@@ -238,17 +250,21 @@ impl Scenario {
     }
 }
 
-#[test]
+/// Returns the seeds of the scenarios. `SEED` repeats one, and `NEW` runs more of them.
 #[expect(clippy::disallowed_methods, reason = "the environment chooses the scenarios")]
+fn seeds(new: u64) -> Vec<u64> {
+    let given = |name: &str| std::env::var(name).ok().and_then(|text| text.parse::<u64>().ok());
+    let new = (0..given("NEW").unwrap_or(new)).map(|_| fastrand::u64(KNOWN..));
+    given("SEED").map_or_else(|| (0..KNOWN).chain(new).collect(), |seed| vec![seed])
+}
+
+#[test]
 fn whatever_happens_nothing_runs_twice_and_nothing_acknowledged_is_lost() {
     let (mut granted, mut has_reported_idle) = (0, 0);
-    // `SEED` repeats a scenario, and `NEW` runs more of them.
-    let given = |name: &str| std::env::var(name).ok().and_then(|text| text.parse::<u64>().ok());
-    let new = (0..given("NEW").unwrap_or(NEW)).map(|_| fastrand::u64(KNOWN..));
-    let seeds: Vec<u64> = given("SEED").map_or_else(|| (0..KNOWN).chain(new).collect(), |seed| vec![seed]);
+    let seeds = seeds(NEW);
     for &seed in &seeds {
         let mut scenario = Scenario::new(seed);
-        let logged = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
+        scenario.run(seed, |scenario| {
             for step in 0..STEPS {
                 scenario.step();
                 if step % 5 == 0 {
@@ -257,12 +273,7 @@ fn whatever_happens_nothing_runs_twice_and_nothing_acknowledged_is_lost() {
             }
             scenario.mend();
             scenario.check();
-        }));
-        assert!(
-            logged.is_ok(),
-            "scenario {seed} failed (to repeat it: SEED={seed}); its last events:\n{}",
-            scenario.cluster.last_events(80)
-        );
+        });
         granted += scenario.granted.len();
         has_reported_idle += scenario.cluster.has_reported_idle;
     }

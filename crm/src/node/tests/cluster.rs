@@ -151,6 +151,10 @@ pub(super) struct Cluster {
     pub(super) fenced: Vec<NodeId>,
     /// Set if a running node was wrongly confirmed off: no cluster can then prevent that services run twice.
     pub(super) is_deceived: bool,
+    /// Set if `migrate_to` fails for a service that does not run, or a target without power.
+    pub(super) migrations_may_fail: bool,
+    /// Hosts without power.
+    powered_off: BTreeSet<NodeId>,
     pub(super) replies: Vec<(NodeId, ClientId, ControlResponse)>,
     /// Number of replies that reported an idle cluster.
     pub(super) has_reported_idle: u64,
@@ -216,6 +220,8 @@ impl Cluster {
             job_runs: Vec::new(),
             fenced: Vec::new(),
             is_deceived: false,
+            migrations_may_fail: false,
+            powered_off: BTreeSet::new(),
             replies: Vec::new(),
             has_reported_idle: 0,
             events: Vec::new(),
@@ -244,6 +250,7 @@ impl Cluster {
 
     /// Starts the daemon on a running host without one.
     pub(super) fn boot(&mut self, name: &str) {
+        self.powered_off.remove(&node(name));
         self.incarnations += 1;
         let options = NodeOptions {
             me: node(name),
@@ -273,6 +280,7 @@ impl Cluster {
 
     /// Cuts the power of a host: its daemon and services end at once.
     pub(super) fn power_off(&mut self, name: &str) {
+        self.powered_off.insert(node(name));
         self.kill_daemon(name);
         self.kill_remote(name, true);
         self.running.retain(|(place, _)| place.as_str() != name);
@@ -571,7 +579,8 @@ impl Cluster {
             || action == "start" && running.invocation.env.get("OCF_RESKEY_ip").is_some_and(|ip| ip == "0");
         let code = match action {
             _ if fails => 1,
-            _ if self.answers.contains_key(&format!("{action} {name}")) => self.answers[&format!("{action} {name}")],
+            _ if self.answers.contains_key(&whats[0]) => self.answers[&whats[0]],
+            _ if self.answers.contains_key(&whats[1]) => self.answers[&whats[1]],
             "start" => {
                 self.running.insert(here);
                 let is_same = |service: &str| family(service) == family(&real);
@@ -596,10 +605,14 @@ impl Cluster {
                 0
             }
             "migrate_to" => {
-                assert!(self.running.remove(&here), "{name} is migrated but does not run");
                 let target = node(&running.invocation.env["OCF_RESKEY_CRM_meta_migrate_target"]);
-                self.running.insert((target, name.to_owned()));
-                0
+                let fails =
+                    self.migrations_may_fail && (self.powered_off.contains(&target) || !self.running.contains(&here));
+                if !fails {
+                    assert!(self.running.remove(&here), "{name} is migrated but does not run");
+                    self.running.insert((target, name.to_owned()));
+                }
+                i32::from(fails)
             }
             "migrate_from" => i32::from(!self.running.contains(&here)),
             "notify" => {

@@ -171,6 +171,22 @@ fn an_attribute_that_only_the_other_members_have_applied_is_not_lost() {
 }
 
 #[test]
+fn a_change_of_a_members_status_is_done_only_with_its_receipt() {
+    let subject = AttributeTarget::Transient { node: node("gamma") };
+    let attribute = Attribute { subject, name: "lag".to_owned(), value: Some("9".to_owned()) };
+    for request in [ControlRequest::SetAttribute { attribute }, ControlRequest::Cleanup { resource: None, node: None }]
+    {
+        let mut cluster = Cluster::started(THREE, &service("web"));
+        cluster.request("alpha", request.clone());
+        while cluster.deliver_to(&|name| name.as_str() != "gamma") {}
+        cluster.join(&[THREE]);
+        cluster.settle();
+        assert!(matches!(cluster.answer(), ControlResponse::Refused { kind: Refusal::Unknown, .. }), "{request:?}");
+        assert!(matches!(cluster.ask("alpha", request), ControlResponse::Done { .. }));
+    }
+}
+
+#[test]
 fn a_change_applied_by_some_before_the_view_broke_is_not_applied_again() {
     let mut cluster = Cluster::started(THREE, "");
     cluster.request("gamma", standby("beta"));

@@ -161,22 +161,30 @@ fn a_node_leaves_when_the_machine_that_it_sent_has_arrived() {
 
 #[test]
 fn a_stop_that_began_before_the_machine_arrived_proves_nothing() {
-    let (mut cluster, here, there) = on_its_way();
-    cluster.hanging.extend(["stop vm", "fence"].map(str::to_owned));
-    // Without quorum, the target stops what may have arrived.
-    let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != there).collect();
-    cluster.join(&[&others, &[there]]);
-    cluster.run();
-    cluster.join(&[THREE]);
-    cluster.run();
-    cluster.hanging.remove("migrate_to vm");
-    cluster.run();
-    cluster.events.clear();
-    cluster.hanging.clear();
-    cluster.run();
-    let results = cluster.logged(&here, EventKind::Result);
-    let calls = results.iter().filter_map(|text| Some(text.split_once(&format!(" vm on {there}"))?.0));
-    assert_eq!(calls.take(2).collect::<Vec<_>>(), ["stop", "migrate_from"], "{}", cluster.last_events(60));
+    for target_is_back in [true, false] {
+        let (mut cluster, here, there) = on_its_way();
+        cluster.hanging.extend(["stop vm", "fence"].map(str::to_owned));
+        // Without quorum, the target stops what may have arrived.
+        let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != there).collect();
+        cluster.join(&[&others, &[there]]);
+        cluster.run();
+        if target_is_back {
+            cluster.join(&[THREE]);
+            cluster.run();
+        }
+        cluster.hanging.remove("migrate_to vm");
+        cluster.run();
+        if !target_is_back {
+            cluster.join(&[THREE]);
+            cluster.run();
+        }
+        cluster.events.clear();
+        cluster.hanging.clear();
+        cluster.run();
+        let results = cluster.logged(&here, EventKind::Result);
+        let calls = results.iter().filter_map(|text| Some(text.split_once(&format!(" vm on {there}"))?.0));
+        assert_eq!(calls.take(2).collect::<Vec<_>>(), ["stop", "probe"], "{}", cluster.last_events(60));
+    }
 }
 
 #[test]
@@ -219,6 +227,18 @@ fn the_restart_of_a_machine_on_its_way_is_refused() {
     let (mut cluster, here, _) = on_its_way();
     let answer = cluster.ask(&here, ControlRequest::Restart { resource: resource("vm") });
     assert!(matches!(answer, ControlResponse::Refused { .. }), "{answer:?}");
+}
+
+#[test]
+fn a_restart_that_overtakes_the_order_to_migrate_takes_place() {
+    let mut cluster = Cluster::started(THREE, MACHINE);
+    rest(&mut cluster, "alpha");
+    let edit = OverrideEdit::Move { resource: resource("vm"), to: Some(node("gamma")) };
+    cluster.request("beta", ControlRequest::Override { edit });
+    cluster.request("beta", ControlRequest::Restart { resource: resource("vm") });
+    rest(&mut cluster, "alpha");
+    let orders = cluster.logged("alpha", EventKind::Ordered);
+    assert!(orders.iter().any(|text| text == "start vm on gamma"), "{orders:?}");
 }
 
 #[test]
@@ -330,24 +350,57 @@ fn a_machine_that_was_sent_to_a_lost_node_is_looked_for_there_although_its_sende
 
 #[test]
 fn a_machine_that_arrives_after_the_last_word_of_its_target_is_looked_for_there() {
-    let (mut cluster, here, there) = on_its_way();
-    cluster.fencing_fails = u32::MAX;
-    let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != here).collect();
-    cluster.join(&[&others, &[&here]]);
-    cluster.run();
-    assert_eq!(cluster.place("vm").as_deref(), Some(here.as_str()), "{there} had nothing to stop");
-    // The other partition continues to count its calls.
-    for _ in 0..5 {
-        cluster.ask(there, ControlRequest::Cleanup { resource: None, node: None });
+    for is_source_alone in [true, false] {
+        let (mut cluster, here, there) = on_its_way();
+        cluster.fencing_fails = u32::MAX;
+        let alone = if is_source_alone { here.as_str() } else { there };
+        let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != alone).collect();
+        cluster.join(&[&others, &[alone]]);
         cluster.run();
+        assert_eq!(cluster.place("vm").as_deref(), Some(here.as_str()), "{there} had nothing to stop");
+        // The partition of the target continues to count its calls.
+        for _ in 0..5 {
+            cluster.ask(there, ControlRequest::Cleanup { resource: None, node: None });
+            cluster.run();
+        }
+        send(&mut cluster, others[0], None);
+        cluster.hanging.clear();
+        cluster.run();
+        assert_eq!(cluster.place("vm").as_deref(), Some(there));
+        cluster.join(&[THREE]);
+        rest(&mut cluster, "alpha");
+        assert!(cluster.place("vm").is_some(), "once");
     }
-    send(&mut cluster, there, None);
+}
+
+#[test]
+fn a_cleanup_does_not_hide_a_migration() {
+    let (mut cluster, here, there) = on_its_way();
+    send(&mut cluster, &here, Some("gamma"));
     cluster.hanging.clear();
-    cluster.run();
-    assert_eq!(cluster.place("vm").as_deref(), Some(there));
-    cluster.join(&[THREE]);
+    assert!(cluster.work() && cluster.place("vm").as_deref() == Some(there));
+    cluster.plans_late = true;
+    cluster.ask(&here, ControlRequest::Cleanup { resource: None, node: Some(node(&here)) });
     rest(&mut cluster, "alpha");
-    assert!(cluster.place("vm").is_some(), "once");
+    assert_eq!(cluster.place("vm").as_deref(), Some("gamma"));
+}
+
+#[test]
+fn probes_for_a_machine_change_no_fail_count() {
+    for (call, code) in [("check vm on gamma", 5), ("start vm on gamma", 1)] {
+        let mut cluster = Cluster::new(THREE, &file(THREE, &format!("{MACHINE}prefer = {{ gamma = 100 }}\n")));
+        cluster.answers.insert(call.to_owned(), code);
+        cluster.fencing_fails = u32::MAX;
+        cluster.join(&[THREE]);
+        rest(&mut cluster, "alpha");
+        cluster.events.clear();
+        cluster.join(&[&["alpha", "beta"], &["gamma"]]);
+        cluster.run();
+        cluster.join(&[THREE]);
+        rest(&mut cluster, "alpha");
+        let orders = cluster.logged("alpha", EventKind::Ordered);
+        assert!(orders.iter().all(|text| text.starts_with("probe")), "{call}: {orders:?}");
+    }
 }
 
 #[test]

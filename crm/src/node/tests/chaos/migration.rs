@@ -1,0 +1,79 @@
+//! Random scenarios in which one virtual machine is nearly always migrating, and nodes often return without fencing. It
+//! must never run twice, and must run in the end.
+
+use super::{Cluster, Scenario, THREE, node, resource, seeds};
+use api::OverrideEdit;
+use api::control::ControlRequest;
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+const MACHINE: &str = "[resources.vm]\nagent = \"ocf:test:Machine\"\nallow-migrate = true\nmonitor = \"10s\"\n";
+const CALLS: [&str; 6] = ["migrate_to vm", "migrate_to vm", "migrate_from vm", "stop vm", "check vm", "fence"];
+
+impl Scenario {
+    fn with_machine(seed: u64) -> Scenario {
+        let mut cluster = Cluster::started(THREE, MACHINE);
+        cluster.plans_late = seed % 2 == 1;
+        cluster.fencing_fails = if seed % 4 < 2 { u32::MAX } else { 0 };
+        cluster.migrations_may_fail = true;
+        cluster.hanging.insert(CALLS[0].to_owned());
+        Scenario { cluster, random: fastrand::Rng::with_seed(seed), requested: 0, granted: BTreeSet::new() }
+    }
+
+    fn disturb_migration(&mut self) {
+        let name = self.anybody();
+        match self.random.u32(..100) {
+            0..12 => self.break_views(),
+            12 => self.cluster.power_off(name),
+            13..15 => self.cluster.kill_daemon(name),
+            15..43 if !self.cluster.nodes.contains_key(&node(name)) => {
+                self.cluster.boot(name);
+                self.break_views();
+            }
+            15..35 => {
+                let edit = OverrideEdit::Move { resource: resource("vm"), to: Some(node(self.anybody())) };
+                self.cluster.request(name, ControlRequest::Override { edit });
+            }
+            35..42 => {
+                let node = self.random.bool().then(|| node(self.anybody()));
+                self.cluster.request(name, ControlRequest::Cleanup { resource: None, node });
+            }
+            42 => self.cluster.request(name, ControlRequest::Restart { resource: resource("vm") }),
+            43..49 => _ = self.cluster.hanging.insert(CALLS[self.random.usize(..CALLS.len())].to_owned()),
+            49..60 => self.cluster.hanging.retain(|_| self.random.bool()),
+            60..70 => self.cluster.advance(Duration::from_millis(self.random.u64(1..4_000))),
+            _ => {}
+        }
+        (0..self.random.u32(..60)).for_each(|_| self.something_happens());
+    }
+
+    fn check_machine(&mut self) {
+        let cluster = &mut self.cluster;
+        cluster.hanging.clear();
+        cluster.fencing_fails = 0;
+        for _ in 0..20 {
+            for name in THREE {
+                if !cluster.nodes.contains_key(&node(name)) {
+                    cluster.boot(name);
+                }
+            }
+            cluster.join(&[THREE]);
+            cluster.pass(Duration::from_secs(15));
+            if cluster.place("vm").is_some() && cluster.nodes.len() == THREE.len() {
+                return;
+            }
+        }
+        panic!("the machine does not run");
+    }
+}
+
+#[test]
+fn a_migrating_machine_never_runs_twice() {
+    for seed in seeds(100) {
+        let mut scenario = Scenario::with_machine(seed);
+        scenario.run(seed, |scenario| {
+            (0..40).for_each(|_| scenario.disturb_migration());
+            scenario.check_machine();
+        });
+    }
+}

@@ -83,7 +83,8 @@ pub(crate) const META: &[Opt] = &[
         "allow-migrate",
         ValueKind::Bool,
         OptionDefault::Bool(false),
-        "Whether the agent can migrate the running resource to another node.",
+        "Whether the agent can migrate the running resource to another node. To a node without probes (`discovery`), it \
+         moves by a stop and a start.",
     ),
     Opt::new(
         "allow-unhealthy-nodes",

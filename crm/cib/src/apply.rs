@@ -388,6 +388,7 @@ impl Cib {
             ));
         };
         self.check_new_config(&config)?;
+        self.cluster().check_migrations(&config, || self.renamed_by(&config))?;
         let roll = self.votes().roll_for(&config)?;
         self.durable.author = Some(author.clone());
         self.durable.revision = self.durable.revision.next();

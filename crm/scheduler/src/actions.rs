@@ -44,6 +44,8 @@ pub(crate) struct Plan<'p, 'a> {
     pub constraints: &'p Constraints,
     /// Target state: node and role of each resource.
     pub assignment: &'p Assignment,
+    /// Nodes on which resources are not probed.
+    probe_limits: probe::ProbeLimits,
     /// Actions planned so far, and their relations.
     pub graph: Graph,
     /// Fencing action of each node, if any.
@@ -80,6 +82,7 @@ fn try_plan(
         facts,
         constraints,
         assignment,
+        probe_limits: probe::collect_probe_limits(constraints),
         graph: Graph::with_capacity(ACTIONS_PER_RESOURCE * facts.resources.len()),
         fence: vec![None; facts.nodes.len()],
         unfence: vec![None; facts.nodes.len()],

@@ -94,6 +94,11 @@ const RULES: &[Rule] = &[
         detector: Detector::Test("a_cleanup_does_not_hide_a_migration"),
     },
     Rule {
+        name: "2: a cluster file ends the probes for a migrating resource",
+        patches: &[("crm/cib/src/history/migration.rs", "if migrating.is_empty()", "if OFF || migrating.is_empty()")],
+        detector: Detector::Test("a_file_that_would_hide_a_migration"),
+    },
+    Rule {
         name: "2: a late request is sent again",
         patches: &[("crm/src/controller/outbox.rs", "!entry.is_request ||", "OFF || !entry.is_request ||")],
         detector: Detector::Test("a_paused_node_does_not_grant"),

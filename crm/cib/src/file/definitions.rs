@@ -121,6 +121,11 @@ impl Definitions {
             .contains(&Some(true))
     }
 
+    /// Returns `true` if a resource may migrate live, and a probe would find it on this node.
+    pub(crate) fn may_migrate_to(&self, resource: &ResourceId, node: &NodeId) -> bool {
+        self.may_migrate(resource) && self.is_probed(resource, node)
+    }
+
     /// Returns the time without a new failure after which failures expire; `None` if they never do.
     pub fn failure_timeout(&self, resource: &ResourceId) -> Option<Duration> {
         let configured = self.possible_values(&self.enclosing_chain(resource.base_name()), |meta| meta.failure_timeout);

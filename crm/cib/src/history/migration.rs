@@ -11,9 +11,12 @@
 //! is lost, all other nodes are probed for the service before it is started. A node that the members have not seen may
 //! be such a source, too. A node that returns may have been either end.
 
-use crate::{Activity, Cib, Definitions, History, NodeState, NodeStatus, Nodes, OperationRecord, Status};
-use config::{NodeId, OperationName, ResourceId};
+use crate::{Activity, Cib, Cluster, Definitions, History, NodeState, NodeStatus, Nodes, OperationRecord, Status};
+use api::RefusedChange;
+use api::control::Refusal;
+use config::{Config, NodeId, OperationName, Renames, ResourceId};
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 /// Service that was sent to another node by live migration.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -174,6 +177,54 @@ impl Status {
             false
         });
         repeats
+    }
+}
+
+impl Cluster<'_> {
+    /// Returns the resources that may be migrating, or may have migrated without a trace in the histories.
+    fn possibly_migrating(self) -> BTreeSet<ResourceId> {
+        let properties = &self.config.properties;
+        let mut found = Vec::new();
+        for (node, status) in self.nodes.iter() {
+            let awaits_fencing = match status.state {
+                NodeState::Lost { .. } => !status.has_said_goodbye,
+                NodeState::Unseen => properties.startup_fencing,
+                NodeState::Online { .. } | NodeState::Offline => false,
+            };
+            if awaits_fencing && properties.fencing_enabled {
+                found.extend(self.nodes.possibly_migrated(self.definitions, node));
+                found.extend(status.arrivals.iter().cloned());
+            }
+            let sent = status.resources.iter().flat_map(|(id, history)| sent_migrations(node, id, history));
+            found.extend(sent.filter(|it| it.call.is_none() || self.nodes.is_unanswered(it)).map(|it| it.resource));
+        }
+        found.iter().map(crate::incident::base_resource).collect()
+    }
+
+    /// Refuses a cluster file with which no probe would look for a resource that may be migrating.
+    pub(crate) fn check_migrations(
+        self,
+        next: &Arc<Config>,
+        renames: impl FnOnce() -> Renames,
+    ) -> Result<(), RefusedChange> {
+        let migrating = self.possibly_migrating();
+        if migrating.is_empty() {
+            return Ok(());
+        }
+        let (next, renames) = (Definitions::new(Arc::clone(next)), renames());
+        for resource in migrating.iter().filter(|it| self.config.resources.contains_key(*it)) {
+            let name = renames.get(resource).unwrap_or(resource);
+            let mut targets = self.nodes.keys().filter(|node| self.definitions.may_migrate_to(resource, node));
+            if !next.resources.contains_key(name) || targets.any(|node| !next.may_migrate_to(name, node)) {
+                let message = format!(
+                    "{resource} may be migrating, so it must stay in the cluster file, with `allow-migrate` and its probes"
+                );
+                let hint =
+                    "wait until the migration has ended and lost nodes are fenced (paceline wait), then try again";
+                return Err(RefusedChange::new(Refusal::Unavailable, message, Some(hint)));
+            }
+        }
+        Ok(())
     }
 }
 

@@ -179,11 +179,15 @@ impl Cib {
         {
             return Err(format!("{resource} is migrating to {target}"));
         }
-        // The arrival would count as the new start.
-        if *name == OperationName::MigrateTo
-            && self.history(node, resource).is_some_and(|history| self.status.is_restart_due(resource, history))
-        {
-            return Err(format!("a restart of {resource} was requested"));
+        let migration = migration_ends(operation);
+        if let Some((_, target)) = migration.as_ref().filter(|_| *name == OperationName::MigrateTo) {
+            // The arrival would count as the new start.
+            if self.history(node, resource).is_some_and(|history| self.status.is_restart_due(resource, history)) {
+                return Err(format!("a restart of {resource} was requested"));
+            }
+            if !is_configured || !self.definitions.may_migrate_to(resource, target) {
+                return Err(format!("{resource} may no longer migrate to {target}"));
+            }
         }
         if *name == OperationName::Promote
             && let Some(other) = self.cluster().other_promoted_node(resource, node)
@@ -200,7 +204,6 @@ impl Cib {
         }
         let key = OperationKey { name: *name, interval: operation.interval };
         let Operation { timeout, expect, .. } = *operation;
-        let migration = migration_ends(operation);
         self.status.migrations.extend(migration.clone().filter(|_| *name == OperationName::MigrateTo));
         let without_quorum = !quorate;
         let pending = PendingOrder { key, timeout, expect, fingerprint, migration, without_quorum, doubted: false };

@@ -38,6 +38,8 @@ pub(crate) fn plan(
         || here.role == Role::Promoted
         || plan.outlook(from).unclean
         || begun.is_none() && has_other_instance(facts, resource, to)
+        // If the migration is interrupted, only probes can show where the resource runs.
+        || begun.is_none() && !plan.probe_limits.allows_probe(facts, resource, to)
         || !plan.is_managed(resource)
     {
         return;

@@ -19,7 +19,7 @@ use crate::situation::{Discovery, OrderKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Limits that location constraints set for probes.
-struct ProbeLimits {
+pub(crate) struct ProbeLimits {
     never: BTreeSet<(ResourceIx, NodeIx)>,
     exclusive: BTreeMap<ResourceIx, BTreeSet<NodeIx>>,
 }
@@ -29,21 +29,20 @@ pub(crate) fn plan(plan: &mut Plan<'_, '_>) {
     if !plan.facts.options.startup_probes {
         return;
     }
-    let discoveries = collect_probe_limits(plan);
     for node in plan.facts.all_nodes() {
         if !is_probed(plan, node) {
             continue;
         }
         for &top in &plan.facts.tops {
-            probe_resource(plan, &discoveries, top, node);
+            probe_resource(plan, top, node);
         }
     }
 }
 
 /// Collects the limits that location constraints set for probes.
-fn collect_probe_limits(plan: &Plan<'_, '_>) -> ProbeLimits {
+pub(super) fn collect_probe_limits(constraints: &Constraints) -> ProbeLimits {
     let mut found = ProbeLimits { never: BTreeSet::new(), exclusive: BTreeMap::new() };
-    for location in &plan.constraints.locations {
+    for location in &constraints.locations {
         let nodes = location.nodes.iter().map(|&(node, _)| node);
         match location.discovery {
             Discovery::Always => {}
@@ -56,7 +55,7 @@ fn collect_probe_limits(plan: &Plan<'_, '_>) -> ProbeLimits {
 
 impl ProbeLimits {
     /// Returns `true` if a resource may be probed on a node. Constraints on a group or clone also apply to its parts.
-    fn allows_probe(&self, facts: &Facts<'_>, resource: ResourceIx, node: NodeIx) -> bool {
+    pub(super) fn allows_probe(&self, facts: &Facts<'_>, resource: ResourceIx, node: NodeIx) -> bool {
         let mut exclusive = None;
         let mut at = Some(resource);
         while let Some(here) = at {
@@ -81,23 +80,23 @@ fn is_probed(plan: &Plan<'_, '_>, node: NodeIx) -> bool {
 }
 
 /// Probes a resource of any kind on a node, if necessary. Returns `true` if a probe was added.
-fn probe_resource(plan: &mut Plan<'_, '_>, discoveries: &ProbeLimits, resource: ResourceIx, node: NodeIx) -> bool {
+fn probe_resource(plan: &mut Plan<'_, '_>, resource: ResourceIx, node: NodeIx) -> bool {
     let facts = plan.facts;
     match &facts[resource].kind {
-        Kind::Primitive => probe_primitive(plan, discoveries, resource, node),
+        Kind::Primitive => probe_primitive(plan, resource, node),
         Kind::Group => {
             let mut any = false;
             for &member in &facts[resource].children {
-                any |= probe_resource(plan, discoveries, member, node);
+                any |= probe_resource(plan, member, node);
             }
             any
         }
-        Kind::Clone => probe_clone(plan, discoveries, resource, node),
+        Kind::Clone => probe_clone(plan, resource, node),
     }
 }
 
 /// Probes a clone: every instance of a globally unique clone, otherwise the one instance that may run on the node.
-fn probe_clone(plan: &mut Plan<'_, '_>, discoveries: &ProbeLimits, clone: ResourceIx, node: NodeIx) -> bool {
+fn probe_clone(plan: &mut Plan<'_, '_>, clone: ResourceIx, node: NodeIx) -> bool {
     let facts = plan.facts;
     let children = &facts[clone].children;
     if facts[clone].meta.clone_max < 1 {
@@ -106,7 +105,7 @@ fn probe_clone(plan: &mut Plan<'_, '_>, discoveries: &ProbeLimits, clone: Resour
     if facts[clone].meta.globally_unique {
         let mut any = false;
         for &child in children {
-            any |= probe_resource(plan, discoveries, child, node);
+            any |= probe_resource(plan, child, node);
         }
         return any;
     }
@@ -118,9 +117,9 @@ fn probe_clone(plan: &mut Plan<'_, '_>, discoveries: &ProbeLimits, clone: Resour
             let all = facts.primitives(clone);
             let is_known = |base: &str| all.iter().any(|&it| facts[it].base == base && is_state_known(facts, it, node));
             let unknown = facts[children[0]].children.iter().filter(|&&member| !is_known(&facts[member].base));
-            unknown.fold(false, |any, &member| probe_primitive(plan, discoveries, member, node) | any)
+            unknown.fold(false, |any, &member| probe_primitive(plan, member, node) | any)
         }
-        Some(&child) => probe_resource(plan, discoveries, child, node),
+        Some(&child) => probe_resource(plan, child, node),
         None => false,
     }
 }
@@ -144,11 +143,11 @@ fn is_state_known(facts: &Facts<'_>, resource: ResourceIx, node: NodeIx) -> bool
 }
 
 /// Probes a primitive on a node if this is possible and its state there is not recorded.
-fn probe_primitive(plan: &mut Plan<'_, '_>, discoveries: &ProbeLimits, resource: ResourceIx, node: NodeIx) -> bool {
+fn probe_primitive(plan: &mut Plan<'_, '_>, resource: ResourceIx, node: NodeIx) -> bool {
     let facts = plan.facts;
     let here = &facts[resource];
     let on = &facts[node];
-    let may_look = discoveries.allows_probe(facts, resource, node);
+    let may_look = plan.probe_limits.allows_probe(facts, resource, node);
     let is_repeated = forget::is_probed_again(plan, resource, node);
     if here.removed || (here.known_on.contains(&node) && !is_repeated) || !may_look {
         return false;

@@ -134,6 +134,12 @@ pub(crate) fn completed_move(situation: &Situation<'_>) -> Option<OverrideEdit> 
     let overrides = &situation.cib.durable.overrides;
     let moves = overrides.passing_moves.iter().filter_map(|resource| Some((resource, overrides.moves.get(resource)?)));
     moves.into_iter().find_map(|(resource, at)| {
+        // An unmanaged resource stays anywhere, but only until it is managed again.
+        let unmanaged = unmanaged_at(situation.cib, situation.wall_ms);
+        let is_managed = |it: &ResourceId| !unmanaged.contains(it) && situation.cib.cluster().is_managed(at, it);
+        if !situation.cib.definitions.primitives(resource).iter().all(is_managed) {
+            return None;
+        }
         let edit = OverrideEdit::EndMove { resource: resource.clone(), at: at.clone() };
         let mut copy = situation.cib.clone();
         edit.apply_to(&mut copy.durable.overrides);

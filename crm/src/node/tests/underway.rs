@@ -385,6 +385,40 @@ fn a_cleanup_does_not_hide_a_migration() {
     assert_eq!(cluster.place("vm").as_deref(), Some("gamma"));
 }
 
+const NO_PROBE: &str = "[[location]]\nresource = \"vm\"\nnode = \"beta\"\nscore = 0\ndiscovery = \"never\"\n";
+
+#[test]
+fn a_machine_does_not_migrate_to_a_node_without_probes() {
+    let (cluster, _, there) = on_its_way_with(NO_PROBE);
+    assert_eq!(cluster.place("vm").as_deref(), Some(there), "{}", cluster.last_events(30));
+}
+
+#[test]
+fn a_file_that_would_hide_a_migration_is_refused() {
+    for text in [MACHINE.replace("true", "false"), MACHINE.to_owned() + NO_PROBE, String::new()] {
+        let (mut cluster, ..) = on_its_way();
+        let apply = ControlRequest::apply(file(THREE, &text), None);
+        assert!(matches!(cluster.ask("beta", apply.clone()), ControlResponse::Refused { .. }), "{text}");
+        cluster.hanging.clear();
+        rest(&mut cluster, "beta");
+        assert!(matches!(cluster.ask("beta", apply), ControlResponse::Done { .. }), "{text}");
+    }
+}
+
+#[test]
+fn a_move_outlasts_the_time_in_which_its_resource_is_unmanaged() {
+    let machine = format!("{MACHINE}prefer = {{ alpha = 1000 }}\n");
+    let mut cluster = Cluster::started(THREE, &machine);
+    edit(&mut cluster, "alpha", OverrideEdit::MoveOnce { resource: resource("vm"), to: node("beta") });
+    rest(&mut cluster, "alpha");
+    for more in ["managed = false\n", "", "maintenance = true\n", ""] {
+        let answer = cluster.ask("alpha", ControlRequest::apply(file(THREE, &format!("{machine}{more}")), None));
+        assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
+        rest(&mut cluster, "alpha");
+        assert_eq!(cluster.place("vm").as_deref(), Some("beta"));
+    }
+}
+
 #[test]
 fn probes_for_a_machine_change_no_fail_count() {
     for (call, code) in [("check vm on gamma", 5), ("start vm on gamma", 1)] {

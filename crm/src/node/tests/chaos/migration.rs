@@ -1,7 +1,7 @@
 //! Random scenarios in which one virtual machine is nearly always migrating, and nodes often return without fencing. It
 //! must never run twice, and must run in the end.
 
-use super::{Cluster, Scenario, THREE, node, resource, seeds};
+use super::{Cluster, Scenario, THREE, file, node, resource, seeds};
 use api::OverrideEdit;
 use api::control::ControlRequest;
 use std::collections::BTreeSet;
@@ -42,6 +42,15 @@ impl Scenario {
             43..49 => _ = self.cluster.hanging.insert(CALLS[self.random.usize(..CALLS.len())].to_owned()),
             49..60 => self.cluster.hanging.retain(|_| self.random.bool()),
             60..70 => self.cluster.advance(Duration::from_millis(self.random.u64(1..4_000))),
+            70..78 if self.cluster.nodes.contains_key(&node(name)) => {
+                let text = match self.random.u32(..8) {
+                    0 => MACHINE.replace("true", "false"),
+                    1 => format!("{MACHINE}managed = false\n"),
+                    2 => String::new(),
+                    _ => MACHINE.to_owned(),
+                };
+                self.cluster.request(name, ControlRequest::apply(file(THREE, &text), None));
+            }
             _ => {}
         }
         (0..self.random.u32(..60)).for_each(|_| self.something_happens());
@@ -58,6 +67,8 @@ impl Scenario {
                 }
             }
             cluster.join(&[THREE]);
+            cluster.run();
+            cluster.request("alpha", ControlRequest::apply(file(THREE, MACHINE), None));
             cluster.pass(Duration::from_secs(15));
             if cluster.place("vm").is_some() && cluster.nodes.len() == THREE.len() {
                 return;

@@ -187,6 +187,10 @@ pub struct History {
     /// service. A stop uses it too, even if the cluster file has changed since.
     #[serde(default)]
     pub started: Option<Definition>,
+    /// Definition with which the service may run although no record shows it: an operation was interrupted, or a live
+    /// migration is on its way here. The next probe uses it, even if the cluster file has changed since.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unfinished: Option<Definition>,
 }
 
 /// Definition of a running service.

@@ -136,7 +136,10 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             OperationName::Notify => {
                 self.recorded_resource(action).is_some_and(|it| self.situation.cib.is_stopping(&it))
             }
-            OperationName::Monitor if action.interval_ms == 0 => history.is_unconfirmed(),
+            OperationName::Monitor if action.interval_ms == 0 && !history.is_unconfirmed() => {
+                return history.unfinished.as_ref();
+            }
+            OperationName::Monitor if action.interval_ms == 0 => true,
             // While the service was unmanaged, an operator may have restarted it with the new parameters.
             OperationName::Monitor | OperationName::Promote => runs && !history.released && !is_redefined(),
             _ => false,

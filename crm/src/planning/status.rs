@@ -170,7 +170,7 @@ fn resource_history(
         agent: started_agent(agents, id, history),
         restart: super::restart::restart_reason(situation, node, id, history),
         over_fencing_limit: situation.cib.fencing().is_spared(id, node),
-        unconfirmed: history.is_unconfirmed(),
+        unconfirmed: history.ran_when_last_known(),
         operations,
         ..ResourceHistory::default()
     }

@@ -117,8 +117,10 @@ impl Definitions {
 
     /// Returns `true` if live migration may be enabled for a resource.
     pub(crate) fn may_migrate(&self, resource: &ResourceId) -> bool {
-        self.possible_values(&self.enclosing_chain(resource.base_name()), |meta| meta.allow_migrate)
-            .contains(&Some(true))
+        !matches!(self.resources.get(resource.base_name()), Some(AgentRef::Command(_) | AgentRef::Service(_)))
+            && self
+                .possible_values(&self.enclosing_chain(resource.base_name()), |meta| meta.allow_migrate)
+                .contains(&Some(true))
     }
 
     /// Returns `true` if a resource may migrate live, and a probe would find it on this node.

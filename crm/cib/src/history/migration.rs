@@ -215,9 +215,11 @@ impl Cluster<'_> {
         for resource in migrating.iter().filter(|it| self.config.resources.contains_key(*it)) {
             let name = renames.get(resource).unwrap_or(resource);
             let mut targets = self.nodes.keys().filter(|node| self.definitions.may_migrate_to(resource, node));
-            if !next.resources.contains_key(name) || targets.any(|node| !next.may_migrate_to(name, node)) {
+            if next.resources.get(name) != self.config.resources.get(resource)
+                || targets.any(|node| !next.may_migrate_to(name, node))
+            {
                 let message = format!(
-                    "{resource} may be migrating, so it must stay in the cluster file, with `allow-migrate` and its probes"
+                    "{resource} may be migrating, so the cluster file must keep its agent, `allow-migrate` and probes"
                 );
                 let hint =
                     "wait until the migration has ended and lost nodes are fenced (paceline wait), then try again";
@@ -268,8 +270,8 @@ impl NodeStatus {
             history.pending.values_mut().for_each(|pending| pending.doubted = true);
             // If the last record says that the resource was sent away from here, it is kept: no other record shows the
             // migration.
+            let sent = history.has_just_sent();
             let last = history.records.iter().max_by_key(|record| record.call);
-            let sent = last.is_some_and(|last| last.report.name == OperationName::MigrateTo);
             // Nothing is sent to a node that lacks the agent, and a second probe there would count as a failure.
             let lacks_agent = last.is_some_and(|last| last.report.outcome.is_agent_error());
             if history.activity() == Activity::Inactive && !sent && !lacks_agent {
@@ -283,6 +285,11 @@ impl NodeStatus {
 }
 
 impl History {
+    /// Returns `true` if the last result is that of a `migrate_to`. With some agents, the service runs until its stop.
+    pub(crate) fn has_just_sent(&self) -> bool {
+        self.records.iter().max_by_key(|it| it.call).is_some_and(|it| it.report.name == OperationName::MigrateTo)
+    }
+
     /// Returns `true` if a record shows a live migration away from this node.
     pub(crate) fn has_sent(&self) -> bool {
         self.records.iter().any(|record| record.report.name == OperationName::MigrateTo)

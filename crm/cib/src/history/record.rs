@@ -188,6 +188,9 @@ impl Cib {
             if !is_configured || !self.definitions.may_migrate_to(resource, target) {
                 return Err(format!("{resource} may no longer migrate to {target}"));
             }
+            if let Some(status) = self.status.nodes.get_mut(target).filter(|it| it.state != NodeState::Offline) {
+                status.resources.entry(resource.clone()).or_default().unfinished = Some(Definition::of(operation));
+            }
         }
         if *name == OperationName::Promote
             && let Some(other) = self.cluster().other_promoted_node(resource, node)
@@ -199,9 +202,11 @@ impl Cib {
         // A resource that a probe finds running is adopted: it is stopped with the definition of the probe.
         let probe = *name == OperationName::Monitor && operation.interval.is_none();
         let redefines = name.brings_up() || *name == OperationName::Reload;
-        if redefines || (probe && (history.started.is_none() || history.runs_since == 0)) {
+        if redefines || probe && (history.started.is_none() || history.runs_since == 0 || history.unfinished.is_some())
+        {
             history.started = Some(Definition::of(operation));
         }
+        history.unfinished.take_if(|_| redefines);
         let key = OperationKey { name: *name, interval: operation.interval };
         let Operation { timeout, expect, .. } = *operation;
         self.status.migrations.extend(migration.clone().filter(|_| *name == OperationName::MigrateTo));
@@ -268,6 +273,7 @@ impl Cib {
             }
             return Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() });
         }
+        history.unfinished.take_if(|_| self.status.migrations.iter().all(|(_, target)| target != node));
         if report.name == OperationName::Monitor {
             status.arrivals.remove(&report.resource);
         }
@@ -416,7 +422,7 @@ impl History {
         self.last_failure.take_if(|record| record.key() == key);
     }
 
-    fn last_call(&self) -> u64 {
+    pub(crate) fn last_call(&self) -> u64 {
         self.records.iter().map(|record| record.call).max().unwrap_or(0)
     }
 

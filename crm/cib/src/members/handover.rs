@@ -74,8 +74,8 @@ impl Cluster<'_> {
             let mut known = node.resources.iter().filter(|(id, _)| id.base_name() == resource.as_str()).peekable();
             let asked = known.peek().is_some() || !self.definitions.is_probed(resource, name);
             let stopped = |(id, history): (&ResourceId, &History)| match history.activity() {
-                Activity::Inactive => true,
-                Activity::Active => self.held_by(name, id, unmanaged).is_some(),
+                Activity::Inactive if !history.has_just_sent() => true,
+                Activity::Inactive | Activity::Active => self.held_by(name, id, unmanaged).is_some(),
                 Activity::Doubtful | Activity::Unknown => false,
             };
             asked && known.all(stopped)

@@ -48,6 +48,20 @@ impl History {
         self.records.iter().any(OperationRecord::is_unconfirmed)
     }
 
+    /// Returns the history for the next incarnation of the daemon; `None` unless the service may run.
+    fn last_known(&self, resource: &ResourceId) -> Option<History> {
+        let (runs_since, started) = (self.runs_since, self.started.clone());
+        if let Some(record) = self.last_known_record(resource) {
+            return Some(History { records: vec![record], runs_since, started, ..History::default() });
+        }
+        let is_recorded = matches!(self.activity(), Activity::Active | Activity::Doubtful) || self.has_just_sent();
+        (is_recorded || self.is_starting() || self.ran_when_last_known()).then(|| History {
+            runs_since: if runs_since == 0 { self.last_call().max(1) } else { runs_since },
+            unfinished: self.unfinished.clone().or(started.filter(|_| is_recorded || !self.pending.is_empty())),
+            ..History::default()
+        })
+    }
+
     /// Returns the last known state of a running service as a record that a probe must confirm. The time is that of the
     /// last operation that ran once, so that it is the same after every recurring monitor.
     pub(crate) fn last_known_record(&self, resource: &ResourceId) -> Option<OperationRecord> {
@@ -74,14 +88,10 @@ impl History {
 
 impl NodeStatus {
     /// Returns what the next incarnation of the node's daemon needs if the host does not boot in between: the temporary
-    /// attributes, and the services that run. After a node has left and runs nothing, the next one needs nothing.
+    /// attributes, and the services that may run. After a node has left and runs nothing, it needs nothing.
     #[must_use]
     pub fn last_known(&self) -> NodeStatus {
-        let known = |(id, history): (&ResourceId, &History)| {
-            let record = history.last_known_record(id)?;
-            let (runs_since, started) = (history.runs_since, history.started.clone());
-            Some((id.clone(), History { records: vec![record], runs_since, started, ..History::default() }))
-        };
+        let known = |(id, history): (&ResourceId, &History)| Some((id.clone(), history.last_known(id)?));
         let resources: BTreeMap<ResourceId, History> = self.resources.iter().filter_map(known).collect();
         if self.leaving && resources.is_empty() {
             return NodeStatus::default();
@@ -94,6 +104,7 @@ impl NodeStatus {
     pub(crate) fn drop_last_known(&mut self) {
         if self.state == NodeState::Unseen {
             self.attributes.clear();
+            self.resources.clear();
         }
         self.resources.retain(|_, history| !history.is_unconfirmed());
     }

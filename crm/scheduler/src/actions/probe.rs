@@ -147,7 +147,13 @@ fn probe_primitive(plan: &mut Plan<'_, '_>, resource: ResourceIx, node: NodeIx) 
     let facts = plan.facts;
     let here = &facts[resource];
     let on = &facts[node];
-    let may_look = plan.probe_limits.allows_probe(facts, resource, node);
+    // Any instance of an anonymous clone may have the history.
+    let is_due = || {
+        facts.any_part(facts.top_level(resource), &|it| {
+            facts[it].base == here.base && facts[it].unconfirmed_on.contains(&node)
+        })
+    };
+    let may_look = plan.probe_limits.allows_probe(facts, resource, node) || is_due();
     let is_repeated = forget::is_probed_again(plan, resource, node);
     if here.removed || (here.known_on.contains(&node) && !is_repeated) || !may_look {
         return false;

@@ -71,6 +71,9 @@ impl DeferredResults {
     ) {
         let Some(resource) = owners.find_or_create(facts, (node, position), history) else { return };
         lock::read_lock(facts, resource, node, history);
+        if history.unconfirmed {
+            facts.resources[resource.at()].unconfirmed_on.push(node);
+        }
         // Without fencing, nothing counts as running on an offline node, unless it has left in maintenance mode.
         let is_given_up = !facts.options.fencing_enabled && !facts[node].online && !facts[node].maintenance;
         if history.operations.is_empty() || is_given_up {

@@ -76,6 +76,8 @@ pub struct Resource<'a> {
     pub failed_on: Vec<NodeIx>,
     /// Nodes on which the state of the resource is known, for example from a probe.
     pub known_on: Vec<NodeIx>,
+    /// Nodes on which it ran or may have, so that a probe is due whatever the constraints say.
+    pub(crate) unconfirmed_on: Vec<NodeIx>,
     /// Recorded histories by node.
     pub history: Vec<(NodeIx, &'a situation::ResourceHistory)>,
     /// Name in the last history that was read. It can have an instance number that the resource does not have now.
@@ -188,6 +190,7 @@ impl<'a> Resource<'a> {
             on: Vec::new(),
             failed_on: Vec::new(),
             known_on: Vec::new(),
+            unconfirmed_on: Vec::new(),
             history: Vec::new(),
             recorded_name: None,
             blocked: None,

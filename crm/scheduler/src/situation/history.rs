@@ -21,7 +21,7 @@ pub struct ResourceHistory {
     /// would lose quorum). Such a failure blocks the resource instead.
     #[serde(default)]
     pub over_fencing_limit: bool,
-    /// `true` if the operations show the last known state, which a probe must confirm.
+    /// `true` if the resource may run, and a probe must confirm its state, even on a node without resource discovery.
     #[serde(default)]
     pub unconfirmed: bool,
     /// Last call of each operation, from the oldest to the newest (see [`sort_operations`]).

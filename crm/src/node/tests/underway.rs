@@ -152,6 +152,7 @@ fn a_node_leaves_when_the_machine_that_it_sent_has_arrived() {
     cluster.hanging.clear();
     cluster.pass(Duration::from_secs(5));
     assert!(cluster.stops.contains_key(&node(&here)));
+    assert!(cluster.calls.contains_key("stop vm"), "with some agents, only the stop ends it on the source");
     let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != here).collect();
     cluster.join(&[&others]);
     rest(&mut cluster, there);
@@ -393,9 +394,63 @@ fn a_machine_does_not_migrate_to_a_node_without_probes() {
     assert_eq!(cluster.place("vm").as_deref(), Some(there), "{}", cluster.last_events(30));
 }
 
+/// Restarts the daemon of a node, which ends its operations, and lets the cluster become idle.
+fn crash(cluster: &mut Cluster, name: &str) {
+    cluster.kill_daemon(name);
+    cluster.hanging.clear();
+    cluster.calls.clear();
+    cluster.boot(name);
+    cluster.join(&[THREE]);
+    rest(cluster, "gamma");
+}
+
+#[test]
+fn an_interrupted_operation_is_probed_on_a_node_without_probes() {
+    for call in ["start vm on beta", "stop vm on beta"] {
+        let mut cluster = Cluster::started(THREE, &(MACHINE.replace("true", "false") + NO_PROBE));
+        cluster.hanging.insert(call.to_owned());
+        send(&mut cluster, "alpha", Some("beta"));
+        cluster.run();
+        cluster.running.insert((node("beta"), "vm".to_owned()));
+        send(&mut cluster, "alpha", Some("gamma"));
+        cluster.run();
+        crash(&mut cluster, "beta");
+        assert_eq!(cluster.place("vm").as_deref(), Some("gamma"));
+    }
+}
+
+#[test]
+fn an_interrupted_restart_is_repeated() {
+    let apply = |text: String| ControlRequest::apply(file(THREE, &text), None);
+    let restart = ControlRequest::Restart { resource: resource("vm") };
+    for request in [restart, apply(format!("{MACHINE}params.ip = 2\n")), apply(MACHINE.replace("Machine", "Other"))] {
+        let mut cluster = Cluster::started(THREE, MACHINE);
+        cluster.hanging.insert("stop vm".to_owned());
+        cluster.ask("beta", request.clone());
+        cluster.run();
+        crash(&mut cluster, "alpha");
+        assert!(cluster.calls.contains_key("start vm"), "{request:?}: {}", cluster.last_events(40));
+        assert_eq!(cluster.calls["stop vm"]["OCF_RESOURCE_TYPE"], "Machine");
+    }
+}
+
+#[test]
+fn a_machine_that_changes_during_an_interrupted_migration_restarts() {
+    let (mut cluster, here, there) = on_its_way();
+    cluster.ask(&here, ControlRequest::apply(file(THREE, &format!("{MACHINE}params.ip = 2\n")), None));
+    cluster.running = [(node(there), "vm".to_owned())].into();
+    crash(&mut cluster, &here);
+    assert_eq!(cluster.calls["start vm"]["OCF_RESKEY_ip"], "2");
+}
+
 #[test]
 fn a_file_that_would_hide_a_migration_is_refused() {
-    for text in [MACHINE.replace("true", "false"), MACHINE.to_owned() + NO_PROBE, String::new()] {
+    for text in [
+        MACHINE.replace("true", "false"),
+        MACHINE.to_owned() + NO_PROBE,
+        MACHINE.replace("Machine", "Other"),
+        String::new(),
+    ] {
         let (mut cluster, ..) = on_its_way();
         let apply = ControlRequest::apply(file(THREE, &text), None);
         assert!(matches!(cluster.ask("beta", apply.clone()), ControlResponse::Refused { .. }), "{text}");

@@ -128,6 +128,12 @@ fn clusters_that_showed_a_fault_keep_the_rules() {
         (953_000_017_902, "an unordered group with a blocked member keeps the instances on other nodes"),
         (953_000_023_690, "the failure of a managed member counts for an unmanaged one"),
         (953_000_024_775, "a resource starts against an anti-colocation with one whose stop is blocked"),
+        (964_000_004_543, "a block that ends with its monitor delays a promotion"),
+        (964_000_010_268, "the target of a failed `migrate_to` counts as healthy"),
+        (964_000_018_851, "a cloned group with an unmanaged member loses a serializing order"),
+        (964_000_023_562, "a block that ends with its monitor delays a stop"),
+        (964_000_025_635, "the order of assignment depends on the numbers of anonymous instances"),
+        (964_000_028_098, "a group with a failed unmanaged member keeps the instances on other nodes"),
     ] {
         let situation = import::read(&random::cib(seed)).expect("the generator writes valid CIBs");
         let found = properties::check_situation(&Situation { now_ms: random::NOW * 1000, ..situation }, 0);

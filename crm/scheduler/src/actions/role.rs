@@ -142,8 +142,12 @@ fn check_several_active(plan: &Plan<'_, '_>, change: &mut RoleChange) {
         return;
     }
     // After half of a migration, the resource runs well on neither node.
-    let is_healthy_on =
-        |node: NodeIx| change.on.contains(&node) && !here.failed_on.contains(&node) && here.partial_migration.is_none();
+    let is_healthy_on = |node: NodeIx| {
+        here.roles_on.iter().any(|(on, _)| *on == node)
+            && change.on.contains(&node)
+            && !here.failed_on.contains(&node)
+            && here.partial_migration.is_none()
+    };
     match here.meta.multiple_active {
         MultipleActive::StopUnexpected if change.to.is_some_and(is_healthy_on) => {
             change.expected_on = change.to;

@@ -40,8 +40,8 @@ impl Facts<'_> {
 
     /// Returns the node that counts as the current one if a resource is active on several. In order of precedence: the
     /// source of a live migration; for an unmanaged resource that failed somewhere, the first clean online node where
-    /// it did not fail; if it does not require fencing, the first clean online node; the first node. For a group, the
-    /// nodes are sorted by name.
+    /// it did not fail; if it does not require fencing, the first clean online node; the first node. For a group or an
+    /// anonymous clone, the nodes are sorted by name.
     pub(crate) fn current_node(&self, resource: ResourceIx) -> Option<NodeIx> {
         let here = &self[resource];
         let mut nodes = self.active_on(resource);
@@ -50,7 +50,7 @@ impl Facts<'_> {
         {
             return Some(source);
         }
-        if here.is_group() {
+        if here.is_group() || here.is_clone() && !here.meta.globally_unique {
             nodes.sort_unstable();
         }
         let clean = |node: &&NodeIx| self[**node].online && !self[**node].unclean;

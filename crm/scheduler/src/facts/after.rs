@@ -83,7 +83,7 @@ impl<'a> Facts<'a> {
                 it.bans.retain(|(on, _)| *on != node);
             }
             // A failure of this monitor is no longer recorded.
-            ScheduledOperation::CancelMonitor if it.blocked.is_none() && it.has_failed(node, action.interval_ms) => {
+            ScheduledOperation::CancelMonitor if it.has_failed(node, action.interval_ms) => {
                 it.failed_on.retain(|on| *on != node);
                 self.release(resource, node);
             }

@@ -117,6 +117,12 @@ impl Wanted<'_, '_> {
     fn place_primitives(&mut self, resource: ResourceIx, places: &[FinalPlace]) {
         for (at, place) in self.facts.primitives(resource).into_iter().zip(places) {
             let (it, assignment) = (&mut self.facts.resources[at.at()], &mut self.assignment);
+            // The failure of a monitor that is cancelled no longer blocks the primitive.
+            let recovers = !place.failed && place.node.is_some_and(|node| it.on == [node] && it.failed_on == [node]);
+            if recovers && it.blocked.take_if(|why| why.failed_on().is_some()).is_some() {
+                it.failed_on.clear();
+                (it.failed, it.managed, assignment.managed[at.at()]) = (false, place.free, place.free);
+            }
             if !place.free {
                 // The primitive stays as it is, or ends with its node. A failure may end with its monitor.
                 it.failed &= place.failed;

@@ -124,7 +124,9 @@ impl EdgeBuilder<'_, '_> {
         // A group with a blocked member that stops last keeps only the instances on its node (`stuck`).
         let members = &self.facts[first.0].children;
         let mut last = members.iter().take(if self.facts[first.0].meta.ordered { 1 } else { members.len() });
-        let is_stuck = !one && last.any(|&it| self.facts[it].blocked.is_some());
+        let is_stuck = !one
+            && (last.any(|&it| self.facts[it].blocked.is_some())
+                || members.iter().any(|&it| super::stuck::has_failed_unmanaged(&self.facts[it])));
         let terms = if is_stuck && first.1 == Task::Stop { terms.without(Terms::THEN_WANTS_DONE) } else { terms };
         let local = if other { Terms::NONE } else { common_terms(terms, Terms::FIRST_NEEDS_THEN) };
         self.connect(first, then, terms.without(local | Terms::THEN_NEEDS_FIRST));

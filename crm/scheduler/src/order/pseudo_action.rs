@@ -5,6 +5,7 @@ use crate::facts::Facts;
 use crate::graph::{ActionKey, Carrier, Graph, Task, Terms};
 use crate::index::{ActionIx, ResourceIx};
 use crate::schedule::is_in_transition;
+use std::collections::BTreeSet;
 
 /// Action that the parts of a group or clone perform together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -124,13 +125,15 @@ impl Wholes {
     /// This happens while the result of a start is pending, and while an unmanaged part prevents the stop of the whole.
     pub(crate) fn await_parts(&self, facts: &Facts<'_>, graph: &Graph, edges: &mut Edges) {
         let mut more = Vec::new();
+        let serialized = edges.list.iter().filter(|edge| edge.terms.contains(Terms::NOT_TOGETHER));
+        let serialized: BTreeSet<ResourceIx> = serialized.filter_map(|edge| graph[edge.first].key.resource).collect();
         for (resource, verb) in facts.all_resources().flat_map(|it| [(it, Verb::Start), (it, Verb::Stop)]) {
             let Some(whole) = self.get(resource, verb).filter(|whole| !is_in_transition(&graph[whole.done])) else {
                 continue;
             };
             let steps = facts.primitives(resource).into_iter().flat_map(|part| graph.tasks(part, verb.begin_task()));
-            let counts =
-                |at: &ActionIx| is_in_transition(&graph[*at]) && (verb == Verb::Stop || graph[*at].always_shown);
+            let awaits_all = verb == Verb::Stop || serialized.contains(&facts.top_level(resource));
+            let counts = |at: &ActionIx| is_in_transition(&graph[*at]) && (awaits_all || graph[*at].always_shown);
             let parts: Vec<ActionIx> = steps.filter(counts).collect();
             let follows = |edge: &&Edge| {
                 edge.first == whole.done && edge.terms.contains(Terms::ORDERED) && is_in_transition(&graph[edge.then])

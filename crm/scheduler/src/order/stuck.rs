@@ -5,12 +5,13 @@
 use super::edge::Edges;
 use crate::constraint::{Colocation, Constraints, Order};
 use crate::facts::Facts;
+use crate::facts::resource::Resource;
 use crate::graph::{ActionKey, Graph, Task, Terms};
 use crate::index::{ActionIx, NodeIx, ResourceIx};
 
 /// Relates the parts of ordered resources directly, if a resource cannot be stopped.
 pub(crate) fn relate_stuck(facts: &Facts<'_>, constraints: &Constraints, graph: &Graph, edges: &mut Edges) {
-    if !facts.resources.iter().any(|it| it.blocked.is_some()) {
+    if !facts.resources.iter().any(|it| it.blocked.is_some() || has_failed_unmanaged(it)) {
         return;
     }
     let down = |order: &&Order| matches!(order.first_task, Task::Stop | Task::Demote);
@@ -20,6 +21,11 @@ pub(crate) fn relate_stuck(facts: &Facts<'_>, constraints: &Constraints, graph: 
         }
     }
     relate_anti_colocations(facts, constraints, graph, edges);
+}
+
+/// Returns `true` for a failed resource that is not recovered because an operator has made it unmanaged.
+pub(super) fn has_failed_unmanaged(resource: &Resource<'_>) -> bool {
+    resource.failed && !resource.managed && resource.blocked.is_none()
 }
 
 /// Blocks the start of a resource on a node if a resource that must not run with it cannot stop there.

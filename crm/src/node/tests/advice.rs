@@ -2,7 +2,7 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file};
-use api::control::{ControlRequest, ControlResponse};
+use api::control::ControlRequest;
 use api::event::EventKind;
 use std::time::Duration;
 
@@ -22,10 +22,6 @@ fn started(rest: &str) -> Cluster {
     cluster.join(&[THREE]);
     cluster.pass(Duration::from_secs(10));
     cluster
-}
-
-fn ordered(cluster: &Cluster, what: &str) -> usize {
-    cluster.logged("alpha", EventKind::Ordered).iter().filter(|text| text.starts_with(what)).count()
 }
 
 #[test]
@@ -67,11 +63,11 @@ fn an_instance_has_one_advised_monitor() {
 fn monitors_do_not_depend_on_the_place_of_the_agent() {
     let template = "[templates.t]\nagent = \"ocf:test:Dummy\"\noperations = [{ name = \"start\", timeout = \"5m\" }]\n";
     let mut cluster = started(&format!("[resources.web]\ntemplate = \"t\"\n{template}"));
-    assert_eq!(ordered(&cluster, "monitor web on alpha every 30s"), 1, "as the agent advises");
+    assert_eq!(cluster.ordered("alpha", "monitor web on alpha every 30s"), 1, "as the agent advises");
     let often = format!("[resources.web]\ntemplate = \"t\"\n{template}monitor = \"5s\"\n");
     cluster.ask("alpha", ControlRequest::apply(file(THREE, &often), None));
     cluster.pass(Duration::from_secs(5));
-    assert_eq!(ordered(&cluster, "monitor web on alpha every 5s"), 1, "as the template sets");
+    assert_eq!(cluster.ordered("alpha", "monitor web on alpha every 5s"), 1, "as the template sets");
 }
 
 #[test]
@@ -103,10 +99,13 @@ fn a_file_outranks_the_advice() {
 fn what_an_agent_takes_over_needs_no_restart() {
     let mut cluster = started(&web("ip = 1, level = 1"));
     let mut apply = |params: &str| {
-        let answer = cluster.ask("alpha", ControlRequest::apply(file(THREE, &web(params)), None));
-        assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
+        cluster.change("alpha", ControlRequest::apply(file(THREE, &web(params)), None));
         cluster.pass(Duration::from_secs(10));
-        (ordered(&cluster, "reload web"), ordered(&cluster, "stop web"), ordered(&cluster, "start web"))
+        (
+            cluster.ordered("alpha", "reload web"),
+            cluster.ordered("alpha", "stop web"),
+            cluster.ordered("alpha", "start web"),
+        )
     };
     assert_eq!(apply("ip = 1, level = 2"), (1, 0, 1));
     assert_eq!(apply("ip = 1, level = 3"), (2, 0, 1), "also the second time");

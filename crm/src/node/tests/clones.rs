@@ -4,7 +4,7 @@ use super::THREE;
 use super::cluster::{Cluster, file, node};
 use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
-use api::summary::{ClusterActivity, ResourceCondition};
+use api::summary::ResourceCondition;
 use api::{Attribute, AttributeTarget, OUTDATED_COPY};
 use std::time::Duration;
 
@@ -29,20 +29,6 @@ fn promoted(cluster: &Cluster) -> Vec<String> {
     cluster.promoted.iter().map(|(node, _)| node.to_string()).collect()
 }
 
-/// Sets the promotion score of the instance on `name`.
-fn wants(cluster: &mut Cluster, name: &str, score: &str) {
-    let subject = AttributeTarget::Transient { node: node(name) };
-    let attribute = Attribute { subject, name: "master-many".to_owned(), value: Some(score.to_owned()) };
-    let answer = cluster.ask(name, ControlRequest::SetAttribute { attribute });
-    assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
-}
-
-fn rests(cluster: &mut Cluster, name: &str) {
-    cluster.pass(Duration::from_secs(30));
-    let summary = cluster.summary(name);
-    assert_eq!(summary.activity, ClusterActivity::Idle, "{summary:#?}\n{}", cluster.last_events(40));
-}
-
 #[test]
 fn members_of_a_cloned_group_start_in_order_however_its_instances_start() {
     let mut cluster = Cluster::new(THREE, &file(THREE, &format!("{GROUP}ordered = false\n")));
@@ -56,10 +42,10 @@ fn members_of_a_cloned_group_start_in_order_however_its_instances_start() {
 fn no_instance_is_promoted_while_one_could_neither_be_demoted_nor_stopped() {
     let blocking = PROMOTABLE.replace("operations = [", "operations = [{ name = \"stop\", on-fail = \"block\" },");
     let mut cluster = Cluster::started(THREE, &blocking);
-    wants(&mut cluster, "alpha", "10");
-    rests(&mut cluster, "alpha");
+    cluster.set_attribute("alpha", "master-many", Some("10"));
+    cluster.rest("alpha");
     cluster.failing.extend(["demote many".to_owned(), "stop many".to_owned()]);
-    wants(&mut cluster, "beta", "1000");
+    cluster.set_attribute("beta", "master-many", Some("1000"));
     cluster.pass(Duration::from_secs(60));
     assert!(cluster.calls.contains_key("stop many"), "{}", cluster.last_events(40));
     assert_eq!(promoted(&cluster), ["alpha"]);
@@ -67,7 +53,7 @@ fn no_instance_is_promoted_while_one_could_neither_be_demoted_nor_stopped() {
     cluster.failing.clear();
     cluster.promoted.clear();
     cluster.ask("alpha", ControlRequest::Cleanup { resource: None, node: None });
-    rests(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!(promoted(&cluster), ["beta"]);
 }
 
@@ -76,7 +62,7 @@ fn instances_without_a_partner_are_not_shown_as_starting() {
     let second = CLONE.replace("many", "many-b").replace("all", "second");
     let mut cluster =
         Cluster::started(THREE, &format!("{CLONE}clone-max = 1\n{second}interleave = true\nafter = \"all\"\n"));
-    rests(&mut cluster, "alpha");
+    cluster.rest("alpha");
     let summary = cluster.summary("alpha");
     let notes: Vec<&str> = summary.resources.iter().filter_map(|it| it.note.as_deref()).collect();
     let why = "it needs an instance of all on the same node (`interleave`), and none is assigned there";
@@ -91,12 +77,12 @@ fn a_resource_that_needs_some_promoted_instances_waits_for_their_promotion() {
     cluster.hanging.insert("promote many".to_owned());
     // The second score causes a new plan during the promotion.
     for (name, score) in [("alpha", "10"), ("beta", "5")] {
-        wants(&mut cluster, name, score);
+        cluster.set_attribute(name, "master-many", Some(score));
         cluster.pass(Duration::from_secs(2));
     }
     assert_eq!(cluster.place("db"), None, "{}", cluster.last_events(40));
     cluster.hanging.clear();
-    rests(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert!(cluster.place("db").is_some());
 }
 
@@ -105,12 +91,14 @@ fn a_lower_number_of_instances_stops_only_one_that_nothing_needs() {
     let dependent = super::cluster::service("db") + "with = \"all\"\nprefer = { gamma = 10 }\n";
     for (clone, rest) in [(PROMOTABLE, ""), (CLONE, dependent.as_str())] {
         let mut cluster = Cluster::started(THREE, &format!("{clone}{rest}"));
-        [("gamma", "100"), ("alpha", "50"), ("beta", "50")].iter().for_each(|(name, it)| wants(&mut cluster, name, it));
-        rests(&mut cluster, "alpha");
+        [("gamma", "100"), ("alpha", "50"), ("beta", "50")]
+            .iter()
+            .for_each(|(name, it)| cluster.set_attribute(name, "master-many", Some(it)));
+        cluster.rest("alpha");
         cluster.events.clear();
         let text = file(THREE, &format!("{clone}clone-max = 2\n{rest}"));
         cluster.ask("alpha", ControlRequest::apply(text, None));
-        rests(&mut cluster, "alpha");
+        cluster.rest("alpha");
         let mut orders = cluster.logged("alpha", EventKind::Ordered);
         orders.retain(|order| !order.starts_with("notify"));
         assert_eq!(orders, ["stop many on beta"], "{clone}");
@@ -139,12 +127,12 @@ fn a_resource_that_needs_some_instances_does_not_wait_for_the_others() {
         cluster.pass(Duration::from_secs(5));
         assert_eq!(cluster.place("db").is_some(), starts, "{rest}\n{}", cluster.last_events(40));
         // An event that leads to a new plan does not change that.
-        wants(&mut cluster, "alpha", "1");
+        cluster.set_attribute("alpha", "master-many", Some("1"));
         cluster.running.retain(|(_, name)| name != "db");
         cluster.pass(Duration::from_secs(12));
         assert_eq!(cluster.place("db").is_some(), starts, "{rest}\n{}", cluster.last_events(40));
         cluster.hanging.clear();
-        rests(&mut cluster, "alpha");
+        cluster.rest("alpha");
         assert!(cluster.place("db").is_some());
     }
 }
@@ -152,7 +140,7 @@ fn a_resource_that_needs_some_instances_does_not_wait_for_the_others() {
 #[test]
 fn a_clone_runs_everywhere_and_what_is_lost_with_a_node_comes_back_with_it() {
     let mut cluster = Cluster::started(THREE, CLONE);
-    rests(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!(places(&cluster, "many"), THREE);
     let summary = cluster.summary("beta");
     assert_eq!((summary.resources[0].nodes.len(), summary.resources[0].state), (3, ResourceCondition::Started));
@@ -160,27 +148,27 @@ fn a_clone_runs_everywhere_and_what_is_lost_with_a_node_comes_back_with_it() {
     assert!(summary.risks.is_empty(), "{:?}", summary.risks);
     cluster.power_off("gamma");
     cluster.join(&[&["alpha", "beta"]]);
-    rests(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!(places(&cluster, "many"), ["alpha", "beta"]);
     cluster.boot("gamma");
     cluster.join(&[THREE]);
-    rests(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!(places(&cluster, "many"), THREE);
 }
 
 #[test]
 fn one_instance_is_promoted_and_another_only_once_its_node_is_off() {
     let mut cluster = Cluster::started(THREE, PROMOTABLE);
-    rests(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!(
         (places(&cluster, "many").len(), promoted(&cluster).len()),
         (3, 0),
         "no instance has a promotion score \
      yet"
     );
-    wants(&mut cluster, "beta", "10");
-    wants(&mut cluster, "gamma", "5");
-    rests(&mut cluster, "alpha");
+    cluster.set_attribute("beta", "master-many", Some("10"));
+    cluster.set_attribute("gamma", "master-many", Some("5"));
+    cluster.rest("alpha");
     assert_eq!(promoted(&cluster), ["beta"]);
     assert_eq!(cluster.summary("alpha").resources[0].promoted, [node("beta")]);
     assert!(!cluster.notified.is_empty());
@@ -190,7 +178,7 @@ fn one_instance_is_promoted_and_another_only_once_its_node_is_off() {
     cluster.kill_daemon("beta");
     cluster.settle();
     assert_eq!(promoted(&cluster), ["beta"], "no other instance before the fencing");
-    rests(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!((promoted(&cluster), cluster.fenced.clone()), (vec!["gamma".to_owned()], vec![node("beta")]));
     // PAF waits for the position of each active instance that does not stop.
     let stopped =
@@ -201,11 +189,11 @@ fn one_instance_is_promoted_and_another_only_once_its_node_is_off() {
 #[test]
 fn a_promotion_moves_with_the_wish_and_never_doubles() {
     let mut cluster = Cluster::started(THREE, PROMOTABLE);
-    wants(&mut cluster, "alpha", "5");
-    rests(&mut cluster, "alpha");
+    cluster.set_attribute("alpha", "master-many", Some("5"));
+    cluster.rest("alpha");
     assert_eq!(promoted(&cluster), ["alpha"]);
-    wants(&mut cluster, "gamma", "1000");
-    rests(&mut cluster, "alpha");
+    cluster.set_attribute("gamma", "master-many", Some("1000"));
+    cluster.rest("alpha");
     assert_eq!(promoted(&cluster), ["gamma"]);
     assert_eq!(places(&cluster, "many"), THREE);
 }
@@ -213,7 +201,7 @@ fn a_promotion_moves_with_the_wish_and_never_doubles() {
 #[test]
 fn a_cloned_group_runs_everywhere_in_its_order() {
     let mut cluster = Cluster::started(THREE, GROUP);
-    rests(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!(places(&cluster, "many-a"), THREE);
     assert_eq!(places(&cluster, "many-b"), THREE);
     cluster.running.retain(|(place, name)| !(place.as_str() == "beta" && name == "many-a"));
@@ -224,7 +212,7 @@ fn a_cloned_group_runs_everywhere_in_its_order() {
     let because: Vec<String> = preview.actions.into_iter().map(|action| action.why).collect();
     assert!(because.iter().any(|why| why.contains("failed on beta: not running")), "{because:?}");
     cluster.hanging.clear();
-    rests(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!(places(&cluster, "many-a").len(), 3, "the failed instance is recovered on its node");
     assert_eq!(cluster.summary("alpha").failures.len(), 1);
 }
@@ -238,7 +226,7 @@ fn orders(cluster: &Cluster, words: &str) -> usize {
 fn two_promotable_clones_are_promoted_at_once_whatever_else_is_noted_meanwhile() {
     let file = PROMOTABLE.to_owned() + &PROMOTABLE.replace("many", "many-b").replace("clones.all", "clones.more");
     let mut cluster = Cluster::started(THREE, &file);
-    rests(&mut cluster, "alpha");
+    cluster.rest("alpha");
     let before = orders(&cluster, "notify many");
     cluster.hanging.extend(["notify many".to_owned(), "notify many-b".to_owned()]);
     for resource in ["many", "many-b"] {
@@ -270,9 +258,9 @@ fn two_promotable_clones_are_promoted_at_once_whatever_else_is_noted_meanwhile()
 #[test]
 fn a_notification_without_a_reply_does_not_prevent_the_promotion() {
     let mut cluster = Cluster::started(THREE, PROMOTABLE);
-    rests(&mut cluster, "alpha");
+    cluster.rest("alpha");
     cluster.hanging.insert("notify many".to_owned());
-    wants(&mut cluster, "beta", "10");
+    cluster.set_attribute("beta", "master-many", Some("10"));
     cluster.pass(Duration::from_secs(60));
     assert_eq!(promoted(&cluster), ["beta"], "{}", cluster.last_events(60));
 }
@@ -280,11 +268,11 @@ fn a_notification_without_a_reply_does_not_prevent_the_promotion() {
 #[test]
 fn a_failure_that_a_restart_ended_has_no_effect_after_a_later_demotion() {
     let mut cluster = Cluster::started(THREE, PROMOTABLE);
-    wants(&mut cluster, "beta", "10");
-    rests(&mut cluster, "alpha");
+    cluster.set_attribute("beta", "master-many", Some("10"));
+    cluster.rest("alpha");
     cluster.power_off("beta");
     cluster.join(&[&["alpha", "gamma"]]);
-    rests(&mut cluster, "alpha");
+    cluster.rest("alpha");
     cluster.boot("beta");
     // The probe reports a crashed primary.
     cluster.answers.insert("check many".to_owned(), 9);
@@ -293,13 +281,13 @@ fn a_failure_that_a_restart_ended_has_no_effect_after_a_later_demotion() {
     cluster.settle();
     cluster.answers.clear();
     cluster.hanging.clear();
-    rests(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!((orders(&cluster, "stop many on beta"), places(&cluster, "many").len()), (1, 3));
-    wants(&mut cluster, "beta", "10");
-    rests(&mut cluster, "alpha");
+    cluster.set_attribute("beta", "master-many", Some("10"));
+    cluster.rest("alpha");
     assert_eq!(promoted(&cluster), ["beta"]);
-    wants(&mut cluster, "gamma", "1000");
-    rests(&mut cluster, "alpha");
+    cluster.set_attribute("gamma", "master-many", Some("1000"));
+    cluster.rest("alpha");
     assert_eq!(promoted(&cluster), ["gamma"]);
     assert_eq!(orders(&cluster, "stop many on beta"), 1, "{}", cluster.last_events(60));
 }
@@ -308,27 +296,26 @@ fn a_failure_that_a_restart_ended_has_no_effect_after_a_later_demotion() {
 fn an_outdated_copy_of_a_disk_is_not_promoted() {
     let disk = PROMOTABLE.replace("operations", "params = { drbd_resource = \"shop\" }\noperations");
     let mut cluster = Cluster::started(THREE, &disk);
-    wants(&mut cluster, "alpha", "100");
-    wants(&mut cluster, "beta", "50");
-    rests(&mut cluster, "alpha");
+    cluster.set_attribute("alpha", "master-many", Some("100"));
+    cluster.set_attribute("beta", "master-many", Some("50"));
+    cluster.rest("alpha");
     assert_eq!(promoted(&cluster), ["alpha"]);
     let record = |cluster: &mut Cluster, resource: &str, value: Option<&str>| {
         let subject = AttributeTarget::Node { node: node("beta") };
         let attribute =
             Attribute { subject, name: format!("{OUTDATED_COPY}{resource}"), value: value.map(str::to_owned) };
-        let answer = cluster.ask("gamma", ControlRequest::SetAttribute { attribute });
-        assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
+        cluster.change("gamma", ControlRequest::SetAttribute { attribute });
     };
     record(&mut cluster, "shop", Some("1"));
     cluster.power_off("alpha");
     cluster.join(&[&["beta", "gamma"]]);
-    rests(&mut cluster, "beta");
+    cluster.rest("beta");
     assert!(promoted(&cluster).is_empty(), "{}", cluster.last_events(40));
     let risks = cluster.summary("gamma").risks;
     assert!(risks.iter().any(|risk| risk.text.contains("the DRBD resource shop is outdated on beta")), "{risks:#?}");
     // The record of another disk does not matter.
     record(&mut cluster, "other", Some("1"));
     record(&mut cluster, "shop", None);
-    rests(&mut cluster, "beta");
+    cluster.rest("beta");
     assert_eq!(promoted(&cluster), ["beta"]);
 }

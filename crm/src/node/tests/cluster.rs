@@ -10,7 +10,8 @@ use crate::remote::RemoteInput;
 use crate::shell::{ClientId, Moment, StopKind};
 use api::control::{ControlRequest, ControlResponse};
 use api::event::{Event, EventKind};
-use api::{Founding, HostReport, JobRun};
+use api::summary::ClusterActivity;
+use api::{Attribute, AttributeTarget, Founding, HostReport, JobRun};
 use bytes::Bytes;
 use cib::{Durable, Generation, LastKnown};
 use config::{Config, JobId, NodeId, ResourceId};
@@ -23,6 +24,16 @@ use std::time::{Duration, Instant};
 
 pub(super) fn node(name: &str) -> NodeId {
     NodeId::new(name).unwrap()
+}
+
+pub(super) fn apply(text: &str) -> ControlRequest {
+    ControlRequest::apply(text.to_owned(), None)
+}
+
+/// Returns the message of a refusal, which must have a hint.
+pub(super) fn refusal(response: ControlResponse) -> String {
+    let ControlResponse::Refused { message, hint: Some(_), .. } = response else { panic!("{response:?}") };
+    message
 }
 
 pub(super) fn resource(name: &str) -> ResourceId {
@@ -758,6 +769,39 @@ impl Cluster {
                 assert_eq!(pair[0].dc(), pair[1].dc());
             }
         }
+    }
+
+    /// Requests a change that must be accepted. Returns `true` if it had an effect.
+    pub(super) fn change(&mut self, name: &str, request: ControlRequest) -> bool {
+        let response = self.ask(name, request);
+        let ControlResponse::Done { changed, .. } = response else { panic!("{response:?}") };
+        changed
+    }
+
+    /// Applies another file for three nodes.
+    pub(super) fn change_file(&mut self, name: &str, rest: &str) {
+        assert!(self.change(name, apply(&file(super::THREE, rest))));
+    }
+
+    /// Sets a temporary attribute as an agent does. This drops the transition.
+    pub(super) fn set_attribute(&mut self, name: &str, attribute: &str, value: Option<&str>) {
+        let subject = AttributeTarget::Transient { node: node(name) };
+        let attribute = Attribute { subject, name: attribute.to_owned(), value: value.map(str::to_owned) };
+        self.change(name, ControlRequest::SetAttribute { attribute });
+    }
+
+    /// Checks that the cluster is idle after 30 seconds, and still after 60.
+    pub(super) fn rest(&mut self, name: &str) {
+        for _ in 0..2 {
+            self.pass(Duration::from_secs(30));
+            let summary = self.summary(name);
+            assert_eq!(summary.activity, ClusterActivity::Idle, "{summary:#?}\n{}", self.last_events(40));
+        }
+    }
+
+    /// Returns the number of orders in a node's log that begin with these words.
+    pub(super) fn ordered(&self, name: &str, words: &str) -> usize {
+        self.logged(name, EventKind::Ordered).iter().filter(|text| text.starts_with(words)).count()
     }
 
     /// Sends a request, lets the cluster process it, and returns the reply. Discards earlier replies.

@@ -1,7 +1,7 @@
 //! Tests for changes of the cluster file, which apply on all members or on none.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, service};
+use super::cluster::{Cluster, apply, file, node, service};
 use crate::message::Message;
 use crate::node::Input;
 use api::OverrideEdit;
@@ -13,10 +13,6 @@ use std::time::Duration;
 /// Returns a cluster file with another address for beta.
 fn moved(rest: &str) -> String {
     file(THREE, rest).replace("10.0.0.2", "10.0.7.2")
-}
-
-fn apply(text: &str) -> ControlRequest {
-    ControlRequest::apply(text.to_owned(), None)
 }
 
 /// Checks that no member changed its cluster file or ring, or keeps a reservation.

@@ -3,7 +3,6 @@
 use super::THREE;
 use super::cluster::{Cluster, file, node, service};
 use api::control::ControlRequest;
-use api::summary::ClusterActivity;
 use std::time::Duration;
 
 const STOP_ORDER: &str =
@@ -15,12 +14,7 @@ const NO_FENCING: &str = "[properties]\nfencing-enabled = false\n";
 fn change(cluster: &mut Cluster, rest: &str) {
     cluster.calls.clear();
     cluster.ask("alpha", ControlRequest::apply(file(THREE, rest), None));
-    come_to_rest(cluster);
-}
-
-fn come_to_rest(cluster: &mut Cluster) {
-    cluster.pass(Duration::from_secs(30));
-    assert_eq!(cluster.summary("alpha").activity, ClusterActivity::Idle, "{}", cluster.last_events(30));
+    cluster.rest("alpha");
 }
 
 fn disk_and_db(of_db: &str) -> String {
@@ -50,7 +44,7 @@ fn a_group_fails_over_with_what_a_member_needs() {
     let mut cluster = Cluster::started(THREE, &rest);
     let first = cluster.place("volume").expect("the volume runs");
     cluster.failing.insert(format!("check volume on {first}"));
-    come_to_rest(&mut cluster);
+    cluster.rest("alpha");
     let second = cluster.place("shop").filter(|it| *it != first);
     assert!(second.is_some() && second == cluster.place("volume") && second == cluster.place("address"));
 }
@@ -104,7 +98,7 @@ fn several_instances_are_promoted_on_one_site() {
     }
     let mut cluster = Cluster::new(THREE, &text);
     cluster.join(&[THREE]);
-    come_to_rest(&mut cluster);
+    cluster.rest("alpha");
     let promoted = cluster.promoted.iter().filter(|(_, name)| name == "many-promoted").map(|(on, _)| on.clone());
     assert_eq!(promoted.collect::<Vec<_>>(), [node("alpha"), node("beta")]);
 }

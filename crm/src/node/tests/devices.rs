@@ -3,7 +3,7 @@
 use super::THREE;
 use super::cluster::{Cluster, file, node, service};
 use api::OverrideEdit;
-use api::control::{ControlRequest, ControlResponse};
+use api::control::ControlRequest;
 use config::NodeMode;
 use fencing::FencingPurpose;
 use std::time::Duration;
@@ -123,8 +123,7 @@ fn a_test_of_a_wrong_device_starts_nothing_twice_and_ends() {
 }
 
 fn set_mode(cluster: &mut Cluster, name: &str, mode: Option<NodeMode>) {
-    let reply = cluster.ask("beta", ControlRequest::Override { edit: OverrideEdit::Node { node: node(name), mode } });
-    assert!(matches!(reply, ControlResponse::Done { changed: true, .. }), "{reply:?}");
+    assert!(cluster.change("beta", ControlRequest::Override { edit: OverrideEdit::Node { node: node(name), mode } }));
 }
 
 #[test]
@@ -405,8 +404,7 @@ fn the_evidence_outlasts_a_roll_back_another_name_and_another_timeout() {
     cluster.foreign_plugs.clear();
     for params in ["ip = \"10.9.0.9\"", "power_timeout = 9, ipport = 623"] {
         let text = text().replace("[fencing.pdu]", &format!("[fencing.strip]\nparams = {{ {params} }}"));
-        let reply = cluster.ask("alpha", ControlRequest::apply(text, None));
-        assert!(matches!(reply, ControlResponse::Done { changed: true, .. }), "{reply:?}");
+        assert!(cluster.change("alpha", ControlRequest::apply(text, None)));
         assert_eq!(risks(&mut cluster).contains("but it is running"), params.contains("timeout"));
     }
     isolate_gamma(&mut cluster);

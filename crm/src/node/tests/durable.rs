@@ -1,15 +1,11 @@
 //! Tests that acknowledged changes are never lost.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, resource, service};
+use super::cluster::{Cluster, apply, file, node, resource, service};
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::{Attribute, AttributeTarget, ConfigBase, OverrideEdit, Revision, text_checksum};
 use config::NodeMode;
 use std::time::Duration;
-
-fn apply(text: &str) -> ControlRequest {
-    ControlRequest::apply(text.to_owned(), None)
-}
 
 fn standby(name: &str) -> ControlRequest {
     ControlRequest::Override { edit: OverrideEdit::Node { node: node(name), mode: Some(NodeMode::Standby) } }
@@ -268,8 +264,7 @@ fn a_cluster_starts_with_a_file_that_is_no_longer_accepted() {
     let mut cluster = Cluster::started(THREE, &vip("10.0.0.1"));
     assert!(cluster.place("web").is_some());
     assert!(matches!(cluster.ask("beta", apply(&file(THREE, &vip("10.0.0.2")))), ControlResponse::Invalid { .. }));
-    let corrected = cluster.ask("beta", apply(&file(THREE, &vip("10.0.0.99"))));
-    assert!(matches!(corrected, ControlResponse::Done { changed: true, .. }), "{corrected:?}");
+    assert!(cluster.change("beta", apply(&file(THREE, &vip("10.0.0.99")))));
 }
 
 const TWO: &[&str] = &["alpha", "beta"];
@@ -308,8 +303,7 @@ fn one_of_two_nodes_changes_nothing_until_the_other_is_off_and_then_its_changes_
         cluster.power_off(fenced);
         cluster.ask(survivor, confirm_off(fenced));
         let text = pair_file("changed");
-        let response = cluster.ask(survivor, apply(&text));
-        assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
+        assert!(cluster.change(survivor, apply(&text)));
         cluster.boot(fenced);
         cluster.join(&[TWO]);
         cluster.settle();
@@ -343,8 +337,7 @@ fn a_change_is_acknowledged_after_one_of_two_nodes_left_with_an_unmanaged_resour
     cluster.join(&[&["alpha"]]);
     cluster.run();
     assert_eq!((cluster.place("web").as_deref(), cluster.fenced.len()), (Some("beta"), 0));
-    let response = cluster.ask("alpha", apply(&file(TWO, &format!("{unmanaged}# changed\n"))));
-    assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
+    assert!(cluster.change("alpha", apply(&file(TWO, &format!("{unmanaged}# changed\n")))));
 }
 
 #[test]

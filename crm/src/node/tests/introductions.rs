@@ -4,7 +4,7 @@ use super::THREE;
 use super::cluster::{Cluster, file, node, service};
 use crate::node::{Effect, Input};
 use crate::shell::Moment;
-use api::control::{ControlRequest, ControlResponse};
+use api::control::ControlRequest;
 use api::event::EventKind;
 use bytes::Bytes;
 use cib::{Durable, Generation};
@@ -102,8 +102,7 @@ fn introductions_that_are_old_or_from_the_wrong_node_are_ignored() {
 }
 
 fn apply(cluster: &mut Cluster, names: &[&str], rest: &str) {
-    let answer = cluster.ask(names[0], ControlRequest::apply(file(names, rest), None));
-    assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
+    cluster.change(names[0], ControlRequest::apply(file(names, rest), None));
     cluster.run();
 }
 

@@ -400,6 +400,5 @@ fn a_run_is_refused_while_the_job_runs_and_a_misspelled_name_gets_a_hint() {
     cluster.settle();
     assert!(cluster.nodes[&node("beta")].generation() > generation);
     let text = file(THREE, &backup("00:30"));
-    let applied = cluster.ask("beta", ControlRequest::apply(text, Some(base)));
-    assert!(matches!(applied, ControlResponse::Done { changed: true, .. }), "{applied:?}");
+    assert!(cluster.change("beta", ControlRequest::apply(text, Some(base))));
 }

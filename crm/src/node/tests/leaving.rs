@@ -1,7 +1,7 @@
 //! Tests for nodes that leave while a resource on them cannot be stopped.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, service};
+use super::cluster::{Cluster, node, service};
 use api::OverrideEdit;
 use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
@@ -17,17 +17,12 @@ fn stack(managed: bool) -> String {
     service("disk") + prefer + &service("db") + managed + "[groups.stack]\nmembers = [\"disk\", \"db\"]\n"
 }
 
-fn apply(cluster: &mut Cluster, rest: &str) {
-    let answer = cluster.ask("alpha", ControlRequest::apply(file(THREE, rest), None));
-    assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
-}
-
 /// Starts a cluster in which `disk` and `db` run on gamma, and `db` is no longer managed.
 fn unmanaged() -> Cluster {
     let mut cluster = Cluster::started(THREE, &stack(true));
     cluster.pass(Duration::from_secs(60));
     assert_eq!(places(&cluster), [Some("gamma"), Some("gamma")].map(|place| place.map(str::to_owned)));
-    apply(&mut cluster, &stack(false));
+    cluster.change_file("alpha", &stack(false));
     cluster.pass(Duration::from_secs(10));
     cluster
 }
@@ -77,7 +72,7 @@ fn what_an_unmanaged_member_holds_is_left_running_with_it_and_nobody_is_fenced()
 #[test]
 fn once_the_member_is_managed_again_the_node_that_left_is_made_sure_of() {
     let mut cluster = left();
-    apply(&mut cluster, &stack(true));
+    cluster.change_file("alpha", &stack(true));
     cluster.pass(Duration::from_secs(120));
     assert_eq!(cluster.fenced, [node("gamma")]);
     let [disk, db] = places(&cluster);
@@ -204,7 +199,7 @@ fn a_machine_survives_the_shutdown_of_a_node_that_was_fenced_for_a_removed_resou
     let mut cluster = Cluster::started(THREE, &(MACHINE.to_owned() + &old));
     cluster.pass(Duration::from_secs(60));
     cluster.failing.insert("stop old".to_owned());
-    apply(&mut cluster, MACHINE);
+    cluster.change_file("alpha", MACHINE);
     cluster.run();
     assert_eq!(cluster.fenced, [node("gamma")]);
     cluster.failing.clear();
@@ -222,7 +217,7 @@ fn a_machine_survives_the_shutdown_of_a_node_that_keeps_an_unmanaged_resource() 
     let pet = service("pet") + "prefer = { gamma = 100 }\n";
     let mut cluster = Cluster::started(THREE, &(MACHINE.to_owned() + &pet));
     cluster.pass(Duration::from_secs(60));
-    apply(&mut cluster, &(MACHINE.to_owned() + &pet + "managed = false\n"));
+    cluster.change_file("alpha", &(MACHINE.to_owned() + &pet + "managed = false\n"));
     expect_machine_keeps_running(&mut cluster);
     assert_eq!(cluster.place("pet"), on("gamma"));
 }

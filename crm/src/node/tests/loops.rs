@@ -3,19 +3,12 @@
 
 use super::THREE;
 use super::cluster::{Cluster, node, resource, service};
-use api::control::{ControlRequest, ControlResponse};
+use api::control::ControlRequest;
 use api::event::EventKind;
 use api::summary::{ClusterActivity, ResourceCondition};
 use std::time::Duration;
 
 const MINUTE: Duration = Duration::from_secs(60);
-
-/// Counts the orders in the events of gamma whose text starts with `words`.
-fn ordered(cluster: &Cluster, words: &str) -> usize {
-    let orders =
-        cluster.events.iter().filter(|(who, event)| who.as_str() == "gamma" && event.kind == EventKind::Ordered);
-    orders.filter(|(_, event)| event.text.starts_with(words)).count()
-}
 
 #[test]
 fn a_mistyped_unit_gets_nobody_fenced_and_stops_nothing_else() {
@@ -27,14 +20,13 @@ fn a_mistyped_unit_gets_nobody_fenced_and_stops_nothing_else() {
     cluster.pass(10 * MINUTE);
     assert_eq!(cluster.fenced, []);
     assert!(cluster.place("web").is_some());
-    assert_eq!((ordered(&cluster, "stop web"), ordered(&cluster, "start web")), (0, 1));
-    assert_eq!(ordered(&cluster, "start cron"), 3, "once on each node");
+    assert_eq!((cluster.ordered("gamma", "stop web"), cluster.ordered("gamma", "start web")), (0, 1));
+    assert_eq!(cluster.ordered("gamma", "start cron"), 3, "once on each node");
     let summary = cluster.summary("alpha");
     assert_eq!((summary.resources[1].state, summary.failures.len()), (ResourceCondition::Failed, 3), "{summary:#?}");
     // cron runs nowhere, so it can be removed from the cluster file.
     let text = super::cluster::file(THREE, &service("web"));
-    let response = cluster.ask("alpha", ControlRequest::apply(text, None));
-    assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
+    assert!(cluster.change("alpha", ControlRequest::apply(text, None)));
 }
 
 /// Restarts web, whose stop fails, and boots the node that was fenced for it.
@@ -133,24 +125,27 @@ fn restarts_that_do_not_help_pause_longer_each_time() {
     cluster.failing.insert("check web".to_owned());
     cluster.join(&[THREE]);
     cluster.settle();
-    assert_eq!(ordered(&cluster, "start web"), 2, "no pause after the first failure");
+    assert_eq!(cluster.ordered("gamma", "start web"), 2, "no pause after the first failure");
     let summary = cluster.summary("beta");
     assert_eq!(summary.activity.to_string(), "waiting before the next attempt", "{summary:#?}");
     cluster.pass(MINUTE);
-    assert_eq!(ordered(&cluster, "start web"), 7, "after 1, 2, 4, 8, 16 s");
+    assert_eq!(cluster.ordered("gamma", "start web"), 7, "after 1, 2, 4, 8, 16 s");
     let summary = cluster.summary("beta");
     assert_eq!(summary.activity, ClusterActivity::Idle, "a long pause does not keep the cluster busy");
     let note = summary.resources[0].note.clone().unwrap_or_default();
     assert!(note.starts_with("failed 7 times in a row on"), "{note}");
     cluster.pass(10 * MINUTE);
-    assert_eq!(ordered(&cluster, "start web"), 17, "once a minute");
+    assert_eq!(cluster.ordered("gamma", "start web"), 17, "once a minute");
     cluster.failing.clear();
     cluster.pass(2 * MINUTE);
     assert!(cluster.place("web").is_some());
-    let starts = ordered(&cluster, "start web");
+    let starts = cluster.ordered("gamma", "start web");
     cluster.failing.insert("check web".to_owned());
     cluster.pass(Duration::from_secs(10));
-    assert!(ordered(&cluster, "start web") >= starts + 2, "after a recovery the pauses start from the beginning");
+    assert!(
+        cluster.ordered("gamma", "start web") >= starts + 2,
+        "after a recovery the pauses start from the beginning"
+    );
     assert_eq!(cluster.fenced, []);
 }
 
@@ -162,7 +157,7 @@ fn a_service_is_not_drawn_back_for_ever_to_a_node_where_it_fails() {
     cluster.failing.insert("check web on alpha".to_owned());
     cluster.pass(60 * MINUTE);
     assert!(cluster.place("web").is_some_and(|place| place != "alpha"));
-    let tries = ordered(&cluster, "start web on alpha");
+    let tries = cluster.ordered("gamma", "start web on alpha");
     assert!((5..=8).contains(&tries), "after 1, 2, 4, 8 and 16 minutes: {tries}");
     cluster.failing.clear();
     cluster.pass(60 * MINUTE);

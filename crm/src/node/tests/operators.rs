@@ -2,10 +2,10 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
+use api::OverrideEdit;
 use api::control::{ControlRequest, ControlResponse, PreviewCommand, Refusal};
 use api::event::EventKind;
 use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, ResourceSummary};
-use api::{Attribute, AttributeTarget, OverrideEdit};
 use config::{NodeMode, TargetRole};
 use std::time::Duration;
 
@@ -16,8 +16,7 @@ fn started(rest: &str) -> Cluster {
 }
 
 fn apply(cluster: &mut Cluster, rest: &str) {
-    let response = cluster.ask("alpha", ControlRequest::apply(file(THREE, rest), None));
-    assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
+    assert!(cluster.change("alpha", ControlRequest::apply(file(THREE, rest), None)));
     cluster.pass(Duration::from_secs(30));
 }
 
@@ -201,8 +200,7 @@ fn cleanup_looks_again_also_where_nothing_failed() {
     cluster.running.insert((node(other), "web".to_owned()));
     cluster.pass(Duration::from_secs(60));
     assert!(cluster.running.len() == 2, "no monitor runs on other nodes");
-    let response = cluster.ask("alpha", ControlRequest::Cleanup { resource: Some(resource("web")), node: None });
-    assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
+    assert!(cluster.change("alpha", ControlRequest::Cleanup { resource: Some(resource("web")), node: None }));
     cluster.pass(Duration::from_secs(60));
     assert_eq!(cluster.running.len(), 1);
     assert!(cluster.fenced.is_empty());
@@ -216,8 +214,7 @@ fn while_a_service_is_probed_again_it_counts_as_running() {
     cluster.ask("alpha", ControlRequest::Cleanup { resource: Some(resource("web")), node: None });
     let web = state(&mut cluster, "web");
     assert_eq!((web.state, web.nodes), (ResourceCondition::Started, vec![node(&place)]));
-    let response = cluster.ask("alpha", ControlRequest::Restart { resource: resource("web") });
-    assert!(matches!(response, ControlResponse::Done { .. }), "{response:?}");
+    cluster.change("alpha", ControlRequest::Restart { resource: resource("web") });
     cluster.hanging.clear();
     cluster.events.clear();
     cluster.pass(Duration::from_secs(60));
@@ -229,13 +226,6 @@ fn while_a_service_is_probed_again_it_counts_as_running() {
 const PROMOTABLE: &str = "[resources.many]\nagent = \"command\"\nstart = \"up\"\nstop = \"down\"\ncheck = \"check\"\n\
                           [clones.all]\nresource = \"many\"\n";
 
-fn note(cluster: &mut Cluster, name: &str, score: &str) {
-    let subject = AttributeTarget::Transient { node: node(name) };
-    let attribute = Attribute { subject, name: "master-many".to_owned(), value: Some(score.to_owned()) };
-    let response = cluster.ask(name, ControlRequest::SetAttribute { attribute });
-    assert!(matches!(response, ControlResponse::Done { .. }), "{response:?}");
-}
-
 fn move_to(name: &str, to: &str) -> ControlRequest {
     ControlRequest::Override { edit: OverrideEdit::Move { resource: resource(name), to: Some(node(to)) } }
 }
@@ -246,7 +236,7 @@ fn the_promoted_role_of_a_clone_moves_where_its_agent_offers_it() {
         .replace("agent = \"command\"\nstart = \"up\"\nstop = \"down\"\ncheck = \"check\"", "agent = \"ocf:x:many\"");
     let mut cluster = Cluster::started(THREE, &(ocf + "promotable = true\n"));
     for (name, score) in [("alpha", "100"), ("beta", "10"), ("gamma", "-INFINITY")] {
-        note(&mut cluster, name, score);
+        cluster.set_attribute(name, "master-many", Some(score));
     }
     cluster.pass(Duration::from_secs(30));
     let promoted = |cluster: &Cluster| cluster.promoted.iter().map(|(node, _)| node.to_string()).collect::<Vec<_>>();
@@ -256,12 +246,11 @@ fn the_promoted_role_of_a_clone_moves_where_its_agent_offers_it() {
         let ControlResponse::Refused { message, .. } = response else { panic!("{response:?}") };
         assert!(message.contains("its agent has set no promotion score there"), "{message}");
     }
-    let response = cluster.ask("alpha", move_to("all", "beta"));
-    assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
+    assert!(cluster.change("alpha", move_to("all", "beta")));
     cluster.pass(Duration::from_secs(30));
     assert_eq!(promoted(&cluster), ["beta"]);
     // An earlier move must not promote an instance whose agent no longer offers promotion.
-    note(&mut cluster, "beta", "-INFINITY");
+    cluster.set_attribute("beta", "master-many", Some("-INFINITY"));
     cluster.pass(Duration::from_secs(30));
     assert_eq!(promoted(&cluster), ["alpha"]);
 }

@@ -2,8 +2,7 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource};
-use api::control::{ControlRequest, ControlResponse};
-use api::event::EventKind;
+use api::control::ControlRequest;
 use api::{Attribute, AttributeTarget, OverrideEdit};
 use std::time::Duration;
 
@@ -33,18 +32,12 @@ fn started(rest: &str) -> Cluster {
 }
 
 fn change(cluster: &mut Cluster, request: ControlRequest) {
-    let response = cluster.ask("beta", request);
-    assert!(matches!(response, ControlResponse::Done { .. }), "{response:?}");
+    cluster.change("beta", request);
     cluster.pass(Duration::from_secs(5));
 }
 
 fn apply(cluster: &mut Cluster, rest: &str) {
     change(cluster, ControlRequest::apply(file(THREE, rest), None));
-}
-
-/// Returns the number of orders that begin with these words.
-fn ordered(cluster: &Cluster, what: &str) -> usize {
-    cluster.logged("beta", EventKind::Ordered).iter().filter(|text| text.starts_with(what)).count()
 }
 
 /// Returns the parameter `ip` of the last call.
@@ -60,10 +53,10 @@ fn a_demoted_instance_restarts() {
         let attribute = Attribute { subject, name: "master-many".to_owned(), value: Some(score.to_owned()) };
         change(&mut cluster, ControlRequest::SetAttribute { attribute });
     }
-    assert_eq!((ordered(&cluster, "demote many on alpha"), ordered(&cluster, "stop")), (1, 0));
+    assert_eq!((cluster.ordered("beta", "demote many on alpha"), cluster.ordered("beta", "stop")), (1, 0));
     apply(&mut cluster, &clone(2, "promotable = true\n"));
     cluster.pass(Duration::from_secs(30));
-    assert_eq!(ordered(&cluster, "start many"), 3, "{}", cluster.last_events(40));
+    assert_eq!(cluster.ordered("beta", "start many"), 3, "{}", cluster.last_events(40));
 }
 
 #[test]
@@ -90,7 +83,7 @@ fn a_cleanup_does_not_end_a_roll_out() {
     cluster.events.clear();
     change(&mut cluster, CLEANUP);
     cluster.pass(Duration::from_secs(30));
-    assert_eq!(ordered(&cluster, "start many"), 3, "{}", cluster.last_events(40));
+    assert_eq!(cluster.ordered("beta", "start many"), 3, "{}", cluster.last_events(40));
 }
 
 #[test]
@@ -109,7 +102,7 @@ fn a_cleanup_adopts_an_unmanaged_service_with_the_new_parameters() {
     apply(&mut cluster, &(service("web", 2) + MAINTENANCE));
     change(&mut cluster, CLEANUP);
     apply(&mut cluster, &service("web", 2));
-    assert_eq!(ordered(&cluster, "stop"), 0, "{}", cluster.last_events(40));
+    assert_eq!(cluster.ordered("beta", "stop"), 0, "{}", cluster.last_events(40));
     apply(&mut cluster, "");
     assert_eq!(last_ip(&cluster, "stop web"), "2");
 }
@@ -122,7 +115,7 @@ fn a_cleanup_does_not_adopt_changed_command_lines() {
     apply(&mut cluster, &format!("{new}{MAINTENANCE}"));
     change(&mut cluster, CLEANUP);
     apply(&mut cluster, &new);
-    assert_eq!(ordered(&cluster, "start web"), 1, "{}", cluster.last_events(40));
+    assert_eq!(cluster.ordered("beta", "start web"), 1, "{}", cluster.last_events(40));
 }
 
 #[test]
@@ -134,7 +127,7 @@ fn a_migrated_service_is_reloaded_once() {
     assert!(cluster.calls.contains_key("migrate_from guest"));
     apply(&mut cluster, &guest(2));
     cluster.pass(Duration::from_secs(130));
-    assert_eq!(ordered(&cluster, "reload guest"), 1, "{}", cluster.last_events(40));
+    assert_eq!(cluster.ordered("beta", "reload guest"), 1, "{}", cluster.last_events(40));
 }
 
 #[test]
@@ -146,7 +139,7 @@ fn a_service_that_moves_gets_its_new_parameters() {
         let mut cluster = started(&guest(1, 1, "alpha"));
         apply(&mut cluster, &guest(ip, level, "gamma"));
         cluster.pass(Duration::from_secs(130));
-        let calls = ["reload guest", "migrate guest", "start guest"].map(|call| ordered(&cluster, call));
+        let calls = ["reload guest", "migrate guest", "start guest"].map(|call| cluster.ordered("beta", call));
         assert_eq!(calls, expected, "{}", cluster.last_events(40));
     }
 }
@@ -159,7 +152,7 @@ fn a_service_stops_before_another_resource_takes_it_over() {
         apply(&mut cluster, &new);
         // The next transition must wait too.
         apply(&mut cluster, &format!("{new}[resources.other]\nagent = \"ocf:test:Other\"\n"));
-        assert_eq!(ordered(&cluster, "start one"), 0, "{}", cluster.last_events(40));
+        assert_eq!(cluster.ordered("beta", "start one"), 0, "{}", cluster.last_events(40));
         cluster.hanging.clear();
         cluster.run();
         assert_eq!(last_ip(&cluster, "start one"), "2", "{}", cluster.last_events(40));
@@ -170,7 +163,7 @@ fn a_service_stops_before_another_resource_takes_it_over() {
 fn a_new_resource_takes_the_name_of_a_renamed_one_in_the_same_change() {
     let mut cluster = started(&service("db", 1));
     apply(&mut cluster, &(service("old-db", 1) + &service("db", 2)));
-    assert_eq!((ordered(&cluster, "stop"), cluster.running.len()), (0, 2), "{}", cluster.last_events(40));
+    assert_eq!((cluster.ordered("beta", "stop"), cluster.running.len()), (0, 2), "{}", cluster.last_events(40));
     assert_eq!((last_ip(&cluster, "start db"), last_ip(&cluster, "start db-2")), ("1", "2"));
 }
 
@@ -185,7 +178,7 @@ fn a_definition_that_fails_is_rolled_back_until_it_changes() {
     cluster.events.clear();
     apply(&mut cluster, &clone(0, options));
     assert_eq!((cluster.running.len(), last_ip(&cluster, "start many")), (3, "2"), "{}", cluster.last_events(90));
-    assert_eq!(ordered(&cluster, "start many"), 2, "{}", cluster.last_events(90));
+    assert_eq!(cluster.ordered("beta", "start many"), 2, "{}", cluster.last_events(90));
     assert!(is_rolled_back(&mut cluster));
 
     // It outlasts other changes, and a restart of all nodes.
@@ -198,7 +191,7 @@ fn a_definition_that_fails_is_rolled_back_until_it_changes() {
 
     cluster.events.clear();
     change(&mut cluster, ControlRequest::Cleanup { resource: Some(resource("all")), node: None });
-    assert_eq!((cluster.running.len(), ordered(&cluster, "start many")), (3, 2), "{}", cluster.last_events(90));
+    assert_eq!((cluster.running.len(), cluster.ordered("beta", "start many")), (3, 2), "{}", cluster.last_events(90));
     apply(&mut cluster, &clone(3, options));
     assert_eq!((cluster.running.len(), last_ip(&cluster, "start many")), (3, "3"), "{}", cluster.last_events(90));
     assert!(!is_rolled_back(&mut cluster));

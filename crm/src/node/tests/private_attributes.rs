@@ -11,8 +11,7 @@ use std::time::Duration;
 fn set_private(cluster: &mut Cluster, name: &str, of: &str, value: Option<&str>) {
     let request =
         ControlRequest::SetPrivateAttribute { node: node(of), name: "lsn".to_owned(), value: value.map(str::to_owned) };
-    let response = cluster.ask(name, request);
-    assert!(matches!(response, ControlResponse::Done { .. }), "{response:?}");
+    cluster.change(name, request);
 }
 
 /// Returns the private attribute of each node, as known to `name`.

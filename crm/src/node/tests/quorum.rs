@@ -1,7 +1,7 @@
 //! Tests for changes of quorum: votes of the arbiter, nodes that are lost one after the other, nodes that are added.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, service};
+use super::cluster::{Cluster, apply, file, node, service};
 use crate::message::Message;
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::event::EventKind;
@@ -12,10 +12,6 @@ use std::time::Duration;
 const FIVE: &[&str] = &["alpha", "beta", "gamma", "delta", "epsilon"];
 
 const LAST_MAN: &str = "[quorum]\nlast-man-standing = true\nlast-man-standing-window = \"5s\"\nwait-for-all = true\nauto-tie-breaker = \"lowest\"\n";
-
-fn apply(text: &str) -> ControlRequest {
-    ControlRequest::apply(text.to_owned(), None)
-}
 
 fn quorum(cluster: &Cluster, name: &str) -> Quorum {
     cluster.nodes[&node(name)].quorum().expect("a member of a synchronised view").clone()
@@ -78,8 +74,7 @@ fn a_change_of_the_voters_does_not_wait_for_a_remote_node_to_store_it() {
     cluster.settle();
     arbiter_says(&mut cluster, "alpha", true);
     cluster.ask("alpha", ControlRequest::ConfirmFenced { node: node("gamma") });
-    let reply = cluster.ask("alpha", ControlRequest::apply(file(&THREE[..2], &rest), None));
-    assert!(matches!(reply, ControlResponse::Done { .. }), "{reply:?}");
+    cluster.change("alpha", ControlRequest::apply(file(&THREE[..2], &rest), None));
     assert_eq!(quorum(&cluster, "alpha").next, None);
 }
 
@@ -597,8 +592,7 @@ fn a_node_only_votes_from_now_on_once_it_runs_nothing() {
     let standby = api::OverrideEdit::Node { node: node("alpha"), mode: Some(config::NodeMode::Standby) };
     cluster.ask("beta", ControlRequest::Override { edit: standby });
     cluster.pass(Duration::from_secs(10));
-    let answer = cluster.ask("beta", apply(&voting));
-    assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
+    cluster.change("beta", apply(&voting));
     cluster.pass(Duration::from_secs(10));
     assert!(cluster.running.iter().all(|(place, _)| *place != node("alpha")));
     assert_eq!(cluster.running.len(), 1);

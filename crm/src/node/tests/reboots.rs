@@ -1,7 +1,7 @@
 //! Tests for reboots of hosts, one at a time.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, service};
+use super::cluster::{Cluster, file, node, refusal, service};
 use api::control::{ControlRequest, ControlResponse, RebootAction};
 use api::risk::RiskKind;
 use api::{RebootStage, Reboots};
@@ -21,11 +21,6 @@ fn start(nodes: &[&str], command: Option<&str>) -> ControlRequest {
 }
 
 #[track_caller]
-fn refusal(response: ControlResponse) -> String {
-    let ControlResponse::Refused { message, hint: Some(_), .. } = response else { panic!("{response:?}") };
-    message
-}
-
 fn reboots(cluster: &Cluster) -> Reboots {
     let node = cluster.nodes.values().find(|node| node.is_quorate()).expect("a quorate node");
     node.cib().durable.reboots.clone()

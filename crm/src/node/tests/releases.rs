@@ -1,7 +1,7 @@
 //! Tests for nodes of different releases: upgrades of the cluster, and restarts of daemons.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, service};
+use super::cluster::{Cluster, file, node, refusal, service};
 use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
 use membership::{FIRST_PROTOCOL, Release, Versions};
@@ -32,11 +32,6 @@ fn protocols(cluster: &Cluster) -> Vec<u8> {
 }
 
 #[track_caller]
-fn refusal(response: ControlResponse) -> String {
-    let ControlResponse::Refused { message, hint: Some(_), .. } = response else { panic!("{response:?}") };
-    message
-}
-
 #[test]
 fn a_cluster_is_upgraded_once_every_node_runs_the_new_release() {
     let mut cluster = Cluster::new(THREE, &file(THREE, &service("web")));

@@ -6,12 +6,6 @@ use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
 use std::time::Duration;
 
-fn apply(cluster: &mut Cluster, rest: &str) {
-    let request = ControlRequest::apply(file(THREE, rest), None);
-    let response = cluster.ask("beta", request);
-    assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
-}
-
 fn runs(cluster: &Cluster, name: &str) -> bool {
     cluster.running.iter().any(|(_, service)| service == name)
 }
@@ -32,7 +26,7 @@ fn what_needs_a_removed_resource_stops_before_it_and_starts_again() {
     ] {
         let mut cluster = Cluster::started(THREE, &old);
         cluster.hanging.insert("stop db".to_owned());
-        apply(&mut cluster, &new);
+        cluster.change_file("beta", &new);
         cluster.pass(Duration::from_secs(5));
         assert!(runs(&cluster, "disk"), "disk was taken away under db: {old}\n{new}\n{}", cluster.last_events(20));
         cluster.hanging.clear();
@@ -60,7 +54,7 @@ fn a_resource_with_another_name_and_definition_stops_before_it_is_probed() {
         cluster.run();
         assert!(runs(&cluster, "disk"));
         cluster.hanging.insert("stop disk".to_owned());
-        apply(&mut cluster, &new);
+        cluster.change_file("beta", &new);
         cluster.pass(Duration::from_secs(5));
         assert!(!cluster.calls.contains_key("check data"), "{}", cluster.last_events(20));
         cluster.hanging.clear();
@@ -76,9 +70,9 @@ fn a_resource_is_not_probed_while_the_stop_of_a_removed_one_waits_for_the_end_of
         ("[properties]\nmaintenance-mode = true\n", service("data").replace("\"up\"", "\"up -n\""));
     let mut cluster = Cluster::started(THREE, &service("disk"));
     cluster.same.insert("data".to_owned(), "disk".to_owned());
-    apply(&mut cluster, &format!("{data}{maintenance}"));
+    cluster.change_file("beta", &format!("{data}{maintenance}"));
     cluster.pass(Duration::from_secs(5));
-    apply(&mut cluster, &data);
+    cluster.change_file("beta", &data);
     cluster.pass(Duration::from_secs(5));
     assert!(runs(&cluster, "disk") && cluster.calls.contains_key("start data"), "{}", cluster.last_events(30));
 }
@@ -91,8 +85,8 @@ fn what_an_unmanaged_resource_needs_keeps_running_with_it() {
         format!("{disk}{db}after = \"disk\"\n{web}after = \"db\"\n"),
     ] {
         let mut cluster = Cluster::started(THREE, &old);
-        apply(&mut cluster, &old.replace("managed = true", "managed = false"));
-        apply(&mut cluster, "");
+        cluster.change_file("beta", &old.replace("managed = true", "managed = false"));
+        cluster.change_file("beta", "");
         cluster.pass(Duration::from_secs(5));
         assert_eq!(["disk", "db", "web"].map(|name| runs(&cluster, name)), [true, true, false], "{old}");
     }
@@ -107,7 +101,7 @@ fn a_resource_is_not_probed_while_it_may_be_a_removed_one_that_cannot_be_stopped
     cluster.run();
     cluster.failing.insert("stop disk".to_owned());
     let other = "[resources.other]\nagent = \"ocf:test:Dummy\"\n";
-    apply(&mut cluster, &format!("{}{other}", service("data").replace("\"up\"", "\"up --new\"")));
+    cluster.change_file("beta", &format!("{}{other}", service("data").replace("\"up\"", "\"up --new\"")));
     cluster.pass(Duration::from_secs(30));
     assert!(!cluster.calls.contains_key("check data"), "{}", cluster.last_events(20));
     assert!(cluster.calls.contains_key("start other"), "another agent cannot be the removed one");
@@ -129,7 +123,7 @@ fn a_removed_resource_has_the_time_that_its_old_file_gives_it() {
     ] {
         let mut cluster = Cluster::started(THREE, &old);
         cluster.hanging.insert("stop db".to_owned());
-        apply(&mut cluster, "");
+        cluster.change_file("beta", "");
         cluster.pass(Duration::from_secs(500));
         assert!(cluster.fenced.is_empty(), "{old}");
         cluster.hanging.clear();
@@ -149,7 +143,7 @@ fn a_removed_clone_stops_with_the_options_of_its_old_file() {
     ] {
         let mut cluster = Cluster::started(THREE, &format!("{CLONE}{options}"));
         assert!(!cluster.running.is_empty());
-        apply(&mut cluster, "");
+        cluster.change_file("beta", "");
         cluster.run();
         assert!(cluster.running.is_empty(), "{:?}", cluster.running);
         let (_, stop) = cluster.calls.iter().find(|(call, _)| call.starts_with("stop many")).expect("it was stopped");
@@ -164,7 +158,7 @@ fn a_removed_clone_stops_with_the_options_of_its_old_file() {
 fn the_agent_recognises_a_surplus_instance() {
     let unique = |max: u32| format!("{CLONE}clone-node-max = 2\nclone-max = {max}\n");
     let mut cluster = Cluster::started(THREE, &unique(4));
-    apply(&mut cluster, &unique(3));
+    cluster.change_file("beta", &unique(3));
     cluster.run();
     let (call, stop) = cluster.calls.iter().find(|(call, _)| call.starts_with("stop many")).expect("it was stopped");
     for (name, value) in [("globally_unique", "true"), ("clone", "3")] {
@@ -177,7 +171,7 @@ fn the_agent_recognises_a_surplus_instance() {
 fn a_removed_resource_is_found_after_a_restart_of_all_daemons() {
     let mut cluster = Cluster::started(THREE, &service("web"));
     cluster.hanging.insert("stop web".to_owned());
-    apply(&mut cluster, "");
+    cluster.change_file("beta", "");
     THREE.iter().for_each(|name| cluster.kill_daemon(name));
     cluster.hanging.clear();
     THREE.iter().for_each(|name| cluster.boot(name));
@@ -198,13 +192,13 @@ fn a_second_change_does_not_forget_what_the_first_one_removed() {
     let (a, b, c) = (service("a"), service("b") + "after = \"a\"\n", service("c") + "after = \"b\"\n");
     let mut cluster = Cluster::started(THREE, &format!("{a}{b}{c}"));
     cluster.hanging.insert("stop c".to_owned());
-    apply(&mut cluster, &format!("{a}{b}"));
-    apply(&mut cluster, &a);
-    apply(&mut cluster, "");
+    cluster.change_file("beta", &format!("{a}{b}"));
+    cluster.change_file("beta", &a);
+    cluster.change_file("beta", "");
     cluster.pass(Duration::from_secs(5));
     assert!(["a", "b", "c"].iter().all(|name| runs(&cluster, name)), "{}", cluster.last_events(20));
     // A name that comes back is configured again.
-    apply(&mut cluster, &a);
+    cluster.change_file("beta", &a);
     cluster.hanging.clear();
     cluster.run();
     assert_eq!(["a", "b", "c"].map(|name| runs(&cluster, name)), [true, false, false]);
@@ -218,7 +212,7 @@ fn a_resource_whose_instances_get_other_names_stops_before_the_new_ones_start() 
         [(single, numbered.as_str(), 4), (&numbered, CLONE, 3), (CLONE, single, 1), (single, CLONE, 3)]
     {
         let mut cluster = Cluster::started(THREE, old);
-        apply(&mut cluster, new);
+        cluster.change_file("beta", new);
         cluster.pass(Duration::from_secs(30));
         assert_eq!(cluster.running.len(), instances, "{new}: {:?}\n{}", cluster.running, cluster.last_events(30));
         let alerts = cluster.logged("alpha", EventKind::Alert);
@@ -237,7 +231,7 @@ fn an_unmanaged_resource_keeps_running_outside_the_cluster() {
         let name = if old.contains("web") { "web" } else { "disk" };
         let mut cluster = Cluster::started(THREE, &old.replace(unmanaged, ""));
         let place = cluster.place(name).unwrap();
-        apply(&mut cluster, &old);
+        cluster.change_file("beta", &old);
         let ControlResponse::Plan { differences, preview, .. } =
             cluster.ask("beta", ControlRequest::Plan { text: file(THREE, &new) })
         else {
@@ -246,7 +240,7 @@ fn an_unmanaged_resource_keeps_running_outside_the_cluster() {
         let message = format!("{name} is unmanaged: it keeps running on {place}, outside the cluster");
         assert!(differences.contains(&message), "{differences:?}");
         assert!(preview.actions.iter().all(|action| !action.what.contains(&format!("stop {name}"))), "{preview:?}");
-        apply(&mut cluster, &new);
+        cluster.change_file("beta", &new);
         cluster.pass(Duration::from_secs(30));
         assert!(runs(&cluster, name), "{old}\n{}", cluster.last_events(20));
         // An operator stops it. The cluster forgets it, and does not stop it if it is started again.

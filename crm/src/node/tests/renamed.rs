@@ -9,12 +9,6 @@ use api::{Attribute, AttributeTarget, OverrideEdit};
 use config::TargetRole;
 use std::time::Duration;
 
-fn apply(cluster: &mut Cluster, rest: &str) {
-    let request = ControlRequest::apply(file(THREE, rest), None);
-    let response = cluster.ask("beta", request);
-    assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
-}
-
 /// Returns the orders since `events` was cleared.
 fn orders(cluster: &Cluster) -> Vec<String> {
     let logged = cluster.events.iter().filter(|(_, event)| event.kind == EventKind::Ordered);
@@ -51,7 +45,7 @@ fn a_renamed_resource_keeps_running() {
             cluster.pass(Duration::from_secs(20));
             let before = cluster.running.clone();
             cluster.events.clear();
-            apply(&mut cluster, &new);
+            cluster.change_file("beta", &new);
             cluster.pass(Duration::from_secs(30));
             assert_eq!(orders(&cluster), Vec::<String>::new(), "{old}\n{new}\n{}", cluster.last_events(40));
             assert_eq!(cluster.running, before);
@@ -65,7 +59,7 @@ fn a_renamed_resource_keeps_running() {
 fn agents_use_the_new_name_once_the_service_has_stopped() {
     let mut cluster = Cluster::started(THREE, &service("disk"));
     let place = cluster.place("disk").unwrap();
-    apply(&mut cluster, &service("data"));
+    cluster.change_file("beta", &service("data"));
     assert_eq!(believed(&cluster, "data"), std::slice::from_ref(&place));
     // The monitor still finds the service, and finds its end.
     cluster.running.clear();
@@ -75,7 +69,7 @@ fn agents_use_the_new_name_once_the_service_has_stopped() {
     assert!(cluster.place("disk").is_none() && cluster.place("data").is_some(), "{}", cluster.last_events(40));
     assert_eq!(believed(&cluster, "data").len(), 1);
     // A service that stops on purpose is called by the name of its start.
-    apply(&mut cluster, &service("disk"));
+    cluster.change_file("beta", &service("disk"));
     let edit = OverrideEdit::TargetRole { resource: resource("disk"), role: Some(TargetRole::Stopped) };
     cluster.ask("beta", ControlRequest::Override { edit });
     cluster.run();
@@ -92,7 +86,7 @@ fn a_node_that_missed_the_change_does_not_run_the_service_twice() {
             let rest: Vec<&str> = THREE.iter().copied().filter(|name| !away.contains(name)).collect();
             let changed = |name: &str| service(name) + "# changed\n";
             if rest.is_empty() {
-                renames.iter().for_each(|name| apply(&mut cluster, &changed(name)));
+                renames.iter().for_each(|name| cluster.change_file("beta", &changed(name)));
             }
             away.iter().for_each(|name| cluster.kill_daemon(name));
             cluster.ended.extend(away.iter().map(|name| node(name)));
@@ -101,8 +95,7 @@ fn a_node_that_missed_the_change_does_not_run_the_service_twice() {
                 cluster.settle();
                 for name in renames {
                     let text = file(THREE, &changed(name));
-                    let response = cluster.ask("gamma", ControlRequest::apply(text, None));
-                    assert!(matches!(response, ControlResponse::Done { changed: true, .. }), "{response:?}");
+                    assert!(cluster.change("gamma", ControlRequest::apply(text, None)));
                 }
             }
             away.iter().for_each(|name| cluster.boot(name));
@@ -122,8 +115,8 @@ fn a_new_resource_can_have_the_former_name_of_another() {
     let other = |name: &str| service(name).replace("10s", "11s");
     let mut cluster = Cluster::started(THREE, &service("db"));
     let place = cluster.place("db").unwrap();
-    apply(&mut cluster, &service("old-db"));
-    apply(&mut cluster, &(service("old-db") + &other("db")));
+    cluster.change_file("beta", &service("old-db"));
+    cluster.change_file("beta", &(service("old-db") + &other("db")));
     cluster.pass(Duration::from_secs(30));
     assert_eq!(cluster.place("db"), Some(place.clone()), "the renamed one continues");
     assert!(cluster.place("db-2").is_some(), "{:?}\n{}", cluster.running, cluster.last_events(40));
@@ -133,7 +126,7 @@ fn a_new_resource_can_have_the_former_name_of_another() {
     cluster.join(&[THREE]);
     cluster.pass(Duration::from_secs(30));
     assert_eq!(cluster.running.len(), 2, "{:?}", cluster.running);
-    apply(&mut cluster, &other("db"));
+    cluster.change_file("beta", &other("db"));
     cluster.pass(Duration::from_secs(30));
     assert!(cluster.place("db").is_none() && cluster.place("db-2").is_some(), "{:?}", cluster.running);
 }
@@ -152,7 +145,7 @@ fn an_operation_in_progress_belongs_to_the_renamed_resource() {
             cluster.ask("beta", ControlRequest::Restart { resource: resource("disk") });
             cluster.run();
         }
-        apply(&mut cluster, &service("data"));
+        cluster.change_file("beta", &service("data"));
         cluster.run();
         cluster.hanging.clear();
         cluster.pass(Duration::from_secs(30));
@@ -169,7 +162,7 @@ fn a_renamed_resource_that_never_replies_has_a_deadline() {
     cluster.hanging.insert("stop disk".to_owned());
     cluster.ask("beta", ControlRequest::Restart { resource: resource("disk") });
     cluster.run();
-    apply(&mut cluster, &service("data"));
+    cluster.change_file("beta", &service("data"));
     cluster.pass_with_losses(Duration::from_secs(120));
     assert_eq!(cluster.fenced, [node(&place)]);
     cluster.join(&[&["beta", "gamma"]]);
@@ -190,7 +183,7 @@ fn a_promoted_instance_stays_promoted_and_keeps_its_score() {
     set_score(&mut cluster, "beta", "10");
     assert!(cluster.promoted.contains(&(node("beta"), "many".to_owned())), "{}", cluster.last_events(40));
     cluster.events.clear();
-    apply(&mut cluster, &promotable.replace("many", "many-more"));
+    cluster.change_file("beta", &promotable.replace("many", "many-more"));
     cluster.pass(Duration::from_secs(30));
     assert_eq!(orders(&cluster), Vec::<String>::new());
     // The agents still set their scores under the name that they know.
@@ -203,7 +196,7 @@ fn a_promoted_instance_stays_promoted_and_keeps_its_score() {
 fn notifications_use_the_names_that_agents_know() {
     let notified = format!("{CLONE}notify = true\n");
     let mut cluster = Cluster::started(THREE, &notified);
-    apply(&mut cluster, &notified.replace("many", "many-more"));
+    cluster.change_file("beta", &notified.replace("many", "many-more"));
     let edit = OverrideEdit::Ban { resource: resource("many-more"), node: node("beta"), banned: true };
     cluster.ask("beta", ControlRequest::Override { edit });
     cluster.pass(Duration::from_secs(30));
@@ -224,7 +217,7 @@ fn what_operators_asked_for_applies_to_the_new_name() {
         cluster.ask("beta", ControlRequest::Override { edit });
     }
     cluster.pass(Duration::from_secs(30));
-    apply(&mut cluster, &group.replace("disk", "data").replace("groups.g", "groups.h"));
+    cluster.change_file("beta", &group.replace("disk", "data").replace("groups.g", "groups.h"));
     let overrides = &cluster.nodes[&node("gamma")].cib().durable.overrides;
     assert!(overrides.bans.contains_key(&resource("data")) && overrides.target_roles.contains_key(&resource("h")));
     let ControlResponse::Preview(preview) =
@@ -254,7 +247,7 @@ fn a_live_migration_keeps_the_name_that_agents_know() {
     let mut cluster = Cluster::started(THREE, machine);
     cluster.pass(Duration::from_secs(20));
     let here = cluster.place("vm").expect("it runs");
-    apply(&mut cluster, &machine.replace("vm", "guest"));
+    cluster.change_file("beta", &machine.replace("vm", "guest"));
     cluster.pass(Duration::from_secs(5));
     let to = THREE.iter().find(|name| **name != here).expect("there are three nodes");
     let edit = OverrideEdit::MoveOnce { resource: resource("guest"), to: node(to) };

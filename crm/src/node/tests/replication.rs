@@ -354,8 +354,7 @@ fn nothing_starts_while_a_removed_node_may_run_services() {
     cluster.run();
     cluster.power_off("beta");
     for rest in [service("web"), service("web") + "# second\n"] {
-        let answer = cluster.ask("alpha", ControlRequest::apply(file(&["alpha", "gamma"], &rest), None));
-        assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
+        cluster.change("alpha", ControlRequest::apply(file(&["alpha", "gamma"], &rest), None));
     }
     ["alpha", "gamma"].iter().for_each(|name| cluster.power_off(name));
     cluster.disks.insert(node("gamma"), snapshot);
@@ -425,8 +424,7 @@ fn a_remote_node_that_only_the_given_up_nodes_knew_must_be_confirmed_as_off() {
         if was_known {
             cluster.ask("gamma", ControlRequest::ConfirmFenced { node: node("far") });
         }
-        let reply = cluster.ask("gamma", ControlRequest::apply(without.clone(), None));
-        assert!(matches!(reply, ControlResponse::Done { .. }), "{reply:?}");
+        cluster.change("gamma", ControlRequest::apply(without.clone(), None));
         TWO.iter().for_each(|name| cluster.boot(name));
         run(&mut cluster, THREE);
         let asks = cluster.summary("gamma").risks.iter().any(|risk| risk.text.contains("fencing confirm far"));

@@ -3,9 +3,9 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
+use api::OverrideEdit;
 use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
-use api::{Attribute, AttributeTarget, OverrideEdit};
 use config::NodeMode;
 use std::time::Duration;
 
@@ -21,13 +21,6 @@ const DATABASE: &str = "[resources.many]\nagent = \"ocf:test:Stateful\"\noperati
 const CONNECTED: &str = "[[location]]\nresource = \"web\"\nrule = \"not_defined pingd or pingd lt 1\"\n\
                          score = \"never\"\n";
 
-fn set_attribute(cluster: &mut Cluster, name: &str, attribute: &str, value: Option<&str>) {
-    let subject = AttributeTarget::Transient { node: node(name) };
-    let attribute = Attribute { subject, name: attribute.to_owned(), value: value.map(str::to_owned) };
-    let answer = cluster.ask(name, ControlRequest::SetAttribute { attribute });
-    assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
-}
-
 fn attribute(cluster: &Cluster, of: &str, name: &str) -> Option<String> {
     let status = &cluster.nodes[&node("gamma")].cib().status;
     status.nodes[&node(of)].attributes.get(name).cloned()
@@ -35,13 +28,11 @@ fn attribute(cluster: &Cluster, of: &str, name: &str) -> Option<String> {
 
 fn set_mode(cluster: &mut Cluster, name: &str, mode: Option<NodeMode>) {
     let edit = OverrideEdit::Node { node: node(name), mode };
-    let answer = cluster.ask("gamma", ControlRequest::Override { edit });
-    assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
+    cluster.change("gamma", ControlRequest::Override { edit });
 }
 
 fn clean_up(cluster: &mut Cluster, name: &str) {
-    let answer = cluster.ask("gamma", ControlRequest::Cleanup { resource: Some(resource(name)), node: None });
-    assert!(matches!(answer, ControlResponse::Done { changed: true, .. }), "{answer:?}");
+    assert!(cluster.change("gamma", ControlRequest::Cleanup { resource: Some(resource(name)), node: None }));
 }
 
 /// Restarts the daemons of these nodes, while their hosts and services keep running.
@@ -75,8 +66,8 @@ fn expect_no_change(cluster: &mut Cluster) {
 /// monitors, which these tests leave out.
 fn database() -> Cluster {
     let mut cluster = Cluster::started(THREE, &(service("vip") + DATABASE));
-    set_attribute(&mut cluster, "alpha", "master-many", Some("100"));
-    set_attribute(&mut cluster, "beta", "master-many", Some("50"));
+    cluster.set_attribute("alpha", "master-many", Some("100"));
+    cluster.set_attribute("beta", "master-many", Some("50"));
     cluster.pass(Duration::from_secs(30));
     assert!(cluster.promoted.contains(&(node("alpha"), "many".to_owned())), "{}", cluster.last_events(40));
     assert_eq!(cluster.place("vip").as_deref(), Some("alpha"));
@@ -126,7 +117,7 @@ fn nothing_changes_when_all_daemons_restart_at_once() {
 fn a_service_stays_while_the_one_that_measures_its_connection_is_probed() {
     let file = service("many-pings") + "[clones.pings]\nresource = \"many-pings\"\n" + &service("web") + CONNECTED;
     let mut cluster = Cluster::started(THREE, &file);
-    THREE.iter().for_each(|name| set_attribute(&mut cluster, name, "pingd", Some("100")));
+    THREE.iter().for_each(|name| cluster.set_attribute(name, "pingd", Some("100")));
     cluster.pass(Duration::from_secs(30));
     let place = cluster.place("web").unwrap();
     cluster.events.clear();
@@ -201,7 +192,7 @@ fn a_service_that_ended_during_the_restart_is_started_again() {
 fn a_fenced_node_brings_nothing_from_before() {
     let mut cluster = Cluster::started(THREE, &service("web"));
     let place = cluster.place("web").unwrap();
-    set_attribute(&mut cluster, &place, "pingd", Some("100"));
+    cluster.set_attribute(&place, "pingd", Some("100"));
     let known = cluster.remembered[&node(&place)].clone();
     assert_eq!((known.node.attributes.len(), known.node.resources.len()), (1, 1));
     let rest: Vec<&str> = THREE.iter().copied().filter(|name| *name != place).collect();
@@ -248,7 +239,7 @@ fn a_service_is_stopped_only_after_its_probe() {
 fn a_node_that_left_without_services_forgets_its_attributes() {
     let mut cluster = Cluster::started(THREE, &service("web"));
     let place = cluster.place("web").unwrap();
-    set_attribute(&mut cluster, &place, "pingd", Some("100"));
+    cluster.set_attribute(&place, "pingd", Some("100"));
     cluster.step(&node(&place), crate::node::Input::Shutdown);
     cluster.pass(Duration::from_secs(5));
     assert_eq!(cluster.remembered[&node(&place)], cib::LastKnown::default());

@@ -2,24 +2,16 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, resource, service};
+use api::OverrideEdit;
 use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
-use api::summary::ClusterActivity;
-use api::{Attribute, AttributeTarget, OverrideEdit};
 use config::{NodeMode, TargetRole};
 use std::time::Duration;
 
 const MACHINE: &str = "[resources.vm]\nagent = \"ocf:test:Machine\"\nallow-migrate = true\nmonitor = \"2s\"\n";
 
-fn rest(cluster: &mut Cluster, name: &str) {
-    cluster.pass(Duration::from_secs(60));
-    let summary = cluster.summary(name);
-    assert_eq!(summary.activity, ClusterActivity::Idle, "{summary:#?}\n{}", cluster.last_events(40));
-}
-
 fn edit(cluster: &mut Cluster, name: &str, edit: OverrideEdit) {
-    let answer = cluster.ask(name, ControlRequest::Override { edit });
-    assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
+    cluster.change(name, ControlRequest::Override { edit });
 }
 
 fn enable(cluster: &mut Cluster, name: &str, role: TargetRole) {
@@ -30,19 +22,11 @@ fn send(cluster: &mut Cluster, from: &str, to: Option<&str>) {
     edit(cluster, from, OverrideEdit::Move { resource: resource("vm"), to: to.map(node) });
 }
 
-/// Sets an attribute as an agent does during an operation. This drops the transition.
-fn note(cluster: &mut Cluster, name: &str, attribute: &str, value: &str) {
-    let subject = AttributeTarget::Transient { node: node(name) };
-    let attribute = Attribute { subject, name: attribute.to_owned(), value: Some(value.to_owned()) };
-    let answer = cluster.ask(name, ControlRequest::SetAttribute { attribute });
-    assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
-}
-
 #[test]
 fn a_database_does_not_start_while_its_disk_is_being_stopped() {
     let group = service("disk") + &service("db") + "[groups.data]\nmembers = [\"disk\", \"db\"]\n";
     let mut cluster = Cluster::started(THREE, &group);
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     cluster.hanging.insert("stop disk".to_owned());
     enable(&mut cluster, "data", TargetRole::Stopped);
     cluster.run();
@@ -51,7 +35,7 @@ fn a_database_does_not_start_while_its_disk_is_being_stopped() {
     cluster.run();
     assert_eq!(cluster.place("db"), None, "its disk is being stopped");
     cluster.hanging.clear();
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert!(cluster.place("db").is_some() && cluster.place("db") == cluster.place("disk"));
 }
 
@@ -64,16 +48,16 @@ fn a_file_system_does_not_start_before_its_device_is_promoted() {
         + "[[colocation]]\ndependent = \"files\"\nprimary = \"devices\"\nprimary-role = \"promoted\"\n\
            [[order]]\nfirst = \"devices\"\nfirst-action = \"promote\"\nthen = \"files\"\nthen-action = \"start\"\n";
     let mut cluster = Cluster::started(THREE, &file);
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     cluster.hanging.insert("promote many".to_owned());
-    note(&mut cluster, "beta", "master-many", "10");
+    cluster.set_attribute("beta", "master-many", Some("10"));
     cluster.run();
-    note(&mut cluster, "gamma", "weather", "fine");
+    cluster.set_attribute("gamma", "weather", Some("fine"));
     cluster.run();
     assert!(cluster.promoted.is_empty());
     assert_eq!(cluster.place("files"), None, "its device is not promoted yet");
     cluster.hanging.clear();
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!(cluster.place("files").as_deref(), Some("beta"));
 }
 
@@ -87,10 +71,10 @@ fn nothing_is_promoted_before_a_node_that_came_back_has_said_what_runs_there() {
     cluster.request("gamma", ControlRequest::Shutdown);
     cluster.run();
     cluster.join(&[&["alpha", "beta"]]);
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     cluster.hanging.insert("start many".to_owned());
     enable(&mut cluster, "devices", TargetRole::Started);
-    note(&mut cluster, "beta", "master-many", "10");
+    cluster.set_attribute("beta", "master-many", Some("10"));
     cluster.boot("gamma");
     cluster.join(&[THREE]);
     cluster.hanging.insert("check many".to_owned());
@@ -99,7 +83,7 @@ fn nothing_is_promoted_before_a_node_that_came_back_has_said_what_runs_there() {
     cluster.run();
     assert!(cluster.promoted.is_empty(), "it may have been started and promoted on gamma at boot");
     cluster.hanging.clear();
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!(cluster.promoted, [(node("beta"), "many".to_owned())].into());
 }
 
@@ -107,9 +91,9 @@ fn nothing_is_promoted_before_a_node_that_came_back_has_said_what_runs_there() {
 fn what_follows_a_machine_waits_until_it_has_arrived() {
     let file = MACHINE.to_owned() + &service("backup") + "with = \"vm\"\n";
     let mut cluster = Cluster::started(THREE, &file);
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     enable(&mut cluster, "backup", TargetRole::Stopped);
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     let here = cluster.place("vm").unwrap();
     let there = THREE.iter().find(|name| **name != here).unwrap();
     cluster.hanging.insert("migrate_to vm".to_owned());
@@ -120,7 +104,7 @@ fn what_follows_a_machine_waits_until_it_has_arrived() {
     cluster.run();
     assert_eq!(cluster.place("backup"), None, "the final node of the machine is not known yet");
     cluster.hanging.clear();
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert!(cluster.place("backup").is_some() && cluster.place("backup") == cluster.place("vm"));
 }
 
@@ -131,7 +115,7 @@ fn on_its_way() -> (Cluster, String, &'static str) {
 
 fn on_its_way_with(others: &str) -> (Cluster, String, &'static str) {
     let mut cluster = Cluster::started(THREE, &(MACHINE.to_owned() + others));
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     let here = cluster.place("vm").unwrap();
     let there = THREE.iter().find(|name| **name != here).unwrap();
     cluster.hanging.insert("migrate_to vm".to_owned());
@@ -155,7 +139,7 @@ fn a_node_leaves_when_the_machine_that_it_sent_has_arrived() {
     assert!(cluster.calls.contains_key("stop vm"), "with some agents, only the stop ends it on the source");
     let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != here).collect();
     cluster.join(&[&others]);
-    rest(&mut cluster, there);
+    cluster.rest(there);
     assert_eq!(cluster.place("vm").as_deref(), Some(there));
     assert!(cluster.fenced.is_empty());
 }
@@ -206,7 +190,7 @@ fn a_machine_from_a_node_that_no_member_has_seen_is_found() {
             cluster.boot(&here);
             cluster.join(&[THREE]);
         }
-        rest(&mut cluster, there);
+        cluster.rest(there);
         assert_eq!(cluster.running, [(node(others[1]), "vm".to_owned())].into());
     }
 }
@@ -217,7 +201,7 @@ fn a_machine_that_changes_on_its_way_restarts_on_the_target() {
     cluster.ask(&here, ControlRequest::apply(file(THREE, &format!("{MACHINE}params.ip = 2\n")), None));
     cluster.events.clear();
     cluster.hanging.clear();
-    rest(&mut cluster, &here);
+    cluster.rest(&here);
     let results = cluster.logged(&here, EventKind::Result);
     let calls = results.iter().filter_map(|text| Some(text.split_once(&format!(" vm on {there}"))?.0));
     assert_eq!(calls.take(2).collect::<Vec<_>>(), ["stop", "start"], "{}", cluster.last_events(60));
@@ -233,11 +217,11 @@ fn the_restart_of_a_machine_on_its_way_is_refused() {
 #[test]
 fn a_restart_that_overtakes_the_order_to_migrate_takes_place() {
     let mut cluster = Cluster::started(THREE, MACHINE);
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     let edit = OverrideEdit::Move { resource: resource("vm"), to: Some(node("gamma")) };
     cluster.request("beta", ControlRequest::Override { edit });
     cluster.request("beta", ControlRequest::Restart { resource: resource("vm") });
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     let orders = cluster.logged("alpha", EventKind::Ordered);
     assert!(orders.iter().any(|text| text == "start vm on gamma"), "{orders:?}");
 }
@@ -252,7 +236,7 @@ fn a_target_that_was_fenced_during_the_migration_is_fenced_again() {
     assert_eq!(cluster.fenced.len(), 1);
     cluster.hanging.clear();
     cluster.pass(Duration::from_secs(25));
-    rest(&mut cluster, &here);
+    cluster.rest(&here);
     assert_eq!(cluster.fenced.len(), 2, "{}", cluster.last_events(30));
 }
 
@@ -268,7 +252,7 @@ fn a_fencing_that_began_before_the_end_of_the_migration_is_repeated() {
     cluster.run();
     assert!(cluster.fenced.is_empty());
     cluster.hanging.clear();
-    rest(&mut cluster, &here);
+    cluster.rest(&here);
     assert_eq!(cluster.fenced.len(), 2, "{}", cluster.last_events(30));
 }
 
@@ -284,7 +268,7 @@ fn a_fenced_target_is_fenced_again_if_the_source_never_reports() {
     cluster.hanging.clear();
     cluster.boot(&here);
     cluster.join(&[&others]);
-    rest(&mut cluster, &here);
+    cluster.rest(&here);
     assert_eq!(cluster.fenced.len(), 2, "{}", cluster.last_events(30));
 }
 
@@ -300,7 +284,7 @@ fn a_machine_whose_sender_is_lost_is_looked_for_where_it_was_sent() {
         cluster.power_off(&here);
         let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != here).collect();
         cluster.join(&[&others]);
-        rest(&mut cluster, there);
+        cluster.rest(there);
         assert!(cluster.place("vm").is_some(), "once, after {here} was fenced");
     }
 }
@@ -330,7 +314,7 @@ fn a_machine_that_was_sent_to_a_lost_node_is_looked_for_when_that_is_back() {
     );
     send(&mut cluster, &here, None);
     cluster.join(&[THREE]);
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert!(cluster.place("vm").is_some(), "once");
 }
 
@@ -345,7 +329,7 @@ fn a_machine_that_was_sent_to_a_lost_node_is_looked_for_there_although_its_sende
     assert_eq!(cluster.place("vm").as_deref(), Some(there), "{there} is not off");
     send(&mut cluster, &here, None);
     cluster.join(&[THREE]);
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert!(cluster.place("vm").is_some(), "once");
 }
 
@@ -369,7 +353,7 @@ fn a_machine_that_arrives_after_the_last_word_of_its_target_is_looked_for_there(
         cluster.run();
         assert_eq!(cluster.place("vm").as_deref(), Some(there));
         cluster.join(&[THREE]);
-        rest(&mut cluster, "alpha");
+        cluster.rest("alpha");
         assert!(cluster.place("vm").is_some(), "once");
     }
 }
@@ -382,7 +366,7 @@ fn a_cleanup_does_not_hide_a_migration() {
     assert!(cluster.work() && cluster.place("vm").as_deref() == Some(there));
     cluster.plans_late = true;
     cluster.ask(&here, ControlRequest::Cleanup { resource: None, node: Some(node(&here)) });
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!(cluster.place("vm").as_deref(), Some("gamma"));
 }
 
@@ -401,7 +385,7 @@ fn crash(cluster: &mut Cluster, name: &str) {
     cluster.calls.clear();
     cluster.boot(name);
     cluster.join(&[THREE]);
-    rest(cluster, "gamma");
+    cluster.rest("gamma");
 }
 
 #[test]
@@ -455,7 +439,7 @@ fn a_file_that_would_hide_a_migration_is_refused() {
         let apply = ControlRequest::apply(file(THREE, &text), None);
         assert!(matches!(cluster.ask("beta", apply.clone()), ControlResponse::Refused { .. }), "{text}");
         cluster.hanging.clear();
-        rest(&mut cluster, "beta");
+        cluster.rest("beta");
         assert!(matches!(cluster.ask("beta", apply), ControlResponse::Done { .. }), "{text}");
     }
 }
@@ -465,11 +449,10 @@ fn a_move_outlasts_the_time_in_which_its_resource_is_unmanaged() {
     let machine = format!("{MACHINE}prefer = {{ alpha = 1000 }}\n");
     let mut cluster = Cluster::started(THREE, &machine);
     edit(&mut cluster, "alpha", OverrideEdit::MoveOnce { resource: resource("vm"), to: node("beta") });
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     for more in ["managed = false\n", "", "maintenance = true\n", ""] {
-        let answer = cluster.ask("alpha", ControlRequest::apply(file(THREE, &format!("{machine}{more}")), None));
-        assert!(matches!(answer, ControlResponse::Done { .. }), "{answer:?}");
-        rest(&mut cluster, "alpha");
+        cluster.change("alpha", ControlRequest::apply(file(THREE, &format!("{machine}{more}")), None));
+        cluster.rest("alpha");
         assert_eq!(cluster.place("vm").as_deref(), Some("beta"));
     }
 }
@@ -481,12 +464,12 @@ fn probes_for_a_machine_change_no_fail_count() {
         cluster.answers.insert(call.to_owned(), code);
         cluster.fencing_fails = u32::MAX;
         cluster.join(&[THREE]);
-        rest(&mut cluster, "alpha");
+        cluster.rest("alpha");
         cluster.events.clear();
         cluster.join(&[&["alpha", "beta"], &["gamma"]]);
         cluster.run();
         cluster.join(&[THREE]);
-        rest(&mut cluster, "alpha");
+        cluster.rest("alpha");
         let orders = cluster.logged("alpha", EventKind::Ordered);
         assert!(orders.iter().all(|text| text.starts_with("probe")), "{call}: {orders:?}");
     }
@@ -500,7 +483,7 @@ fn a_machine_is_sent_back_only_after_its_stop_where_it_came_from() {
     cluster.run();
     send(&mut cluster, "alpha", Some(&here));
     cluster.hanging.clear();
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!(cluster.place("vm").as_deref(), Some(here.as_str()), "{}", cluster.last_events(60));
     let logged = cluster.logged("alpha", EventKind::Result);
     let orders = |what: String| {
@@ -528,7 +511,7 @@ fn a_machine_that_is_found_at_both_ends_after_it_was_sent_is_brought_down_to_one
         // Either node may answer first.
         let mut random = fastrand::Rng::with_seed(seed);
         while cluster.deliver() || cluster.write() || cluster.work_any(&mut random) {}
-        rest(&mut cluster, &here);
+        cluster.rest(&here);
         assert!(cluster.place("vm").is_some(), "once");
         assert!(cluster.fenced.is_empty());
         let alerts = cluster.logged("alpha", EventKind::Alert);
@@ -539,21 +522,21 @@ fn a_machine_that_is_found_at_both_ends_after_it_was_sent_is_brought_down_to_one
 #[test]
 fn a_machine_that_boot_started_beside_another_is_brought_down_to_one() {
     let mut cluster = Cluster::started(THREE, &(MACHINE.to_owned() + "avoid = [\"alpha\"]\n"));
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     for to in ["beta", "gamma"] {
         send(&mut cluster, "alpha", Some(to));
-        rest(&mut cluster, "alpha");
+        cluster.rest("alpha");
         assert_eq!(cluster.place("vm").as_deref(), Some(to));
     }
     send(&mut cluster, "alpha", None);
     cluster.power_off("gamma");
     cluster.join(&[&["alpha", "beta"]]);
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!(cluster.place("vm").as_deref(), Some("beta"));
     cluster.boot("gamma");
     cluster.running.insert((node("gamma"), "vm".to_owned()));
     cluster.join(&[THREE]);
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert!(cluster.place("vm").is_some(), "once");
 }
 
@@ -566,13 +549,13 @@ fn members_of_a_clone_are_told_although_an_agent_noted_something_while_it_starte
     let text = super::cluster::file(THREE, file);
     cluster.ask("alpha", ControlRequest::apply(text, None));
     cluster.run();
-    note(&mut cluster, "beta", "master-many", "10");
+    cluster.set_attribute("beta", "master-many", Some("10"));
     cluster.hanging.clear();
     cluster.hanging.insert("promote many".to_owned());
     cluster.run();
-    note(&mut cluster, "beta", "master-many", "11");
+    cluster.set_attribute("beta", "master-many", Some("11"));
     cluster.hanging.clear();
-    rest(&mut cluster, "alpha");
+    cluster.rest("alpha");
     assert_eq!(cluster.promoted.len(), 1);
     for (step, nodes) in [("start", "alpha beta gamma"), ("promote", "beta")] {
         for name in THREE {
@@ -600,7 +583,7 @@ fn a_node_stays_until_a_machine_on_its_way_there_has_arrived() {
     assert!(!cluster.nodes.contains_key(&node(there)), "{}", cluster.last_events(40));
     let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != there).collect();
     cluster.join(&[&others]);
-    rest(&mut cluster, &here);
+    cluster.rest(&here);
     assert!(cluster.place("vm").is_some_and(|place| place != there) && cluster.fenced.is_empty());
 }
 

@@ -42,7 +42,10 @@ pub struct FencingRequest {
     /// `true` if the present attempt tests devices that were wrong, and may call them.
     #[serde(default)]
     pub is_retest: bool,
-    /// `true` if the only node that can make the present attempt was lost during it.
+    /// Member that was lost last during the present attempt. It may have called the devices.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lost_member: Option<NodeId>,
+    /// `true` if the only node that can make the present attempt was lost during it, and then fenced.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_lost_caller: bool,
     /// Devices that may have switched off, and are switched on when the request is closed.
@@ -70,6 +73,7 @@ impl FencingRequest {
             purpose: FencingPurpose::Fence,
             first_level: 0,
             is_retest: false,
+            lost_member: None,
             has_lost_caller: false,
             then_on: Vec::new(),
             failed_ms: 0,

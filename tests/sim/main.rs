@@ -32,7 +32,8 @@ const NEW_SEEDS: [u64; 2] = [10, 50];
 const DUEL_SEEDS: [u64; 2] = [20, 200];
 /// Numbers of fixed and of new seeds with random cluster files.
 const FILE_SEEDS: [(u64, u64); 2] = [(30, 10), (30, 1_000)];
-/// Seeds with random cluster files that once failed.
+/// Seeds that once failed, without and with random cluster files.
+const FAILED_SEEDS: [u64; 3] = [921_100_064, 97_123_820_061, 612_320_205_071];
 const FAILED_FILE_SEEDS: [u64; 6] =
     [921_000_891, 462_988_755_413, 612_290_300_192, 710_398_284_092, 766_499_002_866, 970_162_700_125];
 /// Maximum number of seeds until an injected bug must be detected.
@@ -170,7 +171,8 @@ fn run_tests() -> ExitCode {
     let test = |name: &str, (fixed, new): (u64, u64), options: WorldOptions| {
         Trial::test(name, move || {
             println!("sim: {fixed} seeds from 0, and {new} from {first}");
-            let once_failed = FAILED_FILE_SEEDS.into_iter().filter(|_| options.files);
+            let once_failed = if options.files { &FAILED_FILE_SEEDS[..] } else { &FAILED_SEEDS };
+            let once_failed = once_failed.iter().copied().filter(|_| !options.duel);
             let seeds = (0..fixed).chain(once_failed).chain(first..first + new).collect();
             if run_until(seeds, options, MAX_FAILURES) { Ok(()) } else { Err("a seed failed; see above".into()) }
         })

@@ -166,6 +166,9 @@ impl FencingMut<'_> {
             return;
         }
         let Some(request) = self.status.open.values_mut().find(|it| it.target == target) else { return };
+        if request.lost_member.take_if(|it| *it == attempt.target).is_none() {
+            return;
+        }
         let level = fencing::next_attempt(self.cluster.config, &callers, request).and_then(|it| it.level);
         let devices = level.into_iter().flat_map(|it| &it.devices).map(|name| &self.cluster.config.devices[name]);
         let switches = devices.filter(|device| !device.needs_watchdog());

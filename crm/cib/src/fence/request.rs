@@ -162,7 +162,7 @@ impl Cib {
         request.then_on.splice(..0, attempt.then_on.iter().cloned());
         if attempt.result.is_err() {
             request.failed_attempts = request.failed_attempts.saturating_add(1);
-            (request.is_retest, request.has_lost_caller) = (false, false);
+            (request.is_retest, request.lost_member, request.has_lost_caller) = (false, None, false);
             (request.last_failure, request.failed_ms) = (Some(attempt.clone()), wall_ms);
             let request = request.clone();
             self.status.fencing.add_fencing(history_entry(&request, Some(attempt), wall_ms));

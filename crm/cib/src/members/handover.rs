@@ -255,6 +255,7 @@ impl Cib {
             (node.leaving, node.has_said_goodbye) = (false, false);
             node.state = NodeState::Lost { incarnation };
             node.attributes.clear();
+            self.status.fencing.open.values_mut().for_each(|request| request.lost_member = Some(name.clone()));
             turns.push(MemberChange::Lost(name.clone()));
         }
     }

@@ -269,6 +269,23 @@ fn one_of_two_nodes_switches_itself_off_at_most_twice() {
 }
 
 #[test]
+fn a_node_that_was_lost_before_a_request_has_not_called_its_device() {
+    let mut cluster = Cluster::described(THREE, &text().replace("gamma]\n", "gamma]\nvotes = 3\n"), STRIP);
+    cluster.join(&[THREE]);
+    cluster.pass(LONG);
+    cluster.hanging.insert("fence".to_owned());
+    cluster.join(&[&["gamma"]]);
+    cluster.settle();
+    cluster.request("gamma", ControlRequest::Fence { node: node("gamma"), purpose: FencingPurpose::Test });
+    cluster.settle();
+    assert_eq!(cluster.nodes[&node("gamma")].cib().status.fencing.open.len(), 3, "{:?}", cluster.replies);
+    cluster.hanging.clear();
+    cluster.pass(LONG);
+    assert_eq!(cluster.fenced.len(), 2);
+    assert_eq!(cluster.nodes[&node("gamma")].cib().status.fencing.wrong, []);
+}
+
+#[test]
 fn a_member_that_is_needed_for_quorum_leaves_after_the_on() {
     let mut cluster = cluster();
     cluster.hanging.insert("fence".to_owned());

@@ -68,6 +68,18 @@ pub struct Location {
 }
 
 impl Location {
+    /// Returns a constraint that bans a resource from the nodes that match `rule`, and disables its probes there.
+    ///
+    /// # Panics
+    /// If `rule` is not the text of a [`Rule`].
+    #[must_use]
+    pub fn ban_without_probes(id: String, resource: &str, rule: &str) -> Location {
+        let rule = Rule::parse(rule).expect("callers pass a fixed rule");
+        let rules = vec![LocationRule { rule, score: RuleScore::Score(Score::NEVER), role: None }];
+        let (subject, preference) = (LocationSubject::Resource(resource.to_owned()), LocationPreference::Rules(rules));
+        Location { id, subject, role: None, discovery: Discovery::Never, preference, lifetime: None }
+    }
+
     /// Returns the rules that select nodes; none if the constraint names a node.
     #[must_use]
     pub fn rules(&self) -> &[LocationRule] {

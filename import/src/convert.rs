@@ -39,8 +39,7 @@ pub fn convert_cib(text: &str, name: &str) -> Result<WrittenFile, ReadError> {
     merge::merge_sets(&mut configuration);
     let mut entries = configuration.nodes.extract_if(.., |node| forms.remote.contains(&node.name)).collect();
     let members = configuration.nodes.iter().filter(|node| node.kind == NodeKind::Member).count();
-    let mut remote_nodes = remote::convert_connections(&mut configuration, &mut left_out);
-    remote::add_nodes(&mut configuration, &remote_nodes, &mut entries);
+    let mut remote_nodes = remote::convert_connections(&mut configuration, &mut entries, &mut left_out);
     let fencing = fencing::extract_fencing(&mut configuration, &mut left_out);
     // Guests have no fence devices.
     remote_nodes.extend(remote::convert_guests(&mut configuration, &mut left_out));

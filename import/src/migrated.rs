@@ -1,11 +1,14 @@
 //! Converts a situation with Pacemaker's bundles, guests and connections to the situation after a migration.
 
 use crate::bundle::{self, Bundle};
-use crate::remote::{self, is_connection};
+use crate::remote::{self, RemoteNodes, is_connection};
 use crate::situation::PacemakerForms;
-use config::RemoteNodeSettings;
+use config::{AgentRef, RemoteNodeSettings};
 use scheduler::facts::{self, Facts};
-use scheduler::situation::{AttributeSet, Node, NodeStatus, Presence, ResourceHistory, ResourceKind, Situation, Value};
+use scheduler::situation::{
+    AttributeSet, Configuration, Location, Node, NodeStatus, Presence, Resource, ResourceHistory, ResourceKind,
+    Situation, Value,
+};
 use std::sync::Arc;
 
 /// Converts the configuration and the status. Returns `false` if the situation has none of these forms.
@@ -19,16 +22,16 @@ pub(crate) fn convert_situation(
     // Only `convert_cib` lists the differences.
     let (configuration, left_out) = (situation.configuration_mut(), &mut Vec::new());
     let mut entries = configuration.nodes.extract_if(.., |node| remote.contains(&node.name)).collect();
-    let mut nodes = remote::convert_connections(configuration, left_out);
+    let mut nodes = remote::convert_connections(configuration, &mut entries, left_out);
     nodes.extend(remote::convert_guests(configuration, left_out));
     remote::add_nodes(configuration, &nodes, &mut entries);
     bundle::convert_bundles(configuration, &bundles, left_out);
     remote::convert_contents(configuration, left_out);
     for node in &mut configuration.nodes {
         let Some(settings) = nodes.get(&node.name) else { continue };
-        let values = vec![Value::new("#kind", if settings.guest_of.is_some() { "container" } else { "remote" })];
-        node.attributes.insert(0, AttributeSet { values, ..AttributeSet::default() });
+        remote::set_attribute(node, "#kind", if settings.guest_of.is_some() { "container" } else { "remote" });
     }
+    ban_from_remote_nodes(configuration, &nodes);
     // Connections and containers now count as removed resources, so the facts show where they run.
     if !nodes.is_empty() {
         let before = without_clones(situation);
@@ -55,6 +58,16 @@ pub(crate) fn convert_situation(
         node.resources.retain(|history| !is_connection(&history.agent));
     }
     !(nodes.is_empty() && bundles.is_empty())
+}
+
+/// Bans fence devices from all remote nodes, and the resources of guests from all guests. They are not probed there.
+fn ban_from_remote_nodes(configuration: &mut Configuration, nodes: &RemoteNodes) {
+    let parts = configuration.resources.iter().flat_map(Resource::with_contents);
+    let devices = parts.filter(|it| !nodes.is_empty() && it.agent().is_some_and(AgentRef::is_fencing));
+    let hosts = nodes.values().filter_map(|it| it.guest_of.as_deref());
+    let bans = devices.map(|it| (it.id.as_str(), "#kind ne cluster")).chain(hosts.map(|id| (id, "#kind eq container")));
+    let bans = bans.map(|(id, rule)| Location::ban_without_probes(format!("{id}-not-on-remote-nodes"), id, rule));
+    configuration.constraints.locations.extend(bans);
 }
 
 /// Returns a copy in which clones count as removed. They may have very many instances, which do not matter here.

@@ -1,8 +1,10 @@
 //! Converts Pacemaker's remote nodes and guest nodes. Both become nodes with `role = "remote"`, without a connection
 //! resource.
 
-use config::{AgentRef, MetaAttributes, Options, RemoteNodeSettings, Score};
-use scheduler::situation::{Colocation, Configuration, Node, OrderConstraint, Resource, ResourceKind};
+use config::{AgentRef, MetaAttributes, Options, RemoteNodeSettings, Role, Score};
+use scheduler::situation::{
+    AttributeSet, Colocation, Configuration, Node, OrderConstraint, Resource, ResourceKind, Value,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Converted nodes by name.
@@ -13,12 +15,24 @@ pub(crate) fn is_connection(agent: &AgentRef) -> bool {
     matches!(agent, AgentRef::Ocf { provider, kind } if provider == "pacemaker" && kind == "remote")
 }
 
-/// Removes the connection resources, and returns their nodes.
-pub(crate) fn convert_connections(configuration: &mut Configuration, left_out: &mut Vec<String>) -> RemoteNodes {
-    let (mut nodes, mut gone) = (RemoteNodes::new(), BTreeSet::new());
-    let mut take = |it: &Resource| {
+/// Replaces the connection resources by nodes, and returns these. See [`add_nodes`] for the `entries`.
+pub(crate) fn convert_connections(
+    configuration: &mut Configuration,
+    entries: &mut Vec<Node>,
+    left_out: &mut Vec<String>,
+) -> RemoteNodes {
+    let (mut nodes, mut gone, mut modes) = (RemoteNodes::new(), BTreeSet::new(), Vec::new());
+    let mut take = |it: &Resource, inherited: &[AttributeSet<MetaAttributes>]| {
         let is_connection = it.agent().is_some_and(is_connection);
         if is_connection {
+            let meta = || it.meta.iter().chain(inherited).map(|set| &set.values);
+            if meta().find_map(|meta| meta.target_role) == Some(Role::Stopped) {
+                left_out.push(format!("the target role of the connection {}: its node is in standby instead", it.id));
+                modes.push((it.id.clone(), "standby"));
+            }
+            if meta().find_map(|meta| meta.maintenance) == Some(true) {
+                modes.push((it.id.clone(), "maintenance"));
+            }
             let address = it.params.iter().find_map(|set| set.values.text("server")).unwrap_or_else(|| it.id.clone());
             nodes.insert(it.id.clone(), RemoteNodeSettings { address, guest_of: None });
             left_out.push(format!(
@@ -32,10 +46,10 @@ pub(crate) fn convert_connections(configuration: &mut Configuration, left_out: &
     configuration.resources.retain_mut(|top| {
         let is_taken = match &mut top.kind {
             ResourceKind::Group(members) => {
-                members.retain(|member| !take(member));
+                members.retain(|member| !take(member, &top.meta));
                 members.is_empty()
             }
-            _ => take(top),
+            _ => take(top, &[]),
         };
         gone.extend(is_taken.then(|| top.id.clone()));
         !is_taken
@@ -44,7 +58,21 @@ pub(crate) fn convert_connections(configuration: &mut Configuration, left_out: &
     if !gone.is_empty() {
         crate::references::remove_references(configuration, &gone);
     }
+    add_nodes(configuration, &nodes, entries);
+    for (name, mode) in modes {
+        let named = configuration.nodes.iter_mut().filter(|node| node.name == name);
+        named.for_each(|node| set_attribute(node, mode, "true"));
+    }
     nodes
+}
+
+/// Replaces or adds an attribute of a node.
+pub(crate) fn set_attribute(node: &mut Node, name: &str, value: &str) {
+    node.attributes.iter_mut().for_each(|set| set.values.retain(|value| value.name != name));
+    match node.attributes.iter_mut().find(|set| set.rule.is_none()) {
+        Some(set) => set.values.push(Value::new(name, value)),
+        None => node.attributes.push(AttributeSet { values: vec![Value::new(name, value)], ..AttributeSet::default() }),
+    }
 }
 
 /// Removes the meta attributes that define guest nodes, and returns these nodes. Those of clones stay.

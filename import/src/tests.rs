@@ -324,6 +324,30 @@ fn the_connection_determines_the_state_of_a_remote_node() {
 }
 
 #[test]
+fn the_node_of_a_stopped_connection_is_in_standby() {
+    let configuration = r#"<nodes><node id="a" uname="a"/></nodes><resources>
+        <primitive id="far" class="ocf" provider="pacemaker" type="remote"><meta_attributes id="m">
+        <nvpair id="n" name="target-role" value="Stopped"/></meta_attributes></primitive></resources>"#;
+    let text = super::convert_cib(&cib(configuration, ""), "test").expect("well-formed").text;
+    assert!(text.contains("role = \"remote\"\nstandby = true\n"), "{text}");
+}
+
+#[test]
+fn a_guest_is_probed_neither_for_its_host_resource_nor_for_fence_devices() {
+    let configuration = r#"<nodes><node id="a" uname="a"/></nodes><resources>
+        <primitive id="vm" class="ocf" provider="pacemaker" type="Dummy"><meta_attributes id="m">
+        <nvpair id="n" name="remote-node" value="far"/></meta_attributes></primitive>
+        <primitive id="pdu" class="stonith" type="fence_pdu"/>
+        <primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/></resources>"#;
+    let status = started_on("a", &[("vm", "Dummy"), ("far", "remote")], 0);
+    let situation = read(&cib(configuration, &status)).expect("well-formed");
+    let actions = scheduler::plan_facts(&scheduler::facts::read(&situation)).actions;
+    let on_guest = actions.iter().filter(|it| it.node.as_deref() == Some("far"));
+    let others: Vec<_> = on_guest.filter_map(|it| it.resource.as_deref()).collect();
+    assert!(others.contains(&"web") && others.iter().all(|id| *id == "web"), "{others:?}");
+}
+
+#[test]
 fn a_meta_attribute_makes_a_bundle_promotable() {
     let resources = r#"<resources><bundle id="b"><podman image="i" replicas="2"/>
         <meta_attributes id="m"><nvpair id="n" name="promotable" value="true"/></meta_attributes>

@@ -108,6 +108,13 @@ pub fn schedule(situation: &Situation<'_>) -> Result<Schedule, UnsafePlan> {
     complete_schedule(situation, &facts, scheduler::plan_facts(&facts))
 }
 
+/// Returns where resources would run if all were managed, and no node were in standby or maintenance mode.
+pub(crate) fn placement_after_maintenance(situation: &Situation<'_>) -> BTreeMap<ResourceId, Vec<TargetPlace>> {
+    let mut input = situation.for_scheduler();
+    configuration::end_maintenance(Arc::make_mut(&mut input.configuration));
+    placement(&scheduler::plan_facts(&scheduler::facts::read(&input)))
+}
+
 /// Audits the scheduler's answer, and converts it for the DC.
 fn complete_schedule(
     situation: &Situation<'_>,

@@ -388,7 +388,6 @@ impl Cib {
             ));
         };
         self.check_new_config(&config)?;
-        self.cluster().check_migrations(&config, || self.renamed_by(&config))?;
         let roll = self.votes().roll_for(&config)?;
         self.durable.author = Some(author.clone());
         self.durable.revision = self.durable.revision.next();
@@ -428,7 +427,7 @@ impl Cib {
     /// Checks that a running cluster can switch to this file. Refuses unsupported options, another cluster name, and
     /// changes of nodes or votes that could cost quorum or hide running services. A running resource may be removed: it
     /// is stopped with the agent that started it.
-    pub fn check_new_config(&self, config: &Config) -> Result<(), RefusedChange> {
+    pub fn check_new_config(&self, config: &Arc<Config>) -> Result<(), RefusedChange> {
         let refuse = |what: String, hint: &str| Err(RefusedChange::new(Refusal::Invalid, what, Some(hint)));
         let stopped = "stop the daemon on every node, replace the file there, and start them again";
         let now = &self.config;
@@ -444,6 +443,7 @@ impl Cib {
         self.cluster().may_remove_nodes(config)?;
         self.cluster().may_change_roles(config)?;
         self.may_change_guests(config)?;
+        self.cluster().check_migrations(config, || self.renamed_by(config))?;
         self.votes().roll_for(config).map(drop)
     }
 

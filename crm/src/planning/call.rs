@@ -74,7 +74,7 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         let resource = &self.facts[at];
         let mut params = digest::parameters(self.facts, at, place, name.as_str(), action.interval_ms);
         let history = self.situation.cib.history(node, &recorded);
-        let started = history.and_then(|history| history.started.clone());
+        let started = history.and_then(|history| history.started.clone().or_else(|| history.unfinished.clone()));
         let mut agent = resource.agent.as_deref();
         let mut fingerprint = digest::compute(&params);
         if let Some(running) = history.and_then(|history| self.running_definition(history, action, name)) {

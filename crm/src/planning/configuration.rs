@@ -195,6 +195,20 @@ fn apply_node_overrides(configuration: &mut Configuration, cib: &Cib) {
     }
 }
 
+/// Makes all resources managed, and ends all standby and maintenance modes.
+pub(super) fn end_maintenance(configuration: &mut Configuration) {
+    fn manage(resource: &mut Resource) {
+        let managed = MetaAttributes { managed: Some(true), maintenance: Some(false), ..MetaAttributes::default() };
+        resource.meta.insert(0, overriding_set("managed", managed));
+        resource.parts_mut().into_iter().for_each(manage);
+    }
+    configuration.resources.iter_mut().for_each(manage);
+    let attributes = configuration.nodes.iter_mut().flat_map(|node| &mut node.attributes);
+    attributes.for_each(|set| set.values.retain(|value| value.name != "standby" && value.name != "maintenance"));
+    let properties = PropertyOptions { maintenance_mode: Some(false), ..PropertyOptions::default() };
+    configuration.properties.insert(0, overriding_set("managed", properties));
+}
+
 /// Returns `true` if a part of the resource manages this DRBD resource.
 fn uses_drbd_resource(resource: &Resource, name: &str) -> bool {
     let parts = resource.with_contents().into_iter();

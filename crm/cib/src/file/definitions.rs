@@ -159,12 +159,12 @@ impl Definitions {
         let candidates = keys.filter_map(|key| self.discoveries.get(&key)).flatten();
         let locations = candidates.map(|&at| &self.written.constraints.locations[at]);
         let locations: Vec<&Location> = locations.filter(|it| certainly_applies(&it.subject, &around)).collect();
-        let closed = |location: &Location| location.discovery == Discovery::Never && names(location) == Some(true);
-        if locations.iter().any(|location| closed(location)) {
-            return false;
-        }
-        let mut opened = locations.iter().filter(|it| it.discovery == Discovery::Exclusive).peekable();
-        opened.peek().is_none() || opened.any(|location| names(location) != Some(false))
+        let exclusive = || locations.iter().filter(|it| it.discovery == Discovery::Exclusive);
+        let opened = || exclusive().filter(|it| names(it) != Some(false));
+        let mut closed = locations.iter().filter(|it| it.discovery == Discovery::Never && names(it) == Some(true));
+        // For one subject, `exclusive` wins over `never`.
+        closed.all(|closed| opened().any(|it| it.subject == closed.subject))
+            && (exclusive().next().is_none() || opened().next().is_some())
     }
 
     /// Returns the primitives that a name stands for: the resource itself, or the contents of a group or clone.

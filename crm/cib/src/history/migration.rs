@@ -79,6 +79,11 @@ impl Nodes {
         self.migrations_of(resource).any(|sent| sent.target == *target && sent.call.is_some())
     }
 
+    /// Returns `true` while a `migrate_to` of a resource to `target` has no result.
+    pub(crate) fn is_being_sent_to(&self, resource: &ResourceId, target: &NodeId) -> bool {
+        self.migrations_of(resource).any(|sent| sent.target == *target && sent.call.is_none())
+    }
+
     /// Returns `true` while a `migrate_to` from `source` to `target` has no result.
     fn is_sending(&self, source: &NodeId, target: &NodeId) -> bool {
         let resources = self.0.get(source).into_iter().flat_map(|status| &status.resources);

@@ -258,6 +258,7 @@ impl Cib {
         };
         let expiry = self.definitions.failure_timeout(&report.resource);
         let was_sent = self.status.nodes.was_sent_to(&report.resource, node);
+        let is_being_sent = self.status.nodes.is_being_sent_to(&report.resource, node);
         self.status.calls += 1;
         let call = self.status.calls;
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
@@ -273,7 +274,7 @@ impl Cib {
             }
             return Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() });
         }
-        history.unfinished.take_if(|_| self.status.migrations.iter().all(|(_, target)| target != node));
+        history.unfinished.take_if(|_| !is_being_sent);
         if report.name == OperationName::Monitor {
             status.arrivals.remove(&report.resource);
         }

@@ -37,6 +37,26 @@ pub(crate) fn plan(plan: &mut Plan<'_, '_>) {
             probe_resource(plan, top, node);
         }
     }
+    let facts = plan.facts;
+    for resource in facts.all_resources() {
+        for &node in &facts[resource].unconfirmed_on {
+            if is_probe_due(plan, resource, node) {
+                add_probe(plan, resource, node);
+            }
+        }
+    }
+}
+
+/// Returns `true` if a primitive that may run on a node is not probed there yet. Neither constraints nor `clone-max`
+/// prevent this probe. A removed resource that counts as running needs none, because it is stopped.
+fn is_probe_due(plan: &Plan<'_, '_>, resource: ResourceIx, node: NodeIx) -> bool {
+    let (facts, here) = (plan.facts, &plan.facts[resource]);
+    // Any instance of an anonymous clone may have the probe.
+    let has_probe = |it: ResourceIx| {
+        facts[it].base == here.base && plan.graph.find(ActionKey::on_node(it, Task::Monitor, node)).is_some()
+    };
+    let is_known = here.known_on.contains(&node) || here.removed && here.on.contains(&node);
+    is_probed(plan, node) && !is_known && !has_probe(resource) && !facts.any_part(facts.top_level(resource), &has_probe)
 }
 
 /// Collects the limits that location constraints set for probes.
@@ -144,22 +164,20 @@ fn is_state_known(facts: &Facts<'_>, resource: ResourceIx, node: NodeIx) -> bool
 
 /// Probes a primitive on a node if this is possible and its state there is not recorded.
 fn probe_primitive(plan: &mut Plan<'_, '_>, resource: ResourceIx, node: NodeIx) -> bool {
-    let facts = plan.facts;
-    let here = &facts[resource];
-    let on = &facts[node];
-    // Any instance of an anonymous clone may have the history.
-    let is_due = || {
-        facts.any_part(facts.top_level(resource), &|it| {
-            facts[it].base == here.base && facts[it].unconfirmed_on.contains(&node)
-        })
-    };
-    let may_look = plan.probe_limits.allows_probe(facts, resource, node) || is_due();
-    let is_repeated = forget::is_probed_again(plan, resource, node);
-    if here.removed || (here.known_on.contains(&node) && !is_repeated) || !may_look {
-        return false;
+    let here = &plan.facts[resource];
+    let is_unknown = !here.known_on.contains(&node) || forget::is_probed_again(plan, resource, node);
+    let is_probed = is_unknown && !here.removed && plan.probe_limits.allows_probe(plan.facts, resource, node);
+    if is_probed {
+        add_probe(plan, resource, node);
     }
+    is_probed
+}
+
+fn add_probe(plan: &mut Plan<'_, '_>, resource: ResourceIx, node: NodeIx) {
+    let facts = plan.facts;
+    let (here, on) = (&facts[resource], &facts[node]);
     let probe = plan.add_action(resource, Task::Monitor, node, true);
-    let runs = here.on.contains(&node) && !is_repeated;
+    let runs = here.on.contains(&node) && !forget::is_probed_again(plan, resource, node);
     plan.graph[probe].expected = match facts[resource].role {
         Role::Promoted if runs => ExpectedResult::Promoted,
         _ if runs => ExpectedResult::Ok,
@@ -173,7 +191,6 @@ fn probe_primitive(plan: &mut Plan<'_, '_>, resource: ResourceIx, node: NodeIx) 
     let terms = if holds_up { Terms::ORDERED | Terms::THEN_WANTS_POSSIBLE } else { Terms::ORDERED };
     plan.graph.relate(RelationPoint::Action(probe), RelationPoint::Task(top, Task::Start), terms);
     plan.graph.relate(RelationPoint::Action(probe), RelationPoint::Task(resource, Task::Reload), Terms::ORDERED);
-    true
 }
 
 /// Orders the stops of dependents after the probes of the resource that they depend on, if the dependents start again.

@@ -9,7 +9,7 @@ use crate::summary::{is_disabled, misplaced_resources};
 use api::control::{ControlResponse, Outage, PlannedAction, Preview, Refusal};
 use api::{OverrideEdit, RefusedChange, join_names};
 use cib::{Activity, Cib, ProposedFile};
-use config::{NodeId, NodeMode, OperationName, ResourceId};
+use config::{NodeId, OperationName, ResourceId};
 use scheduler::steps::list_steps;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -129,47 +129,26 @@ pub(crate) fn check_move(situation: &Situation<'_>, edit: &OverrideEdit) -> Resu
 }
 
 /// Returns the first temporary move that is complete: the resource runs on the target and would stay without the move,
-/// also after the standby and maintenance modes of other nodes have ended.
+/// also when all resources are managed, and all standby and maintenance modes have ended.
 pub(crate) fn completed_move(situation: &Situation<'_>) -> Option<OverrideEdit> {
     let overrides = &situation.cib.durable.overrides;
     let moves = overrides.passing_moves.iter().filter_map(|resource| Some((resource, overrides.moves.get(resource)?)));
     moves.into_iter().find_map(|(resource, at)| {
-        // An unmanaged resource stays anywhere, but only until it is managed again.
-        let unmanaged = unmanaged_at(situation.cib, situation.wall_ms);
-        let is_managed = |it: &ResourceId| !unmanaged.contains(it) && situation.cib.cluster().is_managed(at, it);
-        if !situation.cib.definitions.primitives(resource).iter().all(is_managed) {
-            return None;
-        }
         let edit = OverrideEdit::EndMove { resource: resource.clone(), at: at.clone() };
         let mut copy = situation.cib.clone();
         edit.apply_to(&mut copy.durable.overrides);
         let schedule = run_scheduler(&Situation { cib: &copy, ..*situation }).ok()?;
         let promotable = situation.cib.definitions.promotable_clone(resource).is_some();
-        let is_there = |schedule: &Schedule| {
+        let is_there = |placement: &BTreeMap<ResourceId, Vec<TargetPlace>>| {
             situation.cib.definitions.primitives(resource).iter().all(|primitive| {
-                let places = schedule.placement.get(primitive).map(Vec::as_slice).unwrap_or_default();
+                let places = placement.get(primitive).map(Vec::as_slice).unwrap_or_default();
                 places.iter().any(|place| place.node == *at && (place.promoted || !promotable))
             })
         };
-        let stays = schedule.graph.is_empty() && is_there(&schedule);
-        let returns = stays && enable_all_nodes(&mut copy) && {
-            let later = run_scheduler(&Situation { cib: &copy, ..*situation }).ok()?;
-            !is_there(&later)
-        };
-        (stays && !returns).then_some(edit)
+        let stays = schedule.graph.is_empty() && is_there(&schedule.placement);
+        (stays && is_there(&planning::placement_after_maintenance(&Situation { cib: &copy, ..*situation })))
+            .then_some(edit)
     })
-}
-
-/// Ends the standby and maintenance modes of all nodes. Returns `true` if any node had one.
-fn enable_all_nodes(cib: &mut Cib) -> bool {
-    let overrides = &mut cib.durable.overrides.nodes;
-    let modes = cib.config.nodes.iter().map(|(name, node)| match overrides.get(name) {
-        Some(mode) => (name, *mode != NodeMode::Online),
-        None => (name, node.standby || node.maintenance),
-    });
-    let disabled: Vec<NodeId> = modes.filter(|(_, disabled)| *disabled).map(|(name, _)| name.clone()).collect();
-    overrides.extend(disabled.iter().map(|name| (name.clone(), NodeMode::Online)));
-    !disabled.is_empty()
 }
 
 /// Refuses to move a clone to a node that already has an instance, because all instances are alike.

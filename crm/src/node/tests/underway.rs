@@ -378,6 +378,15 @@ fn a_machine_does_not_migrate_to_a_node_without_probes() {
     assert_eq!(cluster.place("vm").as_deref(), Some(there), "{}", cluster.last_events(30));
 }
 
+#[test]
+fn an_exclusive_constraint_enables_the_probes_for_a_migration() {
+    let exclusive = |name| NO_PROBE.replace("never", "exclusive").replace("beta", name);
+    let (mut cluster, here, there) = on_its_way_with(&(exclusive("alpha") + &exclusive("beta") + NO_PROBE));
+    cluster.hanging.clear();
+    cluster.rest(&here);
+    assert_eq!(cluster.place("vm").as_deref(), Some(there));
+}
+
 /// Restarts the daemon of a node, which ends its operations, and lets the cluster become idle.
 fn crash(cluster: &mut Cluster, name: &str) {
     cluster.kill_daemon(name);
@@ -400,6 +409,28 @@ fn an_interrupted_operation_is_probed_on_a_node_without_probes() {
         cluster.run();
         crash(&mut cluster, "beta");
         assert_eq!(cluster.place("vm").as_deref(), Some("gamma"));
+    }
+}
+
+#[test]
+fn a_surplus_instance_is_stopped_after_an_interrupted_operation() {
+    let many = "[resources.many]\nagent = \"ocf:test:Device\"\n";
+    let never = NO_PROBE.replace("vm", "all").replace("beta", "gamma");
+    for (options, left) in [("", 0), ("", 2), (&never, 2), ("globally-unique = true\n", 2)] {
+        let clone = |max| format!("{many}[clones.all]\nresource = \"many\"\nclone-max = {max}\n{options}");
+        for action in ["start", "stop"] {
+            let mut cluster = Cluster::new(THREE, &file(THREE, &clone(3)));
+            let name = if options.contains("unique") { "many:2" } else { "many" };
+            cluster.hanging.insert(format!("{action} {name} on gamma"));
+            cluster.join(&[THREE]);
+            cluster.run();
+            cluster.running.insert((node("gamma"), name.to_owned()));
+            cluster.change("alpha", ControlRequest::apply(file(THREE, &clone(left)), None));
+            cluster.run();
+            assert_eq!(cluster.invocations.len(), 1, "{action}, {options}");
+            crash(&mut cluster, "gamma");
+            assert_eq!(cluster.running.len(), left, "{action}, {options}: {}", cluster.last_events(30));
+        }
     }
 }
 
@@ -437,7 +468,9 @@ fn a_file_that_would_hide_a_migration_is_refused() {
     ] {
         let (mut cluster, ..) = on_its_way();
         let apply = ControlRequest::apply(file(THREE, &text), None);
-        assert!(matches!(cluster.ask("beta", apply.clone()), ControlResponse::Refused { .. }), "{text}");
+        for request in [ControlRequest::Plan { text: file(THREE, &text) }, apply.clone()] {
+            assert!(matches!(cluster.ask("beta", request), ControlResponse::Refused { .. }), "{text}");
+        }
         cluster.hanging.clear();
         cluster.rest("beta");
         assert!(matches!(cluster.ask("beta", apply), ControlResponse::Done { .. }), "{text}");
@@ -445,15 +478,19 @@ fn a_file_that_would_hide_a_migration_is_refused() {
 }
 
 #[test]
-fn a_move_outlasts_the_time_in_which_its_resource_is_unmanaged() {
-    let machine = format!("{MACHINE}prefer = {{ alpha = 1000 }}\n");
-    let mut cluster = Cluster::started(THREE, &machine);
-    edit(&mut cluster, "alpha", OverrideEdit::MoveOnce { resource: resource("vm"), to: node("beta") });
-    cluster.rest("alpha");
-    for more in ["managed = false\n", "", "maintenance = true\n", ""] {
-        cluster.change("alpha", ControlRequest::apply(file(THREE, &format!("{machine}{more}")), None));
+fn a_move_outlasts_the_time_in_which_resources_are_unmanaged() {
+    for dependent in [String::new(), service("app") + "with = \"vm\"\n"] {
+        let text = format!("{MACHINE}prefer = {{ alpha = 1000 }}\n{dependent}");
+        let mut cluster = Cluster::started(THREE, &text);
+        edit(&mut cluster, "alpha", OverrideEdit::MoveOnce { resource: resource("vm"), to: node("beta") });
         cluster.rest("alpha");
-        assert_eq!(cluster.place("vm").as_deref(), Some("beta"));
+        for more in ["managed = false\n", "maintenance = true\n", "[properties]\nmaintenance-mode = true\n"] {
+            for more in [more, ""] {
+                cluster.change("alpha", ControlRequest::apply(file(THREE, &format!("{text}{more}")), None));
+                cluster.rest("alpha");
+                assert_eq!(cluster.place("vm").as_deref(), Some("beta"), "{dependent}");
+            }
+        }
     }
 }
 

@@ -92,17 +92,18 @@ impl<'a> Owners<'a> {
         if likely.is_some_and(|likely| facts[likely].id == history.id) {
             return likely;
         }
+        let is_empty = history.operations.is_empty() && !history.unconfirmed;
         if let Some(instances) = self.anonymous.get(without_instance_number(&history.id)) {
             let found = free_instance(facts, instances, node);
             let clone = instances.first().and_then(|&first| anonymous_clone(facts, first));
             let found = found.filter(|&found| !is_left_behind(facts, clone, found, node));
             return match (found, clone) {
                 (Some(found), _) => Some(found),
-                (None, Some(clone)) if !history.operations.is_empty() => {
+                (None, Some(clone)) if !is_empty => {
                     removed::add_instance(facts, self, clone, without_instance_number(&history.id))
                         .or_else(|| Some(self.create_removed(facts, history)))
                 }
-                _ if history.operations.is_empty() => None,
+                _ if is_empty => None,
                 _ => Some(self.create_removed(facts, history)),
             };
         }
@@ -112,7 +113,7 @@ impl<'a> Owners<'a> {
                 self.at_position[position] = Some(found);
                 Some(found)
             }
-            None if history.operations.is_empty() => None,
+            None if is_empty => None,
             None => Some(self.create_removed(facts, history)),
         }
     }

@@ -200,10 +200,7 @@ pub(crate) fn base_resource(resource: &ResourceId) -> ResourceId {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn node(name: &str) -> NodeId {
-        NodeId::new(name).unwrap()
-    }
+    use crate::tests::node;
 
     fn resource(name: &str) -> ResourceId {
         ResourceId::new(name).unwrap()

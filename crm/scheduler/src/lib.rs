@@ -15,6 +15,8 @@ mod cause;
 pub mod check;
 pub mod constraint;
 pub mod cut;
+#[cfg(test)]
+mod examples;
 pub mod execute;
 pub mod explain;
 pub mod facts;

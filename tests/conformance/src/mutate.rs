@@ -11,6 +11,7 @@ mod operation;
 pub(crate) use history::history_entry;
 
 use crate::element::{Element, Path};
+use crate::random::random_item;
 use fastrand::Rng;
 use scheduler::word::without_instance_number;
 
@@ -128,11 +129,6 @@ fn choose_change(rng: &mut Rng) -> ClusterChange {
 fn random_path(rng: &mut Rng, cib: &Element, wanted: impl Fn(&Element) -> bool) -> Option<Path> {
     let found = cib.paths(wanted);
     (!found.is_empty()).then(|| found[rng.usize(0..found.len())].clone())
-}
-
-/// Returns a random item.
-fn random_item<T: Copy>(rng: &mut Rng, from: &[T]) -> T {
-    from[rng.usize(0..from.len())]
 }
 
 /// Sets a value in an attribute set of an element. Creates the set if there is none.

@@ -281,6 +281,6 @@ fn chance(rng: &mut Rng, percent: u32) -> bool {
 }
 
 /// Returns a random item.
-fn random_item<T: Copy>(rng: &mut Rng, from: &[T]) -> T {
+pub(crate) fn random_item<T: Copy>(rng: &mut Rng, from: &[T]) -> T {
     from[rng.usize(0..from.len())]
 }

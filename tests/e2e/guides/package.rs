@@ -3,18 +3,12 @@
 use crate::harness::hosts::{Hosts, NODES};
 use crate::harness::programs::{self, output};
 use crate::harness::systemd_host::{self, SystemdHost};
-use crate::services::systemd::Host;
+use crate::services::systemd::{Host, ONE_NODE};
 use std::fs;
 use std::process::Command;
 
-/// Cluster with a service that records when it stops.
-const CLUSTER: &str = r#"
-[cluster]
-name = "one"
-[nodes.alpha]
-addresses = ["127.0.0.1"]
-[properties]
-fencing-enabled = false
+/// Service that records when it stops.
+const SERVICE: &str = r#"
 [resources.service]
 start = "touch /run/service"
 stop  = "test ! -e /run/service || { sleep 1; echo service >>/order; rm /run/service; }"
@@ -33,7 +27,7 @@ const UNITS: &str = "etc/systemd/system";
 /// Installs the package, and what remains of Pacemaker: a masked unit that requires sbd, which is masked too.
 fn furnish(machine: &SystemdHost) -> Result<(), String> {
     machine.add_package()?;
-    machine.write("cluster.toml", CLUSTER)?;
+    machine.write("cluster.toml", &format!("{ONE_NODE}{SERVICE}"))?;
     machine.write(&format!("{UNITS}/container.service"), CONTAINER)?;
     machine.write(&format!("{UNITS}/pacemaker.service.d/override.conf"), DROP_IN)?;
     fs::create_dir_all(machine.file(UNITS).join("pacemaker.service.requires")).map_err(|error| error.to_string())?;

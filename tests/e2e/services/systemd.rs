@@ -12,14 +12,12 @@ pub const FILES: &[&str] = &[systemd_host::NSPAWN, "/usr/bin/python3"];
 /// Timeout for each wait.
 const WAIT_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Cluster with a service that takes longer to stop than the unit's `TimeoutStopSec` while `/run/long` exists.
-const CLUSTER: &str = r#"
-[cluster]
-name = "one"
-[nodes.alpha]
-addresses = ["127.0.0.1"]
-[properties]
-fencing-enabled = false
+/// Beginning of a cluster file with one node.
+pub const ONE_NODE: &str =
+    "[cluster]\nname = \"one\"\n[nodes.alpha]\naddresses = [\"127.0.0.1\"]\n[properties]\nfencing-enabled = false\n";
+
+/// Service that takes longer to stop than the unit's `TimeoutStopSec` while `/run/long` exists.
+const SLOW: &str = r#"
 [resources.slow]
 start = "touch /run/slow"
 stop  = "test -e /run/long && sleep 5; rm -f /run/slow"
@@ -50,13 +48,13 @@ pub struct Host {
 }
 
 impl Host {
-    /// Boots a host with this cluster file, the unit of the daemon and these other units (name and text).
-    fn boot(cluster: &str, others: &[(&str, &str)]) -> Result<Host, String> {
+    /// Boots a host with these resources, the unit of the daemon and these other units (name and text).
+    fn boot(resources: &str, others: &[(&str, &str)]) -> Result<Host, String> {
         Host::furnished(|machine| {
             for (unit, text) in others {
                 machine.write(&format!("etc/systemd/system/{unit}"), text)?;
             }
-            install(machine, cluster)
+            install(machine, &format!("{ONE_NODE}{resources}"))
         })
     }
 
@@ -128,7 +126,7 @@ fn install(machine: &SystemdHost, cluster: &str) -> Result<(), String> {
 /// The daemon replies as soon as systemd has started it, also after the sixth restart. A node that takes long to leave
 /// is not killed, and a daemon that hangs is restarted.
 pub fn unit() -> Result<(), String> {
-    let host = Host::boot(CLUSTER, &[])?;
+    let host = Host::boot(SLOW, &[])?;
     let verified = host.run(&["systemd-analyze", "verify", "/etc/systemd/system/pacelined.service"])?;
     if !verified.is_empty() {
         return Err(format!("systemd reports errors in the unit: {verified}"));
@@ -188,12 +186,6 @@ const UNITS: &[(&str, &str)] = &[
 ];
 
 const MANAGED: &str = r#"
-[cluster]
-name = "one"
-[nodes.alpha]
-addresses = ["127.0.0.1"]
-[properties]
-fencing-enabled = false
 [resources.site]
 agent = "systemd:web"
 [resources.deaf]

@@ -1,12 +1,13 @@
 //! Tests of single rules: the actions planned for a small cluster.
 
+use crate::examples::{agent, configuration, set};
 use crate::graph::Carrier;
 use crate::schedule::Schedule;
 use crate::situation::{
-    AttributeSet, Configuration, Node, Operation, OperationHistory, OperationStatus, Presence, Resource,
-    ResourceHistory, ResourceKind, Situation, operation_named,
+    Operation, OperationHistory, OperationStatus, Presence, Resource, ResourceHistory, ResourceKind, Situation,
+    operation_named,
 };
-use config::{AgentRef, OperationName, OperationOptions, Options};
+use config::{OperationName, OperationOptions};
 use std::sync::Arc;
 
 /// Cluster of three online nodes without recorded operations.
@@ -15,23 +16,12 @@ struct World {
     call: i64,
 }
 
-fn set<T: Options>(pairs: &[(&str, &str)]) -> AttributeSet<T> {
-    AttributeSet { id: "set".into(), values: T::of(pairs.iter().copied()), ..AttributeSet::default() }
-}
-
-fn agent(class: &str, name: &str) -> AgentRef {
-    AgentRef::new(class, Some("pacemaker"), name)
-}
-
 impl World {
     fn new(properties: &[(&str, &str)]) -> World {
-        let node = |name: &&str| Node { id: (*name).into(), name: (*name).into(), ..Node::default() };
-        let configuration = Configuration {
-            nodes: ["n1", "n2", "n3"].iter().map(node).collect(),
-            properties: vec![set(properties)],
-            ..Configuration::default()
-        };
-        World { situation: Situation::just_started(configuration, 1_000_000_000_000), call: 0 }
+        World {
+            situation: Situation::just_started(configuration(&["n1", "n2", "n3"], properties), 1_000_000_000_000),
+            call: 0,
+        }
     }
 
     fn primitive(mut self, id: &str, meta: &[(&str, &str)], monitors: &[(&str, Option<&str>)]) -> World {
@@ -45,7 +35,7 @@ impl World {
         self.situation.configuration_mut().resources.push(Resource {
             id: id.into(),
             kind: ResourceKind::Primitive(Some(agent("ocf", "Dummy"))),
-            meta: vec![set(meta)],
+            meta: set(meta),
             operations: monitors.iter().map(monitor).collect(),
             ..Resource::default()
         });
@@ -115,7 +105,7 @@ impl World {
 
     fn attribute(mut self, node: &str, name: &str, value: &str) -> World {
         let status = self.situation.status.iter_mut().find(|status| status.name == node).expect("node has a status");
-        status.attributes.push(set(&[(name, value)]));
+        status.attributes.extend(set(&[(name, value)]));
         self
     }
 

@@ -1,23 +1,19 @@
 //! Tests of single rules on small clusters.
 
 use crate::assign::{Assignment, assign};
+use crate::examples::{configuration, set};
 use crate::explain::explain;
 use crate::facts;
 use crate::facts::failure::INFINITE;
 use crate::role::Role;
 use crate::situation::{
-    AttributeSet, Colocation, Configuration, Discovery, FailureRecord, Location, LocationPreference, LocationScore,
-    LocationSubject, Node, OperationHistory, Resource, ResourceHistory, ResourceKind, ResourceSet, Situation,
-    TicketConstraint,
+    Colocation, Configuration, Discovery, FailureRecord, Location, LocationPreference, LocationScore, LocationSubject,
+    OperationHistory, Resource, ResourceHistory, ResourceKind, ResourceSet, Situation, TicketConstraint,
 };
-use config::{AgentRef, OperationName, Options, Score};
+use config::{AgentRef, OperationName, Score};
 
 /// Cluster of online nodes: configuration, running resources, node attributes.
 struct World(Configuration, Vec<(String, String, i32)>, Vec<(String, String, String)>);
-
-fn set<T: Options>(pairs: &[(&str, &str)]) -> Vec<AttributeSet<T>> {
-    vec![AttributeSet { id: "set".into(), values: T::of(pairs.iter().copied()), ..AttributeSet::default() }]
-}
 
 fn primitive(id: &str, meta: &[(&str, &str)]) -> Resource {
     let agent = AgentRef::new("ocf", Some("pacemaker"), "Stateful");
@@ -35,10 +31,7 @@ fn clone(id: &str, child: Resource, meta: &[(&str, &str)]) -> Resource {
 
 impl World {
     fn new(nodes: &[&str]) -> World {
-        let node = |name: &&str| Node { id: (*name).into(), name: (*name).into(), ..Node::default() };
-        let nodes = nodes.iter().map(node).collect();
-        let properties = set(&[("fencing-enabled", "false")]);
-        World(Configuration { nodes, properties, ..Configuration::default() }, Vec::new(), Vec::new())
+        World(configuration(nodes, &[("fencing-enabled", "false")]), Vec::new(), Vec::new())
     }
 
     fn property(mut self, name: &str, value: &str) -> World {

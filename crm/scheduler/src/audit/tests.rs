@@ -1,6 +1,7 @@
 //! Valid schedules with one planted fault each. The audit must report this fault and no other.
 
 use super::{AuditRule, audit};
+use crate::examples::{file, started};
 use crate::injection::Injection;
 use crate::loss::simulate_until_idle;
 use crate::schedule::{Schedule, ScheduledAction};
@@ -8,21 +9,6 @@ use crate::situation::{AttributeSet, OperationStatus, Situation};
 use config::{OperationName, Options};
 use std::collections::BTreeSet;
 use std::sync::Arc;
-
-const NODES: &str = r#"
-[cluster]
-name = "test"
-[nodes.a]
-addresses = ["10.0.0.1"]
-[nodes.b]
-addresses = ["10.0.0.2"]
-[nodes.c]
-addresses = ["10.0.0.3"]
-attributes = { rack = "x" }
-[fencing.pdu]
-agent = "fence_test"
-nodes = ["a", "b", "c"]
-"#;
 
 const WEB: &str = "[resources.web]\nagent = \"ocf:test:Dummy\"\nmonitor = \"10s\"\nprefer = { a = 50 }\n";
 const IDLE: &str = "[resources.web]\nagent = \"ocf:test:Dummy\"\ntarget-role = \"stopped\"\n";
@@ -249,9 +235,8 @@ const fn fault(
 
 impl World {
     fn new(cluster: (&str, &str), happens: &str) -> World {
-        let parsed = config::parse(&format!("{NODES}{}{}", cluster.0, cluster.1));
-        let config = parsed.config.unwrap_or_else(|| panic!("{cluster:?}: {:?}", parsed.problems));
-        let mut situation = Situation::just_started(config.written, 1_800_000_000_000);
+        let text = file(&["a", "b", "c"], &format!("{}{}", cluster.0, cluster.1));
+        let mut situation = started(&text.replace("[nodes.c]", "[nodes.c]\nattributes = { rack = \"x\" }"));
         for (at, line) in happens.lines().enumerate() {
             if line == "fresh" {
                 break;

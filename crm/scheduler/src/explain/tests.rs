@@ -2,22 +2,19 @@
 
 use super::{assign_and_plan, find_resources};
 use crate::check::with_promotion_offered;
+use crate::examples;
 use crate::injection::Injection;
 use crate::loss::simulate_until_idle;
 use crate::situation::Situation;
 use crate::{constraint, facts, plan_facts, schedule};
 
+/// Returns a cluster of the nodes `a` and `b` that has just started.
+fn started(resources: &str) -> Situation {
+    examples::started(&examples::file(&["a", "b"], resources))
+}
+
 /// A failure of `bad`, which starts after `web`, fences its node.
 const FENCED: &str = r#"
-[cluster]
-name = "test"
-[nodes.a]
-addresses = ["10.0.0.1"]
-[nodes.b]
-addresses = ["10.0.0.2"]
-[fencing.power]
-agent = "fence_test"
-nodes = ["a", "b"]
 [resources.web]
 agent = "ocf:pacemaker:Dummy"
 prefer = { a = 100 }
@@ -30,10 +27,7 @@ operations = [{ name = "monitor", interval = "10s", on-fail = "fence" }]
 
 #[test]
 fn an_explanation_is_made_from_the_plan_that_is_carried_out() {
-    let parsed = config::parse(FENCED);
-    let config = parsed.config.unwrap_or_else(|| panic!("{:?}", parsed.problems));
-    let started = Situation::just_started(config.written, 1_800_000_000_000);
-    let mut situation = simulate_until_idle(&started).expect("the cluster becomes idle");
+    let mut situation = simulate_until_idle(&started(FENCED)).expect("the cluster becomes idle");
     let failure = Injection::parse("op-fail", "bad:monitor=10s:1@a").expect("a failure");
     failure.apply(&mut situation).expect("it can fail");
     let facts = facts::read(&situation);
@@ -47,15 +41,6 @@ fn an_explanation_is_made_from_the_plan_that_is_carried_out() {
 
 /// Two clones with one instance each, which prefer different nodes. The second one interleaves.
 const PARTNERS: &str = r#"
-[cluster]
-name = "test"
-[nodes.a]
-addresses = ["10.0.0.1"]
-[nodes.b]
-addresses = ["10.0.0.2"]
-[fencing.power]
-agent = "fence_test"
-nodes = ["a", "b"]
 [resources.disk]
 agent = "ocf:pacemaker:Dummy"
 [clones.disks]
@@ -74,23 +59,12 @@ after = "disks"
 
 #[test]
 fn an_interleaved_instance_follows_the_one_that_it_waits_for() {
-    let config = config::parse(PARTNERS).config.expect("a valid file");
-    let started = Situation::just_started(config.written, 1_800_000_000_000);
-    let explained = format!("{:?}", super::explain(&started, "dbs", None).expect("there is a clone"));
+    let explained = format!("{:?}", super::explain(&started(PARTNERS), "dbs", None).expect("there is a clone"));
     assert!(explained.contains("disks"), "{explained}");
 }
 
 /// A group of two members. The test makes `db` unmanaged and puts node `a` in standby.
 const STACK: &str = r#"
-[cluster]
-name = "test"
-[nodes.a]
-addresses = ["10.0.0.1"]
-[nodes.b]
-addresses = ["10.0.0.2"]
-[fencing.power]
-agent = "fence_test"
-nodes = ["a", "b"]
 [resources.disk]
 agent = "ocf:pacemaker:Dummy"
 prefer = { a = 100 }
@@ -102,13 +76,11 @@ members = ["disk", "db"]
 
 #[test]
 fn what_stays_because_something_unmanaged_runs_on_top_of_it_says_so() {
-    let parse = |text: &str| config::parse(text).config.expect("it is valid").written;
-    let started = Situation::just_started(parse(STACK), 1_800_000_000_000);
-    let mut situation = simulate_until_idle(&started).expect("the cluster becomes idle");
-    let changed = STACK
-        .replace("addresses = [\"10.0.0.1\"]", "addresses = [\"10.0.0.1\"]\nstandby = true")
+    let mut situation = simulate_until_idle(&started(STACK)).expect("the cluster becomes idle");
+    let changed = examples::file(&["a", "b"], STACK)
+        .replace("[nodes.a]", "[nodes.a]\nstandby = true")
         .replace("[groups.stack]", "managed = false\n[groups.stack]");
-    situation.configuration = std::sync::Arc::new(parse(&changed));
+    situation.configuration = examples::started(&changed).configuration;
     let explained = super::explain(&situation, "disk", None).expect("there is a disk");
     let disk = &explained.parts[0];
     assert_eq!(disk.decision, "stays on a");
@@ -119,15 +91,6 @@ fn what_stays_because_something_unmanaged_runs_on_top_of_it_says_so() {
 
 /// A promotable database clone, and an address that runs with the promoted instance.
 const DATABASE: &str = r#"
-[cluster]
-name = "test"
-[nodes.a]
-addresses = ["10.0.0.1"]
-[nodes.b]
-addresses = ["10.0.0.2"]
-[fencing.power]
-agent = "fence_test"
-nodes = ["a", "b"]
 [resources.db]
 agent = "ocf:heartbeat:pgsql"
 [clones.dbs]
@@ -148,9 +111,7 @@ then-action = "start"
 
 /// Returns the explanation of a resource after the injections `happens` in an idle cluster.
 fn explained(file: &str, offered: bool, happens: &[(&str, &str)], resource: &str) -> String {
-    let parsed = config::parse(file);
-    let config = parsed.config.unwrap_or_else(|| panic!("{:?}", parsed.problems));
-    let started = Situation::just_started(config.written, 1_800_000_000_000);
+    let started = started(file);
     let started = if offered { with_promotion_offered(&started).0 } else { started };
     let mut situation = simulate_until_idle(&started).expect("the cluster becomes idle");
     for (what, value) in happens {

@@ -87,16 +87,12 @@ fn resources(situation: &Situation) -> impl Iterator<Item = &Resource> + Clone {
 #[cfg(test)]
 mod tests {
     use super::Injection;
-    use crate::situation::Situation;
+    use crate::examples::{file, started};
 
     fn check_value(option: &str, value: &str) -> Result<(), String> {
-        let file = "[cluster]\nname = \"t\"\n[nodes.alpha]\naddresses = [\"10.0.0.1\"]\n\
-                    [fencing.pdu]\nagent = \"fence_apc\"\nnodes = [\"alpha\"]\n\
-                    [resources.web]\nagent = \"ocf:heartbeat:nginx\"\n[clones.webs]\nresource = \"web\"\n\
+        let rest = "[resources.web]\nagent = \"ocf:heartbeat:nginx\"\n[clones.webs]\nresource = \"web\"\n\
                     [[ticket]]\nticket = \"site\"\nresource = \"webs\"\n";
-        let parsed = config::parse(file);
-        let written = parsed.config.unwrap_or_else(|| panic!("{:?}", parsed.problems)).written;
-        Injection::parse(option, value)?.check_names(&Situation::just_started(written, 1_800_000_000_000))
+        Injection::parse(option, value)?.check_names(&started(&file(&["alpha"], rest)))
     }
 
     #[test]

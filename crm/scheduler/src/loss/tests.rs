@@ -1,28 +1,13 @@
 //! Simulated node failures in small clusters, starting from a cluster file.
 
 use super::{EffectKind, simulate_losses, simulate_until_idle};
-use crate::situation::Situation;
+use crate::examples::{file, started};
 
-const NODES: &str = r#"
-[cluster]
-name = "test"
-[nodes.a]
-addresses = ["10.0.0.1"]
-[nodes.b]
-addresses = ["10.0.0.2"]
-[nodes.c]
-addresses = ["10.0.0.3"]
-[fencing.pdu]
-agent = "fence_apc_snmp"
-nodes = ["a", "b", "c"]
-"#;
+const NODES: &[&str] = &["a", "b", "c"];
 
 /// Returns the effects of losing each set of `size` nodes, one line each: `a: web moves to b`.
 fn described(resources: &str, size: usize) -> Vec<String> {
-    let parsed = config::parse(&format!("{NODES}{resources}"));
-    let config = parsed.config.unwrap_or_else(|| panic!("{:?}", parsed.problems));
-    let started = Situation::just_started(config.written, 1_800_000_000_000);
-    let rest = simulate_until_idle(&started).expect("a small cluster comes to rest");
+    let rest = simulate_until_idle(&started(&file(NODES, resources))).expect("a small cluster comes to rest");
     let mut lines = Vec::new();
     for loss in simulate_losses(&rest, size, &|left| left.len() > 1) {
         let of = loss.nodes.join("+");
@@ -81,10 +66,8 @@ fn what_does_not_fit_stops() {
     let capacity = |text: &str, node: &str| {
         text.replace(&format!("[nodes.{node}]\n"), &format!("[nodes.{node}]\nutilization = {{ memory = 4 }}\n"))
     };
-    let file = ["a", "b", "c"].iter().fold(format!("{NODES}{resources}"), |text, node| capacity(&text, node));
-    let config = config::parse(&file).config.expect("a valid file");
-    let started = Situation::just_started(config.written, 1_800_000_000_000);
-    let rest = simulate_until_idle(&started).expect("at rest");
+    let text = NODES.iter().fold(file(NODES, &resources), |text, node| capacity(&text, node));
+    let rest = simulate_until_idle(&started(&text)).expect("at rest");
     for loss in simulate_losses(&rest, 1, &|left| left.len() > 1) {
         assert_eq!(loss.effects.len(), 1, "{loss:?}");
         assert!(loss.effects[0].kind.is_severe(), "{loss:?}");

@@ -259,6 +259,13 @@ impl Cluster {
         cluster
     }
 
+    /// Creates a cluster that has run for half a minute, so that it no longer waits for anything.
+    pub(super) fn idle(names: &[&str], rest: &str) -> Cluster {
+        let mut cluster = Cluster::started(names, rest);
+        cluster.pass(Duration::from_secs(30));
+        cluster
+    }
+
     /// Starts the daemon on a running host without one.
     pub(super) fn boot(&mut self, name: &str) {
         self.powered_off.remove(&node(name));

@@ -117,8 +117,7 @@ fn a_node_that_cannot_leave_says_what_it_waits_for() {
 #[test]
 fn what_needs_a_service_that_was_left_running_does_not_stop() {
     let web = service("web") + "prefer = { beta = 50 }\nafter = [\"db\"]\n";
-    let mut cluster = Cluster::started(THREE, &(service("db") + "prefer = { gamma = 50 }\n" + &web));
-    cluster.pass(Duration::from_secs(30));
+    let mut cluster = Cluster::idle(THREE, &(service("db") + "prefer = { gamma = 50 }\n" + &web));
     let edit = OverrideEdit::Node { node: node("gamma"), mode: Some(NodeMode::Maintenance) };
     cluster.request("alpha", ControlRequest::Override { edit });
     cluster.pass(Duration::from_secs(5));
@@ -135,8 +134,7 @@ fn what_needs_a_service_that_was_left_running_does_not_stop() {
 fn managed_by_the_clock() -> Cluster {
     let rule = "date gt 1970-01-01T00:18:00Z and date lt 1970-01-01T00:25:00Z";
     let sets = format!("sets = [{{ of = \"meta\", rule = \"{rule}\", values = {{ is-managed = false }} }}]\n");
-    let mut cluster = Cluster::started(THREE, &(service("web") + "prefer = { gamma = 50 }\n" + &sets));
-    cluster.pass(Duration::from_secs(30));
+    let cluster = Cluster::idle(THREE, &(service("web") + "prefer = { gamma = 50 }\n" + &sets));
     assert_eq!(cluster.place("web"), on("gamma"));
     cluster
 }

@@ -9,12 +9,6 @@ use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, ResourceSu
 use config::{NodeMode, TargetRole};
 use std::time::Duration;
 
-fn started(rest: &str) -> Cluster {
-    let mut cluster = Cluster::started(THREE, rest);
-    cluster.pass(Duration::from_secs(30));
-    cluster
-}
-
 fn apply(cluster: &mut Cluster, rest: &str) {
     assert!(cluster.change("alpha", ControlRequest::apply(file(THREE, rest), None)));
     cluster.pass(Duration::from_secs(30));
@@ -38,7 +32,7 @@ fn state(cluster: &mut Cluster, name: &str) -> ResourceSummary {
 
 #[test]
 fn the_status_says_since_when_a_service_runs_or_is_down() {
-    let mut cluster = started(&service("web"));
+    let mut cluster = Cluster::idle(THREE, &service("web"));
     let started = state(&mut cluster, "web").since_ms.expect("it was started");
     cluster.pass(Duration::from_secs(30));
     assert_eq!(state(&mut cluster, "web").since_ms, Some(started), "monitors change nothing");
@@ -52,7 +46,7 @@ fn the_status_says_since_when_a_service_runs_or_is_down() {
 
 #[test]
 fn a_plan_names_what_differs_before_it_stops_anything() {
-    let mut cluster = started(&service("web"));
+    let mut cluster = Cluster::idle(THREE, &service("web"));
     let place = cluster.place("web").unwrap();
     let rule = format!("[[location]]\nresource = \"web\"\nrule = \"#uname eq {place}\"\nscore = \"never\"\n");
     let (differences, actions, _) = plan(&mut cluster, file(THREE, &(service("web") + &rule)));
@@ -62,7 +56,7 @@ fn a_plan_names_what_differs_before_it_stops_anything() {
 
 #[test]
 fn a_plan_says_which_services_it_interrupts() {
-    let mut cluster = started(&(service("web") + &service("db")));
+    let mut cluster = Cluster::idle(THREE, &(service("web") + &service("db")));
     let text = file(THREE, &(service("web") + &service("db") + "target-role = \"stopped\"\n"));
     let ControlResponse::Plan { preview, .. } = cluster.ask("beta", ControlRequest::Plan { text }) else {
         panic!("{:?}", cluster.replies)
@@ -73,7 +67,7 @@ fn a_plan_says_which_services_it_interrupts() {
 
 #[test]
 fn a_plan_with_a_new_node_fences_nobody() {
-    let mut cluster = started(&service("web"));
+    let mut cluster = Cluster::idle(THREE, &service("web"));
     let (differences, actions, stopped) =
         plan(&mut cluster, file(&["alpha", "beta", "gamma", "delta"], &service("web")));
     assert!(differences.iter().any(|found| found == "node delta: added"), "{differences:?}");
@@ -82,7 +76,7 @@ fn a_plan_with_a_new_node_fences_nobody() {
 
 #[test]
 fn a_service_that_is_taken_out_of_the_file_is_stopped_with_what_it_was_started_with() {
-    let mut cluster = started(&(service("web") + &service("db")));
+    let mut cluster = Cluster::idle(THREE, &(service("web") + &service("db")));
     let place = cluster.place("web").unwrap();
     let (differences, actions, _) = plan(&mut cluster, file(THREE, &service("db")));
     assert_eq!(differences, ["resource web: removed"]);
@@ -98,7 +92,7 @@ fn a_service_that_is_taken_out_of_the_file_is_stopped_with_what_it_was_started_w
 fn what_else_stops_is_told_before_a_member_of_a_group_is_disabled() {
     let all = service("one") + &service("two") + &service("three") + &service("alone");
     let group = "[groups.nas]\nmembers = [\"one\", \"two\", \"three\"]\n";
-    let mut cluster = started(&(all.clone() + group));
+    let mut cluster = Cluster::idle(THREE, &(all.clone() + group));
     let outages = |response: ControlResponse| match response {
         ControlResponse::Preview(preview) | ControlResponse::Plan { preview, .. } => {
             preview.outages.into_iter().map(|outage| outage.resource.to_string()).collect::<Vec<_>>()
@@ -133,7 +127,7 @@ fn what_else_stops_is_told_before_a_member_of_a_group_is_disabled() {
 
 #[test]
 fn a_plan_says_what_waits_for_what() {
-    let mut cluster = started(&service("db"));
+    let mut cluster = Cluster::idle(THREE, &service("db"));
     let with = service("db") + &service("web") + "after = \"db\"\n" + &service("mail");
     let ControlResponse::Plan { preview, .. } = cluster.ask("beta", ControlRequest::Plan { text: file(THREE, &with) })
     else {
@@ -154,7 +148,7 @@ fn a_plan_says_what_waits_for_what() {
 fn a_member_leaves_its_group_and_the_others_go_on() {
     let group = |members: &str| format!("[groups.nas]\nmembers = [{members}]\n");
     let all = service("one") + &service("two") + &service("three");
-    let mut cluster = started(&(all + &group("\"one\", \"two\", \"three\"")));
+    let mut cluster = Cluster::idle(THREE, &(all + &group("\"one\", \"two\", \"three\"")));
     cluster.events.clear();
     // Without it in the file, those after it in the group would stop first: see `removed`.
     let alone = service("two") + "target-role = \"stopped\"\n";
@@ -179,7 +173,7 @@ fn what_never_ran_can_leave_the_file() {
 
 #[test]
 fn a_node_does_not_leave_with_a_service_that_is_not_in_the_file_any_more() {
-    let mut cluster = started(&service("web"));
+    let mut cluster = Cluster::idle(THREE, &service("web"));
     let place = cluster.place("web").unwrap();
     cluster.hanging.insert("stop web".to_owned());
     cluster.ask("alpha", ControlRequest::apply(file(THREE, ""), None));
@@ -193,7 +187,7 @@ fn a_node_does_not_leave_with_a_service_that_is_not_in_the_file_any_more() {
 
 #[test]
 fn cleanup_looks_again_also_where_nothing_failed() {
-    let mut cluster = started(&service("web"));
+    let mut cluster = Cluster::idle(THREE, &service("web"));
     let place = cluster.place("web").unwrap();
     let other = THREE.iter().copied().find(|name| *name != place).unwrap();
     // An administrator starts a second copy of web by hand.
@@ -208,7 +202,7 @@ fn cleanup_looks_again_also_where_nothing_failed() {
 
 #[test]
 fn while_a_service_is_probed_again_it_counts_as_running() {
-    let mut cluster = started(&service("web"));
+    let mut cluster = Cluster::idle(THREE, &service("web"));
     let place = cluster.place("web").unwrap();
     cluster.hanging.insert("check web".to_owned());
     cluster.ask("alpha", ControlRequest::Cleanup { resource: Some(resource("web")), node: None });
@@ -257,7 +251,7 @@ fn the_promoted_role_of_a_clone_moves_where_its_agent_offers_it() {
 
 #[test]
 fn of_a_plain_clone_there_is_nothing_to_move() {
-    let mut cluster = started(PROMOTABLE);
+    let mut cluster = Cluster::idle(THREE, PROMOTABLE);
     let response = cluster.ask("alpha", move_to("all", "gamma"));
     let ControlResponse::Refused { kind: Refusal::Invalid, message, .. } = response else { panic!("{response:?}") };
     assert_eq!(message, "there is nothing to move: all is a clone and runs on alpha, beta, gamma");
@@ -267,7 +261,7 @@ fn of_a_plain_clone_there_is_nothing_to_move() {
 #[test]
 fn a_degraded_service_is_called_so() {
     // Only OCF agents have an exit code for "degraded".
-    let mut cluster = started("[resources.web]\nagent = \"ocf:test:Dummy\"\nmonitor = \"10s\"\n");
+    let mut cluster = Cluster::idle(THREE, "[resources.web]\nagent = \"ocf:test:Dummy\"\nmonitor = \"10s\"\n");
     cluster.answers.insert("check web".to_owned(), 190);
     cluster.pass(Duration::from_secs(30));
     let web = state(&mut cluster, "web");
@@ -279,7 +273,7 @@ fn a_degraded_service_is_called_so() {
 fn a_failure_that_is_ignored_leaves_the_service_where_it_is() {
     let ignore = "operations = [{ name = \"monitor\", interval = \"5s\", on-fail = \"ignore\" }]\n";
     let web = service("web").replace("monitor = \"10s\"\n", ignore);
-    let mut cluster = started(&web);
+    let mut cluster = Cluster::idle(THREE, &web);
     let place = cluster.place("web").unwrap();
     cluster.answers.insert("check web".to_owned(), 7);
     cluster.pass(Duration::from_secs(30));
@@ -291,7 +285,7 @@ fn a_failure_that_is_ignored_leaves_the_service_where_it_is() {
 #[test]
 fn a_node_that_a_failure_has_put_in_standby_is_called_so() {
     let standby = "operations = [{ name = \"monitor\", interval = \"5s\", on-fail = \"standby\" }]\n";
-    let mut cluster = started(&service("web").replace("monitor = \"10s\"\n", standby));
+    let mut cluster = Cluster::idle(THREE, &service("web").replace("monitor = \"10s\"\n", standby));
     let place = cluster.place("web").unwrap();
     cluster.running.clear();
     cluster.pass(Duration::from_secs(30));
@@ -307,7 +301,7 @@ fn a_new_on_fail_applies_only_to_new_failures() {
     // With a threshold of 1, the service recovers on another node.
     for (reaction, threshold) in reactions.flat_map(|reaction| [(reaction, 1), (reaction, 5)]) {
         let web = format!("{}migration-threshold = {threshold}\n", service("web"));
-        let mut cluster = started(&web);
+        let mut cluster = Cluster::idle(THREE, &web);
         let fail = |cluster: &mut Cluster| {
             cluster.running.clear();
             cluster.pass(Duration::from_secs(30));
@@ -329,13 +323,14 @@ fn a_new_on_fail_applies_only_to_new_failures() {
 
 #[test]
 fn a_service_made_from_a_template_has_the_agent_of_the_template() {
-    let mut cluster = started("[templates.t]\nagent = \"ocf:heartbeat:Dummy\"\n[resources.web]\ntemplate = \"t\"\n");
+    let mut cluster =
+        Cluster::idle(THREE, "[templates.t]\nagent = \"ocf:heartbeat:Dummy\"\n[resources.web]\ntemplate = \"t\"\n");
     assert_eq!(state(&mut cluster, "web").agent, "ocf:heartbeat:Dummy");
 }
 
 #[test]
 fn what_stands_still_with_a_node_lost_in_maintenance_has_a_reason_and_a_way_out() {
-    let mut cluster = started(&service("web"));
+    let mut cluster = Cluster::idle(THREE, &service("web"));
     let place = cluster.place("web").unwrap();
     let mode = |mode| ControlRequest::Override { edit: OverrideEdit::Node { node: node(&place), mode } };
     let rest: Vec<&str> = THREE.iter().copied().filter(|name| *name != place).collect();

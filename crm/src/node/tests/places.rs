@@ -4,7 +4,6 @@
 use super::THREE;
 use super::cluster::{Cluster, file, node, service};
 use api::summary::{ClusterActivity, NodeCondition};
-use std::time::Duration;
 
 /// Returns a cluster file in which `place` has this meta attribute, with or without a rule.
 fn with_setting(place: &str, rule: bool, name: &str, value: &str) -> String {
@@ -57,8 +56,7 @@ fn the_status_of_a_node_follows_its_attributes() {
 #[test]
 fn a_clone_whose_agents_know_no_instances_runs_once_on_each_node() {
     let clone = "[clones.all]\nresource = \"many\"\nclone-max = 3\nclone-node-max = 2\n";
-    let mut cluster = Cluster::started(THREE, &(service("many") + clone));
-    cluster.pass(Duration::from_secs(30));
+    let mut cluster = Cluster::idle(THREE, &(service("many") + clone));
     let summary = cluster.summary("alpha");
     assert_eq!((summary.activity, summary.resources[0].nodes.len()), (ClusterActivity::Idle, 3));
 }

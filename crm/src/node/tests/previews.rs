@@ -6,12 +6,6 @@ use api::OverrideEdit;
 use api::control::{ControlRequest, ControlResponse, Interruption, Preview, PreviewCommand};
 use std::time::Duration;
 
-fn started(rest: &str) -> Cluster {
-    let mut cluster = Cluster::started(THREE, rest);
-    cluster.pass(Duration::from_secs(30));
-    cluster
-}
-
 /// Requests a preview, and checks that it changes nothing.
 fn foresee(cluster: &mut Cluster, intent: PreviewCommand) -> Preview {
     let before = cluster.nodes[&node("beta")].cib().clone();
@@ -39,7 +33,7 @@ fn to_another_node(cluster: &mut Cluster, name: &str) {
 
 #[test]
 fn an_interruption_takes_as_long_as_the_last_time() {
-    let mut cluster = started(&(service("db") + &service("web") + "after = \"db\"\n" + &service("mail")));
+    let mut cluster = Cluster::idle(THREE, &(service("db") + &service("web") + "after = \"db\"\n" + &service("mail")));
     let restart = || PreviewCommand::Restart(resource("web"));
     assert_eq!(
         foresee(&mut cluster, restart()).interruptions,
@@ -57,7 +51,7 @@ fn an_interruption_takes_as_long_as_the_last_time() {
 
 #[test]
 fn a_clone_is_not_away_while_one_of_its_instances_restarts() {
-    let mut cluster = started(&(service("many") + "[clones.all]\nresource = \"many\"\n"));
+    let mut cluster = Cluster::idle(THREE, &(service("many") + "[clones.all]\nresource = \"many\"\n"));
     let preview = foresee(&mut cluster, PreviewCommand::Leave([node("gamma")].into()));
     assert!(preview.actions.iter().any(|action| action.what == "stop many on gamma"), "{preview:?}");
     assert_eq!(preview.interruptions, []);
@@ -65,7 +59,7 @@ fn a_clone_is_not_away_while_one_of_its_instances_restarts() {
 
 #[test]
 fn fencing_a_node_and_sending_it_away_can_be_looked_at_first() {
-    let mut cluster = started(&service("web"));
+    let mut cluster = Cluster::idle(THREE, &service("web"));
     to_another_node(&mut cluster, "web");
     let place = cluster.place("web").unwrap();
     let found = |preview: &Preview, what: &str| preview.actions.iter().any(|action| action.what.starts_with(what));
@@ -87,7 +81,7 @@ fn fencing_a_node_and_sending_it_away_can_be_looked_at_first() {
 #[test]
 fn a_cleanup_can_be_looked_at_first() {
     let fragile = "migration-threshold = 1\nprefer = { alpha = 50 }\n";
-    let mut cluster = started(&(service("web") + fragile));
+    let mut cluster = Cluster::idle(THREE, &(service("web") + fragile));
     let cleanup = || PreviewCommand::Cleanup { resource: Some(resource("web")), node: None };
     assert_eq!(foresee(&mut cluster, cleanup()), Preview::default(), "it has not failed");
     cluster.running.clear();

@@ -31,8 +31,7 @@ fn pairs(list: &[(&str, &str)]) -> Vec<(String, String)> {
 fn a_private_attribute_set_in_each_notification_does_not_end_the_transition() {
     let clone = "[resources.many]\nagent = \"ocf:test:Stateful\"\nmonitor = \"10s\"\n\
                  [clones.all]\nresource = \"many\"\npromotable = true\nnotify = true\n";
-    let mut cluster = Cluster::started(THREE, clone);
-    cluster.pass(Duration::from_secs(30));
+    let mut cluster = Cluster::idle(THREE, clone);
     let status = |cluster: &Cluster| cluster.nodes[&node("alpha")].cib().status.digest();
     let before = status(&cluster);
     set_private(&mut cluster, "alpha", "alpha", Some("0"));

@@ -28,9 +28,7 @@ fn reboots(cluster: &Cluster) -> Reboots {
 
 /// Returns the cluster with `web`, after its first probes and with every node online.
 fn started(names: &[&str], rest: &str) -> Cluster {
-    let mut cluster = Cluster::started(names, &(service("web") + rest));
-    cluster.pass(Duration::from_secs(30));
-    cluster
+    Cluster::idle(names, &(service("web") + rest))
 }
 
 /// Lets the cluster continue until a host reboots, and returns its node. All others keep their daemons and services.

@@ -96,8 +96,7 @@ fn a_new_cluster_begins_with_the_newest_protocol_that_its_members_support() {
 #[test]
 fn a_daemon_restarts_while_its_services_run() {
     for names in [&["alpha", "beta"], THREE] {
-        let mut cluster = Cluster::started(names, &service("web"));
-        cluster.pass(Duration::from_secs(30));
+        let mut cluster = Cluster::idle(names, &service("web"));
         let place = cluster.place("web").unwrap();
         let other = if place == "alpha" { "beta" } else { "alpha" };
         let rest: Vec<&str> = names.iter().copied().filter(|name| *name != place).collect();
@@ -122,8 +121,7 @@ fn a_daemon_restarts_while_its_services_run() {
 
 #[test]
 fn a_daemon_that_does_not_return_is_fenced_and_reported() {
-    let mut cluster = Cluster::started(THREE, &service("web"));
-    cluster.pass(Duration::from_secs(30));
+    let mut cluster = Cluster::idle(THREE, &service("web"));
     cluster.request("alpha", ControlRequest::RestartDaemon { node: node("gamma") });
     cluster.settle();
     cluster.join(&[&["alpha", "beta"]]);

@@ -153,8 +153,7 @@ fn unmanaged_resources_and_maintenance_mode_are_risks_once_they_may_be_forgotten
 
 #[test]
 fn a_unit_that_runs_on_another_node_too_is_a_risk() {
-    let mut cluster = Cluster::started(THREE, &service("web"));
-    cluster.pass(Duration::from_secs(30));
+    let mut cluster = Cluster::idle(THREE, &service("web"));
     let place = cluster.place("web").expect("the cluster has started it");
     let unit = HostProblem { resource: resource("web"), kind: ProblemKind::ActiveUnit("web.service".to_owned()) };
     for name in THREE {

@@ -11,9 +11,7 @@ use config::{NodeId, NodeMode, TargetRole};
 use std::time::Duration;
 
 fn started() -> Cluster {
-    let mut cluster = Cluster::started(THREE, &service("web"));
-    cluster.pass(Duration::from_secs(30));
-    cluster
+    Cluster::idle(THREE, &service("web"))
 }
 
 fn others(than: &str) -> Vec<&'static str> {
@@ -367,8 +365,7 @@ fn a_restart_stops_and_starts_once() {
 /// An operator confirms that a node is off, but it only lost its network. Then it returns.
 fn back_from_a_fencing_that_was_none(reaction: &str) -> (Cluster, String) {
     let properties = format!("[properties]\nno-quorum-policy = \"freeze\"\nfencing-reaction = \"{reaction}\"\n");
-    let mut cluster = Cluster::started(THREE, &(service("web") + &properties));
-    cluster.pass(Duration::from_secs(30));
+    let mut cluster = Cluster::idle(THREE, &(service("web") + &properties));
     let place = cluster.place("web").unwrap();
     let rest = others(&place);
     cluster.fencing_fails = 1_000_000;
@@ -488,8 +485,7 @@ fn when_it_is_managed_again_while_the_node_is_away_that_is_made_sure_of_first() 
 /// Starts web on alpha, then boots beta, where every probe and monitor of web fails.
 fn unable_on_beta(properties: &str) -> Cluster {
     let web = "[resources.web]\nagent = \"ocf:test:Dummy\"\nmonitor = \"10s\"\nprefer = { alpha = 50 }\n";
-    let mut cluster = Cluster::started(THREE, &format!("{web}{properties}"));
-    cluster.pass(Duration::from_secs(30));
+    let mut cluster = Cluster::idle(THREE, &format!("{web}{properties}"));
     cluster.request("beta", ControlRequest::Shutdown);
     cluster.run();
     cluster.join(&[&["alpha", "gamma"]]);
@@ -540,8 +536,7 @@ fn a_service_goes_on_while_nobody_can_say_whether_it_runs_on_another_node_too() 
 
 #[test]
 fn without_fencing_the_note_of_a_service_says_how_a_lost_node_is_confirmed_off() {
-    let mut cluster = Cluster::started(THREE, &(service("web") + "[properties]\nfencing-enabled = false\n"));
-    cluster.pass(Duration::from_secs(30));
+    let mut cluster = Cluster::idle(THREE, &(service("web") + "[properties]\nfencing-enabled = false\n"));
     let lost = cluster.place("web").unwrap();
     let rest = others(&lost);
     cluster.power_off(&lost);

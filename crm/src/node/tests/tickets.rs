@@ -18,9 +18,7 @@ fn say(cluster: &mut Cluster, ticket: &str, edit: TicketEdit) -> ControlResponse
 
 fn started(policy: &str) -> Cluster {
     let needs = format!("[[ticket]]\nticket = \"here\"\nresource = \"web\"\n{policy}");
-    let mut cluster = Cluster::started(THREE, &(service("web") + &service("free") + &needs));
-    cluster.pass(Duration::from_secs(30));
-    cluster
+    Cluster::idle(THREE, &(service("web") + &service("free") + &needs))
 }
 
 fn changed(answer: &ControlResponse) -> bool {
@@ -49,8 +47,7 @@ fn a_site_without_the_ticket_is_down_on_purpose() {
                 [[colocation]]\ndependent = \"near\"\nprimary = \"all\"\n\
                 [[order]]\nfirst = \"all\"\nthen = \"late\"\n[[order]]\nfirst = \"late\"\nthen = \"last\"\n";
     let services = ["near", "web", "db", "free", "late", "last"].map(service).concat();
-    let mut cluster = Cluster::started(THREE, &(services + rest));
-    cluster.pass(Duration::from_secs(30));
+    let mut cluster = Cluster::idle(THREE, &(services + rest));
     let intended = |cluster: &mut Cluster| {
         let resources = cluster.summary("beta").resources.into_iter();
         resources.filter(|it| it.intended).map(|it| it.name.to_string()).collect::<Vec<_>>()
@@ -84,8 +81,7 @@ fn the_loss_of_a_ticket_fences_where_the_file_says_so() {
     for subject in ["resource = \"web\"", "resource = \"all\"", "sets = [{ members = [\"web\"] }]"] {
         let needs =
             format!("[[ticket]]\nticket = \"here\"\nloss-policy = \"fence\"\n{subject}\n[tags]\nall = [\"web\"]\n");
-        let mut cluster = Cluster::started(THREE, &(service("web") + &service("free") + &needs));
-        cluster.pass(Duration::from_secs(30));
+        let mut cluster = Cluster::idle(THREE, &(service("web") + &service("free") + &needs));
         fences_once(&mut cluster);
     }
 }

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::Cib;
-use crate::tests::{QUORATE, cib_of, from, node};
+use crate::tests::{QUORATE, cib_of, from, node, web};
 use crate::{Applied, CibChange, NodeState};
 use membership::Incarnation;
 use resource_agents::{ActionReport, Outcome};
@@ -13,10 +13,6 @@ const REST: &str = "[fencing.pdu]\nagent = \"fence_pdu\"\nnodes = \"all\"\n[reso
 
 /// Enough nodes for quorum after three are lost.
 const NODES: [&str; 7] = ["alpha", "beta", "gamma", "delta", "epsilon", "zeta", "eta"];
-
-fn web() -> ResourceId {
-    ResourceId::new("web").unwrap()
-}
 
 /// Cluster in which the stop of web fails on several nodes.
 struct Scenario {

@@ -1,5 +1,6 @@
 //! Tests with two nodes, a fence device, and the resource `db` with a given history.
 
+use crate::examples::{agent, set};
 use crate::facts::digest::{self, ParameterChange};
 use crate::facts::resource::Resource as Known;
 use crate::facts::{self, Facts};
@@ -7,23 +8,15 @@ use crate::index::NodeIx;
 use crate::reason::Reason;
 use crate::role::Role;
 use crate::situation::{
-    AttributeSet, Configuration, FailureRecord, Node, NodeStatus, Operation, OperationHistory, OperationStatus,
-    Presence, Resource, ResourceHistory, ResourceKind, Situation, operation_named, sort_operations,
+    Configuration, FailureRecord, Node, NodeStatus, Operation, OperationHistory, OperationStatus, Presence, Resource,
+    ResourceHistory, ResourceKind, Situation, operation_named, sort_operations,
 };
-use config::{AgentRef, Options};
+use config::Options;
 
 const NOW_S: i64 = 1_000_000;
 
 /// Situation of a test, built step by step.
 struct World(Situation);
-
-fn set<T: Options>(pairs: &[(&str, &str)]) -> Vec<AttributeSet<T>> {
-    vec![AttributeSet { id: "set".into(), values: T::of(pairs.iter().copied()), ..AttributeSet::default() }]
-}
-
-fn agent(class: &str, name: &str) -> AgentRef {
-    AgentRef::new(class, Some("pacemaker"), name)
-}
 
 fn primitive(id: &str, meta: &[(&str, &str)]) -> Resource {
     let kind = ResourceKind::Primitive(Some(agent("ocf", "Dummy")));

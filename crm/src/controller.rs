@@ -28,15 +28,15 @@ use crate::message::{Message, MessageError, RestartStep, ViewProgress};
 use crate::remote::{RemoteCommand, ViewNotice};
 use crate::shell::ClientId;
 use acknowledge::PendingResponses;
-use api::Founding;
 use api::control::ControlResponse;
 use api::event::EventKind;
 use api::incident::missed::AddressedMessage;
+use api::{Founding, Revision};
 use cib::{
     Applied, ChangeNews, ChangeOrigin, Cib, CibChange, Durable, Evidence, Generation, ProposedFile, ViewContext,
     is_manual_order,
 };
-use config::{Config, NodeId, ResourceId};
+use config::{Config, NodeId, OperationName, ResourceId};
 use consent::{ConsentInquiry, InquiryId};
 use membership::{Configuration, Delivery, Incarnation, Quorum, Release, RingId, Term, View};
 use outbox::Outbox;
@@ -409,10 +409,10 @@ impl Controller {
                 let origin = ChangeOrigin { node: from.clone(), incarnation, counter };
                 self.on_change(origin, change);
             }
-            (ControllerPhase::Synced(synced), Message::Order { id, operation, fingerprint, .. })
+            (ControllerPhase::Synced(synced), Message::Order { revision, id, operation, fingerprint, .. })
                 if (if is_manual_order(id) { operation.node == *from } else { synced.dc == *from }) =>
             {
-                self.on_order(id, operation, fingerprint);
+                self.on_order(revision, id, operation, fingerprint);
             }
             (ControllerPhase::Synced(synced), Message::CancelMonitor { node, resource, interval, .. })
                 if synced.dc == *from =>
@@ -541,7 +541,7 @@ impl Controller {
     pub(crate) fn send_order(&mut self, id: OrderId, operation: Operation, fingerprint: String) {
         if let Some(ring) = self.ring() {
             let operation = self.cib.durable.service_names.call_by_service(operation);
-            self.multicast(&Message::Order { ring, id, operation, fingerprint });
+            self.multicast(&Message::Order { ring, revision: self.cib.durable.revision, id, operation, fingerprint });
         }
     }
 
@@ -629,7 +629,7 @@ impl Controller {
     }
 
     /// Handles an order of the DC, or a manual order.
-    fn on_order(&mut self, id: OrderId, operation: Operation, fingerprint: String) {
+    fn on_order(&mut self, revision: Revision, id: OrderId, operation: Operation, fingerprint: String) {
         let ControllerPhase::Synced(synced) = &mut self.phase else { return };
         synced.end_incidents(&mut self.cib);
         synced.applied += 1;
@@ -640,7 +640,14 @@ impl Controller {
             resource: self.cib.durable.service_names.named_by_service(&operation.resource),
             ..operation.clone()
         };
-        let allowed = if is_manual_order(id) { self.cib.cluster().check_manual_action(&named) } else { Ok(()) };
+        let allowed = if is_manual_order(id) {
+            self.cib.cluster().check_manual_action(&named)
+        } else if named.name == OperationName::MigrateTo && revision != self.cib.durable.revision {
+            // The target would look for the service with the new definition, or not at all.
+            Err("the cluster file has changed".to_owned())
+        } else {
+            Ok(())
+        };
         let taken = allowed.and_then(|()| self.cib.record_order(id, &named, Some(fingerprint), quorate));
         if taken.is_ok() && operation.node == self.me {
             self.outputs.push(ControllerOutput::Perform(id, operation));

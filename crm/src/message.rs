@@ -6,6 +6,7 @@
 //! is ignored, and its sender must send it again.
 
 use crate::host_check::{CheckId, CheckStep};
+use api::Revision;
 use cib::{CibChange, Generation, Lineage, NodeStatus};
 use config::{NodeId, ResourceId};
 use membership::RingId;
@@ -44,6 +45,8 @@ pub(crate) enum Message {
     /// Order to run an operation on a node. The resource has the name of its service, as in the next message.
     Order {
         ring: RingId,
+        /// Revision of the cluster file from which the order follows.
+        revision: Revision,
         /// Identifies the order in the result.
         id: OrderId,
         #[serde(with = "as_json")]

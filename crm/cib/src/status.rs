@@ -183,14 +183,10 @@ pub struct History {
     /// `true` since the resource is managed again, until its next result: people may have stopped it in the meantime.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
-    /// Definition used by the last start or reload in this incarnation of the node, or by the probe that found the
-    /// service. A stop uses it too, even if the cluster file has changed since.
+    /// Definition of the last start or reload, or of the last operation for the stopped service, such as the probe that
+    /// found it. See [`History::running_definition`].
     #[serde(default)]
     pub started: Option<Definition>,
-    /// Definition with which the service may run although no record shows it: an operation was interrupted, or a live
-    /// migration is on its way here. The next probe uses it, even if the cluster file has changed since.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub unfinished: Option<Definition>,
 }
 
 /// Definition of a running service.
@@ -227,7 +223,21 @@ impl History {
     /// Returns the state according to the latest record. Pending orders are ignored.
     #[must_use]
     pub fn activity(&self) -> Activity {
-        self.records.iter().max_by_key(|record| record.call).map_or(Activity::Unknown, OperationRecord::activity)
+        self.last_record().map_or(Activity::Unknown, OperationRecord::activity)
+    }
+
+    pub(crate) fn last_record(&self) -> Option<&OperationRecord> {
+        self.records.iter().max_by_key(|record| record.call)
+    }
+
+    /// Returns the definition with which the service may run, or may have left something to clean up. Probes and stops
+    /// use it, even if the cluster file has changed since. `None` means that the cluster file applies.
+    #[must_use]
+    pub fn running_definition(&self) -> Option<&Definition> {
+        let is_clean = |it: &OperationRecord| it.activity() == Activity::Inactive && !it.is_failure();
+        let is_stopped = self.last_record().map_or(self.runs_since == 0, is_clean) && !self.has_just_sent();
+        let is_changing = self.pending.values().any(|pending| pending.key.interval.is_none());
+        self.started.as_ref().filter(|_| !is_stopped || is_changing)
     }
 
     /// Returns `true` if the resource was promoted according to the latest record that shows its role.

@@ -71,10 +71,14 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         let at = action.resource.as_deref().and_then(|id| self.by_id.get(id)).copied();
         let at = at.ok_or_else(|| format!("unknown resource: {recorded}"))?;
         let place = self.facts.node_named(node.as_str()).ok_or_else(|| format!("unknown node: {node}"))?;
-        let resource = &self.facts[at];
-        let mut params = digest::parameters(self.facts, at, place, name.as_str(), action.interval_ms);
+        // A surplus instance has the definition of the others.
+        let like = self.facts.resource_named(recorded.base_name()).filter(|_| self.facts[at].removed).unwrap_or(at);
+        let resource = &self.facts[like];
+        let is_gone = resource.removed && resource.parent.is_none();
+        let mut params = digest::parameters(self.facts, like, place, name.as_str(), action.interval_ms);
         let history = self.situation.cib.history(node, &recorded);
-        let started = history.and_then(|history| history.started.clone().or_else(|| history.unfinished.clone()));
+        let started =
+            history.and_then(|it| if is_gone { it.started.as_ref() } else { it.running_definition() }).cloned();
         let mut agent = resource.agent.as_deref();
         let mut fingerprint = digest::compute(&params);
         if let Some(running) = history.and_then(|history| self.running_definition(history, action, name)) {
@@ -86,7 +90,6 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             }
         }
         let ends = matches!(name, OperationName::Stop | OperationName::Demote | OperationName::MigrateTo);
-        let is_gone = resource.removed && resource.parent.is_none();
         let definition = match started {
             // The file may have changed since the start.
             Some(mut started) if ends => {
@@ -136,10 +139,7 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             OperationName::Notify => {
                 self.recorded_resource(action).is_some_and(|it| self.situation.cib.is_stopping(&it))
             }
-            OperationName::Monitor if action.interval_ms == 0 && !history.is_unconfirmed() => {
-                return history.unfinished.as_ref();
-            }
-            OperationName::Monitor if action.interval_ms == 0 => true,
+            OperationName::Monitor if action.interval_ms == 0 => history.ran_when_last_known(),
             // While the service was unmanaged, an operator may have restarted it with the new parameters.
             OperationName::Monitor | OperationName::Promote => runs && !history.released && !is_redefined(),
             _ => false,

@@ -64,7 +64,9 @@ pub(super) fn waits_for_stop(cib: &Cib, kind: &ActionKind, planned: &[Result<Act
                 && !planned().any(is_stop)
         };
         let new = &probe.resource;
-        if history.pending.values().any(|order| order.key.name == OperationName::Stop) {
+        // The stop follows when this operation has shown whether the service runs.
+        let is_probe = |it: &Operation| is_probe(it) && it.resource == *id && it.node == *name;
+        if history.pending.values().any(|order| order.key.interval.is_none()) || planned().any(is_probe) {
             Some(format!("{id} is no longer in the cluster file and is being stopped"))
         } else if is_same && (history.activity() == Activity::Doubtful || history.ran_when_last_known()) {
             Some(format!("{new} may be {id}, which is no longer in the cluster file and could not be stopped"))
@@ -76,12 +78,15 @@ pub(super) fn waits_for_stop(cib: &Cib, kind: &ActionKind, planned: &[Result<Act
     })
 }
 
+fn is_probe(operation: &Operation) -> bool {
+    operation.name == OperationName::Monitor && operation.interval.is_none()
+}
+
 /// Returns `true` for a probe of a resource of which nothing is known on any node.
 fn is_first_probe(cib: &Cib, operation: &Operation) -> bool {
     let is_same = |id: &ResourceId| id.base_name() == operation.resource.base_name();
     let mut histories = cib.status.nodes.values().flat_map(|node| &node.resources);
-    operation.name == OperationName::Monitor
-        && operation.interval.is_none()
+    is_probe(operation)
         && !cib.is_stopping(&operation.resource)
         && !histories.any(|(id, history)| is_same(id) && !history.records.is_empty())
 }

@@ -35,7 +35,7 @@ impl<'s> Takeovers<'s> {
         });
         let mut stops: BTreeMap<_, Vec<Stop<'s>>> = BTreeMap::new();
         for (node, stop) in planned.chain(pending) {
-            let started = cib.history(node, stop.resource).and_then(|history| history.started.as_ref());
+            let started = cib.history(node, stop.resource).and_then(History::running_definition);
             if let Some(started) = started.filter(|started| !is_defined(cib, facts, (node, stop.resource), started)) {
                 stops.entry((&started.agent, &started.params)).or_default().push(stop);
             }

@@ -1,6 +1,6 @@
 //! Structure and options of resources according to the cluster file: the group and the clone around a primitive.
 
-use config::written::{Resource, ResourceKind, certainly_applies, possible_values};
+use config::written::{AttributeSet, Resource, ResourceKind, certainly_applies, possible_values};
 use config::{
     AgentRef, Config, Discovery, Location, LocationPreference, LocationSubject, MetaAttributes, NodeId, Requires,
     ResourceId,
@@ -128,6 +128,17 @@ impl Definitions {
         self.may_migrate(resource) && self.is_probed(resource, node)
     }
 
+    /// Returns `true` if the resource `name` of the `other` file has the same agent, parameters and names of instances.
+    pub(crate) fn is_same_service(&self, resource: &ResourceId, other: &Definitions, name: &ResourceId) -> bool {
+        let service = |file: &Definitions, name: &ResourceId| {
+            let sets = file.enclosing_chain(name.as_str()).into_iter().flat_map(|part| &part.params);
+            let params: Vec<_> = sets.map(|set| AttributeSet { id: String::new(), ..set.clone() }).collect();
+            let is_cloned = !file.chain_to_clone(name).is_empty();
+            (file.resources.get(name).cloned(), params, is_cloned, file.may_run_everywhere(name))
+        };
+        service(self, resource) == service(other, name)
+    }
+
     /// Returns the time without a new failure after which failures expire; `None` if they never do.
     pub fn failure_timeout(&self, resource: &ResourceId) -> Option<Duration> {
         let configured = self.possible_values(&self.enclosing_chain(resource.base_name()), |meta| meta.failure_timeout);
@@ -155,9 +166,7 @@ impl Definitions {
             LocationPreference::Node(score) => Some(score.node == node.as_str()),
             LocationPreference::Rules(_) => None,
         };
-        let keys = around.iter().map(|part| Some(part.id.clone())).chain([None]);
-        let candidates = keys.filter_map(|key| self.discoveries.get(&key)).flatten();
-        let locations = candidates.map(|&at| &self.written.constraints.locations[at]);
+        let locations = self.discovery_limits(&around).into_iter();
         let locations: Vec<&Location> = locations.filter(|it| certainly_applies(&it.subject, &around)).collect();
         let exclusive = || locations.iter().filter(|it| it.discovery == Discovery::Exclusive);
         let opened = || exclusive().filter(|it| names(it) != Some(false));
@@ -165,6 +174,19 @@ impl Definitions {
         // For one subject, `exclusive` wins over `never`.
         closed.all(|closed| opened().any(|it| it.subject == closed.subject))
             && (exclusive().next().is_none() || opened().next().is_some())
+    }
+
+    /// Returns `true` if constraints or `clone-max` may prevent probes of a resource on some node.
+    pub(crate) fn limits_probes(&self, resource: &ResourceId) -> bool {
+        let around = self.enclosing_chain(resource.base_name());
+        !self.discovery_limits(&around).is_empty() || !self.chain_to_clone(resource).is_empty()
+    }
+
+    /// Returns the constraints that limit resource discovery, and may apply to one of these resources.
+    fn discovery_limits(&self, around: &[&Resource]) -> Vec<&Location> {
+        let keys = around.iter().map(|part| Some(part.id.clone())).chain([None]);
+        let candidates = keys.filter_map(|key| self.discoveries.get(&key)).flatten();
+        candidates.map(|&at| &self.written.constraints.locations[at]).collect()
     }
 
     /// Returns the primitives that a name stands for: the resource itself, or the contents of a group or clone.

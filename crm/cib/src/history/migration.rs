@@ -10,6 +10,9 @@
 //! record is the only trace of the service, so the source must not leave before the target has replied. If the source
 //! is lost, all other nodes are probed for the service before it is started. A node that the members have not seen may
 //! be such a source, too. A node that returns may have been either end.
+//!
+//! These probes, and the stop on the target, take the definition from the cluster file. So that must not change until
+//! the service is found.
 
 use crate::{Activity, Cib, Cluster, Definitions, History, NodeState, NodeStatus, Nodes, OperationRecord, Status};
 use api::RefusedChange;
@@ -77,11 +80,6 @@ impl Nodes {
     /// Returns `true` if a `migrate_to` of a resource has ended, and its `target` has not reported on it since.
     pub(crate) fn was_sent_to(&self, resource: &ResourceId, target: &NodeId) -> bool {
         self.migrations_of(resource).any(|sent| sent.target == *target && sent.call.is_some())
-    }
-
-    /// Returns `true` while a `migrate_to` of a resource to `target` has no result.
-    pub(crate) fn is_being_sent_to(&self, resource: &ResourceId, target: &NodeId) -> bool {
-        self.migrations_of(resource).any(|sent| sent.target == *target && sent.call.is_none())
     }
 
     /// Returns `true` while a `migrate_to` from `source` to `target` has no result.
@@ -200,6 +198,19 @@ impl Cluster<'_> {
                 found.extend(self.nodes.possibly_migrated(self.definitions, node));
                 found.extend(status.arrivals.iter().cloned());
             }
+            if self.nodes.online_incarnation(node).is_some() {
+                let is_moving = |it: &History| {
+                    it.ran_when_last_known() || it.pending.values().any(|pending| pending.migration.is_some())
+                };
+                let moving = status.resources.iter().filter(|(_, history)| is_moving(history)).map(|(id, _)| id);
+                // With limits of discovery, a node without a history may never be probed.
+                let awaits_probe = |id: &&ResourceId| match status.resources.get(*id) {
+                    Some(history) => history.activity() == Activity::Unknown,
+                    None => !self.definitions.limits_probes(id),
+                };
+                let unsettled = moving.chain(status.arrivals.iter().filter(awaits_probe));
+                found.extend(unsettled.filter(|id| self.definitions.may_migrate(id)).cloned());
+            }
             let sent = status.resources.iter().flat_map(|(id, history)| sent_migrations(node, id, history));
             found.extend(sent.filter(|it| it.call.is_none() || self.nodes.is_unanswered(it)).map(|it| it.resource));
         }
@@ -220,11 +231,12 @@ impl Cluster<'_> {
         for resource in migrating.iter().filter(|it| self.config.resources.contains_key(*it)) {
             let name = renames.get(resource).unwrap_or(resource);
             let mut targets = self.nodes.keys().filter(|node| self.definitions.may_migrate_to(resource, node));
-            if next.resources.get(name) != self.config.resources.get(resource)
+            if !self.definitions.is_same_service(resource, &next, name)
                 || targets.any(|node| !next.may_migrate_to(name, node))
             {
                 let message = format!(
-                    "{resource} may be migrating, so the cluster file must keep its agent, `allow-migrate` and probes"
+                    "{resource} may be migrating, so the cluster file must keep its agent, parameters, kind of clone, \
+                     `allow-migrate` and probes"
                 );
                 let hint =
                     "wait until the migration has ended and lost nodes are fenced (paceline wait), then try again";
@@ -276,7 +288,7 @@ impl NodeStatus {
             // If the last record says that the resource was sent away from here, it is kept: no other record shows the
             // migration.
             let sent = history.has_just_sent();
-            let last = history.records.iter().max_by_key(|record| record.call);
+            let last = history.last_record();
             // Nothing is sent to a node that lacks the agent, and a second probe there would count as a failure.
             let lacks_agent = last.is_some_and(|last| last.report.outcome.is_agent_error());
             if history.activity() == Activity::Inactive && !sent && !lacks_agent {
@@ -292,7 +304,7 @@ impl NodeStatus {
 impl History {
     /// Returns `true` if the last result is that of a `migrate_to`. With some agents, the service runs until its stop.
     pub(crate) fn has_just_sent(&self) -> bool {
-        self.records.iter().max_by_key(|it| it.call).is_some_and(|it| it.report.name == OperationName::MigrateTo)
+        self.last_record().is_some_and(|it| it.report.name == OperationName::MigrateTo)
     }
 
     /// Returns `true` if a record shows a live migration away from this node.
@@ -302,6 +314,7 @@ impl History {
 
     /// Deletes all results and failures, so that a probe follows. The service may have been running since call `since`.
     pub(crate) fn reset_for_probe(&mut self, since: u64) {
+        self.started = self.running_definition().cloned();
         self.records.clear();
         self.clear_failures();
         self.runs_since = since;

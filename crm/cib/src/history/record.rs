@@ -180,17 +180,10 @@ impl Cib {
             return Err(format!("{resource} is migrating to {target}"));
         }
         let migration = migration_ends(operation);
-        if let Some((_, target)) = migration.as_ref().filter(|_| *name == OperationName::MigrateTo) {
-            // The arrival would count as the new start.
-            if self.history(node, resource).is_some_and(|history| self.status.is_restart_due(resource, history)) {
-                return Err(format!("a restart of {resource} was requested"));
-            }
-            if !is_configured || !self.definitions.may_migrate_to(resource, target) {
-                return Err(format!("{resource} may no longer migrate to {target}"));
-            }
-            if let Some(status) = self.status.nodes.get_mut(target).filter(|it| it.state != NodeState::Offline) {
-                status.resources.entry(resource.clone()).or_default().unfinished = Some(Definition::of(operation));
-            }
+        // The arrival would count as the new start.
+        let is_restart_due = |history: &History| self.status.is_restart_due(resource, history);
+        if *name == OperationName::MigrateTo && self.history(node, resource).is_some_and(is_restart_due) {
+            return Err(format!("a restart of {resource} was requested"));
         }
         if *name == OperationName::Promote
             && let Some(other) = self.cluster().other_promoted_node(resource, node)
@@ -200,13 +193,9 @@ impl Cib {
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
         let history = status.resources.entry(resource.clone()).or_default();
         // A resource that a probe finds running is adopted: it is stopped with the definition of the probe.
-        let probe = *name == OperationName::Monitor && operation.interval.is_none();
-        let redefines = name.brings_up() || *name == OperationName::Reload;
-        if redefines || probe && (history.started.is_none() || history.runs_since == 0 || history.unfinished.is_some())
-        {
+        if name.brings_up() || *name == OperationName::Reload || history.running_definition().is_none() {
             history.started = Some(Definition::of(operation));
         }
-        history.unfinished.take_if(|_| redefines);
         let key = OperationKey { name: *name, interval: operation.interval };
         let Operation { timeout, expect, .. } = *operation;
         self.status.migrations.extend(migration.clone().filter(|_| *name == OperationName::MigrateTo));
@@ -258,7 +247,6 @@ impl Cib {
         };
         let expiry = self.definitions.failure_timeout(&report.resource);
         let was_sent = self.status.nodes.was_sent_to(&report.resource, node);
-        let is_being_sent = self.status.nodes.is_being_sent_to(&report.resource, node);
         self.status.calls += 1;
         let call = self.status.calls;
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
@@ -269,12 +257,12 @@ impl Cib {
         let is_down = report.name == OperationName::Stop || report.outcome == Outcome::NotRunning;
         if is_down && !counts && (stopped_by_hand || pending.as_ref().is_some_and(|pending| pending.doubted)) {
             // Without this result, a recorded migration shows that the service may run here. Otherwise a probe must.
+            history.started.take_if(|_| !stopped_by_hand);
             if stopped_by_hand || !was_sent {
                 history.reset_for_probe(call);
             }
             return Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() });
         }
-        history.unfinished.take_if(|_| !is_being_sent);
         if report.name == OperationName::Monitor {
             status.arrivals.remove(&report.resource);
         }

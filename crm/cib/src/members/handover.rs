@@ -180,10 +180,8 @@ impl Cib {
         (node.leaving, node.has_said_goodbye) = (own.leaving, own.has_said_goodbye);
         node.attributes = own.attributes;
         node.resources = own.resources;
-        if same_incarnation {
-            node.recheck_arrivals(since);
-        } else {
-            node.arrivals.clear();
+        node.recheck_arrivals(since);
+        if !same_incarnation {
             self.status.fenced_for.restore_failures(&mut self.status.nodes, name);
         }
         if stayed {

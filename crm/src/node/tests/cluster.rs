@@ -587,10 +587,12 @@ impl Cluster {
     }
 
     /// Runs an agent. The service `in-box` ends with `box`, and `many-promoted` may be promoted several times. A
-    /// start with the parameter `ip = 0` fails.
+    /// start with the parameter `ip = 0` fails. With `file`, only the same agent and file find the service.
     fn serve(&mut self, running: Running, action: &str, name: &str) {
         self.calls.insert(format!("{action} {name}"), running.invocation.env.clone());
-        let real = self.same.get(name).cloned().unwrap_or_else(|| name.to_owned());
+        let env = &running.invocation.env;
+        let file = env.get("OCF_RESKEY_file").map(|it| format!("{}--{}{it}", family(name), env["OCF_RESOURCE_TYPE"]));
+        let real = file.or(self.same.get(name).cloned()).unwrap_or_else(|| name.to_owned());
         let here = (running.node.clone(), real.clone());
         let whats = [format!("{action} {name}"), format!("{action} {name} on {}", running.node)];
         let fails = whats.iter().any(|what| self.failing.contains(what))
@@ -628,7 +630,7 @@ impl Cluster {
                     self.migrations_may_fail && (self.powered_off.contains(&target) || !self.running.contains(&here));
                 if !fails {
                     assert!(self.running.remove(&here), "{name} is migrated but does not run");
-                    self.running.insert((target, name.to_owned()));
+                    self.running.insert((target, real));
                 }
                 i32::from(fails)
             }

@@ -196,15 +196,27 @@ fn a_machine_from_a_node_that_no_member_has_seen_is_found() {
 }
 
 #[test]
-fn a_machine_that_changes_on_its_way_restarts_on_the_target() {
-    let (mut cluster, here, there) = on_its_way();
-    cluster.ask(&here, ControlRequest::apply(file(THREE, &format!("{MACHINE}params.ip = 2\n")), None));
-    cluster.events.clear();
+fn the_target_of_a_migration_stops_the_machine_with_its_present_parameters() {
+    let mut cluster = Cluster::idle(THREE, &format!("{MACHINE}params.file = 1\n"));
+    cluster.change_file("alpha", &format!("{MACHINE}params.file = 2\n"));
+    cluster.hanging.insert("migrate_to vm".to_owned());
+    ["beta", "gamma"].into_iter().for_each(|target| send(&mut cluster, "alpha", Some(target)));
     cluster.hanging.clear();
-    cluster.rest(&here);
-    let results = cluster.logged(&here, EventKind::Result);
-    let calls = results.iter().filter_map(|text| Some(text.split_once(&format!(" vm on {there}"))?.0));
-    assert_eq!(calls.take(2).collect::<Vec<_>>(), ["stop", "start"], "{}", cluster.last_events(60));
+    cluster.rest("alpha");
+    assert_eq!(cluster.running, [(node("gamma"), "vm--Machine2".to_owned())].into());
+}
+
+#[test]
+fn an_order_to_migrate_does_not_outlive_its_cluster_file() {
+    for steps in 0..12 {
+        let mut cluster = Cluster::idle(THREE, &format!("{MACHINE}params.file = 1\n"));
+        cluster.request("beta", ControlRequest::apply(file(THREE, &format!("{MACHINE}params.file = 2\n")), None));
+        (0..steps).for_each(|_| _ = cluster.deliver());
+        let edit = OverrideEdit::Move { resource: resource("vm"), to: Some(node("gamma")) };
+        cluster.request("beta", ControlRequest::Override { edit });
+        cluster.rest("alpha");
+        assert_eq!(cluster.place("vm").as_deref(), Some("gamma"));
+    }
 }
 
 #[test]
@@ -450,12 +462,17 @@ fn an_interrupted_restart_is_repeated() {
 }
 
 #[test]
-fn a_machine_that_changes_during_an_interrupted_migration_restarts() {
-    let (mut cluster, here, there) = on_its_way();
-    cluster.ask(&here, ControlRequest::apply(file(THREE, &format!("{MACHINE}params.ip = 2\n")), None));
-    cluster.running = [(node(there), "vm".to_owned())].into();
-    crash(&mut cluster, &here);
-    assert_eq!(cluster.calls["start vm"]["OCF_RESKEY_ip"], "2");
+fn a_removed_resource_stops_before_a_new_one_starts_although_its_daemon_has_crashed() {
+    let mut cluster = Cluster::idle(THREE, &format!("{MACHINE}params.file = 1\n"));
+    cluster.hanging.insert("stop vm".to_owned());
+    cluster.change_file("beta", "[resources.vm--new]\nagent = \"ocf:test:Other\"\nparams.file = 2\n");
+    cluster.kill_daemon("alpha");
+    cluster.boot("alpha");
+    cluster.join(&[THREE]);
+    cluster.run();
+    cluster.hanging.clear();
+    cluster.rest("beta");
+    assert!(cluster.running.iter().map(|(_, service)| service).eq(["vm--Other2"]));
 }
 
 #[test]
@@ -464,9 +481,15 @@ fn a_file_that_would_hide_a_migration_is_refused() {
         MACHINE.replace("true", "false"),
         MACHINE.to_owned() + NO_PROBE,
         MACHINE.replace("Machine", "Other"),
+        format!("{MACHINE}params.ip = 2\n"),
+        format!("{MACHINE}[clones.all]\nresource = \"vm\"\nclone-max = 1\n"),
         String::new(),
     ] {
         let (mut cluster, ..) = on_its_way();
+        // A cleanup deletes the record of the source.
+        cluster.hanging = ["migrate_from vm".to_owned()].into();
+        cluster.run();
+        cluster.ask("beta", ControlRequest::Cleanup { resource: None, node: None });
         let apply = ControlRequest::apply(file(THREE, &text), None);
         for request in [ControlRequest::Plan { text: file(THREE, &text) }, apply.clone()] {
             assert!(matches!(cluster.ask("beta", request), ControlResponse::Refused { .. }), "{text}");

@@ -1,5 +1,5 @@
-//! Random scenarios in which one virtual machine is nearly always migrating, and nodes often return without fencing. It
-//! must never run twice, and must run in the end.
+//! Random scenarios in which one virtual machine is nearly always migrating, and nodes often return without fencing. Its
+//! name, agent and parameters change meanwhile. It must never run twice, and must run in the end.
 
 use super::{Cluster, Scenario, THREE, file, node, resource, seeds};
 use api::OverrideEdit;
@@ -7,8 +7,10 @@ use api::control::ControlRequest;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-const MACHINE: &str = "[resources.vm]\nagent = \"ocf:test:Machine\"\nallow-migrate = true\nmonitor = \"10s\"\n";
-const CALLS: [&str; 6] = ["migrate_to vm", "migrate_to vm", "migrate_from vm", "stop vm", "check vm", "fence"];
+const MACHINE: &str =
+    "[resources.vm]\nagent = \"ocf:test:Machine\"\nallow-migrate = true\nmonitor = \"10s\"\nparams.file = 1\n";
+const CALLS: [&str; 7] =
+    ["migrate_to vm", "migrate_to vm", "migrate_from vm", "start vm", "stop vm", "check vm", "fence"];
 
 impl Scenario {
     fn with_machine(seed: u64) -> Scenario {
@@ -20,7 +22,8 @@ impl Scenario {
         Scenario { cluster, random: fastrand::Rng::with_seed(seed), requested: 0, granted: BTreeSet::new() }
     }
 
-    fn disturb_migration(&mut self) {
+    /// An operator who changes an unmanaged service must restart it, so a scenario has only one of these changes.
+    fn disturb_migration(&mut self, redefines: bool) {
         let name = self.anybody();
         match self.random.u32(..100) {
             0..12 => self.break_views(),
@@ -45,8 +48,11 @@ impl Scenario {
             70..78 if self.cluster.nodes.contains_key(&node(name)) => {
                 let text = match self.random.u32(..8) {
                     0 => MACHINE.replace("true", "false"),
-                    1 => format!("{MACHINE}managed = false\n"),
+                    1 if !redefines => format!("{MACHINE}managed = false\n"),
                     2 => String::new(),
+                    1 | 3 if redefines => MACHINE.replace("file = 1", "file = 2"),
+                    4 if redefines => MACHINE.replace("Machine", "Other"),
+                    5 if redefines => MACHINE.replace("Machine", "Third").replace(".vm", ".vm--new"),
                     _ => MACHINE.to_owned(),
                 };
                 self.cluster.request(name, ControlRequest::apply(file(THREE, &text), None));
@@ -83,7 +89,7 @@ fn a_migrating_machine_never_runs_twice() {
     for seed in seeds(100) {
         let mut scenario = Scenario::with_machine(seed);
         scenario.run(seed, |scenario| {
-            (0..40).for_each(|_| scenario.disturb_migration());
+            (0..40).for_each(|_| scenario.disturb_migration(seed % 3 > 0));
             scenario.check_machine();
         });
     }

@@ -47,8 +47,8 @@ impl Draft<'_> {
         }
     }
 
-    /// Forbids nodes because of recorded failures or unusable agents, and all nodes to removed resources that must
-    /// stop.
+    /// Forbids nodes because of recorded failures or unusable agents, and all nodes to removed resources, unless
+    /// they may keep running.
     fn apply_bans(&mut self) {
         for resource in self.facts.all_resources() {
             for (node, reason) in &self.facts[resource].bans {
@@ -56,7 +56,8 @@ impl Draft<'_> {
                 self.note_cause(|| ScoreCause::Ban(reason.clone()));
                 self.add_reason(resource, reason.clone());
             }
-            if self.facts[resource].removed && self.facts.options.stop_removed_resources {
+            let runs = || self.facts.any_part(resource, &|part| !self.facts[part].on.is_empty());
+            if self.facts[resource].removed && (self.facts.options.stop_removed_resources || !runs()) {
                 self.forbid_all_nodes(resource);
                 self.note_cause(|| ScoreCause::Removed);
             }

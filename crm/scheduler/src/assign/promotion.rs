@@ -5,7 +5,9 @@ use super::draft::Draft;
 use super::ledger::ScoreCause;
 use super::score::{ABSENT, MANDATORY, NEVER, add};
 use crate::constraint::Colocation;
+use crate::facts::meta::Requires;
 use crate::facts::options::NoQuorumPolicy;
+use crate::facts::resource::Resource;
 use crate::index::{NodeIx, ResourceIx};
 use crate::reason::Reason;
 use crate::role::Role;
@@ -92,10 +94,18 @@ impl Draft<'_> {
         }
     }
 
-    /// Returns `true` if an instance stays promoted regardless of scores, because it is unmanaged.
+    /// Returns `true` if an instance stays promoted regardless of scores: it is unmanaged, or on an unclean node that
+    /// is not fenced without quorum, and no promotion waits for that fencing.
     fn stays_promoted(&self, instance: ResourceIx) -> bool {
-        let stays = |part: &ResourceIx| !self.managed[part.at()] && self.role[part.at()] == Role::Promoted;
-        self.facts.primitives(instance).iter().any(stays)
+        let (facts, options) = (self.facts, &self.facts.options);
+        let may_fence = options.quorate || options.no_quorum_policy == NoQuorumPolicy::Ignore;
+        let is_unreachable = |it: &Resource<'_>| {
+            !may_fence && it.meta.requires < Requires::Fencing && it.on.iter().any(|&node| facts[node].unclean)
+        };
+        let stays = |&part: &ResourceIx| {
+            self.role[part.at()] == Role::Promoted && (!self.managed[part.at()] || is_unreachable(&facts[part]))
+        };
+        facts.primitives(instance).iter().any(stays)
     }
 
     /// Sets the promotion priority of an instance from its promotion score, location constraints and colocations.

@@ -152,13 +152,15 @@ fn can_start(facts: &Facts<'_>, constraints: &Constraints, assignment: &Assignme
     has_node(resource) && before.all(|it| it.first_task == Task::Stop || facts.any_part(it.first, &has_node))
 }
 
-/// Returns `true` if no resource loses its role in `other`, or a node on which an operator insists.
+/// Returns `true` if no resource loses its role in `other`, or a node on which an operator insists. A stopped
+/// resource that cannot start has nothing to lose.
 fn harms_no_resource(initial: &Draft<'_>, best: &Assignment, other: &Assignment) -> bool {
     let Draft { facts, constraints, .. } = *initial;
     let is_unharmed = |at: ResourceIx| {
         let Some(node) = best.node(at) else { return true };
         let is_fixed = initial.scores[(at, node)] >= MANDATORY || !best.managed[at.at()];
-        other.role(at) >= best.role(at) && other.node(at).is_some_and(|new| new == node || !is_fixed)
+        let is_blocked = || !facts[at].role.is_running() && !can_start(facts, constraints, best, at);
+        other.role(at) >= best.role(at) && other.node(at).is_some_and(|new| new == node || !is_fixed) || is_blocked()
     };
     facts.all_resources().all(is_unharmed) && partner::missing_colocation(facts, constraints, other).is_none()
 }

@@ -5,9 +5,11 @@ use crate::attributes::{read_set, to_typed_sets};
 use crate::legacy::rename_options;
 use crate::resource::read_resource;
 use crate::xml::{Element, Xml};
+use config::written::certainly_applies;
 use config::{AgentRef, Container, Engine, MetaAttributes, REPLICA, Service, ServiceAddress};
-use scheduler::situation::{AttributeSet, Configuration, Resource, ResourceKind};
+use scheduler::situation::{AttributeSet, Configuration, LocationSubject, Resource, ResourceKind, ResourceSet};
 use std::collections::BTreeSet;
+use std::net::IpAddr;
 
 /// Bundle without its primitive, which takes its place in the configuration until the conversion.
 #[derive(Default)]
@@ -35,10 +37,11 @@ pub(crate) fn read_bundle<'a>(
     it.add_difference(
         "its containers have other names, so Pacemaker must stop them first; pull the image on each node",
     );
-    let mut inner = None;
+    let (mut inner, mut params) = (None, Vec::new());
     xml.for_each_child(element, &mut |xml, child| {
         match child.name {
             "meta_attributes" => return read_set(xml, &child).map(|set| it.meta.push(set)),
+            "instance_attributes" => return read_set(xml, &child).map(|set| params.push(set)),
             "primitive" => return read_resource(xml, &child).map(|read| inner = read),
             "docker" | "podman" | "rkt" => it.read_engine(&child),
             "network" => it.read_network(&child),
@@ -51,7 +54,9 @@ pub(crate) fn read_bundle<'a>(
         })
     })?;
     rename_options(&mut it.meta);
-    if let Some(Resource { id, .. }) = &inner {
+    if let Some(Resource { id, params: own, .. }) = &mut inner {
+        // Of two sets with the same score, the later one takes precedence.
+        own.splice(..0, params);
         // The command is Pacemaker's executor.
         it.container.run = None;
         it.add_difference(&format!(
@@ -68,6 +73,14 @@ pub(crate) fn read_bundle<'a>(
 impl Bundle {
     fn add_difference(&mut self, text: &str) {
         self.differences.push(format!("the bundle {}, now a container with replicas: {text}", self.id));
+    }
+
+    /// Returns the number of the replica with this IPv4 address; 0 for other addresses.
+    pub(crate) fn replica_with_address(&self, text: &str) -> u32 {
+        match (text.parse(), self.container.address.as_ref().map(|it| it.ip)) {
+            (Ok(IpAddr::V4(own)), Some(IpAddr::V4(first))) => own.to_bits().saturating_sub(first.to_bits()),
+            _ => 0,
+        }
     }
 
     fn read_engine(&mut self, element: &Element) {
@@ -141,6 +154,27 @@ pub(crate) fn convert_bundles(configuration: &mut Configuration, bundles: &[Bund
     if !gone.is_empty() {
         crate::references::remove_references(configuration, &gone);
     }
+    replace_patterns(configuration, bundles, left_out);
+}
+
+/// Replaces a pattern by the names that it matches in Pacemaker, if the clone of a bundle would match differently.
+fn replace_patterns(configuration: &mut Configuration, bundles: &[Bundle], left_out: &mut Vec<String>) {
+    let tops = configuration.resources.iter().map(|top| {
+        let container = top.parts().into_iter().find(|part| bundles.iter().any(|it| it.id == part.id));
+        (top, container.unwrap_or(top))
+    });
+    configuration.constraints.locations.retain_mut(|location| {
+        let matches = |it: &Resource| certainly_applies(&location.subject, &[it]);
+        let is_pattern = matches!(location.subject, LocationSubject::Pattern { .. });
+        if !is_pattern || tops.clone().all(|(top, before)| matches(top) == matches(before)) {
+            return true;
+        }
+        let members: Vec<String> = tops.clone().filter(|it| matches(it.1)).map(|it| it.1.id.clone()).collect();
+        left_out.push(format!("the pattern of {}: replaced by the names that it matches now", location.id));
+        let is_used = !members.is_empty();
+        location.subject = LocationSubject::Sets(vec![ResourceSet { members, ..ResourceSet::default() }]);
+        is_used
+    });
 }
 
 fn read_port(mapping: &Element) -> Option<String> {

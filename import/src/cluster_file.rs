@@ -2,7 +2,7 @@
 
 use crate::ids::replace_node_ids;
 use config::{WrittenFile, parse, write};
-use scheduler::situation::Situation;
+use scheduler::situation::{Node, Presence, Situation};
 
 /// Writes the configuration of a situation as a cluster file. `name` is the name of the cluster if the CIB has none.
 /// Errors that the checks find in the file are added to the list of omissions.
@@ -45,6 +45,12 @@ pub fn with_cluster_file(situation: &Situation, text: &str) -> Result<Situation,
     for status in &mut with_file.status {
         status.id = name_of(&status.id);
     }
+    // A lost node that the file does not have may still run resources.
+    let known = with_file.configuration.node_names();
+    let lost = with_file.status.iter().filter(|it| it.presence == Presence::Lost && !it.resources.is_empty());
+    let lost = lost.filter(|it| !known.contains(&it.name));
+    let lost: Vec<Node> = lost.map(|it| Node { id: it.id.clone(), name: it.name.clone(), ..Node::default() }).collect();
+    with_file.configuration_mut().nodes.extend(lost);
     with_file.dc = with_file.dc.as_deref().map(name_of);
     Ok(with_file)
 }

@@ -36,14 +36,14 @@ pub fn convert_cib(text: &str, name: &str) -> Result<WrittenFile, ReadError> {
     for set in &mut configuration.operation_defaults {
         replace_invalid(&mut set.values, "all operations", &mut left_out);
     }
+    inline_templates(&mut configuration, &forms.bundles);
     merge::merge_sets(&mut configuration);
     let mut entries = configuration.nodes.extract_if(.., |node| forms.remote.contains(&node.name)).collect();
     let members = configuration.nodes.iter().filter(|node| node.kind == NodeKind::Member).count();
     let mut remote_nodes = remote::convert_connections(&mut configuration, &mut entries, &mut left_out);
     let fencing = fencing::extract_fencing(&mut configuration, &mut left_out);
     // Guests have no fence devices.
-    remote_nodes.extend(remote::convert_guests(&mut configuration, &mut left_out));
-    remote::add_nodes(&mut configuration, &remote_nodes, &mut entries);
+    remote_nodes.extend(remote::convert_guests(&mut configuration, &mut entries, &mut left_out));
     left_out
         .extend(entries.iter().map(|it| format!("the remote node {}, to which the CIB has no connection", it.name)));
     bundle::convert_bundles(&mut configuration, &forms.bundles, &mut left_out);
@@ -67,6 +67,21 @@ pub fn convert_cib(text: &str, name: &str) -> Result<WrittenFile, ReadError> {
     repair::remove_refused(&mut written);
     cluster_file::add_errors(&mut written);
     Ok(written)
+}
+
+/// Copies their templates into connections and into the primitives of bundles, because these are converted.
+fn inline_templates(configuration: &mut Configuration, bundles: &[bundle::Bundle]) {
+    let mut applied = configuration.clone();
+    applied.apply_templates(true);
+    let is_connection = |it: &Resource| it.agent().is_some_and(remote::is_connection);
+    for (top, mut applied) in configuration.resources.iter_mut().zip(applied.resources) {
+        if applied.with_contents().into_iter().any(is_connection) || bundles.iter().any(|it| it.inner == top.id) {
+            applied.parts_mut().into_iter().for_each(|part| part.template = None);
+            *top = Resource { template: None, ..applied };
+        }
+    }
+    let gone = configuration.templates.extract_if(.., |it| is_connection(it)).map(|it| it.id).collect();
+    crate::references::remove_references(configuration, &gone);
 }
 
 /// Removes cluster options that paceline does not have, and those in which Pacemaker stores data about itself. Returns

@@ -3,13 +3,16 @@
 use crate::bundle::{self, Bundle};
 use crate::remote::{self, RemoteNodes, is_connection};
 use crate::situation::PacemakerForms;
-use config::{AgentRef, RemoteNodeSettings};
+use config::{AgentRef, OperationName, RemoteNodeSettings};
 use scheduler::facts::{self, Facts};
 use scheduler::situation::{
-    AttributeSet, Configuration, Location, Node, NodeStatus, Presence, Resource, ResourceHistory, ResourceKind,
-    Situation, Value,
+    AttributeSet, Configuration, Location, Node, NodeStatus, OperationHistory, Presence, Resource, ResourceHistory,
+    ResourceKind, Situation, Value,
 };
 use std::sync::Arc;
+
+/// Exit code of an OCF agent whose service is stopped.
+const NOT_RUNNING: i32 = 7;
 
 /// Converts the configuration and the status. Returns `false` if the situation has none of these forms.
 pub(crate) fn convert_situation(
@@ -23,8 +26,7 @@ pub(crate) fn convert_situation(
     let (configuration, left_out) = (situation.configuration_mut(), &mut Vec::new());
     let mut entries = configuration.nodes.extract_if(.., |node| remote.contains(&node.name)).collect();
     let mut nodes = remote::convert_connections(configuration, &mut entries, left_out);
-    nodes.extend(remote::convert_guests(configuration, left_out));
-    remote::add_nodes(configuration, &nodes, &mut entries);
+    nodes.extend(remote::convert_guests(configuration, &mut entries, left_out));
     bundle::convert_bundles(configuration, &bundles, left_out);
     remote::convert_contents(configuration, left_out);
     for node in &mut configuration.nodes {
@@ -103,18 +105,32 @@ fn convert_replicas(situation: &mut Situation, facts: &Facts<'_>, bundle: &Bundl
     config::replace_parts(&mut situation.configuration_mut().constraints, std::slice::from_ref(clone));
     let agent = Arc::new(replica.agent().cloned().unwrap_or_default());
     for node in &mut situation.status {
-        node.resources.retain(|history| !history.id.starts_with(&address));
+        let is_active = |id: &str| {
+            facts.resource_named(id).is_some_and(|at| facts[at].on.iter().any(|&on| facts[on].name == node.name))
+        };
+        // A replica includes its address. If only that is left, it stands for the container.
+        for history in node.resources.extract_if(.., |it| it.id.starts_with(&address)).collect::<Vec<_>>() {
+            let id = format!("{container}{}", bundle.replica_with_address(&history.id[address.len()..]));
+            if is_active(&history.id) && !is_active(&id) {
+                node.resources.retain(|it| it.id != id);
+                node.resources.push(Arc::new(ResourceHistory { id, ..ResourceHistory::clone(&history) }));
+            }
+        }
         for history in &mut node.resources {
             let Some(number) = history.id.strip_prefix(&container) else { continue };
             let (name, guest) = (format!("{id}:{number}"), format!("{id}-{number}"));
             let failures = node.failures.iter_mut().filter(|it| it.resource == history.id);
             failures.for_each(|it| it.resource.clone_from(&name));
-            // In a container that runs well, the primitive determines the state of the replica.
+            // In a container that runs well, the primitive determines the state of the replica, unless it is stopped.
             let state = facts.resource_named(&history.id).map(|at| &facts[at]);
             let runs = state.is_some_and(|it| !it.failed && it.on.iter().any(|&on| facts[on].name == node.name));
             let guest = facts.situation.status.iter().find(|it| runs && it.name == guest);
             let mut inside = guest.into_iter().flat_map(|guest| &guest.resources);
+            let is_stopped = |it: &OperationHistory| {
+                it.exit_code == it.expected_exit_code && (it.name == OperationName::Stop || it.exit_code == NOT_RUNNING)
+            };
             let inside = inside.find(|it| it.id.split(':').next() == Some(inner.as_str()));
+            let inside = inside.filter(|it| it.operations.last().is_some_and(|last| !is_stopped(last)));
             let mut operations = inside.unwrap_or(history).operations.clone();
             operations.retain(|it| inside.is_some() || it.interval_ms == 0 || it.is_last_failure);
             operations.iter_mut().for_each(|it| it.digest = None);

@@ -30,11 +30,14 @@ pub(crate) fn convert_connections(
                 left_out.push(format!("the target role of the connection {}: its node is in standby instead", it.id));
                 modes.push((it.id.clone(), "standby"));
             }
-            if meta().find_map(|meta| meta.maintenance) == Some(true) {
+            if meta().find_map(|it| it.maintenance) == Some(true) || meta().find_map(|it| it.managed) == Some(false) {
                 modes.push((it.id.clone(), "maintenance"));
             }
             let address = it.params.iter().find_map(|set| set.values.text("server")).unwrap_or_else(|| it.id.clone());
-            nodes.insert(it.id.clone(), RemoteNodeSettings { address, guest_of: None });
+            nodes.insert(
+                it.id.clone(),
+                RemoteNodeSettings { address, guest_of: meta().find_map(|it| it.text("container")) },
+            );
             left_out.push(format!(
                 "the connection to the remote node {}, with its options and constraints: the node connects to every \
                  member; install paceline on it, and run: paceline cluster invite --remote",
@@ -58,11 +61,7 @@ pub(crate) fn convert_connections(
     if !gone.is_empty() {
         crate::references::remove_references(configuration, &gone);
     }
-    add_nodes(configuration, &nodes, entries);
-    for (name, mode) in modes {
-        let named = configuration.nodes.iter_mut().filter(|node| node.name == name);
-        named.for_each(|node| set_attribute(node, mode, "true"));
-    }
+    add_nodes(configuration, &nodes, entries, &modes);
     nodes
 }
 
@@ -76,9 +75,15 @@ pub(crate) fn set_attribute(node: &mut Node, name: &str, value: &str) {
 }
 
 /// Removes the meta attributes that define guest nodes, and returns these nodes. Those of clones stay.
-pub(crate) fn convert_guests(configuration: &mut Configuration, left_out: &mut Vec<String>) -> RemoteNodes {
-    let mut nodes = RemoteNodes::new();
+pub(crate) fn convert_guests(
+    configuration: &mut Configuration,
+    entries: &mut Vec<Node>,
+    left_out: &mut Vec<String>,
+) -> RemoteNodes {
+    let (mut nodes, mut modes) = (RemoteNodes::new(), Vec::new());
     for it in single_primitives(&mut configuration.resources) {
+        // Pacemaker does not pass `maintenance` on to the guest.
+        let is_unmanaged = it.meta.iter().find_map(|set| set.values.managed) == Some(false);
         for values in it.meta.iter_mut().map(|set| &mut set.values) {
             let Some(name) = take_meta(values, "remote-node") else { continue };
             let address = values.text("remote-addr").unwrap_or_else(|| name.clone());
@@ -88,9 +93,11 @@ pub(crate) fn convert_guests(configuration: &mut Configuration, left_out: &mut V
                  paceline in it, and run: paceline cluster invite --remote",
                 it.id
             ));
+            modes.extend(is_unmanaged.then(|| (name.clone(), "maintenance")));
             nodes.insert(name, RemoteNodeSettings { address, guest_of: Some(it.id.clone()) });
         }
     }
+    add_nodes(configuration, &nodes, entries, &modes);
     nodes
 }
 
@@ -125,10 +132,19 @@ fn single_primitives(resources: &mut [Resource]) -> impl Iterator<Item = &mut Re
 }
 
 /// Adds the converted nodes that the configuration lacks. The CIB has one of the `entries` only for a node with
-/// attributes.
-pub(crate) fn add_nodes(configuration: &mut Configuration, nodes: &RemoteNodes, entries: &mut Vec<Node>) {
+/// attributes. `modes` are the names of nodes in standby or maintenance mode, with that attribute.
+fn add_nodes(
+    configuration: &mut Configuration,
+    nodes: &RemoteNodes,
+    entries: &mut Vec<Node>,
+    modes: &[(String, &str)],
+) {
     configuration.nodes.extend(entries.extract_if(.., |entry| nodes.contains_key(&entry.name)));
     let known = configuration.node_names();
     let missing = nodes.keys().filter(|name| !known.contains(*name));
     configuration.nodes.extend(missing.map(|name| Node { id: name.clone(), name: name.clone(), ..Node::default() }));
+    for (name, mode) in modes {
+        let named = configuration.nodes.iter_mut().filter(|node| node.name == *name);
+        named.for_each(|node| set_attribute(node, mode, "true"));
+    }
 }

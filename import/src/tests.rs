@@ -324,12 +324,32 @@ fn the_connection_determines_the_state_of_a_remote_node() {
 }
 
 #[test]
-fn the_node_of_a_stopped_connection_is_in_standby() {
-    let configuration = r#"<nodes><node id="a" uname="a"/></nodes><resources>
-        <primitive id="far" class="ocf" provider="pacemaker" type="remote"><meta_attributes id="m">
-        <nvpair id="n" name="target-role" value="Stopped"/></meta_attributes></primitive></resources>"#;
-    let text = super::convert_cib(&cib(configuration, ""), "test").expect("well-formed").text;
-    assert!(text.contains("role = \"remote\"\nstandby = true\n"), "{text}");
+fn the_settings_of_connections_and_bundles_reach_the_cluster_file() {
+    let resources = r#"<nodes><node id="a" uname="a"/></nodes><resources>
+        <template id="t" class="ocf" provider="pacemaker" type="remote"/>
+        <primitive id="far" template="t"><meta_attributes id="m"><nvpair id="n" name="target-role" value="Stopped"/>
+        <nvpair id="o" name="is-managed" value="false"/></meta_attributes></primitive>
+        <bundle id="b"><podman image="i"/><primitive id="db" class="ocf" provider="pacemaker" type="Dummy"/>
+        <instance_attributes id="p"><nvpair id="q" name="state" value="x"/></instance_attributes></bundle></resources>
+        <constraints><rsc_location id="l" rsc-pattern="b$" node="a" score="-INFINITY"/></constraints>"#;
+    let text = super::convert_cib(&cib(resources, ""), "test").expect("well-formed").text;
+    for part in ["role = \"remote\"\nstandby = true\nmaintenance = true", "state = \"x\"", "members = [\"b\"]"] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+}
+
+#[test]
+fn a_replica_runs_while_its_address_or_its_container_does() {
+    let resources = r#"<nodes><node id="a" uname="a"/></nodes><resources><bundle id="b"><podman image="i" replicas="2"/>
+        <network ip-range-start="10.0.0.1"/><primitive id="db" class="ocf" provider="pacemaker" type="Dummy"/>
+        </bundle></resources>"#;
+    for part in ["b-ip-10.0.0.2", "b-podman-1"] {
+        let inside = started_on("b-1", &[("db", "Dummy")], 0).replace("\"start\"", "\"stop\"");
+        let situation =
+            read(&cib(resources, &(started_on("a", &[(part, "Dummy")], 0) + &inside))).expect("well-formed");
+        let facts = scheduler::facts::read(&situation);
+        assert!(facts[facts.resource_named("b:1").expect("a replica")].role.is_running(), "{part}");
+    }
 }
 
 #[test]

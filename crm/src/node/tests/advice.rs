@@ -78,8 +78,7 @@ fn an_agent_that_never_says_anything_holds_up_its_own_services_alone() {
     let more = web("ip = 1") + "[resources.mail]\nagent = \"ocf:test:Silent\"\n";
     cluster.ask("beta", ControlRequest::apply(file(THREE, &more), None));
     cluster.pass(Duration::from_secs(1));
-    cluster.power_off("alpha");
-    cluster.join(&[&["beta", "gamma"]]);
+    cluster.lose("alpha");
     cluster.pass(Duration::from_secs(5));
     assert!(cluster.place("web").is_some_and(|node| node != "alpha"), "{:?}", cluster.place("web"));
     assert_eq!(cluster.place("mail"), None);

@@ -146,12 +146,10 @@ fn a_clone_runs_everywhere_and_what_is_lost_with_a_node_comes_back_with_it() {
     assert_eq!((summary.resources[0].nodes.len(), summary.resources[0].state), (3, ResourceCondition::Started));
     assert_eq!(summary.resources[0].clone.as_ref().map(ToString::to_string).as_deref(), Some("all"));
     assert!(summary.risks.is_empty(), "{:?}", summary.risks);
-    cluster.power_off("gamma");
-    cluster.join(&[&["alpha", "beta"]]);
+    cluster.lose("gamma");
     cluster.rest("alpha");
     assert_eq!(places(&cluster, "many"), ["alpha", "beta"]);
-    cluster.boot("gamma");
-    cluster.join(&[THREE]);
+    cluster.rejoin("gamma");
     cluster.rest("alpha");
     assert_eq!(places(&cluster, "many"), THREE);
 }
@@ -270,8 +268,7 @@ fn a_failure_that_a_restart_ended_has_no_effect_after_a_later_demotion() {
     let mut cluster = Cluster::started(THREE, PROMOTABLE);
     cluster.set_attribute("beta", "master-many", Some("10"));
     cluster.rest("alpha");
-    cluster.power_off("beta");
-    cluster.join(&[&["alpha", "gamma"]]);
+    cluster.lose("beta");
     cluster.rest("alpha");
     cluster.boot("beta");
     // The probe reports a crashed primary.
@@ -307,8 +304,7 @@ fn an_outdated_copy_of_a_disk_is_not_promoted() {
         cluster.change("gamma", ControlRequest::SetAttribute { attribute });
     };
     record(&mut cluster, "shop", Some("1"));
-    cluster.power_off("alpha");
-    cluster.join(&[&["beta", "gamma"]]);
+    cluster.lose("alpha");
     cluster.rest("beta");
     assert!(promoted(&cluster).is_empty(), "{}", cluster.last_events(40));
     let risks = cluster.summary("gamma").risks;

@@ -308,6 +308,18 @@ impl Cluster {
         self.follow_guest_resource(GUEST_RESOURCE);
     }
 
+    /// Cuts the power of one of three nodes. The other two form a view.
+    pub(super) fn lose(&mut self, name: &str) {
+        self.power_off(name);
+        self.join(&[&super::THREE.iter().copied().filter(|other| *other != name).collect::<Vec<_>>()]);
+    }
+
+    /// Starts the daemon of one of three nodes. All of them form a view.
+    pub(super) fn rejoin(&mut self, name: &str) {
+        self.boot(name);
+        self.join(&[super::THREE]);
+    }
+
     /// Kills the daemon and its invocations; its services continue to run.
     pub(super) fn kill_daemon(&mut self, name: &str) {
         self.nodes.remove(&node(name));

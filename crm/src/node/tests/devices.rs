@@ -189,8 +189,7 @@ fn no_restart_of_a_daemon_hides_that_an_off_did_nothing() {
             cluster.ended.insert(node(name));
             cluster.join(&[&THREE.iter().copied().filter(|other| other != name).collect::<Vec<_>>()]);
             cluster.settle();
-            cluster.boot(name);
-            cluster.join(&[THREE]);
+            cluster.rejoin(name);
             cluster.pass(Duration::from_secs(6 - seconds));
             isolate_gamma(&mut cluster);
             let case = format!("{purpose:?}, {name} restarts after {seconds} s");
@@ -364,8 +363,7 @@ fn a_power_supply_that_the_cluster_has_left_off_is_no_evidence() {
     cluster.failing.insert("on 9".to_owned());
     isolate_gamma(&mut cluster);
     cluster.foreign_plugs.insert("9".to_owned());
-    cluster.boot("gamma");
-    cluster.join(&[THREE]);
+    cluster.rejoin("gamma");
     cluster.pass(10 * LONG);
     let risks = risks(&mut cluster);
     assert!(risks.contains("may still be off") && !risks.contains("but it is running"), "{risks}");
@@ -431,8 +429,7 @@ fn the_evidence_outlasts_a_roll_back_another_name_and_another_timeout() {
 /// Lets gamma be lost, fenced and join again. Returns the seconds until it runs `web`, up to `limit`.
 fn lose_gamma(cluster: &mut Cluster, limit: u64) -> u64 {
     isolate_gamma(cluster);
-    cluster.boot("gamma");
-    cluster.join(&[THREE]);
+    cluster.rejoin("gamma");
     let has_web = |_: &u64| {
         cluster.pass(Duration::from_millis(1001));
         cluster.place("web").as_deref() == Some("gamma")

@@ -244,8 +244,7 @@ fn nodes_set_up_with_different_files_agree_on_one_and_say_so() {
     let mut cluster = Cluster::new(THREE, &file(THREE, ""));
     cluster.disks.get_mut(&node("gamma")).unwrap().text = file(THREE, &service("web"));
     cluster.kill_daemon("gamma");
-    cluster.boot("gamma");
-    cluster.join(&[THREE]);
+    cluster.rejoin("gamma");
     cluster.settle();
     assert!(
         cluster

@@ -115,11 +115,9 @@ fn the_numbers_continue_after_all_nodes_were_off() {
 #[test]
 fn a_missed_incident_comes_from_the_next_member_if_one_does_not_reply() {
     let mut cluster = started();
-    cluster.power_off("gamma");
-    cluster.join(&[&["alpha", "beta"]]);
+    cluster.lose("gamma");
     cluster.pass(MINUTE);
-    cluster.boot("gamma");
-    cluster.join(&[THREE]);
+    cluster.rejoin("gamma");
     cluster.pass(MINUTE);
     cluster.unable.insert(node("alpha"), None);
     cluster.request("gamma", ControlRequest::MissedIncidents);

@@ -43,8 +43,7 @@ fn introduce(cluster: &mut Cluster, from: &str, to: &str, bytes: &Bytes) {
 fn without_beta() -> (Cluster, Bytes) {
     let mut cluster = Cluster::started(THREE, "");
     assert_eq!(next_introduction(&mut cluster, "gamma"), None, "all nodes are members");
-    cluster.power_off("beta");
-    cluster.join(&[&["alpha", "gamma"]]);
+    cluster.lose("beta");
     cluster.run();
     let (to, bytes) = next_introduction(&mut cluster, "gamma").unwrap();
     assert_eq!(to, [node("beta")]);
@@ -149,8 +148,7 @@ fn removed_nodes_that_have_quorum_together_are_dismissed() {
 #[test]
 fn a_removal_is_told_only_when_it_is_secured_and_until_the_node_is_added_again() {
     let mut cluster = Cluster::started(THREE, &service("web"));
-    cluster.power_off("beta");
-    cluster.join(&[&["alpha", "gamma"]]);
+    cluster.lose("beta");
     cluster.pass(Duration::from_secs(5));
     cluster.power_off("beta");
     cluster.slow_disks.insert(node("gamma"));
@@ -162,8 +160,7 @@ fn a_removal_is_told_only_when_it_is_secured_and_until_the_node_is_added_again()
     cluster.run();
 
     apply(&mut cluster, THREE, "");
-    cluster.boot("beta");
-    cluster.join(&[THREE]);
+    cluster.rejoin("beta");
     cluster.run();
     dismiss(&mut cluster, "beta");
     assert!(has_state(&cluster, "beta"), "beta was added again");

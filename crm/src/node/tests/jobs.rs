@@ -162,8 +162,7 @@ fn an_interrupted_run_is_a_risk_and_is_not_repeated() {
     let mut cluster = daily(Duration::from_secs(1));
     cluster.hanging.insert("run backup".to_owned());
     cluster.pass(MINUTE);
-    cluster.power_off("alpha");
-    cluster.join(&[&["beta", "gamma"]]);
+    cluster.lose("alpha");
     cluster.pass(MINUTE);
     let found = risks(&mut cluster);
     assert!(found.len() == 1 && found[0].contains("the daemon of alpha ended during the run"), "{found:?}");
@@ -311,8 +310,7 @@ fn no_time_is_repeated_if_all_clocks_go_ahead_and_return() {
 fn of_two_clocks_the_earlier_one_counts() {
     for name in ["alpha", "beta"] {
         let mut cluster = daily(MINUTE);
-        cluster.power_off("gamma");
-        cluster.join(&[&["alpha", "beta"]]);
+        cluster.lose("gamma");
         cluster.settle();
         cluster.clocks_ahead.insert(node(name), AHEAD);
         cluster.step(&node(name), Input::RingRisks(Vec::new()));

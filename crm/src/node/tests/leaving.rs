@@ -63,8 +63,7 @@ fn what_an_unmanaged_member_holds_is_left_running_with_it_and_nobody_is_fenced()
         assert!(note.contains("paceline fencing confirm gamma"), "{resource:?}");
     }
     assert!(!summary.resources[1].managed);
-    cluster.boot("gamma");
-    cluster.join(&[THREE]);
+    cluster.rejoin("gamma");
     cluster.pass(Duration::from_secs(60));
     assert_eq!((places(&cluster), cluster.fenced.len()), ([on("gamma"), on("gamma")], 0), "both are found running");
 }
@@ -203,8 +202,7 @@ fn a_machine_survives_the_shutdown_of_a_node_that_was_fenced_for_a_removed_resou
     cluster.failing.clear();
     cluster.join(&[&["alpha", "beta"]]);
     cluster.run();
-    cluster.boot("gamma");
-    cluster.join(&[THREE]);
+    cluster.rejoin("gamma");
     expect_machine_keeps_running(&mut cluster);
     let state = cluster.nodes[&node("alpha")].cib().status.nodes[&node("gamma")].state;
     assert_eq!(state, NodeState::Offline, "the failures of a removed resource are no reason to keep it lost");

@@ -39,8 +39,7 @@ fn restart(cluster: &mut Cluster) {
         let rest: Vec<&str> = THREE.iter().copied().filter(|name| *name != before).collect();
         cluster.join(&[&rest]);
         cluster.pass(Duration::from_secs(5));
-        cluster.boot(&before);
-        cluster.join(&[THREE]);
+        cluster.rejoin(&before);
     }
     cluster.pass(MINUTE);
 }

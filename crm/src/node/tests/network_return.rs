@@ -48,8 +48,7 @@ fn a_node_that_dies_alone_is_fenced_at_once_also_after_a_network_failure() {
     cluster.pass(Duration::from_secs(8));
     cluster.join(&[THREE]);
     cluster.settle();
-    cluster.power_off("gamma");
-    cluster.join(&[&["alpha", "beta"]]);
+    cluster.lose("gamma");
     cluster.settle();
     assert_eq!(cluster.fenced, [node("gamma")], "{}", cluster.last_events(40));
 }

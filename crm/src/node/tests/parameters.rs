@@ -64,8 +64,7 @@ fn a_restart_of_the_daemon_does_not_hide_a_change() {
     let mut cluster = started(&service("web", 1));
     apply(&mut cluster, &(service("web", 2) + MAINTENANCE));
     cluster.kill_daemon("alpha");
-    cluster.boot("alpha");
-    cluster.join(&[THREE]);
+    cluster.rejoin("alpha");
     cluster.pass(Duration::from_secs(5));
     assert_eq!(last_ip(&cluster, "check web"), "1", "the probe looks for the service that runs");
     apply(&mut cluster, &service("web", 2));

@@ -90,8 +90,7 @@ fn private_attributes_end_with_the_daemon() {
     set_private(&mut cluster, "gamma", "gamma", Some("3"));
     cluster.settle();
     cluster.kill_daemon("gamma");
-    cluster.boot("gamma");
-    cluster.join(&[THREE]);
+    cluster.rejoin("gamma");
     cluster.settle();
     for name in THREE {
         assert_eq!(known_to(&mut cluster, name), pairs(&[("alpha", "1")]), "{name}");

@@ -183,8 +183,7 @@ fn who_is_back_counts_again_at_once() {
     left(&mut cluster, &["alpha", "beta"]);
     cluster.pass(Duration::from_secs(6));
     assert_eq!(count(&cluster, "beta"), "yes 2 of 2");
-    cluster.boot("gamma");
-    cluster.join(&[THREE]);
+    cluster.rejoin("gamma");
     cluster.settle();
     assert_eq!(count(&cluster, "gamma"), "yes 3 of 3");
     assert_eq!(cluster.disks[&node("gamma")].roll, None, "the default voters are not stored");
@@ -310,8 +309,7 @@ fn a_new_disk_does_not_complete_the_votes_that_last_man_standing_has_left() {
     cluster.join(&[&["alpha", "beta"]]);
     cluster.run();
     assert!(!quorum(&cluster, "beta").quorate, "only gamma has the acknowledged change");
-    cluster.boot("gamma");
-    cluster.join(&[THREE]);
+    cluster.rejoin("gamma");
     cluster.run();
     assert!(quorum(&cluster, "beta").quorate && cluster.disks[&node("beta")].text == text);
 }
@@ -434,8 +432,7 @@ fn a_node_that_only_votes_runs_nothing_and_is_not_fenced() {
     assert!(cluster.fenced.is_empty());
     let state = cluster.nodes[&node("beta")].cib().status.nodes[&node("alpha")].state;
     assert_eq!(state, cib::NodeState::Offline, "a vote-only node needs no fencing");
-    cluster.boot("alpha");
-    cluster.join(&[THREE]);
+    cluster.rejoin("alpha");
     left(&mut cluster, &["alpha", "beta"]);
     cluster.run();
     assert_eq!(count(&cluster, "beta"), "yes 2 of 3");

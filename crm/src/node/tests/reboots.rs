@@ -112,8 +112,7 @@ fn no_node_reboots_if_that_costs_quorum_or_a_service() {
     let mut cluster = started(THREE, "");
     cluster.ask("beta", start(THREE, None));
     assert_eq!(next_reboot(&mut cluster, THREE).as_deref(), Some("alpha"));
-    cluster.boot("alpha");
-    cluster.join(&[THREE]);
+    cluster.rejoin("alpha");
     cluster.power_off("gamma");
     cluster.join(&[TWO]);
     assert_eq!(next_reboot(&mut cluster, TWO), None);
@@ -130,8 +129,7 @@ fn only_one_node_has_the_permission_to_reboot() {
     assert!(refusal(cluster.ask("gamma", start(THREE, None))).contains("beta has the permission to reboot"));
     // A restart of the daemon does not end it.
     cluster.kill_daemon("beta");
-    cluster.boot("beta");
-    cluster.join(&[THREE]);
+    cluster.rejoin("beta");
     cluster.pass(Duration::from_secs(30));
     assert!(matches!(reboots(&cluster).turn.unwrap().stage, RebootStage::Permitted { .. }));
     let risk = |cluster: &mut Cluster| cluster.summary("alpha").risks.iter().any(|it| it.kind == RiskKind::Reboot);
@@ -139,8 +137,7 @@ fn only_one_node_has_the_permission_to_reboot() {
     cluster.pass(Duration::from_secs(3600));
     assert!(risk(&mut cluster));
 
-    cluster.power_off("beta");
-    cluster.join(&[&["alpha", "gamma"]]);
+    cluster.lose("beta");
     cluster.pass(Duration::from_secs(30));
     assert!(refusal(cluster.ask("gamma", permit())).contains("beta"));
     cluster.hanging.insert("check web on beta".to_owned());

@@ -222,15 +222,13 @@ fn record() -> String {
     cluster.pass(Duration::from_secs(5));
     cluster.join(&[&["alpha", "beta"]]);
     cluster.pass(Duration::from_secs(5));
-    cluster.boot("gamma");
-    cluster.join(&[THREE]);
+    cluster.rejoin("gamma");
     cluster.pass(Duration::from_secs(12));
     cluster.request("beta", ControlRequest::RestartDaemon { node: node("gamma") });
     cluster.settle();
     cluster.join(&[&["alpha", "beta"]]);
     cluster.settle();
-    cluster.boot("gamma");
-    cluster.join(&[THREE]);
+    cluster.rejoin("gamma");
     cluster.pass(Duration::from_secs(5));
 
     // Changes that need an arbiter, lost quorum or a failure at the right moment.

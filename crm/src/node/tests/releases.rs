@@ -22,8 +22,7 @@ fn older() -> Release {
 pub(super) fn reinstall(cluster: &mut Cluster, name: &str, release: Release) {
     cluster.releases.insert(node(name), release);
     cluster.kill_daemon(name);
-    cluster.boot(name);
-    cluster.join(&[THREE]);
+    cluster.rejoin(name);
     cluster.pass(Duration::from_secs(5));
 }
 
@@ -51,8 +50,7 @@ fn a_cluster_is_upgraded_once_every_node_runs_the_new_release() {
     let upgrade = |dry_run| ControlRequest::Upgrade { dry_run };
     assert!(refusal(cluster.ask("alpha", upgrade(false))).contains("gamma runs the older release 0.1.0"));
 
-    cluster.power_off("gamma");
-    cluster.join(&[&["alpha", "beta"]]);
+    cluster.lose("gamma");
     cluster.pass(Duration::from_secs(5));
     assert!(refusal(cluster.ask("alpha", upgrade(false))).contains("gamma is offline, its last release is 0.1.0"));
     reinstall(&mut cluster, "gamma", newer());

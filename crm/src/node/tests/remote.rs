@@ -290,8 +290,7 @@ fn a_remote_node_that_has_left_is_never_fenced() {
     assert_eq!(cluster.stops[&node("far")], "left the cluster");
     assert!(cluster.place("web").is_some_and(|place| place != "far"));
     assert_eq!(state(&mut cluster, "far"), NodeCondition::Offline);
-    cluster.power_off("gamma");
-    cluster.join(&[&["alpha", "beta"]]);
+    cluster.lose("gamma");
     cluster.pass(Duration::from_secs(600));
     assert_eq!(cluster.fenced, [node("gamma")]);
 }
@@ -375,8 +374,7 @@ fn services_continue_while_all_members_are_off_and_their_attributes_survive_each
         let rest: Vec<&str> = THREE.iter().copied().filter(|other| other != name).collect();
         cluster.join(&[&rest]);
         cluster.pass(Duration::from_secs(20));
-        cluster.boot(name);
-        cluster.join(&[THREE]);
+        cluster.rejoin(name);
         cluster.pass(Duration::from_secs(20));
         let alpha = &cluster.nodes[&node(THREE[(at + 1) % 3])];
         assert_eq!(alpha.cib().status.nodes[&node("far")].attributes["master-web"], "10");
@@ -411,8 +409,7 @@ fn a_remote_node_ignores_orders_of_one_member_alone() {
     cluster.deliver_to(&|name| name.as_str() == "alpha");
     while cluster.pass_remote_message() || cluster.work() {}
     assert_eq!(cluster.place("web"), None, "{}", cluster.last_events(40));
-    cluster.power_off("alpha");
-    cluster.join(&[&["beta", "gamma"]]);
+    cluster.lose("alpha");
     cluster.pass(Duration::from_secs(60));
     assert_eq!(cluster.place("web").as_deref(), Some("far"), "{}", cluster.last_events(60));
 }
@@ -479,8 +476,7 @@ fn a_job_runs_once_on_a_remote_node_although_a_member_fails() {
     cluster.hanging.insert("run backup".to_owned());
     cluster.pass(Duration::from_secs(200));
     assert_eq!(runs(&cluster), 1, "{}", cluster.last_events(40));
-    cluster.power_off("alpha");
-    cluster.join(&[&["beta", "gamma"]]);
+    cluster.lose("alpha");
     cluster.pass(Duration::from_secs(10));
     assert_eq!(runs(&cluster), 1, "{}", cluster.last_events(40));
     cluster.hanging.clear();

@@ -305,8 +305,7 @@ fn the_vote_of_an_old_disk_does_not_count_where_a_peer_knows_better() {
     for comment in ["# first\n", "# second\n"] {
         cluster.ask("alpha", apply(comment));
     }
-    cluster.power_off("gamma");
-    cluster.join(&[&["alpha", "beta"]]);
+    cluster.lose("gamma");
     cluster.run();
     assert!(matches!(cluster.ask("alpha", apply("# third\n")), ControlResponse::Done { .. }));
     THREE.iter().for_each(|name| cluster.power_off(name));
@@ -349,8 +348,7 @@ fn an_old_disk_that_has_quorum_alone_does_not_win() {
 fn nothing_starts_while_a_removed_node_may_run_services() {
     let mut cluster = Cluster::started(THREE, &service("web"));
     let snapshot = cluster.disks[&node("gamma")].clone();
-    cluster.power_off("beta");
-    cluster.join(&[&["alpha", "gamma"]]);
+    cluster.lose("beta");
     cluster.run();
     cluster.power_off("beta");
     for rest in [service("web"), service("web") + "# second\n"] {

@@ -181,8 +181,7 @@ fn a_service_that_ended_during_the_restart_is_started_again() {
     let place = cluster.place("web").unwrap();
     cluster.kill_daemon(&place);
     cluster.running.clear();
-    cluster.boot(&place);
-    cluster.join(&[THREE]);
+    cluster.rejoin(&place);
     cluster.pass(Duration::from_secs(5));
     assert!(cluster.place("web").is_some(), "{}", cluster.last_events(40));
 }
@@ -202,8 +201,7 @@ fn a_fenced_node_brings_nothing_from_before() {
     let now = cluster.place("web");
     assert!(now.is_some());
     cluster.remembered.insert(node(&place), known);
-    cluster.boot(&place);
-    cluster.join(&[THREE]);
+    cluster.rejoin(&place);
     cluster.settle();
     let status = &cluster.nodes[&node(rest[0])].cib().status;
     assert!(status.nodes[&node(&place)].attributes.is_empty());
@@ -225,8 +223,7 @@ fn a_service_is_stopped_only_after_its_probe() {
     let edit = OverrideEdit::Node { node: node(&place), mode: Some(NodeMode::Standby) };
     assert!(matches!(cluster.ask(rest[0], ControlRequest::Override { edit }), ControlResponse::Done { .. }));
     cluster.hanging.insert("check web".to_owned());
-    cluster.boot(&place);
-    cluster.join(&[THREE]);
+    cluster.rejoin(&place);
     cluster.events.clear();
     cluster.pass(Duration::from_secs(1));
     assert_eq!(changes(&cluster), Vec::<String>::new(), "{}", cluster.last_events(60));

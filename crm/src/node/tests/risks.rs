@@ -100,8 +100,7 @@ fn a_forgotten_override_is_a_risk_until_it_ends() {
     pass_and_check(&mut cluster, THREE, Duration::from_secs(10));
     assert_eq!(shown(&mut cluster, "alpha", RiskKind::Override), Vec::<String>::new());
     // A new view and a new DC keep the times.
-    cluster.power_off("alpha");
-    cluster.join(&[&["beta", "gamma"]]);
+    cluster.lose("alpha");
     pass_and_check(&mut cluster, &["beta", "gamma"], hour);
     for name in ["beta", "gamma"] {
         let [standby] = &shown(&mut cluster, name, RiskKind::Override)[..] else { panic!("{name} shows standby only") };

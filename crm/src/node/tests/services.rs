@@ -155,8 +155,7 @@ fn a_restarted_daemon_finds_its_services_running_and_nothing_moves() {
     let mut cluster = started();
     let place = cluster.place("web").unwrap();
     cluster.kill_daemon(&place);
-    cluster.boot(&place);
-    cluster.join(&[THREE]);
+    cluster.rejoin(&place);
     cluster.pass(Duration::from_secs(30));
     assert_eq!(cluster.place("web"), Some(place.clone()));
     assert!(cluster.fenced.is_empty());
@@ -174,8 +173,7 @@ fn a_new_life_closes_the_request_to_fence_the_old_one() {
     cluster.kill_daemon(&place);
     cluster.pass(Duration::from_secs(3));
     assert_eq!(cluster.nodes[&node(rest[0])].cib().status.fencing.open.len(), 1);
-    cluster.boot(&place);
-    cluster.join(&[THREE]);
+    cluster.rejoin(&place);
     cluster.pass(Duration::from_secs(10));
     let status = &cluster.nodes[&node(rest[0])].cib().status;
     assert!(status.fencing.open.is_empty());
@@ -243,8 +241,7 @@ fn a_daemon_that_is_back_at_once_finds_its_services_as_it_left_them() {
     };
     let before = orders(&cluster);
     daemon_dies(&mut cluster, &place);
-    cluster.boot(&place);
-    cluster.join(&[THREE]);
+    cluster.rejoin(&place);
     cluster.pass(Duration::from_secs(30));
     assert_eq!((orders(&cluster), cluster.fenced.len()), (before, 0));
     assert_eq!(cluster.summary("gamma").resources[0].state, ResourceCondition::Started);
@@ -439,8 +436,7 @@ fn what_requires_no_fencing_starts_while_the_lost_node_cannot_be_fenced() {
         let mut cluster = Cluster::started(&["alpha", "beta", "gamma"], &(service("web") + requires + prefer));
         assert_eq!(cluster.place("web").as_deref(), Some("gamma"));
         cluster.fencing_fails = u32::MAX;
-        cluster.power_off("gamma");
-        cluster.join(&[&["alpha", "beta"]]);
+        cluster.lose("gamma");
         cluster.pass(Duration::from_secs(60));
         assert_eq!(cluster.place("web").as_deref(), place, "{requires}");
     }
@@ -465,8 +461,7 @@ fn left_behind() -> Cluster {
 fn what_is_not_managed_on_a_node_that_left_is_not_started_elsewhere_and_nobody_is_fenced() {
     let mut cluster = left_behind();
     assert_eq!((cluster.place("web").as_deref(), cluster.fenced.len()), (Some("gamma"), 0));
-    cluster.boot("gamma");
-    cluster.join(&[THREE]);
+    cluster.rejoin("gamma");
     cluster.pass(Duration::from_secs(60));
     assert_eq!((cluster.place("web").as_deref(), cluster.fenced.len()), (Some("gamma"), 0), "it is found running");
 }

@@ -101,8 +101,7 @@ fn fences_once(cluster: &mut Cluster) {
     cluster.join(&[&rest]);
     cluster.pass(Duration::from_secs(60));
     cluster.running.insert((node(&place), "web".to_owned()));
-    cluster.boot(&place);
-    cluster.join(&[THREE]);
+    cluster.rejoin(&place);
     cluster.pass(Duration::from_secs(120));
     assert_eq!(cluster.fenced.len(), 1, "the node must not be fenced again: {:?}", cluster.fenced);
     assert!(cluster.place("web").is_none(), "the service must be stopped");
@@ -132,8 +131,7 @@ fn a_site_that_stopped_as_a_whole_has_no_ticket_until_it_is_granted_again() {
         cluster.power_off(name);
         cluster.join(&[&rest]);
         cluster.pass(Duration::from_secs(60));
-        cluster.boot(name);
-        cluster.join(&[THREE]);
+        cluster.rejoin(name);
         cluster.pass(Duration::from_secs(60));
         assert!(cluster.place("web").is_some(), "without {name}");
     }

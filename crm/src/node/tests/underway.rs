@@ -75,8 +75,7 @@ fn nothing_is_promoted_before_a_node_that_came_back_has_said_what_runs_there() {
     cluster.hanging.insert("start many".to_owned());
     enable(&mut cluster, "devices", TargetRole::Started);
     cluster.set_attribute("beta", "master-many", Some("10"));
-    cluster.boot("gamma");
-    cluster.join(&[THREE]);
+    cluster.rejoin("gamma");
     cluster.hanging.insert("check many".to_owned());
     cluster.run();
     cluster.hanging.remove("start many");
@@ -187,8 +186,7 @@ fn a_machine_from_a_node_that_no_member_has_seen_is_found() {
         cluster.running.insert((node(there), "vm".to_owned()));
         cluster.hanging.clear();
         if source_returns {
-            cluster.boot(&here);
-            cluster.join(&[THREE]);
+            cluster.rejoin(&here);
         }
         cluster.rest(there);
         assert_eq!(cluster.running, [(node(others[1]), "vm".to_owned())].into());
@@ -404,8 +402,7 @@ fn crash(cluster: &mut Cluster, name: &str) {
     cluster.kill_daemon(name);
     cluster.hanging.clear();
     cluster.calls.clear();
-    cluster.boot(name);
-    cluster.join(&[THREE]);
+    cluster.rejoin(name);
     cluster.rest("gamma");
 }
 
@@ -467,8 +464,7 @@ fn a_removed_resource_stops_before_a_new_one_starts_although_its_daemon_has_cras
     cluster.hanging.insert("stop vm".to_owned());
     cluster.change_file("beta", "[resources.vm--new]\nagent = \"ocf:test:Other\"\nparams.file = 2\n");
     cluster.kill_daemon("alpha");
-    cluster.boot("alpha");
-    cluster.join(&[THREE]);
+    cluster.rejoin("alpha");
     cluster.run();
     cluster.hanging.clear();
     cluster.rest("beta");
@@ -589,8 +585,7 @@ fn a_machine_that_boot_started_beside_another_is_brought_down_to_one() {
         assert_eq!(cluster.place("vm").as_deref(), Some(to));
     }
     send(&mut cluster, "alpha", None);
-    cluster.power_off("gamma");
-    cluster.join(&[&["alpha", "beta"]]);
+    cluster.lose("gamma");
     cluster.rest("alpha");
     assert_eq!(cluster.place("vm").as_deref(), Some("beta"));
     cluster.boot("gamma");

@@ -36,8 +36,7 @@ fn a_restart_of_the_daemon_does_not_close_the_port() {
         cluster.join(&[&["alpha", "beta"]]);
         cluster.pass(pause);
         cluster.events.clear();
-        cluster.boot("gamma");
-        cluster.join(&[THREE]);
+        cluster.rejoin("gamma");
         cluster.pass(Duration::from_secs(30));
         cluster.logged("alpha", EventKind::Ordered).iter().filter(|text| text.starts_with("stop web")).count()
     };

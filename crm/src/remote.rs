@@ -20,11 +20,13 @@ mod jobs;
 mod lease;
 mod node;
 mod reboot;
+mod services;
 
 pub(crate) use ballot::Ballot;
 pub use cib::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
 pub use interface::{RemoteEffect, RemoteInput};
 pub use node::{LEAVE_TIMEOUT, RemoteNode, RemoteOptions};
+pub use services::ServiceDefinitions;
 
 use crate::host_check::CheckId;
 use api::control::{ControlRequest, ControlResponse};

@@ -2,7 +2,8 @@
 //! services. It is next to the control socket, and counts only until the host boots.
 
 use crate::boot::boot_id;
-use cib::LastKnown;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use std::fs::{self, OpenOptions};
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
@@ -18,22 +19,22 @@ impl LastKnownFile {
     }
 
     /// Returns what the previous incarnation knew. Without a readable file, the services are probed as after a boot.
-    pub fn read(&self) -> LastKnown {
+    pub fn read<T: DeserializeOwned + Default>(&self) -> T {
         let text = match fs::read(&self.0) {
             Ok(text) => text,
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => return LastKnown::default(),
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => return T::default(),
             Err(error) => {
                 tracing::warn!("cannot read {}: {error}", self.0.display());
-                return LastKnown::default();
+                return T::default();
             }
         };
         match serde_json::from_slice(&text) {
             Ok((boot, known)) if boot == boot_id() => known,
             // The services of an earlier boot no longer run.
-            Ok::<(String, LastKnown), _>(_) => LastKnown::default(),
+            Ok::<(String, T), _>(_) => T::default(),
             Err(error) => {
                 tracing::warn!("{} is ignored: {error}", self.0.display());
-                LastKnown::default()
+                T::default()
             }
         }
     }
@@ -43,7 +44,7 @@ impl LastKnownFile {
     /// # Errors
     /// Returns an error if the old content stays. The daemon must then end at once, while that content is true: it may
     /// allow the next daemon to fence a node that has continued alone.
-    pub fn write(&self, known: &LastKnown) -> anyhow::Result<()> {
+    pub fn write(&self, known: &impl Serialize) -> anyhow::Result<()> {
         let temporary = self.0.with_extension("new");
         let attempt = || -> std::io::Result<()> {
             // Definitions of services may contain passwords.
@@ -65,24 +66,25 @@ impl LastKnownFile {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use cib::LastKnown;
 
     #[test]
     fn the_next_incarnation_reads_what_was_written_last() {
         let directory = std::env::temp_dir().join(format!("paceline-last-known-{}", std::process::id()));
         fs::create_dir_all(&directory).unwrap();
         let file = LastKnownFile::new(&directory.join("control.sock"));
-        assert_eq!(file.read(), LastKnown::default());
+        assert_eq!(file.read::<LastKnown>(), LastKnown::default());
         let mut known = LastKnown::default();
         for value in ["100", "50"] {
             known.node.attributes.insert("master-db".to_owned(), value.to_owned());
             file.write(&known).unwrap();
-            assert_eq!(file.read(), known);
+            assert_eq!(file.read::<LastKnown>(), known);
         }
         let earlier = serde_json::to_string(&("earlier boot", &known)).unwrap();
         fs::write(directory.join("last-known.json"), earlier).unwrap();
-        assert_eq!(file.read(), LastKnown::default());
+        assert_eq!(file.read::<LastKnown>(), LastKnown::default());
         fs::write(directory.join("last-known.json"), "{").unwrap();
-        assert_eq!(file.read(), LastKnown::default());
+        assert_eq!(file.read::<LastKnown>(), LastKnown::default());
         fs::remove_dir_all(&directory).unwrap();
     }
 

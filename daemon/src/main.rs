@@ -212,7 +212,9 @@ fn run_remote_node(
     incarnation: Incarnation,
 ) -> Result<RunEnd> {
     tracing::info!(node = %local.node, %incarnation, version = env!("CARGO_PKG_VERSION"), "pacelined starts as a remote node");
-    let options = RemoteOptions { me: local.node.clone(), executor: executor_options(local), seed: fastrand::u64(..) };
+    let services = last_known::LastKnownFile::new(&local.control_socket).read();
+    let options =
+        RemoteOptions { me: local.node.clone(), executor: executor_options(local), seed: fastrand::u64(..), services };
     let node = RemoteNode::new(options);
     create_runtime()?.block_on(remote::run(node, local, state, durable, Arc::new(config), incarnation))
 }

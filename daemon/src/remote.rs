@@ -16,6 +16,7 @@ use crate::device_checks::check_watchdog;
 use crate::disk::StateDirectory;
 use crate::host::{Host, RunEnd, current_moment};
 use crate::installed_program::check_installed_program;
+use crate::last_known::LastKnownFile;
 use crate::local::LocalConfig;
 use crate::{Misconfigured, keys, power};
 use anyhow::{Context, Result, bail};
@@ -50,6 +51,7 @@ struct RemoteDaemon {
     /// Queues of the connected members.
     members: BTreeMap<config::NodeId, mpsc::UnboundedSender<FromRemote>>,
     keys: keys::StoredKeys,
+    last_known: LastKnownFile,
     /// End of the validity of the certificate in use.
     expires: SystemTime,
 }
@@ -74,6 +76,7 @@ pub async fn run(
     watch_pressure(&strained_sender);
     let session = RemoteSession { incarnation, boot: boot_id(), release: Release::current() };
     let mut daemon = RemoteDaemon {
+        last_known: LastKnownFile::new(&local.control_socket),
         host,
         keys,
         expires,
@@ -264,6 +267,7 @@ impl RemoteDaemon {
                 RemoteEffect::Kill(id) => self.host.kill(&id),
                 RemoteEffect::Reply(client, response) => self.host.reply(client, response),
                 RemoteEffect::File(text) => self.store_file(text)?,
+                RemoteEffect::Remember(services) => self.last_known.write(&services)?,
                 RemoteEffect::Disarm => self.host.watchdog.disarm(),
                 RemoteEffect::CheckProgram => {
                     let check =

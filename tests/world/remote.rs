@@ -200,6 +200,8 @@ pub(crate) struct RemoteHost {
     machine: Option<usize>,
     power: bool,
     boots: u64,
+    /// Last [`RemoteEffect::Remember`] since the boot.
+    services: crm::remote::ServiceDefinitions,
     daemon: Option<RemoteDaemon>,
     connections: BTreeMap<u64, Connection>,
     /// Last connection of each member to the remote node.
@@ -225,6 +227,7 @@ impl RemoteHost {
             machine: None,
             power: fencing != RemoteFencing::Guest,
             boots: 1,
+            services: BTreeMap::new(),
             daemon: None,
             connections: BTreeMap::new(),
             of_members: BTreeMap::new(),
@@ -316,7 +319,12 @@ impl World {
         let me = NodeId::new(NAME).expect("a valid name");
         host.daemon = Some(RemoteDaemon {
             run_id,
-            node: RemoteNode::new(RemoteOptions { me, executor, seed: host.rng.u64(..) }),
+            node: RemoteNode::new(RemoteOptions {
+                me,
+                executor,
+                seed: host.rng.u64(..),
+                services: host.services.clone(),
+            }),
             session: RemoteSession {
                 incarnation: Incarnation(host.rng.u64(..)),
                 boot: boots.to_string(),
@@ -451,6 +459,7 @@ impl World {
             }
             RemoteEffect::CheckProgram => self.step_remote(RemoteInput::ProgramChecked(Ok(()))),
             RemoteEffect::Reboot => self.step_remote(RemoteInput::RebootFailed("not simulated".to_owned())),
+            RemoteEffect::Remember(services) => host.services = services,
             RemoteEffect::Disarm => host.watchdog = None,
             // The operators of these worlds add no watchdog.
             RemoteEffect::CheckWatchdog(..) => {}
@@ -541,6 +550,7 @@ impl World {
         if let Some(host) = &mut self.remote {
             (host.power, host.watchdog, host.machine) = (false, None, None);
             host.boots += 1;
+            host.services.clear();
             host.running[HOST] = false;
         }
     }

@@ -83,8 +83,8 @@ pub(crate) const META: &[Opt] = &[
         "allow-migrate",
         ValueKind::Bool,
         OptionDefault::Bool(false),
-        "Whether the agent can migrate the running resource to another node. To a node without probes (`discovery`), it \
-         moves by a stop and a start.",
+        "Whether the agent can migrate the running resource to another node. It moves by a stop and a start to a node \
+         without probes (`discovery`), and if its parameters have rules that test more than `#uname`.",
     ),
     Opt::new(
         "allow-unhealthy-nodes",

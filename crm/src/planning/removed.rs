@@ -7,8 +7,8 @@
 
 use super::edge::add_order;
 use crate::schedule::{ActionKind, performed};
-use cib::{Activity, Cib};
-use config::{OperationName, ResourceId};
+use cib::{Activity, Cib, History};
+use config::{NodeId, OperationName, ResourceId};
 use resource_agents::Operation;
 use scheduler::schedule::ScheduledAction;
 use std::collections::BTreeSet;
@@ -20,6 +20,9 @@ pub(super) fn is_stop_of_removed(cib: &Cib, operation: &Operation) -> bool {
 
 /// Orders the first probes of new resources after all stops of removed ones, which in turn do not wait for them.
 pub(super) fn delay_first_probes(cib: &Cib, kinds: &[Result<ActionKind, String>], actions: &mut [ScheduledAction]) {
+    if cib.durable.removed.is_empty() {
+        return;
+    }
     let operations = || kinds.iter().enumerate().filter_map(|(at, kind)| Some((at, performed(kind.as_ref().ok()?)?)));
     let stops: Vec<usize> = operations().filter(|(_, it)| is_stop_of_removed(cib, it)).map(|(at, _)| at).collect();
     let probes: Vec<(usize, &Operation)> = operations().filter(|(_, it)| is_first_probe(cib, it)).collect();
@@ -42,15 +45,24 @@ pub(super) fn delay_first_probes(cib: &Cib, kinds: &[Result<ActionKind, String>]
     }
 }
 
-/// Returns a reason to wait if this is a first probe while a removed resource is being stopped. If its stop has failed
-/// or is not among the `planned` actions, as in maintenance mode, only resources with the same kind of agent wait: one
-/// of them may be the removed one, and would run twice or end with its stop.
+/// Returns a reason to wait if this is a first probe while a removed resource is being probed or stopped. If its stop
+/// has failed or is not among the `planned` actions, as in maintenance mode, only new resources with the same kind of
+/// agent wait: one of them may be the removed one, and would run twice or end with its stop.
 pub(super) fn waits_for_stop(cib: &Cib, kind: &ActionKind, planned: &[Result<ActionKind, String>]) -> Option<String> {
     let probe = performed(kind)?;
     if cib.durable.removed.is_empty() || !is_first_probe(cib, probe) {
         return None;
     }
     let planned = || planned.iter().filter_map(|kind| performed(kind.as_ref().ok()?));
+    let is_busy = |history: &History| history.pending.values().any(|order| order.key.interval.is_none());
+    let busy = cib.status.nodes.values().flat_map(|node| &node.resources).filter(|(_, it)| is_busy(it));
+    let probed = planned().filter(|it| is_probe(it)).map(|it| &it.resource);
+    if let Some(id) = busy.map(|(id, _)| id).chain(probed).find(|id| cib.is_stopping(id)) {
+        return Some(format!("{id} is no longer in the cluster file and is being stopped"));
+    }
+    if histories_of(cib, &probe.resource).any(|(_, history)| !history.records.is_empty()) {
+        return None;
+    }
     let histories =
         cib.status.nodes.iter().flat_map(|(name, node)| node.resources.iter().map(move |it| (name, node, it)));
     histories.filter(|(.., (id, _))| cib.is_stopping(id)).find_map(|(name, node, (id, history))| {
@@ -64,11 +76,7 @@ pub(super) fn waits_for_stop(cib: &Cib, kind: &ActionKind, planned: &[Result<Act
                 && !planned().any(is_stop)
         };
         let new = &probe.resource;
-        // The stop follows when this operation has shown whether the service runs.
-        let is_probe = |it: &Operation| is_probe(it) && it.resource == *id && it.node == *name;
-        if history.pending.values().any(|order| order.key.interval.is_none()) || planned().any(is_probe) {
-            Some(format!("{id} is no longer in the cluster file and is being stopped"))
-        } else if is_same && (history.activity() == Activity::Doubtful || history.ran_when_last_known()) {
+        if is_same && (history.activity() == Activity::Doubtful || history.ran_when_last_known()) {
             Some(format!("{new} may be {id}, which is no longer in the cluster file and could not be stopped"))
         } else if is_same && stops_later() {
             Some(format!("{new} may be {id}, which is no longer in the cluster file and cannot stop on {name} yet"))
@@ -82,11 +90,21 @@ fn is_probe(operation: &Operation) -> bool {
     operation.name == OperationName::Monitor && operation.interval.is_none()
 }
 
-/// Returns `true` for a probe of a resource of which nothing is known on any node.
+/// Returns `true` for the first probe on its node of a resource that runs nowhere. A node can join after the others
+/// were probed.
 fn is_first_probe(cib: &Cib, operation: &Operation) -> bool {
-    let is_same = |id: &ResourceId| id.base_name() == operation.resource.base_name();
-    let mut histories = cib.status.nodes.values().flat_map(|node| &node.resources);
+    let is_known = |(node, history): (&NodeId, &History)| match history.activity() {
+        Activity::Active | Activity::Doubtful => true,
+        Activity::Inactive => *node == operation.node,
+        Activity::Unknown => false,
+    };
     is_probe(operation)
         && !cib.is_stopping(&operation.resource)
-        && !histories.any(|(id, history)| is_same(id) && !history.records.is_empty())
+        && !histories_of(cib, &operation.resource).any(is_known)
+}
+
+/// Returns the histories of all instances of a resource, with their nodes.
+fn histories_of<'c>(cib: &'c Cib, resource: &ResourceId) -> impl Iterator<Item = (&'c NodeId, &'c History)> {
+    let all = cib.status.nodes.iter().flat_map(|(name, node)| node.resources.iter().map(move |it| (name, it)));
+    all.filter(|(_, (id, _))| id.base_name() == resource.base_name()).map(|(name, (_, history))| (name, history))
 }

@@ -1,6 +1,6 @@
 //! Inputs and effects of a remote node.
 
-use super::{FromRemote, ToRemote};
+use super::{FromRemote, ServiceDefinitions, ToRemote};
 use crate::host_check::CheckId;
 use crate::shell::{ClientId, StopKind};
 use api::control::{ControlRequest, ControlResponse};
@@ -61,6 +61,8 @@ pub enum RemoteEffect {
     Reply(ClientId, ControlResponse),
     /// Store and apply this part of the cluster file.
     File(String),
+    /// Keep these definitions for the next daemon, until the host boots.
+    Remember(ServiceDefinitions),
     /// Check the installed program, and reply with [`RemoteInput::ProgramChecked`].
     CheckProgram,
     /// Check that this watchdog exists, and send the member [`FromRemote::WatchdogChecked`].

@@ -3,6 +3,7 @@
 use super::jobs::RemoteJobs;
 use super::lease::Lease;
 use super::reboot::{OwnReboot, PREPARATION};
+use super::services::{RemoteServices, ServiceDefinitions};
 use super::{
     Ballot, FromRemote, NumberedReport, RemoteCommand, RemoteEffect, RemoteInput, RemoteReport, ToRemote, ViewNotice,
 };
@@ -32,6 +33,8 @@ pub struct RemoteOptions {
     pub executor: ExecutorOptions,
     /// Seed that distributes the remote nodes over the members to which they report.
     pub seed: u64,
+    /// Last [`RemoteEffect::Remember`] since the host booted.
+    pub services: ServiceDefinitions,
 }
 
 /// State machine of a remote node.
@@ -39,6 +42,7 @@ pub struct RemoteOptions {
 pub struct RemoteNode {
     options: RemoteOptions,
     executor: Executor,
+    services: RemoteServices,
     ballot: Ballot,
     /// Reports that members with enough votes have not recorded.
     reports: VecDeque<RemoteReport>,
@@ -67,9 +71,10 @@ pub struct RemoteNode {
 impl RemoteNode {
     /// Creates a remote node that is not connected.
     #[must_use]
-    pub fn new(options: RemoteOptions) -> RemoteNode {
+    pub fn new(mut options: RemoteOptions) -> RemoteNode {
         RemoteNode {
             executor: Executor::new(options.executor.clone()),
+            services: RemoteServices::new(std::mem::take(&mut options.services)),
             options,
             ballot: Ballot::default(),
             reports: VecDeque::new(),
@@ -128,7 +133,9 @@ impl RemoteNode {
         if self.leave_by.is_some_and(|by| by <= now.at) {
             self.stop("left the cluster, but not all resources stopped in time");
         }
-        std::mem::take(&mut self.effects)
+        // First of all, because a crash can follow any start.
+        let remember = self.services.take_changed().map(RemoteEffect::Remember);
+        remember.into_iter().chain(self.effects.drain(..)).collect()
     }
 
     /// Returns the time by which [`RemoteNode::step`] must be called with [`RemoteInput::Wake`].
@@ -279,7 +286,10 @@ impl RemoteNode {
                 continue;
             }
             let input = match command {
-                RemoteCommand::Perform { order, operation } => resource_agents::Input::Perform { order, operation },
+                RemoteCommand::Perform { order, operation } => {
+                    self.services.record_order(order, &operation);
+                    resource_agents::Input::Perform { order, operation }
+                }
                 RemoteCommand::CancelMonitor { resource, interval } => {
                     resource_agents::Input::CancelMonitor { resource, interval }
                 }
@@ -370,7 +380,10 @@ impl RemoteNode {
                 Output::Start { id, invocation } => self.effects.push(RemoteEffect::Start(id, invocation)),
                 Output::Do { id, task } => self.effects.push(RemoteEffect::Do(id, task)),
                 Output::Kill(id) => self.effects.push(RemoteEffect::Kill(id)),
-                Output::Report(report) => self.report(RemoteReport::Result { report, wall_ms: now.wall_ms }),
+                Output::Report(report) => {
+                    let started = self.services.record_result(&report).map(Box::new);
+                    self.report(RemoteReport::Result { report, wall_ms: now.wall_ms, started });
+                }
             }
         }
     }

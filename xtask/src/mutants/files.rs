@@ -51,8 +51,8 @@ pub(super) const MUTANTS: &[Mutant] = &[
     mutant(
         "after a reload, the stop gets the parameters from before the reload",
         "crm/cib/src/history/record.rs",
-        "let redefines = name.brings_up() || *name == OperationName::Reload;",
-        "let redefines = name.brings_up();",
+        "name.brings_up() || *name == OperationName::Reload ||",
+        "name.brings_up() ||",
     ),
     mutant(
         "a renamed resource loses its bans and may run on a banned node",

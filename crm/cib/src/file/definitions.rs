@@ -131,7 +131,9 @@ impl Definitions {
     /// Returns `true` if the resource `name` of the `other` file has the same agent, parameters and names of instances.
     pub(crate) fn is_same_service(&self, resource: &ResourceId, other: &Definitions, name: &ResourceId) -> bool {
         let service = |file: &Definitions, name: &ResourceId| {
-            let sets = file.enclosing_chain(name.as_str()).into_iter().flat_map(|part| &part.params);
+            let around = file.enclosing_chain(name.as_str());
+            let of_operations = around.iter().flat_map(|part| &part.operations).flat_map(|it| &it.params);
+            let sets = around.iter().flat_map(|part| &part.params).chain(of_operations);
             let params: Vec<_> = sets.map(|set| AttributeSet { id: String::new(), ..set.clone() }).collect();
             let is_cloned = !file.chain_to_clone(name).is_empty();
             (file.resources.get(name).cloned(), params, is_cloned, file.may_run_everywhere(name))

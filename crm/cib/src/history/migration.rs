@@ -238,8 +238,8 @@ impl Cluster<'_> {
                     "{resource} may be migrating, so the cluster file must keep its agent, parameters, kind of clone, \
                      `allow-migrate` and probes"
                 );
-                let hint =
-                    "wait until the migration has ended and lost nodes are fenced (paceline wait), then try again";
+                let hint = "try again when the migration has ended; for lost nodes, failures and maintenance that \
+                            delay it, see: paceline status";
                 return Err(RefusedChange::new(Refusal::Unavailable, message, Some(hint)));
             }
         }

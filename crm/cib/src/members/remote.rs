@@ -15,12 +15,12 @@
 
 use super::handover::MemberChange;
 use crate::{
-    ChangeNews, Cib, Cluster, JobChange, MAX_JOB_OUTPUT, NodeState, NodeStatus, Nodes, OperationKey, OperationRecord,
-    ViewContext, Votes,
+    ChangeNews, Cib, Cluster, Definition, JobChange, MAX_JOB_OUTPUT, NodeState, NodeStatus, Nodes, OperationKey,
+    OperationRecord, Status, ViewContext, Votes,
 };
 use api::JobEnd;
 use api::risk::Risk;
-use config::{JobId, NodeId};
+use config::{JobId, NodeId, OperationName, ResourceId};
 use membership::{Incarnation, Release};
 use resource_agents::{ActionReport, OrderId, Outcome, single_line};
 use serde::{Deserialize, Serialize};
@@ -32,6 +32,9 @@ const MAX_ELAPSED: Duration = Duration::from_secs(24 * 3600);
 
 /// Latest time in a report, in milliseconds since 1970: a year after 10,000.
 const MAX_WALL_MS: u64 = 1 << 48;
+
+/// Maximum size of a definition in a report, in bytes of text.
+const MAX_DEFINITION: usize = 64 * 1024;
 
 /// Run of a remote node's daemon.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -103,6 +106,9 @@ pub enum RemoteReport {
         report: ActionReport,
         /// Wall clock of the remote node, milliseconds since 1970.
         wall_ms: u64,
+        /// For a probe: another definition with which the node has started the service.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        started: Option<Box<Definition>>,
     },
     /// These orders will never run: too few members have sent them.
     Dropped(BTreeSet<OrderId>),
@@ -136,7 +142,8 @@ impl RemoteReport {
     /// Limits the texts and numbers that a remote node has sent, before they reach the other members.
     pub fn limit_values(&mut self) {
         match self {
-            RemoteReport::Result { report, wall_ms } => {
+            RemoteReport::Result { report, wall_ms, started } => {
+                started.take_if(|it| format!("{it:?}").len() > MAX_DEFINITION);
                 report.reason = report.reason.as_deref().map(single_line);
                 report.elapsed = report.elapsed.min(MAX_ELAPSED);
                 *wall_ms = MAX_WALL_MS.min(*wall_ms);
@@ -196,6 +203,28 @@ impl Nodes {
     pub fn pending_orders(&self, node: &NodeId) -> BTreeSet<OrderId> {
         let histories = self.get(node).into_iter().flat_map(|status| status.resources.values());
         histories.flat_map(|history| history.pending.keys().copied()).collect()
+    }
+}
+
+impl Status {
+    /// Ends a probe without a result, so that the next one uses the definition with which the node has `started` the
+    /// service. Returns `false` if there is none, or if this probe has used it.
+    fn probe_again(
+        &mut self,
+        node: &NodeId,
+        resource: &ResourceId,
+        report: &ActionReport,
+        started: Option<&Definition>,
+    ) -> bool {
+        let history = self.nodes.get_mut(node).and_then(|status| status.resources.get_mut(resource));
+        let history = history.filter(|it| started.is_some() && it.started.as_ref() != started);
+        let is_missed = report.outcome == Outcome::NotRunning || report.outcome.is_agent_error();
+        // If the members know that the service runs, they have chosen the definition on purpose.
+        let Some(history) = history.filter(|it| is_missed || it.runs_since == 0) else { return false };
+        history.pending.retain(|id, _| Some(*id) != report.order);
+        history.reset_for_probe(self.calls.max(1));
+        history.started = started.cloned();
+        true
     }
 }
 
@@ -317,9 +346,20 @@ impl Cib {
         }
         self.status.nodes.get_mut(node)?.last_report = Some((incarnation, report.number));
         match &report.report {
-            RemoteReport::Result { report, wall_ms } => {
-                let report = ActionReport { expect: self.expected_outcome(node, report)?, ..report.clone() };
-                self.record_result(node, incarnation, &report, *wall_ms, context.quorate)
+            RemoteReport::Result { report, wall_ms, started } => {
+                let resource = self.durable.service_names.named_by_service(&report.resource);
+                let expect = self.expected_outcome(node, report);
+                if expect.is_none()
+                    && report.name == OperationName::MigrateTo
+                    && self.definitions.may_migrate(&resource)
+                {
+                    // The members have lost the order, and may have probed its target too early.
+                    self.recheck_resources(&[resource]);
+                } else if expect.is_none() || !self.status.probe_again(node, &resource, report, started.as_deref()) {
+                    let report = ActionReport { expect: expect?, ..report.clone() };
+                    return self.record_result(node, incarnation, &report, *wall_ms, context.quorate);
+                }
+                Some(ChangeNews::Remote { node: node.clone(), turns: Vec::new() })
             }
             RemoteReport::Dropped(orders) => {
                 let news = ChangeNews::Remote { node: node.clone(), turns: Vec::new() };
@@ -418,7 +458,6 @@ mod tests {
     use super::*;
     use crate::tests::{QUORATE, cib_of, from, node, web};
     use crate::{Activity, Applied, CibChange, History};
-    use config::OperationName;
     use fencing::UnfencingMode;
 
     const LIFE: Incarnation = Incarnation(5);
@@ -451,7 +490,8 @@ mod tests {
     }
 
     fn report(number: u64, deleted: u64, report: ActionReport) -> CibChange {
-        let report = NumberedReport { number, deleted, report: RemoteReport::Result { report, wall_ms: 0 } };
+        let report =
+            NumberedReport { number, deleted, report: RemoteReport::Result { report, wall_ms: 0, started: None } };
         CibChange::Remote { node: node("far"), change: RemoteChange::Report { incarnation: LIFE, report } }
     }
 
@@ -497,7 +537,9 @@ mod tests {
     #[test]
     fn a_report_cannot_fill_the_cib() {
         let report = ActionReport { reason: Some("x".repeat(100_000)), ..result(Outcome::Error) };
-        let mut report = RemoteReport::Result { report, wall_ms: u64::MAX };
+        let params = [("x".repeat(100_000), String::new())].into();
+        let started = Some(Box::new(Definition { agent: config::AgentRef::default(), params }));
+        let mut report = RemoteReport::Result { report, wall_ms: u64::MAX, started };
         report.limit_values();
         assert!(serde_json::to_string(&report).unwrap().len() < 1000);
     }

@@ -43,9 +43,12 @@ impl OperationRecord {
 
 impl History {
     /// Returns `true` if the service counts as it was before its results were deleted, until a probe has confirmed it.
+    /// A recurring monitor cannot do this: its result does not show whether new parameters need a restart.
     #[must_use]
     pub fn is_unconfirmed(&self) -> bool {
+        let is_only_monitored = || self.records.iter().all(|record| record.report.interval.is_some());
         self.records.iter().any(OperationRecord::is_unconfirmed)
+            || is_only_monitored() && self.activity() == Activity::Active
     }
 
     /// Returns the history for the next incarnation of the daemon; `None` unless the service may run.

@@ -40,6 +40,7 @@ pub(crate) fn plan(
         || begun.is_none() && has_other_instance(facts, resource, to)
         // If the migration is interrupted, only probes can show where the resource runs.
         || begun.is_none() && !plan.probe_limits.allows_probe(facts, resource, to)
+        || begun.is_none() && has_changing_parameters(facts, resource)
         || !plan.is_managed(resource)
     {
         return;
@@ -78,6 +79,13 @@ pub(crate) fn plan(
     for probe in probes {
         plan.graph.relate_actions(probe, first, Terms::ORDERED);
     }
+}
+
+/// Returns `true` if rules can change the parameters at any time. The target would not find what has arrived.
+fn has_changing_parameters(facts: &Facts<'_>, resource: ResourceIx) -> bool {
+    let around = std::iter::successors(Some(resource), |&it| facts[it].parent);
+    let sets = around.filter_map(|it| facts[it].written).flat_map(|written| &written.params);
+    sets.filter_map(|set| set.rule.as_ref()).any(|rule| !rule.is_constant())
 }
 
 /// Returns `true` if another instance of an anonymous clone runs on a node. The agent cannot tell the two apart, so the

@@ -323,7 +323,7 @@ impl<'c> Partition<'c> {
         for command in self.outside.remote.ballot.take_confirmed() {
             let RemoteCommand::Perform { order, operation } = command else { continue };
             let RemoteHost { runs, reports, .. } = &mut self.outside.remote;
-            let report = RemoteReport::Result { report: perform(runs, order, &operation), wall_ms: 0 };
+            let report = RemoteReport::Result { report: perform(runs, order, &operation), wall_ms: 0, started: None };
             // The worst case: the node has deleted all earlier reports.
             let known =
                 self.hosts.values().map(|host| host.controller.cib.status.nodes.last_remote_report(node, incarnation));

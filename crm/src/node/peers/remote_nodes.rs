@@ -304,7 +304,8 @@ impl RemoteNodes {
             let mut change = |change| changes.push(CibChange::Remote { node: node.clone(), change });
             if let Some(lost_at) = link.lost_at {
                 let is_over = lost_at <= now.at;
-                if is_over && is_known {
+                // The report of the connection may still be on its way.
+                if is_over {
                     change(RemoteChange::Disconnected { member: me.clone(), incarnation });
                 }
                 return !is_over;

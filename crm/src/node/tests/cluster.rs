@@ -304,6 +304,7 @@ impl Cluster {
         self.running.retain(|(place, _)| place.as_str() != name);
         self.promoted.retain(|(place, _)| place.as_str() != name);
         self.remembered.remove(&node(name));
+        self.remote.remembered.remove(name);
         *self.boots.entry(node(name)).or_default() += 1;
         self.follow_guest_resource(GUEST_RESOURCE);
     }
@@ -317,6 +318,12 @@ impl Cluster {
     /// Starts the daemon of one of three nodes. All of them form a view.
     pub(super) fn rejoin(&mut self, name: &str) {
         self.boot(name);
+        self.join(&[super::THREE]);
+    }
+
+    /// Starts the daemons of all three nodes, which form a view.
+    pub(super) fn boot_all(&mut self) {
+        super::THREE.iter().for_each(|name| self.boot(name));
         self.join(&[super::THREE]);
     }
 

@@ -106,8 +106,7 @@ fn the_numbers_continue_after_all_nodes_were_off() {
         cluster.pass(MINUTE);
         assert_eq!(reported_by(&cluster, "beta").last().map(|incident| incident.id.0), Some(number));
         THREE.iter().for_each(|name| cluster.power_off(name));
-        THREE.iter().for_each(|name| cluster.boot(name));
-        cluster.join(&[THREE]);
+        cluster.boot_all();
         cluster.pass(MINUTE);
     }
 }

@@ -205,8 +205,7 @@ fn a_time_at_which_all_nodes_were_off_has_one_run_afterwards() {
     let mut cluster = daily(Duration::from_secs(1));
     THREE.iter().for_each(|name| cluster.power_off(name));
     cluster.advance(Duration::from_millis(2 * DAY) + MINUTE);
-    THREE.iter().for_each(|name| cluster.boot(name));
-    cluster.join(&[THREE]);
+    cluster.boot_all();
     cluster.pass(5 * MINUTE);
     let runs: Vec<_> = cluster.job_runs.iter().map(|run| run.due_ms).collect();
     assert_eq!((runs, job(&mut cluster, "beta").next_ms), (vec![Some(DUE)], Some(DUE + 3 * DAY)));

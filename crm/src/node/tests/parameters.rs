@@ -183,8 +183,7 @@ fn a_definition_that_fails_is_rolled_back_until_it_changes() {
     // It outlasts other changes, and a restart of all nodes.
     apply(&mut cluster, &(clone(0, options) + "[properties]\nbatch-limit = 9\n"));
     THREE.iter().for_each(|name| cluster.power_off(name));
-    THREE.iter().for_each(|name| cluster.boot(name));
-    cluster.join(&[THREE]);
+    cluster.boot_all();
     cluster.pass(Duration::from_secs(5));
     assert_eq!((cluster.running.len(), last_ip(&cluster, "start many")), (3, "2"), "{}", cluster.last_events(90));
 

@@ -4,7 +4,7 @@ use super::THREE;
 use super::cluster::{Cluster, Running, file, node, resource, service};
 use crate::message::Message;
 use crate::node::{Effect, Input, InvocationKey, RemoteEvent};
-use crate::remote::{FromRemote, RemoteEffect, RemoteInput, RemoteNode, RemoteOptions, ToRemote};
+use crate::remote::{FromRemote, RemoteEffect, RemoteInput, RemoteNode, RemoteOptions, ServiceDefinitions, ToRemote};
 use crate::shell::{ClientId, StopKind};
 use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
@@ -40,6 +40,8 @@ pub(super) struct RemoteHosts {
     /// Pairs of a remote node and a member that cannot reach each other.
     cut: BTreeSet<(NodeId, NodeId)>,
     starts: u64,
+    /// Last [`RemoteEffect::Remember`] of each host since its boot.
+    pub(super) remembered: BTreeMap<NodeId, ServiceDefinitions>,
     /// `true` while the resource of the [guest](super::guests) runs.
     pub(super) is_guest_on: bool,
 }
@@ -75,8 +77,9 @@ impl Cluster {
     pub(super) fn boot_remote(&mut self, name: &str) {
         self.remote.starts += 1;
         let executor = ExecutorOptions { ocf_root: "/usr/lib/ocf".into(), parallel_invocations: 4 };
+        let services = self.remote.remembered.get(name).cloned().unwrap_or_default();
         let host = RemoteHost {
-            machine: RemoteNode::new(RemoteOptions { me: node(name), executor, seed: self.remote.starts }),
+            machine: RemoteNode::new(RemoteOptions { me: node(name), executor, seed: self.remote.starts, services }),
             session: RemoteSession {
                 incarnation: Incarnation(1_000_000 + self.remote.starts),
                 boot: self.boots.get(&node(name)).copied().unwrap_or_default().to_string(),
@@ -194,6 +197,7 @@ impl Cluster {
                     }
                 }
                 RemoteEffect::Reply(client, response) => self.replies.push((name.clone(), client, response)),
+                RemoteEffect::Remember(services) => drop(self.remote.remembered.insert(name.clone(), services)),
                 RemoteEffect::File(_) | RemoteEffect::Disarm | RemoteEffect::CheckWatchdog(..) => {}
                 RemoteEffect::CheckProgram => self.step_remote(name, RemoteInput::ProgramChecked(Ok(()))),
                 RemoteEffect::Reboot => self.step_remote(name, RemoteInput::Shutdown),
@@ -246,6 +250,34 @@ fn a_remote_node_runs_services_and_their_failures_are_repaired() {
     cluster.pass(Duration::from_secs(15));
     assert!(cluster.calls.contains_key("start web") && cluster.place("web").as_deref() == Some("far"));
     assert!(cluster.fenced.is_empty());
+}
+
+#[test]
+fn members_that_have_lost_their_status_find_the_services_of_a_remote_node() {
+    let machine = |name: &str, number: u32| {
+        format!("{}[resources.{name}]\nagent = \"ocf:test:VM\"\nallow-migrate = true\nparams.file = {number}\n", far())
+    };
+    let send = |name, to| ControlRequest::Override { edit: OverrideEdit::Move { resource: resource(name), to } };
+    let cases = [("vm", 2, "stop vm"), ("vm--new", 2, "stop vm"), ("vm", 1, "migrate_to vm"), ("vm", 1, "stop vm")];
+    for (name, number, hanging) in cases {
+        let (is_stopping, ip) = if hanging == "stop vm" { (true, 2) } else { (false, 1) };
+        let mut cluster = with_far();
+        cluster.change_file("alpha", &(machine("vm", 1) + "params.ip = 1\nprefer = { far = 100 }\n"));
+        cluster.hanging.insert(hanging.to_owned());
+        cluster.change_file("alpha", &(machine(name, number) + &format!("params.ip = {ip}\nprefer.beta = 100\n")));
+        THREE.iter().for_each(|name| cluster.power_off(name));
+        if is_stopping {
+            cluster.kill_remote("far", false);
+            cluster.boot_remote("far");
+        }
+        cluster.boot_all();
+        cluster.pass(Duration::from_secs(5));
+        cluster.change("alpha", send(name, Some(node("gamma"))));
+        cluster.hanging.clear();
+        cluster.rest("alpha");
+        assert_eq!(cluster.running, [(node("gamma"), format!("vm--VM{number}"))].into());
+        assert_eq!(cluster.calls[&format!("start {name}")]["OCF_RESKEY_ip"], ip.to_string());
+    }
 }
 
 #[test]
@@ -382,8 +414,7 @@ fn services_continue_while_all_members_are_off_and_their_attributes_survive_each
     THREE.iter().for_each(|name| cluster.power_off(name));
     cluster.advance(Duration::from_secs(600));
     assert_eq!(cluster.place("web").as_deref(), Some("far"));
-    THREE.iter().for_each(|name| cluster.boot(name));
-    cluster.join(&[THREE]);
+    cluster.boot_all();
     cluster.pass(Duration::from_secs(60));
     assert!(!cluster.calls.contains_key("stop web") && !cluster.calls.contains_key("start web"));
     assert!(!cluster.fenced.contains(&node("far")), "{}", cluster.last_events(40));

@@ -174,15 +174,13 @@ fn a_removed_resource_is_found_after_a_restart_of_all_daemons() {
     cluster.change_file("beta", "");
     THREE.iter().for_each(|name| cluster.kill_daemon(name));
     cluster.hanging.clear();
-    THREE.iter().for_each(|name| cluster.boot(name));
-    cluster.join(&[THREE]);
+    cluster.boot_all();
     cluster.pass(Duration::from_secs(30));
     assert!(!runs(&cluster, "web") && cluster.fenced.is_empty(), "{}", cluster.last_events(20));
     // Once the removed service has stopped, the cluster forgets it. If it is then started by hand, it keeps running.
     cluster.running.insert((node("alpha"), "web".to_owned()));
     THREE.iter().for_each(|name| cluster.kill_daemon(name));
-    THREE.iter().for_each(|name| cluster.boot(name));
-    cluster.join(&[THREE]);
+    cluster.boot_all();
     cluster.pass(Duration::from_secs(30));
     assert!(runs(&cluster, "web"), "{}", cluster.last_events(20));
 }

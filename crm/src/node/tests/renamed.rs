@@ -122,8 +122,7 @@ fn a_new_resource_can_have_the_former_name_of_another() {
     assert!(cluster.place("db-2").is_some(), "{:?}\n{}", cluster.running, cluster.last_events(40));
     assert_eq!((believed(&cluster, "old-db"), believed(&cluster, "db").len()), (vec![place], 1));
     THREE.iter().for_each(|name| cluster.kill_daemon(name));
-    THREE.iter().for_each(|name| cluster.boot(name));
-    cluster.join(&[THREE]);
+    cluster.boot_all();
     cluster.pass(Duration::from_secs(30));
     assert_eq!(cluster.running.len(), 2, "{:?}", cluster.running);
     cluster.change_file("beta", &other("db"));

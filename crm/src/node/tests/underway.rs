@@ -239,9 +239,7 @@ fn a_restart_that_overtakes_the_order_to_migrate_takes_place() {
 #[test]
 fn a_target_that_was_fenced_during_the_migration_is_fenced_again() {
     let (mut cluster, here, there) = on_its_way();
-    cluster.power_off(there);
-    let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != there).collect();
-    cluster.join(&[&others]);
+    cluster.lose(there);
     cluster.pass(Duration::from_secs(5));
     assert_eq!(cluster.fenced.len(), 1);
     cluster.hanging.clear();
@@ -254,9 +252,7 @@ fn a_target_that_was_fenced_during_the_migration_is_fenced_again() {
 fn a_fencing_that_began_before_the_end_of_the_migration_is_repeated() {
     let (mut cluster, here, there) = on_its_way();
     cluster.hanging.insert("fence".to_owned());
-    cluster.power_off(there);
-    let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != there).collect();
-    cluster.join(&[&others]);
+    cluster.lose(there);
     cluster.run();
     cluster.hanging.remove("migrate_to vm");
     cluster.run();
@@ -291,9 +287,7 @@ fn a_machine_whose_sender_is_lost_is_looked_for_where_it_was_sent() {
             assert!(cluster.deliver() || cluster.work_any(&mut fastrand::Rng::with_seed(1)));
         }
         while answered && cluster.deliver() {}
-        cluster.power_off(&here);
-        let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != here).collect();
-        cluster.join(&[&others]);
+        cluster.lose(&here);
         cluster.rest(there);
         assert!(cluster.place("vm").is_some(), "once, after {here} was fenced");
     }
@@ -383,9 +377,11 @@ fn a_cleanup_does_not_hide_a_migration() {
 const NO_PROBE: &str = "[[location]]\nresource = \"vm\"\nnode = \"beta\"\nscore = 0\ndiscovery = \"never\"\n";
 
 #[test]
-fn a_machine_does_not_migrate_to_a_node_without_probes() {
-    let (cluster, _, there) = on_its_way_with(NO_PROBE);
-    assert_eq!(cluster.place("vm").as_deref(), Some(there), "{}", cluster.last_events(30));
+fn a_machine_does_not_migrate_if_probes_could_miss_it() {
+    for more in [NO_PROBE, "sets = [{ of = \"params\", values = { file = 2 }, rule = \"rack eq b\" }]\n"] {
+        let (cluster, _, there) = on_its_way_with(more);
+        assert_eq!(cluster.place("vm").as_deref(), Some(there), "{}", cluster.last_events(30));
+    }
 }
 
 #[test]

@@ -168,15 +168,21 @@ fn run(nodes: &mut [&mut Node], what: &str, mut done: impl FnMut(&[&mut Node]) -
     }
 }
 
+/// Returns a cluster whose nodes alpha and beta have a link.
+fn linked_pair() -> (TestCluster, Node, Node) {
+    let bed = TestCluster::new(&["alpha", "beta"]);
+    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
+    run(&mut [&mut alpha, &mut beta], "links", both_up);
+    (bed, alpha, beta)
+}
+
 fn both_up(nodes: &[&mut Node]) -> bool {
     nodes[0].has_link("beta") && nodes[1].has_link("alpha")
 }
 
 #[test]
 fn frames_pass_in_order_and_a_full_frame_fits() {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
-    run(&mut [&mut alpha, &mut beta], "links", both_up);
+    let (_bed, mut alpha, mut beta) = linked_pair();
     let limit = frame_limit(1452);
     alpha.links.update_max_frame_size();
     beta.links.update_max_frame_size();
@@ -213,9 +219,7 @@ fn jumbo_packets_need_no_peer_with_the_same_size() {
 
 #[test]
 fn a_peer_that_says_goodbye_is_down_at_once() {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
-    run(&mut [&mut alpha, &mut beta], "links", both_up);
+    let (_bed, mut alpha, mut beta) = linked_pair();
     let start = now();
     beta.links.close_for_leave(start);
     run(&mut [&mut alpha], "down", |nodes| {
@@ -226,9 +230,7 @@ fn a_peer_that_says_goodbye_is_down_at_once() {
 
 #[test]
 fn a_peer_that_goes_silent_is_not_declared_down() {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
-    run(&mut [&mut alpha, &mut beta], "links", both_up);
+    let (_bed, mut alpha, beta) = linked_pair();
     drop(beta);
     let end = now() + 3 * TOKEN;
     run(&mut [&mut alpha], "time passes", |_| now() >= end);
@@ -238,9 +240,7 @@ fn a_peer_that_goes_silent_is_not_declared_down() {
 
 /// Restarts `name`. A new link must replace the old one and carry frames before the old one could time out.
 fn check_restart(name: &str) {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
-    run(&mut [&mut alpha, &mut beta], "links", both_up);
+    let (bed, mut alpha, mut beta) = linked_pair();
     alpha.seen.clear();
     beta.seen.clear();
     let start = now();
@@ -435,9 +435,7 @@ fn another_cluster_with_the_same_authority_is_refused() {
 
 #[test]
 fn garbage_is_counted_and_ignored() {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
-    run(&mut [&mut alpha, &mut beta], "links", both_up);
+    let (bed, mut alpha, mut beta) = linked_pair();
     let outside = free_socket();
     let mut random = noise(7);
     for length in (0..1500).step_by(7) {
@@ -492,9 +490,7 @@ fn strangers_that_never_finish_are_bounded_and_do_not_keep_friends_out() {
 
 #[test]
 fn what_is_too_long_is_dropped_and_counted() {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
-    run(&mut [&mut alpha, &mut beta], "links", both_up);
+    let (_bed, mut alpha, _beta) = linked_pair();
     alpha.links.send(now(), &node("beta"), Bytes::from(vec![0; 1500]));
     assert_eq!(alpha.links.counters().frames_dropped, 1);
     alpha.links.send(now(), &node("nobody"), Bytes::new());

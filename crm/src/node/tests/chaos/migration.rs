@@ -1,7 +1,7 @@
-//! Random scenarios in which one virtual machine is nearly always migrating, and nodes often return without fencing. Its
-//! name, agent and parameters change meanwhile. It must never run twice, and must run in the end.
+//! Random scenarios in which one virtual machine is nearly always migrating, and nodes often return without fencing.
+//! Its name, agent and parameters change meanwhile. It must never run twice, and must run in the end.
 
-use super::{Cluster, Scenario, THREE, file, node, resource, seeds};
+use super::{Cluster, Scenario, THREE, far, file, node, resource, seeds};
 use api::OverrideEdit;
 use api::control::ControlRequest;
 use std::collections::BTreeSet;
@@ -12,9 +12,16 @@ const MACHINE: &str =
 const CALLS: [&str; 7] =
     ["migrate_to vm", "migrate_to vm", "migrate_from vm", "start vm", "stop vm", "check vm", "fence"];
 
+fn text(machine: &str) -> String {
+    file(THREE, &(far() + machine))
+}
+
 impl Scenario {
     fn with_machine(seed: u64) -> Scenario {
-        let mut cluster = Cluster::started(THREE, MACHINE);
+        let mut cluster = Cluster::new(THREE, &text(MACHINE));
+        cluster.boot_remote("far");
+        cluster.join(&[THREE]);
+        cluster.run();
         cluster.plans_late = seed % 2 == 1;
         cluster.fencing_fails = if seed % 4 < 2 { u32::MAX } else { 0 };
         cluster.migrations_may_fail = true;
@@ -34,7 +41,8 @@ impl Scenario {
                 self.break_views();
             }
             15..35 => {
-                let edit = OverrideEdit::Move { resource: resource("vm"), to: Some(node(self.anybody())) };
+                let target = if self.random.u32(..3) == 0 { "far" } else { self.anybody() };
+                let edit = OverrideEdit::Move { resource: resource("vm"), to: Some(node(target)) };
                 self.cluster.request(name, ControlRequest::Override { edit });
             }
             35..42 => {
@@ -46,7 +54,7 @@ impl Scenario {
             49..60 => self.cluster.hanging.retain(|_| self.random.bool()),
             60..70 => self.cluster.advance(Duration::from_millis(self.random.u64(1..4_000))),
             70..78 if self.cluster.nodes.contains_key(&node(name)) => {
-                let text = match self.random.u32(..8) {
+                let machine = match self.random.u32(..8) {
                     0 => MACHINE.replace("true", "false"),
                     1 if !redefines => format!("{MACHINE}managed = false\n"),
                     2 => String::new(),
@@ -55,10 +63,17 @@ impl Scenario {
                     5 if redefines => MACHINE.replace("Machine", "Third").replace(".vm", ".vm--new"),
                     _ => MACHINE.to_owned(),
                 };
-                self.cluster.request(name, ControlRequest::apply(file(THREE, &text), None));
+                self.cluster.request(name, ControlRequest::apply(text(&machine), None));
+            }
+            78 => self.cluster.kill_remote("far", false),
+            79..85 => self.boot_far(),
+            85 | 86 => {
+                THREE.iter().for_each(|name| self.cluster.kill_daemon(name));
+                self.cluster.boot_all();
             }
             _ => {}
         }
+        self.cluster.connect_remote_nodes();
         (0..self.random.u32(..60)).for_each(|_| self.something_happens());
     }
 
@@ -74,13 +89,13 @@ impl Scenario {
             }
             cluster.join(&[THREE]);
             cluster.run();
-            cluster.request("alpha", ControlRequest::apply(file(THREE, MACHINE), None));
+            cluster.request("alpha", ControlRequest::apply(text(MACHINE), None));
             cluster.pass(Duration::from_secs(15));
             if cluster.place("vm").is_some() && cluster.nodes.len() == THREE.len() {
                 return;
             }
         }
-        panic!("the machine does not run");
+        panic!("the machine does not run: {:?}", cluster.summary("alpha"));
     }
 }
 

@@ -1,0 +1,79 @@
+//! Definitions of the services that may run on a remote node. An agent finds a service only with the definition that
+//! started it. The members keep this in memory, and lose it if all of them restart, or continue from an older state.
+
+use cib::Definition;
+use config::{OperationName, ResourceId};
+use resource_agents::{ActionReport, Operation, OrderId, Outcome};
+use std::collections::BTreeMap;
+
+/// Definitions by the names of their services.
+pub type ServiceDefinitions = BTreeMap<ResourceId, Definition>;
+
+/// Services that may run on this host.
+#[derive(Debug)]
+pub(super) struct RemoteServices {
+    running: ServiceDefinitions,
+    /// Definitions of the probes that have no result yet.
+    probes: BTreeMap<OrderId, Definition>,
+    /// Last probe of each service that had another definition, and has found nothing.
+    missed: ServiceDefinitions,
+    /// `true` if `running` has changed since [`RemoteServices::take_changed`].
+    has_changed: bool,
+}
+
+impl RemoteServices {
+    /// Continues with what the previous daemon on this host knew.
+    pub(super) fn new(running: ServiceDefinitions) -> RemoteServices {
+        RemoteServices { running, probes: BTreeMap::new(), missed: BTreeMap::new(), has_changed: false }
+    }
+
+    /// Records an order before it runs.
+    pub(super) fn record_order(&mut self, order: OrderId, operation: &Operation) {
+        if operation.name.brings_up() || operation.name == OperationName::Reload {
+            self.set(&operation.resource, Definition::of(operation));
+        } else if operation.name == OperationName::Monitor && operation.interval.is_none() {
+            self.probes.insert(order, Definition::of(operation));
+        }
+    }
+
+    /// Records a result. For a probe, returns the definition with which the service was started, if that is another.
+    pub(super) fn record_result(&mut self, report: &ActionReport) -> Option<Definition> {
+        if report.name == OperationName::Stop && matches!(report.outcome, Outcome::Ok | Outcome::NotRunning) {
+            self.remove(&report.resource);
+        }
+        let probed = self.probes.remove(&report.order?)?;
+        if report.outcome == Outcome::NotRunning || report.outcome.is_agent_error() {
+            let started = self.running.get(&report.resource)?.clone();
+            // The members add the present parameters of the operation, so their second probe may differ in these.
+            let is_second = self.missed.get(&report.resource).is_some_and(|first| *first != probed);
+            if started != probed && !(is_second && started.agent == probed.agent) {
+                self.missed.insert(report.resource.clone(), probed);
+                return Some(started);
+            }
+            if report.outcome == Outcome::NotRunning {
+                self.remove(&report.resource);
+            }
+        }
+        if matches!(report.outcome, Outcome::Ok | Outcome::Promoted | Outcome::Degraded | Outcome::DegradedPromoted) {
+            let started = self.running.get(&report.resource).filter(|it| **it != probed).cloned();
+            self.set(&report.resource, probed);
+            return started;
+        }
+        None
+    }
+
+    /// Returns the definitions for the next daemon, if they have changed.
+    pub(super) fn take_changed(&mut self) -> Option<ServiceDefinitions> {
+        std::mem::take(&mut self.has_changed).then(|| self.running.clone())
+    }
+
+    fn set(&mut self, service: &ResourceId, definition: Definition) {
+        self.missed.remove(service);
+        self.has_changed |= self.running.insert(service.clone(), definition.clone()) != Some(definition);
+    }
+
+    fn remove(&mut self, service: &ResourceId) {
+        self.missed.remove(service);
+        self.has_changed |= self.running.remove(service).is_some();
+    }
+}

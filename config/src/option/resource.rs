@@ -84,7 +84,7 @@ pub(crate) const META: &[Opt] = &[
         ValueKind::Bool,
         OptionDefault::Bool(false),
         "Whether the agent can migrate the running resource to another node. It moves by a stop and a start to a node \
-         without probes (`discovery`), and if its parameters have rules that test more than `#uname`.",
+         without probes (`discovery`), and if its parameters have rules whose result can change.",
     ),
     Opt::new(
         "allow-unhealthy-nodes",

@@ -13,18 +13,6 @@ pub struct Rule {
     pub conditions: Vec<Condition>,
 }
 
-impl Rule {
-    /// Returns `true` if the result on a node cannot change, because the rule only tests the name of the node.
-    #[must_use]
-    pub fn is_constant(&self) -> bool {
-        self.conditions.iter().all(|condition| match condition {
-            Condition::Attribute { attribute, .. } => attribute == "#uname" || attribute == "#id",
-            Condition::Rule(rule) => rule.is_constant(),
-            Condition::Date { .. } | Condition::Resource { .. } | Condition::Operation { .. } => false,
-        })
-    }
-}
-
 /// Operator between the conditions of a rule.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Combine {

@@ -49,6 +49,16 @@ pub(crate) fn next_change_ms(rule: &Rule, now_ms: i64) -> Option<i64> {
     next_change_at(rule, now_ms, 0)
 }
 
+/// Returns `true` if the result on a node may change with the time, or with an attribute other than its name.
+pub(crate) fn may_change(rule: &Rule, now_ms: i64) -> bool {
+    let tests_attribute = |condition: &Condition| match condition {
+        Condition::Attribute { attribute, .. } => attribute != "#uname" && attribute != "#id",
+        Condition::Rule(rule) => may_change(rule, now_ms),
+        Condition::Date { .. } | Condition::Resource { .. } | Condition::Operation { .. } => false,
+    };
+    next_change_ms(rule, now_ms).is_some() || rule.conditions.iter().any(tests_attribute)
+}
+
 /// Returns the name of a node attribute, with `%0` to `%9` replaced by a pattern's matches.
 #[must_use]
 pub(crate) fn expand_captures<'n>(name: &'n str, captures: &[String]) -> Cow<'n, str> {

@@ -85,7 +85,7 @@ pub(crate) fn plan(
 fn has_changing_parameters(facts: &Facts<'_>, resource: ResourceIx) -> bool {
     let around = std::iter::successors(Some(resource), |&it| facts[it].parent);
     let sets = around.filter_map(|it| facts[it].written).flat_map(|written| &written.params);
-    sets.filter_map(|set| set.rule.as_ref()).any(|rule| !rule.is_constant())
+    sets.filter_map(|set| set.rule.as_ref()).any(|rule| crate::rule::may_change(rule, facts.situation.now_ms))
 }
 
 /// Returns `true` if another instance of an anonymous clone runs on a node. The agent cannot tell the two apart, so the

@@ -136,6 +136,7 @@ fn clusters_that_showed_a_fault_keep_the_rules() {
         (964_000_028_098, "a group with a failed unmanaged member keeps the instances on other nodes"),
         (731_229_005_120, "a surplus instance starts if removed resources are not stopped"),
         (731_229_010_170, "without quorum, an instance is promoted next to one on an unclean node"),
+        (731_229_011_839, "a dependent follows a blocked resource to the target of its failed migration"),
         (731_229_013_731, "a resource that cannot start keeps another one from its only node"),
     ] {
         let situation = import::read(&random::cib(seed)).expect("the generator writes valid CIBs");

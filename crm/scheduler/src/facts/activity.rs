@@ -54,11 +54,12 @@ impl Facts<'_> {
             nodes.sort_unstable();
         }
         let clean = |node: &&NodeIx| self[**node].online && !self[**node].unclean;
-        if !here.managed
-            && !here.failed_on.is_empty()
-            && let Some(&well) = nodes.iter().find(|node| clean(node) && !here.failed_on.contains(node))
-        {
-            return Some(well);
+        if !here.managed && !here.failed_on.is_empty() {
+            // Nothing says that the resource runs on the target of a failed `migrate_to`.
+            nodes.retain(|node| here.failed_on.contains(node) || here.roles_on.iter().any(|(on, _)| on == node));
+            if let Some(&well) = nodes.iter().find(|node| clean(node) && !here.failed_on.contains(node)) {
+                return Some(well);
+            }
         }
         let first_clean = if here.meta.requires < Requires::Fencing { nodes.iter().find(clean) } else { None };
         first_clean.or(nodes.first()).copied()

@@ -28,6 +28,8 @@ pub fn right_one_is_left() -> Result<(), String> {
     let rest =
         rest + "\n[quorum]\ntwo-node = true\n[properties]\nfencing-action = \"off\"\nunstable-node-delay = \"0s\"\n";
     sandbox::with_nodes(&PAIR, &rest, |sandbox| {
+        let revoke = sandbox.run_on("beta", &["cluster", "keys", "revoke", "alpha"])?;
+        revoke.expect_output(1, &["quorum needs its vote"])?;
         for round in 0..TIMES {
             sandbox.sandbox("cut", "alpha")?;
             let left = survivor(sandbox)?;

@@ -75,7 +75,7 @@ pub(crate) enum KeyCommand {
         /// Fingerprint of the certificate (default: that of the last certificate received from the node)
         #[arg(long, value_name = "SHA256")]
         certificate: Option<String>,
-        /// Revoke the certificate even if a remote node is online with it; the node is then fenced
+        /// Revoke the certificate even if the node is online with it, and is a remote node or needed for quorum
         #[arg(long)]
         force: bool,
     },
@@ -169,14 +169,15 @@ fn revoke_certificate(
     let is_current =
         seen.is_some_and(|seen| config::parse_fingerprint(&seen) == config::parse_fingerprint(&certificate));
     if is_current && !force {
-        let nodes = request_status(&mut client)?.nodes;
-        if nodes.iter().any(|it| it.name == node && it.is_remote && it.state.is_member()) {
-            return Err(Failure::refused(format!(
-                "nothing was revoked: {node} uses this certificate and would be fenced"
-            ))
-            .hint(format!(
+        let api::summary::Summary { nodes, quorum, .. } = request_status(&mut client)?;
+        // Without quorum, the others could not fence the node. With `two-node`, it could even fence the other one.
+        let is_needed = quorum.voters.get(&node).is_some_and(|votes| quorum.votes < quorum.needed + votes);
+        if nodes.iter().any(|it| it.name == node && it.state.is_member() && (it.is_remote || is_needed)) {
+            let effect = if is_needed { "quorum needs its vote" } else { "would be fenced" };
+            let message = format!("nothing was revoked: {node} uses this certificate, and {effect}");
+            return Err(Failure::refused(message).hint(format!(
                 "first give it new keys (paceline cluster keys issue {node}), or stop it (paceline cluster stop \
-                     {node}); if it cannot be trusted, add --force"
+                 {node}); if it cannot be trusted, switch it off or add --force"
             )));
         }
     }

@@ -14,7 +14,7 @@ pub(crate) mod record;
 pub(crate) mod ring;
 pub(crate) mod status;
 #[cfg(test)]
-mod tests;
+pub(crate) mod tests;
 pub(crate) mod text;
 pub(crate) mod time;
 pub(crate) mod timeline;

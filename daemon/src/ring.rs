@@ -129,24 +129,17 @@ pub(crate) fn start(
 ) -> Result<RingHandle> {
     let config = &node.cib().config;
     let identity = keys::load(&local.keys_directory, &local.node, &node.cib().durable)?;
-    let RingSettings { nodes, port, token, accelerated_window, mtu, link_mode, versions, revoked: _ } =
-        settings(config, node.cib().durable.protocol, BTreeSet::new());
+    let revoked = keys::decode_fingerprints(node.cib().durable.revoked.keys());
     let options = membership_io::RingThreadOptions {
         cluster: config.cluster.name.clone(),
         me: local.node.clone(),
         incarnation,
-        nodes,
-        port,
-        token,
-        accelerated_window,
-        mtu,
-        versions,
+        settings: settings(config, node.cib().durable.protocol, revoked),
         identity,
         bind: local.bind.map_or(SocketSource::Configured, SocketSource::Address),
         state_dir: local.state_directory.clone(),
         last_view: node.generation().term.view,
         realtime: local.realtime,
-        link_mode,
         seed: fastrand::u64(..),
     };
     RingThread::spawn(options, on_event).context("cannot start the ring")

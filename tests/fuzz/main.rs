@@ -36,15 +36,7 @@ fn main() -> ExitCode {
     if !std::env::args().any(|word| ["--target", "--minutes"].contains(&word.as_str())) {
         return watch::fuzz_all(Arguments::default(), libtest_mimic::Arguments::from_args());
     }
-    let arguments = match Arguments::read(std::env::args().skip(1)) {
-        Ok(arguments) => arguments,
-        Err(problem) => {
-            println!(
-                "fuzz: {problem}; usage: fuzz [--target T] [--minutes N] [--keep] [--seed S] | --target T --input F"
-            );
-            return ExitCode::from(2);
-        }
-    };
+    let arguments: Arguments = clap::Parser::parse();
     let good = match (&arguments.target, &arguments.input, arguments.child) {
         (Some(target), Some(input), _) => hunt::run_file(target, input),
         (Some(target), None, Some(time)) => hunt::fuzz_target(target, time, &arguments),

@@ -22,7 +22,7 @@ mod sizes;
 
 use args::Arguments;
 use libtest_mimic::Trial;
-use rings::{flight, world};
+use rings::flight;
 use std::process::ExitCode;
 use std::time::{Instant, SystemTime};
 
@@ -40,18 +40,9 @@ fn main() -> ExitCode {
     if !std::env::args().any(|word| MODES.contains(&word.as_str())) {
         return run_tests();
     }
-    let arguments = match Arguments::read(std::env::args().skip(1)) {
-        Ok(arguments) => arguments,
-        Err(problem) => {
-            println!(
-                "rings: {problem}; usage: rings [--seeds N] [--first S] [--nodes K] | --seed X [--trace | --frames] \
-                 [--record DIRECTORY] | --replay FILE [--frames]"
-            );
-            return ExitCode::from(2);
-        }
-    };
+    let arguments: Arguments = clap::Parser::parse();
     let good = match &arguments {
-        Arguments { replay: Some(file), .. } => flight::replay_file(file, arguments.detail == world::Detail::Frames),
+        Arguments { replay: Some(file), .. } => flight::replay_file(file, arguments.frames),
         Arguments { sizes: true, .. } => sizes::print_table(Instant::now()),
         Arguments { explore: Some(deeper), .. } => explore::search_all(*deeper, Instant::now()),
         Arguments { seed: Some(seed), .. } => play::run_seed(*seed, &arguments),

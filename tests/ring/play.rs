@@ -18,10 +18,10 @@ const MAX_FAILURES: usize = 20;
 
 /// Runs one seed and prints the result. Returns `true` if there is no violation.
 pub fn run_seed(seed: u64, arguments: &Arguments) -> bool {
-    let lines = if arguments.detail == Detail::Nothing { MAX_TRACE_LINES } else { usize::MAX };
-    let detail = arguments.detail.max(Detail::Events);
+    let lines = if arguments.detail() == Detail::Nothing { MAX_TRACE_LINES } else { usize::MAX };
+    let detail = arguments.detail().max(Detail::Events);
     let (outcome, lines) = simulate_seed(seed, arguments, detail, lines);
-    if arguments.detail > Detail::Nothing || outcome.violation.is_some() {
+    if arguments.detail() > Detail::Nothing || outcome.violation.is_some() {
         lines.iter().for_each(|line| println!("{line}"));
     }
     println!("{}", describe(seed, &outcome));

@@ -11,25 +11,30 @@ use std::path::{Path, PathBuf};
 pub(crate) const SEPARATOR: &str = "\n---\n";
 
 pub(crate) fn trials() -> Vec<Trial> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("cases");
+    case_trials("cases", run_case)
+}
+
+/// Returns a test for each case in a directory. The second argument of `run_case` is `true` with `UPDATE=1`.
+pub(crate) fn case_trials(directory: &str, run_case: fn(&Path, bool) -> Result<(), Failed>) -> Vec<Trial> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join(directory);
     let files = case_files(&root);
     let update = std::env::var("UPDATE").is_ok();
     let mut trials: Vec<Trial> = files
         .into_iter()
         .map(|path| {
             let name = path.strip_prefix(&root).expect("the file is in this directory").with_extension("");
-            Trial::test(format!("cases/{}", name.display()), move || run_case(&path, update))
+            Trial::test(format!("{directory}/{}", name.display()), move || run_case(&path, update))
         })
         .collect();
     let count = trials.len();
-    trials.push(Trial::test("cases/are_there", move || {
+    trials.push(Trial::test(format!("{directory}/are_there"), move || {
         if count >= 40 { Ok(()) } else { Err(format!("only {count} cases were found").into()) }
     }));
     trials
 }
 
 /// Returns the files `TOPIC/CASE.txt` in a directory, sorted by name.
-pub(crate) fn case_files(root: &Path) -> Vec<PathBuf> {
+fn case_files(root: &Path) -> Vec<PathBuf> {
     let files = entries(root).into_iter().flat_map(|topic| entries(&topic));
     files.filter(|path| path.extension().is_some_and(|end| end == "txt")).collect()
 }

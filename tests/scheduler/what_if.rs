@@ -7,7 +7,7 @@
 //! executes plans until the cluster is idle, `shutdown NODE` requests one, and `line TEXT` extends the cluster file.
 #![allow(clippy::disallowed_methods)] // reads, and with UPDATE=1 rewrites, the case files
 
-use crate::golden::{SEPARATOR, case_files};
+use crate::golden::{SEPARATOR, case_trials};
 use libtest_mimic::{Failed, Trial};
 use scheduler::audit::audit;
 use scheduler::execute::simulate_transition;
@@ -26,21 +26,7 @@ use std::path::Path;
 const NOW_MS: i64 = 1_800_000_000_000;
 
 pub(crate) fn trials() -> Vec<Trial> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("what-if");
-    let files = case_files(&root);
-    let update = std::env::var("UPDATE").is_ok();
-    let count = files.len();
-    let mut trials: Vec<Trial> = files
-        .into_iter()
-        .map(|path| {
-            let name = path.strip_prefix(&root).expect("the file is in this directory").with_extension("");
-            Trial::test(format!("what-if/{}", name.display()), move || run_case(&path, update))
-        })
-        .collect();
-    trials.push(Trial::test("what-if/are_there", move || {
-        if count >= 40 { Ok(()) } else { Err(format!("only {count} cases were found").into()) }
-    }));
-    trials
+    case_trials("what-if", run_case)
 }
 
 fn run_case(path: &Path, update: bool) -> Result<(), Failed> {

@@ -43,22 +43,41 @@ const MAX_FAILURES: usize = 20;
 /// Maximum number of trace lines that are printed for a failed seed.
 const MAX_TRACE_LINES: usize = 400;
 
-#[derive(Debug, Default)]
+#[derive(Debug, clap::Parser)]
+#[command(args_override_self = true)]
 struct Arguments {
+    #[arg(long, value_parser = clap::value_parser!(u64).range(1..))]
     seeds: Option<u64>,
+    #[arg(long)]
     first: Option<u64>,
+    #[arg(long)]
     seed: Option<u64>,
-    detail: Detail,
+    #[arg(long)]
+    trace: bool,
+    #[arg(long)]
+    frames: bool,
+    #[arg(long, value_parser = find_mutation)]
     mutation: Option<Mutation>,
+    #[arg(long)]
     duel: bool,
+    #[arg(long)]
     files: bool,
+    #[arg(long)]
     releases: bool,
+    #[arg(long)]
     remote: bool,
+    #[arg(long)]
     rare: bool,
+    #[arg(long)]
     stop: bool,
 }
 
 impl Arguments {
+    /// Returns the level of detail of the trace.
+    fn detail(&self) -> Detail {
+        [(self.frames, Detail::Frames), (self.trace, Detail::Events)].into_iter().find(|it| it.0).unwrap_or_default().1
+    }
+
     fn options(&self) -> WorldOptions {
         let Arguments { mutation, duel, files, releases, remote, rare, .. } = *self;
         WorldOptions { mutation, duel, files, releases, remote, rare, ..WorldOptions::default() }
@@ -71,15 +90,7 @@ fn main() -> ExitCode {
     if !std::env::args().any(|word| ["--seed", "--seeds", "--first"].contains(&word.as_str())) {
         return run_tests();
     }
-    let arguments = match parse_arguments(std::env::args().skip(1)) {
-        Ok(arguments) => arguments,
-        Err(problem) => {
-            println!(
-                "sim: {problem}; usage: sim [--seeds N] [--first S] | --seed X [--trace | --frames] [--mutation M]"
-            );
-            return ExitCode::from(2);
-        }
-    };
+    let arguments: Arguments = clap::Parser::parse();
     let good = match arguments {
         Arguments { seed: Some(seed), .. } => run_seed(seed, &arguments),
         _ => {
@@ -96,37 +107,9 @@ fn main() -> ExitCode {
     if good { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-fn parse_arguments(mut words: impl Iterator<Item = String>) -> Result<Arguments, String> {
-    let mut arguments = Arguments::default();
-    while let Some(word) = words.next() {
-        let mut number = || {
-            let word = words.next().ok_or("a number is missing")?;
-            word.parse::<u64>().map_err(|_| format!("{word:?} is not a number"))
-        };
-        match word.as_str() {
-            "--seeds" => arguments.seeds = Some(number()?.max(1)),
-            "--first" => arguments.first = Some(number()?),
-            "--seed" => arguments.seed = Some(number()?),
-            "--stop" => arguments.stop = true,
-            "--duel" => arguments.duel = true,
-            "--files" => arguments.files = true,
-            "--releases" => arguments.releases = true,
-            "--remote" => arguments.remote = true,
-            "--rare" => arguments.rare = true,
-            "--trace" => arguments.detail = Detail::Events,
-            "--frames" => arguments.detail = Detail::Frames,
-            "--mutation" => {
-                let name = words.next().ok_or("the name of a bug is missing")?;
-                let known = Mutation::ALL
-                    .iter()
-                    .chain(&Mutation::OF_FILES)
-                    .find(|(mutation, _)| format!("{mutation:?}") == name);
-                arguments.mutation = Some(known.ok_or(format!("unknown bug {name:?}"))?.0);
-            }
-            _ => return Err(format!("unknown argument {word:?}")),
-        }
-    }
-    Ok(arguments)
+fn find_mutation(name: &str) -> Result<Mutation, &'static str> {
+    let mut known = Mutation::ALL.iter().chain(&Mutation::OF_FILES).map(|(mutation, _)| *mutation);
+    known.find(|mutation| format!("{mutation:?}") == name).ok_or("unknown bug")
 }
 
 /// Returns a seed that was probably never used before.
@@ -136,10 +119,10 @@ fn new_seed() -> u64 {
 }
 
 fn run_seed(seed: u64, arguments: &Arguments) -> bool {
-    let limit = if arguments.detail == Detail::Nothing { MAX_TRACE_LINES } else { usize::MAX };
-    let detail = arguments.detail.max(Detail::Events);
+    let limit = if arguments.detail() == Detail::Nothing { MAX_TRACE_LINES } else { usize::MAX };
+    let detail = arguments.detail().max(Detail::Events);
     let (outcome, lines) = simulate_seed(seed, WorldOptions { detail, lines: limit, ..arguments.options() });
-    if arguments.detail > Detail::Nothing || outcome.violation.is_some() {
+    if arguments.detail() > Detail::Nothing || outcome.violation.is_some() {
         for line in &lines {
             println!("{line}");
         }

@@ -113,20 +113,23 @@ impl TestCluster {
         let me = name(rank)?;
         let options = RingThreadOptions {
             cluster: "churn".to_owned(),
+            settings: membership_io::RingSettings {
+                nodes,
+                port: 5405,
+                token: TOKEN,
+                mtu: Some(1452),
+                versions: membership::VERSIONS,
+                accelerated_window: config::ACCELERATED_WINDOW,
+                link_mode: LinkMode::Passive,
+                revoked: std::collections::BTreeSet::new(),
+            },
             incarnation: Incarnation(self.run_id),
-            nodes,
-            port: 5405,
-            token: TOKEN,
-            mtu: Some(1452),
             seed: self.run_id,
             identity,
             bind: SocketSource::Configured,
             state_dir: self.state(&me),
             last_view: 0,
             realtime: true,
-            versions: membership::VERSIONS,
-            accelerated_window: config::ACCELERATED_WINDOW,
-            link_mode: LinkMode::Passive,
             me,
         };
         let (sender, events) = channel();

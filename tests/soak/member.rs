@@ -47,7 +47,7 @@ pub fn main(arguments: &[String]) -> Result<(), String> {
     let time = |text: &str| text.parse().map(Duration::from_millis).map_err(|_| format!("{text:?} is not a number"));
     let (token, chatter) = (time(token)?, time(chatter)?);
     let heard = Arc::new(AtomicU64::new(0));
-    let options = RingThreadOptions { mtu: Some(mtu).filter(|mtu| *mtu > 0), ..options(&home, node, token)? };
+    let options = options(&home, node, token, Some(mtu).filter(|mtu| *mtu > 0))?;
     let counter = Arc::clone(&heard);
     let ring = RingThread::spawn(options, Box::new(move |event| on_event(event, &counter)))
         .map_err(|error| error.to_string())?;
@@ -72,7 +72,7 @@ pub fn main(arguments: &[String]) -> Result<(), String> {
     std::process::exit(0);
 }
 
-fn options(home: &Path, node: &str, token: Duration) -> Result<RingThreadOptions, String> {
+fn options(home: &Path, node: &str, token: Duration, mtu: Option<u16>) -> Result<RingThreadOptions, String> {
     let name = |text: &str| NodeId::new(text).map_err(|error| error.to_string());
     let table = home.parent().unwrap_or(home).join("nodes");
     let text = std::fs::read_to_string(&table).map_err(|error| format!("{}: {error}", table.display()))?;
@@ -83,21 +83,24 @@ fn options(home: &Path, node: &str, token: Duration) -> Result<RingThreadOptions
     }
     Ok(RingThreadOptions {
         cluster: "soak".to_owned(),
+        settings: membership_io::RingSettings {
+            nodes,
+            port: 5405,
+            token,
+            mtu,
+            versions: membership::VERSIONS,
+            accelerated_window: config::ACCELERATED_WINDOW,
+            link_mode: LinkMode::Passive,
+            revoked: std::collections::BTreeSet::new(),
+        },
         me: name(node)?,
         incarnation: Incarnation(wall_clock_nanos()),
-        nodes,
-        port: 5405,
-        token,
-        mtu: Some(1452),
         seed: wall_clock_nanos(),
         identity: Identity::load(&home.join("keys")).map_err(|error| error.to_string())?,
         bind: SocketSource::Configured,
         state_dir: home.join("state"),
         last_view: 0,
         realtime: true,
-        versions: membership::VERSIONS,
-        accelerated_window: config::ACCELERATED_WINDOW,
-        link_mode: LinkMode::Passive,
     })
 }
 

@@ -62,7 +62,7 @@ pub(crate) fn server_config(identity: &Identity, members: ServedClusters) -> Res
     let mut tls = rustls::ServerConfig::builder_with_provider(crypto_provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .map_err(|error| error.to_string())?
-        .with_client_cert_verifier(Arc::new(ClusterCertVerifier(members, SignatureVerifier(crypto_provider()))))
+        .with_client_cert_verifier(Arc::new(ClusterCertVerifier(members, crypto_provider())))
         .with_single_cert(vec![identity.certificate().clone()], identity.key().clone_key())
         .map_err(|error| error.to_string())?;
     tls.alpn_protocols = vec![ALPN.to_vec()];
@@ -108,32 +108,9 @@ pub(crate) fn client_config(identity: &Identity, fingerprint: [u8; 32]) -> Resul
     Ok(client)
 }
 
-/// Verifies that a client has the private key of its certificate.
-#[derive(Debug)]
-struct SignatureVerifier(Arc<CryptoProvider>);
-
-impl SignatureVerifier {
-    fn reject_tls12(&self) -> Result<HandshakeSignatureValid, Error> {
-        Err(PeerIncompatible::Tls12NotOfferedOrEnabled.into())
-    }
-
-    fn verify_tls13(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls13_signature(message, certificate, signature, &self.0.signature_verification_algorithms)
-    }
-
-    fn supported_schemes(&self) -> Vec<SignatureScheme> {
-        self.0.signature_verification_algorithms.supported_schemes()
-    }
-}
-
 /// Accepts certificates signed by the CA of a cluster that is registered at the time of the handshake.
 #[derive(Debug)]
-struct ClusterCertVerifier(ServedClusters, SignatureVerifier);
+struct ClusterCertVerifier(ServedClusters, Arc<CryptoProvider>);
 
 impl ClientCertVerifier for ClusterCertVerifier {
     fn root_hint_subjects(&self) -> &[DistinguishedName] {
@@ -156,7 +133,7 @@ impl ClientCertVerifier for ClusterCertVerifier {
         _cert: &CertificateDer<'_>,
         _dss: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        self.1.reject_tls12()
+        Err(PeerIncompatible::Tls12NotOfferedOrEnabled.into())
     }
 
     fn verify_tls13_signature(
@@ -165,10 +142,10 @@ impl ClientCertVerifier for ClusterCertVerifier {
         cert: &CertificateDer<'_>,
         dss: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        self.1.verify_tls13(message, cert, dss)
+        verify_tls13_signature(message, cert, dss, &self.1.signature_verification_algorithms)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.1.supported_schemes()
+        self.1.signature_verification_algorithms.supported_schemes()
     }
 }

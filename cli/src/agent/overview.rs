@@ -189,7 +189,6 @@ fn format_resource(resource: &ResourceSummary) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use config::ResourceId;
 
     #[test]
     fn links_of_other_users_are_replaced_and_not_followed() {
@@ -210,22 +209,7 @@ mod tests {
 
     #[test]
     fn agents_find_the_promoted_instance_and_the_clean_nodes() {
-        let node = |name: &str| NodeId::new(name).unwrap();
-        let db = ResourceSummary {
-            name: ResourceId::new("db").unwrap(),
-            group: None,
-            clone: None,
-            agent: "ocf:heartbeat:pgsql".to_owned(),
-            state: ResourceCondition::Started,
-            since_ms: None,
-            nodes: vec![node("alpha"), node("beta")],
-            promoted: vec![node("beta")],
-            managed: true,
-            disabled: false,
-            intended: false,
-            note: None,
-            service: None,
-        };
+        let db = crate::render::tests::promoted_database();
         let lines = format_resource(&db);
         // The patterns that pgsql and redis search for.
         let promoted: Vec<&str> = lines.lines().filter(|line| line.contains("role=\"Promoted\"")).collect();

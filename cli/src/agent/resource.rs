@@ -275,7 +275,6 @@ fn configured_value(client: &mut Client, resource: &ResourceId, name: &str) -> R
 mod tests {
     use super::*;
     use api::control::OperationResult;
-    use api::summary::ResourceCondition;
 
     fn node(name: &str) -> NodeId {
         NodeId::new(name).unwrap()
@@ -303,21 +302,7 @@ mod tests {
 
     #[test]
     fn places_and_bans_without_a_node() {
-        let mut db = ResourceSummary {
-            name: ResourceId::new("db").unwrap(),
-            group: None,
-            clone: None,
-            agent: "ocf:heartbeat:pgsql".to_owned(),
-            state: ResourceCondition::Started,
-            since_ms: None,
-            nodes: vec![node("alpha"), node("beta")],
-            promoted: vec![node("beta")],
-            managed: true,
-            disabled: false,
-            intended: false,
-            note: None,
-            service: None,
-        };
+        let mut db = crate::render::tests::promoted_database();
         let lines = "resource db is running on: alpha\nresource db is running on: beta Promoted\n";
         assert_eq!(format_location(&db, false).out, lines);
         assert_eq!(format_location(&db, true).out, "alpha\nbeta\n");

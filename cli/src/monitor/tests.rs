@@ -9,7 +9,6 @@ use api::summary::Summary;
 use ratatui::Terminal;
 use ratatui::backend::TestBackend;
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
-use std::path::PathBuf;
 
 /// Time of the screen, shortly after the failures in the example.
 const NOW: u64 = 1_797_909_016_000;
@@ -80,13 +79,7 @@ fn screen(monitor: &Monitor, width: u16, height: u16) -> String {
 }
 
 fn golden(name: &str, text: &str) {
-    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("src/monitor/golden").join(name);
-    if std::env::var_os("UPDATE").is_some() {
-        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-        std::fs::write(&path, text).unwrap();
-    }
-    let expected = std::fs::read_to_string(&path).unwrap_or_default();
-    assert!(text == expected, "{name} differs; run with UPDATE=1 to accept\n{text}");
+    crate::render::tests::compare_with_file("src/monitor/golden", name, text);
 }
 
 #[test]

@@ -30,7 +30,12 @@ fn golden(name: &str, text: &str) {
         assert!(line.width() <= WIDTH, "{name}: {} columns: {line}", line.width());
         assert_eq!(line, line.trim_end(), "{name}: spaces at the end");
     }
-    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("src/render/golden").join(name);
+    compare_with_file("src/render/golden", name, text);
+}
+
+/// Compares `text` with a file in a directory of this package. `UPDATE=1` writes the file.
+pub(crate) fn compare_with_file(directory: &str, name: &str, text: &str) {
+    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(directory).join(name);
     if std::env::var_os("UPDATE").is_some() {
         std::fs::create_dir_all(path.parent().unwrap()).unwrap();
         std::fs::write(&path, text).unwrap();
@@ -59,6 +64,12 @@ fn resource(name: &str, group: Option<&str>, state: ResourceCondition, nodes: &[
         note: None,
         service: None,
     }
+}
+
+/// Returns a database that runs on alpha, and is promoted on beta.
+pub(crate) fn promoted_database() -> ResourceSummary {
+    let started = resource("db", None, ResourceCondition::Started, &["alpha", "beta"]);
+    ResourceSummary { agent: "ocf:heartbeat:pgsql".to_owned(), promoted: vec![node("beta")], ..started }
 }
 
 fn healthy() -> Summary {

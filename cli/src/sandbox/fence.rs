@@ -6,8 +6,7 @@
 
 use crate::fence_agent;
 use crate::sandbox::layout::Layout;
-use crate::sandbox::machine::{MACHINE_TIMEOUT, MachineReply, MachineRequest};
-use crate::sandbox::protocol;
+use crate::sandbox::machine::{MachineReply, MachineRequest};
 use config::NodeId;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -83,7 +82,7 @@ fn switch_power(layout: &Layout, node: &NodeId, action: &str) -> fence_agent::Ag
         "reboot" => MachineRequest::Reboot,
         _ => MachineRequest::Status,
     };
-    match protocol::send_request::<MachineReply>(&layout.machine_socket(node), &request, MACHINE_TIMEOUT) {
+    match request.send(layout, node) {
         Err(error) => (1, String::new(), format!("no reply from the power supply of {node}: {error}")),
         Ok(MachineReply { error: Some(error), .. }) => {
             (1, String::new(), format!("{action} of {node} failed: {error}"))

@@ -4,7 +4,7 @@ use crate::client::{Client, NOT_RUNNING};
 use crate::failure::Failure;
 use crate::sandbox::adapt::ClusterText;
 use crate::sandbox::layout::{DIRECTORY_VARIABLE, Layout, MACHINE_VARIABLE, SandboxDescription, SandboxNode};
-use crate::sandbox::{addresses, fence, machine, processes, protocol, switch};
+use crate::sandbox::{addresses, fence, machine, processes, switch};
 use api::FoundingMark;
 use api::control::{ControlRequest, ControlResponse, EventQuery};
 use api::event::EventKind;
@@ -112,12 +112,7 @@ pub(crate) fn down(layout: &Layout) -> Result<(), Failure> {
 pub(crate) fn stop_machines(layout: &Layout, description: &SandboxDescription) -> Vec<String> {
     let mut left = Vec::new();
     for seat in &description.seats {
-        let asked = protocol::send_request::<machine::MachineReply>(
-            &layout.machine_socket(&seat.name),
-            &machine::MachineRequest::End,
-            machine::MACHINE_TIMEOUT,
-        );
-        match asked {
+        match machine::MachineRequest::End.send(layout, &seat.name) {
             Ok(machine::MachineReply { error: Some(error), .. }) => left.push(format!("{}: {error}", seat.name)),
             // The power supply hangs, so processes of the node may still be running.
             Err(error) if error.kind() == ErrorKind::TimedOut => left.push(format!("{}: {error}", seat.name)),
@@ -130,11 +125,7 @@ pub(crate) fn stop_machines(layout: &Layout, description: &SandboxDescription) -
 
 fn stop_processes(layout: &Layout, description: &SandboxDescription) -> Vec<String> {
     let left = stop_machines(layout, description);
-    let _ = protocol::send_request::<switch::SwitchReply>(
-        &layout.switch_socket(),
-        &switch::SwitchRequest::End,
-        switch::SWITCH_TIMEOUT,
-    );
+    let _ = switch::SwitchRequest::End.send(layout);
     kill_orphans(layout);
     addresses::remove(layout, description);
     left
@@ -175,22 +166,8 @@ fn guess_description(layout: &Layout) -> SandboxDescription {
 /// Returns `true` if any process of the sandbox replies.
 fn is_running(layout: &Layout) -> bool {
     let Ok(description) = layout.description() else { return false };
-    let switch = protocol::send_request::<switch::SwitchReply>(
-        &layout.switch_socket(),
-        &switch::SwitchRequest::Status,
-        switch::SWITCH_TIMEOUT,
-    )
-    .is_ok();
-    switch
-        || description.seats.iter().any(|seat| {
-            let socket = layout.machine_socket(&seat.name);
-            protocol::send_request::<machine::MachineReply>(
-                &socket,
-                &machine::MachineRequest::Status,
-                machine::MACHINE_TIMEOUT,
-            )
-            .is_ok()
-        })
+    let switch = switch::SwitchRequest::Status.send(layout).is_ok();
+    switch || description.seats.iter().any(|seat| machine::MachineRequest::Status.send(layout, &seat.name).is_ok())
 }
 
 /// Returns the program of the daemon: the given one, else the one next to this program, else the one in `PATH`.
@@ -291,20 +268,11 @@ fn start_all(layout: &Layout, description: &SandboxDescription, guarded: bool) -
     for seat in &description.seats {
         spawn(layout, &["machine", seat.name.as_str()], &layout.machine_log(&seat.name), guarded)?;
     }
-    wait_until(&layout.switch_log(), "the switch", || {
-        protocol::send_request::<switch::SwitchReply>(
-            &layout.switch_socket(),
-            &switch::SwitchRequest::Status,
-            switch::SWITCH_TIMEOUT,
-        )
-        .is_ok()
-    })?;
+    wait_until(&layout.switch_log(), "the switch", || switch::SwitchRequest::Status.send(layout).is_ok())?;
     for seat in &description.seats {
-        let socket = layout.machine_socket(&seat.name);
         let log = layout.machine_log(&seat.name);
-        let status = machine::MachineRequest::Status;
         wait_until(&log, &format!("the power supply of {}", seat.name), || {
-            protocol::send_request::<machine::MachineReply>(&socket, &status, machine::MACHINE_TIMEOUT).is_ok()
+            machine::MachineRequest::Status.send(layout, &seat.name).is_ok()
         })?;
         request_power(layout, &seat.name, machine::MachineRequest::Start)?;
     }
@@ -317,12 +285,11 @@ pub(crate) fn request_power(
     node: &NodeId,
     request: machine::MachineRequest,
 ) -> Result<machine::MachineReply, Failure> {
-    let answer: machine::MachineReply =
-        protocol::send_request(&layout.machine_socket(node), &request, machine::MACHINE_TIMEOUT).map_err(|error| {
-            Failure::no_reply(format!("no reply from the power supply of {node}"))
-                .because(error)
-                .hint("to start a new sandbox: paceline sandbox down, then paceline sandbox up")
-        })?;
+    let answer = request.send(layout, node).map_err(|error| {
+        Failure::no_reply(format!("no reply from the power supply of {node}"))
+            .because(error)
+            .hint("to start a new sandbox: paceline sandbox down, then paceline sandbox up")
+    })?;
     match answer.error {
         Some(error) => Err(Failure::refused(format!("the power supply of {node} reports an error")).because(error)),
         None => Ok(answer),
@@ -334,12 +301,11 @@ pub(crate) fn request_network(
     layout: &Layout,
     request: &switch::SwitchRequest,
 ) -> Result<switch::SwitchReply, Failure> {
-    let answer: switch::SwitchReply = protocol::send_request(&layout.switch_socket(), request, switch::SWITCH_TIMEOUT)
-        .map_err(|error| {
-            Failure::no_reply("no reply from the switch of the sandbox")
-                .because(error)
-                .hint("to start a new sandbox: paceline sandbox down, then paceline sandbox up")
-        })?;
+    let answer = request.send(layout).map_err(|error| {
+        Failure::no_reply("no reply from the switch of the sandbox")
+            .because(error)
+            .hint("to start a new sandbox: paceline sandbox down, then paceline sandbox up")
+    })?;
     match answer.error {
         Some(error) => Err(Failure::refused("the switch reports an error").because(error)),
         None => Ok(answer),

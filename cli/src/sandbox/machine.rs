@@ -27,7 +27,7 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 /// Timeout for a reply, longer than a simulated power failure takes.
-pub(crate) const MACHINE_TIMEOUT: Duration = Duration::from_secs(20);
+const MACHINE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Request to a power supply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,6 +47,13 @@ pub(crate) enum MachineRequest {
     Status,
     /// Switch the power off and end this process.
     End,
+}
+
+impl MachineRequest {
+    /// Sends this request to the power supply of a node, and returns the reply.
+    pub(crate) fn send(&self, layout: &Layout, node: &NodeId) -> std::io::Result<MachineReply> {
+        protocol::send_request(&layout.machine_socket(node), self, MACHINE_TIMEOUT)
+    }
 }
 
 /// State of a sandbox node after a request.

@@ -15,7 +15,7 @@ use std::os::fd::AsFd;
 use std::time::Duration;
 
 /// Timeout for a reply from the switch.
-pub(crate) const SWITCH_TIMEOUT: Duration = Duration::from_secs(5);
+const SWITCH_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Maximum number of datagrams read from one socket before the others are served.
 const MAX_BURST: usize = 64;
@@ -47,6 +47,13 @@ pub(crate) enum SwitchRequest {
     Status,
     /// End this process.
     End,
+}
+
+impl SwitchRequest {
+    /// Sends this request to the switch, and returns the reply.
+    pub(crate) fn send(&self, layout: &Layout) -> io::Result<SwitchReply> {
+        protocol::send_request(&layout.switch_socket(), self, SWITCH_TIMEOUT)
+    }
 }
 
 /// State of the switch after a request.

@@ -70,21 +70,24 @@ fn run_node(dir: &Path, me: &str, mtu: u16, nodes: &[&str]) {
     let me = NodeId::new(me).unwrap();
     let options = RingThreadOptions {
         cluster: "bench".to_owned(),
+        settings: membership_io::RingSettings {
+            nodes,
+            port: 5405,
+            token: Duration::from_secs(1),
+            mtu: Some(mtu),
+            versions: membership::VERSIONS,
+            accelerated_window: config::ACCELERATED_WINDOW,
+            link_mode: LinkMode::Passive,
+            revoked: std::collections::BTreeSet::new(),
+        },
         me: me.clone(),
         incarnation: Incarnation(clock_nanos()),
-        nodes,
-        port: 5405,
-        token: Duration::from_secs(1),
-        mtu: Some(mtu),
         seed: clock_nanos(),
         identity: Identity::load(&keys).unwrap(),
         bind: SocketSource::Configured,
         state_dir: keys.join("state"),
         last_view: 0,
         realtime: true,
-        versions: membership::VERSIONS,
-        accelerated_window: config::ACCELERATED_WINDOW,
-        link_mode: LinkMode::Passive,
     };
     let (sender, events) = channel();
     let lines = sender.clone();

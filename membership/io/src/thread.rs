@@ -61,18 +61,8 @@ pub struct RingThreadOptions {
     pub me: NodeId,
     /// Incarnation of this daemon.
     pub incarnation: Incarnation,
-    /// Addresses of all nodes, including this one, as `HOST` or `HOST:PORT`. The first address is preferred.
-    pub nodes: BTreeMap<NodeId, Vec<String>>,
-    /// Port for addresses that are configured without one.
-    pub port: u16,
-    /// Token timeout: silence after which a node is considered lost.
-    pub token: Duration,
-    /// Maximum number of packets that a node sends after the token, per token visit.
-    pub accelerated_window: u16,
-    /// Maximum UDP payload in bytes that the links carry unfragmented. `None`: each link determines its own.
-    pub mtu: Option<u16>,
-    /// Protocol versions that connections can use: those from the active one to the newest that this program supports.
-    pub versions: Versions,
+    /// Options that can change while the ring runs.
+    pub settings: RingSettings,
     /// Random seed for jitter.
     pub seed: u64,
     /// Key and certificate of this node.
@@ -85,31 +75,12 @@ pub struct RingThreadOptions {
     pub last_view: u64,
     /// `true` to request real-time scheduling and to lock memory.
     pub realtime: bool,
-    /// Mode that determines which of several links between two nodes are used.
-    pub link_mode: LinkMode,
-}
-
-impl RingThreadOptions {
-    /// Returns the options that can change while the ring runs.
-    #[must_use]
-    pub fn settings(&self) -> RingSettings {
-        RingSettings {
-            nodes: self.nodes.clone(),
-            port: self.port,
-            token: self.token,
-            accelerated_window: self.accelerated_window,
-            mtu: self.mtu,
-            link_mode: self.link_mode,
-            versions: self.versions,
-            revoked: self.identity.revoked().clone(),
-        }
-    }
 }
 
 /// [`RingThreadOptions`] that can change while the ring runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RingSettings {
-    /// Addresses of all nodes, including this one.
+    /// Addresses of all nodes, including this one, as `HOST` or `HOST:PORT`. The first address is preferred.
     pub nodes: BTreeMap<NodeId, Vec<String>>,
     /// Port for addresses that are configured without one.
     pub port: u16,
@@ -121,7 +92,7 @@ pub struct RingSettings {
     pub mtu: Option<u16>,
     /// Mode that determines which of several links between two nodes are used.
     pub link_mode: LinkMode,
-    /// Protocol versions that new connections can use.
+    /// Protocol versions that new connections can use: from the active one to the newest that this program supports.
     pub versions: Versions,
     /// SHA-256 fingerprints of revoked certificates.
     pub revoked: BTreeSet<[u8; 32]>,
@@ -222,7 +193,7 @@ impl RingThread {
     ) -> Result<RingHandle, SpawnError> {
         let now = Instant::now();
         check_options(&options)?;
-        let settings = options.settings();
+        let settings = options.settings.clone();
         let places = parse_addresses(&options.me, &settings)?;
         let mailbox = Arc::new(Mailbox::new()?);
         let ring_number_floor = ring_number::load_ring_number(&options.state_dir, options.last_view, &mailbox)?;
@@ -231,18 +202,19 @@ impl RingThread {
         let local = sockets[0].address();
         let seats = if configured { OwnSockets::new(&sockets, &places[&options.me]) } else { OwnSockets::default() };
 
+        let identity = options.identity.with_revoked(settings.revoked.clone());
         let link_options = LinkOptions {
-            versions: options.versions,
+            versions: settings.versions,
             cluster: options.cluster,
             me: options.me.clone(),
             incarnation: options.incarnation,
-            peers: options.nodes.keys().cloned().collect(),
-            token: options.token,
-            mtu: options.mtu,
+            peers: settings.nodes.keys().cloned().collect(),
+            token: settings.token,
+            mtu: settings.mtu,
             seed: options.seed,
-            mode: options.link_mode,
+            mode: settings.link_mode,
         };
-        let links = Links::new(link_options, &options.identity, sockets, now).map_err(SpawnError::Quic)?;
+        let links = Links::new(link_options, &identity, sockets, now).map_err(SpawnError::Quic)?;
         let peers: BTreeMap<NodeId, Vec<NodeAddress>> =
             places.into_iter().filter(|(node, _)| *node != options.me).collect();
         start_resolver(peers, 0, &mailbox);
@@ -252,16 +224,16 @@ impl RingThread {
             RingOptions {
                 me: options.me.clone(),
                 incarnation: options.incarnation,
-                nodes: options.nodes.keys().cloned().collect(),
-                token: options.token,
-                accelerated_window: options.accelerated_window,
-                frame_limit: frame_limit(options.mtu.unwrap_or(MIN_MTU)),
+                nodes: settings.nodes.keys().cloned().collect(),
+                token: settings.token,
+                accelerated_window: settings.accelerated_window,
+                frame_limit: frame_limit(settings.mtu.unwrap_or(MIN_MTU)),
                 ring_number_floor,
                 seed: options.seed,
             },
             now,
         );
-        let known = (options.token, options.accelerated_window, options.nodes.into_keys().collect());
+        let known = (settings.token, settings.accelerated_window, options.settings.nodes.into_keys().collect());
         let collector = StatisticsCollector::new(me.clone());
         let flight = FlightRecorder::new(&ring, me, &options.state_dir, Arc::clone(&mailbox))?;
         let keeper = ring_number::start_writer(options.state_dir, Arc::clone(&mailbox))?;
@@ -428,7 +400,7 @@ fn check_options(options: &RingThreadOptions) -> Result<(), SpawnError> {
         let certificate = options.identity.node().clone();
         return Err(SpawnError::WrongIdentity { me: options.me.clone(), certificate });
     }
-    check_mtu(options.mtu)
+    check_mtu(options.settings.mtu)
 }
 
 fn check_mtu(mtu: Option<u16>) -> Result<(), SpawnError> {

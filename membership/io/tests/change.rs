@@ -18,15 +18,14 @@ fn times_sizes_addresses_and_nodes_change_while_the_ring_runs() {
     places.remove(&node("delta"));
     let options = |name: &str, nodes: &BTreeMap<NodeId, Vec<String>>| RingThreadOptions {
         bind: SocketSource::Configured,
-        nodes: nodes.clone(),
-        ..bed.options(name, 1)
+        ..bed.changed(name, 1, |it| it.nodes = nodes.clone())
     };
     let mut members: Vec<Member> =
         ["alpha", "beta", "gamma"].iter().map(|name| Member::start(options(name, &places)).unwrap()).collect();
     for member in &mut members {
         member.wait_for_view(3);
     }
-    let mut now = options("alpha", &places).settings();
+    let mut now = options("alpha", &places).settings;
     let views = |member: &Member| member.handle.as_ref().unwrap().status().unwrap().ring.views;
     let before: Vec<u64> = members.iter().map(views).collect();
     // Change the token timeout, the packet size, and the addresses of a dialing and an accepting node, all at once.
@@ -58,7 +57,13 @@ fn times_sizes_addresses_and_nodes_change_while_the_ring_runs() {
     assert_eq!(members.iter().map(views).collect::<Vec<_>>(), before, "the view does not change");
     // Add a fourth node. It already runs when the others are reconfigured.
     now.nodes.insert(node("delta"), all[&node("delta")].clone());
-    members.push(Member::start(RingThreadOptions { token: now.token, ..options("delta", &now.nodes) }).unwrap());
+    members.push(
+        Member::start(RingThreadOptions {
+            settings: RingSettings { mtu: Some(1452), ..now.clone() },
+            ..options("delta", &now.nodes)
+        })
+        .unwrap(),
+    );
     for member in &mut members[..3] {
         member.handle.as_mut().unwrap().reconfigure(now.clone(), ReservedSockets::default()).unwrap();
     }
@@ -95,8 +100,8 @@ fn what_a_change_needs_is_ready_before_it_comes_or_is_told_to_be_missing() {
     let free = |ip: &str| UdpSocket::bind((ip, 0)).unwrap().local_addr().unwrap();
     let mut options = RingThreadOptions { bind: SocketSource::Configured, ..bed.options("alpha", 1) };
     let home = free("127.0.0.1");
-    options.nodes.insert(node("alpha"), vec![home.to_string()]);
-    let now = options.settings();
+    options.settings.nodes.insert(node("alpha"), vec![home.to_string()]);
+    let now = options.settings.clone();
     let mut alpha = Member::start(options).unwrap();
     alpha.wait_for_view(1);
     let at = |place: &str| {

@@ -55,22 +55,37 @@ impl TestCluster {
         let address = |port: &UdpSocket| vec![port.local_addr().unwrap().to_string()];
         RingThreadOptions {
             cluster: "test".to_owned(),
+            settings: membership_io::RingSettings {
+                nodes: self.ports.iter().map(|(node, port)| (node.clone(), address(port))).collect(),
+                port: 5405,
+                token: TOKEN,
+                mtu: Some(1452),
+                versions: VERSIONS,
+                accelerated_window: config::ACCELERATED_WINDOW,
+                link_mode: LinkMode::Passive,
+                revoked: std::collections::BTreeSet::new(),
+            },
             me: node(name),
             incarnation: Incarnation(incarnation),
-            nodes: self.ports.iter().map(|(node, port)| (node.clone(), address(port))).collect(),
-            port: 5405,
-            token: TOKEN,
-            mtu: Some(1452),
             seed: incarnation,
             identity: self.identity(name),
             bind: SocketSource::Socket(self.ports[&node(name)].try_clone().unwrap()),
             state_dir: self.states.path().join(name),
             last_view: 0,
             realtime: false,
-            versions: VERSIONS,
-            accelerated_window: config::ACCELERATED_WINDOW,
-            link_mode: LinkMode::Passive,
         }
+    }
+
+    /// Returns [`Self::options`] with other settings.
+    pub(crate) fn changed(
+        &self,
+        name: &str,
+        incarnation: u64,
+        change: impl FnOnce(&mut membership_io::RingSettings),
+    ) -> RingThreadOptions {
+        let mut options = self.options(name, incarnation);
+        change(&mut options.settings);
+        options
     }
 
     pub(crate) fn start(&self, name: &str, incarnation: u64) -> Member {

@@ -117,7 +117,7 @@ fn a_member_of_another_release_comes_along_or_stays_outside_and_disturbs_nobody(
     let views = |member: &Member| member.handle.as_ref().unwrap().status().unwrap().ring.views;
     let before: Vec<u64> = members.iter().map(views).collect();
     let newer = Versions { oldest: VERSIONS.newest + 1, newest: VERSIONS.newest + 4 };
-    let mut gamma = Member::start(RingThreadOptions { versions: newer, ..bed.options("gamma", 3) }).unwrap();
+    let mut gamma = Member::start(bed.changed("gamma", 3, |it| it.versions = newer)).unwrap();
     let both = |event: &RingEvent| match event {
         RingEvent::Link(LinkEvent::Refused { reason, .. } | LinkEvent::RefusedByPeer { reason, .. }) => {
             (reason.contains(&newer.to_string()) && reason.contains(&VERSIONS.to_string())).then_some(())
@@ -133,7 +133,7 @@ fn a_member_of_another_release_comes_along_or_stays_outside_and_disturbs_nobody(
     assert_eq!(members.iter().map(views).collect::<Vec<_>>(), before);
     gamma.kill();
     let both = Versions { oldest: VERSIONS.oldest, newest: VERSIONS.newest + 4 };
-    let gamma = Member::start(RingThreadOptions { versions: both, ..bed.options("gamma", 4) }).unwrap();
+    let gamma = Member::start(bed.changed("gamma", 4, |it| it.versions = both)).unwrap();
     members.push(gamma);
     for member in &mut members {
         member.wait_for_view(3);
@@ -247,7 +247,7 @@ fn host_names_are_looked_up_and_unknown_ones_are_named() {
     let bed = TestCluster::new(&["alpha", "beta"]);
     let localhost = |name: &str| {
         let mut options = bed.options(name, 1);
-        for (other, addresses) in &mut options.nodes {
+        for (other, addresses) in &mut options.settings.nodes {
             addresses[0] = format!("localhost:{}", bed.address(other.as_str()).port());
         }
         options
@@ -259,7 +259,7 @@ fn host_names_are_looked_up_and_unknown_ones_are_named() {
 
     let bed = TestCluster::new(&["alpha", "beta"]);
     let mut options = bed.options("alpha", 1);
-    options.nodes.insert(node("beta"), vec!["no.such.host.invalid".to_owned()]);
+    options.settings.nodes.insert(node("beta"), vec!["no.such.host.invalid".to_owned()]);
     let (peer, name) = Member::start(options).unwrap().wait_for("unresolved", |event| match event {
         RingEvent::Link(LinkEvent::Unresolved { peer, name, .. }) => Some((peer.clone(), name.clone())),
         _ => None,
@@ -277,7 +277,7 @@ fn a_node_listens_on_each_of_its_addresses() {
     let options = |name: &str, dead_first: bool| {
         let mut options = bed.options(name, 1);
         options.bind = SocketSource::Configured;
-        for (other, addresses) in &mut options.nodes {
+        for (other, addresses) in &mut options.settings.nodes {
             let mut known = places[other.as_str()];
             if dead_first && other.as_str() != name {
                 known[0] = bed.address(other.as_str());
@@ -324,14 +324,14 @@ fn what_cannot_start_says_why() {
         refusal(RingThreadOptions { me: node("delta"), identity: bed.identity("delta"), ..bed.options("alpha", 1) });
     assert!(text.contains("[nodes.delta]"), "{text}");
 
-    let text = refusal(RingThreadOptions { mtu: Some(500), ..bed.options("alpha", 1) });
+    let text = refusal(bed.changed("alpha", 1, |it| it.mtu = Some(500)));
     assert!(text.contains("1200"), "{text}");
 
     let text = refusal(RingThreadOptions { bind: SocketSource::Configured, ..bed.options("alpha", 1) });
     assert!(text.contains(&bed.address("alpha").to_string()) && text.contains("no other daemon"), "{text}");
 
     let mut options = bed.options("alpha", 1);
-    options.nodes.insert(node("beta"), vec!["beta:port".to_owned()]);
+    options.settings.nodes.insert(node("beta"), vec!["beta:port".to_owned()]);
     let text = refusal(options);
     assert!(text.contains("node beta") && text.contains("port number"), "{text}");
 

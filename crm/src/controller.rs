@@ -33,8 +33,7 @@ use api::event::EventKind;
 use api::incident::missed::AddressedMessage;
 use api::{Founding, Revision};
 use cib::{
-    Applied, ChangeNews, ChangeOrigin, Cib, CibChange, Durable, Evidence, Generation, ProposedFile, ViewContext,
-    is_manual_order,
+    Applied, ChangeNews, ChangeOrigin, Cib, CibChange, Durable, Evidence, Generation, ProposedFile, is_manual_order,
 };
 use config::{Config, NodeId, OperationName, ResourceId};
 use consent::{ConsentInquiry, InquiryId};
@@ -578,7 +577,7 @@ impl Controller {
         let ControllerPhase::Synced(synced) = &mut self.phase else { return };
         synced.end_incidents(&mut self.cib);
         synced.applied += 1;
-        let context = ViewContext { view: synced.view.ring.number, quorate: synced.quorum.quorate };
+        let context = synced.context();
         self.record_progress();
         let (before, roll) = (self.cib.durable.generation, self.cib.durable.roll.clone());
         let applied = self.cib.apply_with_file(&origin, &change, context, self.proposed.as_ref());
@@ -634,7 +633,7 @@ impl Controller {
         synced.end_incidents(&mut self.cib);
         synced.applied += 1;
         synced.count_started_action();
-        let quorate = synced.quorum.quorate;
+        let (context, before) = (synced.context(), self.cib.durable.generation);
         self.record_progress();
         let named = Operation {
             resource: self.cib.durable.service_names.named_by_service(&operation.resource),
@@ -648,7 +647,17 @@ impl Controller {
         } else {
             Ok(())
         };
-        let taken = allowed.and_then(|()| self.cib.record_order(id, &named, Some(fingerprint), quorate));
+        let taken = allowed.and_then(|()| self.cib.record_order(id, &named, Some(fingerprint), context));
+        if let ControllerPhase::Synced(synced) = &mut self.phase
+            && self.cib.durable.generation != before
+        {
+            synced.joining_since = self.cib.durable.generation;
+            self.store_content();
+        }
+        let target = operation.migration_ends().filter(|_| taken.is_ok() && named.name == OperationName::MigrateTo);
+        if let Some((_, target)) = target.filter(|(_, target)| self.cib.config.is_remote(target)) {
+            self.relay(&target, RemoteCommand::Expect(operation.clone()));
+        }
         if taken.is_ok() && operation.node == self.me {
             self.outputs.push(ControllerOutput::Perform(id, operation));
         } else if taken.is_ok() && self.cib.config.is_remote(&operation.node) {

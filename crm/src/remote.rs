@@ -150,6 +150,8 @@ pub enum RemoteCommand {
         /// Operation to run.
         operation: Operation,
     },
+    /// Expect the service of this `migrate_to`, which runs on another node.
+    Expect(Operation),
     /// End a recurring monitor.
     CancelMonitor {
         /// Resource of the monitor.
@@ -164,7 +166,7 @@ impl RemoteCommand {
     pub(crate) fn order(&self) -> Option<OrderId> {
         match self {
             RemoteCommand::Perform { order, .. } => Some(*order),
-            RemoteCommand::CancelMonitor { .. } => None,
+            RemoteCommand::Expect(_) | RemoteCommand::CancelMonitor { .. } => None,
         }
     }
 }

@@ -32,6 +32,22 @@ pub struct Operation {
     pub meta: BTreeMap<String, String>,
 }
 
+impl Operation {
+    /// Returns the source and target nodes if this is part of a live migration.
+    #[must_use]
+    pub fn migration_ends(&self) -> Option<(NodeId, NodeId)> {
+        let node = |name: &str| NodeId::new(self.meta.get(name)?).ok();
+        let migrates = matches!(self.name, OperationName::MigrateTo | OperationName::MigrateFrom);
+        migrates.then(|| node("migrate_source").zip(node("migrate_target")))?
+    }
+
+    /// Returns `true` if this is a probe: a monitor that runs once.
+    #[must_use]
+    pub fn is_probe(&self) -> bool {
+        self.name == OperationName::Monitor && self.interval.is_none()
+    }
+}
+
 /// Identifies an order. An executor answers a known ID from its memory, so IDs must never repeat.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct OrderId(pub u128);
@@ -56,4 +72,12 @@ pub struct ActionReport {
     pub reason: Option<String>,
     /// Running time.
     pub elapsed: Duration,
+}
+
+impl ActionReport {
+    /// Returns `true` if this is the result of a probe.
+    #[must_use]
+    pub fn is_probe(&self) -> bool {
+        self.name == OperationName::Monitor && self.interval.is_none()
+    }
 }

@@ -81,6 +81,12 @@ impl Outcome {
         matches!(self, InsufficientPrivilege | InvalidParameter | NotConfigured | NotInstalled | Unimplemented)
     }
 
+    /// Returns `true` if a monitor with this outcome has found the service running, and not failed.
+    #[must_use]
+    pub fn is_running(self) -> bool {
+        matches!(self, Outcome::Ok | Outcome::Promoted | Outcome::Degraded | Outcome::DegradedPromoted)
+    }
+
     /// Returns `true` if this is the expected outcome, or the same one of a degraded service.
     #[must_use]
     pub fn meets(self, expect: Outcome) -> bool {

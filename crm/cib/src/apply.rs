@@ -3,7 +3,8 @@
 
 use crate::history::record::is_failure;
 use crate::{
-    ChangeCounter, Cib, CibChange, Cluster, DeviceChange, JobChange, MemberChange, NodeState, Nodes, ProposedFile,
+    ChangeCounter, Cib, CibChange, Cluster, DeviceChange, History, JobChange, MemberChange, NodeState, Nodes,
+    ProposedFile,
 };
 use api::control::{Refusal, Revocation};
 use api::{Attribute, Author, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange, TicketEdit};
@@ -121,7 +122,7 @@ pub enum ChangeNews {
     Reboots,
     /// The state of a job changed.
     Job(JobId, JobChange),
-    /// The connections of a remote node changed, or orders to it were lost.
+    /// The connections or keys of a remote node changed, orders to it were lost, or it must be probed again.
     Remote {
         /// Name of the remote node.
         node: NodeId,
@@ -166,7 +167,7 @@ impl Nodes {
     /// Returns the nodes on which a resource runs, may run or is starting, according to their histories.
     #[must_use]
     pub fn active_nodes(&self, resource: &ResourceId) -> Vec<NodeId> {
-        let busy = |history: &crate::History| {
+        let busy = |history: &History| {
             matches!(history.activity(), crate::Activity::Active | crate::Activity::Doubtful)
                 || history.is_starting()
                 || history.ran_when_last_known()
@@ -251,6 +252,11 @@ impl Cib {
                 self.release(&unmanaged);
                 self.drop_old_failures(&reactions);
                 self.fencing_mut().drop_maintenance_watchdogs();
+                if let ChangeNews::Recorded { node, report } = &news
+                    && !self.history(node, &report.resource).is_some_and(History::may_run)
+                {
+                    self.store_unprobed(node, &report.resource, false, context);
+                }
                 self.end_stopped(context);
                 self.follow_roll_outs(&news, context);
                 let is_ignored = matches!(&news, ChangeNews::Recorded { report, .. }
@@ -392,6 +398,7 @@ impl Cib {
         self.durable.author = Some(author.clone());
         self.durable.revision = self.durable.revision.next();
         self.create_version(context);
+        self.drop_removed_jobs();
         let (before, renames) = self.replace_config(text.to_owned(), config);
         self.set_roll(roll);
         self.record_removals(&before);

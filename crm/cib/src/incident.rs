@@ -17,7 +17,7 @@ pub struct Incidents {
     /// `true` if the view had quorum at the last change.
     quorate: bool,
     /// Number of the last incident that began since the status was created; 0 if there was none.
-    last: u64,
+    pub(crate) last: u64,
     /// Open incidents, newest last.
     open: Vec<OpenIncident>,
 }
@@ -97,11 +97,6 @@ impl Incidents {
 }
 
 impl Cib {
-    /// Copies the number of the last incident to the durable part. Only a new version may do this.
-    pub(crate) fn store_incident_number(&mut self) {
-        self.durable.last_incident = self.durable.last_incident.max(self.status.incidents.last);
-    }
-
     /// Begins a new view. If nodes were lost with the previous one, records that as an incident.
     pub fn record_losses(&mut self, turns: &[MemberChange], quorate: bool) {
         let (nodes, incidents) = (&self.status.nodes, &mut self.status.incidents);

@@ -319,12 +319,18 @@ impl Cib {
     }
 
     /// Deletes the state of jobs that are no longer configured, except for the scheduled time of the last run. A job
-    /// that is added again needs it if the clocks have gone back.
+    /// that is added again needs it if the clocks have gone back, and must wait for a run that may not have ended.
     pub(crate) fn drop_removed_jobs(&mut self) {
-        let mut removed = Vec::new();
-        for (name, state) in self.durable.jobs.iter_mut().filter(|(name, _)| !self.config.jobs.contains_key(*name)) {
+        let (cluster, mut removed) = (self.cluster(), Vec::new());
+        // A member kills the command of a removed job.
+        let is_out_of_reach = |run: &JobRun| cluster.may_still_run(run) && self.online_incarnation(&run.node).is_none();
+        let has_ended = |state: &JobState| !state.current_run().is_some_and(is_out_of_reach);
+        let ended =
+            self.durable.jobs.iter().filter(|(name, it)| !self.config.jobs.contains_key(*name) && has_ended(it));
+        for name in ended.map(|(name, _)| name.clone()).collect::<Vec<_>>() {
+            let state = self.durable.jobs.entry(name.clone()).or_default();
             *state = JobState { last_due_ms: state.last_due_ms, ..JobState::default() };
-            removed.push((Reverse(state.last_due_ms), name.clone()));
+            removed.push((Reverse(state.last_due_ms), name));
         }
         removed.sort();
         for (at, (Reverse(last_due_ms), name)) in removed.into_iter().enumerate() {

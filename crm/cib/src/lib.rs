@@ -102,6 +102,9 @@ pub struct Durable {
     /// [`Status::strays`] at the time of this version.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub strays: BTreeSet<NodeId>,
+    /// Services that may run on remote nodes where they are not probed.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub unprobed: BTreeSet<(NodeId, ResourceId)>,
     /// Last fencings and failed fencing attempts.
     #[serde(default)]
     pub fencings: fencing::History,
@@ -150,6 +153,7 @@ impl Durable {
             forced: None,
             removals: BTreeMap::new(),
             strays: BTreeSet::new(),
+            unprobed: BTreeSet::new(),
             revoked: BTreeMap::new(),
             fencings: fencing::History::default(),
             wrong_reports: Vec::new(),
@@ -276,7 +280,7 @@ impl Cib {
         self.status.joining.retain(|node| configured.contains_key(node));
         self.status.strays.retain(|node| !configured.contains_key(node));
         for node in configured.keys() {
-            self.status.nodes.entry(node.clone()).or_default();
+            self.status.nodes.entry(node.clone()).or_default().assume_unprobed(node, &self.durable.unprobed);
         }
         self.durable.numbers.assign(configured.keys());
     }

@@ -8,3 +8,4 @@ pub(crate) mod lineage;
 pub(crate) mod protocol;
 pub(crate) mod removals;
 pub(crate) mod strays;
+pub(crate) mod unprobed;

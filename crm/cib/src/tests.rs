@@ -107,8 +107,10 @@ fn a_change_is_applied_once_per_life_of_its_sender() {
 #[test]
 fn an_order_is_in_flight_until_its_result_and_a_late_result_is_not_counted_twice() {
     let mut cib = cib();
-    cib.record_order(OrderId(3), &start("alpha"), None, true).unwrap();
-    assert!(cib.record_order(OrderId(4), &start("beta"), None, true).unwrap_err().contains("may still run on alpha"));
+    cib.record_order(OrderId(3), &start("alpha"), None, QUORATE).unwrap();
+    assert!(
+        cib.record_order(OrderId(4), &start("beta"), None, QUORATE).unwrap_err().contains("may still run on alpha")
+    );
     cib.apply(&from(1), &result(3, OperationName::Start, Outcome::TimedOut, 1000), QUORATE);
     assert!(cib.history(&node("alpha"), &web()).unwrap().pending.is_empty());
     assert_eq!(failures(&cib), (1, true));
@@ -120,14 +122,14 @@ fn an_order_is_in_flight_until_its_result_and_a_late_result_is_not_counted_twice
 fn an_order_that_was_answered_cannot_time_out_any_more() {
     let mut cib = cib();
     let stop = Operation { name: OperationName::Stop, ..start("alpha") };
-    cib.record_order(OrderId(3), &stop, None, true).unwrap();
+    cib.record_order(OrderId(3), &stop, None, QUORATE).unwrap();
     cib.apply(&from(1), &result(3, OperationName::Stop, Outcome::Ok, 1000), QUORATE);
     // The DC reported a timeout just before the node's own result was delivered.
     let late = cib.apply(&from(2), &result(3, OperationName::Stop, Outcome::TimedOut, 1001), QUORATE);
     assert_eq!(late, Applied::Unchanged);
     assert_eq!(cib.history(&node("alpha"), &web()).unwrap().activity(), Activity::Inactive);
     // In the opposite order the node's own result comes last and counts.
-    cib.record_order(OrderId(4), &stop, None, true).unwrap();
+    cib.record_order(OrderId(4), &stop, None, QUORATE).unwrap();
     cib.apply(&from(3), &result(4, OperationName::Stop, Outcome::TimedOut, 1002), QUORATE);
     assert_eq!(cib.history(&node("alpha"), &web()).unwrap().activity(), Activity::Doubtful);
     cib.apply(&from(4), &result(4, OperationName::Stop, Outcome::Ok, 1003), QUORATE);
@@ -136,9 +138,9 @@ fn an_order_that_was_answered_cannot_time_out_any_more() {
 
 #[test]
 fn a_minority_orders_no_start() {
-    assert!(cib().record_order(OrderId(3), &start("alpha"), None, false).is_err());
+    assert!(cib().record_order(OrderId(3), &start("alpha"), None, MINORITY).is_err());
     let stop = Operation { name: OperationName::Stop, ..start("alpha") };
-    assert!(cib().record_order(OrderId(3), &stop, None, false).is_ok());
+    assert!(cib().record_order(OrderId(3), &stop, None, MINORITY).is_ok());
 }
 
 #[test]
@@ -147,17 +149,17 @@ fn what_was_promoted_before_its_failure_was_forgotten_keeps_others_from_it_until
     let inline = "agent = \"command\"\nstart = \"up\"\nstop = \"down\"\ncheck = \"check\"\n";
     let mut cib = cib_of(cib().durable.text.replace(inline, "agent = \"ocf:test:Stateful\"\n") + promotable);
     let promote = Operation { name: OperationName::Promote, ..start("beta") };
-    cib.record_order(OrderId(2), &promote, None, true).expect("no instance is promoted");
+    cib.record_order(OrderId(2), &promote, None, QUORATE).expect("no instance is promoted");
     cib.status.nodes.get_mut(&node("beta")).unwrap().resources.clear();
     cib.apply(&from(1), &result(0, OperationName::Start, Outcome::Ok, 1_000), QUORATE);
     cib.apply(&from(2), &result(0, OperationName::Promote, Outcome::Ok, 2_000), QUORATE);
-    assert!(cib.record_order(OrderId(3), &promote, None, true).is_err(), "it is promoted on alpha");
+    assert!(cib.record_order(OrderId(3), &promote, None, QUORATE).is_err(), "it is promoted on alpha");
     cib.apply(&from(3), &result(0, OperationName::Monitor, Outcome::Error, 3_000), QUORATE);
     cib.apply(&from(4), &CibChange::Cleanup { resource: None, node: None }, QUORATE);
     assert_eq!(cib.history(&node("alpha"), &web()).unwrap().activity(), Activity::Unknown);
-    assert!(cib.record_order(OrderId(4), &promote, None, true).is_err(), "it may still be promoted there");
+    assert!(cib.record_order(OrderId(4), &promote, None, QUORATE).is_err(), "it may still be promoted there");
     cib.apply(&from(5), &result(0, OperationName::Monitor, Outcome::NotRunning, 4_000), QUORATE);
-    cib.record_order(OrderId(5), &promote, None, true).expect("it was probed");
+    cib.record_order(OrderId(5), &promote, None, QUORATE).expect("it was probed");
 }
 
 #[test]
@@ -291,11 +293,11 @@ fn a_node_that_is_about_to_be_gone_gets_no_orders() {
     let mut cib = cib();
     let probe = Operation { name: OperationName::Monitor, ..start("alpha") };
     say_goodbye(&mut cib);
-    cib.record_order(OrderId(1), &probe, None, true).expect("it was not probed yet, so it has not left");
+    cib.record_order(OrderId(1), &probe, None, QUORATE).expect("it was not probed yet, so it has not left");
     cib.apply(&from(2), &result(1, OperationName::Monitor, Outcome::NotRunning, 0), QUORATE);
     assert!(cib.cluster().runs_nothing(&node("alpha")));
     for (operation, number) in [(&start("alpha"), 2), (&probe, 3)] {
-        let why = cib.record_order(OrderId(number), operation, None, true).unwrap_err();
+        let why = cib.record_order(OrderId(number), operation, None, QUORATE).unwrap_err();
         assert_eq!(why, "alpha is leaving and accepts no more orders");
     }
     begin(&mut cib, &[("beta", 2)]);
@@ -306,7 +308,7 @@ fn a_node_that_is_about_to_be_gone_gets_no_orders() {
 fn what_is_not_configured_any_more_is_not_started() {
     let mut cib = cib();
     let resource = ResourceId::new("gone").unwrap();
-    let why = cib.record_order(OrderId(1), &Operation { resource, ..start("alpha") }, None, true).unwrap_err();
+    let why = cib.record_order(OrderId(1), &Operation { resource, ..start("alpha") }, None, QUORATE).unwrap_err();
     assert_eq!(why, "gone is no longer configured");
 }
 
@@ -371,7 +373,7 @@ fn durable_changes_need_quorum_and_count_generations() {
 #[test]
 fn snapshots_come_back_equal() {
     let mut cib = cib();
-    cib.record_order(OrderId(3), &start("alpha"), None, true).unwrap();
+    cib.record_order(OrderId(3), &start("alpha"), None, QUORATE).unwrap();
     cib.apply(&from(1), &result(3, OperationName::Start, Outcome::Ok, 5), QUORATE);
     begin(&mut cib, &[("beta", 2)]);
     cib.apply(&from(2), &request(1), QUORATE);
@@ -386,7 +388,7 @@ fn probes_that_began_without_quorum_do_not_fail() {
     for (quorate, failures) in [(false, 0), (true, 1)] {
         let mut cib = cib();
         let probe = Operation { name: OperationName::Monitor, ..start("alpha") };
-        cib.record_order(OrderId(3), &probe, None, quorate).unwrap();
+        cib.record_order(OrderId(3), &probe, None, ViewContext { quorate, ..QUORATE }).unwrap();
         cib.apply(&from(1), &result(3, OperationName::Monitor, Outcome::Error, 1_000), QUORATE);
         assert_eq!(cib.history(&node("alpha"), &web()).unwrap().failure_count(), failures);
     }

@@ -32,6 +32,11 @@ pub(super) struct DcReport {
 }
 
 impl SyncedView {
+    /// Returns what a change of the CIB needs to know about this view.
+    pub(crate) fn context(&self) -> cib::ViewContext {
+        cib::ViewContext { view: self.view.ring.number, quorate: self.quorum.quorate }
+    }
+
     /// Counts a delivered order or cancellation as a started action.
     pub(super) fn count_started_action(&mut self) {
         self.dc_report.begun = self.dc_report.begun.saturating_add(1);

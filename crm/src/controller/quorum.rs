@@ -3,7 +3,7 @@
 //! Every member does this after the same message with the same data, so all members of a view agree on quorum without a
 //! new view.
 
-use super::{Controller, ControllerOutput, ControllerPhase, ViewContext};
+use super::{Controller, ControllerOutput, ControllerPhase};
 use api::Founding;
 use api::event::EventKind;
 use config::NodeId;
@@ -77,7 +77,7 @@ impl Controller {
     /// Completes a pending change of the electorate, once enough members have stored it.
     pub(super) fn settle_electorate(&mut self) {
         let ControllerPhase::Synced(synced) = &self.phase else { return };
-        let context = ViewContext { view: synced.view.ring.number, quorate: synced.quorum.quorate };
+        let context = synced.context();
         if context.view != self.cib.durable.generation.term.view {
             return;
         }

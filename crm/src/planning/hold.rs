@@ -4,7 +4,7 @@
 //! - it starts or probes a service that another resource is stopping ([`super::takeover`]).
 //! - an order for the same or a related resource is in progress ([`scheduler::pending`]); its result triggers a plan.
 //! - nodes not yet seen may still join (`dc-deadtime`): they are not fenced, and no resources are started. A remote
-//!   node delays only the resources that are probed there.
+//!   node delays only the resources that are probed or may run there.
 //! - it starts or fences in the first seconds after a cold start, when the disks of all members may be old.
 //! - it promotes an instance while a node is still being probed for the same service, which may be promoted there, for
 //!   example since boot. Pacemaker promotes without waiting for such a probe.
@@ -141,7 +141,7 @@ fn waits_for_probe(probes: &BTreeMap<&str, PlannedProbe<'_>>, kind: &ActionKind)
 /// Returns a reason to wait if the agent's metadata is not loaded yet. Probes do not wait.
 fn waits_for_advice(situation: &Situation<'_>, unread: &BTreeSet<&AgentRef>, kind: &ActionKind) -> Option<String> {
     let ActionKind::Perform { operation, .. } = kind else { return None };
-    if unread.is_empty() || operation.name == OperationName::Monitor && operation.interval.is_none() {
+    if unread.is_empty() || operation.is_probe() {
         return None;
     }
     let agent = situation.cib.definitions.resources.get(operation.resource.base_name())?;
@@ -217,7 +217,9 @@ fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<Str
     let definitions = &situation.cib.definitions;
     let concerns = |node: &&NodeId| match kind {
         ActionKind::Perform { operation, .. } if definitions.is_remote(node) => {
+            let mut known = situation.cib.status.nodes[*node].resources.keys();
             definitions.is_probed(&operation.resource, node)
+                || known.any(|id| id.base_name() == operation.resource.base_name())
         }
         _ => true,
     };

@@ -56,7 +56,7 @@ pub(super) fn waits_for_stop(cib: &Cib, kind: &ActionKind, planned: &[Result<Act
     let planned = || planned.iter().filter_map(|kind| performed(kind.as_ref().ok()?));
     let is_busy = |history: &History| history.pending.values().any(|order| order.key.interval.is_none());
     let busy = cib.status.nodes.values().flat_map(|node| &node.resources).filter(|(_, it)| is_busy(it));
-    let probed = planned().filter(|it| is_probe(it)).map(|it| &it.resource);
+    let probed = planned().filter(|it| it.is_probe()).map(|it| &it.resource);
     if let Some(id) = busy.map(|(id, _)| id).chain(probed).find(|id| cib.is_stopping(id)) {
         return Some(format!("{id} is no longer in the cluster file and is being stopped"));
     }
@@ -66,7 +66,8 @@ pub(super) fn waits_for_stop(cib: &Cib, kind: &ActionKind, planned: &[Result<Act
     let histories =
         cib.status.nodes.iter().flat_map(|(name, node)| node.resources.iter().map(move |it| (name, node, it)));
     histories.filter(|(.., (id, _))| cib.is_stopping(id)).find_map(|(name, node, (id, history))| {
-        let is_same = history.started.as_ref().is_some_and(|started| started.agent.is_same(&probe.agent));
+        let agent = history.started.as_ref().map(|it| &it.agent).or(cib.definitions.resources.get(id.base_name()));
+        let is_same = agent.is_some_and(|agent| agent.is_same(&probe.agent));
         let stops_later = || {
             let is_stop = |it: &Operation| it.name == OperationName::Stop && it.resource == *id && it.node == *name;
             let returns = node.leaving || cib.online_incarnation(name).is_some();
@@ -86,10 +87,6 @@ pub(super) fn waits_for_stop(cib: &Cib, kind: &ActionKind, planned: &[Result<Act
     })
 }
 
-fn is_probe(operation: &Operation) -> bool {
-    operation.name == OperationName::Monitor && operation.interval.is_none()
-}
-
 /// Returns `true` for the first probe on its node of a resource that runs nowhere. A node can join after the others
 /// were probed.
 fn is_first_probe(cib: &Cib, operation: &Operation) -> bool {
@@ -98,7 +95,7 @@ fn is_first_probe(cib: &Cib, operation: &Operation) -> bool {
         Activity::Inactive => *node == operation.node,
         Activity::Unknown => false,
     };
-    is_probe(operation)
+    operation.is_probe()
         && !cib.is_stopping(&operation.resource)
         && !histories_of(cib, &operation.resource).any(is_known)
 }

@@ -217,7 +217,7 @@ fn finished_operation(record: &OperationRecord) -> OperationHistory {
 /// with the same agent would also fail and only get the node fenced. Once a service runs, only its next start can show
 /// that it is not configured or not installed.
 fn operation_status(report: &ActionReport) -> OperationStatus {
-    let probe = report.name == OperationName::Monitor && report.interval.is_none();
+    let probe = report.is_probe();
     let runs = matches!(report.name, OperationName::Monitor | OperationName::Promote | OperationName::Demote) && !probe;
     match report.outcome {
         Outcome::TimedOut => OperationStatus::TimedOut,

@@ -47,8 +47,8 @@ impl<'s> Takeovers<'s> {
 
     /// Returns the stops of another resource, if this operation starts or probes their service.
     fn stops_before(&self, operation: &'s Operation) -> impl Iterator<Item = &Stop<'s>> {
-        let Operation { name, agent, params, interval, resource, .. } = operation;
-        let takes_over = name.brings_up() || *name == OperationName::Monitor && interval.is_none();
+        let Operation { name, agent, params, resource, .. } = operation;
+        let takes_over = name.brings_up() || operation.is_probe();
         let stops = self.0.get(&(agent, params)).filter(|_| takes_over).into_iter().flatten();
         stops.filter(|stop| stop.resource.base_name() != resource.base_name())
     }

@@ -290,6 +290,10 @@ impl RemoteNode {
                     self.services.record_order(order, &operation);
                     resource_agents::Input::Perform { order, operation }
                 }
+                RemoteCommand::Expect(operation) => {
+                    self.services.record_start(&operation);
+                    continue;
+                }
                 RemoteCommand::CancelMonitor { resource, interval } => {
                     resource_agents::Input::CancelMonitor { resource, interval }
                 }

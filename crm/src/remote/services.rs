@@ -30,10 +30,15 @@ impl RemoteServices {
     /// Records an order before it runs.
     pub(super) fn record_order(&mut self, order: OrderId, operation: &Operation) {
         if operation.name.brings_up() || operation.name == OperationName::Reload {
-            self.set(&operation.resource, Definition::of(operation));
-        } else if operation.name == OperationName::Monitor && operation.interval.is_none() {
+            self.record_start(operation);
+        } else if operation.is_probe() {
             self.probes.insert(order, Definition::of(operation));
         }
+    }
+
+    /// Records that a service may run with the definition of this operation.
+    pub(super) fn record_start(&mut self, operation: &Operation) {
+        self.set(&operation.resource, Definition::of(operation));
     }
 
     /// Records a result. For a probe, returns the definition with which the service was started, if that is another.
@@ -54,7 +59,7 @@ impl RemoteServices {
                 self.remove(&report.resource);
             }
         }
-        if matches!(report.outcome, Outcome::Ok | Outcome::Promoted | Outcome::Degraded | Outcome::DegradedPromoted) {
+        if report.outcome.is_running() {
             let started = self.running.get(&report.resource).filter(|it| **it != probed).cloned();
             self.set(&report.resource, probed);
             return started;

@@ -311,7 +311,7 @@ impl Engine {
             ChangeNews::Restart(resource) => Progress::Unforeseen(format!("restart of {resource} requested")),
             ChangeNews::Leaving(node) => Progress::Unforeseen(format!("{node} is leaving")),
             ChangeNews::Reboots => Progress::Unforeseen("the reboots have progressed".to_owned()),
-            ChangeNews::Remote { node, .. } => Progress::Unforeseen(format!("the connections of {node} have changed")),
+            ChangeNews::Remote { node, .. } => Progress::Unforeseen(format!("the state of {node} has changed")),
             ChangeNews::FailuresCleared { resource, node } => {
                 let this = ActionKind::ClearFailures { node: node.clone(), resource: resource.clone() };
                 let planned = self.finish_actions(|kind| *kind == this);

@@ -80,10 +80,7 @@ impl FailedStop {
 
 /// Returns `true` if a monitor with this outcome found the service running, healthy or not.
 fn is_running(outcome: Outcome) -> bool {
-    matches!(
-        outcome,
-        Outcome::Ok | Outcome::Promoted | Outcome::FailedPromoted | Outcome::Degraded | Outcome::DegradedPromoted
-    )
+    outcome.is_running() || outcome == Outcome::FailedPromoted
 }
 
 /// Progress of a service on this node since it was last known to be stopped.
@@ -106,7 +103,7 @@ impl ProgressMap {
 
     /// Updates the progress of a service after an operation.
     pub(super) fn update(&mut self, operation: &Operation, outcome: Outcome) {
-        let probe = operation.name == OperationName::Monitor && operation.interval.is_none();
+        let probe = operation.is_probe();
         let trace = match (operation.name, outcome) {
             (OperationName::Notify, _) => return,
             (OperationName::Stop, Outcome::Ok) => None,

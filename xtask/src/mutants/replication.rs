@@ -94,6 +94,15 @@ const RULES: &[Rule] = &[
         detector: Detector::Test("a_cleanup_does_not_hide_a_migration"),
     },
     Rule {
+        name: "2: unprobed services of remote nodes are not stored",
+        patches: &[(
+            "crm/cib/src/replication/unprobed.rs",
+            "&& !self.nodes.is_off(node)",
+            "&& !OFF && !self.nodes.is_off(node)",
+        )],
+        detector: Detector::Test("services_that_they_do_not_probe_for"),
+    },
+    Rule {
         name: "2: a cluster file ends the probes for a migrating resource",
         patches: &[("crm/cib/src/history/migration.rs", "if migrating.is_empty()", "if OFF || migrating.is_empty()")],
         detector: Detector::Test("a_file_that_would_hide_a_migration"),
@@ -324,8 +333,8 @@ fn run_test(copy: &Path, switch: &str, test: &str, bound: &str) -> Result<Option
             let steps = history.lines().filter(|line| line.starts_with("  Act") || line.starts_with("  Crash"));
             Some((head.lines().last().unwrap_or_default().to_owned(), format!("{} steps", steps.count())))
         }
-        None if text.contains("0 passed; 1 failed") => Some((test.to_owned(), String::new())),
-        None if text.contains("1 passed") => None,
+        None if text.contains("FAILED. 0 passed;") => Some((test.to_owned(), String::new())),
+        None if text.contains(" passed;") && !text.contains(" 0 passed;") => None,
         None => bail!("{test} did not run:\n{text}\n{}", String::from_utf8_lossy(&output.stderr)),
     })
 }

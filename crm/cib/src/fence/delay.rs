@@ -61,7 +61,7 @@ impl Fencing<'_> {
 mod tests {
     use super::*;
     use crate::Cib;
-    use crate::tests::{cib_of, start};
+    use crate::tests::{QUORATE, cib_of, start};
     use membership::Incarnation;
 
     #[test]
@@ -78,7 +78,7 @@ mod tests {
             cib.status.nodes.get_mut(node).unwrap().state = NodeState::Lost { incarnation: Incarnation(incarnation) };
         };
         let mut cib = cib_of(file("quorum.two-node = true\n"));
-        cib.record_order(resource_agents::OrderId(1), &start("beta"), None, true).unwrap();
+        cib.record_order(resource_agents::OrderId(1), &start("beta"), None, QUORATE).unwrap();
         assert_eq!(cib.fencing().fencing_delay(&beta), Duration::ZERO, "it is online and fenced for another reason");
         lose(&mut cib, &alpha, 1);
         lose(&mut cib, &beta, 2);

@@ -178,6 +178,15 @@ impl Definitions {
             && (exclusive().next().is_none() || opened().next().is_some())
     }
 
+    /// Returns `true` unless a resource is certainly probed on a node, whatever the results of rules are.
+    pub(crate) fn may_skip_probe(&self, resource: &ResourceId, node: &NodeId) -> bool {
+        let around = self.enclosing_chain(resource.base_name());
+        let is_uncertain = |it: &&Location| {
+            matches!(it.preference, LocationPreference::Rules(_)) || !certainly_applies(&it.subject, &around)
+        };
+        !self.is_probed(resource, node) || self.discovery_limits(&around).iter().any(is_uncertain)
+    }
+
     /// Returns `true` if constraints or `clone-max` may prevent probes of a resource on some node.
     pub(crate) fn limits_probes(&self, resource: &ResourceId) -> bool {
         let around = self.enclosing_chain(resource.base_name());

@@ -53,6 +53,7 @@ impl Cib {
         self.config = config;
         let before = self.definitions.with_names(&renames);
         self.update_definitions();
+        self.durable.unprobed = self.cluster().unprobed_services(&BTreeSet::new());
         (before, renames)
     }
 

@@ -2,7 +2,7 @@
 
 use crate::{
     Activity, ChangeNews, Cib, Cluster, Definition, FailureCount, FailureSeries, History, NodeState, Nodes,
-    OperationKey, OperationRecord, PendingOrder, Status, is_manual_order,
+    OperationKey, OperationRecord, PendingOrder, Status, ViewContext, is_manual_order,
 };
 use api::RefusedChange;
 use config::{NodeId, OperationName, ResourceId};
@@ -14,8 +14,6 @@ use std::time::Duration;
 /// Returns `true` if this result is a failure that counts. For a probe (a single monitor), "not running" and "not
 /// installed" are valid results, not failures. Failed notifications have no effect.
 pub(crate) fn is_failure(report: &ActionReport) -> bool {
-    let runs =
-        matches!(report.outcome, Outcome::Ok | Outcome::Promoted | Outcome::Degraded | Outcome::DegradedPromoted);
     match report.name {
         OperationName::Start
         | OperationName::Promote
@@ -26,7 +24,9 @@ pub(crate) fn is_failure(report: &ActionReport) -> bool {
         OperationName::Stop => !matches!(report.outcome, Outcome::Ok | Outcome::NotRunning),
         OperationName::Notify => false,
         OperationName::Monitor if report.interval.is_some() => !report.outcome.meets(report.expect),
-        OperationName::Monitor => !runs && !matches!(report.outcome, Outcome::NotRunning | Outcome::NotInstalled),
+        OperationName::Monitor => {
+            !report.outcome.is_running() && !matches!(report.outcome, Outcome::NotRunning | Outcome::NotInstalled)
+        }
     }
 }
 
@@ -45,8 +45,10 @@ impl Nodes {
     /// still run.
     fn doubt_probe(&self, node: &NodeId, mut report: ActionReport) -> ActionReport {
         let cannot_run = report.outcome.is_agent_error();
-        let is_probe = report.name == OperationName::Monitor && report.interval.is_none();
-        if cannot_run && is_probe && self.history(node, &report.resource).is_some_and(History::ran_when_last_known) {
+        if cannot_run
+            && report.is_probe()
+            && self.history(node, &report.resource).is_some_and(History::ran_when_last_known)
+        {
             report.outcome = Outcome::Error;
         }
         report
@@ -146,7 +148,7 @@ impl Cib {
         id: OrderId,
         operation: &Operation,
         fingerprint: Option<String>,
-        quorate: bool,
+        context: ViewContext,
     ) -> Result<(), String> {
         let Operation { resource, node, name, .. } = operation;
         if self.online_incarnation(node).is_none() {
@@ -163,7 +165,7 @@ impl Cib {
         if self.cluster().is_vote_only(node) && (name.brings_up() || *name == OperationName::Promote) {
             return Err(format!("{node} is a vote-only node and runs no resources"));
         }
-        if !quorate && (name.brings_up() || *name == OperationName::Promote) {
+        if !context.quorate && (name.brings_up() || *name == OperationName::Promote) {
             return Err(format!("a partition without quorum does not {} anything", name.as_str()));
         }
         if self.status.is_joining(node) && (name.brings_up() || *name == OperationName::Promote) {
@@ -179,7 +181,7 @@ impl Cib {
         {
             return Err(format!("{resource} is migrating to {target}"));
         }
-        let migration = migration_ends(operation);
+        let migration = operation.migration_ends();
         // The arrival would count as the new start.
         let is_restart_due = |history: &History| self.status.is_restart_due(resource, history);
         if *name == OperationName::MigrateTo && self.history(node, resource).is_some_and(is_restart_due) {
@@ -190,6 +192,11 @@ impl Cib {
         {
             return Err(format!("{resource} may still be promoted on {other}"));
         }
+        let target = migration.as_ref().map(|(_, target)| target).or(name.brings_up().then_some(node));
+        if let Some(target) = target.filter(|target| self.store_unprobed(target, resource, true, context)) {
+            self.status.joining.insert(target.clone());
+            return Err(format!("a quorum must first store that {resource} may run on {target}"));
+        }
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
         let history = status.resources.entry(resource.clone()).or_default();
         // A resource that a probe finds running is adopted: it is stopped with the definition of the probe.
@@ -199,7 +206,7 @@ impl Cib {
         let key = OperationKey { name: *name, interval: operation.interval };
         let Operation { timeout, expect, .. } = *operation;
         self.status.migrations.extend(migration.clone().filter(|_| *name == OperationName::MigrateTo));
-        let without_quorum = !quorate;
+        let without_quorum = !context.quorate;
         let pending = PendingOrder { key, timeout, expect, fingerprint, migration, without_quorum, doubted: false };
         history.pending.insert(id, pending);
         Ok(())
@@ -233,7 +240,7 @@ impl Cib {
         let report = &self.status.nodes.doubt_probe(node, report.clone());
         let pending = report.order.and_then(|order| self.history(node, &report.resource)?.pending.get(&order));
         let without_quorum = !quorate || pending.is_some_and(|pending| pending.without_quorum);
-        let excused = report.name == OperationName::Monitor && report.interval.is_none() && without_quorum;
+        let excused = report.is_probe() && without_quorum;
         let released = self.history(node, &report.resource).is_some_and(|history| history.released);
         let stopped_by_hand =
             released && report.name == OperationName::Monitor && report.outcome == Outcome::NotRunning;
@@ -352,14 +359,6 @@ impl OperationRecord {
     pub fn is_failure(&self) -> bool {
         is_failure(&self.report)
     }
-}
-
-/// Returns the source and target nodes if the operation is part of a live migration.
-fn migration_ends(operation: &Operation) -> Option<(NodeId, NodeId)> {
-    let node = |name: &str| NodeId::new(operation.meta.get(name)?).ok();
-    matches!(operation.name, OperationName::MigrateTo | OperationName::MigrateFrom)
-        .then(|| Some((node("migrate_source")?, node("migrate_target")?)))
-        .flatten()
 }
 
 impl History {

@@ -416,7 +416,7 @@ impl Cib {
             let known = match status.state {
                 NodeState::Lost { incarnation: lost } if lost == *incarnation => status.clone(),
                 // Only the daemon has restarted: the services continue to run, and probes confirm it.
-                _ if !has_booted => status.last_known(),
+                _ if !has_booted || status.state == NodeState::Unseen => status.last_known(),
                 _ => NodeStatus::default(),
             };
             let known = self.durable.service_names.by_service(NodeStatus {

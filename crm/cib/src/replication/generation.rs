@@ -64,8 +64,9 @@ impl Cib {
     fn copy_from_status(&mut self) {
         self.durable.stored_by = self.stored_by();
         self.durable.strays.clone_from(&self.status.strays);
+        self.durable.unprobed = self.cluster().unprobed_services(&self.durable.unprobed);
         self.durable.wrong_reports.clone_from(&self.status.fencing.wrong);
         self.durable.failed_calls.clone_from(&self.status.fencing.failed_calls);
-        self.store_incident_number();
+        self.durable.last_incident = self.durable.last_incident.max(self.status.incidents.last);
     }
 }

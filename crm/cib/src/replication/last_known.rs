@@ -51,14 +51,19 @@ impl History {
             || is_only_monitored() && self.activity() == Activity::Active
     }
 
+    /// Returns `true` if the service runs, is being started, or was not found stopped since it ran.
+    pub(crate) fn may_run(&self) -> bool {
+        let is_recorded = matches!(self.activity(), Activity::Active | Activity::Doubtful) || self.has_just_sent();
+        is_recorded || self.is_starting() || self.ran_when_last_known()
+    }
+
     /// Returns the history for the next incarnation of the daemon; `None` unless the service may run.
     fn last_known(&self, resource: &ResourceId) -> Option<History> {
         let (runs_since, started) = (self.runs_since, self.running_definition().cloned());
         if let Some(record) = self.last_known_record(resource) {
             return Some(History { records: vec![record], runs_since, started, ..History::default() });
         }
-        let is_recorded = matches!(self.activity(), Activity::Active | Activity::Doubtful) || self.has_just_sent();
-        (is_recorded || self.is_starting() || self.ran_when_last_known()).then(|| History {
+        self.may_run().then(|| History {
             runs_since: if runs_since == 0 { self.last_call().max(1) } else { runs_since },
             started,
             ..History::default()

@@ -7,7 +7,7 @@ use crate::node::plan::what_if::unsynced_refusal;
 use crate::shell::{ClientId, Moment};
 use api::control::{ControlResponse, Refusal, Revocation};
 use api::{Attribute, AttributeTarget, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange};
-use cib::{CibChange, DeviceChange, ViewContext};
+use cib::{CibChange, DeviceChange};
 use config::{NodeId, ResourceId};
 use fencing::FencingPurpose;
 use std::collections::BTreeSet;
@@ -45,7 +45,7 @@ pub(crate) fn force_quorum(
     let Some(synced) = member.controller.synced() else {
         return Err(unsynced_refusal(&member.controller.awaited_members()));
     };
-    let context = ViewContext { view: synced.view.ring.number, quorate: synced.quorum.quorate };
+    let context = synced.context();
     let forced = ForcedQuorum {
         view: context.view,
         nodes: synced.view.members.keys().cloned().collect(),

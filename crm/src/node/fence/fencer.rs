@@ -3,7 +3,7 @@
 use super::daemon_grace::ExpectedReturns;
 use crate::node::{Effect, InvocationKey, Member, PartOutput};
 use crate::shell::Moment;
-use cib::{CibChange, DeviceChange, ViewContext};
+use cib::{CibChange, DeviceChange};
 use config::{Config, NodeId};
 use fencing::{Fencer, OnCall, POWER_DOWN_TIME, Situation, UnfencingMode};
 use std::collections::{BTreeMap, BTreeSet};
@@ -64,7 +64,7 @@ impl LocalFencer {
             .filter(|request| cib.config.guest_of(&request.target).is_none());
         // Without quorum, the last of two nodes may do nothing but fence the other one.
         let open = open.filter(|request| opponent.is_none_or(|opponent| request.target == *opponent));
-        let context = synced.map(|it| ViewContext { view: it.view.ring.number, quorate: it.quorum.quorate });
+        let context = synced.map(|it| it.context());
         let power = context
             .into_iter()
             .flat_map(|it| cib.status.fencing.power_on_calls(it))

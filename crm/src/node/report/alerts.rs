@@ -11,7 +11,7 @@ use api::alert::{self, PACEMAKER_VERSION, Variables};
 use api::event::EventKind;
 use api::risk::{Risk, RiskKind};
 use cib::{ChangeNews, MemberChange};
-use config::{Alert, AlertId, AlertKind, NodeId, OperationName};
+use config::{Alert, AlertId, AlertKind, NodeId};
 use fencing::HistoryEntry;
 use resource_agents::{ActionReport, Exit, Invocation, InvocationId, InvocationResult, Outcome};
 use std::collections::{BTreeMap, VecDeque};
@@ -241,8 +241,7 @@ fn node_number(member: &Member, node: &NodeId) -> String {
 
 /// Returns `false` for probes with the expected result, for which no alert program is called.
 fn should_report(report: &ActionReport) -> bool {
-    let is_probe = report.name == OperationName::Monitor && report.interval.is_none();
-    !(is_probe && report.outcome.meets(report.expect))
+    !(report.is_probe() && report.outcome.meets(report.expect))
 }
 
 fn describe_operation(report: &ActionReport) -> Variables {

@@ -40,6 +40,10 @@ pub(super) fn resource(name: &str) -> ResourceId {
     ResourceId::new(name).unwrap()
 }
 
+pub(super) fn move_to(name: &str, to: &str) -> ControlRequest {
+    ControlRequest::Override { edit: api::OverrideEdit::Move { resource: resource(name), to: Some(node(to)) } }
+}
+
 /// Returns a cluster file with these nodes, one device that fences them all, and `rest`.
 pub(super) fn file(names: &[&str], rest: &str) -> String {
     let mut text = "[cluster]\nname = \"test\"\n".to_owned();

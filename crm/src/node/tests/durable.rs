@@ -1,7 +1,7 @@
 //! Tests that acknowledged changes are never lost.
 
 use super::THREE;
-use super::cluster::{Cluster, apply, file, node, resource, service};
+use super::cluster::{Cluster, apply, file, move_to, node, resource, service};
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::{Attribute, AttributeTarget, ConfigBase, OverrideEdit, Revision, text_checksum};
 use config::NodeMode;
@@ -200,8 +200,7 @@ fn bad_requests_are_refused_with_the_nearest_name() {
     let mut cluster = Cluster::started(THREE, &service("web"));
     let ControlResponse::Refused { kind, hint, .. } = cluster.ask("alpha", standby("betta")) else { panic!() };
     assert_eq!((kind, hint.as_deref()), (Refusal::NotFound, Some("did you mean beta?")));
-    let request =
-        ControlRequest::Override { edit: OverrideEdit::Move { resource: resource("wep"), to: Some(node("beta")) } };
+    let request = move_to("wep", "beta");
     let ControlResponse::Refused { kind, hint, .. } = cluster.ask("alpha", request) else { panic!() };
     assert_eq!((kind, hint.as_deref()), (Refusal::NotFound, Some("did you mean web?")));
     let ControlResponse::Invalid { problems } = cluster.ask("alpha", apply("[cluster]\nnmae = 1")) else { panic!() };

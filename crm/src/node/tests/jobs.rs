@@ -2,7 +2,7 @@
 //! scheduled time, and that the job runs nowhere else.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, resource, service};
+use super::cluster::{Cluster, file, node, refusal, resource, service};
 use crate::message::Message;
 use crate::node::Input;
 use api::control::{ControlRequest, ControlResponse};
@@ -280,6 +280,18 @@ fn no_time_is_repeated_by_a_job_that_was_removed_while_the_clocks_went_back() {
     assert_eq!(due_times(&cluster), [AHEAD + DUE]);
     let job = job(&mut cluster, "beta");
     assert_eq!((job.runs.len(), job.next_ms), (0, Some(AHEAD + DUE + DAY)));
+}
+
+#[test]
+fn a_job_that_is_added_again_waits_for_its_run_on_a_lost_node() {
+    let mut cluster = daily(Duration::from_secs(1));
+    cluster.hanging.extend(["run backup".to_owned(), "fence".to_owned()]);
+    cluster.pass(Duration::from_secs(2));
+    cluster.join(&[&["alpha"], &["beta", "gamma"]]);
+    cluster.settle();
+    cluster.change_file("beta", &service("db"));
+    cluster.change_file("beta", &backup("00:20"));
+    assert!(refusal(cluster.ask("beta", run_now())).contains("already running on alpha"));
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Tests for the output and the effects of operator commands.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, resource, service};
+use super::cluster::{Cluster, file, move_to, node, resource, service};
 use api::OverrideEdit;
 use api::control::{ControlRequest, ControlResponse, PreviewCommand, Refusal};
 use api::event::EventKind;
@@ -219,10 +219,6 @@ fn while_a_service_is_probed_again_it_counts_as_running() {
 
 const PROMOTABLE: &str = "[resources.many]\nagent = \"command\"\nstart = \"up\"\nstop = \"down\"\ncheck = \"check\"\n\
                           [clones.all]\nresource = \"many\"\n";
-
-fn move_to(name: &str, to: &str) -> ControlRequest {
-    ControlRequest::Override { edit: OverrideEdit::Move { resource: resource(name), to: Some(node(to)) } }
-}
 
 #[test]
 fn the_promoted_role_of_a_clone_moves_where_its_agent_offers_it() {

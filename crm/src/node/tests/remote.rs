@@ -1,7 +1,7 @@
 //! Remote nodes: their hosts and connections in the test cluster, and what happens to their services.
 
 use super::THREE;
-use super::cluster::{Cluster, Running, file, node, resource, service};
+use super::cluster::{Cluster, Running, file, move_to, node, resource, service};
 use crate::message::Message;
 use crate::node::{Effect, Input, InvocationKey, RemoteEvent};
 use crate::remote::{FromRemote, RemoteEffect, RemoteInput, RemoteNode, RemoteOptions, ServiceDefinitions, ToRemote};
@@ -278,6 +278,62 @@ fn members_that_have_lost_their_status_find_the_services_of_a_remote_node() {
         assert_eq!(cluster.running, [(node("gamma"), format!("vm--VM{number}"))].into());
         assert_eq!(cluster.calls[&format!("start {name}")]["OCF_RESKEY_ip"], ip.to_string());
     }
+}
+
+#[test]
+fn members_that_have_lost_their_status_wait_for_services_that_they_do_not_probe_for() {
+    let placed = |name: &str, node: &str, discovery: &str| {
+        let location = format!("[[location]]\nresource = \"{name}\"\nnode = \"{node}\"\nscore = 100\n");
+        format!(
+            "{}[resources.{name}]\nagent = \"ocf:test:VM\"\nparams.file = 1\n{location}discovery = \"{discovery}\"\n",
+            far()
+        )
+    };
+    let moves =
+        [("exclusive", "vm", false), ("exclusive", "vm", true), ("never", "vm", false), ("exclusive", "vm--new", true)];
+    for (discovery, name, is_late) in moves {
+        let mut cluster = with_far();
+        cluster.change_file("alpha", &placed("vm", "far", discovery));
+        cluster.hanging.insert("stop vm".to_owned());
+        if discovery == "exclusive" {
+            cluster
+                .change_file("alpha", &(placed(name, "beta", discovery).replace("params.", "params.ip = 2\nparams.")));
+        } else {
+            cluster.ask("alpha", move_to("vm", "beta"));
+        }
+        THREE.iter().for_each(|name| cluster.kill_daemon(name));
+        THREE.iter().for_each(|member| cluster.set_path("far", member, !is_late));
+        cluster.hanging.insert("fence".to_owned());
+        cluster.boot_all();
+        cluster.pass(Duration::from_secs(10));
+        assert_eq!(cluster.running, [(node("far"), "vm--VM1".to_owned())].into(), "{}", cluster.last_events(40));
+        cluster.hanging.clear();
+        cluster.rest("alpha");
+        assert_eq!(cluster.running, [(node("beta"), "vm--VM1".to_owned())].into(), "{}", cluster.last_events(40));
+        assert!(cluster.disks[&node("alpha")].unprobed.is_empty());
+    }
+}
+
+#[test]
+fn forced_quorum_with_older_parameters_finds_a_machine_that_was_sent_to_a_remote_node() {
+    let machine = |number: u32| {
+        format!("{}[resources.vm]\nagent = \"ocf:test:VM\"\nallow-migrate = true\nparams.file = {number}\n", far())
+    };
+    let mut cluster = with_far();
+    cluster.change_file("alpha", &(machine(1) + "prefer.alpha = 100\n"));
+    cluster.lose("gamma");
+    cluster.run();
+    cluster.change_file("alpha", &(machine(2) + "prefer.alpha = 100\n"));
+    cluster.hanging.insert("migrate_to vm".to_owned());
+    cluster.change_file("alpha", &(machine(2) + "prefer.far = 100\n"));
+    ["alpha", "beta"].into_iter().for_each(|name| cluster.power_off(name));
+    cluster.running.insert((node("far"), "vm--VM2".to_owned()));
+    cluster.boot("gamma");
+    cluster.join(&[&["gamma"]]);
+    cluster.pass(Duration::from_secs(5));
+    cluster.ask("gamma", super::quorum::force(&["alpha", "beta"], false));
+    cluster.pass(Duration::from_secs(30));
+    assert_eq!(cluster.running.iter().map(|it| &it.1).collect::<Vec<_>>(), ["vm--VM1"]);
 }
 
 #[test]
@@ -577,10 +633,7 @@ fn a_remote_node_runs_the_orders_of_forced_quorum_in_a_view_with_an_old_number()
         cluster.ask("alpha", ControlRequest::Cleanup { resource: Some(resource("db")), node: Some(node("far")) });
         cluster.run();
     }
-    cluster.ask(
-        "alpha",
-        ControlRequest::Override { edit: OverrideEdit::Move { resource: resource("db"), to: Some(node("far")) } },
-    );
+    cluster.ask("alpha", move_to("db", "far"));
     cluster.pass(Duration::from_secs(5));
     assert_eq!(cluster.place("db").as_deref(), Some("far"));
     cluster.boot("gamma");

@@ -1,7 +1,7 @@
 //! Tests for services from the first probe to a failover, with the real executor, fencer and scheduler.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, resource, service};
+use super::cluster::{Cluster, file, move_to, node, resource, service};
 use api::OverrideEdit;
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::event::EventKind;
@@ -211,9 +211,7 @@ fn a_move_goes_where_it_can_and_is_refused_where_it_cannot() {
     let mut cluster = started();
     let place = cluster.place("web").unwrap();
     let rest = others(&place);
-    let to = |name: &str| ControlRequest::Override {
-        edit: OverrideEdit::Move { resource: resource("web"), to: Some(node(name)) },
-    };
+    let to = |name: &str| move_to("web", name);
     assert!(matches!(cluster.ask("beta", to(rest[0])), ControlResponse::Done { changed: true, .. }));
     cluster.pass(Duration::from_secs(5));
     assert_eq!(cluster.place("web").as_deref(), Some(rest[0]));

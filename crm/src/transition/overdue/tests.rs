@@ -5,13 +5,15 @@ use crate::examples::{cib, start};
 use config::OperationName;
 use resource_agents::Operation;
 
+const QUORATE: cib::ViewContext = cib::ViewContext { view: 1, quorate: true };
+
 #[test]
 #[expect(clippy::disallowed_methods, reason = "any instant will do as the beginning")]
 fn a_node_that_does_not_answer_is_answered_for_once_its_time_is_up() {
     let now = Instant::now();
     let mut cib = cib();
     let operation = start("alpha");
-    cib.record_order(OrderId(5), &operation, None, true).unwrap();
+    cib.record_order(OrderId(5), &operation, None, QUORATE).unwrap();
     let mut overdue = OrderDeadlines::default();
     overdue.track_orders(&cib, now);
     let end = overdue.deadline().unwrap();
@@ -32,7 +34,7 @@ fn orders_of_one_number_on_two_nodes_each_have_their_time() {
     // After a partition, the DCs of both partitions may have used the same order number.
     let short = Operation { name: OperationName::Monitor, ..start("beta") };
     for operation in [&long, &short] {
-        cib.record_order(OrderId(5), operation, None, true).unwrap();
+        cib.record_order(OrderId(5), operation, None, QUORATE).unwrap();
     }
     let mut overdue = OrderDeadlines::default();
     overdue.track_orders(&cib, now);
@@ -51,7 +53,7 @@ fn a_start_that_waits_its_turn_on_a_strained_machine_is_not_given_up_while_other
     let now = Instant::now();
     let mut cib = cib();
     let (waiting, other) = (start("alpha"), Operation { name: OperationName::Stop, ..start("alpha") });
-    cib.record_order(OrderId(5), &waiting, None, true).unwrap();
+    cib.record_order(OrderId(5), &waiting, None, QUORATE).unwrap();
     let mut overdue = OrderDeadlines::default();
     overdue.start_deadline(OrderId(5), &waiting, now);
     overdue.start_deadline(OrderId(6), &other, now);

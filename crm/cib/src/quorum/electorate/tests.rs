@@ -19,9 +19,9 @@ fn alpha_only_votes(cib: &mut Cib) {
 fn what_was_on_its_way_to_a_node_that_only_votes_now_is_not_carried_out() {
     let mut cib = cib();
     alpha_only_votes(&mut cib);
-    let refused = cib.record_order(OrderId(3), &start("alpha"), None, true).unwrap_err();
+    let refused = cib.record_order(OrderId(3), &start("alpha"), None, QUORATE).unwrap_err();
     assert!(refused.contains("alpha is a vote-only node"), "{refused}");
-    cib.record_order(OrderId(4), &start("beta"), None, true).unwrap();
+    cib.record_order(OrderId(4), &start("beta"), None, QUORATE).unwrap();
 }
 
 #[test]
@@ -33,7 +33,7 @@ fn a_node_that_only_votes_is_fenced_while_something_may_be_left_on_it() {
     };
     assert_eq!(gone(cib()), (true, NodeState::Offline));
     let mut busy = cib();
-    busy.record_order(OrderId(3), &start("alpha"), None, true).unwrap();
+    busy.record_order(OrderId(3), &start("alpha"), None, QUORATE).unwrap();
     assert_eq!(gone(busy), (false, NodeState::Lost { incarnation: Incarnation(1) }));
 }
 

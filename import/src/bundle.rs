@@ -6,7 +6,7 @@ use crate::legacy::rename_options;
 use crate::resource::read_resource;
 use crate::xml::{Element, Xml};
 use config::written::certainly_applies;
-use config::{AgentRef, Container, Engine, MetaAttributes, REPLICA, Service, ServiceAddress};
+use config::{AgentRef, Container, Engine, MetaAttributes, REPLICA, Role, Service, ServiceAddress};
 use scheduler::situation::{AttributeSet, Configuration, LocationSubject, Resource, ResourceKind, ResourceSet};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -125,6 +125,13 @@ impl Bundle {
         let promoted_max = self.instances.promoted_max.or(of_meta).filter(|_| agent.is_some());
         let clone_max = self.instances.clone_max.or(promoted_max).or(Some(1));
         let instances = MetaAttributes { clone_max, promoted_max, ..self.instances.clone() };
+        // A bundle can stop or release its primitive, but cannot start or manage it against its own options.
+        let own = || inner.meta.iter().map(|set| &set.values);
+        for outer in meta.iter_mut().map(|set| &mut set.values) {
+            outer.target_role.take_if(|it| *it != Role::Stopped && own().any(|it| it.target_role.is_some()));
+            outer.managed.take_if(|it| *it && own().any(|it| it.managed.is_some()));
+            outer.maintenance.take_if(|it| !*it && own().any(|it| it.maintenance.is_some()));
+        }
         inner.meta.extend(meta);
         crate::merge::merge(&mut inner.meta);
         let container = Container { engine, agent, is_replicated: true, ..self.container.clone() };

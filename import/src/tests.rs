@@ -368,10 +368,13 @@ fn a_guest_is_probed_neither_for_its_host_resource_nor_for_fence_devices() {
 }
 
 #[test]
-fn a_meta_attribute_makes_a_bundle_promotable() {
+fn meta_attributes_make_a_bundle_promotable_but_do_not_start_its_primitive() {
     let resources = r#"<resources><bundle id="b"><podman image="i" replicas="2"/>
-        <meta_attributes id="m"><nvpair id="n" name="promotable" value="true"/></meta_attributes>
-        <primitive id="db" class="ocf" provider="pacemaker" type="Stateful"/></bundle></resources>"#;
+        <meta_attributes id="m"><nvpair id="n" name="promotable" value="true"/>
+        <nvpair id="o" name="target-role" value="Started"/></meta_attributes>
+        <primitive id="db" class="ocf" provider="pacemaker" type="Stateful"><meta_attributes id="p">
+        <nvpair id="q" name="target-role" value="Stopped"/></meta_attributes></primitive></bundle></resources>"#;
+    assert!(super::convert_cib(&cib(resources, ""), "test").unwrap().text.contains("target-role = \"stopped\""));
     let situation = read(&cib(resources, "")).expect("well-formed");
     assert!(situation.configuration.resources[0].meta.iter().any(|set| set.values.promotable == Some(true)));
 }

@@ -130,7 +130,7 @@ fn read_defaults(file: &Fields<'_>, configuration: &mut Configuration, report: &
     let mut resource = values::read_sets(&fields, "resource", report);
     let mut operation = values::read_sets(&fields, "operation", report);
     if let Some(table) = read_single(&fields, "resource", &DEFAULTS_RESOURCE, report) {
-        resource::report_unsupported_meta(&table, report);
+        resource::report_unsupported_meta(&table, "meta", report);
         resource.insert(0, values::read_meta(&table, "defaults.resource", report));
     }
     if let Some(table) = read_single(&fields, "operation", &DEFAULTS_OPERATION, report) {

@@ -184,14 +184,14 @@ fn read_meta(id: &str, fields: &Fields<'_>, report: &mut Report<'_>) -> Vec<Attr
 }
 
 fn read_collective(id: &str, fields: &Fields<'_>, report: &mut Report<'_>) -> Resource {
-    report_unsupported_meta(fields, report);
+    report_unsupported_meta(fields, "meta", report);
     let params = if fields.supports("params") { read_sets(id, "params", fields, report) } else { Vec::new() };
     Resource { id: id.to_owned(), meta: read_meta(id, fields, report), params, ..Resource::default() }
 }
 
 /// Refuses the meta attributes with which Pacemaker defines guests and their contents.
-pub(super) fn report_unsupported_meta(fields: &Fields<'_>, report: &mut Report<'_>) {
-    for (name, _) in fields.supports("meta").then(|| fields.pairs("meta")).into_iter().flatten() {
+pub(super) fn report_unsupported_meta(fields: &Fields<'_>, key: &str, report: &mut Report<'_>) {
+    for (name, _) in fields.supports(key).then(|| fields.pairs(key)).into_iter().flatten() {
         let hint = match name.value {
             "remote-node" => "add [nodes.NAME] with role = \"remote\" and `guest-of`",
             "container" => "relate the two resources with `after` and `with`",
@@ -210,7 +210,7 @@ fn read_primitive(
     spots: &mut Positions,
     report: &mut Report<'_>,
 ) -> Resource {
-    report_unsupported_meta(fields, report);
+    report_unsupported_meta(fields, "meta", report);
     let (template, agent) = match std::ptr::eq(section, &TEMPLATE) {
         true => (None, agent::read_template(fields, report)),
         false => (fields.text("template"), Some(agent::read(id, fields, file, report))),

@@ -59,6 +59,9 @@ pub(super) fn read_sets<T: Options>(fields: &Fields<'_>, of: &str, report: &mut 
         if set.given_choice("of") != Some(of) {
             continue;
         }
+        if of == "meta" {
+            super::resource::report_unsupported_meta(&set, "values", report);
+        }
         let mut values = T::default();
         read_pairs(set.pairs("values"), &mut values, report);
         sets.push(AttributeSet {

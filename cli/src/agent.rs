@@ -142,7 +142,10 @@ fn escape_xml(text: &str) -> String {
 /// Parses the command line of `program`. Unknown options and values are reported as unsupported, other errors as wrong
 /// usage.
 fn parse_line<L: Parser>(program: &str, arguments: Vec<String>) -> Result<L, Reply> {
-    L::try_parse_from(std::iter::once(program.to_owned()).chain(arguments)).map_err(|error| {
+    // All of Pacemaker's tools have this option.
+    let verbose = clap::Arg::new("verbose").short('V').long("verbose").action(clap::ArgAction::Count);
+    let matches = L::command().arg(verbose).try_get_matches_from(std::iter::once(program.to_owned()).chain(arguments));
+    matches.and_then(|matches| L::from_arg_matches(&matches)).map_err(|error| {
         if !error.use_stderr() {
             return Reply::ok(error.to_string());
         }

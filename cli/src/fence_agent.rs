@@ -69,6 +69,14 @@ fn parse_seconds(given: &BTreeMap<String, &str>, name: &str, standard: u32) -> R
         .map_err(|_| format!("{} is not a number of seconds", name.replace('-', "_")))
 }
 
+/// Completes metadata that ends with its last parameter. These agents need no `on` when a node joins.
+pub(crate) fn with_actions(start: &str, actions: &[&str]) -> String {
+    let automatic = |name: &str| if name == "on" { " automatic=\"0\"" } else { "" };
+    let actions: String =
+        actions.iter().map(|it| ["    <action name=\"", it, "\"", automatic(it), "/>\n"].concat()).collect();
+    format!("{start}\n  </parameters>\n  <actions>\n{actions}  </actions>\n</resource-agent>\n")
+}
+
 #[cfg(test)]
 mod tests {
     use super::parameters;

@@ -96,8 +96,6 @@ struct AttributeLine {
     output_as: OutputFormat,
     #[arg(short = 'q', long, short_alias = 'Q')]
     quiet: bool,
-    #[arg(short = 'V', long, action = clap::ArgAction::Count)]
-    verbose: u8,
 }
 
 #[derive(Parser, Debug)]
@@ -134,8 +132,6 @@ struct UpdaterLine {
     output_as: OutputFormat,
     #[arg(short = 'q', long)]
     quiet: bool,
-    #[arg(short = 'V', long, action = clap::ArgAction::Count)]
-    verbose: u8,
 }
 
 pub(super) fn run(program: &str, arguments: Vec<String>) -> Result<Reply, Reply> {

@@ -23,8 +23,6 @@ struct Line {
     local: bool,
     #[arg(short = 's', long)]
     sync_call: bool,
-    #[arg(short = 'V', long, action = clap::ArgAction::Count)]
-    verbose: u8,
 }
 
 pub(super) fn run(arguments: Vec<String>) -> Result<Reply, Reply> {

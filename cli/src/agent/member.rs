@@ -30,8 +30,6 @@ struct Line {
     name_for_id: Option<u32>,
     #[arg(short = 'Q', long)]
     quiet: bool,
-    #[arg(short = 'V', long, action = clap::ArgAction::Count)]
-    verbose: u8,
     #[arg(long, value_parser = ["text"], value_name = "FORM")]
     output_as: Option<String>,
 }

@@ -42,9 +42,9 @@ struct Line {
     #[arg(short = 'i', long, default_value_t = 5, value_name = "SECONDS")]
     interval: u64,
     /// Accepted for compatibility: the output is always complete
-    #[arg(short = 'r', long, short_aliases = ['n', 'c', 'f', 'A', 't', 'L', 'R', 'o', 'b', 'j', 'V'],
+    #[arg(short = 'r', long, short_aliases = ['n', 'c', 'f', 'A', 't', 'L', 'R', 'o', 'b', 'j'],
           aliases = ["group-by-node", "tickets", "failcounts", "show-node-attributes", "timing-details", "neg-locations",
-                     "show-detail", "operations", "brief", "pending", "verbose"],
+                     "show-detail", "operations", "brief", "pending"],
           action = ArgAction::Count)]
     inactive: u8,
 }

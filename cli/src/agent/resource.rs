@@ -59,8 +59,6 @@ struct Line {
     force: bool,
     #[arg(short = 'Q', long)]
     quiet: bool,
-    #[arg(short = 'V', long, action = clap::ArgAction::Count)]
-    verbose: u8,
     #[arg(long, value_parser = ["text"], value_name = "FORM")]
     output_as: Option<String>,
 }

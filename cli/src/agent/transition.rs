@@ -20,8 +20,6 @@ struct Line {
     show_scores: bool,
     #[arg(short = 'Q', long)]
     quiet: bool,
-    #[arg(short = 'V', long, action = clap::ArgAction::Count)]
-    verbose: u8,
 }
 
 pub(super) fn run(arguments: Vec<String>) -> Result<Reply, Reply> {

@@ -21,25 +21,13 @@ const LOGIN_PARAMETERS: &str = r#"
     <parameter name="password" obsoletes="passwd"><content type="string"/><shortdesc lang="en">Password</shortdesc></parameter>
     <parameter name="password_script" obsoletes="passwd_script"><content type="string"/><shortdesc lang="en">Command that prints the password</shortdesc></parameter>"#;
 
-/// End of the metadata: the other common parameters, and the actions.
-const METADATA_END: &str = r#"
+/// Metadata of the other common parameters.
+const OTHER_PARAMETERS: &str = r#"
     <parameter name="port_as_ip"><content type="boolean"/><shortdesc lang="en">Use the plug as the address of the board</shortdesc></parameter>
     <parameter name="power_timeout"><content type="second" default="20"/><shortdesc lang="en">Timeout for the power to switch off or on</shortdesc></parameter>
     <parameter name="power_wait"><content type="second" default="0"/><shortdesc lang="en">Time after which the new power state is confirmed a second time</shortdesc></parameter>
     <parameter name="delay"><content type="second" default="0"/><shortdesc lang="en">Delay before the power is switched off</shortdesc></parameter>
-    <parameter name="method"><content type="select" default="onoff"><option value="onoff"/></content><shortdesc lang="en">A reboot switches the power off, checks that it is off, and switches it on</shortdesc></parameter>
-  </parameters>
-  <actions>
-    <action name="on" automatic="0"/>
-    <action name="off"/>
-    <action name="reboot"/>
-    <action name="status"/>
-    <action name="monitor"/>
-    <action name="metadata"/>
-    <action name="validate-all"/>
-  </actions>
-</resource-agent>
-"#;
+    <parameter name="method"><content type="select" default="onoff"><option value="onoff"/></content><shortdesc lang="en">A reboot switches the power off, checks that it is off, and switches it on</shortdesc></parameter>"#;
 
 /// Parameters of one call, with `-` instead of `_` in their names.
 pub(super) type Parameters<'i> = BTreeMap<String, &'i str>;
@@ -76,7 +64,9 @@ pub(super) struct Board {
 
 /// Runs one call of an agent.
 pub(super) fn run_action<P: Protocol>(given: &Parameters<'_>) -> AgentResult {
-    let metadata = [P::METADATA_START, LOGIN_PARAMETERS, P::PARAMETERS, METADATA_END].concat();
+    let parameters = [P::METADATA_START, LOGIN_PARAMETERS, P::PARAMETERS, OTHER_PARAMETERS].concat();
+    let metadata =
+        super::with_actions(&parameters, &["on", "off", "reboot", "status", "monitor", "metadata", "validate-all"]);
     let action = given.get("action").copied().unwrap_or("reboot");
     let settings = check_names::<P>(given, &metadata).and_then(|()| Board::read::<P>(given));
     let settings = settings.and_then(|board| Ok((P::read(given, &board)?, board)));

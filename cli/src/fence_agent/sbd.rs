@@ -13,7 +13,7 @@ use crate::client::{Client, DaemonOptions, REPLY_TIMEOUT};
 use crate::output::Output;
 use api::control::{ControlRequest, ControlResponse};
 use config::{Device, DeviceId, NodeId};
-use fencing::sbd::disk::{DiskReply as Answered, DiskRequest};
+use fencing::sbd::disk::{DiskReply as Answered, DiskRequest, send_request};
 use fencing::sbd::{AGENT, DiskMessage, MessageType, slot_of, writes_needed};
 use fencing::watchdog::time_until_off;
 use resource_agents::metadata::parse_bool;
@@ -22,6 +22,7 @@ use std::path::{Path, PathBuf};
 use std::sync::mpsc::channel;
 use std::time::{Duration, Instant};
 
+/// Metadata up to the last parameter.
 const METADATA: &str = r#"<?xml version="1.0" ?>
 <resource-agent name="sbd" shortdesc="Messages on shared disks, in the format of sbd">
   <longdesc>Each node reads its slot on one to three shared disks, and resets itself when it finds a reset message there. A node that can neither read enough disks nor belongs to a quorate partition is reset by its watchdog. Prepare the disks with `paceline fencing disk create`, or use disks of sbd unchanged.</longdesc>
@@ -29,17 +30,7 @@ const METADATA: &str = r#"<?xml version="1.0" ?>
     <parameter name="devices" required="1"><content type="string"/><shortdesc lang="en">One to three shared disks, separated by commas</shortdesc></parameter>
     <parameter name="watchdog"><content type="string" default="/dev/watchdog"/><shortdesc lang="en">Watchdog device on each node</shortdesc></parameter>
     <parameter name="timeout"><content type="second" default="5"/><shortdesc lang="en">Timeout after which the watchdog resets the node; at least 5 seconds</shortdesc></parameter>
-    <parameter name="sbd_daemon"><content type="boolean" default="0"/><shortdesc lang="en">Set this if the nodes run the daemon of sbd and not pacelined. They count as off after the msgwait time stored on the disks, and the cluster cannot check that they read their slots</shortdesc></parameter>
-  </parameters>
-  <actions>
-    <action name="off"/>
-    <action name="reboot"/>
-    <action name="status"/>
-    <action name="monitor"/>
-    <action name="metadata"/>
-  </actions>
-</resource-agent>
-"#;
+    <parameter name="sbd_daemon"><content type="boolean" default="0"/><shortdesc lang="en">Set this if the nodes run the daemon of sbd and not pacelined. They count as off after the msgwait time stored on the disks, and the cluster cannot check that they read their slots</shortdesc></parameter>"#;
 
 /// Timeout for all requests to the disks.
 const DISK_TIMEOUT: Duration = Duration::from_secs(10);
@@ -47,7 +38,7 @@ const DISK_TIMEOUT: Duration = Duration::from_secs(10);
 pub(super) fn run_action(given: &BTreeMap<String, &str>) -> AgentResult {
     let action = given.get("action").copied().unwrap_or("reboot");
     if action == "metadata" {
-        return (0, METADATA.to_owned(), String::new());
+        return (0, super::with_actions(METADATA, &["off", "reboot", "status", "monitor", "metadata"]), String::new());
     }
     let answered = || {
         let target = Target::read(given)?;
@@ -173,14 +164,14 @@ fn request_disks(disks: &[PathBuf], needed: usize, asks: &[DiskRequest]) -> Resu
 
 /// Sends requests to one disk. Returns its msgwait.
 fn request_disk(disk: &Path, asks: &[DiskRequest]) -> Result<Duration, String> {
-    let mut process = disk::DiskProcess::start()?;
+    let mut process = disk::start_disk_process()?;
     let mut msgwait = Duration::ZERO;
     for ask in asks {
         let mut ask = ask.clone();
         if let DiskRequest::Open { path, .. } = &mut ask {
             *path = disk.to_owned();
         }
-        match process.send_request(&ask)? {
+        match send_request(&mut process.to, &mut process.from, &ask)? {
             Answered::Open { message, .. } => msgwait = message,
             Answered::Read(Some(DiskMessage {
                 kind: kind @ (MessageType::Reset | MessageType::Off | MessageType::CrashDump),

@@ -13,26 +13,18 @@ use fencing::watchdog::time_until_off;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+/// Metadata up to the last parameter.
 const METADATA: &str = r#"<?xml version="1.0" ?>
 <resource-agent name="watchdog" shortdesc="Nodes that reset themselves">
   <longdesc>A node that loses contact with the others, or whose daemon hangs, is reset by its watchdog. The others wait for twice the timeout of the watchdog, and then consider the node off.</longdesc>
   <parameters>
     <parameter name="device"><content type="string" default="/dev/watchdog"/><shortdesc lang="en">Watchdog device on each node</shortdesc></parameter>
-    <parameter name="timeout"><content type="second" default="5"/><shortdesc lang="en">Timeout after which the watchdog resets the node; at least 5 seconds</shortdesc></parameter>
-  </parameters>
-  <actions>
-    <action name="off"/>
-    <action name="status"/>
-    <action name="monitor"/>
-    <action name="metadata"/>
-  </actions>
-</resource-agent>
-"#;
+    <parameter name="timeout"><content type="second" default="5"/><shortdesc lang="en">Timeout after which the watchdog resets the node; at least 5 seconds</shortdesc></parameter>"#;
 
 pub(super) fn run_action(given: &BTreeMap<String, &str>) -> AgentResult {
     let action = given.get("action").copied().unwrap_or("off");
     if action == "metadata" {
-        return (0, METADATA.to_owned(), String::new());
+        return (0, super::with_actions(METADATA, &["off", "status", "monitor", "metadata"]), String::new());
     }
     let answered = || {
         let node = given.get("nodename").copied().unwrap_or_default();

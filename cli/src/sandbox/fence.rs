@@ -14,6 +14,7 @@ use std::path::Path;
 /// Name of the program, and of the agent in a cluster file.
 pub(crate) const AGENT_NAME: &str = "fence_sandbox";
 
+/// Metadata up to the last parameter.
 const METADATA: &str = r#"<?xml version="1.0" ?>
 <resource-agent name="fence_sandbox" shortdesc="Power switch of a paceline sandbox">
   <longdesc>Switches the nodes of a paceline sandbox off and on. Off kills all processes of the node.</longdesc>
@@ -29,19 +30,7 @@ const METADATA: &str = r#"<?xml version="1.0" ?>
     <parameter name="socket-dir" unique="0" required="1">
       <content type="string"/>
       <shortdesc lang="en">Directory of the sandbox</shortdesc>
-    </parameter>
-  </parameters>
-  <actions>
-    <action name="on" automatic="0"/>
-    <action name="off"/>
-    <action name="reboot"/>
-    <action name="status"/>
-    <action name="monitor"/>
-    <action name="list"/>
-    <action name="metadata"/>
-  </actions>
-</resource-agent>
-"#;
+    </parameter>"#;
 
 /// Runs the fence agent; returns the exit status.
 pub(crate) fn run() -> u8 {
@@ -52,7 +41,11 @@ fn run_action(given: &BTreeMap<String, &str>) -> fence_agent::AgentResult {
     let failed = |text: String| (1, String::new(), text);
     let action = given.get("action").or_else(|| given.get("option")).copied().unwrap_or("reboot");
     if action == "metadata" {
-        return (0, METADATA.to_owned(), String::new());
+        return (
+            0,
+            fence_agent::with_actions(METADATA, &["on", "off", "reboot", "status", "monitor", "list", "metadata"]),
+            String::new(),
+        );
     }
     let Some(dir) = given.get("socket-dir") else {
         return failed("the parameter socket-dir is missing: the directory of the sandbox".to_owned());

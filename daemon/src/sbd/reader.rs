@@ -5,9 +5,9 @@ use crate::power;
 use fencing::sbd::disk::{DiskReply, DiskRequest, PROGRAM, send_request};
 use fencing::sbd::{DiskMessage, MessageType, max_reading_age};
 use fencing::watchdog::time_until_off;
-use std::io::BufReader;
+use resource_agents_io::PipedProcess;
 use std::path::{Path, PathBuf};
-use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use std::process::Command;
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -83,36 +83,15 @@ struct ReaderThread {
     is_dismissed: bool,
 }
 
-/// Process that has the disk open.
-struct DiskProcess {
-    child: Child,
-    to: ChildStdin,
-    from: BufReader<ChildStdout>,
+/// Starts the process that opens the disk.
+fn start_disk_process() -> Result<PipedProcess, String> {
+    let program = crate::tools::find_program().ok_or("cannot find the program `paceline`")?;
+    let process = PipedProcess::spawn(Command::new(&program).args(["fence-agent", PROGRAM]));
+    process.map_err(|error| format!("cannot run {}: {error}", program.display()))
 }
 
-impl DiskProcess {
-    fn start() -> Result<DiskProcess, String> {
-        let program = crate::tools::find_program().ok_or("cannot find the program `paceline`")?;
-        let mut command = Command::new(&program);
-        command.args(["fence-agent", PROGRAM]).stdin(Stdio::piped()).stdout(Stdio::piped());
-        let mut child = command.spawn().map_err(|error| format!("cannot run {}: {error}", program.display()))?;
-        let (Some(to), Some(from)) = (child.stdin.take(), child.stdout.take()) else {
-            return Err("the process that reads it has no pipes".to_owned());
-        };
-        Ok(DiskProcess { child, to, from: BufReader::new(from) })
-    }
-
-    fn send_request(&mut self, question: &DiskRequest) -> Result<DiskReply, String> {
-        send_request(&mut self.to, &mut self.from, question)
-    }
-}
-
-impl Drop for DiskProcess {
-    fn drop(&mut self) {
-        // The process is idle or has ended, so this does not block.
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
+fn ask(process: &mut PipedProcess, request: &DiskRequest) -> Result<DiskReply, String> {
+    send_request(&mut process.to, &mut process.from, request)
 }
 
 impl ReaderThread {
@@ -133,14 +112,14 @@ impl ReaderThread {
 
     /// Reads the disk until it fails, or until the reader is dropped.
     fn poll_disk(&mut self) -> Result<(), String> {
-        let mut process = DiskProcess::start()?;
+        let mut process = start_disk_process()?;
         let open = DiskRequest::Open { path: self.disk.clone(), slot: self.slot.clone(), allocate: true };
-        let DiskReply::Open { read: every, message } = process.send_request(&open)? else {
+        let DiskReply::Open { read: every, message } = ask(&mut process, &open)? else {
             return Err("unexpected reply".to_owned());
         };
         // After a boot, a message on the disk is outdated.
         if !self.node.seen.contains(&self.disk) {
-            let DiskReply::Read(message) = process.send_request(&DiskRequest::Read)? else {
+            let DiskReply::Read(message) = ask(&mut process, &DiskRequest::Read)? else {
                 return Err("unexpected reply".to_owned());
             };
             if message.is_none_or(|message| message.kind != MessageType::Clear) {
@@ -160,7 +139,7 @@ impl ReaderThread {
         self.logged.clear();
         loop {
             let began = Instant::now();
-            let DiskReply::Read(message) = process.send_request(&DiskRequest::Read)? else {
+            let DiskReply::Read(message) = ask(&mut process, &DiskRequest::Read)? else {
                 return Err("unexpected reply".to_owned());
             };
             self.obey_message(message, &mut process)?;
@@ -172,7 +151,7 @@ impl ReaderThread {
     }
 
     /// Obeys a message to this node. An unknown one (`None`) is cleared.
-    fn obey_message(&mut self, message: Option<DiskMessage>, process: &mut DiskProcess) -> Result<(), String> {
+    fn obey_message(&mut self, message: Option<DiskMessage>, process: &mut PipedProcess) -> Result<(), String> {
         let disk = self.disk.display();
         let Some(DiskMessage { kind, from }) = message else {
             tracing::warn!("cleared an unknown message on the SBD disk {disk}");
@@ -201,10 +180,10 @@ impl ReaderThread {
         }
     }
 
-    fn clear_message(&self, process: &mut DiskProcess) -> Result<(), String> {
+    fn clear_message(&self, process: &mut PipedProcess) -> Result<(), String> {
         // Also set before the write, which can take long.
         lock(&self.known).cleared = Some(Instant::now());
-        process.send_request(&DiskRequest::Write(DiskMessage { kind: MessageType::Clear, from: String::new() }))?;
+        ask(process, &DiskRequest::Write(DiskMessage { kind: MessageType::Clear, from: String::new() }))?;
         lock(&self.known).cleared = Some(Instant::now());
         Ok(())
     }

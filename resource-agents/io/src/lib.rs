@@ -4,6 +4,7 @@
 //! invocation and waits for it. [`scan`] finds installed agents and reads their metadata.
 
 mod leftover;
+mod piped;
 mod pressure;
 mod process;
 mod program;
@@ -14,6 +15,7 @@ mod tail;
 pub mod watchdog;
 
 pub use leftover::{InvocationRecords, LeftoverError};
+pub use piped::PipedProcess;
 pub use pressure::watch_pressure;
 pub use process::{Runner, RunnerOptions, run};
 pub use service::{ServiceOptions, Services, image_command, program_directories};

@@ -2,41 +2,17 @@
 //! until that is closed.
 
 use super::device::Device;
-use fencing::sbd::disk::{DiskReply, DiskRequest, PROGRAM, send_request};
-use std::io::{BufRead, BufReader, Write};
-use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use fencing::sbd::disk::{DiskReply, DiskRequest, PROGRAM};
+use resource_agents_io::PipedProcess;
+use std::io::{BufRead, Write};
+use std::process::{Command, Stdio};
 
-/// Handle of a process that accesses one disk, used by the agent.
-pub(super) struct DiskProcess {
-    child: Child,
-    to: ChildStdin,
-    from: BufReader<ChildStdout>,
-}
-
-impl DiskProcess {
-    pub(super) fn start() -> Result<DiskProcess, String> {
-        let program = std::env::current_exe().map_err(|error| format!("cannot find this program: {error}"))?;
-        let mut command = Command::new(program);
-        // Errors are sent as replies. The process may outlive the agent, and must not keep its standard error open.
-        command.args(["fence-agent", PROGRAM]).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null());
-        let mut child = command.spawn().map_err(|error| format!("cannot start the process for the disk: {error}"))?;
-        let (Some(to), Some(from)) = (child.stdin.take(), child.stdout.take()) else {
-            return Err("cannot connect to the process for the disk".to_owned());
-        };
-        Ok(DiskProcess { child, to, from: BufReader::new(from) })
-    }
-
-    pub(super) fn send_request(&mut self, question: &DiskRequest) -> Result<DiskReply, String> {
-        send_request(&mut self.to, &mut self.from, question)
-    }
-}
-
-impl Drop for DiskProcess {
-    fn drop(&mut self) {
-        // The process has replied or ended, so it does not hang in the kernel.
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-    }
+/// Starts the process for one disk.
+pub(super) fn start_disk_process() -> Result<PipedProcess, String> {
+    let program = std::env::current_exe().map_err(|error| format!("cannot find this program: {error}"))?;
+    // Errors are sent as replies. The process may outlive the agent, and must not keep its standard error open.
+    let process = PipedProcess::spawn(Command::new(program).args(["fence-agent", PROGRAM]).stderr(Stdio::null()));
+    process.map_err(|error| format!("cannot start the process for the disk: {error}"))
 }
 
 /// Runs the process for one disk; returns the exit status.

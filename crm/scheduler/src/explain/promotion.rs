@@ -12,26 +12,20 @@ impl Explainer<'_, '_> {
     /// Returns the nodes on which instances of this clone, or of the resource's clone, will be promoted.
     pub(super) fn promoted_on(&self, resource: ResourceIx) -> Vec<NodeIx> {
         let clone = self.clone_of(resource).unwrap_or(resource);
-        let parts = self.facts.primitives(clone).into_iter();
-        let mut nodes: Vec<NodeIx> = parts
-            .filter(|&part| self.assignment.role(part) == Role::Promoted && !self.is_promotion_blocked(part))
-            .filter_map(|part| self.assignment.node(part))
-            .collect();
-        nodes.sort_unstable();
-        nodes.dedup();
-        nodes
+        self.nodes_of_parts(clone, |part| {
+            self.assignment.role(part) == Role::Promoted && !self.is_promotion_blocked(part)
+        })
     }
 
     /// Returns the nodes on which instances of this clone will run unpromoted.
     pub(super) fn unpromoted_on(&self, clone: ResourceIx) -> Vec<NodeIx> {
-        let parts = self.facts.primitives(clone).into_iter();
-        let mut nodes: Vec<NodeIx> = parts
-            .filter(|&part| self.assignment.role(part) != Role::Promoted)
-            .filter_map(|part| self.assignment.node(part))
-            .collect();
-        nodes.sort_unstable();
-        nodes.dedup();
-        nodes
+        self.nodes_of_parts(clone, |part| self.assignment.role(part) != Role::Promoted)
+    }
+
+    fn nodes_of_parts(&self, clone: ResourceIx, counts: impl Fn(ResourceIx) -> bool) -> Vec<NodeIx> {
+        let parts = self.facts.primitives(clone).into_iter().filter(|&part| counts(part));
+        let nodes: std::collections::BTreeSet<NodeIx> = parts.filter_map(|part| self.assignment.node(part)).collect();
+        nodes.into_iter().collect()
     }
 
     /// Returns the reason why no instance of the resource's clone is promoted; `None` if one is.

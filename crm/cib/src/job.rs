@@ -279,15 +279,16 @@ impl Cib {
         context: ViewContext,
     ) -> Result<Option<ChangeNews>, RefusedChange> {
         require_quorum(context, &format!("the state of {name} was not changed"))?;
-        let Some(job) = self.config.jobs.get(name) else { return Ok(None) };
         let mut state = self.durable.jobs.get(name).cloned().unwrap_or_default();
-        match change {
-            JobChange::Schedule(next) if next.schedule != job.schedule || state.is_used(next.due_ms) => {
+        match (change, self.config.jobs.get(name)) {
+            (JobChange::Schedule(next), Some(job)) if next.schedule != job.schedule || state.is_used(next.due_ms) => {
                 return Ok(None);
             }
-            JobChange::Schedule(next) if state.valid_next(job, next.after_ms).is_some() => return Ok(None),
-            JobChange::Schedule(next) => state.next = Some(next.clone()),
-            JobChange::Begin { run, next } => {
+            (JobChange::Schedule(next), Some(job)) if state.valid_next(job, next.after_ms).is_some() => {
+                return Ok(None);
+            }
+            (JobChange::Schedule(next), Some(_)) => state.next = Some(next.clone()),
+            (JobChange::Begin { run, next }, Some(job)) => {
                 let due_ms = state.valid_next(job, run.started_ms).and_then(|next| next.due_ms);
                 let is_due = run.due_ms.is_none() || (run.due_ms == due_ms && !state.is_used(due_ms));
                 let is_next = state.current_run().is_none() && run.number == state.next_number();
@@ -305,13 +306,15 @@ impl Cib {
                 state.runs.push((**run).clone());
                 state.runs.drain(..state.runs.len().saturating_sub(MAX_RUNS));
             }
-            JobChange::End { number, end } => {
+            (JobChange::End { number, end }, _) => {
                 let current = state.runs.last_mut().filter(|run| run.end.is_none() && run.number == *number);
                 let Some(run) = current else { return Ok(None) };
                 run.end = Some(end.clone());
             }
-            JobChange::Reset if state.last_due_ms.is_none() => return Ok(None),
-            JobChange::Reset => (state.last_due_ms, state.next) = (None, None),
+            (JobChange::Reset, Some(_)) if state.last_due_ms.is_some() => {
+                (state.last_due_ms, state.next) = (None, None)
+            }
+            (JobChange::Reset, _) | (_, None) => return Ok(None),
         }
         self.durable.jobs.insert(name.clone(), state);
         self.create_version(context);
@@ -322,9 +325,7 @@ impl Cib {
     /// that is added again needs it if the clocks have gone back, and must wait for a run that may not have ended.
     pub(crate) fn drop_removed_jobs(&mut self) {
         let (cluster, mut removed) = (self.cluster(), Vec::new());
-        // A member kills the command of a removed job.
-        let is_out_of_reach = |run: &JobRun| cluster.may_still_run(run) && self.online_incarnation(&run.node).is_none();
-        let has_ended = |state: &JobState| !state.current_run().is_some_and(is_out_of_reach);
+        let has_ended = |state: &JobState| !state.current_run().is_some_and(|run| cluster.may_still_run(run));
         let ended =
             self.durable.jobs.iter().filter(|(name, it)| !self.config.jobs.contains_key(*name) && has_ended(it));
         for name in ended.map(|(name, _)| name.clone()).collect::<Vec<_>>() {

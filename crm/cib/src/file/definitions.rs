@@ -193,6 +193,12 @@ impl Definitions {
         !self.discovery_limits(&around).is_empty() || !self.chain_to_clone(resource).is_empty()
     }
 
+    /// Returns `true` if the same constraints limit the probes of a resource in the `other` file, where it has `name`.
+    pub(crate) fn has_same_limits(&self, resource: &ResourceId, other: &Definitions, name: &ResourceId) -> bool {
+        let around = (self.enclosing_chain(resource.as_str()), other.enclosing_chain(name.as_str()));
+        self.discovery_limits(&around.0) == other.discovery_limits(&around.1)
+    }
+
     /// Returns the constraints that limit resource discovery, and may apply to one of these resources.
     fn discovery_limits(&self, around: &[&Resource]) -> Vec<&Location> {
         let keys = around.iter().map(|part| Some(part.id.clone())).chain([None]);

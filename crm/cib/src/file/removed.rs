@@ -52,7 +52,9 @@ impl Cib {
         self.durable.text = text;
         self.config = config;
         let before = self.definitions.with_names(&renames);
+        let old = self.definitions.clone();
         self.update_definitions();
+        self.status.nodes.keep_due_probes(&old, &self.definitions, &renames, &self.config);
         self.durable.unprobed = self.cluster().unprobed_services(&BTreeSet::new());
         (before, renames)
     }

@@ -1,8 +1,8 @@
 //! Services on remote nodes that no probe would find. Unlike a member, a remote node is not trusted to report what it
 //! runs, and the members lose their status if all of them restart. So they store these services before they start them.
 
-use crate::{Cib, Cluster, History, NodeState, NodeStatus, ViewContext};
-use config::{NodeId, ResourceId};
+use crate::{Activity, Cib, Cluster, Definitions, NodeState, NodeStatus, Nodes, ViewContext};
+use config::{Config, NodeId, Renames, ResourceId};
 use std::collections::BTreeSet;
 
 impl Cluster<'_> {
@@ -26,11 +26,50 @@ impl Cluster<'_> {
     }
 }
 
+impl Nodes {
+    /// Keeps the probes that remote nodes owe by the `old` file, and that the `new` one may skip. Until such a node has
+    /// answered, it may run the resource.
+    pub(crate) fn keep_due_probes(
+        &mut self,
+        old: &Definitions,
+        new: &Definitions,
+        renames: &Renames,
+        configured: &Config,
+    ) {
+        let recorded: BTreeSet<ResourceId> = self.values().flat_map(|it| it.resources.keys()).cloned().collect();
+        for resource in old.resources.keys() {
+            let name = renames.get(resource).unwrap_or(resource);
+            let is_removed = !configured.resources.contains_key(name);
+            if !new.resources.contains_key(name) || !is_removed && old.has_same_limits(resource, new, name) {
+                continue;
+            }
+            // Only histories have the names of unique instances.
+            let instances: Vec<_> = recorded.iter().filter(|id| id.base_name() == name.as_str()).collect();
+            let ends =
+                |node: &NodeId| !old.may_skip_probe(resource, node) && (is_removed || new.may_skip_probe(name, node));
+            let remote = self.iter_mut().filter(|(node, it)| new.is_remote(node) && it.state != NodeState::Offline);
+            for (_, status) in remote.filter(|(node, _)| old.is_remote(node) && ends(node)) {
+                for id in instances.iter().copied().chain(instances.is_empty().then_some(name)) {
+                    status.require_probe(id);
+                }
+            }
+        }
+    }
+}
+
 impl NodeStatus {
+    /// Requires a probe of a resource, whatever the constraints say, unless its state is known.
+    fn require_probe(&mut self, resource: &ResourceId) {
+        let history = self.resources.entry(resource.clone()).or_default();
+        if history.activity() == Activity::Unknown {
+            history.runs_since = history.runs_since.max(1);
+        }
+    }
+
     /// Requires probes of the `stored` services of this node, if the node was not seen yet.
     pub(crate) fn assume_unprobed(&mut self, node: &NodeId, stored: &BTreeSet<(NodeId, ResourceId)>) {
-        for (_, id) in stored.iter().filter(|(on, _)| on == node && self.state == NodeState::Unseen) {
-            self.resources.entry(id.clone()).or_insert_with(|| History { runs_since: 1, ..History::default() });
+        if self.state == NodeState::Unseen {
+            stored.iter().filter(|(on, _)| on == node).for_each(|(_, id)| self.require_probe(id));
         }
     }
 }

@@ -287,9 +287,10 @@ fn a_job_that_is_added_again_waits_for_its_run_on_a_lost_node() {
     let mut cluster = daily(Duration::from_secs(1));
     cluster.hanging.extend(["run backup".to_owned(), "fence".to_owned()]);
     cluster.pass(Duration::from_secs(2));
-    cluster.join(&[&["alpha"], &["beta", "gamma"]]);
+    cluster.request("beta", ControlRequest::apply(file(THREE, &service("db")), None));
+    while cluster.nodes[&node("beta")].cib().config.jobs.len() == 1 && (cluster.think() || cluster.deliver()) {}
+    cluster.join(&[&["beta", "gamma"]]);
     cluster.settle();
-    cluster.change_file("beta", &service("db"));
     cluster.change_file("beta", &backup("00:20"));
     assert!(refusal(cluster.ask("beta", run_now())).contains("already running on alpha"));
 }

@@ -289,23 +289,29 @@ fn members_that_have_lost_their_status_wait_for_services_that_they_do_not_probe_
             far()
         )
     };
-    let moves =
-        [("exclusive", "vm", false), ("exclusive", "vm", true), ("never", "vm", false), ("exclusive", "vm--new", true)];
-    for (discovery, name, is_late) in moves {
+    let moves = [("exclusive", "vm"), ("never", "vm"), ("exclusive", "vm--new")];
+    // The file changes while far is online, which then returns at once or late, or before the members have seen it.
+    for ((discovery, name), when) in
+        moves.into_iter().flat_map(|it| ["at once", "late", "unseen"].map(|when| (it, when)))
+    {
+        let restart = |cluster: &mut Cluster| {
+            THREE.iter().for_each(|name| cluster.kill_daemon(name));
+            THREE.iter().for_each(|member| cluster.set_path("far", member, when == "at once"));
+            cluster.boot_all();
+            cluster.pass(Duration::from_secs(10));
+        };
         let mut cluster = with_far();
         cluster.change_file("alpha", &placed("vm", "far", discovery));
-        cluster.hanging.insert("stop vm".to_owned());
+        cluster.hanging.extend(["stop vm".to_owned(), "fence".to_owned()]);
+        if when == "unseen" {
+            restart(&mut cluster);
+        }
         if discovery == "exclusive" {
-            cluster
-                .change_file("alpha", &(placed(name, "beta", discovery).replace("params.", "params.ip = 2\nparams.")));
+            cluster.change_file("alpha", &placed(name, "beta", discovery).replace("params.", "params.ip = 2\nparams."));
         } else {
             cluster.ask("alpha", move_to("vm", "beta"));
         }
-        THREE.iter().for_each(|name| cluster.kill_daemon(name));
-        THREE.iter().for_each(|member| cluster.set_path("far", member, !is_late));
-        cluster.hanging.insert("fence".to_owned());
-        cluster.boot_all();
-        cluster.pass(Duration::from_secs(10));
+        restart(&mut cluster);
         assert_eq!(cluster.running, [(node("far"), "vm--VM1".to_owned())].into(), "{}", cluster.last_events(40));
         cluster.hanging.clear();
         cluster.rest("alpha");

@@ -90,7 +90,6 @@ fn untimed_tests() -> Vec<Test> {
         ("hosts: a database whose host fails", Needs::Root(database::FILES), database::lost),
         ("hosts: the password of a fence device", Needs::Root(&["/usr/sbin/nft"]), secrets::kept),
         ("hosts: a password that is not in the cluster file", Needs::Root(&["/usr/sbin/nft"]), secrets::referred),
-        ("hosts: Redfish management boards", Needs::Root(redfish::HOSTS), redfish::hosts),
         ("fencing: two implementations of IPMI", Needs::Files(ipmi::FILES), ipmi::faults),
         ("fencing: IPMI replies that are late or repeated", Needs::Files(ipmi::FILES), ipmi::late_replies),
         ("fencing: faults of a Redfish board", Needs::Files(redfish::FILES), redfish::faults),
@@ -215,6 +214,7 @@ fn timed_tests() -> Vec<Test> {
         ("hosts: incidents survive a restart of all hosts", Needs::Root(failover::FILES), incident::told_after_restart),
         ("systemd: services of a whole site on three hosts", Needs::Root(site::FILES), site::everything),
         ("hosts: IPMI management boards", Needs::Root(boards::FILES), boards::everything),
+        ("hosts: Redfish management boards", Needs::Root(redfish::HOSTS), redfish::hosts),
         (
             "life: a killed daemon with a hundred services",
             Needs::Files(&[daemon_restart::AGENT]),

@@ -11,6 +11,10 @@ import sys
 import time
 
 from pyghmi.ipmi.bmc import Bmc
+from pyghmi.ipmi.private.serversession import ServerSession
+
+# pyghmi sometimes calls this method on a session that has ended. It does not exist, so the board would exit.
+ServerSession.sessionless_data = lambda *_: None
 
 DIRECTORY = pathlib.Path(sys.argv[1])
 BUSY = 0xC0

@@ -189,7 +189,14 @@ impl Nodes {
     }
 }
 
-impl Cluster<'_> {
+impl<'c> Cluster<'c> {
+    /// Returns a member of the ring that can run services, and is fenced unless it joins in time.
+    fn unseen_node_to_fence(self) -> Option<&'c NodeId> {
+        let nodes = self.config.ring_nodes().map(|node| &node.name).filter(|node| !self.is_vote_only(node));
+        let mut unseen = nodes.filter(|node| self.nodes[*node].state == NodeState::Unseen);
+        unseen.next().filter(|_| self.fences_unseen_nodes())
+    }
+
     /// Refuses a node that is not in the cluster file.
     pub fn check_node(self, node: &NodeId) -> Result<(), RefusedChange> {
         if self.config.nodes.contains_key(node) {
@@ -494,12 +501,18 @@ impl Cib {
     }
 
     /// Checks a ticket change. Only tickets that the cluster file uses can be granted, which catches typing errors; any
-    /// ticket can be revoked.
+    /// ticket can be revoked, once all nodes were seen or fenced.
     fn check_ticket_edit(&self, ticket: &str, edit: TicketEdit) -> Result<(), RefusedChange> {
         let refuse =
             |message: String| Err(RefusedChange::new(Refusal::Invalid, message, Some("see: paceline ticket list")));
         match edit {
-            TicketEdit::Revoke => Ok(()),
+            // Quorum may have been forced on such a node, and the ticket granted there. Its fencing ends the ticket.
+            TicketEdit::Revoke => self.cluster().unseen_node_to_fence().map_or(Ok(()), |node| {
+                let message = format!("ticket {ticket} was not revoked: {node} was not seen yet, and may still use it");
+                let hint =
+                    format!("try again when it has joined or is fenced; if it is off: paceline fencing confirm {node}");
+                Err(RefusedChange::new(Refusal::Unavailable, message, Some(&hint)))
+            }),
             TicketEdit::Standby | TicketEdit::Activate if self.has_ticket(ticket).is_some() => Ok(()),
             TicketEdit::Standby | TicketEdit::Activate => refuse(format!("this site does not have ticket {ticket}")),
             TicketEdit::Grant => {

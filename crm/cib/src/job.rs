@@ -161,7 +161,7 @@ impl<'c> Cluster<'c> {
             Some((NodeState::Lost { incarnation }, leaving)) => {
                 incarnation == run.incarnation && !leaving && properties.fencing_enabled
             }
-            Some((NodeState::Unseen, _)) => properties.fencing_enabled && properties.startup_fencing,
+            Some((NodeState::Unseen, _)) => self.fences_unseen_nodes(),
             Some((NodeState::Offline, _)) | None => false,
         }
     }

@@ -55,7 +55,7 @@ impl Cluster<'_> {
         self.fences_unseen_nodes() && levels.any(|it| it.devices.iter().all(is_power))
     }
 
-    fn fences_unseen_nodes(self) -> bool {
+    pub(crate) fn fences_unseen_nodes(self) -> bool {
         self.config.properties.fencing_enabled && self.config.properties.startup_fencing
     }
 

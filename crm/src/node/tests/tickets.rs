@@ -119,6 +119,11 @@ fn a_slip_of_the_pen_and_a_ticket_that_is_not_here_are_refused() {
     assert_eq!(refused("here", TicketEdit::Standby).0, Refusal::Invalid);
     assert_eq!(refused("here", TicketEdit::Activate).0, Refusal::Invalid);
     assert!(!changed(&say(&mut cluster, "here", TicketEdit::Revoke)), "it is not here");
+    THREE.iter().for_each(|name| cluster.power_off(name));
+    ["alpha", "beta"].into_iter().for_each(|name| cluster.boot(name));
+    cluster.join(&[&["alpha", "beta"]]);
+    cluster.settle();
+    assert!(format!("{:?}", say(&mut cluster, "here", TicketEdit::Revoke)).contains("gamma was not seen yet"));
 }
 
 #[test]

@@ -193,9 +193,12 @@ impl Controller {
         me: NodeId,
         incarnation: Incarnation,
         release: Release,
-        cib: Cib,
+        mut cib: Cib,
         founding: Option<Founding>,
     ) -> Controller {
+        if founding == Some(Founding::Restore) {
+            cib.durable.inventory_due = cib.cluster().remote_nodes().cloned().collect();
+        }
         Controller {
             founding,
             has_started_cold: false,
@@ -420,7 +423,7 @@ impl Controller {
                 synced.applied += 1;
                 synced.count_started_action();
                 self.record_progress();
-                let named = self.cib.durable.service_names.named_by_service(&resource);
+                let named = self.cib.durable.service_names.resource_of(&resource);
                 self.cib.status.nodes.cancel_monitor(&node, &named, interval);
                 if node == self.me {
                     self.outputs.push(ControllerOutput::Cancel(resource, interval));
@@ -568,7 +571,7 @@ impl Controller {
     /// Sends the cancellation of a recurring monitor.
     pub(crate) fn send_cancellation(&mut self, node: NodeId, resource: ResourceId, interval: Duration) {
         if let Some(ring) = self.ring() {
-            let resource = self.cib.durable.service_names.service_name(&resource);
+            let resource = self.cib.durable.service_names.service_of(&resource);
             self.multicast(&Message::CancelMonitor { ring, node, resource, interval });
         }
     }
@@ -636,7 +639,7 @@ impl Controller {
         let (context, before) = (synced.context(), self.cib.durable.generation);
         self.record_progress();
         let named = Operation {
-            resource: self.cib.durable.service_names.named_by_service(&operation.resource),
+            resource: self.cib.durable.service_names.resource_of(&operation.resource),
             ..operation.clone()
         };
         let allowed = if is_manual_order(id) {

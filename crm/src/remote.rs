@@ -116,6 +116,9 @@ pub struct ViewNotice {
     /// `true` if the CIB of the member shows a problem with the keys of the remote node.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_key_problem: bool,
+    /// `true` if the remote node must list its services.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_inventory: bool,
     /// Runs of jobs on the remote node that have not ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub jobs: Vec<RemoteRun>,

@@ -105,6 +105,9 @@ pub struct Durable {
     /// Services that may run on remote nodes where they are not probed.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub unprobed: BTreeSet<(NodeId, ResourceId)>,
+    /// Remote nodes that have not listed their services since quorum was forced, or since a restore.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub inventory_due: BTreeSet<NodeId>,
     /// Last fencings and failed fencing attempts.
     #[serde(default)]
     pub fencings: fencing::History,
@@ -154,6 +157,7 @@ impl Durable {
             removals: BTreeMap::new(),
             strays: BTreeSet::new(),
             unprobed: BTreeSet::new(),
+            inventory_due: BTreeSet::new(),
             revoked: BTreeMap::new(),
             fencings: fencing::History::default(),
             wrong_reports: Vec::new(),

@@ -2,6 +2,7 @@
 
 pub(crate) mod digest;
 pub(crate) mod generation;
+pub(crate) mod inventory;
 pub(crate) mod joining;
 pub(crate) mod last_known;
 pub(crate) mod lineage;

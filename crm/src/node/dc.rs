@@ -353,6 +353,7 @@ impl DcState {
         let quiet = is_quiet(member)
             && self.wait_end.is_none()
             && !schedule.awaits_disks
+            && !member.cib().durable.inventory_due.iter().any(|node| member.cib().online_incarnation(node).is_some())
             && !schedule.pauses.iter().any(RestartPause::is_short);
         let graph = schedule.graph.clone();
         let applied = member.controller.applied_count();

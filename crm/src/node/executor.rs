@@ -40,7 +40,7 @@ impl LocalExecutor {
         self.executor.protect_addresses(self.own_addresses(member));
         // The target of a live migration needs the file too, and has only probed the resource before.
         if operation.interval.is_none() && matches!(operation.name, OperationName::Start | OperationName::Monitor) {
-            let resource = member.cib().durable.service_names.named_by_service(&operation.resource);
+            let resource = member.cib().durable.service_names.resource_of(&operation.resource);
             let guest = member.cib().config.guests().find(|(_, runs_guest)| **runs_guest == resource);
             member.effects.extend(guest.map(|(guest, _)| Effect::GuestCredential(guest.clone())));
         }
@@ -64,7 +64,7 @@ impl LocalExecutor {
         }
         self.monitored = (Arc::clone(&cib.definitions), cib.durable.service_names.clone());
         let is_removed = |service: &ResourceId| {
-            let resource = cib.durable.service_names.named_by_service(service);
+            let resource = cib.durable.service_names.resource_of(service);
             !cib.definitions.resources.contains_key(resource.base_name())
                 && cib.history(&member.me, &resource).is_none()
         };

@@ -14,6 +14,7 @@
 //! - the last of two nodes has not fenced the other one yet, and it concerns a third node.
 //! - it starts something on a node whose return no quorum has stored yet, or before the nodes that forced quorum has
 //!   given up, or strays, are off.
+//! - it starts something before all remote nodes have listed their services after forced quorum or a restore.
 //! - it starts something on a node whose watchdog is not armed.
 //! - the metadata of its agent, which contains timeouts and monitors, is not loaded yet.
 //! - the daemon does not support it.
@@ -22,7 +23,7 @@
 
 use super::takeover::Takeovers;
 use super::{Situation, pause, removed};
-use crate::schedule::{ActionKind, RestartPause};
+use crate::schedule::{ActionKind, RestartPause, performed};
 use cib::{History, NodeState};
 use config::{AgentRef, NodeId, OperationName};
 use scheduler::cut::add_consequences;
@@ -108,7 +109,7 @@ fn planned_probes<'a>(
     let mut probes: BTreeMap<&str, PlannedProbe<'_>> = BTreeMap::new();
     for (at, kind) in kinds.iter().enumerate() {
         let Ok(ActionKind::Perform { operation, .. }) = kind else { continue };
-        if operation.name != OperationName::Monitor || operation.interval.is_some() {
+        if !operation.is_probe() {
             continue;
         }
         let (name, node) = (operation.resource.base_name(), &operation.node);
@@ -177,6 +178,7 @@ fn waits_for_disks(situation: &Situation<'_>, kind: &ActionKind) -> Option<Strin
 
 /// Returns a reason to wait if quorum is missing, or if nodes not yet seen may still join.
 fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<String> {
+    let (cluster, definitions) = (situation.cib.cluster(), &situation.cib.definitions);
     let brings_up = match kind {
         ActionKind::Perform { operation, .. } => {
             operation.name.brings_up() || matches!(operation.name, OperationName::Promote | OperationName::MigrateTo)
@@ -207,6 +209,16 @@ fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<Str
     if let Some(node) = situation.cib.status.strays.first().filter(|_| brings_up) {
         return Some(format!("{node} may run services, and cannot be fenced"));
     }
+    // A probe could find an unknown service, whose stop would then end it.
+    let probe =
+        performed(kind).filter(|it| it.is_probe() && definitions.resources.contains_key(it.resource.base_name()));
+    let mut due = situation.cib.durable.inventory_due.iter().filter(|node| cluster.awaits_inventory(node));
+    if let Some(node) = due.find(|node| brings_up || probe.is_some_and(|it| it.node == **node)) {
+        return Some(match cluster.unknown_services(node).next() {
+            Some(service) => format!("{service} is not in the cluster file, and must first stop on {node}"),
+            None => format!("{node} may run services of a newer cluster file, and has not listed them yet"),
+        });
+    }
     let is_dangerous = brings_up || matches!(kind, ActionKind::Fence { .. });
     let cold_start =
         (situation.is_cold_start && is_dangerous).then(|| "a node with a newer state may still answer".to_owned());
@@ -214,7 +226,6 @@ fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<Str
         return cold_start;
     }
     let unseen = situation.cib.status.nodes.iter().filter(|(_, status)| status.state == NodeState::Unseen);
-    let definitions = &situation.cib.definitions;
     let concerns = |node: &&NodeId| match kind {
         ActionKind::Perform { operation, .. } if definitions.is_remote(node) => {
             let mut known = situation.cib.status.nodes[*node].resources.keys();

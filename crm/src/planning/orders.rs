@@ -7,7 +7,7 @@
 use super::call::CallBuilder;
 use super::edge::add_order;
 use super::hold::{self, HeldActions};
-use super::takeover::Takeovers;
+use super::takeover::{Takeovers, operations};
 use super::{Situation, removed};
 use crate::schedule::{Action, ActionId, ActionKind, Graph};
 use cib::{Cib, NodeState};
@@ -45,11 +45,10 @@ pub(super) fn build_graph(situation: &Situation<'_>, facts: &Facts<'_>, mut sche
     for (stop, sent) in find_return_migrations(&kinds) {
         add_order(actions, &[stop], sent);
     }
-    if !situation.cib.durable.removed.is_empty() {
-        removed::delay_first_probes(situation.cib, &kinds, actions);
-    }
+    let takeovers = Takeovers::find(situation.cib, facts, &kinds);
+    removed::delay_first_probes(situation.cib, &kinds, &takeovers, actions);
     super::guest::add_orders(situation.cib, actions);
-    Takeovers::find(situation.cib, facts, &kinds).add_orders(&kinds, actions);
+    takeovers.add_orders(&kinds, actions);
 
     let SafeSchedule { schedule, refused } = remove_violations(facts.situation, facts, schedule);
     let (kinds, causes) = if refused.is_empty() { (kinds, causes) } else { convert(&schedule) };
@@ -78,17 +77,13 @@ pub(super) fn build_graph(situation: &Situation<'_>, facts: &Facts<'_>, mut sche
 /// Finds live migrations back to a node where a stop from an earlier migration is still due. Returns the indices of
 /// each stop and its migration. The stop must run first, or it could stop the service after its arrival.
 fn find_return_migrations(kinds: &[Result<ActionKind, String>]) -> Vec<(usize, usize)> {
-    let operation = |at: usize| match &kinds[at] {
-        Ok(ActionKind::Perform { operation, .. }) => Some(operation),
-        _ => None,
-    };
-    let all = || (0..kinds.len()).filter_map(|at| Some((at, operation(at)?)));
-    let returns = all().filter(|(_, sent)| sent.name == OperationName::MigrateTo).filter_map(|(at, sent)| {
-        let target = sent.meta.get("migrate_target")?;
-        let there = |stop: &Operation| stop.resource == sent.resource && stop.node.as_str() == target;
-        let (stop, _) = all().find(|(_, stop)| stop.name == OperationName::Stop && there(stop))?;
-        Some((stop, at))
-    });
+    let returns =
+        operations(kinds).filter(|(_, sent)| sent.name == OperationName::MigrateTo).filter_map(|(at, sent)| {
+            let target = sent.meta.get("migrate_target")?;
+            let there = |stop: &Operation| stop.resource == sent.resource && stop.node.as_str() == target;
+            let (stop, _) = operations(kinds).find(|(_, stop)| stop.name == OperationName::Stop && there(stop))?;
+            Some((stop, at))
+        });
     returns.collect()
 }
 

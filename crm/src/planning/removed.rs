@@ -6,6 +6,7 @@
 //! Resources that depended on a removed one start again in a second transition. A preview shows both.
 
 use super::edge::add_order;
+use super::takeover::{Takeovers, operations};
 use crate::schedule::{ActionKind, performed};
 use cib::{Activity, Cib, History};
 use config::{NodeId, OperationName, ResourceId};
@@ -18,17 +19,19 @@ pub(super) fn is_stop_of_removed(cib: &Cib, operation: &Operation) -> bool {
     operation.name == OperationName::Stop && cib.is_stopping(&operation.resource)
 }
 
-/// Orders the first probes of new resources after all stops of removed ones, which in turn do not wait for them.
-pub(super) fn delay_first_probes(cib: &Cib, kinds: &[Result<ActionKind, String>], actions: &mut [ScheduledAction]) {
-    if cib.durable.removed.is_empty() {
+/// Orders the first probes of new resources after all stops of removed or redefined ones, which do not wait for them.
+pub(super) fn delay_first_probes(
+    cib: &Cib,
+    kinds: &[Result<ActionKind, String>],
+    takeovers: &Takeovers<'_>,
+    actions: &mut [ScheduledAction],
+) {
+    let removed = operations(kinds).filter(|(_, it)| is_stop_of_removed(cib, it)).map(|(at, _)| at);
+    let stops = Vec::from_iter(removed.chain(takeovers.planned_stops()).collect::<BTreeSet<_>>());
+    if stops.is_empty() {
         return;
     }
-    let operations = || kinds.iter().enumerate().filter_map(|(at, kind)| Some((at, performed(kind.as_ref().ok()?)?)));
-    let stops: Vec<usize> = operations().filter(|(_, it)| is_stop_of_removed(cib, it)).map(|(at, _)| at).collect();
-    let probes: Vec<(usize, &Operation)> = operations().filter(|(_, it)| is_first_probe(cib, it)).collect();
-    if stops.is_empty() || probes.is_empty() {
-        return;
-    }
+    let probes: Vec<(usize, &Operation)> = operations(kinds).filter(|(_, it)| is_first_probe(cib, it)).collect();
     let probe_ids: BTreeSet<_> = probes.iter().map(|(at, _)| actions[*at].id).collect();
     let (mut earlier, mut next) = (BTreeSet::new(), stops.clone());
     while let Some(at) = next.pop() {
@@ -39,7 +42,7 @@ pub(super) fn delay_first_probes(cib: &Cib, kinds: &[Result<ActionKind, String>]
     for (at, probe) in probes {
         add_order(actions, &stops, at);
         let is_start = |it: &Operation| it.name == OperationName::Start && it.resource == probe.resource;
-        for (start, _) in operations().filter(|(_, it)| is_start(it)) {
+        for (start, _) in operations(kinds).filter(|(_, it)| is_start(it)) {
             add_order(actions, &[at], start);
         }
     }

@@ -205,8 +205,11 @@ impl RemoteNode {
         if notice.has_key_problem != self.key_problem.is_some() {
             missing.push(RemoteReport::KeyProblem(self.key_problem.clone()));
         }
+        if notice.needs_inventory {
+            missing.extend(self.services.inventory(notice.term));
+        }
         // Until the member has recorded all reports, it may lack only those that are on their way.
-        if notice.recorded == self.last_report() {
+        if notice.recorded.max(self.deleted) == self.last_report() {
             missing.into_iter().for_each(|report| self.report(report));
         }
     }

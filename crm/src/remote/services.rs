@@ -1,8 +1,9 @@
 //! Definitions of the services that may run on a remote node. An agent finds a service only with the definition that
 //! started it. The members keep this in memory, and lose it if all of them restart, or continue from an older state.
 
-use cib::Definition;
+use cib::{Definition, RemoteReport};
 use config::{OperationName, ResourceId};
+use membership::Term;
 use resource_agents::{ActionReport, Operation, OrderId, Outcome};
 use std::collections::BTreeMap;
 
@@ -65,6 +66,13 @@ impl RemoteServices {
             return started;
         }
         None
+    }
+
+    /// Returns the reports that list all services that may run.
+    pub(super) fn inventory(&self, term: Term) -> impl Iterator<Item = RemoteReport> {
+        let services =
+            self.running.iter().map(|(id, it)| RemoteReport::Service(id.clone(), Some(Box::new(it.clone()))));
+        services.chain([RemoteReport::Listed(term)])
     }
 
     /// Returns the definitions for the next daemon, if they have changed.

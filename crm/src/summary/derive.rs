@@ -358,7 +358,7 @@ fn summarize_resource(
         },
         nodes: active,
         promoted,
-        service: Some(cib.durable.service_names.service_name(name)).filter(|service| service != name),
+        service: Some(cib.durable.service_names.service_of(name)).filter(|service| service != name),
     })
 }
 

@@ -95,7 +95,7 @@ impl OrderDeadlines {
                 incarnation,
                 report: ActionReport {
                     order: Some(order),
-                    resource: cib.durable.service_names.service_name(&resource),
+                    resource: cib.durable.service_names.service_of(&resource),
                     name: pending.key.name,
                     interval: pending.key.interval,
                     outcome: Outcome::TimedOut,

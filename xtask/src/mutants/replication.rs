@@ -103,6 +103,11 @@ const RULES: &[Rule] = &[
         detector: Detector::Test("services_that_they_do_not_probe_for"),
     },
     Rule {
+        name: "5: remote nodes do not list their services",
+        patches: &[("crm/src/remote/services.rs", "services.chain(", "services.filter(|_| !OFF).chain(")],
+        detector: Detector::Test("that_a_newer_file_has_started"),
+    },
+    Rule {
         name: "2: a cluster file ends the probes for a migrating resource",
         patches: &[("crm/cib/src/history/migration.rs", "if migrating.is_empty()", "if OFF || migrating.is_empty()")],
         detector: Detector::Test("a_file_that_would_hide_a_migration"),

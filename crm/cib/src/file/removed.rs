@@ -17,6 +17,10 @@ pub struct RemovedResources {
 }
 
 impl Cluster<'_> {
+    pub(crate) fn stops_removed_resources(self) -> bool {
+        self.config.written.properties.iter().all(|set| set.values.stop_removed_resources != Some(false))
+    }
+
     /// Returns `true` unless the resource is known to be stopped on every node.
     pub(crate) fn may_run(self, resource: &ResourceId) -> bool {
         let mut nodes = self.nodes.iter().filter(|(name, _)| !self.is_vote_only(name));
@@ -79,8 +83,7 @@ impl Cib {
     /// Updates `definitions` after a change of the cluster file or of the removed resources.
     pub(crate) fn update_definitions(&mut self) {
         self.definitions = Definitions::new(self.config_with_roll_backs());
-        let mut stop = self.config.written.properties.iter();
-        if !stop.all(|set| set.values.stop_removed_resources != Some(false)) {
+        if !self.cluster().stops_removed_resources() {
             return;
         }
         // The last file first: an older one may order its resources relative to those that the last one removed.

@@ -31,13 +31,13 @@ impl ServiceNames {
 
     /// Returns the name under which agents know a resource or instance.
     #[must_use]
-    pub(crate) fn service_of(&self, resource: &ResourceId) -> ResourceId {
+    pub fn service_of(&self, resource: &ResourceId) -> ResourceId {
         self.0.get(resource.base_name()).map_or_else(|| resource.clone(), |service| resource.with_base_name(service))
     }
 
     /// Returns the resource or instance that agents know under this name.
     #[must_use]
-    pub(crate) fn resource_of(&self, service: &ResourceId) -> ResourceId {
+    pub fn resource_of(&self, service: &ResourceId) -> ResourceId {
         let found = self.0.iter().find(|(_, name)| name.as_str() == service.base_name());
         found.map_or_else(|| service.clone(), |(resource, _)| service.with_base_name(resource))
     }
@@ -61,15 +61,24 @@ impl ServiceNames {
     /// Gives new resources another service name if theirs still belongs to the service of a renamed resource.
     fn resolve_conflicts(&mut self, configured: &BTreeSet<&ResourceId>) {
         for resource in configured {
-            let is_used = |name: &ResourceId| self.0.values().any(|service| service == name);
-            if self.0.contains_key(*resource) || !is_used(resource) {
-                continue;
+            if !self.0.contains_key(*resource) && self.0.values().any(|service| service == *resource) {
+                self.0.insert((*resource).clone(), self.unused_name(resource, configured));
             }
-            let start = &resource.as_str()[..resource.as_str().len().min(config::MAX_NAME - 11)];
-            let mut names = (2_u32..).filter_map(|number| ResourceId::new(&format!("{start}-{number}")).ok());
-            let free = names.find(|name| !is_used(name) && !configured.contains(name));
-            self.0.insert((*resource).clone(), free.expect("there are more numbers than resources"));
         }
+    }
+
+    /// Returns a new resource name for a service, because the resource with its name stands for another service.
+    pub(crate) fn add_alias(&mut self, service: &ResourceId, configured: &BTreeSet<&ResourceId>) -> ResourceId {
+        let base = ResourceId::new(service.base_name()).expect("it is the name of a resource");
+        self.0.insert(self.unused_name(&base, configured), base);
+        self.resource_of(service)
+    }
+
+    fn unused_name(&self, like: &ResourceId, configured: &BTreeSet<&ResourceId>) -> ResourceId {
+        let start = &like.as_str()[..like.as_str().len().min(config::MAX_NAME - 11)];
+        let mut names = (2_u32..).filter_map(|number| ResourceId::new(&format!("{start}-{number}")).ok());
+        let is_used = |name: &ResourceId| self.0.iter().any(|(resource, service)| resource == name || service == name);
+        names.find(|name| !is_used(name) && !configured.contains(name)).expect("there are more numbers than resources")
     }
 }
 
@@ -105,25 +114,15 @@ impl Status {
 }
 
 impl ServiceNames {
-    /// Returns the name under which agents know a resource or instance.
-    pub fn service_name(&self, resource: &ResourceId) -> ResourceId {
-        self.service_of(resource)
-    }
-
-    /// Returns the resource or instance that agents know under this name.
-    pub fn named_by_service(&self, service: &ResourceId) -> ResourceId {
-        self.resource_of(service)
-    }
-
     /// Returns an agent call with the names of services, also in the lists of instances for notifications.
     pub fn call_by_service(&self, mut operation: Operation) -> Operation {
-        operation.resource = self.service_name(&operation.resource);
+        operation.resource = self.service_of(&operation.resource);
         let is_list = |name: &str| name.starts_with("notify_") && name.ends_with("_resource");
         let has_names = !self.is_empty();
         for (_, list) in operation.meta.iter_mut().filter(|(name, _)| has_names && is_list(name)) {
             let service = |name: &str| {
                 let resource = ResourceId::try_from(name.to_owned());
-                resource.map_or_else(|_| name.to_owned(), |resource| self.service_name(&resource).to_string())
+                resource.map_or_else(|_| name.to_owned(), |resource| self.service_of(&resource).to_string())
             };
             *list = list.split(' ').map(service).collect::<Vec<_>>().join(" ");
         }
@@ -133,7 +132,7 @@ impl ServiceNames {
     /// Returns a node's status with the names of services, for a member or for the next incarnation of its daemon.
     pub fn by_service(&self, mut status: NodeStatus) -> NodeStatus {
         if !self.is_empty() {
-            status.name_resources(&|resource| self.service_name(resource));
+            status.name_resources(&|resource| self.service_of(resource));
         }
         status
     }
@@ -141,7 +140,7 @@ impl ServiceNames {
     /// Returns a node's status with the names of resources, given one with the names of services.
     pub(crate) fn by_resource(&self, mut status: NodeStatus) -> NodeStatus {
         if !self.is_empty() {
-            status.name_resources(&|service| self.named_by_service(service));
+            status.name_resources(&|service| self.resource_of(service));
         }
         status
     }
@@ -152,7 +151,7 @@ impl Cib {
     pub fn status_by_service(&self) -> Cow<'_, Status> {
         let mut status = Cow::Borrowed(&self.status);
         if !self.durable.service_names.is_empty() {
-            status.to_mut().name_resources(&|resource| self.durable.service_names.service_name(resource));
+            status.to_mut().name_resources(&|resource| self.durable.service_names.service_of(resource));
         }
         status
     }

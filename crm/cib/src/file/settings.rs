@@ -98,7 +98,7 @@ impl Cib {
             .definitions
             .primitives(resource)
             .iter()
-            .map(|name| format!("master-{}", self.durable.service_names.service_name(name)))
+            .map(|name| format!("master-{}", self.durable.service_names.service_of(name)))
             .collect();
         let offers = |node: &NodeId| {
             let noted = self.status.nodes.get(node).map(|status| &status.attributes);

@@ -224,7 +224,7 @@ impl Cib {
             return None;
         }
         let report =
-            &ActionReport { resource: self.durable.service_names.named_by_service(&report.resource), ..report.clone() };
+            &ActionReport { resource: self.durable.service_names.resource_of(&report.resource), ..report.clone() };
         // The DC may report a timeout for an order while the node's own result is on its way. The first of them ends
         // the order. A timeout that arrives second is ignored, so that it does not hide the actual result.
         let over = |order: OrderId| {

@@ -14,6 +14,7 @@
 //! The node numbers its reports. The CIB takes them in this order and each of them once, whichever member passes it on.
 
 use super::handover::MemberChange;
+use crate::replication::inventory;
 use crate::{
     ChangeNews, Cib, Cluster, Definition, JobChange, MAX_JOB_OUTPUT, NodeState, NodeStatus, Nodes, OperationKey,
     OperationRecord, Status, ViewContext, Votes,
@@ -21,7 +22,7 @@ use crate::{
 use api::JobEnd;
 use api::risk::Risk;
 use config::{JobId, NodeId, OperationName, ResourceId};
-use membership::{Incarnation, Release};
+use membership::{Incarnation, Release, Term};
 use resource_agents::{ActionReport, OrderId, Outcome, single_line};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -136,14 +137,20 @@ pub enum RemoteReport {
     },
     /// Reason why the members would refuse the keys on the node's disk; `None` if they are right again.
     KeyProblem(Option<String>),
+    /// Entry of the inventory: a service that may run, and the definition that started it unless that is too large.
+    Service(ResourceId, Option<Box<Definition>>),
+    /// End of the inventory for this term. The members of a later one may have lost its first entries.
+    Listed(Term),
 }
 
 impl RemoteReport {
     /// Limits the texts and numbers that a remote node has sent, before they reach the other members.
     pub fn limit_values(&mut self) {
+        if let RemoteReport::Result { started, .. } | RemoteReport::Service(_, started) = self {
+            started.take_if(|it| format!("{it:?}").len() > MAX_DEFINITION);
+        }
         match self {
-            RemoteReport::Result { report, wall_ms, started } => {
-                started.take_if(|it| format!("{it:?}").len() > MAX_DEFINITION);
+            RemoteReport::Result { report, wall_ms, .. } => {
                 report.reason = report.reason.as_deref().map(single_line);
                 report.elapsed = report.elapsed.min(MAX_ELAPSED);
                 *wall_ms = MAX_WALL_MS.min(*wall_ms);
@@ -161,6 +168,8 @@ impl RemoteReport {
             | RemoteReport::Armed(_)
             | RemoteReport::Running(_)
             | RemoteReport::KeyProblem(None)
+            | RemoteReport::Service(..)
+            | RemoteReport::Listed(_)
             | RemoteReport::Reboot { .. } => {}
         }
     }
@@ -170,12 +179,7 @@ impl RemoteReport {
         match self {
             RemoteReport::Result { report, .. } => report.order == Some(order),
             RemoteReport::Dropped(orders) => orders.contains(&order),
-            RemoteReport::Leaving
-            | RemoteReport::Armed(_)
-            | RemoteReport::Running(_)
-            | RemoteReport::JobEnded { .. }
-            | RemoteReport::KeyProblem(_)
-            | RemoteReport::Reboot { .. } => false,
+            _ => false,
         }
     }
 }
@@ -229,11 +233,14 @@ impl Status {
 }
 
 impl<'c> Cluster<'c> {
+    /// Returns the names of all remote nodes.
+    pub fn remote_nodes(self) -> impl Iterator<Item = &'c NodeId> {
+        self.nodes.keys().filter(move |node| self.config.is_remote(node))
+    }
+
     /// Returns the remote nodes that are connected to a member.
     pub fn online_remote_nodes(self) -> impl Iterator<Item = &'c NodeId> {
-        self.nodes
-            .keys()
-            .filter(move |node| self.config.is_remote(node) && self.nodes.online_incarnation(node).is_some())
+        self.remote_nodes().filter(move |node| self.nodes.online_incarnation(node).is_some())
     }
 }
 
@@ -345,9 +352,11 @@ impl Cib {
             return None;
         }
         self.status.nodes.get_mut(node)?.last_report = Some((incarnation, report.number));
+        let news = ChangeNews::Remote { node: node.clone(), turns: Vec::new() };
+        let takes_inventory = context.quorate && self.durable.inventory_due.contains(node);
         match &report.report {
             RemoteReport::Result { report, wall_ms, started } => {
-                let resource = self.durable.service_names.named_by_service(&report.resource);
+                let resource = self.durable.service_names.resource_of(&report.resource);
                 let expect = self.expected_outcome(node, report);
                 if expect.is_none()
                     && report.name == OperationName::MigrateTo
@@ -359,17 +368,25 @@ impl Cib {
                     let report = ActionReport { expect: expect?, ..report.clone() };
                     return self.record_result(node, incarnation, &report, *wall_ms, context.quorate);
                 }
-                Some(ChangeNews::Remote { node: node.clone(), turns: Vec::new() })
+                Some(news)
             }
-            RemoteReport::Dropped(orders) => {
-                let news = ChangeNews::Remote { node: node.clone(), turns: Vec::new() };
-                self.status.nodes.drop_orders(node, orders).then_some(news)
+            RemoteReport::Dropped(orders) => self.status.nodes.drop_orders(node, orders).then_some(news),
+            RemoteReport::Service(..) | RemoteReport::Listed(_) if !takes_inventory => None,
+            RemoteReport::Service(service, started) => {
+                inventory::add(self, node, service, started.as_deref(), context).then_some(news)
+            }
+            RemoteReport::Listed(term) => {
+                if *term == self.durable.generation.term && self.cluster().unknown_services(node).next().is_none() {
+                    self.durable.inventory_due.remove(node);
+                    self.create_version(context);
+                }
+                Some(news)
             }
             RemoteReport::Leaving => self.status.nodes.mark_leaving(node),
             RemoteReport::Running(number) => self.disprove_report(node, *number, context),
             RemoteReport::KeyProblem(problem) => {
                 self.status.nodes.get_mut(node)?.risks = problem.iter().map(|it| Risk::of_keys(node, it)).collect();
-                Some(ChangeNews::Remote { node: node.clone(), turns: Vec::new() })
+                Some(news)
             }
             RemoteReport::Armed(timeout) => {
                 // The members wait for twice this time, so the node must not choose it.
@@ -388,7 +405,7 @@ impl Cib {
     /// Returns the outcome that the cluster expects of the operation in a report; `None` if it has not ordered it. The
     /// cluster trusts a remote node only with its own operations: other results could stop services elsewhere.
     fn expected_outcome(&self, node: &NodeId, report: &ActionReport) -> Option<Outcome> {
-        let history = self.history(node, &self.durable.service_names.named_by_service(&report.resource))?;
+        let history = self.history(node, &self.durable.service_names.resource_of(&report.resource))?;
         let key = OperationKey { name: report.name, interval: report.interval };
         if let Some(pending) = report.order.and_then(|order| history.pending.get(&order)) {
             return (pending.key == key).then_some(pending.expect);

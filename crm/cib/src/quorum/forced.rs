@@ -125,6 +125,7 @@ impl Cib {
         }
         // Nothing is known of what the other nodes have ordered on remote nodes.
         self.status.joining.extend(forced.nodes.iter().cloned());
+        self.durable.inventory_due = self.cluster().remote_nodes().cloned().collect();
         // They may keep a remote node from resetting itself, until it reports its watchdog in the new epoch.
         self.status.fencing.armed.retain(|node, _| forced.nodes.contains(node));
         // They may have revoked a ticket, so that another site has it now.

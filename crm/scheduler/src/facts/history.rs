@@ -154,9 +154,10 @@ fn mark_stale_histories(facts: &mut Facts<'_>) {
         let removed = it.removed && it.parent.is_none();
         let stale = it.history.iter().filter(|(node, history)| {
             let left_alone = facts[*node].maintenance && it.on.contains(node);
+            let awaits_probe = removed && history.unconfirmed && !it.on.contains(node);
             let node = &facts[*node];
             let listens = node.online && !node.unclean && !node.shutdown && !node.is_in_standby() && !left_alone;
-            listens && it.managed && (removed || it.has_other_agent(history))
+            listens && it.managed && !awaits_probe && (removed || it.has_other_agent(history))
         });
         let because = if removed { Reason::NotConfigured } else { Reason::AgentChanged };
         let stale: Vec<_> = stale.map(|(node, _)| (*node, because.clone())).collect();

@@ -70,7 +70,7 @@ impl DebugCalls {
                 let id = InvocationId(u64::from(number));
                 let key = InvocationKey::Debug(id);
                 let operation = Operation {
-                    resource: member.cib().durable.service_names.service_name(&operation.resource),
+                    resource: member.cib().durable.service_names.service_of(&operation.resource),
                     ..operation
                 };
                 let work = prepare_operation(&self.ocf_root, &operation)

@@ -333,7 +333,10 @@ impl RemoteNodes {
             let (jobs, reboot) = (link.job_runs(member, node), cib.remote_reboot(node));
             let called_off = cib.fencing().reports_to_disprove(node).collect();
             let has_key_problem = status.is_some_and(|status| !status.risks.is_empty());
-            let notice = ViewNotice { watchdog, armed, called_off, has_key_problem, jobs, reboot, ..counting.clone() };
+            let mut notice =
+                ViewNotice { watchdog, armed, called_off, has_key_problem, jobs, reboot, ..counting.clone() };
+            notice.needs_inventory =
+                cib.durable.inventory_due.contains(node) && cib.cluster().unknown_services(node).next().is_none();
             if has_left {
                 // The node obeys only a member whose term it knows.
                 if link.notice.replace(counting.clone()).as_ref() != Some(&counting) || !link.may_end {

@@ -145,8 +145,11 @@ fn a_service_that_moves_gets_its_new_parameters() {
 
 #[test]
 fn a_service_stops_before_another_resource_takes_it_over() {
-    for new in [service("one", 2) + &service("two", 1), service("one", 2)] {
-        let mut cluster = started(&(service("one", 1) + &service("two", 2)));
+    let (one, two) = (service("one", 1), service("two", 2));
+    let changed = service("one", 2) + "params.mask = 8\n" + &service("two", 3);
+    let both = [service("one", 2) + &service("two", 1), service("one", 2), changed.clone()].map(|it| (&*one, it));
+    for (old, new) in both.into_iter().chain([("", changed.clone()), ("", changed + "after = \"one\"\n")]) {
+        let mut cluster = started(&format!("{old}{two}"));
         cluster.hanging.insert("stop two".to_owned());
         apply(&mut cluster, &new);
         // The next transition must wait too.

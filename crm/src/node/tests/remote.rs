@@ -280,15 +280,13 @@ fn members_that_have_lost_their_status_find_the_services_of_a_remote_node() {
     }
 }
 
+fn placed(name: &str, node: &str, discovery: &str) -> String {
+    let place = format!("resource = \"{name}\"\nnode = \"{node}\"\nscore = 100\ndiscovery = \"{discovery}\"\n");
+    format!("{}[resources.{name}]\nagent = \"ocf:test:VM\"\nparams.file = 1\n[[location]]\n{place}", far())
+}
+
 #[test]
 fn members_that_have_lost_their_status_wait_for_services_that_they_do_not_probe_for() {
-    let placed = |name: &str, node: &str, discovery: &str| {
-        let location = format!("[[location]]\nresource = \"{name}\"\nnode = \"{node}\"\nscore = 100\n");
-        format!(
-            "{}[resources.{name}]\nagent = \"ocf:test:VM\"\nparams.file = 1\n{location}discovery = \"{discovery}\"\n",
-            far()
-        )
-    };
     let moves = [("exclusive", "vm"), ("never", "vm"), ("exclusive", "vm--new")];
     // The file changes while far is online, which then returns at once or late, or before the members have seen it.
     for ((discovery, name), when) in
@@ -340,6 +338,31 @@ fn forced_quorum_with_older_parameters_finds_a_machine_that_was_sent_to_a_remote
     cluster.ask("gamma", super::quorum::force(&["alpha", "beta"], false));
     cluster.pass(Duration::from_secs(30));
     assert_eq!(cluster.running.iter().map(|it| &it.1).collect::<Vec<_>>(), ["vm--VM1"]);
+}
+
+#[test]
+fn forced_quorum_finds_the_services_that_a_newer_file_has_started_on_a_remote_node() {
+    let renamed = placed("old", "beta", "exclusive");
+    for (first, name) in [(far(), "vm"), (far(), "vm--new"), (renamed, "vm")] {
+        let mut cluster = with_far();
+        cluster.change_file("alpha", &first);
+        cluster.change_file("alpha", &placed("vm", "beta", "exclusive"));
+        cluster.lose("beta");
+        cluster.pass(Duration::from_secs(10));
+        cluster.change_file("alpha", &placed(name, "far", "exclusive"));
+        assert_eq!(cluster.running, [(node("far"), "vm--VM1".to_owned())].into());
+        ["alpha", "gamma"].into_iter().for_each(|name| cluster.power_off(name));
+        cluster.boot("beta");
+        cluster.join(&[&["beta"]]);
+        cluster.pass(Duration::from_secs(5));
+        cluster.hanging.insert(format!("stop {name}"));
+        cluster.ask("beta", super::quorum::force(&["alpha", "gamma"], false));
+        for place in ["far", "beta"] {
+            cluster.pass(Duration::from_secs(10));
+            assert!(cluster.running.iter().map(|it| it.0.as_str()).eq([place]), "{}", cluster.last_events(40));
+            cluster.hanging.clear();
+        }
+    }
 }
 
 #[test]

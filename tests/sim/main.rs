@@ -34,8 +34,16 @@ const DUEL_SEEDS: [u64; 2] = [20, 200];
 const FILE_SEEDS: [(u64, u64); 2] = [(30, 10), (30, 1_000)];
 /// Seeds that once failed, without and with random cluster files.
 const FAILED_SEEDS: [u64; 3] = [921_100_064, 97_123_820_061, 612_320_205_071];
-const FAILED_FILE_SEEDS: [u64; 7] =
-    [921_000_891, 462_988_755_413, 612_290_300_192, 710_398_284_092, 731_231_000_493, 766_499_002_866, 970_162_700_125];
+const FAILED_FILE_SEEDS: [u64; 8] = [
+    921_000_891,
+    741_000_000_456,
+    462_988_755_413,
+    612_290_300_192,
+    710_398_284_092,
+    731_231_000_493,
+    766_499_002_866,
+    970_162_700_125,
+];
 /// Maximum number of seeds until an injected bug must be detected.
 const MAX_MUTATION_SEEDS: u64 = 200;
 /// Number of failed seeds after which a run stops.

@@ -62,6 +62,9 @@ pub fn find_steady_plan<'a>(
         LookAhead::Back(length) => {
             let mut steady = direct_plan::plan_directly(facts, constraints, assignment, facts, &Reason::LeadsBack);
             steady.schedule.warnings.push(endless_move_warning(schedule, length));
+            let summary = &mut steady.schedule.summary;
+            let listed: BTreeSet<_> = summary.iter().map(|it| it.resource.clone()).collect();
+            summary.extend(schedule.summary.iter().filter(|it| it.blocked && !listed.contains(&it.resource)).cloned());
             // If the audit finds that a resource must not stay on its node, the original plan is kept.
             audit(facts.situation, &steady.schedule).is_empty().then_some(steady)
         }
@@ -79,7 +82,7 @@ pub fn find_steady_plan<'a>(
             if is_better(&steady) {
                 Some(steady)
             } else {
-                direct_plan::without_blocked_restarts(steady, constraints).filter(is_better)
+                direct_plan::without_restarts(steady, constraints, &taken_down).filter(is_better)
             }
         }
     }

@@ -98,7 +98,7 @@ impl<'s, 'a> PrimitiveChange<'s, 'a> {
             return;
         }
         if self.role == self.next {
-            changes.extend(self.change_in_same_role());
+            changes.extend(self.change_in_same_role().or_else(|| self.unfenced_copy()));
         } else {
             self.add_role_change(changes);
         }
@@ -130,6 +130,14 @@ impl<'s, 'a> PrimitiveChange<'s, 'a> {
             (false, false) => (ChangeKind::Restart, self.start),
         };
         Some(self.change(kind, carried, &[self.stop, self.start]))
+    }
+
+    /// Returns the blocked stop of a second copy on a node that cannot be fenced.
+    fn unfenced_copy(&self) -> Option<Change> {
+        let mut stops = self.graph.tasks(self.at, Task::Stop).map(|at| &self.graph[at]).filter(|it| !it.possible);
+        let stop = stops.find(|it| it.key.node != self.to && it.key.node.is_some_and(|node| self.facts[node].unclean));
+        let from = Some(self.facts[stop?.key.node?].name.clone());
+        Some(Change { from, to: None, ..self.change(ChangeKind::Stop, stop, &[stop]) })
     }
 
     /// Adds the changes of a primitive whose role changes.

@@ -70,7 +70,7 @@ pub fn check_audited_plan(situation: &Situation) -> Vec<String> {
 }
 
 /// Removes everything from a CIB that is not needed for a violation that contains `words`, or for the [`FollowUp`] with
-/// this name. Resources with a history stay configured, because removed resources are handled differently.
+/// this name. The fence device and resources with a history stay configured: other rules apply without them.
 ///
 /// # Errors
 /// Returns an error if the CIB cannot be read, or if there is no such violation.
@@ -78,7 +78,8 @@ pub fn shrink_violation(xml: &str, now_ms: i64, words: &str) -> Result<String, S
     let check = |cib: &Element| -> Option<(usize, bool)> {
         let situation = Situation { now_ms, ..import::read(&cib.write()).ok()? };
         let facts = facts::read(&situation);
-        let removed = facts.all_resources().filter(|&at| facts[at].removed).count();
+        let lacks_device = facts.options.fencing_enabled && !facts.options.fencing_possible;
+        let removed = facts.all_resources().filter(|&at| facts[at].removed || lacks_device).count();
         let found = check_situation(&situation, 0);
         let later = found.later.map(|later| format!("{later:?}"));
         Some((removed, found.wrong.iter().chain(&found.doubts).chain(&later).any(|line| line.contains(words))))

@@ -40,17 +40,18 @@ fn thorough() -> bool {
     std::env::var("PACELINE_TESTS").is_ok_and(|tests| tests == "all")
 }
 
+fn situation(seed: u64) -> Situation {
+    Situation {
+        now_ms: random::NOW * 1000,
+        ..import::read(&random::cib(seed)).expect("the generator's CIBs are valid")
+    }
+}
+
 fn check(share: u64) -> Vec<PropertyReport> {
     let mut all = Vec::new();
     for seed in (share..CLUSTERS[usize::from(thorough())]).step_by(usize::try_from(SHARES).expect("a few")) {
         let began = Instant::now();
-        let checked = std::panic::catch_unwind(|| match import::read(&random::cib(seed)) {
-            Ok(mut situation) => {
-                situation.now_ms = random::NOW * 1000;
-                properties::check_situation(&situation, seed)
-            }
-            Err(problem) => PropertyReport { wrong: vec![problem.to_string()], ..PropertyReport::default() },
-        });
+        let checked = std::panic::catch_unwind(|| properties::check_situation(&situation(seed), seed));
         let panics =
             |_| PropertyReport { wrong: vec!["the scheduler panics".to_string()], ..PropertyReport::default() };
         let mut found = checked.unwrap_or_else(panics);
@@ -80,8 +81,7 @@ fn new_clusters_are_safe() {
     println!("to repeat this test, set PACELINE_SEED={first}");
     let seeds = first..first + NEW_CLUSTERS[usize::from(thorough())];
     let violating = seeds.clone().filter(|&seed| {
-        let situation = import::read(&random::cib(seed)).expect("the generator writes valid CIBs");
-        let situation = Situation { now_ms: random::NOW * 1000, ..situation };
+        let situation = situation(seed);
         assert_eq!(properties::check_audited_plan(&situation), [""; 0], "seed {seed}");
         let wrong = properties::check_situation(&situation, seed).wrong;
         wrong.first().inspect(|line| println!("seed {seed}: {line}")).is_some()
@@ -98,8 +98,7 @@ fn equal_seeds_give_equal_clusters() {
 
 #[test]
 fn no_instance_starts_in_the_place_of_a_failed_one_whose_stop_is_blocked() {
-    let situation = import::read(&random::cib(882_507_009_708)).expect("the generator writes valid CIBs");
-    assert_eq!(properties::check_audited_plan(&Situation { now_ms: random::NOW * 1000, ..situation }), [""; 0]);
+    assert_eq!(properties::check_audited_plan(&situation(882_507_009_708)), [""; 0]);
 }
 
 #[test]
@@ -138,9 +137,15 @@ fn clusters_that_showed_a_fault_keep_the_rules() {
         (731_229_010_170, "without quorum, an instance is promoted next to one on an unclean node"),
         (731_229_011_839, "a dependent follows a blocked resource to the target of its failed migration"),
         (731_229_013_731, "a resource that cannot start keeps another one from its only node"),
+        (731_294_000_495, "a second copy on a node that cannot be fenced is not reported"),
+        (731_294_007_263, "a resource migrates there and back to avoid a restart"),
+        (731_294_009_709, "a cloned group with a blocked member gets a second node"),
+        (731_294_011_873, "a failed unmanaged member blocks a stop only while another member stops"),
+        (731_294_012_866, "a plan that avoids endless restarts omits a blocked stop"),
+        (731_294_017_970, "a member after a blocked one starts on a banned node"),
+        (731_294_019_556, "an order does not apply to the copy that `stop_unexpected` keeps"),
     ] {
-        let situation = import::read(&random::cib(seed)).expect("the generator writes valid CIBs");
-        let found = properties::check_situation(&Situation { now_ms: random::NOW * 1000, ..situation }, 0);
+        let found = properties::check_situation(&situation(seed), 0);
         assert_eq!([found.wrong, found.doubts].concat(), [""; 0], "{fault}");
     }
 }

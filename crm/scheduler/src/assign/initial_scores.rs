@@ -93,9 +93,10 @@ impl Draft<'_> {
         let here = &self.facts[resource];
         self.apply_location_to_one(resource, location, extent);
         let together = here.is_group() && here.meta.collocated;
-        let held = together && here.children.first().is_some_and(|&first| self.held_node(first).is_some());
+        let held = here.children.iter().position(|&member| together && self.held_node(member).is_some());
         for (at, &child) in here.children.iter().enumerate() {
-            let of_later = if held && self.managed[child.at()] { LocationExtent::Bans } else { LocationExtent::List };
+            let follows_held = held.is_some_and(|held| held < at) && self.managed[child.at()];
+            let of_later = if follows_held { LocationExtent::Bans } else { LocationExtent::List };
             self.apply_location(child, location, if together && at > 0 { extent.min(of_later) } else { extent });
         }
     }
@@ -195,7 +196,7 @@ impl Draft<'_> {
 enum LocationExtent {
     /// Adds the nodes to the list, without scores.
     List,
-    /// Also forbids nodes: for later members of a group whose unmanaged first member cannot leave such a node.
+    /// Also forbids nodes: for the members of a group after an unmanaged one, which cannot leave such a node.
     Bans,
     /// Applies the whole constraint.
     Full,

@@ -194,13 +194,16 @@ impl Draft<'_> {
         chosen
     }
 
-    /// Forbids nodes that are unusable, forbidden to the clone, or full.
+    /// Forbids nodes that are unusable, forbidden to the clone, or full. A group with an unmanaged member gets no other
+    /// node: it would count as two instances.
     fn forbid_full_nodes(&mut self, collective: ResourceIx, instance: ResourceIx, per_node: u32) {
+        let is_divisible = self.facts[instance].is_group() && !self.facts[instance].unique;
+        let held = is_divisible.then(|| self.held_node(instance)).flatten().filter(|&it| !self.facts[it].unclean);
         for node in self.facts.all_nodes() {
             // This includes nodes that are not on the list: `ABSENT` is negative.
             let allowed = self.placed.is_usable(node) && self.scores[(collective, node)] >= 0;
             let full = self.placed.instances_on(collective, node) >= per_node;
-            if self.scores[(instance, node)] != ABSENT && (!allowed || full) {
+            if self.scores[(instance, node)] != ABSENT && (!allowed || full || held.is_some_and(|held| held != node)) {
                 self.facts.each_part(instance, &mut |part| self.scores.forbid(part, node));
             }
         }

@@ -7,6 +7,8 @@ use crate::facts::Facts;
 use crate::index::{NodeIx, ResourceIx};
 use crate::reason::Reason;
 use crate::role::Role;
+use crate::schedule::ChangeKind;
+use crate::word::without_instance_number;
 use std::collections::BTreeSet;
 
 /// Final node and role of a primitive.
@@ -46,14 +48,23 @@ pub(super) fn plan_directly<'a>(
     SteadyPlan { facts: wanted.facts, assignment: wanted.assignment, schedule }
 }
 
-/// Plans again, without the restarts that are blocked. `None` if there are none.
-pub(super) fn without_blocked_restarts<'a>(plan: SteadyPlan<'a>, constraints: &Constraints) -> Option<SteadyPlan<'a>> {
+/// Plans again, without the restarts that are blocked, or that the longer way avoids: it stops only the resources in
+/// `taken_down`. `None` if there are none.
+pub(super) fn without_restarts<'a>(
+    plan: SteadyPlan<'a>,
+    constraints: &Constraints,
+    taken_down: &BTreeSet<String>,
+) -> Option<SteadyPlan<'a>> {
     let SteadyPlan { facts, mut assignment, schedule } = plan;
-    let blocked: BTreeSet<&str> =
-        schedule.summary.iter().filter(|it| it.blocked).filter_map(|it| it.resource.as_deref()).collect();
+    let dropped = schedule.summary.iter().filter_map(|it| {
+        let name = it.resource.as_deref()?;
+        (it.blocked || it.kind == ChangeKind::Restart && !taken_down.contains(without_instance_number(name)))
+            .then_some(name)
+    });
+    let dropped: BTreeSet<&str> = dropped.collect();
     let stays = |at: &ResourceIx| assignment.node(*at).is_some_and(|node| facts[*at].on.contains(&node));
     assignment.kept_running =
-        facts.all_resources().filter(|&at| blocked.contains(facts[at].id.as_str())).filter(stays).collect();
+        facts.all_resources().filter(|&at| dropped.contains(facts[at].id.as_str())).filter(stays).collect();
     if assignment.kept_running.is_empty() {
         return None;
     }

@@ -66,7 +66,7 @@ pub(super) fn look_ahead<'a>(
     schedule: &Schedule,
 ) -> LookAhead<'a> {
     let mut later = facts.after(schedule);
-    let Some((mut assigned, mut next)) = next_transition(&later, constraints) else { return LookAhead::Rest };
+    let Some((mut assigned, mut next)) = next_transition(facts, &later, constraints) else { return LookAhead::Rest };
     let here = CycleState::new(facts, assignment, schedule);
     // A schedule that only starts resources is not given up because of later transitions.
     let disturbs = takes_down_healthy(facts, schedule);
@@ -101,7 +101,7 @@ pub(super) fn look_ahead<'a>(
         if again {
             others.push((length, station, before));
         }
-        match next_transition(&later, constraints) {
+        match next_transition(facts, &later, constraints) {
             Some(following) => (assigned, next) = following,
             None => return LookAhead::Farther { end: Box::new(later), taken_down },
         }
@@ -110,10 +110,11 @@ pub(super) fn look_ahead<'a>(
 }
 
 /// Returns the next assignment and transition, or `None` if nothing is left to do.
-fn next_transition(facts: &Facts<'_>, constraints: &Constraints) -> Option<(Assignment, Schedule)> {
+fn next_transition(first: &Facts<'_>, facts: &Facts<'_>, constraints: &Constraints) -> Option<(Assignment, Schedule)> {
     let assignment = assign(facts, constraints);
-    // Most transitions lead to rest. The assignment alone shows this, so no plan is needed.
-    if is_at_rest(facts, &assignment) {
+    // Most transitions lead to rest. The assignment alone shows this, so no plan is needed. But if one of several
+    // copies was kept, no order has applied to it yet.
+    if is_at_rest(facts, &assignment) && !first.resources.iter().any(|it| it.is_primitive() && it.on.len() > 1) {
         return None;
     }
     let next = crate::plan_assignment(facts, constraints, &assignment);

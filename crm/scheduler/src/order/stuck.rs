@@ -56,7 +56,9 @@ fn steps(facts: &Facts<'_>, graph: &Graph, resource: ResourceIx, task: Task) -> 
 fn relate_parts(facts: &Facts<'_>, order: &Order, graph: &Graph, edges: &mut Edges) {
     let thens = steps(facts, graph, order.then, order.then_task);
     for (first, here) in steps(facts, graph, order.first, order.first_task) {
-        let blocked = graph[first].key.resource.is_some_and(|it| facts[it].blocked.is_some());
+        let is_member = facts[order.first].is_group() && !facts[order.then].is_clone();
+        let part = graph[first].key.resource.map(|it| &facts[it]);
+        let blocked = part.is_some_and(|it| it.blocked.is_some() || is_member && has_failed_unmanaged(it));
         let fenced = graph.find(ActionKey::node(Task::Fence, here)).is_some();
         let stuck = blocked && facts[here].online && !fenced;
         let terms = if stuck { Terms::THEN_WANTS_POSSIBLE } else { Terms::THEN_WANTS_DONE };

@@ -54,13 +54,18 @@ impl Config {
 
     /// Returns the agent and the own parameters of each resource. Groups and clones have no agent.
     fn services(&self) -> BTreeMap<&str, Option<(&AgentRef, Vec<AttributeSet>)>> {
-        let service = |resource: &Resource| {
-            // The identifier of a set contains the name.
-            let params = resource.params.iter().map(|set| AttributeSet { id: String::new(), ..set.clone() });
-            Some((self.resources.get(resource.id.as_str())?, params.collect()))
-        };
+        let service = |it: &Resource| Some((self.resources.get(it.id.as_str())?, it.unnamed_params()));
         let all = self.written.resources.iter().flat_map(Resource::with_contents);
         all.map(|resource| (resource.id.as_str(), service(resource))).collect()
+    }
+
+    /// Returns `true` if a primitive has the same agent and parameters in `other`, including those that it inherits.
+    #[must_use]
+    pub fn has_same_service(&self, other: &Config, name: &str) -> bool {
+        let params = |it: &Config| {
+            Vec::from_iter(it.written.chain(name).into_iter().flatten().flat_map(Resource::unnamed_params))
+        };
+        self.resources.get(name) == other.resources.get(name) && params(self) == params(other)
     }
 
     /// Returns this configuration with other names of resources, in constraints and tags too.
@@ -82,6 +87,14 @@ impl Config {
             }
         }
         config
+    }
+}
+
+impl Resource {
+    /// Returns the sets of parameters without their identifiers, which depend on the name and on the line in the file.
+    #[must_use]
+    pub fn unnamed_params(&self) -> Vec<AttributeSet> {
+        self.params.iter().map(|set| AttributeSet { id: String::new(), ..set.clone() }).collect()
     }
 }
 

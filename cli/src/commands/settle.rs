@@ -35,6 +35,8 @@ pub(super) enum ExpectedResult {
     Stopped(ResourceId),
     /// No resource runs on this node.
     Empty(NodeId),
+    /// No resource has a role for which it needs this ticket.
+    Unused(String),
     /// Resources can stop, as requested, but none fails.
     Less,
 }
@@ -43,7 +45,7 @@ impl ExpectedResult {
     /// Returns `true` if the expected result names this resource, or no resource at all.
     fn is_about(&self, resource: &ResourceSummary) -> bool {
         match self {
-            ExpectedResult::Well | ExpectedResult::Empty(_) | ExpectedResult::Less => true,
+            ExpectedResult::Well | ExpectedResult::Empty(_) | ExpectedResult::Unused(_) | ExpectedResult::Less => true,
             ExpectedResult::Runs(name)
             | ExpectedResult::Restarted(name)
             | ExpectedResult::RunsOn(name, _)
@@ -87,7 +89,9 @@ pub(super) fn wait_and_check(
     let after = request_status(client)?;
     let mut complaints = new_failures(expected, before, &after);
     complaints.extend(misplaced_resources(expected, before, &after));
-    if !matches!(expected, ExpectedResult::Stopped(_) | ExpectedResult::Less) {
+    if let ExpectedResult::Unused(ticket) = expected {
+        complaints.extend(super::ticket::remaining_users(&running_situation(client)?, ticket));
+    } else if !matches!(expected, ExpectedResult::Stopped(_) | ExpectedResult::Less) {
         complaints.extend(resources_not_running(client, expected, before, &after)?);
     }
     if complaints.is_empty() {
@@ -125,7 +129,7 @@ fn misplaced_resources(expected: &ExpectedResult, before: &Summary, after: &Summ
         match expected {
             // `resources_not_running` reports stopped resources, with the reasons.
             _ if nodes.is_empty() => None,
-            ExpectedResult::Well | ExpectedResult::Runs(_) | ExpectedResult::Less => None,
+            ExpectedResult::Well | ExpectedResult::Runs(_) | ExpectedResult::Unused(_) | ExpectedResult::Less => None,
             ExpectedResult::Restarted(_) => {
                 let old = old.filter(|old| !old.nodes.is_empty() && old.nodes != *nodes)?;
                 Some(format!("{name} ran on {} and is on {} now{why}", list(&old.nodes), list(nodes)))

@@ -11,6 +11,8 @@ use api::control::ControlRequest;
 use api::{OverrideEdit, TicketEdit};
 use config::TicketConstraint;
 use config::written::Origin;
+use scheduler::role::Role;
+use scheduler::situation::{LossPolicy, Situation};
 use std::collections::BTreeMap;
 
 #[derive(clap::Subcommand, Debug)]
@@ -70,7 +72,7 @@ pub(crate) fn run(command: TicketCommand, context: &Context<'_>) -> Result<(), F
     let expected = if matches!(edit, TicketEdit::Grant | TicketEdit::Activate) {
         ExpectedResult::Well
     } else {
-        ExpectedResult::Less
+        ExpectedResult::Unused(ticket.clone())
     };
     let edit = OverrideEdit::Ticket { ticket, edit };
     how.request_or_preview(
@@ -80,6 +82,20 @@ pub(crate) fn run(command: TicketCommand, context: &Context<'_>) -> Result<(), F
         expected,
         context,
     )
+}
+
+/// Describes the resources that still use a ticket, for example in maintenance mode or after a failed stop.
+pub(super) fn remaining_users(situation: &Situation, ticket: &str) -> Vec<String> {
+    let (facts, mut users) = (scheduler::facts::read(situation), Vec::new());
+    for rule in scheduler::constraint::resolve(&facts).tickets.iter().filter(|rule| rule.ticket == ticket) {
+        let may_run = rule.role == Some(Role::Promoted)
+            || rule.loss_policy == LossPolicy::Demote && facts[rule.resource].is_promotable();
+        let parts = facts.primitives(rule.resource).into_iter().map(|at| &facts[at]);
+        for it in parts.filter(|it| !may_run || it.role == Role::Promoted) {
+            users.extend(it.on.iter().map(|&on| format!("{} still uses the ticket on {}", it.base, facts[on].name)));
+        }
+    }
+    users
 }
 
 /// Explains the danger and asks the user to type the name of the ticket.

@@ -2,6 +2,7 @@
 //! the result must not depend on anything else.
 
 use crate::history::record::is_failure;
+use crate::replication::unprobed;
 use crate::{
     ChangeCounter, Cib, CibChange, Cluster, DeviceChange, History, JobChange, MemberChange, NodeState, Nodes,
     ProposedFile,
@@ -259,10 +260,8 @@ impl Cib {
                 self.release(&unmanaged);
                 self.drop_old_failures(&reactions);
                 self.fencing_mut().drop_maintenance_watchdogs();
-                if let ChangeNews::Recorded { node, report } = &news
-                    && !self.history(node, &report.resource).is_some_and(History::may_run)
-                {
-                    self.store_unprobed(node, &report.resource, false, context);
+                if let ChangeNews::Recorded { node, report } = &news {
+                    unprobed::store_result(self, node, report, context);
                 }
                 self.end_stopped(context);
                 self.follow_roll_outs(&news, context);

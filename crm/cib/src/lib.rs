@@ -105,7 +105,10 @@ pub struct Durable {
     /// Services that may run on remote nodes where they are not probed.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub unprobed: BTreeSet<(NodeId, ResourceId)>,
-    /// Remote nodes that have not listed their services since quorum was forced, or since a restore.
+    /// Services that may still run on remote nodes with the definition of an earlier cluster file.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub redefined: BTreeSet<(NodeId, ResourceId)>,
+    /// Remote nodes that must list their services before anything starts.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub inventory_due: BTreeSet<NodeId>,
     /// Last fencings and failed fencing attempts.
@@ -157,6 +160,7 @@ impl Durable {
             removals: BTreeMap::new(),
             strays: BTreeSet::new(),
             unprobed: BTreeSet::new(),
+            redefined: BTreeSet::new(),
             inventory_due: BTreeSet::new(),
             revoked: BTreeMap::new(),
             fencings: fencing::History::default(),

@@ -14,7 +14,7 @@
 //! - the last of two nodes has not fenced the other one yet, and it concerns a third node.
 //! - it starts something on a node whose return no quorum has stored yet, or before the nodes that forced quorum has
 //!   given up, or strays, are off.
-//! - it starts something before all remote nodes have listed their services after forced quorum or a restore.
+//! - it starts something before a remote node has listed its services, as after forced quorum.
 //! - it starts something on a node whose watchdog is not armed.
 //! - the metadata of its agent, which contains timeouts and monitors, is not loaded yet.
 //! - the daemon does not support it.
@@ -216,7 +216,7 @@ fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<Str
     if let Some(node) = due.find(|node| brings_up || probe.is_some_and(|it| it.node == **node)) {
         return Some(match cluster.unknown_services(node).next() {
             Some(service) => format!("{service} is not in the cluster file, and must first stop on {node}"),
-            None => format!("{node} may run services of a newer cluster file, and has not listed them yet"),
+            None => format!("{node} may run services of another cluster file, and has not listed them yet"),
         });
     }
     let is_dangerous = brings_up || matches!(kind, ActionKind::Fence { .. });

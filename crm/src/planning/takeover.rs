@@ -2,98 +2,135 @@
 //!
 //! The scheduler sees two independent resources. But the same agent with the same parameters controls the same service:
 //! it would run twice, or the late stop of one resource would end what the other has started or found. Only the agent
-//! knows which parameters identify a service, so a new resource, or one that gets a value of another, waits too.
+//! knows which parameters identify a service, so a resource also waits if it is new, if it gets a value of the other
+//! one, or if it is not probed on that node.
 
 use super::edge::add_order;
 use crate::schedule::{ActionKind, performed};
-use cib::{Cib, Definition, History};
+use cib::{Cib, Definition};
 use config::{NodeId, OperationName, ResourceId};
 use resource_agents::Operation;
 use scheduler::facts::{Facts, digest};
 use scheduler::schedule::ScheduledAction;
+use std::collections::{BTreeMap, BTreeSet};
 
-/// Stop of a service that its resource no longer defines.
-struct Stop<'s> {
+/// Service that may run, and that its resource no longer defines.
+struct OldService<'s> {
     resource: &'s ResourceId,
+    node: &'s NodeId,
     started: &'s Definition,
-    /// Index of the action; `None` if an earlier transition has ordered it.
-    at: Option<usize>,
+    /// Parameters of the resource in the present file.
+    present: BTreeMap<String, String>,
+    stop: Stop,
 }
 
-/// Stops of services that their resources no longer define.
+/// State of the stop of an [`OldService`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Stop {
+    /// Action with this index.
+    Planned(usize),
+    /// Order of an earlier transition, or a stop that follows the start which it has ordered.
+    Pending,
+    /// Stop that a probe or a fencing must precede.
+    Later,
+    /// No stop, for example in maintenance mode or after a failed stop.
+    Blocked,
+}
+
+/// Services that other resources may take over.
 pub(super) struct Takeovers<'s> {
     cib: &'s Cib,
-    stops: Vec<Stop<'s>>,
+    services: Vec<OldService<'s>>,
 }
 
 impl<'s> Takeovers<'s> {
-    /// Finds the stops among these actions, and those in progress.
-    pub(super) fn find(cib: &'s Cib, facts: &Facts<'_>, kinds: &'s [Result<ActionKind, String>]) -> Takeovers<'s> {
-        let planned = operations(kinds).filter(|(_, it)| it.name == OperationName::Stop);
-        let planned = planned.map(|(at, it)| (&it.node, &it.resource, Some(at)));
-        let is_stopping = |history: &History| history.pending.values().any(|it| it.key.name == OperationName::Stop);
-        let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
-        let pending = online.flat_map(|(node, status)| {
-            let stopping = status.resources.iter().filter(|(_, history)| is_stopping(history));
-            stopping.map(move |(resource, _)| (node, resource, None))
+    /// Finds the old services that matter to these actions.
+    pub(super) fn find(cib: &'s Cib, facts: &Facts<'_>, kinds: &[Result<ActionKind, String>]) -> Takeovers<'s> {
+        let stops = operations(kinds).filter(|(_, it)| it.name == OperationName::Stop);
+        let stops: BTreeMap<_, _> = stops.map(|(at, it)| ((&it.node, &it.resource), at)).collect();
+        let starts = operations(kinds).filter(|(_, it)| it.name.brings_up());
+        let starts: BTreeSet<_> = starts.map(|(_, it)| &it.agent).collect();
+        let histories = cib.status.nodes.iter().flat_map(|(node, it)| it.resources.iter().map(move |it| (node, it)));
+        let services = histories.filter_map(|(node, (resource, history))| {
+            let started = history.running_definition()?;
+            let stop = match stops.get(&(node, resource)) {
+                Some(&at) => Stop::Planned(at),
+                None if cib.online_incarnation(node).is_none() && !cib.status.nodes[node].leaving => {
+                    cib.config.properties.fencing_enabled.then_some(Stop::Later)?
+                }
+                None if history.pending.values().any(|it| it.key.name == OperationName::Stop) => Stop::Pending,
+                None if history.is_starting() => Stop::Pending,
+                None if history.ran_when_last_known() => Stop::Later,
+                None => starts.contains(&started.agent).then_some(Stop::Blocked)?,
+            };
+            let place = facts.resource_named(resource.as_str()).zip(facts.node_named(node.as_str()));
+            let present =
+                place.map_or_else(|| started.params.clone(), |(at, on)| digest::parameters(facts, at, on, "start", 0));
+            let is_defined =
+                cib.config.resources.get(resource.base_name()) == Some(&started.agent) && present == started.params;
+            (!is_defined).then_some(OldService { resource, node, started, present, stop })
         });
-        let stops = planned.chain(pending).filter_map(|(node, resource, at)| {
-            let started = cib.history(node, resource)?.running_definition()?;
-            (!is_defined(cib, facts, (node, resource), started)).then_some(Stop { resource, started, at })
-        });
-        Takeovers { cib, stops: stops.collect() }
+        Takeovers { cib, services: services.collect() }
     }
 
     /// Returns the indices of the planned stops.
     pub(super) fn planned_stops(&self) -> impl Iterator<Item = usize> {
-        self.stops.iter().filter_map(|stop| stop.at)
+        self.services.iter().filter_map(OldService::planned_stop)
     }
 
-    /// Returns the stops of other resources, if this operation may start or probe their service.
-    fn stops_before(&self, operation: &Operation) -> Vec<&Stop<'s>> {
+    /// Returns the services of other resources that this operation may start or probe.
+    fn taken_over_by(&self, operation: &Operation) -> Vec<&OldService<'s>> {
         let Operation { name, agent, params, resource, .. } = operation;
-        if self.stops.is_empty() || !name.brings_up() && !operation.is_probe() {
+        if self.services.is_empty() || !name.brings_up() && !operation.is_probe() {
             return Vec::new();
         }
-        let earlier = self.cib.status.nodes.values().filter_map(|it| it.resources.get(resource)?.started.as_ref());
-        let earlier: Vec<&Definition> = earlier.collect();
-        let may_take_over = |other: &Definition| {
-            let shared = || params.iter().filter(|(name, value)| other.params.get(*name) == Some(value));
-            let lacks = |own: &&Definition| {
-                own.agent != *agent || shared().any(|(name, value)| own.params.get(name) != Some(value))
-            };
-            other.agent == *agent && other.params == *params
-                || earlier.is_empty()
-                || other.agent.is_same(agent) && earlier.iter().any(lacks)
-        };
-        let others = self.stops.iter().filter(|stop| stop.resource.base_name() != resource.base_name());
-        others.filter(|stop| may_take_over(stop.started)).collect()
+        let used_on = |node| self.cib.history(node, resource)?.started.as_ref();
+        let used: Vec<&Definition> = self.cib.status.nodes.keys().filter_map(used_on).collect();
+        let others = self.services.iter().filter(|it| it.resource.base_name() != resource.base_name());
+        let taken = others.filter(|OldService { node, started, present, stop, .. }| {
+            let is_own = |it: &Definition| it.agent == *agent && it.params == *params;
+            let is_unprobed = used_on(node).is_none();
+            let mut gained = params.iter().filter(|&(name, value)| {
+                let lacks = |it: &&Definition| it.params.get(name) != Some(value);
+                !lacks(started) && (is_unprobed || used.iter().any(lacks))
+            });
+            if *stop == Stop::Blocked {
+                // This may last, so only a value counts that passes from one resource to the other. If a probe has
+                // missed the service, the agent tells the two apart.
+                let passes = started.agent == *agent && gained.any(|(name, value)| present.get(name) != Some(value));
+                return name.brings_up() && (is_own(started) || passes) && !used_on(node).is_some_and(is_own);
+            }
+            let is_changed = is_unprobed || gained.next().is_some() || used.iter().any(|it| it.agent != *agent);
+            let is_similar = is_own(started) || used.is_empty() || is_changed && started.agent.is_same(agent);
+            is_similar && (name.brings_up() || *stop != Stop::Later)
+        });
+        taken.collect()
     }
 
     /// Orders starts and probes after the planned stops of their services, unless these wait for them.
     pub(super) fn add_orders(&self, kinds: &[Result<ActionKind, String>], actions: &mut [ScheduledAction]) {
         for (at, operation) in operations(kinds) {
-            for stop in self.stops_before(operation).iter().filter_map(|stop| stop.at) {
+            for stop in self.taken_over_by(operation).into_iter().filter_map(OldService::planned_stop) {
                 add_order(actions, &[stop], at);
             }
         }
     }
 
-    /// Returns a reason to wait if another resource may be stopping the service of this action.
+    /// Returns a reason to wait if the service of this action may still run as another resource.
     pub(super) fn waits_for_stop(&self, kind: &ActionKind) -> Option<String> {
         let operation = performed(kind)?;
-        let stop = self.stops_before(operation).into_iter().find(|stop| stop.at.is_none())?;
-        Some(format!("{} may take over the service of {}, which is being stopped", operation.resource, stop.resource))
+        let OldService { resource, node, .. } =
+            self.taken_over_by(operation).into_iter().find(|it| it.planned_stop().is_none())?;
+        Some(format!("{} may take over the service of {resource}, which must first stop on {node}", operation.resource))
+    }
+}
+
+impl OldService<'_> {
+    fn planned_stop(&self) -> Option<usize> {
+        if let Stop::Planned(at) = self.stop { Some(at) } else { None }
     }
 }
 
 pub(super) fn operations(kinds: &[Result<ActionKind, String>]) -> impl Iterator<Item = (usize, &Operation)> {
     kinds.iter().enumerate().filter_map(|(at, kind)| Some((at, performed(kind.as_ref().ok()?)?)))
-}
-
-/// Returns `true` if the cluster file still has this definition for a resource on a node.
-fn is_defined(cib: &Cib, facts: &Facts<'_>, (node, id): (&NodeId, &ResourceId), started: &Definition) -> bool {
-    let place = facts.resource_named(id.as_str()).zip(facts.node_named(node.as_str()));
-    cib.config.resources.get(id.base_name()) == Some(&started.agent)
-        && place.is_none_or(|(at, node)| digest::parameters(facts, at, node, "start", 0) == started.params)
 }

@@ -151,6 +151,9 @@ pub fn tickets() -> Result<(), String> {
             .expect_output(0, &["in standby", "paceline ticket activate here"])?;
         say(&["activate", "here"])?;
         runs(1)?;
+        sandbox.paceline("beta", &["resource", "unmanage", "web"])?;
+        sandbox.run_on("beta", &["ticket", "standby", "here", "--wait"])?.expect_output(1, &["web still uses"])?;
+        sandbox.paceline("beta", &["resource", "manage", "web"])?;
         say(&["revoke", "here"])?;
         runs(0)?;
         sandbox.running_node("free")?;

@@ -109,12 +109,8 @@ impl FencingCauses {
 
     /// Adapts the entries to a new cluster file: a resource with a changed definition is tried again where it failed.
     pub(crate) fn update(&mut self, nodes: &mut Nodes, before: &Config, now: &Config) {
-        let definition = |config: &Config, resource: &ResourceId| {
-            let chain = config.written.chain(resource.as_str())?;
-            Some((chain.last()?.agent().cloned(), chain.iter().map(|it| it.params.clone()).collect::<Vec<_>>()))
-        };
         let names: Vec<ResourceId> = self.0.keys().cloned().collect();
-        for resource in names.iter().filter(|name| definition(before, name) != definition(now, name)) {
+        for resource in names.iter().filter(|name| !before.has_same_service(now, name.as_str())) {
             let fenced = self.0.get_mut(resource).into_iter().flatten();
             let recalled: Vec<(NodeId, ResourceId)> = fenced
                 .flat_map(|it| std::mem::take(&mut it.failures).into_keys().map(|id| (it.node.clone(), id)))

@@ -60,6 +60,7 @@ impl Cib {
         self.update_definitions();
         self.status.nodes.keep_due_probes(&old, &self.definitions, &renames, &self.config);
         self.durable.unprobed = self.cluster().unprobed_services(&BTreeSet::new());
+        self.durable.redefined.extend(self.cluster().redefined_services(&before));
         (before, renames)
     }
 

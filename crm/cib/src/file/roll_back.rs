@@ -11,7 +11,7 @@
 use crate::history::record::is_failure;
 use crate::{Activity, ChangeNews, Cib, Durable, NodeStatus, Status, ViewContext};
 use api::risk::{Risk, RiskKind};
-use config::written::{AttributeSet, Resource, ResourceKind};
+use config::written::{AttributeSet, Resource, ResourceKind, Value};
 use config::{AgentRef, Config, NodeId, OperationName, Renames, ResourceId, RollOutFailure};
 use resource_agents::{ActionReport, OrderId};
 use serde::{Deserialize, Serialize};
@@ -47,9 +47,11 @@ pub struct RollBack {
 impl ServiceDefinition {
     fn of(config: &Config, name: &ResourceId) -> Option<ServiceDefinition> {
         let resource = config.written.resource(name.as_str())?;
-        // The identifier of a set has its line in the file.
-        let params = resource.params.iter().map(|set| AttributeSet { id: String::new(), ..set.clone() }).collect();
-        Some(ServiceDefinition { agent: resource.agent()?.clone(), params })
+        Some(ServiceDefinition { agent: resource.agent()?.clone(), params: resource.unnamed_params() })
+    }
+
+    fn values(&self) -> impl Iterator<Item = &Value> {
+        self.params.iter().flat_map(|set| &set.values)
     }
 
     fn replace_in(&self, resource: &mut Resource, name: &ResourceId) {
@@ -99,12 +101,24 @@ impl Cib {
             let former = renames.iter().find(|(_, new)| **new == name).map_or(&name, |(former, _)| former);
             let (roll_out, roll_back) = (roll_outs.remove(former), roll_backs.remove(former));
             let (written, new) = (ServiceDefinition::of(&self.config, former), ServiceDefinition::of(next, &name));
+            // No resource returns to a service that another one takes over.
+            let is_free = |old: &ServiceDefinition| {
+                let gets = |id| {
+                    let (was, is) = (ServiceDefinition::of(&self.config, id), ServiceDefinition::of(next, id));
+                    let has = |it: &Option<ServiceDefinition>, value| {
+                        it.iter().flat_map(|it| it.values()).any(|it| it == value)
+                    };
+                    was != is && is.as_ref() == Some(old)
+                        || old.values().any(|it| has(&is, it) && !has(&was, it) && !has(&new, it))
+                };
+                !next.resources.iter().any(|(id, agent)| *agent == old.agent && gets(id))
+            };
             if written == new {
-                self.status.roll_outs.extend(roll_out.map(|it| (name.clone(), it)));
-                self.durable.roll_backs.extend(roll_back.map(|it| (name, it)));
+                self.status.roll_outs.extend(roll_out.filter(|it| is_free(&it.old)).map(|it| (name.clone(), it)));
+                self.durable.roll_backs.extend(roll_back.filter(|it| is_free(&it.old)).map(|it| (name, it)));
                 continue;
             }
-            let old = roll_back.map(|it| it.old).or(roll_out.map(|it| it.old)).or(written);
+            let old = roll_back.map(|it| it.old).or(roll_out.map(|it| it.old)).or(written).filter(is_free);
             // Another agent is another service, which the old definition cannot replace instance by instance.
             let differs =
                 |old: &ServiceDefinition| new.as_ref().is_some_and(|it| it != old && it.agent.is_same(&old.agent));

@@ -193,7 +193,7 @@ impl Cib {
             return Err(format!("{resource} may still be promoted on {other}"));
         }
         let target = migration.as_ref().map(|(_, target)| target).or(name.brings_up().then_some(node));
-        if let Some(target) = target.filter(|target| self.store_unprobed(target, resource, true, context)) {
+        if let Some(target) = target.filter(|target| self.store_unprobed(target, resource, context)) {
             self.status.joining.insert(target.clone());
             return Err(format!("a quorum must first store that {resource} may run on {target}"));
         }

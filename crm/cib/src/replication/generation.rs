@@ -1,6 +1,7 @@
 //! Versions of the durable part, and their order.
 
 use crate::{Cib, ViewContext};
+use config::NodeId;
 use membership::Term;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -65,7 +66,9 @@ impl Cib {
         self.durable.stored_by = self.stored_by();
         self.durable.strays.clone_from(&self.status.strays);
         self.durable.unprobed = self.cluster().unprobed_services(&self.durable.unprobed);
-        self.durable.inventory_due.retain(|node| self.config.is_remote(node) && !self.status.nodes.is_off(node));
+        let may_run_services = |node: &NodeId| self.config.is_remote(node) && !self.status.nodes.is_off(node);
+        self.durable.inventory_due.retain(may_run_services);
+        self.durable.redefined.retain(|(node, _)| may_run_services(node));
         self.durable.wrong_reports.clone_from(&self.status.fencing.wrong);
         self.durable.failed_calls.clone_from(&self.status.fencing.failed_calls);
         self.durable.last_incident = self.durable.last_incident.max(self.status.incidents.last);

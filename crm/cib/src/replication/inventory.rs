@@ -1,9 +1,12 @@
 //! Inventory of the remote nodes after forced quorum or a restore. They have kept the services of a newer cluster file,
 //! with names and on nodes that the present file may not probe for. So each of them lists its services, and nothing
-//! starts until those that the file does not define have stopped. The cluster takes such a list at no other time.
+//! starts until those that the file does not define have stopped.
+//!
+//! The same applies if the members lose their status while a service has not stopped with its old definition, because
+//! another resource may have that now. The cluster takes such a list at no other time.
 
 use crate::{Cib, Cluster, Definition, NodeState, ViewContext};
-use config::{NodeId, ResourceId};
+use config::{Config, NodeId, ResourceId};
 
 /// Maximum number of unknown services that are taken from one list. The node lists again when they have stopped.
 const MAX_UNKNOWN: usize = 32;
@@ -13,6 +16,14 @@ impl<'c> Cluster<'c> {
     pub fn unknown_services(self, node: &NodeId) -> impl Iterator<Item = &'c ResourceId> + use<'c> {
         let running = self.nodes.get(node).into_iter().flat_map(|it| &it.resources).filter(|(_, it)| it.may_run());
         running.map(|(id, _)| id).filter(move |id| !self.definitions.resources.contains_key(id.base_name()))
+    }
+
+    /// Returns the services that may run on remote nodes, and had another definition `before`.
+    pub(crate) fn redefined_services(self, before: &Config) -> Vec<(NodeId, ResourceId)> {
+        let known = self.remote_nodes().flat_map(|node| self.nodes[node].resources.iter().map(move |it| (node, it)));
+        let changed =
+            known.filter(|(_, (id, it))| it.may_run() && !before.has_same_service(self.config, id.base_name()));
+        changed.map(|(node, (id, _))| (node.clone(), id.clone())).collect()
     }
 
     /// Returns `true` if the cluster waits for the inventory of this node, or for its fencing.

@@ -1,8 +1,9 @@
 //! Services on remote nodes that no probe would find. Unlike a member, a remote node is not trusted to report what it
 //! runs, and the members lose their status if all of them restart. So they store these services before they start them.
 
-use crate::{Activity, Cib, Cluster, Definitions, NodeState, NodeStatus, Nodes, ViewContext};
-use config::{Config, NodeId, Renames, ResourceId};
+use crate::{Activity, Cib, Cluster, Definitions, History, NodeState, NodeStatus, Nodes, ViewContext};
+use config::{Config, NodeId, OperationName, Renames, ResourceId};
+use resource_agents::{ActionReport, Outcome};
 use std::collections::BTreeSet;
 
 impl Cluster<'_> {
@@ -75,14 +76,25 @@ impl NodeStatus {
 }
 
 impl Cib {
-    /// Stores that an unprobed service may run on a node, or that it no longer does. Returns `true` for a new version.
-    pub(crate) fn store_unprobed(&mut self, node: &NodeId, id: &ResourceId, runs: bool, context: ViewContext) -> bool {
-        let (entry, is_hidden) = ((node.clone(), id.clone()), runs && self.cluster().may_hide(node, id));
-        let stored = &mut self.durable.unprobed;
-        let is_changed = context.quorate && if is_hidden { stored.insert(entry) } else { stored.remove(&entry) };
-        if is_changed {
+    /// Stores that a service may run on a node, if no probe would find it there. Returns `true` for a new version.
+    pub(crate) fn store_unprobed(&mut self, node: &NodeId, id: &ResourceId, context: ViewContext) -> bool {
+        let is_hidden = context.quorate && self.cluster().may_hide(node, id);
+        let is_new = is_hidden && self.durable.unprobed.insert((node.clone(), id.clone()));
+        if is_new {
             self.create_version(context);
         }
-        is_changed
+        is_new
+    }
+}
+
+/// Deletes the stored entries of a service that has stopped, or has reloaded its definition.
+pub(crate) fn store_result(cib: &mut Cib, node: &NodeId, report: &ActionReport, context: ViewContext) {
+    let is_stopped = !cib.history(node, &report.resource).is_some_and(History::may_run);
+    let is_reloaded = report.name == OperationName::Reload && report.outcome == Outcome::Ok;
+    if context.quorate && (is_stopped || is_reloaded) {
+        let entry = (node.clone(), report.resource.clone());
+        if cib.durable.redefined.remove(&entry) | (is_stopped && cib.durable.unprobed.remove(&entry)) {
+            cib.create_version(context);
+        }
     }
 }

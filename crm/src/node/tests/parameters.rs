@@ -162,6 +162,15 @@ fn a_service_stops_before_another_resource_takes_it_over() {
 }
 
 #[test]
+fn a_service_that_cannot_stop_is_not_taken_over() {
+    let mut cluster = started(&(service("one", 1) + &service("two", 2)));
+    for (option, starts) in [("managed = false\n", 0), ("", 1)] {
+        apply(&mut cluster, &(service("one", 2) + "params.mask = 8\n" + &service("two", 3) + option));
+        assert_eq!(cluster.ordered("beta", "start one"), starts, "{}", cluster.last_events(40));
+    }
+}
+
+#[test]
 fn a_new_resource_takes_the_name_of_a_renamed_one_in_the_same_change() {
     let mut cluster = started(&service("db", 1));
     apply(&mut cluster, &(service("old-db", 1) + &service("db", 2)));
@@ -201,6 +210,8 @@ fn a_definition_that_fails_is_rolled_back_until_it_changes() {
     cluster.running.pop_first();
     cluster.pass(Duration::from_secs(30));
     assert!(!is_rolled_back(&mut cluster));
+    apply(&mut cluster, &(clone(0, options) + &service("heir", 3)));
+    assert!(!is_rolled_back(&mut cluster), "another resource has the old definition");
 }
 
 #[test]

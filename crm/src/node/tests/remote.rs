@@ -366,6 +366,24 @@ fn forced_quorum_finds_the_services_that_a_newer_file_has_started_on_a_remote_no
 }
 
 #[test]
+fn members_that_have_lost_their_status_wait_for_a_service_that_another_resource_takes_over() {
+    let old = "[resources.old]\nagent = \"ocf:test:VM\"\nprefer.far = 100\nparams.file";
+    let new = placed("vm", "beta", "exclusive");
+    let mut cluster = with_far();
+    cluster.change_file("alpha", &format!("{}{old} = 1\n", new.replace("file = 1", "file = 2")));
+    cluster.hanging.insert("stop old".to_owned());
+    cluster.change_file("alpha", &format!("{new}{old} = 3\n"));
+    THREE.iter().for_each(|name| cluster.power_off(name));
+    cluster.boot_all();
+    for has_started in [false, true] {
+        cluster.pass(Duration::from_secs(10));
+        assert_eq!(cluster.running.contains(&(node("beta"), "vm--VM1".to_owned())), has_started);
+        cluster.hanging.clear();
+    }
+    assert!(cluster.disks[&node("alpha")].redefined.is_empty());
+}
+
+#[test]
 fn a_killed_daemon_costs_a_remote_node_neither_its_services_nor_its_power() {
     let mut cluster = with_far();
     cluster.kill_remote("far", false);

@@ -333,9 +333,6 @@ impl World {
 /// Returns the beginning of a value's debug output.
 fn shorten_debug(value: &impl std::fmt::Debug) -> String {
     let mut text = format!("{value:?}");
-    if text.len() > 160 {
-        let end = (0..=160).rev().find(|at| text.is_char_boundary(*at)).unwrap_or(0);
-        text.truncate(end);
-    }
+    text.truncate(text.floor_char_boundary(160));
     text
 }

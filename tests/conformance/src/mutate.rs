@@ -148,6 +148,14 @@ pub(crate) fn set_value(owner: &mut Element, set: &str, name: &str, value: &str)
     values.children.push(Element::new("nvpair", &[("id", &id), ("name", name), ("value", value)]));
 }
 
+/// Sets a temporary attribute in the state of a node.
+fn set_transient(state: &mut Element, name: &str, value: &str) {
+    let id = state.get("id").to_string();
+    let attributes = state.child("transient_attributes");
+    attributes.set("id", &id);
+    set_value(attributes, "instance_attributes", name, value);
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

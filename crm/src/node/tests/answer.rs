@@ -1,10 +1,9 @@
 //! Results of the scheduler are kept for clients, and clients cause no plans that the cluster does not need.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, resource, service};
+use super::cluster::{Cluster, file, node, service, target_role};
 use crate::node::Input;
 use crate::shell::ClientId;
-use api::OverrideEdit;
 use api::control::{ControlRequest, ControlResponse};
 use config::TargetRole;
 use std::collections::BTreeMap;
@@ -17,8 +16,7 @@ fn what_people_are_told_follows_what_the_cluster_plans() {
     for name in ["alpha", "beta"] {
         assert_eq!((note(&mut cluster, name, 0), note(&mut cluster, name, 1)), (None, None));
     }
-    let edit = OverrideEdit::TargetRole { resource: resource("db"), role: Some(TargetRole::Stopped) };
-    cluster.ask("beta", ControlRequest::Override { edit });
+    cluster.ask("beta", target_role("db", TargetRole::Stopped));
     cluster.run();
     for name in ["alpha", "beta"] {
         let plans = cluster.nodes[&node(name)].plan_count();

@@ -44,6 +44,14 @@ pub(super) fn move_to(name: &str, to: &str) -> ControlRequest {
     ControlRequest::Override { edit: api::OverrideEdit::Move { resource: resource(name), to: Some(node(to)) } }
 }
 
+pub(super) fn node_mode(name: &str, mode: Option<config::NodeMode>) -> ControlRequest {
+    ControlRequest::Override { edit: api::OverrideEdit::Node { node: node(name), mode } }
+}
+
+pub(super) fn target_role(name: &str, role: config::TargetRole) -> ControlRequest {
+    ControlRequest::Override { edit: api::OverrideEdit::TargetRole { resource: resource(name), role: Some(role) } }
+}
+
 /// Returns a cluster file with these nodes, one device that fences them all, and `rest`.
 pub(super) fn file(names: &[&str], rest: &str) -> String {
     let mut text = "[cluster]\nname = \"test\"\n".to_owned();
@@ -804,6 +812,7 @@ impl Cluster {
     }
 
     /// Requests a change that must be accepted. Returns `true` if it had an effect.
+    #[track_caller]
     pub(super) fn change(&mut self, name: &str, request: ControlRequest) -> bool {
         let response = self.ask(name, request);
         let ControlResponse::Done { changed, .. } = response else { panic!("{response:?}") };

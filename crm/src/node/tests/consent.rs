@@ -1,10 +1,9 @@
 //! Tests for changes of the cluster file, which apply on all members or on none.
 
 use super::THREE;
-use super::cluster::{Cluster, apply, file, node, service};
+use super::cluster::{Cluster, apply, file, node, node_mode, service};
 use crate::message::Message;
 use crate::node::Input;
-use api::OverrideEdit;
 use api::control::{ControlRequest, ControlResponse, Refusal, Revocation};
 use api::event::EventKind;
 use config::NodeMode;
@@ -35,7 +34,7 @@ fn refused(response: ControlResponse, expected: Refusal) -> String {
 #[test]
 fn another_address_comes_into_force_when_every_member_has_it_ready() {
     let mut cluster = Cluster::started(THREE, "");
-    assert!(matches!(cluster.ask("gamma", apply(&moved(""))), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("gamma", apply(&moved(""))));
     for name in THREE {
         let (config, ready) = &cluster.rings[&node(name)];
         assert!(*ready && config.nodes[&node("beta")].addresses == ["10.0.7.2"], "{name}");
@@ -50,7 +49,7 @@ fn a_revocation_during_the_check_releases_nothing() {
     cluster.request("gamma", apply(&moved("")));
     cluster.settle();
     let revocation = Revocation { node: node("gamma"), certificate: config::format_fingerprint(&[7; 32]) };
-    assert!(matches!(cluster.ask("alpha", ControlRequest::Revoke(revocation)), ControlResponse::Done { .. }));
+    cluster.change("alpha", ControlRequest::Revoke(revocation));
     cluster.step(&node("beta"), Input::Reserved(Ok(())));
     cluster.settle();
     let (config, ready) = &cluster.rings[&node("alpha")];
@@ -61,7 +60,7 @@ fn a_revocation_during_the_check_releases_nothing() {
 fn a_file_that_leaves_the_ring_as_it_is_reserves_nothing() {
     let mut cluster = Cluster::started(THREE, "");
     cluster.unable.insert(node("beta"), Some("it refuses".to_owned()));
-    assert!(matches!(cluster.ask("gamma", apply(&file(THREE, &service("web")))), ControlResponse::Done { .. }));
+    cluster.change("gamma", apply(&file(THREE, &service("web"))));
 }
 
 #[test]
@@ -82,7 +81,7 @@ fn one_that_cannot_take_it_keeps_all_from_it_and_is_named() {
         "{logged:?}"
     );
     cluster.unable.clear();
-    assert!(matches!(cluster.ask("alpha", apply(&moved(""))), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("alpha", apply(&moved(""))));
 }
 
 #[test]
@@ -114,7 +113,7 @@ fn of_two_asked_at_once_the_first_comes_and_the_other_is_told() {
     let [second, ControlResponse::Done { changed: true, .. }] = &responses[..] else { panic!("{responses:?}") };
     assert!(refused(second.clone(), Refusal::Conflict).contains("gamma is checking another cluster file"));
     assert!(cluster.nodes.values().all(|node| node.cib().durable.text == moved("")));
-    assert!(matches!(cluster.ask("alpha", apply(&other)), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("alpha", apply(&other)));
 }
 
 #[test]
@@ -122,8 +121,7 @@ fn an_override_between_question_and_answer_stays() {
     let mut cluster = Cluster::started(THREE, "");
     cluster.request("alpha", apply(&moved("")));
     cluster.deliver();
-    let edit = OverrideEdit::Node { node: node("beta"), mode: Some(NodeMode::Standby) };
-    cluster.request("beta", ControlRequest::Override { edit });
+    cluster.request("beta", node_mode("beta", Some(NodeMode::Standby)));
     cluster.settle();
     let responses: Vec<ControlResponse> = cluster.replies.drain(..).map(|(.., response)| response).collect();
     assert!(matches!(&responses[..], [ControlResponse::Done { .. }, ControlResponse::Done { .. }]), "{responses:?}");

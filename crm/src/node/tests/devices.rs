@@ -1,8 +1,7 @@
 //! Fence devices that control another host, fail, or do not switch a node on again; nodes that are lost repeatedly.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, service};
-use api::OverrideEdit;
+use super::cluster::{Cluster, file, node, node_mode, service};
 use api::control::ControlRequest;
 use config::NodeMode;
 use fencing::FencingPurpose;
@@ -123,7 +122,7 @@ fn a_test_of_a_wrong_device_starts_nothing_twice_and_ends() {
 }
 
 fn set_mode(cluster: &mut Cluster, name: &str, mode: Option<NodeMode>) {
-    assert!(cluster.change("beta", ControlRequest::Override { edit: OverrideEdit::Node { node: node(name), mode } }));
+    assert!(cluster.change("beta", node_mode(name, mode)));
 }
 
 #[test]

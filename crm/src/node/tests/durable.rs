@@ -1,14 +1,14 @@
 //! Tests that acknowledged changes are never lost.
 
 use super::THREE;
-use super::cluster::{Cluster, apply, file, move_to, node, resource, service};
+use super::cluster::{Cluster, apply, file, move_to, node, node_mode, resource, service};
 use api::control::{ControlRequest, ControlResponse, Refusal};
-use api::{Attribute, AttributeTarget, ConfigBase, OverrideEdit, Revision, text_checksum};
+use api::{Attribute, AttributeTarget, ConfigBase, Revision, text_checksum};
 use config::NodeMode;
 use std::time::Duration;
 
 fn standby(name: &str) -> ControlRequest {
-    ControlRequest::Override { edit: OverrideEdit::Node { node: node(name), mode: Some(NodeMode::Standby) } }
+    node_mode(name, Some(NodeMode::Standby))
 }
 
 #[test]
@@ -39,10 +39,10 @@ fn a_change_that_no_quorum_stores_is_unknown_after_a_while() {
 #[test]
 fn the_same_again_changes_nothing() {
     let mut cluster = Cluster::started(THREE, "");
-    assert!(matches!(cluster.ask("beta", standby("beta")), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("beta", standby("beta")));
     assert!(matches!(cluster.ask("alpha", standby("beta")), ControlResponse::Done { changed: false, .. }));
     let text = file(THREE, &service("web"));
-    assert!(matches!(cluster.ask("alpha", apply(&text)), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("alpha", apply(&text)));
     assert!(matches!(cluster.ask("gamma", apply(&text)), ControlResponse::Done { changed: false, .. }));
 }
 
@@ -68,7 +68,7 @@ fn an_acknowledged_change_survives_a_power_loss_of_all_nodes_in_any_order_of_ret
         let mut cluster = Cluster::started(THREE, "");
         // The disk of beta misses the change, but a quorum has it.
         cluster.slow_disks = [node("beta")].into();
-        assert!(matches!(cluster.ask("gamma", standby("beta")), ControlResponse::Done { .. }));
+        cluster.change("gamma", standby("beta"));
         for name in THREE {
             cluster.power_off(name);
         }
@@ -95,7 +95,7 @@ fn after_a_merge_the_newer_view_wins_over_an_unacknowledged_tail() {
     assert!(cluster.nodes[&node("gamma")].generation().index > 0);
     cluster.join(&[&["gamma"], &["alpha", "beta"]]);
     cluster.settle();
-    assert!(matches!(cluster.ask("alpha", standby("beta")), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("alpha", standby("beta")));
     cluster.join(&[THREE]);
     cluster.settle();
     for member in cluster.nodes.values() {
@@ -178,7 +178,7 @@ fn a_change_of_a_members_status_is_done_only_with_its_receipt() {
         cluster.join(&[THREE]);
         cluster.settle();
         assert!(matches!(cluster.answer(), ControlResponse::Refused { kind: Refusal::Unknown, .. }), "{request:?}");
-        assert!(matches!(cluster.ask("alpha", request), ControlResponse::Done { .. }));
+        cluster.change("alpha", request);
     }
 }
 
@@ -213,7 +213,7 @@ fn an_apply_with_an_outdated_base_is_a_conflict() {
     let base = cluster.disks[&node("alpha")].base();
     let based_on = |base, name| ControlRequest::apply(file(THREE, &service(name)), Some(base));
     // Neither an override nor a new view is a change of the file.
-    assert!(matches!(cluster.ask("beta", standby("beta")), ControlResponse::Done { .. }));
+    cluster.change("beta", standby("beta"));
     cluster.join(&[THREE]);
     cluster.settle();
     assert_eq!(cluster.ask("alpha", based_on(base, "web")), ControlResponse::done(Revision(2), true));

@@ -1,8 +1,7 @@
 //! Guests: the remote node `inner`, which the resource `machine` runs.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, resource, service};
-use api::OverrideEdit;
+use super::cluster::{Cluster, file, node, service, target_role};
 use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
 use config::TargetRole;
@@ -56,8 +55,7 @@ fn changes(cluster: &Cluster) -> Vec<String> {
 #[test]
 fn services_leave_a_guest_before_its_resource_stops() {
     let mut cluster = with_guest(&service(GUEST_RESOURCE));
-    let edit = OverrideEdit::TargetRole { resource: resource(GUEST_RESOURCE), role: Some(TargetRole::Stopped) };
-    cluster.ask("alpha", ControlRequest::Override { edit });
+    cluster.ask("alpha", target_role(GUEST_RESOURCE, TargetRole::Stopped));
     cluster.pass(SETTLING);
     expect_places(&cluster, "", "alpha");
     assert_eq!(changes(&cluster)[0], "stop web on inner", "{}", cluster.last_events(60));

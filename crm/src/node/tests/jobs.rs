@@ -2,7 +2,7 @@
 //! scheduled time, and that the job runs nowhere else.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, refusal, resource, service};
+use super::cluster::{Cluster, file, node, refusal, resource, service, target_role};
 use crate::message::Message;
 use crate::node::Input;
 use api::control::{ControlRequest, ControlResponse};
@@ -49,10 +49,6 @@ fn risks(cluster: &mut Cluster) -> Vec<String> {
 
 fn run_now() -> ControlRequest {
     ControlRequest::RunJob { job: JobId::new("backup").unwrap() }
-}
-
-fn set_role(role: TargetRole) -> ControlRequest {
-    ControlRequest::Override { edit: OverrideEdit::TargetRole { resource: resource("db"), role: Some(role) } }
 }
 
 #[test]
@@ -169,7 +165,7 @@ fn an_interrupted_run_is_a_risk_and_is_not_repeated() {
     assert!(found[0].contains("paceline job run backup"), "{found:?}");
     assert_eq!(cluster.job_runs.len(), 1);
     cluster.hanging.clear();
-    assert!(matches!(cluster.ask("gamma", run_now()), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("gamma", run_now()));
     cluster.pass(MINUTE);
     assert!(risks(&mut cluster).is_empty() && job(&mut cluster, "beta").next_ms == Some(DUE + DAY));
 }
@@ -188,7 +184,7 @@ fn a_job_is_killed_before_its_resource_stops_and_runs_late_if_that_was_stopped()
     cluster.pass(MINUTE);
     assert_eq!(cluster.job_runs.last().unwrap().node, node("gamma"));
 
-    cluster.ask("beta", set_role(TargetRole::Stopped));
+    cluster.ask("beta", target_role("db", TargetRole::Stopped));
     let before = cluster.job_runs.len();
     cluster.pass(10 * MINUTE);
     let found = risks(&mut cluster);
@@ -196,7 +192,7 @@ fn a_job_is_killed_before_its_resource_stops_and_runs_late_if_that_was_stopped()
     let ControlResponse::Refused { message, .. } = cluster.ask("beta", run_now()) else { panic!("db is stopped") };
     assert_eq!(message, "backup was not started: db is not running");
     assert_eq!(cluster.job_runs.len(), before);
-    cluster.ask("beta", set_role(TargetRole::Started));
+    cluster.ask("beta", target_role("db", TargetRole::Started));
     assert!(cluster.job_runs.len() == before + 1 && risks(&mut cluster).is_empty());
 }
 
@@ -341,7 +337,7 @@ fn a_run_in_the_future_is_a_risk_until_the_job_is_reset() {
     assert!(found.len() == 1 && found[0].ends_with("paceline job reset backup"), "{found:?}");
     let reset = |name| ControlRequest::ResetJob { job: JobId::new(name).unwrap() };
     assert!(matches!(cluster.ask("gamma", reset("bakcup")), ControlResponse::Refused { .. }));
-    assert!(matches!(cluster.ask("gamma", reset("backup")), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("gamma", reset("backup")));
     assert_eq!((risks(&mut cluster), job(&mut cluster, "beta").next_ms), (Vec::new(), Some(DUE + DAY)));
     assert!(matches!(cluster.ask("gamma", reset("backup")), ControlResponse::Done { changed: false, .. }));
 }
@@ -398,7 +394,7 @@ fn a_run_for_another_time_than_the_next_one_is_ignored() {
 fn a_run_is_refused_while_the_job_runs_and_a_misspelled_name_gets_a_hint() {
     let mut cluster = Cluster::started(THREE, &backup("00:20"));
     cluster.hanging.insert("run backup".to_owned());
-    assert!(matches!(cluster.ask("gamma", run_now()), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("gamma", run_now()));
     let ControlResponse::Refused { message, .. } = cluster.ask("beta", run_now()) else { panic!("it runs") };
     assert_eq!(message, "backup was not started: it is already running on alpha");
     let job = JobId::new("bakcup").unwrap();

@@ -1,9 +1,8 @@
 //! Tests for nodes that leave while a resource on them cannot be stopped.
 
 use super::THREE;
-use super::cluster::{Cluster, node, service};
-use api::OverrideEdit;
-use api::control::{ControlRequest, ControlResponse};
+use super::cluster::{Cluster, node, node_mode, service};
+use api::control::ControlRequest;
 use api::event::EventKind;
 use api::summary::NodeCondition;
 use cib::NodeState;
@@ -81,8 +80,7 @@ fn once_the_member_is_managed_again_the_node_that_left_is_made_sure_of() {
 #[test]
 fn a_service_that_cannot_move_says_what_keeps_it() {
     let mut cluster = unmanaged();
-    let edit = OverrideEdit::Node { node: node("gamma"), mode: Some(NodeMode::Standby) };
-    assert!(matches!(cluster.ask("alpha", ControlRequest::Override { edit }), ControlResponse::Done { .. }));
+    cluster.change("alpha", node_mode("gamma", Some(NodeMode::Standby)));
     cluster.pass(Duration::from_secs(30));
     assert_eq!(places(&cluster), [on("gamma"), on("gamma")]);
     let summary = cluster.summary("beta");
@@ -117,8 +115,7 @@ fn a_node_that_cannot_leave_says_what_it_waits_for() {
 fn what_needs_a_service_that_was_left_running_does_not_stop() {
     let web = service("web") + "prefer = { beta = 50 }\nafter = [\"db\"]\n";
     let mut cluster = Cluster::idle(THREE, &(service("db") + "prefer = { gamma = 50 }\n" + &web));
-    let edit = OverrideEdit::Node { node: node("gamma"), mode: Some(NodeMode::Maintenance) };
-    cluster.request("alpha", ControlRequest::Override { edit });
+    cluster.request("alpha", node_mode("gamma", Some(NodeMode::Maintenance)));
     cluster.pass(Duration::from_secs(5));
     cluster.request("gamma", ControlRequest::Shutdown);
     cluster.run();

@@ -1,7 +1,7 @@
 //! Tests for the output and the effects of operator commands.
 
 use super::THREE;
-use super::cluster::{Cluster, file, move_to, node, resource, service};
+use super::cluster::{Cluster, file, move_to, node, node_mode, resource, service, target_role};
 use api::OverrideEdit;
 use api::control::{ControlRequest, ControlResponse, PreviewCommand, Refusal};
 use api::event::EventKind;
@@ -36,8 +36,7 @@ fn the_status_says_since_when_a_service_runs_or_is_down() {
     let started = state(&mut cluster, "web").since_ms.expect("it was started");
     cluster.pass(Duration::from_secs(30));
     assert_eq!(state(&mut cluster, "web").since_ms, Some(started), "monitors change nothing");
-    let edit = OverrideEdit::TargetRole { resource: resource("web"), role: Some(TargetRole::Stopped) };
-    cluster.ask("alpha", ControlRequest::Override { edit });
+    cluster.ask("alpha", target_role("web", TargetRole::Stopped));
     cluster.pass(Duration::from_secs(30));
     let stopped = state(&mut cluster, "web");
     assert_eq!(stopped.state, ResourceCondition::Stopped);
@@ -328,7 +327,7 @@ fn a_service_made_from_a_template_has_the_agent_of_the_template() {
 fn what_stands_still_with_a_node_lost_in_maintenance_has_a_reason_and_a_way_out() {
     let mut cluster = Cluster::idle(THREE, &service("web"));
     let place = cluster.place("web").unwrap();
-    let mode = |mode| ControlRequest::Override { edit: OverrideEdit::Node { node: node(&place), mode } };
+    let mode = |mode| node_mode(&place, mode);
     let rest: Vec<&str> = THREE.iter().copied().filter(|name| *name != place).collect();
     cluster.ask(rest[0], mode(Some(NodeMode::Maintenance)));
     let summary = cluster.summary(rest[0]);

@@ -1,8 +1,7 @@
 //! Tests for previews of commands and the expected downtime of services. All agents of this cluster take 5 ms.
 
 use super::THREE;
-use super::cluster::{Cluster, node, resource, service};
-use api::OverrideEdit;
+use super::cluster::{Cluster, move_to, node, resource, service};
 use api::control::{ControlRequest, ControlResponse, Interruption, Preview, PreviewCommand};
 use std::time::Duration;
 
@@ -22,11 +21,7 @@ fn away(name: &str, expected_ms: u64, at_least: bool) -> Interruption {
 fn to_another_node(cluster: &mut Cluster, name: &str) {
     let place = cluster.place(name).expect("it runs");
     let other = THREE.iter().find(|other| **other != place).expect("there are three");
-    let edit = OverrideEdit::Move { resource: resource(name), to: Some(node(other)) };
-    assert!(matches!(
-        cluster.ask("beta", ControlRequest::Override { edit }),
-        ControlResponse::Done { changed: true, .. }
-    ));
+    assert!(cluster.change("beta", move_to(name, other)));
     cluster.pass(Duration::from_secs(30));
     assert_eq!(cluster.place(name).as_deref(), Some(*other));
 }

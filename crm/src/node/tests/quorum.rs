@@ -1,7 +1,7 @@
 //! Tests for changes of quorum: votes of the arbiter, nodes that are lost one after the other, nodes that are added.
 
 use super::THREE;
-use super::cluster::{Cluster, apply, file, node, service};
+use super::cluster::{Cluster, apply, file, node, node_mode, service};
 use crate::message::Message;
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::event::EventKind;
@@ -276,7 +276,7 @@ fn a_node_without_its_disk_does_not_found_a_cluster_with_one_that_was_never_ther
     cluster.join(&[&["alpha"], &["beta", "gamma"]]);
     cluster.run();
     assert_eq!(count(&cluster, "beta"), "no 0 of 3", "gamma may be back with another disk");
-    assert!(matches!(cluster.ask("beta", force(&["alpha"], false)), ControlResponse::Done { .. }));
+    cluster.change("beta", force(&["alpha"], false));
     assert_eq!(count(&cluster, "beta"), "yes 2 of 3", "an operator may found it without alpha");
     let new = cib::Durable::first(file(THREE, ""));
     cluster.power_off("beta");
@@ -300,7 +300,7 @@ fn a_new_disk_does_not_complete_the_votes_that_last_man_standing_has_left() {
     cluster.join(&[&["alpha", "gamma"]]);
     cluster.pass(Duration::from_secs(60));
     let text = file(THREE, &(service("web") + LAST_MAN));
-    assert!(matches!(cluster.ask("gamma", apply(&text)), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("gamma", apply(&text)));
     cluster.power_off("alpha");
     cluster.power_off("gamma");
     cluster.disks.insert(node("alpha"), cib::Durable::first(file(THREE, LAST_MAN)));
@@ -318,7 +318,7 @@ fn a_new_disk_does_not_complete_the_votes_that_last_man_standing_has_left() {
 fn a_node_is_added_when_old_and_new_have_stored_it() {
     let four: &[&str] = &["alpha", "beta", "gamma", "delta"];
     let mut cluster = Cluster::started(THREE, "");
-    assert!(matches!(cluster.ask("alpha", apply(&file(four, ""))), ControlResponse::Done { .. }));
+    cluster.change("alpha", apply(&file(four, "")));
     assert_eq!(count(&cluster, "beta"), "yes 3 of 4");
     cluster.run();
     assert!(cluster.fenced.is_empty(), "a node that was never there is not fenced");
@@ -348,7 +348,7 @@ fn a_node_with_a_new_disk_does_not_cost_the_quorum_when_another_is_added() {
     assert!(hint.as_ref().is_some_and(|hint| hint.contains("beta")), "{hint:?}");
     cluster.slow_disks.clear();
     cluster.settle();
-    assert!(matches!(cluster.ask("alpha", apply(&four)), ControlResponse::Done { .. }));
+    cluster.change("alpha", apply(&four));
     assert_eq!((count(&cluster, "beta"), count(&cluster, "gamma")), ("yes 3 of 4".into(), "yes 3 of 4".into()));
 }
 
@@ -369,7 +369,7 @@ fn nodes_are_added_while_another_is_away() {
     left(&mut cluster, &["alpha", "beta", "gamma"]);
     cluster.run();
     let five = file(&["alpha", "beta", "gamma", "delta", "epsilon"], "");
-    assert!(matches!(cluster.ask("alpha", apply(&five)), ControlResponse::Done { .. }));
+    cluster.change("alpha", apply(&five));
 }
 
 #[test]
@@ -380,12 +380,8 @@ fn a_revoked_certificate_is_known_to_all_and_to_their_disks() {
     let ControlResponse::Refused { message, .. } = cluster.ask("alpha", revoke("gamma".to_owned())) else { panic!() };
     assert!(message.contains("is not a certificate fingerprint"), "{message}");
     let certificate = config::format_fingerprint(&[7; 32]);
-    let ControlResponse::Done { changed: true, .. } = cluster.ask("alpha", revoke(certificate.clone())) else {
-        panic!()
-    };
-    let ControlResponse::Done { changed: false, .. } = cluster.ask("beta", revoke(certificate.clone())) else {
-        panic!()
-    };
+    assert!(cluster.change("alpha", revoke(certificate.clone())));
+    assert!(!cluster.change("beta", revoke(certificate.clone())));
     cluster.run();
     for node in cluster.nodes.values() {
         assert!(node.cib().durable.revoked.contains_key(&certificate));
@@ -403,11 +399,8 @@ fn a_node_is_removed_only_when_it_is_certainly_off() {
     left(&mut cluster, &["alpha", "beta"]);
     let ControlResponse::Refused { message, .. } = cluster.ask("alpha", apply(&two)) else { panic!() };
     assert!(message.contains("it is not known to be off"), "{message}");
-    assert!(matches!(
-        cluster.ask("alpha", ControlRequest::ConfirmFenced { node: node("gamma") }),
-        ControlResponse::Done { .. }
-    ));
-    assert!(matches!(cluster.ask("alpha", apply(&two)), ControlResponse::Done { .. }));
+    cluster.change("alpha", ControlRequest::ConfirmFenced { node: node("gamma") });
+    cluster.change("alpha", apply(&two));
     assert_eq!(count(&cluster, "alpha"), "yes 2 of 2");
     cluster.boot("gamma");
     cluster.join(&[&["gamma"]]);
@@ -458,7 +451,7 @@ fn one_left(rest: &str) -> Cluster {
 fn forced_quorum_fences_first_and_ends_when_a_majority_is_back() {
     let mut cluster = one_left("");
     cluster.fencing_fails = 1;
-    assert!(matches!(cluster.ask("alpha", force(&["beta", "gamma"], true)), ControlResponse::Done { .. }));
+    cluster.change("alpha", force(&["beta", "gamma"], true));
     assert_eq!(count(&cluster, "alpha"), "yes 1 of 1");
     cluster.pass(Duration::from_secs(120));
     assert_eq!(cluster.fenced.len(), 2, "{:?}", cluster.fenced);
@@ -483,7 +476,7 @@ fn forced_quorum_fences_first_and_ends_when_a_majority_is_back() {
 fn forced_quorum_takes_an_oath_for_fencing() {
     let mut cluster = one_left("");
     cluster.fencing_fails = 99;
-    assert!(matches!(cluster.ask("alpha", force(&["beta", "gamma"], false)), ControlResponse::Done { .. }));
+    cluster.change("alpha", force(&["beta", "gamma"], false));
     cluster.run();
     assert_eq!((cluster.place("web").as_deref(), cluster.fenced.len()), (Some("alpha"), 0));
 }
@@ -497,7 +490,7 @@ fn quorum_is_not_forced_where_it_would_be_unsafe_or_is_not_needed() {
     };
     assert!(refused(&mut cluster, force(&["beta", "gamma"], true)).contains("cannot switch off beta"));
     assert!(refused(&mut cluster, force(&["beta"], false)).contains("exactly the offline nodes"));
-    assert!(matches!(cluster.ask("alpha", force(&["beta", "gamma"], false)), ControlResponse::Done { .. }));
+    cluster.change("alpha", force(&["beta", "gamma"], false));
     assert!(refused(&mut cluster, force(&["beta", "gamma"], false)).contains("this partition is quorate"));
 }
 
@@ -512,7 +505,7 @@ fn forced_quorum_wins_and_the_changes_of_the_others_are_reported() {
     cluster.settle();
     let before = cluster.disks[&node("beta")].clone();
     // The operator confirms by mistake that two running nodes are off.
-    assert!(matches!(cluster.ask("alpha", force(&["beta", "gamma"], false)), ControlResponse::Done { .. }));
+    cluster.change("alpha", force(&["beta", "gamma"], false));
     cluster.join(&[THREE]);
     cluster.settle();
     assert_eq!((count(&cluster, "gamma").as_str(), cluster.stops.len()), ("yes 3 of 3", 0));
@@ -523,7 +516,7 @@ fn forced_quorum_wins_and_the_changes_of_the_others_are_reported() {
 #[test]
 fn who_was_only_away_joins_those_who_forced_quorum() {
     let mut cluster = one_left("");
-    assert!(matches!(cluster.ask("alpha", force(&["beta", "gamma"], false)), ControlResponse::Done { .. }));
+    cluster.change("alpha", force(&["beta", "gamma"], false));
     cluster.boot("beta");
     cluster.boot("gamma");
     cluster.join(&[&["beta"], &["alpha", "gamma"]]);
@@ -542,7 +535,7 @@ fn forced_quorum_lets_one_of_two_go_on_that_waits_for_the_other() {
     cluster.join(&[&["alpha"]]);
     cluster.run();
     assert!(!quorum(&cluster, "alpha").keeps_services());
-    assert!(matches!(cluster.ask("alpha", force(&["beta"], false)), ControlResponse::Done { .. }));
+    cluster.change("alpha", force(&["beta"], false));
     cluster.pass(Duration::from_secs(5));
     assert_eq!(cluster.place("web").as_deref(), Some("alpha"), "beta was given up, so nothing waits for it");
     cluster.power_off("alpha");
@@ -586,8 +579,7 @@ fn a_node_only_votes_from_now_on_once_it_runs_nothing() {
     let voting = file(THREE, &rest).replace("\"10.0.0.1\"]", "\"10.0.0.1\"]\nrole = \"arbiter\"");
     let ControlResponse::Refused { message, .. } = cluster.ask("beta", apply(&voting)) else { panic!() };
     assert!(message.contains("alpha cannot become a vote-only node: it may run web"), "{message}");
-    let standby = api::OverrideEdit::Node { node: node("alpha"), mode: Some(config::NodeMode::Standby) };
-    cluster.ask("beta", ControlRequest::Override { edit: standby });
+    cluster.ask("beta", node_mode("alpha", Some(config::NodeMode::Standby)));
     cluster.pass(Duration::from_secs(10));
     cluster.change("beta", apply(&voting));
     cluster.pass(Duration::from_secs(10));

@@ -2,7 +2,7 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, refusal, service};
-use api::control::{ControlRequest, ControlResponse, RebootAction};
+use api::control::{ControlRequest, RebootAction};
 use api::risk::RiskKind;
 use api::{RebootStage, Reboots};
 use std::time::Duration;
@@ -60,7 +60,7 @@ fn return_node(cluster: &mut Cluster, name: &str, names: &[&str]) {
 fn hosts_reboot_one_after_the_other_and_the_dc_too() {
     for (names, rest) in [(THREE, ""), (TWO, "[quorum]\ntwo-node = true\n")] {
         let mut cluster = started(names, rest);
-        assert!(matches!(cluster.ask("beta", start(names, None)), ControlResponse::Done { changed: true, .. }));
+        assert!(cluster.change("beta", start(names, None)));
         for name in names {
             assert_eq!(next_reboot(&mut cluster, names).as_deref(), Some(*name), "{}", cluster.last_events(30));
             return_node(&mut cluster, name, names);
@@ -124,7 +124,7 @@ fn no_node_reboots_if_that_costs_quorum_or_a_service() {
 fn only_one_node_has_the_permission_to_reboot() {
     let mut cluster = started(THREE, "");
     let permit = || request(RebootAction::Permit);
-    assert!(matches!(cluster.ask("beta", permit()), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("beta", permit()));
     assert!(refusal(cluster.ask("gamma", permit())).contains("beta has the permission to reboot"));
     assert!(refusal(cluster.ask("gamma", start(THREE, None))).contains("beta has the permission to reboot"));
     // A restart of the daemon does not end it.
@@ -148,7 +148,7 @@ fn only_one_node_has_the_permission_to_reboot() {
     assert!(refusal(cluster.ask("gamma", permit())).contains("beta has rebooted; waiting until it is healthy"));
     cluster.ask("alpha", ControlRequest::Cleanup { resource: None, node: None });
     cluster.pass(Duration::from_secs(30));
-    assert!(matches!(cluster.ask("gamma", permit()), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("gamma", permit()));
 }
 
 #[test]

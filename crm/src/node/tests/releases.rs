@@ -56,9 +56,9 @@ fn a_cluster_is_upgraded_once_every_node_runs_the_new_release() {
     reinstall(&mut cluster, "gamma", newer());
     assert!(cluster.summary("gamma").upgradable);
     assert_eq!(protocols(&cluster), [FIRST_PROTOCOL; 3]);
-    assert!(matches!(cluster.ask("gamma", upgrade(true)), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("gamma", upgrade(true)));
     assert_eq!(protocols(&cluster), [FIRST_PROTOCOL; 3]);
-    assert!(matches!(cluster.ask("gamma", upgrade(false)), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("gamma", upgrade(false)));
     assert_eq!(protocols(&cluster), [NEXT; 3]);
     assert!(cluster.disks.values().filter(|durable| durable.protocol == NEXT).count() >= 2);
     assert!(matches!(cluster.ask("beta", upgrade(false)), ControlResponse::Done { changed: false, .. }));
@@ -153,7 +153,7 @@ fn a_power_cut_does_not_undo_an_upgrade() {
             let found = protocols(&cluster);
             let expected = if is_confirmed { NEXT } else { found[0] };
             assert_eq!(found, [expected; 3], "{victims:?} lost power after {steps} steps");
-            assert!(matches!(cluster.ask("gamma", upgrade()), ControlResponse::Done { .. }));
+            cluster.change("gamma", upgrade());
             assert_eq!(protocols(&cluster), [NEXT; 3]);
             if is_over {
                 assert!(is_confirmed);

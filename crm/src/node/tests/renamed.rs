@@ -2,7 +2,7 @@
 //! service only by the name with which it was started, like agents that name their state file after the resource.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, resource, service};
+use super::cluster::{Cluster, file, node, resource, service, target_role};
 use api::control::{ControlRequest, ControlResponse, PreviewCommand};
 use api::event::EventKind;
 use api::{Attribute, AttributeTarget, OverrideEdit};
@@ -70,8 +70,7 @@ fn agents_use_the_new_name_once_the_service_has_stopped() {
     assert_eq!(believed(&cluster, "data").len(), 1);
     // A service that stops on purpose is called by the name of its start.
     cluster.change_file("beta", &service("disk"));
-    let edit = OverrideEdit::TargetRole { resource: resource("disk"), role: Some(TargetRole::Stopped) };
-    cluster.ask("beta", ControlRequest::Override { edit });
+    cluster.ask("beta", target_role("disk", TargetRole::Stopped));
     cluster.run();
     assert!(cluster.calls.contains_key("stop data") && cluster.running.is_empty());
 }
@@ -250,7 +249,7 @@ fn a_live_migration_keeps_the_name_that_agents_know() {
     cluster.pass(Duration::from_secs(5));
     let to = THREE.iter().find(|name| **name != here).expect("there are three nodes");
     let edit = OverrideEdit::MoveOnce { resource: resource("guest"), to: node(to) };
-    assert!(matches!(cluster.ask("beta", ControlRequest::Override { edit }), ControlResponse::Done { .. }));
+    cluster.change("beta", ControlRequest::Override { edit });
     cluster.pass(Duration::from_secs(30));
     assert_eq!(cluster.running, [(node(to), "vm".to_owned())].into(), "{}", cluster.last_events(40));
 }

@@ -2,7 +2,7 @@
 //! searches the others exhaustively.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, service};
+use super::cluster::{Cluster, file, node, node_mode, service};
 use crate::node::Input;
 use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
@@ -74,8 +74,7 @@ fn the_last_of_two_nodes_keeps_its_services_and_tickets_when_its_daemon_restarts
 fn pair_with_old_disk() -> Cluster {
     let mut cluster = Cluster::started(TWO, &(web_on("alpha") + "[quorum]\ntwo-node = true\n"));
     let old = cluster.disks[&node("beta")].clone();
-    let edit = OverrideEdit::Node { node: node("alpha"), mode: Some(config::NodeMode::Standby) };
-    cluster.ask("alpha", ControlRequest::Override { edit });
+    cluster.ask("alpha", node_mode("alpha", Some(config::NodeMode::Standby)));
     cluster.run();
     cluster.power_off("beta");
     cluster.disks.insert(node("beta"), old);
@@ -307,7 +306,7 @@ fn the_vote_of_an_old_disk_does_not_count_where_a_peer_knows_better() {
     }
     cluster.lose("gamma");
     cluster.run();
-    assert!(matches!(cluster.ask("alpha", apply("# third\n")), ControlResponse::Done { .. }));
+    cluster.change("alpha", apply("# third\n"));
     THREE.iter().for_each(|name| cluster.power_off(name));
     cluster.disks.insert(node("beta"), snapshot);
     THREE.iter().for_each(|name| cluster.boot(name));

@@ -2,9 +2,8 @@
 //! everything counts as it was before.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, resource, service};
-use api::OverrideEdit;
-use api::control::{ControlRequest, ControlResponse};
+use super::cluster::{Cluster, file, node, node_mode, resource, service};
+use api::control::ControlRequest;
 use api::event::EventKind;
 use config::NodeMode;
 use std::time::Duration;
@@ -27,8 +26,7 @@ fn attribute(cluster: &Cluster, of: &str, name: &str) -> Option<String> {
 }
 
 fn set_mode(cluster: &mut Cluster, name: &str, mode: Option<NodeMode>) {
-    let edit = OverrideEdit::Node { node: node(name), mode };
-    cluster.change("gamma", ControlRequest::Override { edit });
+    cluster.change("gamma", node_mode(name, mode));
 }
 
 fn clean_up(cluster: &mut Cluster, name: &str) {
@@ -105,10 +103,7 @@ fn nothing_changes_when_all_daemons_restart_at_once() {
     restart_daemons(&mut cluster, THREE);
     expect_no_change(&mut cluster);
     // Later requests for a restart still apply.
-    assert!(matches!(
-        cluster.ask("beta", ControlRequest::Restart { resource: resource("vip") }),
-        ControlResponse::Done { .. }
-    ));
+    cluster.change("beta", ControlRequest::Restart { resource: resource("vip") });
     cluster.pass(Duration::from_secs(5));
     assert_eq!(changes(&cluster).len() / THREE.len(), 2, "{:?}", changes(&cluster));
 }
@@ -161,7 +156,7 @@ fn an_old_failure_elsewhere_does_not_stop_a_service_that_is_managed_again() {
     for rest in ["", "managed = false\n", ""] {
         cluster.events.clear();
         let request = ControlRequest::apply(file(THREE, &web("gamma", rest)), None);
-        assert!(matches!(cluster.ask("beta", request), ControlResponse::Done { .. }));
+        cluster.change("beta", request);
         cluster.pass(Duration::from_secs(30));
         assert_eq!(cluster.place("web").as_deref(), Some("gamma"));
     }
@@ -220,8 +215,7 @@ fn a_service_is_stopped_only_after_its_probe() {
     cluster.ended.insert(node(&place));
     cluster.join(&[&rest]);
     cluster.settle();
-    let edit = OverrideEdit::Node { node: node(&place), mode: Some(NodeMode::Standby) };
-    assert!(matches!(cluster.ask(rest[0], ControlRequest::Override { edit }), ControlResponse::Done { .. }));
+    cluster.change(rest[0], node_mode(&place, Some(NodeMode::Standby)));
     cluster.hanging.insert("check web".to_owned());
     cluster.rejoin(&place);
     cluster.events.clear();

@@ -1,7 +1,7 @@
 //! Every member shows the risks of all hosts, and announces when they appear and end.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, resource, service};
+use super::cluster::{Cluster, file, node, node_mode, resource, service};
 use crate::node::Input;
 use api::OverrideEdit;
 use api::control::ControlRequest;
@@ -89,10 +89,7 @@ fn a_forgotten_override_is_a_risk_until_it_ends() {
     let hour = Duration::from_secs(3600);
     let mut cluster =
         Cluster::started(THREE, &("[properties]\noverride-reminder = \"2h\"\n".to_owned() + &service("web")));
-    cluster.ask(
-        "beta",
-        ControlRequest::Override { edit: OverrideEdit::Node { node: node("beta"), mode: Some(NodeMode::Standby) } },
-    );
+    cluster.ask("beta", node_mode("beta", Some(NodeMode::Standby)));
     pass_and_check(&mut cluster, THREE, Duration::from_secs(10));
     pass_and_check(&mut cluster, THREE, hour);
     let ban = |banned| OverrideEdit::Ban { resource: resource("web"), node: node("gamma"), banned };
@@ -109,7 +106,7 @@ fn a_forgotten_override_is_a_risk_until_it_ends() {
             "{standby}"
         );
     }
-    cluster.ask("beta", ControlRequest::Override { edit: OverrideEdit::Node { node: node("beta"), mode: None } });
+    cluster.ask("beta", node_mode("beta", None));
     cluster.ask("beta", ControlRequest::Override { edit: ban(false) });
     pass_and_check(&mut cluster, &["beta", "gamma"], 3 * hour);
     assert_eq!(shown(&mut cluster, "gamma", RiskKind::Override), Vec::<String>::new());

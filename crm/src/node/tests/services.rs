@@ -1,7 +1,7 @@
 //! Tests for services from the first probe to a failover, with the real executor, fencer and scheduler.
 
 use super::THREE;
-use super::cluster::{Cluster, file, move_to, node, resource, service};
+use super::cluster::{Cluster, file, move_to, node, node_mode, resource, service};
 use api::OverrideEdit;
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::event::EventKind;
@@ -25,7 +25,7 @@ fn a_service_is_probed_started_and_watched() {
     let summary = cluster.summary("gamma");
     assert_eq!(summary.activity, ClusterActivity::Idle, "{summary:#?}");
     assert_eq!(summary.resources[0].state, ResourceCondition::Started);
-    assert!(matches!(cluster.ask("beta", ControlRequest::WaitIdle { timeout_ms: 1000 }), ControlResponse::Done { .. }));
+    cluster.change("beta", ControlRequest::WaitIdle { timeout_ms: 1000 });
 }
 
 #[test]
@@ -212,11 +212,10 @@ fn a_move_goes_where_it_can_and_is_refused_where_it_cannot() {
     let place = cluster.place("web").unwrap();
     let rest = others(&place);
     let to = |name: &str| move_to("web", name);
-    assert!(matches!(cluster.ask("beta", to(rest[0])), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("beta", to(rest[0])));
     cluster.pass(Duration::from_secs(5));
     assert_eq!(cluster.place("web").as_deref(), Some(rest[0]));
-    let standby = OverrideEdit::Node { node: node(rest[1]), mode: Some(NodeMode::Standby) };
-    assert!(matches!(cluster.ask("beta", ControlRequest::Override { edit: standby }), ControlResponse::Done { .. }));
+    cluster.change("beta", node_mode(rest[1], Some(NodeMode::Standby)));
     let response = cluster.ask("beta", to(rest[1]));
     assert!(matches!(response, ControlResponse::Refused { kind: Refusal::Invalid, .. }), "{response:?}");
 }
@@ -255,10 +254,7 @@ fn a_daemon_that_is_back_at_once_finds_its_services_as_it_left_them() {
 fn a_move_ends_when_the_service_is_there_and_would_stay() {
     let move_to = |cluster: &mut Cluster, to: &str| {
         let edit = OverrideEdit::MoveOnce { resource: resource("web"), to: node(to) };
-        assert!(matches!(
-            cluster.ask("beta", ControlRequest::Override { edit }),
-            ControlResponse::Done { changed: true, .. }
-        ));
+        assert!(cluster.change("beta", ControlRequest::Override { edit }));
         cluster.pass(Duration::from_secs(5));
         assert_eq!(cluster.place("web").as_deref(), Some(to));
         cluster.summary("alpha").overrides.len()
@@ -273,7 +269,7 @@ fn a_move_ends_when_the_service_is_there_and_would_stay() {
     assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
     for mode in [NodeMode::Standby, NodeMode::Maintenance] {
         let set_mode = |cluster: &mut Cluster, mode| {
-            cluster.ask("beta", ControlRequest::Override { edit: OverrideEdit::Node { node: node("alpha"), mode } });
+            cluster.ask("beta", node_mode("alpha", mode));
             cluster.pass(Duration::from_secs(5));
         };
         set_mode(&mut cluster, Some(NodeMode::Standby));
@@ -310,16 +306,13 @@ fn what_was_asked_of_a_service_goes_with_it_when_it_is_removed_from_the_file() {
         OverrideEdit::Move { resource: resource("web"), to },
         OverrideEdit::TargetRole { resource: resource("web"), role: Some(TargetRole::Stopped) },
     ] {
-        assert!(matches!(
-            cluster.ask("beta", ControlRequest::Override { edit }),
-            ControlResponse::Done { changed: true, .. }
-        ));
+        assert!(cluster.change("beta", ControlRequest::Override { edit }));
         cluster.pass(Duration::from_secs(5));
     }
     assert_eq!(cluster.summary("beta").overrides.len(), 2);
-    assert!(matches!(cluster.ask("beta", apply(&file(THREE, ""))), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("beta", apply(&file(THREE, ""))));
     assert!(cluster.summary("gamma").overrides.is_empty());
-    assert!(matches!(cluster.ask("beta", apply(&with)), ControlResponse::Done { changed: true, .. }));
+    assert!(cluster.change("beta", apply(&with)));
     cluster.pass(Duration::from_secs(30));
     assert!(cluster.place("web").is_some(), "a new service does not inherit overrides");
 }
@@ -348,10 +341,7 @@ fn a_restart_stops_and_starts_once() {
     let count = |cluster: &Cluster, word: &str| {
         cluster.logged("alpha", EventKind::Ordered).iter().filter(|text| text.starts_with(word)).count()
     };
-    assert!(matches!(
-        cluster.ask("beta", ControlRequest::Restart { resource: resource("web") }),
-        ControlResponse::Done { .. }
-    ));
+    cluster.change("beta", ControlRequest::Restart { resource: resource("web") });
     cluster.pass(Duration::from_secs(30));
     assert_eq!((count(&cluster, "stop web"), count(&cluster, "start web")), (1, 2));
     assert!(cluster.place("web").is_some());
@@ -400,10 +390,7 @@ fn an_operators_word_stands_for_a_fencing() {
     assert_eq!(cluster.place("web"), None);
     let response = cluster.ask(rest[1], ControlRequest::ConfirmFenced { node: node(rest[0]) });
     assert!(matches!(response, ControlResponse::Refused { kind: Refusal::Invalid, .. }));
-    assert!(matches!(
-        cluster.ask(rest[1], ControlRequest::ConfirmFenced { node: node(&place) }),
-        ControlResponse::Done { .. }
-    ));
+    cluster.change(rest[1], ControlRequest::ConfirmFenced { node: node(&place) });
     cluster.pass(Duration::from_secs(5));
     assert!(cluster.place("web").is_some());
 }
@@ -445,8 +432,7 @@ fn left_behind() -> Cluster {
     let mut cluster = Cluster::started(THREE, &(service("web") + "prefer = { gamma = 50 }\n"));
     cluster.pass(Duration::from_secs(60));
     assert_eq!(cluster.place("web").as_deref(), Some("gamma"));
-    let edit = OverrideEdit::Node { node: node("gamma"), mode: Some(NodeMode::Maintenance) };
-    assert!(matches!(cluster.ask("alpha", ControlRequest::Override { edit }), ControlResponse::Done { .. }));
+    cluster.change("alpha", node_mode("gamma", Some(NodeMode::Maintenance)));
     cluster.request("gamma", ControlRequest::Shutdown);
     cluster.run();
     assert!(!cluster.nodes.contains_key(&node("gamma")));
@@ -469,7 +455,7 @@ fn when_it_is_managed_again_while_the_node_is_away_that_is_made_sure_of_first() 
     let mut cluster = left_behind();
     let edit = OverrideEdit::Node { node: node("gamma"), mode: None };
     cluster.fencing_fails = 1;
-    assert!(matches!(cluster.ask("alpha", ControlRequest::Override { edit }), ControlResponse::Done { .. }));
+    cluster.change("alpha", ControlRequest::Override { edit });
     cluster.pass(Duration::from_secs(120));
     assert_eq!(cluster.fenced, [node("gamma")]);
     assert!(matches!(cluster.place("web").as_deref(), Some("alpha" | "beta")));
@@ -539,10 +525,7 @@ fn without_fencing_the_note_of_a_service_says_how_a_lost_node_is_confirmed_off()
     let way_out =
         format!("{lost} was lost, and it may still run there; when {lost} is off: paceline fencing confirm {lost}");
     assert_eq!(note(&mut cluster), Some(way_out));
-    assert!(matches!(
-        cluster.ask(rest[0], ControlRequest::ConfirmFenced { node: node(&lost) }),
-        ControlResponse::Done { .. }
-    ));
+    cluster.change(rest[0], ControlRequest::ConfirmFenced { node: node(&lost) });
     cluster.pass(Duration::from_secs(30));
     assert_eq!(note(&mut cluster), None);
 }
@@ -576,9 +559,9 @@ fn handled_by_hand(whole_cluster: bool, change: impl Fn(&mut Cluster, &str)) -> 
             ControlRequest::apply(text, None)
         } else {
             let mode = begins.then_some(NodeMode::Maintenance);
-            ControlRequest::Override { edit: OverrideEdit::Node { node: node(&place), mode } }
+            node_mode(&place, mode)
         };
-        assert!(matches!(cluster.ask("alpha", request), ControlResponse::Done { .. }));
+        cluster.change("alpha", request);
         cluster.pass(Duration::from_secs(30));
         if begins {
             change(&mut cluster, &place);

@@ -1,7 +1,7 @@
 //! Tests for plans that are made while an order is in progress: related actions wait for its result.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, resource, service};
+use super::cluster::{Cluster, file, move_to, node, resource, service};
 use api::OverrideEdit;
 use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
@@ -210,8 +210,7 @@ fn an_order_to_migrate_does_not_outlive_its_cluster_file() {
         let mut cluster = Cluster::idle(THREE, &format!("{MACHINE}params.file = 1\n"));
         cluster.request("beta", ControlRequest::apply(file(THREE, &format!("{MACHINE}params.file = 2\n")), None));
         (0..steps).for_each(|_| _ = cluster.deliver());
-        let edit = OverrideEdit::Move { resource: resource("vm"), to: Some(node("gamma")) };
-        cluster.request("beta", ControlRequest::Override { edit });
+        cluster.request("beta", move_to("vm", "gamma"));
         cluster.rest("alpha");
         assert_eq!(cluster.place("vm").as_deref(), Some("gamma"));
     }
@@ -228,8 +227,7 @@ fn the_restart_of_a_machine_on_its_way_is_refused() {
 fn a_restart_that_overtakes_the_order_to_migrate_takes_place() {
     let mut cluster = Cluster::started(THREE, MACHINE);
     cluster.rest("alpha");
-    let edit = OverrideEdit::Move { resource: resource("vm"), to: Some(node("gamma")) };
-    cluster.request("beta", ControlRequest::Override { edit });
+    cluster.request("beta", move_to("vm", "gamma"));
     cluster.request("beta", ControlRequest::Restart { resource: resource("vm") });
     cluster.rest("alpha");
     let orders = cluster.logged("alpha", EventKind::Ordered);
@@ -558,8 +556,7 @@ fn a_machine_that_is_found_at_both_ends_after_it_was_sent_is_brought_down_to_one
         cluster.run();
         cluster.running.extend([&here, there].map(|end| (node(end), "vm".to_owned())));
         cluster.hanging.clear();
-        let back = OverrideEdit::Move { resource: resource("vm"), to: Some(node(there)) };
-        cluster.request("alpha", ControlRequest::Override { edit: back });
+        cluster.request("alpha", move_to("vm", there));
         // Either node may answer first.
         let mut random = fastrand::Rng::with_seed(seed);
         while cluster.deliver() || cluster.write() || cluster.work_any(&mut random) {}

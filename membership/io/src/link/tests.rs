@@ -168,10 +168,16 @@ fn run(nodes: &mut [&mut Node], what: &str, mut done: impl FnMut(&[&mut Node]) -
     }
 }
 
+/// Returns a cluster whose nodes alpha and beta have not run yet.
+fn unlinked_pair() -> (TestCluster, Node, Node) {
+    let bed = TestCluster::new(&["alpha", "beta"]);
+    let (alpha, beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
+    (bed, alpha, beta)
+}
+
 /// Returns a cluster whose nodes alpha and beta have a link.
 fn linked_pair() -> (TestCluster, Node, Node) {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
+    let (bed, mut alpha, mut beta) = unlinked_pair();
     run(&mut [&mut alpha, &mut beta], "links", both_up);
     (bed, alpha, beta)
 }
@@ -204,8 +210,7 @@ fn frames_pass_in_order_and_a_full_frame_fits() {
 
 #[test]
 fn jumbo_packets_need_no_peer_with_the_same_size() {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
+    let (bed, mut alpha, mut beta) = unlinked_pair();
     alpha.links = {
         let (socket, _) = Socket::new(bed.ports[&node("alpha")].try_clone().unwrap(), 0).unwrap();
         let options = LinkOptions { mtu: Some(8952), ..alpha.links.options };
@@ -293,8 +298,7 @@ fn a_peer_that_starts_late_is_found_and_told_about() {
 
 #[test]
 fn the_second_address_of_a_name_is_tried_when_the_first_is_dead() {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
+    let (bed, mut alpha, mut beta) = unlinked_pair();
     let dead = free_socket();
     let both = vec![dead.local_addr().unwrap(), bed.address("beta")];
     alpha.links.set_addresses(now(), &node("beta"), vec![both]);
@@ -426,8 +430,7 @@ fn a_node_that_calls_itself_another_name_than_its_certificate_is_refused() {
 
 #[test]
 fn another_cluster_with_the_same_authority_is_refused() {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
+    let (_bed, mut alpha, mut beta) = unlinked_pair();
     alpha.links.options.cluster = "other".to_owned();
     run(&mut [&mut alpha, &mut beta], "refusal", |nodes| !nodes[1].refusals().is_empty());
     assert_eq!(beta.refusals(), ["alpha is in cluster \"other\", this is \"test\""]);

@@ -14,68 +14,46 @@ const USAGE: &str = "usage: paceline-random print SEED | check FILE | properties
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
+    run_command(&arguments).unwrap_or_else(|problem| {
+        eprintln!("{problem}");
+        ExitCode::FAILURE
+    })
+}
+
+fn run_command(arguments: &[String]) -> Result<ExitCode, String> {
     let number = |at: usize| arguments.get(at).and_then(|text| text.parse::<u64>().ok());
-    if let Some(text) = large_cluster(&arguments) {
-        print!("{text}");
-        return ExitCode::SUCCESS;
+    if let Some(text) = large_cluster(arguments).map(Ok).or_else(|| printed_text(arguments)) {
+        print!("{}", text?);
+        return Ok(ExitCode::SUCCESS);
     }
-    if let Some(code) = compare_mutants(&arguments) {
-        return code;
-    }
-    if let Some(code) = print_refused(&arguments) {
-        return code;
-    }
-    if let [word, directory] = &arguments[..]
-        && word == "after"
-    {
-        return match recorded::situations(Path::new(directory)) {
-            Ok(cases) => {
-                print_state_differences(cases.into_iter());
-                ExitCode::SUCCESS
-            }
-            Err(problem) => {
-                eprintln!("{problem}");
-                ExitCode::FAILURE
-            }
-        };
-    }
-    if let [word, directory] = &arguments[..]
-        && word == "rest"
-    {
-        return match recorded::situations(Path::new(directory)) {
-            Ok(cases) => {
-                print_transitions(cases.into_iter());
-                ExitCode::SUCCESS
-            }
-            Err(problem) => {
-                eprintln!("{problem}");
-                ExitCode::FAILURE
-            }
-        };
-    }
-    if let Some(shown) = printed_text(&arguments) {
-        return match shown {
-            Ok(text) => {
-                print!("{text}");
-                ExitCode::SUCCESS
-            }
-            Err(problem) => {
-                eprintln!("{problem}");
-                ExitCode::FAILURE
-            }
-        };
+    match (arguments, number(2), number(3)) {
+        ([word, directory, _, _], Some(first), Some(count)) if word == "mutate" => {
+            let same = recorded::compare_changed_cases(Path::new(directory), first..first + count, &temporary_cib())?;
+            return Ok(if same { ExitCode::SUCCESS } else { ExitCode::FAILURE });
+        }
+        ([word, directory, _, _], Some(first), Some(count)) if word == "refused" => {
+            return print_refused(Path::new(directory), first, count);
+        }
+        ([word, directory], ..) if word == "after" => {
+            print_state_differences(recorded::situations(Path::new(directory))?.into_iter());
+            return Ok(ExitCode::SUCCESS);
+        }
+        ([word, directory], ..) if word == "rest" => {
+            print_transitions(recorded::situations(Path::new(directory))?.into_iter());
+            return Ok(ExitCode::SUCCESS);
+        }
+        _ => {}
     }
     let printed = arguments.first().is_some_and(|word| word == "print");
     let only = arguments.get(if printed { 2 } else { 3 }).map(String::as_str);
     let known =
         |word: &str| word == "plain" || random::feature_names().contains(&word.strip_prefix('+').unwrap_or(word));
     if let Some(word) = only.filter(|word| !known(word)) {
-        eprintln!("unknown feature {word}; known features: plain, {}", random::feature_names().join(", "));
-        return ExitCode::FAILURE;
+        return Err(format!("unknown feature {word}; known features: plain, {}", random::feature_names().join(", ")));
     }
     match (arguments.first().map(String::as_str), number(1), number(2)) {
         (Some("print"), Some(seed), _) => print!("{}", random::cib_with_features(seed, only)),
-        (Some("properties"), Some(first), Some(count)) => return check_properties(first, count, only),
+        (Some("properties"), Some(first), Some(count)) => return Ok(check_properties(first, count, only)),
         (Some("rest"), Some(first), Some(count)) => {
             let read = |seed: u64| Some((seed.to_string(), random_situation(seed, only).1.ok()?));
             print_transitions((first..first + count).filter_map(read));
@@ -84,13 +62,10 @@ fn main() -> ExitCode {
             let read = |seed: u64| Some((seed.to_string(), random_situation(seed, only).1.ok()?));
             print_state_differences((first..first + count).filter_map(read));
         }
-        (Some("compare"), Some(first), Some(count)) => return compare_clusters(first, count, only),
-        _ => {
-            eprintln!("{USAGE}");
-            return ExitCode::FAILURE;
-        }
+        (Some("compare"), Some(first), Some(count)) => return Ok(compare_clusters(first, count, only)),
+        _ => return Err(USAGE.to_owned()),
     }
-    ExitCode::SUCCESS
+    Ok(ExitCode::SUCCESS)
 }
 
 /// Handles `large EVENT NODES RESOURCES`: returns a large cluster for benchmarks.
@@ -180,36 +155,9 @@ fn temporary_cib() -> PathBuf {
     std::env::temp_dir().join(format!("paceline-random-{}.xml", std::process::id()))
 }
 
-/// Handles `mutate DIRECTORY FIRST COUNT`: compares plans with Pacemaker's for recorded cases with random changes.
-fn compare_mutants(arguments: &[String]) -> Option<ExitCode> {
-    let [word, directory, first, count] = arguments else { return None };
-    let (first, count) = (first.parse::<u64>().ok()?, count.parse::<u64>().ok()?);
-    (word == "mutate").then(|| {
-        match recorded::compare_changed_cases(Path::new(directory), first..first + count, &temporary_cib()) {
-            Ok(true) => ExitCode::SUCCESS,
-            Ok(false) => ExitCode::FAILURE,
-            Err(problem) => {
-                eprintln!("{problem}");
-                ExitCode::FAILURE
-            }
-        }
-    })
-}
-
 /// Handles `refused DIRECTORY FIRST COUNT`: finds changed recorded cases whose plan violates audit rules.
-fn print_refused(arguments: &[String]) -> Option<ExitCode> {
-    let [word, directory, first, count] = arguments else { return None };
-    let (first, count) = (first.parse::<u64>().ok()?, count.parse::<u64>().ok()?);
-    if word != "refused" {
-        return None;
-    }
-    let made = match recorded::changed_cases(Path::new(directory), first..first + count) {
-        Ok(made) => made,
-        Err(problem) => {
-            eprintln!("{problem}");
-            return Some(ExitCode::FAILURE);
-        }
-    };
+fn print_refused(directory: &Path, first: u64, count: u64) -> Result<ExitCode, String> {
+    let made = recorded::changed_cases(directory, first..first + count)?;
     let mut bad = 0;
     for made in made {
         let found = made.and_then(|made| Ok((refused::audit_plan(&made)?, made)));
@@ -225,7 +173,7 @@ fn print_refused(arguments: &[String]) -> Option<ExitCode> {
         bad += 1;
     }
     println!("{bad} of {count} plans violate audit rules");
-    Some(if bad == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+    Ok(if bad == 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
 /// Handles the commands that print a CIB (`mutant`, `shrink`, ...) or the differences for one (`beside`).

@@ -1,6 +1,6 @@
 //! Changes to the recorded results of operations.
 
-use super::{random_item, random_path, set_value};
+use super::{random_item, random_path, set_transient};
 use crate::element::{Element, Path};
 use fastrand::Rng;
 
@@ -91,16 +91,8 @@ fn add_entry(history: &mut Element, mut entry: Element) {
 fn set_fail_count(cib: &mut Element, path: &[usize], operation: &str, interval: &str, value: &str, when: i64) {
     let name = cib.at(path).get("id").split(':').next().unwrap_or_default().to_string();
     let Some(state) = node_state_of(cib, path) else { return };
-    let id = state.get("id").to_string();
-    let attributes = state.child("transient_attributes");
-    attributes.set("id", &id);
-    set_value(attributes, "instance_attributes", &format!("fail-count-{name}#{operation}_{interval}"), value);
-    set_value(
-        attributes,
-        "instance_attributes",
-        &format!("last-failure-{name}#{operation}_{interval}"),
-        &when.to_string(),
-    );
+    set_transient(state, &format!("fail-count-{name}#{operation}_{interval}"), value);
+    set_transient(state, &format!("last-failure-{name}#{operation}_{interval}"), &when.to_string());
 }
 
 pub(super) fn fail_monitor(rng: &mut Rng, cib: &mut Element, now: i64) -> Option<String> {

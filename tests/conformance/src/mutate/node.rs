@@ -1,6 +1,6 @@
 //! Changes to nodes, quorum and tickets.
 
-use super::{random_item, random_path, set_value};
+use super::{random_item, random_path, set_transient, set_value};
 use crate::element::{Element, Path};
 use fastrand::Rng;
 
@@ -75,10 +75,7 @@ pub(super) fn set_maintenance(rng: &mut Rng, cib: &mut Element, _now: i64) -> Op
 fn set_transient_attribute(rng: &mut Rng, cib: &mut Element, name: &str, value: &str) -> Option<String> {
     let path = random_node_state(rng, cib, true)?;
     let state = cib.at_mut(&path);
-    let id = state.get("id").to_string();
-    let attributes = state.child("transient_attributes");
-    attributes.set("id", &id);
-    set_value(attributes, "instance_attributes", name, value);
+    set_transient(state, name, value);
     Some(format!("node {name}={value}: {}", node_name(cib, &path)))
 }
 
@@ -142,10 +139,7 @@ pub(super) fn shut_down_all_nodes(_rng: &mut Rng, cib: &mut Element, now: i64) -
     let states = cib.paths(|it| it.name == "node_state" && it.is("crmd", &["online"]));
     for path in &states {
         let state = cib.at_mut(path);
-        let id = state.get("id").to_string();
-        let attributes = state.child("transient_attributes");
-        attributes.set("id", &id);
-        set_value(attributes, "instance_attributes", "shutdown", &(now - 30).to_string());
+        set_transient(state, "shutdown", &(now - 30).to_string());
     }
     (!states.is_empty()).then(|| "shutdown of all nodes requested".to_string())
 }

@@ -175,8 +175,7 @@ fn without_a_configured_size_packets_are_as_large_as_the_way_takes() {
 #[test]
 fn a_size_that_does_not_pass_is_given_up_for_a_smaller_one() {
     // A relay between the two nodes, which later drops packets larger than 1300 bytes silently.
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
+    let (bed, mut alpha, mut beta) = unlinked_pair();
     let (front, back, dark) = (free_socket(), free_socket(), free_socket());
     for socket in [&front, &back] {
         socket.set_nonblocking(true).unwrap();

@@ -7,10 +7,13 @@ fn down(node: &Node, peer: &str) -> bool {
     node.seen.iter().any(|arrival| matches!(arrival, Arrival::Down(down) if down.as_str() == peer))
 }
 
+fn suspects_beta(alpha: &Node) -> bool {
+    alpha.links.peers.get(&node("beta")).unwrap().suspicion.is_some()
+}
+
 /// Returns two nodes with a working link. No other socket holds their ports, so dropping a node closes its port.
 fn pair() -> (Node, Node) {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
+    let (_bed, mut alpha, mut beta) = unlinked_pair();
     run(&mut [&mut alpha, &mut beta], "links that work", |nodes| {
         nodes.iter().all(|node| node.links.peers.paths().any(|path| path.health.up))
     });
@@ -39,15 +42,13 @@ fn what_is_only_said_of_a_peer_that_speaks_is_not_believed() {
     for _ in 0..10 {
         alpha.links.suspect_peer(now(), &PortError { to, head });
     }
-    assert!(alpha.links.peers.get(&node("beta")).unwrap().suspicion.is_none(), "it quotes no packet of this node");
+    assert!(!suspects_beta(&alpha), "it quotes no packet of this node");
     head[1..].copy_from_slice(&label);
     for _ in 0..10 {
         alpha.links.suspect_peer(now(), &PortError { to, head });
     }
-    assert!(alpha.links.peers.get(&node("beta")).unwrap().suspicion.is_some());
-    run(&mut [&mut alpha, &mut beta], "the suspicion is dropped", |nodes| {
-        nodes[0].links.peers.get(&node("beta")).unwrap().suspicion.is_none()
-    });
+    assert!(suspects_beta(&alpha));
+    run(&mut [&mut alpha, &mut beta], "the suspicion is dropped", |nodes| !suspects_beta(nodes[0]));
     assert!(!down(&alpha, "beta") && alpha.has_link("beta"));
 }
 
@@ -60,9 +61,7 @@ fn one_answer_is_no_proof_although_nobody_speaks() {
     head[1..].copy_from_slice(&label);
     alpha.links.suspect_peer(now(), &PortError { to, head });
     // Beta keeps its port open but does not respond, like a stopped process.
-    run(&mut [&mut alpha], "the suspicion is dropped", |nodes| {
-        nodes[0].links.peers.get(&node("beta")).unwrap().suspicion.is_none()
-    });
+    run(&mut [&mut alpha], "the suspicion is dropped", |nodes| !suspects_beta(nodes[0]));
     assert!(!down(&alpha, "beta") && alpha.has_link("beta"));
     drop(beta);
 }
@@ -82,9 +81,7 @@ fn all_working_links_must_be_closed() {
         pair.alpha.links.suspect_peer(now(), &PortError { to, head });
     }
     let mut alpha = pair.alpha;
-    assert!(alpha.links.peers.get(&node("beta")).unwrap().suspicion.is_some());
-    run(&mut [&mut alpha], "the suspicion is dropped", |nodes| {
-        nodes[0].links.peers.get(&node("beta")).unwrap().suspicion.is_none()
-    });
+    assert!(suspects_beta(&alpha));
+    run(&mut [&mut alpha], "the suspicion is dropped", |nodes| !suspects_beta(nodes[0]));
     assert!(!down(&alpha, "beta"));
 }

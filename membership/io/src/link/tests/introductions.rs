@@ -52,8 +52,7 @@ fn an_introduction_reaches_a_node_that_does_not_know_the_sender() {
 
 #[test]
 fn an_introduction_does_not_disturb_a_link() {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
+    let (_bed, mut alpha, mut beta) = unlinked_pair();
     let end = now() + TOKEN;
     run(&mut [&mut alpha, &mut beta], "links", |nodes| both_up(nodes) && now() >= end);
     alpha.seen.clear();

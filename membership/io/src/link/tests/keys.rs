@@ -84,8 +84,7 @@ fn who_is_not_trusted_any_more_loses_its_connection_at_once() {
 
 #[test]
 fn a_handshake_that_is_under_way_when_its_authority_is_dropped_opens_nothing() {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
+    let (bed, mut alpha, mut beta) = unlinked_pair();
     let greets = |node: &Node| node.links.connections.iter().any(|c| matches!(c.stage, Stage::Greeting { .. }));
     let end = now() + TIME_LIMIT;
     while !greets(&alpha) {
@@ -148,8 +147,7 @@ fn a_cluster_with_the_same_name_and_authority_but_another_id_is_refused() {
 
 #[test]
 fn packets_that_somebody_kept_and_sends_again_do_nothing() {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
+    let (bed, mut alpha, mut beta) = unlinked_pair();
     // A relay between the two nodes that records all packets from alpha.
     let (front, back) = (free_socket(), free_socket());
     front.set_nonblocking(true).unwrap();

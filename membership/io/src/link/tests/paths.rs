@@ -63,8 +63,7 @@ pub(super) struct Pair {
 }
 
 pub(super) fn pair(mode: LinkMode) -> Pair {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
+    let (bed, mut alpha, mut beta) = unlinked_pair();
     let second = free_socket();
     // Beta gets unused addresses for alpha, because its knocks would bypass the relays.
     let dark = [free_socket(), free_socket()];
@@ -228,9 +227,7 @@ fn one_that_is_waited_for_knocks() {
 
 #[test]
 fn a_knock_of_a_stranger_or_a_forger_ends_nothing() {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let (mut alpha, mut beta) = (bed.valid_node("alpha", 1), bed.valid_node("beta", 2));
-    run(&mut [&mut alpha, &mut beta], "links", both_up);
+    let (bed, mut alpha, mut beta) = linked_pair();
     let connections = alpha.links.connections.iter().count();
     free_socket().send_to(KNOCK, bed.address("alpha")).unwrap();
     for _ in 0..100 {

@@ -21,6 +21,7 @@ use crate::client::{Client, DaemonOptions, REPLY_TIMEOUT};
 use crate::failure::Failure;
 use crate::output::Output;
 use api::control::{AGENT_COMMANDS, ControlRequest, ControlResponse, NodeReport, Refusal};
+use api::summary::Summary;
 use clap::Parser;
 use clap::error::ErrorKind;
 use config::written::AttributeSet;
@@ -210,6 +211,14 @@ fn request_change(client: &mut Client, request: &ControlRequest) -> Result<Reply
 fn nodes(client: &mut Client) -> Result<(NodeId, Vec<NodeReport>), Reply> {
     match send_request(client, &ControlRequest::Nodes)? {
         ControlResponse::Nodes { node, nodes } => Ok((node, nodes)),
+        other => Err(unexpected_reply(&other)),
+    }
+}
+
+/// Returns the status of the cluster.
+fn summary(client: &mut Client) -> Result<Summary, Reply> {
+    match send_request(client, &ControlRequest::Status)? {
+        ControlResponse::Summary(summary) => Ok(*summary),
         other => Err(unexpected_reply(&other)),
     }
 }

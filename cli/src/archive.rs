@@ -1,5 +1,6 @@
 //! Compressed tar archives for reports and backups. Only the owner can read them.
 
+use crate::render::time::wall_ms;
 use flate2::Compression;
 use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
@@ -8,7 +9,6 @@ use std::fs::{File, OpenOptions};
 use std::io::{self, Read};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
-use std::time::{SystemTime, UNIX_EPOCH};
 
 /// Maximum size of an unpacked archive, in bytes.
 pub(crate) const MAX_ARCHIVE_SIZE: u64 = 512 * 1024 * 1024;
@@ -29,11 +29,10 @@ impl Writer {
 
     /// Adds a file to the archive.
     pub(crate) fn add(&mut self, name: &str, content: &[u8]) -> io::Result<()> {
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let mut header = tar::Header::new_gnu();
         header.set_size(content.len() as u64);
         header.set_mode(0o600);
-        header.set_mtime(now.as_secs());
+        header.set_mtime(wall_ms() / 1000);
         self.archive.append_data(&mut header, self.folder.join(name), content)
     }
 

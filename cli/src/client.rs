@@ -11,13 +11,16 @@ pub(crate) use follow::{News, follow_cluster};
 
 use crate::failure::Failure;
 use crate::report::Report;
-use api::control::{ControlRequest, ControlResponse, EventQuery};
+use api::control::{ControlRequest, ControlResponse, EventQuery, RingReport};
 use api::event::Event;
+use api::summary::Summary;
+use api::{Attributes, ConfigBase};
+use config::{Config, NodeId};
 use connection::Connection;
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, UnixAddr, connect, getsockopt, setsockopt, socket, sockopt};
 use nix::sys::time::{TimeVal, TimeValLike};
 use nix::unistd::geteuid;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::io::{self, ErrorKind};
 use std::os::fd::AsRawFd;
 use std::os::unix::net::UnixStream;
@@ -37,6 +40,9 @@ pub(crate) const NOT_RUNNING: &str =
     "check the daemon: systemctl status pacelined; to use another socket: --socket PATH";
 /// Hint if the user may not connect to the daemon.
 const NO_ROLE: &str = "use sudo, or have an admin add you to [access] in the cluster file";
+
+/// Temporary attributes by node and name.
+pub(crate) type TemporaryAttributes = BTreeMap<NodeId, BTreeMap<String, String>>;
 
 /// Connection to a daemon or a report.
 pub(crate) struct Client {
@@ -114,6 +120,51 @@ impl Client {
         match self.receive(time_limit)? {
             Some(response) => Ok(response),
             None => Err(self.timeout_failure(time_limit)),
+        }
+    }
+
+    /// Returns the status of the cluster.
+    pub(crate) fn request_status(&mut self) -> Result<Summary, Failure> {
+        match self.request(&ControlRequest::Status, REPLY_TIMEOUT)? {
+            ControlResponse::Summary(summary) => Ok(*summary),
+            other => Err(Failure::unexpected(&other)),
+        }
+    }
+
+    /// Returns the text of the active configuration, and the base for a change of it.
+    pub(crate) fn request_config_text(&mut self) -> Result<(String, ConfigBase), Failure> {
+        match self.request(&ControlRequest::Config, REPLY_TIMEOUT)? {
+            ControlResponse::Config { text, revision, checksum } => Ok((text, ConfigBase::new(revision, checksum))),
+            other => Err(Failure::unexpected(&other)),
+        }
+    }
+
+    /// Returns the active configuration.
+    pub(crate) fn request_config(&mut self) -> Result<Config, Failure> {
+        config::parse_stored(&self.request_config_text()?.0).config.ok_or_else(Failure::unreadable_config)
+    }
+
+    /// Returns the name of the connected node.
+    pub(crate) fn request_node_name(&mut self) -> Result<NodeId, Failure> {
+        match self.request(&ControlRequest::Nodes, REPLY_TIMEOUT)? {
+            ControlResponse::Nodes { node, .. } => Ok(node),
+            other => Err(Failure::unexpected(&other)),
+        }
+    }
+
+    /// Returns the state of the ring.
+    pub(crate) fn request_ring(&mut self) -> Result<Box<RingReport>, Failure> {
+        match self.request(&ControlRequest::Ring, REPLY_TIMEOUT)? {
+            ControlResponse::Ring(report) => Ok(report),
+            other => Err(Failure::unexpected(&other)),
+        }
+    }
+
+    /// Returns the temporary and the permanent attributes.
+    pub(crate) fn request_attributes(&mut self) -> Result<(TemporaryAttributes, Attributes), Failure> {
+        match self.request(&ControlRequest::Attributes, REPLY_TIMEOUT)? {
+            ControlResponse::Attributes { transient, lasting, .. } => Ok((transient, lasting)),
+            other => Err(Failure::unexpected(&other)),
         }
     }
 

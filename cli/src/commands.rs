@@ -45,10 +45,10 @@ mod wait;
 
 pub(crate) use source::running_situation;
 
-use crate::client::{Client, DaemonOptions, REPLY_TIMEOUT};
+use crate::client::{Client, DaemonOptions};
 use crate::failure::{EXIT_CODES, Failure};
 use crate::output::Output;
-use ::api::control::{ControlRequest, ControlResponse};
+use ::api::control::ControlRequest;
 use clap::Parser;
 use settle::ExpectedResult;
 use std::time::Duration;
@@ -197,17 +197,6 @@ impl Context<'_> {
         self.place.connect(self.output)
     }
 
-    /// Returns the active configuration.
-    fn active_config(&self, client: &mut Client) -> Result<::config::Config, Failure> {
-        match client.request(&ControlRequest::Config, REPLY_TIMEOUT)? {
-            ControlResponse::Config { text, .. } => ::config::parse_stored(&text).config.ok_or_else(|| {
-                Failure::refused("this version cannot read the active configuration")
-                    .hint("paceline and pacelined must have the same version")
-            }),
-            other => Err(Failure::unexpected(&other)),
-        }
-    }
-
     /// Requests a change and reports it. If an expected result is given, waits until the cluster is idle, and fails if
     /// the result differs.
     fn request_change(
@@ -276,9 +265,4 @@ pub(crate) fn run(line: CommandLine, output: &Output) -> Result<u8, Failure> {
         Command::Sandbox(command) => sandbox::run(command, &context),
     };
     done.map(|()| 0)
-}
-
-/// Parses a name on the command line.
-fn name<T: std::str::FromStr<Err = ::config::NameError>>(text: &str) -> Result<T, String> {
-    text.parse().map_err(|error: ::config::NameError| error.to_string())
 }

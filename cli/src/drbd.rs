@@ -6,10 +6,11 @@
 //!
 //! DRBD also calls `fence-peer` before a promotion without the peer. A node whose own copy is outdated is refused.
 
-use crate::client::{Client, DaemonOptions, REPLY_TIMEOUT};
+use crate::client::{Client, DaemonOptions};
 use crate::failure::Failure;
 use crate::output::Output;
-use api::control::{ControlRequest, ControlResponse};
+use crate::render::time::wall_ms;
+use api::control::ControlRequest;
 use api::summary::{NodeCondition, Summary};
 use api::{Attribute, AttributeTarget, OUTDATED_COPY};
 use config::NodeId;
@@ -17,7 +18,7 @@ use std::collections::BTreeSet;
 use std::fs::File;
 use std::process::Command;
 use std::thread::sleep;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 
 /// Pause before the state of the peers is requested again.
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
@@ -107,20 +108,20 @@ fn fence_peer(call: &HandlerCall) -> Result<HandlerStatus, Failure> {
 
 fn try_to_fence(call: &HandlerCall) -> Result<Option<HandlerStatus>, Failure> {
     let (mut client, _lock) = connect()?;
-    let before = request_status(&mut client)?;
+    let before = client.request_status()?;
     let Some(status) = peer_status(&before, &call.peers)? else { return Ok(None) };
     if outdated_nodes(&mut client, call)?.contains(&before.node) {
         return Ok(Some(HandlerStatus::OwnOutdated));
     }
     // Each call writes a new value: the reply to an unchanged one does not show that a quorum has stored it.
-    let time = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).map_or(0, |time| time.as_millis());
+    let time = wall_ms();
     for peer in &call.peers {
         client.request_change(&ControlRequest::SetAttribute {
             attribute: call.attribute(peer, Some(time.to_string())),
         })?;
     }
     // In a new view, the record can be stored without a peer that seemed to be online.
-    let is_same_view = request_status(&mut client)?.view == before.view;
+    let is_same_view = client.request_status()?.view == before.view;
     // The peer can have recorded the copy of this node at the same time. Then neither continues.
     let is_refused = outdated_nodes(&mut client, call)?.contains(&before.node);
     Ok(is_same_view.then_some(if is_refused { HandlerStatus::OwnOutdated } else { status }))
@@ -173,19 +174,9 @@ fn connect() -> Result<(Client, File), Failure> {
     Ok((client, lock.map_err(|error| Failure::refused("cannot lock the directory of the daemon").because(error))?))
 }
 
-fn request_status(client: &mut Client) -> Result<Summary, Failure> {
-    match client.request(&ControlRequest::Status, REPLY_TIMEOUT)? {
-        ControlResponse::Summary(summary) => Ok(*summary),
-        other => Err(Failure::unexpected(&other)),
-    }
-}
-
 /// Returns the nodes whose copies are recorded as outdated.
 fn outdated_nodes(client: &mut Client, call: &HandlerCall) -> Result<BTreeSet<NodeId>, Failure> {
-    let nodes = match client.request(&ControlRequest::Attributes, REPLY_TIMEOUT)? {
-        ControlResponse::Attributes { lasting, .. } => lasting.nodes,
-        other => return Err(Failure::unexpected(&other)),
-    };
+    let nodes = client.request_attributes()?.1.nodes;
     let is_outdated = |node: &NodeId| nodes[node].contains_key(&call.attribute(node, None).name);
     Ok(nodes.keys().filter(|node| is_outdated(node)).cloned().collect())
 }

@@ -4,6 +4,7 @@ use crate::output::print_error_text;
 use api::control::{ControlResponse, Refusal};
 use std::fmt;
 use std::io::Write;
+use std::path::Path;
 
 /// Meaning of each exit status, for `paceline --help`.
 pub(crate) const EXIT_CODES: &str = "\
@@ -68,6 +69,17 @@ impl Failure {
     /// Creates an error for a bug in paceline.
     pub(crate) fn bug(message: impl Into<String>) -> Failure {
         Failure::new(Exit::Bug, message)
+    }
+
+    /// Creates the error "cannot `action` `path`", with its cause.
+    pub(crate) fn cannot(action: &str, path: &Path, cause: impl fmt::Display) -> Failure {
+        Failure::refused(format!("cannot {action} {}", path.display())).because(cause)
+    }
+
+    /// Creates an error for an active configuration that cannot be parsed.
+    pub(crate) fn unreadable_config() -> Failure {
+        Failure::refused("this version cannot read the active configuration")
+            .hint("paceline and pacelined must have the same version")
     }
 
     /// Converts a response into an error: a refusal, or a response that does not match the request.

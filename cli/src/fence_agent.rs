@@ -25,20 +25,28 @@ pub(crate) fn run(name: &str) -> u8 {
         "sbd" => serve(sbd::run_action),
         fencing::sbd::disk::PROGRAM => sbd::disk::run_disk_process(),
         "watchdog" => serve(watchdog::run_action),
-        other => serve(|_| (1, String::new(), format!("unknown fence agent {other:?}"))),
+        other => serve(|_| Err(format!("unknown fence agent {other:?}"))),
     }
 }
 
 /// Reads parameters from standard input, calls `answer` and prints its output; returns the exit status.
-pub(crate) fn serve(answer: impl FnOnce(&BTreeMap<String, &str>) -> AgentResult) -> u8 {
+pub(crate) fn serve(answer: impl FnOnce(&BTreeMap<String, &str>) -> Result<AgentResult, String>) -> u8 {
     let mut input = String::new();
     let _ = std::io::stdin().take(MAX_INPUT).read_to_string(&mut input);
-    let (status, out, err) = answer(&parameters(&input));
+    let (status, out, err) = call_agent(answer, &input);
     let _ = std::io::stdout().write_all(out.as_bytes());
     if !err.is_empty() {
         let _ = writeln!(std::io::stderr(), "{err}");
     }
     status
+}
+
+/// Calls `answer` with the parameters in `input`. An error becomes exit status 1.
+pub(crate) fn call_agent(
+    answer: impl FnOnce(&BTreeMap<String, &str>) -> Result<AgentResult, String>,
+    input: &str,
+) -> AgentResult {
+    answer(&parameters(input)).unwrap_or_else(|why| (1, String::new(), why))
 }
 
 /// Parses `name=value` lines. `_` and `-` are the same in names, and the last of several equal names applies. Quotation

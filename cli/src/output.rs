@@ -3,6 +3,9 @@
 use std::borrow::Cow;
 use std::io::{self, IsTerminal, Write};
 
+/// Error message if [`prompt`] returns `None`.
+pub(crate) const NO_TERMINAL: &str = "cannot ask for confirmation: stdin is not a terminal";
+
 /// Clears the terminal.
 const CLEAR: &str = "\x1b[H\x1b[2J";
 
@@ -102,6 +105,11 @@ impl Output {
         self.line(&serde_json::to_string_pretty(value).expect("results can be written as JSON"));
     }
 
+    /// Prints a value as JSON if `json` is set, and otherwise the result of `text`.
+    pub(crate) fn json_or_text(&self, json: bool, value: &impl serde::Serialize, text: impl FnOnce() -> String) {
+        if json { self.json(value) } else { self.print(&text()) }
+    }
+
     /// Prints a remark on standard error.
     pub(crate) fn note(&self, text: &str) {
         print_error_text(&format!("{} {text}\n", self.error_paint.text(Style::Dim, "note:")));
@@ -111,6 +119,15 @@ impl Output {
 /// Prints a text on standard error.
 pub(crate) fn print_error_text(text: &str) {
     let _ = io::stderr().write_all(without_control(text).as_bytes());
+}
+
+/// Prints a prompt and returns the line that the user types, which is empty after a read error. Returns `None` if
+/// standard input is not a terminal.
+pub(crate) fn prompt(text: &str) -> Option<String> {
+    io::stdin().is_terminal().then(|| {
+        let _ = io::stderr().write_all(text.as_bytes());
+        io::stdin().lines().next().and_then(Result::ok).unwrap_or_default().trim().to_owned()
+    })
 }
 
 /// Removes control characters, except line breaks, tabs and colours. Otherwise, a text of an agent, another host or the

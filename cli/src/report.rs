@@ -43,7 +43,7 @@ impl Report {
     /// Reads a report, or the file in which a daemon stores its events.
     pub(crate) fn read(path: &Path) -> Result<Report, Failure> {
         let failed = |error: io::Error| {
-            Failure::refused(format!("cannot read {}", path.display())).because(error).hint(
+            Failure::cannot("read", path, error).hint(
                 "--from requires a file from `paceline report`, or the events of a node: \
                  /var/lib/paceline/events.jsonl",
             )

@@ -6,6 +6,7 @@ use super::{Reply, Status, active_config, nodes, request_change};
 use crate::client::Client;
 use api::OverrideEdit;
 use api::control::ControlRequest;
+use config::pacemaker_value::parse_boolean;
 use config::{NodeId, NodeMode};
 
 /// Returns the node mode that corresponds to an attribute.
@@ -31,7 +32,7 @@ pub(super) fn set_mode(
     mode: NodeMode,
     act: &AttributeAction,
 ) -> Result<Reply, Reply> {
-    let into = matches!(act, AttributeAction::Update(value) if is_true(value));
+    let into = matches!(act, AttributeAction::Update(value) if parse_boolean(value) == Some(true));
     if is_in_mode(client, &node, mode)? == into {
         return Ok(Reply::ok(""));
     }
@@ -44,9 +45,4 @@ pub(super) fn set_mode(
         otherwise.then_some(NodeMode::Online)
     };
     request_change(client, &ControlRequest::Override { edit: OverrideEdit::Node { node, mode: wanted } })
-}
-
-/// Returns `true` for the values that Pacemaker reads as true.
-fn is_true(value: &str) -> bool {
-    ["1", "on", "true", "y", "yes"].contains(&value.to_ascii_lowercase().as_str())
 }

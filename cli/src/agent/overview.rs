@@ -1,11 +1,11 @@
 //! `crm_mon`: nodes and resources as XML, in which agents look for promoted instances and clean nodes, and the status
 //! as a web page, which the agent `ClusterMon` keeps up to date.
 
-use super::{Reply, Status, connect, escape_xml, nodes, parse_line, send_request, unexpected_reply};
+use super::{Reply, Status, connect, escape_xml, nodes, parse_line, summary};
 use crate::output::Paint;
 use crate::render::status::{StatusSection, format_status};
 use crate::render::time::Clock;
-use api::control::{ControlRequest, ControlResponse, NodeReport};
+use api::control::NodeReport;
 use api::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
 use clap::{ArgAction, Parser};
 use config::NodeId;
@@ -64,16 +64,9 @@ pub(super) fn run(arguments: Vec<String>) -> Result<Reply, Reply> {
         _ if (line.as_xml || line.output_as == Some(MonitorFormat::Xml)) && !line.daemonize => {
             let mut client = connect()?;
             let (_, nodes) = nodes(&mut client)?;
-            Ok(Reply::ok(format_document(&summary()?, &nodes)))
+            Ok(Reply::ok(format_document(&summary(&mut connect()?)?, &nodes)))
         }
         _ => Err(Reply::unsupported("`crm_mon` without XML or a file for a web page")),
-    }
-}
-
-fn summary() -> Result<Summary, Reply> {
-    match send_request(&mut connect()?, &ControlRequest::Status)? {
-        ControlResponse::Summary(summary) => Ok(*summary),
-        other => Err(unexpected_reply(&other)),
     }
 }
 
@@ -94,7 +87,7 @@ fn write_pages(line: &Line, page: &Path) -> Result<Reply, Reply> {
 }
 
 fn status_text() -> Result<String, Reply> {
-    Ok(format_status(&summary()?, &StatusSection::ALL, &Clock::system(), Paint(false)))
+    Ok(format_status(&summary(&mut connect()?)?, &StatusSection::ALL, &Clock::system(), Paint(false)))
 }
 
 /// Starts a process that writes the web page, and records its ID. The agent looks for `crm_mon` and the name of the

@@ -1,6 +1,6 @@
 //! `crm_resource`: location, operations, utilization, meta attributes, moves and bans of resources, for agents.
 
-use super::{Reply, Status, connect, node_id, parse_line, request_change, send_request, unexpected_reply};
+use super::{Reply, Status, connect, node_id, parse_line, request_change, send_request, summary, unexpected_reply};
 use crate::client::Client;
 use api::control::{ControlRequest, ControlResponse, OperationReport};
 use api::summary::ResourceSummary;
@@ -90,7 +90,9 @@ pub(super) fn run(arguments: Vec<String>) -> Result<Reply, Reply> {
     let mut client = connect()?;
     let resource = resource.map(|name| current_name(&mut client, name)).transpose()?;
     if line.list_raw {
-        return Ok(Reply::ok(summaries(&mut client)?.iter().map(|one| format!("{}\n", one.name)).collect::<String>()));
+        return Ok(Reply::ok(
+            summary(&mut client)?.resources.iter().map(|one| format!("{}\n", one.name)).collect::<String>(),
+        ));
     }
     if line.list_operations || line.list_all_operations {
         let request = ControlRequest::Operations { node, resource };
@@ -111,7 +113,7 @@ pub(super) fn run(arguments: Vec<String>) -> Result<Reply, Reply> {
         return run_utilization(&mut client, &line, resource);
     }
     if line.locate {
-        let all = summaries(&mut client)?;
+        let all = summary(&mut client)?.resources;
         let missing = || Reply::error(Status::NoSuchObject, format!("there is no resource {resource}"));
         let found = all.iter().find(|one| one.name.as_str() == resource.base_name()).ok_or_else(missing)?;
         return Ok(format_location(found, line.quiet));
@@ -119,7 +121,7 @@ pub(super) fn run(arguments: Vec<String>) -> Result<Reply, Reply> {
     let edit = if line.ban {
         let node = match node {
             Some(node) => node,
-            None => only_node(&summaries(&mut client)?, &resource)?,
+            None => only_node(&summary(&mut client)?.resources, &resource)?,
         };
         OverrideEdit::Ban { resource, node, banned: true }
     } else if line.clear {
@@ -142,20 +144,13 @@ fn current_name(client: &mut Client, resource: ResourceId) -> Result<ResourceId,
     if without_number(&own) != resource.as_str() {
         return Ok(resource);
     }
-    let renamed = summaries(client)?.into_iter().find(|one| one.service.as_ref() == Some(&resource));
+    let renamed = summary(client)?.resources.into_iter().find(|one| one.service.as_ref() == Some(&resource));
     Ok(renamed.map_or(resource, |one| one.name))
 }
 
 /// Returns the name of a resource without the number of an instance: agents of unique clones are called `web:1`.
 fn without_number(name: &str) -> &str {
     name.split_once(':').map_or(name, |(name, _)| name)
-}
-
-fn summaries(client: &mut Client) -> Result<Vec<ResourceSummary>, Reply> {
-    match send_request(client, &ControlRequest::Status)? {
-        ControlResponse::Summary(summary) => Ok(summary.resources),
-        other => Err(unexpected_reply(&other)),
-    }
 }
 
 /// Returns the node for a ban without `--node`: the only node that runs the resource, or the only one that promotes it.

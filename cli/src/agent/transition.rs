@@ -1,8 +1,7 @@
 //! `crm_simulate --live-check`: pending actions of the cluster. Agents that empty a node before its maintenance wait
 //! until the "Transition Summary" is empty.
 
-use super::{Reply, Status, connect, parse_line, send_request, unexpected_reply};
-use api::control::{ControlRequest, ControlResponse};
+use super::{Reply, Status, connect, parse_line, summary};
 use api::summary::ClusterActivity;
 use clap::Parser;
 
@@ -28,17 +27,11 @@ pub(super) fn run(arguments: Vec<String>) -> Result<Reply, Reply> {
         return Err(Reply::unsupported("`crm_simulate` without --live-check"));
     }
     // An error ends the agent. With empty output, the agent would let its cloud reboot the host while services run.
-    activity().map(|activity| Reply::ok(format_summary(&activity))).map_err(|reply| {
+    let status = connect().and_then(|mut client| summary(&mut client));
+    status.map(|status| Reply::ok(format_summary(&status.activity))).map_err(|reply| {
         let why = format!("`crm_simulate` failed: {}", reply.err);
         Reply::error(Status::Unimplemented, why)
     })
-}
-
-fn activity() -> Result<ClusterActivity, Reply> {
-    match send_request(&mut connect()?, &ControlRequest::Status)? {
-        ControlResponse::Summary(summary) => Ok(summary.activity),
-        other => Err(unexpected_reply(&other)),
-    }
 }
 
 /// Formats the output. Agents read the text between the two headings.

@@ -1,9 +1,9 @@
 //! Follows the state and the events of a cluster, also after a lost connection.
 
-use super::{DaemonOptions, REPLY_TIMEOUT};
+use super::DaemonOptions;
 use crate::failure::Failure;
 use crate::output::Output;
-use api::control::{ControlRequest, ControlResponse, EventQuery};
+use api::control::EventQuery;
 use api::event::Event;
 use api::summary::Summary;
 use std::thread;
@@ -54,8 +54,7 @@ fn follow(place: &DaemonOptions, query: &mut EventQuery, send: &mut impl FnMut(N
     loop {
         let due = asked.map_or(Duration::ZERO, |at| STATUS_INTERVAL.saturating_sub(at.elapsed()));
         if has_news && due.is_zero() {
-            let response = status.request(&ControlRequest::Status, REPLY_TIMEOUT)?;
-            let ControlResponse::Summary(summary) = response else { return Err(Failure::unexpected(&response)) };
+            let summary = Box::new(status.request_status()?);
             asked = Some(Instant::now());
             has_news = false;
             if !send(News::Status(summary)) {

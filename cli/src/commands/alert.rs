@@ -72,7 +72,7 @@ fn test_alert(name: &str, context: &Context<'_>) -> Result<(), Failure> {
         return Err(Failure::usage(why).hint("run this command on a node, without --from and --cluster"));
     }
     let mut client = context.connect()?;
-    let config = context.active_config(&mut client)?;
+    let config = client.request_config()?;
     let Some(alert) = config.alerts.values().find(|alert| alert.name.as_str() == name) else {
         let names: Vec<&str> = config.alerts.values().map(|alert| alert.name.as_str()).collect();
         let hint = match &names[..] {

@@ -160,7 +160,7 @@ pub(super) fn check_environment(
 ) -> Result<(), Failure> {
     // Another computer may resolve names differently.
     if context.place.is_this_host() && !config.reserved_names().is_empty() {
-        let conflicts = reserved::find_conflicts(config, Some(&context.active_config(client)?), reserved::resolve);
+        let conflicts = reserved::find_conflicts(config, Some(&client.request_config()?), reserved::resolve);
         if !conflicts.is_empty() {
             let failure = Failure::refused("nothing was changed: a service address is reserved");
             let failure = conflicts.into_iter().fold(failure, |failure, conflict| failure.because(conflict));

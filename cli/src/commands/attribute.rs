@@ -1,10 +1,10 @@
 //! `paceline node attribute [NODE [NAME [VALUE]]]`, and `NODE NAME=VALUE ...`, which changes the cluster file.
 
+use super::Context;
 use super::edit::{EditOptions, edit_config};
-use super::{Context, name};
-use crate::client::REPLY_TIMEOUT;
+use crate::client::TemporaryAttributes;
 use crate::failure::Failure;
-use api::control::{ControlRequest, ControlResponse};
+use api::control::ControlRequest;
 use api::{Attribute, AttributeTarget, Attributes};
 use config::NodeId;
 use config_edit::FileChange;
@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Node; all nodes and the cluster if omitted
-    #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
+    #[arg(value_name = "NODE")]
     target: Option<NodeId>,
     /// Attribute; all attributes of the node if omitted
     #[arg(value_name = "NAME|NAME=VALUE", conflicts_with = "cluster_wide")]
@@ -49,13 +49,13 @@ pub(crate) fn run(args: Args, context: &Context<'_>) -> Result<(), Failure> {
     }
     let mut client = context.connect()?;
     let (Some(node), Some(name)) = (&args.target, &args.attribute) else {
-        let (transient, lasting) = request_attributes(&mut client)?;
+        let (transient, lasting) = client.request_attributes()?;
         let lines = format_attributes(&args, &transient, &lasting);
         context.output.print(&if lines.is_empty() { "no attributes are set\n".to_owned() } else { lines });
         return Ok(());
     };
     if args.value.is_none() && !args.delete {
-        let (transient, lasting) = request_attributes(&mut client)?;
+        let (transient, lasting) = client.request_attributes()?;
         let incarnation = transient.get(node).filter(|_| !args.forever).and_then(|notes| notes.get(name));
         let value = incarnation.or_else(|| lasting.nodes.get(node)?.get(name));
         let missing = || Failure::refused(format!("{node} has no attribute {name}"));
@@ -67,15 +67,6 @@ pub(crate) fn run(args: Args, context: &Context<'_>) -> Result<(), Failure> {
     let attribute = Attribute { subject, name: name.clone(), value: args.value };
     let done = attribute.to_string();
     context.request_change_with(&mut client, &ControlRequest::SetAttribute { attribute }, &done, None)
-}
-
-type TemporaryAttributes = BTreeMap<NodeId, BTreeMap<String, String>>;
-
-fn request_attributes(client: &mut crate::client::Client) -> Result<(TemporaryAttributes, Attributes), Failure> {
-    match client.request(&ControlRequest::Attributes, REPLY_TIMEOUT)? {
-        ControlResponse::Attributes { transient, lasting, .. } => Ok((transient, lasting)),
-        other => Err(Failure::unexpected(&other)),
-    }
 }
 
 /// Writes one line for each attribute, with its owner and whether it is permanent.

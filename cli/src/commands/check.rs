@@ -2,13 +2,12 @@
 //! losing each node.
 
 use super::Context;
-use super::source::{assume_promotion, running_situation, set_file_name};
-use crate::client::REPLY_TIMEOUT;
+use super::source::{assume_promotion, now_ms, running_situation, set_file_name};
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use crate::output::Style;
-use crate::render::text::{format_count, wrap};
-use api::control::{ControlRequest, ControlResponse};
+use crate::render::text::wrap;
+use api::format_count;
 use config::Config;
 use membership::Electorate;
 use scheduler::check::{Finding, findings, missing_resources, with_ideal_attributes};
@@ -19,7 +18,6 @@ use scheduler::role::Role;
 use scheduler::situation::Situation;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::time::SystemTime;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -89,8 +87,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
 fn cluster_of_file(file: &Path, context: &Context<'_>) -> Result<CheckedCluster, Failure> {
     let mut config = ClusterFile::read(file)?.check(context.output)?.clone();
     set_file_name(&mut config.written, file);
-    let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-    let now = i64::try_from(now.as_millis()).unwrap_or(i64::MAX);
+    let now = now_ms();
     let started =
         with_ideal_attributes(&assume_promotion(&Situation::just_started(config.written.clone(), now), context));
     let rest = simulate_until_idle(&started).ok_or_else(|| never_idle_failure("the cluster of this file"))?;
@@ -102,12 +99,7 @@ fn running_cluster(context: &Context<'_>) -> Result<CheckedCluster, Failure> {
     let elsewhere = "to check a cluster file: paceline check cluster.toml";
     let mut client = context.connect().map_err(|failure| failure.hint(elsewhere))?;
     let situation = running_situation(&mut client)?;
-    let response = client.request(&ControlRequest::Config, REPLY_TIMEOUT)?;
-    let ControlResponse::Config { text, .. } = &response else { return Err(Failure::unexpected(&response)) };
-    let config = config::parse(text).config.ok_or_else(|| {
-        Failure::refused("this version cannot read the active configuration")
-            .hint("paceline and pacelined must have the same version")
-    })?;
+    let config = config::parse(&client.request_config_text()?.0).config.ok_or_else(Failure::unreadable_config)?;
     let rest = simulate_until_idle(&assume_promotion(&situation, context))
         .ok_or_else(|| never_idle_failure("the running cluster"))?;
     let missing = missing_resources(&rest);

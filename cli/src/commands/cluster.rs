@@ -222,7 +222,7 @@ fn create_private_dir(dir: &Path) -> Result<(), Failure> {
         .recursive(true)
         .mode(0o700)
         .create(dir)
-        .map_err(|error| Failure::refused(format!("cannot create the directory {}", dir.display())).because(error))
+        .map_err(|error| Failure::cannot("create the directory", dir, error))
 }
 
 /// Writes a file that only its owner can read: a cluster file contains the passwords of fence devices.
@@ -233,5 +233,5 @@ fn write_private_file(path: &Path, text: &str) -> Result<(), Failure> {
         file.set_permissions(fs::Permissions::from_mode(0o600))?;
         file.write_all(text.as_bytes())
     })();
-    written.map_err(|error| Failure::refused(format!("cannot write {}", path.display())).because(error))
+    written.map_err(|error| Failure::cannot("write", path, error))
 }

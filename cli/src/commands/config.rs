@@ -5,7 +5,6 @@ mod history;
 pub(super) use history::expect_unchanged;
 
 use super::Context;
-use super::edit::active_config;
 use super::source::{cib_failure, read_text};
 use crate::client::REPLY_TIMEOUT;
 use crate::draft;
@@ -73,16 +72,12 @@ fn show_config(revision: Option<Revision>, json: bool, context: &Context<'_>) ->
     let request = revision.map_or(ControlRequest::Config, |revision| ControlRequest::Version { revision });
     let response = context.connect()?.request(&request, REPLY_TIMEOUT)?;
     let ControlResponse::Config { text, .. } = &response else { return Err(Failure::unexpected(&response)) };
-    if json {
-        context.output.json(&response);
-    } else {
-        context.output.print(text);
-    }
+    context.output.json_or_text(json, &response, || text.clone());
     Ok(())
 }
 
 fn write_draft(path: &Path, context: &Context<'_>) -> Result<(), Failure> {
-    let (text, base) = active_config(&mut context.connect()?)?;
+    let (text, base) = context.connect()?.request_config_text()?;
     let revision = base.revision();
     if ::config::is_masked(&text) {
         return Err(Failure::refused("no draft was written: its passwords would be masked")
@@ -107,7 +102,7 @@ fn create_file(path: &Path, text: &str) -> Result<(), Failure> {
     let mut options = std::fs::OpenOptions::new();
     let file = options.write(true).create_new(true).mode(0o600).open(path);
     file.and_then(|mut file| file.write_all(text.as_bytes()))
-        .map_err(|error| Failure::refused(format!("cannot write the cluster file {}", path.display())).because(error))
+        .map_err(|error| Failure::cannot("write the cluster file", path, error))
 }
 
 fn import_cib(cib: &Path, name: &str, out: Option<&Path>, context: &Context<'_>) -> Result<(), Failure> {

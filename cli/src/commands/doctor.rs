@@ -6,8 +6,9 @@ use super::cluster::{active_pacemaker, enabled_replacements};
 use crate::client::REPLY_TIMEOUT;
 use crate::failure::Failure;
 use crate::output::Style;
-use crate::render::text::{format_count, wrap};
+use crate::render::text::wrap;
 use api::control::{ControlRequest, ControlResponse, RingReport};
+use api::format_count;
 use api::risk::RiskKind;
 use config::{Address, Config};
 use nix::ifaddrs::getifaddrs;
@@ -128,7 +129,7 @@ fn check_cluster(context: &Context<'_>) -> Result<Vec<Check>, Failure> {
     let ControlResponse::Summary(summary) = client.request(&ControlRequest::Status, REPLY_TIMEOUT)? else {
         return Err(Failure::refused("this user has no role in the cluster"));
     };
-    let config = context.active_config(&mut client)?;
+    let config = client.request_config()?;
     let mut checks = vec![check_names(&config)];
     if let ControlResponse::Ring(ring) = client.request(&ControlRequest::Ring, REPLY_TIMEOUT)? {
         checks.push(check_packet_sizes(&ring));

@@ -7,18 +7,18 @@
 use super::Context;
 use super::apply::{FilePlan, check_environment};
 use super::settle::{ExpectedResult, request_status_once_joined, wait_and_check};
-use crate::client::{CHANGE_TIMEOUT, ChangeResult, Client, REPLY_TIMEOUT};
+use crate::client::{CHANGE_TIMEOUT, ChangeResult};
 use crate::cluster_file::{ClusterFile, replace_file};
 use crate::failure::Failure;
 use crate::installed::AgentCheck;
+use crate::output::{NO_TERMINAL, prompt};
 use crate::render;
 use crate::render::text::wrap;
-use api::ConfigBase;
 use api::control::{ControlRequest, ControlResponse, PlannedAction, Refusal};
 use config::{Config, Severity};
 use config_edit::{EditError, Editor, FileChange};
 use std::collections::BTreeSet;
-use std::io::{IsTerminal, Write};
+use std::io::Write;
 use std::path::{Path, PathBuf};
 
 /// Maximum attempts if the active configuration is changed by others in the meantime.
@@ -106,7 +106,7 @@ impl ShowOptions {
     fn editor(&self, context: &Context<'_>) -> Result<Editor, Failure> {
         let text = match &self.file {
             Some(path) => ClusterFile::read(path)?.text,
-            None => active_config(&mut context.connect()?)?.0,
+            None => context.connect()?.request_config_text()?.0,
         };
         Editor::parse(&text).map_err(edit_failure)
     }
@@ -205,7 +205,7 @@ impl EditRequest<'_> {
         let mut client = context.connect()?;
         let before = if self.how.wait { Some(request_status_once_joined(&mut client)?) } else { None };
         for _ in 0..TRIES {
-            let (text, base) = active_config(&mut client)?;
+            let (text, base) = client.request_config_text()?;
             let old = ClusterFile::from_text(ACTIVE_CONFIG, text);
             let new = self.edit_text(&old.text, context)?;
             if new == old.text {
@@ -299,25 +299,12 @@ fn confirm_interruptions(others: Vec<&PlannedAction>) -> Result<(), Failure> {
 
 /// Prints the effects of a command, and fails unless the user confirms them. `otherwise` describes the unchanged state.
 pub(super) fn confirm(effects: &str, otherwise: &str) -> Result<(), Failure> {
-    let mut err = std::io::stderr();
-    let _ = err.write_all(effects.as_bytes());
-    if !std::io::stdin().is_terminal() {
-        return Err(Failure::usage(format!("{otherwise}: cannot ask for confirmation: stdin is not a terminal"))
-            .hint("to confirm, add --yes; to see all actions, add --dry-run"));
-    }
-    let _ = write!(err, "Continue? [y/N] ");
-    let mut answer = String::new();
-    match std::io::stdin().read_line(&mut answer) {
-        Ok(_) if matches!(answer.trim().to_ascii_lowercase().as_str(), "y" | "yes") => Ok(()),
-        _ => Err(Failure::refused(otherwise)),
-    }
-}
-
-/// Returns the active configuration and the base for a change of it.
-pub(super) fn active_config(client: &mut Client) -> Result<(String, ConfigBase), Failure> {
-    match client.request(&ControlRequest::Config, REPLY_TIMEOUT)? {
-        ControlResponse::Config { text, revision, checksum } => Ok((text, ConfigBase::new(revision, checksum))),
-        other => Err(Failure::unexpected(&other)),
+    let _ = std::io::stderr().write_all(effects.as_bytes());
+    match prompt("Continue? [y/N] ") {
+        Some(answer) if matches!(answer.to_ascii_lowercase().as_str(), "y" | "yes") => Ok(()),
+        Some(_) => Err(Failure::refused(otherwise)),
+        None => Err(Failure::usage(format!("{otherwise}: {NO_TERMINAL}"))
+            .hint("to confirm, add --yes; to see all actions, add --dry-run")),
     }
 }
 

@@ -42,11 +42,9 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
             return Err(Failure::refused(format!("the transition has no action {id}"))
                 .hint("to list the actions with their ids: paceline simulate --format json"));
         };
-        if args.json {
-            context.output.json(action);
-        } else {
-            context.output.print(&wrap_explanation(&format!("{}: {}", describe_action(action), action.cause)));
-        }
+        context.output.json_or_text(args.json, action, || {
+            wrap_explanation(&format!("{}: {}", describe_action(action), action.cause))
+        });
         return Ok(());
     }
     let resource = args.resource.as_deref().unwrap_or_default();
@@ -57,10 +55,6 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     if let Some(file) = args.source.cluster_file() {
         explained.set_file_name(&file);
     }
-    if args.json {
-        context.output.json(&explained);
-    } else {
-        context.output.print(&wrap_explanation(&explained.to_string()));
-    }
+    context.output.json_or_text(args.json, &explained, || wrap_explanation(&explained.to_string()));
     Ok(())
 }

@@ -6,16 +6,17 @@ mod change;
 mod disk;
 mod watchdog;
 
-use super::{Context, name, outage};
+use super::{Context, outage};
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
+use crate::output::{NO_TERMINAL, prompt};
 use crate::render;
 use api::Readiness;
 use api::control::{ControlRequest, ControlResponse, EventQuery, PreviewCommand};
 use api::event::EventKind;
 use config::NodeId;
 use fencing::{FencingPurpose, FencingRequest as Open, HistoryEntry};
-use std::io::{IsTerminal, Write};
+use std::io::Write;
 use std::time::{Duration, Instant};
 
 /// Maximum time that the command waits for fencing. The cluster continues to try afterwards.
@@ -45,7 +46,7 @@ pub(crate) enum FencingCommand {
     /// Switch a node on with its fence devices
     On {
         /// Node to switch on
-        #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
+        #[arg(value_name = "NODE")]
         target: NodeId,
     },
     /// Show past and pending fencing
@@ -66,7 +67,7 @@ pub(crate) enum FencingCommand {
     /// write to the same data and destroy it. Check the host, or pull its power plug, before you confirm.
     Confirm {
         /// Node that is off
-        #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
+        #[arg(value_name = "NODE")]
         target: NodeId,
         /// Only show what would be done
         #[arg(long)]
@@ -80,7 +81,7 @@ pub(crate) enum FencingCommand {
 #[derive(clap::Args, Debug)]
 pub(crate) struct FenceArgs {
     /// Node to fence
-    #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
+    #[arg(value_name = "NODE")]
     target: NodeId,
     /// Only show what would be done
     #[arg(long)]
@@ -96,24 +97,14 @@ pub(crate) fn run(command: FencingCommand, context: &Context<'_>) -> Result<(), 
         FencingCommand::Watchdog(command) => watchdog::run(command, context),
         FencingCommand::Status { json } => {
             let state = FencingState::request(&mut context.connect()?)?;
-            if json {
-                context.output.json(&state.readiness);
-            } else {
-                let clock = render::time::Clock::system();
-                context.output.print(&render::fencing::format_readiness(
-                    &state.readiness,
-                    &clock,
-                    context.output.paint,
-                ));
-            }
+            context.output.json_or_text(json, &state.readiness, || format_readiness(&state.readiness, context));
             Ok(())
         }
         FencingCommand::Test(args) => {
             let mut client = context.connect()?;
             let mut readiness = FencingState::request(&mut client)?.readiness;
             readiness.retain(|readiness| readiness.node == args.target);
-            let clock = render::time::Clock::system();
-            context.output.print(&render::fencing::format_readiness(&readiness, &clock, context.output.paint));
+            context.output.print(&format_readiness(&readiness, context));
             fence_node(&mut client, &args, FencingPurpose::Test, context)
         }
         FencingCommand::Fence(args) => fence_node(&mut context.connect()?, &args, FencingPurpose::Fence, context),
@@ -154,15 +145,19 @@ pub(crate) fn run(command: FencingCommand, context: &Context<'_>) -> Result<(), 
     }
 }
 
+fn format_readiness(readiness: &[Readiness], context: &Context<'_>) -> String {
+    render::fencing::format_readiness(readiness, &render::time::Clock::system(), context.output.paint)
+}
+
 /// State of fencing in the cluster.
-struct FencingState {
+pub(super) struct FencingState {
     open: Vec<Open>,
-    history: Vec<HistoryEntry>,
-    readiness: Vec<Readiness>,
+    pub(super) history: Vec<HistoryEntry>,
+    pub(super) readiness: Vec<Readiness>,
 }
 
 impl FencingState {
-    fn request(client: &mut Client) -> Result<FencingState, Failure> {
+    pub(super) fn request(client: &mut Client) -> Result<FencingState, Failure> {
         match client.request(&ControlRequest::Fencing, REPLY_TIMEOUT)? {
             ControlResponse::Fencing { open, history, readiness } => Ok(FencingState { open, history, readiness }),
             other => Err(Failure::unexpected(&other)),
@@ -263,17 +258,10 @@ fn describe_danger(node: &NodeId) -> String {
 
 /// Prints a warning and fails unless the user types `name`. `otherwise` describes the unchanged state, for the error.
 pub(super) fn confirm_by_name(danger: &str, what: &str, name: &str, otherwise: &str) -> Result<(), Failure> {
-    let mut err = std::io::stderr();
-    let _ = err.write_all(danger.as_bytes());
-    if !std::io::stdin().is_terminal() {
-        return Err(Failure::usage("cannot ask for confirmation: stdin is not a terminal")
-            .hint("if you are certain, add --yes"));
-    }
-    let _ = write!(err, "Type the name of the {what} to confirm: ");
-    let mut answer = String::new();
-    let read = std::io::stdin().read_line(&mut answer);
-    match read {
-        Ok(_) if answer.trim() == name => Ok(()),
-        _ => Err(Failure::refused(format!("not confirmed: {otherwise}"))),
+    let _ = std::io::stderr().write_all(danger.as_bytes());
+    match prompt(&format!("Type the name of the {what} to confirm: ")) {
+        Some(answer) if answer == name => Ok(()),
+        Some(_) => Err(Failure::refused(format!("not confirmed: {otherwise}"))),
+        None => Err(Failure::usage(NO_TERMINAL).hint("if you are certain, add --yes")),
     }
 }

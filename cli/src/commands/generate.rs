@@ -40,8 +40,7 @@ pub(crate) fn run(command: &GenerateCommand, context: &Context<'_>) -> Result<()
             context.output.print(&openapi());
             Ok(())
         }
-        GenerateCommand::Man { out } => write_pages(out)
-            .map_err(|error| Failure::refused(format!("cannot write pages to {}", out.display())).because(error)),
+        GenerateCommand::Man { out } => write_pages(out).map_err(|error| Failure::cannot("write pages to", out, error)),
     }
 }
 

@@ -1,7 +1,6 @@
 //! `paceline job`: shows the jobs and their last runs, runs one now, or resets it.
 
-use super::settle::request_status;
-use super::{Context, name};
+use super::Context;
 use crate::failure::Failure;
 use crate::render::job::{format_job, format_jobs};
 use crate::render::time::Clock;
@@ -13,7 +12,6 @@ pub(crate) enum JobCommand {
     /// Show the jobs, or the last runs of one job with their output
     Status {
         /// Name of the job
-        #[arg(value_parser = name::<JobId>)]
         job: Option<JobId>,
         /// Print JSON
         #[arg(long)]
@@ -22,7 +20,6 @@ pub(crate) enum JobCommand {
     /// Run a job now, on the node where its resource runs; its schedule does not change
     Run {
         /// Name of the job
-        #[arg(value_parser = name::<JobId>)]
         job: JobId,
     },
     /// Schedule a job from the present time, after it ran while the clocks were ahead
@@ -30,7 +27,6 @@ pub(crate) enum JobCommand {
     /// A job never gets a time at or before that of its last run. After a reset, such times can have a second run.
     Reset {
         /// Name of the job
-        #[arg(value_parser = name::<JobId>)]
         job: JobId,
     },
 }
@@ -50,7 +46,7 @@ pub(crate) fn run(command: JobCommand, context: &Context<'_>) -> Result<(), Fail
             false => Err(Failure::refused(format!("there is no job {job}")).hint("see: paceline job status")),
         },
         JobCommand::Status { job: None, json } => {
-            let jobs = request_status(&mut context.connect()?)?.jobs;
+            let jobs = context.connect()?.request_status()?.jobs;
             if json {
                 context.output.json(&jobs);
             } else if jobs.is_empty() {
@@ -65,12 +61,8 @@ pub(crate) fn run(command: JobCommand, context: &Context<'_>) -> Result<(), Fail
 
 /// Prints the last runs of a job. Returns `false` if there is no job with this name.
 pub(super) fn show_job(name: &str, json: bool, context: &Context<'_>) -> Result<bool, Failure> {
-    let jobs = request_status(&mut context.connect()?)?.jobs;
+    let jobs = context.connect()?.request_status()?.jobs;
     let Some(job) = jobs.iter().find(|job| job.name.as_str() == name) else { return Ok(false) };
-    if json {
-        context.output.json(job);
-    } else {
-        context.output.print(&format_job(job, &Clock::system()));
-    }
+    context.output.json_or_text(json, job, || format_job(job, &Clock::system()));
     Ok(true)
 }

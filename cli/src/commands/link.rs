@@ -1,6 +1,6 @@
 //! `paceline link status`
 
-use super::{Context, ring as asked};
+use super::Context;
 use crate::failure::Failure;
 use crate::render::ring;
 
@@ -16,11 +16,7 @@ pub(crate) enum LinkCommand {
 
 pub(crate) fn run(command: &LinkCommand, context: &Context<'_>) -> Result<(), Failure> {
     let LinkCommand::Status { json } = command;
-    let report = asked::request_report(context)?;
-    if *json {
-        context.output.json(&report.peers);
-    } else {
-        context.output.print(&ring::format_links(&report));
-    }
+    let report = context.connect()?.request_ring()?;
+    context.output.json_or_text(*json, &report.peers, || ring::format_links(&report));
     Ok(())
 }

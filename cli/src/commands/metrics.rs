@@ -1,17 +1,19 @@
 //! `paceline metrics`
 
 use super::Context;
-use crate::client::{Client, REPLY_TIMEOUT};
+use super::fencing::FencingState;
+use crate::client::Client;
 use crate::failure::Failure;
 use crate::http::{PageRequest, serve_page};
 use crate::outages::Outages;
 use crate::render::metrics::{Reading, format_metrics};
-use api::control::{ControlRequest, ControlResponse, EventQuery};
+use crate::render::time::wall_ms;
+use api::control::EventQuery;
 use std::net::{SocketAddr, TcpListener};
 use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 
 /// Content type of the text format of Prometheus.
 const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
@@ -55,20 +57,10 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
 }
 
 fn request_reading(client: &mut Client) -> Result<Reading, Failure> {
-    let summary = match client.request(&ControlRequest::Status, REPLY_TIMEOUT)? {
-        ControlResponse::Summary(summary) => summary,
-        other => return Err(Failure::unexpected(&other)),
-    };
-    let ring = match client.request(&ControlRequest::Ring, REPLY_TIMEOUT)? {
-        ControlResponse::Ring(ring) => ring,
-        other => return Err(Failure::unexpected(&other)),
-    };
-    match client.request(&ControlRequest::Fencing, REPLY_TIMEOUT)? {
-        ControlResponse::Fencing { history, readiness, .. } => {
-            Ok(Reading { summary, ring, fenced: history, readiness })
-        }
-        other => Err(Failure::unexpected(&other)),
-    }
+    let summary = Box::new(client.request_status()?);
+    let ring = client.request_ring()?;
+    let fencing = FencingState::request(client)?;
+    Ok(Reading { summary, ring, fenced: fencing.history, readiness: fencing.readiness })
 }
 
 /// Creates the requested pages until the server ends.
@@ -99,8 +91,7 @@ struct Follower {
 
 impl Follower {
     fn new() -> Follower {
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        let outages = Outages::counted_since(u64::try_from(now.as_millis()).unwrap_or(u64::MAX));
+        let outages = Outages::counted_since(wall_ms());
         Follower { outages: Arc::new(Mutex::new(outages)), thread: None }
     }
 

@@ -3,7 +3,7 @@
 use super::cluster::keys;
 use super::edit::{EditOptions, edit_config};
 use super::settle::ExpectedResult;
-use super::{Context, attribute, name, outage};
+use super::{Context, attribute, outage};
 use crate::failure::Failure;
 use api::OverrideEdit;
 use api::control::{ControlRequest, PreviewCommand};
@@ -59,7 +59,7 @@ pub(crate) struct Remove {
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Name of the node
-    #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
+    #[arg(value_name = "NODE")]
     target: NodeId,
     /// Only show what would be done
     #[arg(long, conflicts_with = "wait")]
@@ -100,7 +100,7 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
         }
         NodeCommand::Online(args) => {
             // If the cluster file sets a mode, `online` must override it. Otherwise, deleting the override is enough.
-            let config = context.active_config(&mut context.connect()?)?;
+            let config = context.connect()?.request_config()?;
             let otherwise = config.nodes.get(&args.target).is_some_and(|node| node.standby || node.maintenance);
             (args, otherwise.then_some(NodeMode::Online), "can run resources")
         }

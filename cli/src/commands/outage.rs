@@ -52,7 +52,7 @@ pub(super) fn report_others(client: &mut Client, intent: PreviewCommand, named: 
 /// Returns the effects of a command after [`confirm_fencings`]. There is no preview while the members change.
 pub(super) fn confirm_command(client: &mut Client, intent: PreviewCommand) -> Result<Preview, Failure> {
     let preview = request_preview(client, intent.clone()).or_else(|_| {
-        if super::settle::request_status(client)?.dc.is_none() {
+        if client.request_status()?.dc.is_none() {
             super::settle::request_status_once_joined(client)?;
         }
         request_preview(client, intent)

@@ -3,12 +3,14 @@
 use super::Context;
 use crate::client::REPLY_TIMEOUT;
 use crate::failure::Failure;
+use crate::output::{NO_TERMINAL, prompt};
 use crate::render::quorum::{self, QuorumState};
 use crate::render::time::Clock;
 use api::control::{ControlRequest, ControlResponse};
+use api::join_names;
 use config::NodeId;
 use std::collections::BTreeSet;
-use std::io::{IsTerminal, Write};
+use std::io::Write;
 
 /// Text that the user must type to confirm.
 const OATH: &str = "the others are off";
@@ -52,12 +54,9 @@ fn show_quorum(json: bool, context: &Context<'_>) -> Result<(), Failure> {
     let ControlResponse::Quorum { quorum, view, members, setting } = &response else {
         return Err(Failure::unexpected(&response));
     };
-    if json {
-        context.output.json(&response);
-    } else {
-        let sight = QuorumState { quorum, view, members, setting };
-        context.output.print(&quorum::format_quorum(&sight, &Clock::system(), context.output.paint));
-    }
+    let sight = QuorumState { quorum, view, members, setting };
+    let text = || quorum::format_quorum(&sight, &Clock::system(), context.output.paint);
+    context.output.json_or_text(json, &response, text);
     if quorum.quorate {
         Ok(())
     } else {
@@ -110,19 +109,11 @@ fn force_quorum(sworn: bool, fence: bool, context: &Context<'_>) -> Result<(), F
     context.request_change_with(&mut client, &ControlRequest::ForceQuorum { given_up, fence }, &done, None)
 }
 
-fn join_names<'a>(nodes: impl IntoIterator<Item = &'a NodeId>) -> String {
-    nodes.into_iter().map(NodeId::as_str).collect::<Vec<_>>().join(", ")
-}
-
 fn confirm_others_off() -> Result<(), Failure> {
-    if !std::io::stdin().is_terminal() {
-        return Err(Failure::usage("cannot ask for confirmation: stdin is not a terminal")
-            .hint("if you are certain, add --yes-the-others-are-off; or --fence-the-others"));
-    }
-    let _ = write!(std::io::stderr(), "Type \"{OATH}\" to confirm: ");
-    let mut answer = String::new();
-    match std::io::stdin().read_line(&mut answer) {
-        Ok(_) if answer.trim() == OATH => Ok(()),
-        _ => Err(Failure::refused("not confirmed: quorum was not forced")),
+    let hint = "if you are certain, add --yes-the-others-are-off; or --fence-the-others";
+    match prompt(&format!("Type \"{OATH}\" to confirm: ")) {
+        Some(answer) if answer == OATH => Ok(()),
+        Some(_) => Err(Failure::refused("not confirmed: quorum was not forced")),
+        None => Err(Failure::usage(NO_TERMINAL).hint(hint)),
     }
 }

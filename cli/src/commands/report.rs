@@ -4,6 +4,7 @@ use super::Context;
 use crate::archive::Writer;
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::{Exit, Failure};
+use crate::render::time::wall_ms;
 use crate::report::{EVENTS_FILE, REPLY_FILES, Secrets};
 use crate::sandbox::layout::Layout;
 use api::control::{ControlRequest, ControlResponse};
@@ -13,7 +14,7 @@ use std::fs;
 use std::io::{self, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::Duration;
 
 /// Maximum number of lines from the journal.
 const LOG_LINES: &str = "20000";
@@ -52,7 +53,7 @@ struct ReportData {
 }
 
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
-    let mut gathered = match context.connect().and_then(|mut client| collect_from_daemon(&mut client, context)) {
+    let mut gathered = match context.connect().and_then(|mut client| collect_from_daemon(&mut client)) {
         Ok(gathered) => gathered,
         Err(failure) if failure.exit_status() == Exit::NoAnswer => collect_from_disk(&args.state, &failure)?,
         Err(failure) => return Err(failure),
@@ -65,11 +66,10 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         files.push(("missing.txt".to_owned(), (missing.join("\n") + "\n").into_bytes()));
     }
 
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    let folder = format!("paceline-report-{node}-{}", since.as_secs());
+    let folder = format!("paceline-report-{node}-{}", wall_ms() / 1000);
     let path = args.out.clone().unwrap_or_else(|| format!("{folder}.tar.gz").into());
     write_archive(&path, &folder, &files).map_err(|error| {
-        let failure = Failure::refused(format!("cannot write the report {}", path.display())).because(&error);
+        let failure = Failure::cannot("write the report", &path, &error);
         failure.hint("specify a new file with --out")
     })?;
     context.output.line(&path.display().to_string());
@@ -84,9 +84,8 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
 }
 
 /// Collects data from the daemon, and its log.
-fn collect_from_daemon(client: &mut Client, context: &Context<'_>) -> Result<ReportData, Failure> {
-    let mut gathered =
-        ReportData { secrets: Secrets::from_config(&context.active_config(client)?), ..ReportData::default() };
+fn collect_from_daemon(client: &mut Client) -> Result<ReportData, Failure> {
+    let mut gathered = ReportData { secrets: Secrets::from_config(&client.request_config()?), ..ReportData::default() };
     for (name, request) in REPLY_FILES {
         let response = client.request(&request, LARGE_REPLY_TIMEOUT)?.without_secrets();
         match &response {

@@ -3,8 +3,8 @@
 
 mod change;
 
-use super::settle::{ExpectedResult, request_status};
-use super::{Context, name, outage};
+use super::settle::ExpectedResult;
+use super::{Context, outage};
 use crate::client::Client;
 use crate::failure::Failure;
 use crate::render;
@@ -36,10 +36,9 @@ pub(crate) enum RunningCommand {
     /// moves.
     Move {
         /// Resource or group
-        #[arg(value_parser = name::<ResourceId>)]
         resource: ResourceId,
         /// Target node
-        #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
+        #[arg(value_name = "NODE")]
         to: NodeId,
         /// Keep the resource there until `clear`
         #[arg(long)]
@@ -50,10 +49,9 @@ pub(crate) enum RunningCommand {
     /// Ban a resource from a node until `clear`
     Ban {
         /// Resource or group
-        #[arg(value_parser = name::<ResourceId>)]
         resource: ResourceId,
         /// Node on which it must not run
-        #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
+        #[arg(value_name = "NODE")]
         from: NodeId,
         #[command(flatten)]
         how: RunOptions,
@@ -77,7 +75,6 @@ pub(crate) enum RunningCommand {
     /// Show failures: where, why and how often
     Failures {
         /// Name of the resource; all resources if omitted
-        #[arg(value_parser = name::<ResourceId>)]
         resource: Option<ResourceId>,
     },
     /// Run the agent of a resource on this node, and show its output
@@ -89,17 +86,15 @@ pub(crate) enum RunningCommand {
         #[arg(value_enum)]
         operation: DebugOperation,
         /// Name of the resource
-        #[arg(value_parser = name::<ResourceId>)]
         resource: ResourceId,
     },
     /// Delete the failure history and check the state of resources again
     #[command(visible_alias = "refresh")]
     Cleanup {
         /// Name of the resource; all resources if omitted
-        #[arg(value_parser = name::<ResourceId>)]
         resource: Option<ResourceId>,
         /// Delete only failures on this node
-        #[arg(long, value_parser = name::<NodeId>, value_name = "NODE")]
+        #[arg(long, value_name = "NODE")]
         on: Option<NodeId>,
         #[command(flatten)]
         how: RunOptions,
@@ -117,7 +112,6 @@ pub(crate) enum DebugOperation {
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
     /// Resource or group
-    #[arg(value_parser = name::<ResourceId>)]
     resource: ResourceId,
     #[command(flatten)]
     how: RunOptions,
@@ -165,7 +159,7 @@ impl RunOptions {
             }
             // For a disabled resource, other outages were already reported or refused.
             if !matches!(intent, PreviewCommand::Override(OverrideEdit::TargetRole { .. })) {
-                let named = requested_names(request, client, context);
+                let named = requested_names(request, client);
                 outage::report_others(client, intent, &named, context);
             }
         }
@@ -174,13 +168,13 @@ impl RunOptions {
 }
 
 /// Returns the name of the resource that a request is about, and of all resources in it.
-fn requested_names(request: &ControlRequest, client: &mut Client, context: &Context<'_>) -> Vec<String> {
+fn requested_names(request: &ControlRequest, client: &mut Client) -> Vec<String> {
     let resource = match request {
         ControlRequest::Restart { resource } => Some(resource),
         ControlRequest::Override { edit } => edit.resource(),
         _ => None,
     };
-    let Some((resource, config)) = resource.zip(context.active_config(client).ok()) else { return Vec::new() };
+    let Some((resource, config)) = resource.zip(client.request_config().ok()) else { return Vec::new() };
     let chain = config.written.chain(resource.as_str()).unwrap_or_default();
     let parts = chain.last().into_iter().flat_map(|it| it.with_contents());
     parts.map(|part| part.id.clone()).collect()
@@ -197,11 +191,11 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
     let mut client = context.connect()?;
     let (request, done, how, expected) = match command {
         RunningCommand::Failures { resource } => {
-            return show_failures(&request_status(&mut client)?, resource.as_ref(), context);
+            return show_failures(&client.request_status()?, resource.as_ref(), context);
         }
         RunningCommand::Debug { operation, resource } => return run_agent(&mut client, operation, resource, context),
         RunningCommand::Move { resource, to, keep, how } => {
-            let moves = describe_move(&request_status(&mut client)?, &resource, &to);
+            let moves = describe_move(&client.request_status()?, &resource, &to);
             let expected = ExpectedResult::RunsOn(resource.clone(), to.clone());
             if keep {
                 let done = format!("{moves} and is kept there; undo with: paceline resource clear {resource}");
@@ -234,7 +228,7 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             let done = format!("{} is enabled", args.resource);
             // If the cluster file disables the resource, an override must enable it. Otherwise, deleting the override
             // is enough.
-            let config = context.active_config(&mut client)?;
+            let config = client.request_config()?;
             let otherwise = outage::is_disabled_in_file(&config, args.resource.as_str());
             let expected = ExpectedResult::Runs(args.resource.clone());
             (role_request(args.resource, otherwise.then_some(TargetRole::Started)), done, args.how, expected)
@@ -248,7 +242,7 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             if force {
                 outage::report_outages(&outages, context);
             } else {
-                outage::check_disable(&args.resource, &outages, &context.active_config(&mut client)?, context)?;
+                outage::check_disable(&args.resource, &outages, &client.request_config()?, context)?;
             }
             let done = format!("{0} is stopped; undo with: paceline resource enable {0}", args.resource);
             let expected = ExpectedResult::Stopped(args.resource.clone());

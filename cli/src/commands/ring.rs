@@ -6,7 +6,7 @@ use crate::failure::Failure;
 use crate::render::text::clean;
 use crate::render::time::Clock;
 use crate::render::{record, ring};
-use api::control::{ControlRequest, ControlResponse, RingReport};
+use api::control::{ControlRequest, ControlResponse};
 use membership::{RecordError, Recording, Replay, Timeline, TimelineDetail};
 use std::fs::File;
 use std::io::Read;
@@ -44,33 +44,17 @@ pub(crate) enum RingCommand {
     },
 }
 
-/// Requests the state of the ring from the daemon.
-pub(super) fn request_report(context: &Context<'_>) -> Result<Box<RingReport>, Failure> {
-    match context.connect()?.request(&ControlRequest::Ring, REPLY_TIMEOUT)? {
-        ControlResponse::Ring(report) => Ok(report),
-        other => Err(Failure::unexpected(&other)),
-    }
-}
-
 pub(crate) fn run(command: &RingCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
         RingCommand::Status { json } => {
-            let report = request_report(context)?;
-            if *json {
-                context.output.json(&report);
-            } else {
-                context.output.print(&ring::format_ring(&report));
-            }
+            let report = context.connect()?.request_ring()?;
+            context.output.json_or_text(*json, &report, || ring::format_ring(&report));
             Ok(())
         }
         RingCommand::Record { json } => {
             let response = context.connect()?.request(&ControlRequest::RecordRing, REPLY_TIMEOUT)?;
             let ControlResponse::Recorded { file } = &response else { return Err(Failure::unexpected(&response)) };
-            if *json {
-                context.output.json(&response);
-            } else {
-                context.output.line(&clean(file));
-            }
+            context.output.json_or_text(*json, &response, || clean(file) + "\n");
             Ok(())
         }
         RingCommand::Replay { file, steps } => {

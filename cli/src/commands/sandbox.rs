@@ -1,14 +1,15 @@
 //! `paceline sandbox up|kill|cut|heal|start|loss|status|down`
 
-use super::{Context, name};
+use super::Context;
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use crate::output::Style;
-use crate::render::text::{cell, format_count, max_width};
+use crate::render::text::{cell, max_width};
 use crate::sandbox::adapt::{ClusterText, example_file};
 use crate::sandbox::launch::{self, StartOptions};
 use crate::sandbox::layout::Layout;
 use crate::sandbox::{machine, switch};
+use api::format_count;
 use config::NodeId;
 use std::path::PathBuf;
 
@@ -96,7 +97,7 @@ impl SandboxOptions {
 #[derive(clap::Args, Debug)]
 pub(crate) struct SandboxNode {
     /// Name of the node
-    #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
+    #[arg(value_name = "NODE")]
     target: NodeId,
     #[command(flatten)]
     place: SandboxOptions,

@@ -2,9 +2,8 @@
 
 use super::source::running_situation;
 use super::{Context, WAIT_TIMEOUT};
-use crate::client::{Client, REPLY_TIMEOUT};
+use crate::client::Client;
 use crate::failure::Failure;
-use api::control::{ControlRequest, ControlResponse};
 use api::summary::{FailureSummary, ResourceSummary, Summary};
 use config::{NodeId, ResourceId};
 use scheduler::check::missing_resources;
@@ -54,20 +53,12 @@ impl ExpectedResult {
     }
 }
 
-/// Returns the status of the cluster.
-pub(super) fn request_status(client: &mut Client) -> Result<Summary, Failure> {
-    match client.request(&ControlRequest::Status, REPLY_TIMEOUT)? {
-        ControlResponse::Summary(summary) => Ok(*summary),
-        other => Err(Failure::unexpected(&other)),
-    }
-}
-
 /// Returns the status before a change that the client waits for. After a restart of its daemon, the node first has to
 /// join the cluster. If it does not join in time, the change itself fails with the reason.
 pub(super) fn request_status_once_joined(client: &mut Client) -> Result<Summary, Failure> {
     let until = Instant::now() + JOIN_TIMEOUT;
     loop {
-        let summary = request_status(client)?;
+        let summary = client.request_status()?;
         if summary.dc.is_some() && summary.quorum.quorate || Instant::now() >= until || !client.is_live() {
             return Ok(summary);
         }
@@ -86,7 +77,7 @@ pub(super) fn wait_and_check(
     before: &Summary,
 ) -> Result<(), Failure> {
     client.wait_idle(WAIT_TIMEOUT)?;
-    let after = request_status(client)?;
+    let after = client.request_status()?;
     let mut complaints = new_failures(expected, before, &after);
     complaints.extend(misplaced_resources(expected, before, &after));
     if let ExpectedResult::Unused(ticket) = expected {
@@ -121,7 +112,6 @@ fn new_failures(expected: &ExpectedResult, before: &Summary, after: &Summary) ->
 
 /// Returns the resources that run on other nodes than expected.
 fn misplaced_resources(expected: &ExpectedResult, before: &Summary, after: &Summary) -> Vec<String> {
-    let list = |nodes: &[NodeId]| nodes.iter().map(NodeId::as_str).collect::<Vec<_>>().join(", ");
     let wrong = |resource: &ResourceSummary| {
         let ResourceSummary { name, nodes, promoted, note, .. } = resource;
         let why = note.as_ref().map(|note| format!(": {note}")).unwrap_or_default();
@@ -132,15 +122,19 @@ fn misplaced_resources(expected: &ExpectedResult, before: &Summary, after: &Summ
             ExpectedResult::Well | ExpectedResult::Runs(_) | ExpectedResult::Unused(_) | ExpectedResult::Less => None,
             ExpectedResult::Restarted(_) => {
                 let old = old.filter(|old| !old.nodes.is_empty() && old.nodes != *nodes)?;
-                Some(format!("{name} ran on {} and is on {} now{why}", list(&old.nodes), list(nodes)))
+                Some(format!(
+                    "{name} ran on {} and is on {} now{why}",
+                    api::join_names(&old.nodes),
+                    api::join_names(nodes)
+                ))
             }
             ExpectedResult::RunsOn(_, to) if old.is_some_and(|old| !old.promoted.is_empty()) => {
                 (!promoted.contains(to)).then(|| format!("{name} is not promoted on {to}{why}"))
             }
             ExpectedResult::RunsOn(_, to) => {
-                (!nodes.contains(to)).then(|| format!("{name} is on {}, not on {to}{why}", list(nodes)))
+                (!nodes.contains(to)).then(|| format!("{name} is on {}, not on {to}{why}", api::join_names(nodes)))
             }
-            ExpectedResult::Stopped(_) => Some(format!("{name} still runs on {}{why}", list(nodes))),
+            ExpectedResult::Stopped(_) => Some(format!("{name} still runs on {}{why}", api::join_names(nodes))),
             ExpectedResult::Empty(node) => nodes.contains(node).then(|| format!("{name} still runs on {node}{why}")),
         }
     };

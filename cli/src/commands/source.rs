@@ -4,6 +4,7 @@ use super::Context;
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
+use crate::render::time::wall_ms;
 use api::control::{ControlRequest, ControlResponse};
 use scheduler::check::{with_healthy_agents, with_promotion_offered};
 use scheduler::injection::Injection;
@@ -12,7 +13,6 @@ use scheduler::rule::date;
 use scheduler::situation::{Configuration, Situation};
 use std::io::Read;
 use std::path::{Path, PathBuf};
-use std::time::SystemTime;
 
 /// Maximum size of a file, in bytes.
 const MAX_FILE_SIZE: u64 = 1 << 30;
@@ -211,9 +211,8 @@ pub(super) fn set_file_name(written: &mut Configuration, path: &Path) {
 }
 
 /// Returns the present time in milliseconds since 1970.
-fn now_ms() -> i64 {
-    let since = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-    i64::try_from(since.as_millis()).unwrap_or(i64::MAX)
+pub(super) fn now_ms() -> i64 {
+    i64::try_from(wall_ms()).unwrap_or(i64::MAX)
 }
 
 /// Reads a CIB from Pacemaker.

@@ -1,7 +1,6 @@
 //! `paceline status`
 
 use super::Context;
-use super::settle::request_status;
 use super::wait::{STATES_HINT, find_parts, is_state};
 use crate::client::{DaemonOptions, News, follow_cluster};
 use crate::failure::Failure;
@@ -42,7 +41,7 @@ pub(super) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
     let is_up = if args.watch {
         args.follow(&context.place.settle(&client), context)?
     } else {
-        let mut summary = request_status(&mut client)?;
+        let mut summary = client.request_status()?;
         let is_up = args.select(&mut summary)?;
         if args.json {
             context.output.json(&summary);

@@ -5,7 +5,7 @@ use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use crate::installed::AgentCheck;
 use crate::render::problems::count_problems;
-use crate::render::text::format_count;
+use api::format_count;
 use config::Config;
 use config::written::ResourceKind;
 use std::path::PathBuf;

@@ -15,12 +15,8 @@ pub(crate) struct Args {
     #[arg(value_name = "CONDITION")]
     condition: Vec<String>,
     /// Maximum time to wait, such as 30s or 5m
-    #[arg(long, default_value = "60s", value_parser = duration)]
+    #[arg(long, default_value = "60s", value_parser = parse_duration)]
     timeout: Duration,
-}
-
-fn duration(text: &str) -> Result<Duration, String> {
-    parse_duration(text).map_err(|error| error.to_string())
 }
 
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {

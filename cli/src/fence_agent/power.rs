@@ -63,14 +63,14 @@ pub(super) struct Board {
 }
 
 /// Runs one call of an agent.
-pub(super) fn run_action<P: Protocol>(given: &Parameters<'_>) -> AgentResult {
+pub(super) fn run_action<P: Protocol>(given: &Parameters<'_>) -> Result<AgentResult, String> {
     let parameters = [P::METADATA_START, LOGIN_PARAMETERS, P::PARAMETERS, OTHER_PARAMETERS].concat();
     let metadata =
         super::with_actions(&parameters, &["on", "off", "reboot", "status", "monitor", "metadata", "validate-all"]);
     let action = given.get("action").copied().unwrap_or("reboot");
     let settings = check_names::<P>(given, &metadata).and_then(|()| Board::read::<P>(given));
     let settings = settings.and_then(|board| Ok((P::read(given, &board)?, board)));
-    let result = match (action, settings) {
+    match (action, settings) {
         ("metadata", _) => Ok((0, metadata, String::new())),
         // `apply` finds errors by this word, which the public agents use.
         ("validate-all", settings) => settings.map(|_| AgentResult::default()).map_err(|why| format!("Failed: {why}")),
@@ -80,8 +80,7 @@ pub(super) fn run_action<P: Protocol>(given: &Parameters<'_>) -> AgentResult {
                 board.run_action(action, |power_request| protocol.run_session(&board, &password, power_request));
             result.map_err(|why| format!("{}: {why}", board.host))
         }),
-    };
-    result.unwrap_or_else(|why| (1, String::new(), why))
+    }
 }
 
 /// Checks that the agent supports all given parameters, and that none has another value under its old name.
@@ -186,11 +185,11 @@ impl Board {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{ipmi::Ipmi, parameters, redfish::Redfish};
+    use super::super::{call_agent, ipmi::Ipmi, parameters, redfish::Redfish};
     use super::*;
 
     fn validate<P: Protocol>(lines: &str) -> String {
-        run_action::<P>(&parameters(&format!("action=validate-all\nnodename=n1\nplug=n1\n{lines}"))).2
+        call_agent(run_action::<P>, &format!("action=validate-all\nnodename=n1\nplug=n1\n{lines}")).2
     }
 
     #[test]

@@ -35,24 +35,20 @@ const METADATA: &str = r#"<?xml version="1.0" ?>
 /// Timeout for all requests to the disks.
 const DISK_TIMEOUT: Duration = Duration::from_secs(10);
 
-pub(super) fn run_action(given: &BTreeMap<String, &str>) -> AgentResult {
+pub(super) fn run_action(given: &BTreeMap<String, &str>) -> Result<AgentResult, String> {
     let action = given.get("action").copied().unwrap_or("reboot");
     if action == "metadata" {
-        return (0, super::with_actions(METADATA, &["off", "reboot", "status", "monitor", "metadata"]), String::new());
+        let metadata = super::with_actions(METADATA, &["off", "reboot", "status", "monitor", "metadata"]);
+        return Ok((0, metadata, String::new()));
     }
-    let answered = || {
-        let target = Target::read(given)?;
-        match action {
-            "status" | "monitor" => target.check_slots(),
-            "off" => target.send_message(MessageType::Off),
-            "reboot" => target.send_message(MessageType::Reset),
-            other => Err(format!("unsupported action {other:?}")),
-        }
-    };
-    match answered() {
-        Ok(()) => (0, String::new(), String::new()),
-        Err(why) => (1, String::new(), why),
+    let target = Target::read(given)?;
+    match action {
+        "status" | "monitor" => target.check_slots()?,
+        "off" => target.send_message(MessageType::Off)?,
+        "reboot" => target.send_message(MessageType::Reset)?,
+        other => return Err(format!("unsupported action {other:?}")),
     }
+    Ok(AgentResult::default())
 }
 
 /// Node to fence, with its disks and slot.

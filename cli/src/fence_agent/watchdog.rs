@@ -21,26 +21,18 @@ const METADATA: &str = r#"<?xml version="1.0" ?>
     <parameter name="device"><content type="string" default="/dev/watchdog"/><shortdesc lang="en">Watchdog device on each node</shortdesc></parameter>
     <parameter name="timeout"><content type="second" default="5"/><shortdesc lang="en">Timeout after which the watchdog resets the node; at least 5 seconds</shortdesc></parameter>"#;
 
-pub(super) fn run_action(given: &BTreeMap<String, &str>) -> AgentResult {
+pub(super) fn run_action(given: &BTreeMap<String, &str>) -> Result<AgentResult, String> {
     let action = given.get("action").copied().unwrap_or("off");
     if action == "metadata" {
-        return (0, super::with_actions(METADATA, &["off", "status", "monitor", "metadata"]), String::new());
+        return Ok((0, super::with_actions(METADATA, &["off", "status", "monitor", "metadata"]), String::new()));
     }
-    let answered = || {
-        let node = given.get("nodename").copied().unwrap_or_default();
-        match action {
-            "status" | "monitor" => armed_timeout(node).map(drop),
-            "off" => {
-                std::thread::sleep(time_until_off(armed_timeout(node)?));
-                Ok(())
-            }
-            other => Err(format!("unsupported action {other:?}")),
-        }
-    };
-    match answered() {
-        Ok(()) => (0, String::new(), String::new()),
-        Err(why) => (1, String::new(), why),
+    let node = given.get("nodename").copied().unwrap_or_default();
+    match action {
+        "status" | "monitor" => armed_timeout(node).map(drop)?,
+        "off" => std::thread::sleep(time_until_off(armed_timeout(node)?)),
+        other => return Err(format!("unsupported action {other:?}")),
     }
+    Ok(AgentResult::default())
 }
 
 /// Returns the timeout of a node's watchdog. Fails unless the cluster knows that the watchdog is armed.

@@ -5,8 +5,9 @@ use super::command::{Command, node_commands, quorum_commands, resource_commands}
 use crate::output::Style;
 use crate::render::health::{self, Health, Problem};
 use crate::render::status::{format_place, group_members, node_style, resource_style, state_label};
-use crate::render::text::{cell, format_count, max_width};
+use crate::render::text::{cell, max_width};
 use crate::render::time::{Clock, format_span};
+use api::format_count;
 use api::summary::{
     FailureSummary, NodeCondition, NodeSummary, OverrideSummary, ResourceCondition, ResourceSummary, Summary,
 };

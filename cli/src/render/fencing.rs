@@ -3,8 +3,8 @@
 use crate::output::{Paint, Style};
 use crate::render::text::wrap;
 use crate::render::time::{Clock, format_span};
+use api::join_names;
 use api::{DeviceAnswer, DeviceReadiness, Readiness};
-use config::FencingAction;
 use fencing::{FencingRequest, HistoryEntry};
 
 /// Formats the readiness of each node for fencing, with the replies of its devices.
@@ -52,7 +52,7 @@ pub(crate) fn format_history(open: &[FencingRequest], history: &[HistoryEntry], 
         out.push_str(&format!(
             "{}  {head}  {} of {}\n",
             clock.moment(request.wall_ms),
-            action_name(request.action),
+            request.action.as_str(),
             request.target
         ));
         out.push_str(&wrap("    because ", &request.reason));
@@ -75,14 +75,13 @@ pub(crate) fn format_history(open: &[FencingRequest], history: &[HistoryEntry], 
                 format!("by a stop of its resource in {}", format_span(entry.elapsed))
             }
             Some(node) => {
-                let devices: Vec<&str> = entry.devices.iter().map(|device| device.as_str()).collect();
-                format!("by {node} with {} in {}", devices.join(", "), format_span(entry.elapsed))
+                format!("by {node} with {} in {}", join_names(&entry.devices), format_span(entry.elapsed))
             }
             None if came_back => String::new(),
             None => "by an operator".to_owned(),
         };
         let line =
-            format!("{}  {head}  {} of {} {by}", clock.moment(entry.wall_ms), action_name(entry.action), entry.target);
+            format!("{}  {head}  {} of {} {by}", clock.moment(entry.wall_ms), entry.action.as_str(), entry.target);
         out.push_str(&format!("{}\n", line.trim_end()));
         out.push_str(&wrap("    because ", &entry.reason));
         if let Err(failure) = &entry.result {
@@ -90,11 +89,4 @@ pub(crate) fn format_history(open: &[FencingRequest], history: &[HistoryEntry], 
         }
     }
     out
-}
-
-fn action_name(action: FencingAction) -> &'static str {
-    match action {
-        FencingAction::Reboot => "reboot",
-        FencingAction::Off => "off",
-    }
 }

@@ -1,6 +1,7 @@
 //! State of the cluster in one line, for monitoring systems.
 
-use crate::render::text::{clean, format_count};
+use crate::render::text::clean;
+use api::format_count;
 use api::risk::RiskKind;
 use api::summary::{NodeCondition, ResourceCondition, Summary, quorum_warning};
 

@@ -6,7 +6,7 @@ use crate::render::text::{cell, max_width, wrap};
 use crate::render::time::Clock;
 use api::event::ServiceChange;
 use api::incident::{Incident, IncidentOutage, IncidentStep};
-use config::NodeId;
+use api::join_names;
 
 /// Maximum width of a name, in columns.
 const MAX_NAME_WIDTH: usize = 28;
@@ -77,15 +77,11 @@ pub(super) fn format_time(ms: u64) -> String {
     seconds(ms) + " s"
 }
 
-fn names(nodes: &[NodeId]) -> String {
-    nodes.iter().map(NodeId::as_str).collect::<Vec<_>>().join(", ")
-}
-
 fn describe_nodes(outage: &IncidentOutage) -> String {
     let mut text = match &outage.to[..] {
-        [] => format!("ran on {}", names(&outage.from)),
-        to if *to == outage.from => format!("runs on {} again", names(to)),
-        to => format!("ran on {}, runs on {}", names(&outage.from), names(to)),
+        [] => format!("ran on {}", join_names(&outage.from)),
+        to if *to == outage.from => format!("runs on {} again", join_names(to)),
+        to => format!("ran on {}, runs on {}", join_names(&outage.from), join_names(to)),
     };
     if outage.unnoticed_ms > 0 {
         text += &format!("; its monitor may have detected the failure up to {} late", format_time(outage.unnoticed_ms));
@@ -115,6 +111,7 @@ mod tests {
     use super::*;
     use crate::render::timeline::{draw_timeline, format_timeline};
     use api::event::{Event, EventKind};
+    use config::NodeId;
     use config::ResourceId;
 
     #[test]

@@ -4,6 +4,7 @@ use crate::output::Paint;
 use crate::render::WIDTH;
 use crate::render::text::wrap_to;
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
+use api::format_count;
 use config::{Problem, Severity, mask_secrets};
 
 /// Columns that the renderer puts before a hint.
@@ -39,22 +40,14 @@ fn problem_group<'a>(path: &'a str, text: &'a str, problem: &'a Problem) -> Grou
 
 /// Returns the span, limited to one line and to character boundaries: a span from a daemon may not match the text.
 fn limit_span(text: &str, problem: &Problem) -> std::ops::Range<usize> {
-    let floor = |mut at: usize| {
-        at = at.min(text.len());
-        while !text.is_char_boundary(at) {
-            at -= 1;
-        }
-        at
-    };
-    let start = floor(problem.span.start);
-    let end = floor(problem.span.end).max(start);
+    let start = text.floor_char_boundary(problem.span.start);
+    let end = text.floor_char_boundary(problem.span.end).max(start);
     let line_end = text[start..end].find('\n').map_or(end, |at| start + at);
     start..line_end
 }
 
 /// Returns the number of errors and warnings, such as "2 errors, 1 warning".
 pub(crate) fn count_problems(problems: &[Problem]) -> String {
-    use crate::render::text::format_count;
     let errors = problems.iter().filter(|problem| problem.severity == Severity::Error).count();
     let warnings = problems.len() - errors;
     match (errors, warnings) {

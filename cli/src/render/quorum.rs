@@ -5,6 +5,7 @@ use crate::render::status;
 use crate::render::text::{cell, clean, max_width, wrap};
 use crate::render::time::Clock;
 use api::control::QuorumSetting;
+use api::join_names;
 use config::{Arbiter, NodeId, TieBreaker, format_duration};
 use membership::Quorum;
 
@@ -18,10 +19,6 @@ pub(crate) struct QuorumState<'a> {
     pub(crate) members: &'a [NodeId],
     /// Active options, configured votes, and forced quorum.
     pub(crate) setting: &'a QuorumSetting,
-}
-
-fn join_names<'a>(nodes: impl IntoIterator<Item = &'a NodeId>) -> String {
-    nodes.into_iter().map(NodeId::as_str).collect::<Vec<_>>().join(", ")
 }
 
 /// Formats the output of `paceline quorum status`.

@@ -1,7 +1,8 @@
 //! `paceline ring status` and `paceline link status`.
 
-use crate::render::text::{cell, clean, format_count, max_width, wrap};
+use crate::render::text::{cell, clean, max_width, wrap};
 use api::control::{LinkReport, RingReport};
+use api::format_count;
 use membership::{PeerStatistics, ViewChange};
 
 /// Maximum width of a name, in columns.

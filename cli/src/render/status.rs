@@ -2,9 +2,10 @@
 
 use crate::output::{Paint, Style};
 use crate::render::job::format_jobs;
-use crate::render::text::{cell, clean, format_count, max_width, wrap};
+use crate::render::text::{cell, clean, max_width, wrap};
 use crate::render::time::Clock;
 use api::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
+use api::{format_count, join_names};
 use config::NodeId;
 use membership::Quorum;
 
@@ -100,13 +101,14 @@ pub(crate) fn describe_quorum(quorum: &Quorum) -> String {
             format!("NO QUORUM YET: {numbers}; waiting for the arbiter, nothing is stopped")
         }
         (false, []) if !quorum.blank.is_empty() => {
-            let names: Vec<&str> = quorum.blank.iter().map(NodeId::as_str).collect();
-            format!("NO QUORUM: {numbers}; waiting for all nodes, because these have no data: {}", names.join(", "))
+            format!(
+                "NO QUORUM: {numbers}; waiting for all nodes, because these have no data: {}",
+                join_names(&quorum.blank)
+            )
         }
         (false, []) => format!("NO QUORUM: {numbers}; no resources are started, and no changes accepted"),
         (false, nodes) => {
-            let names: Vec<&str> = nodes.iter().map(|node| node.as_str()).collect();
-            format!("NO QUORUM: {numbers}; wait-for-all is waiting for {}", names.join(", "))
+            format!("NO QUORUM: {numbers}; wait-for-all is waiting for {}", join_names(nodes))
         }
     }
 }

@@ -102,11 +102,6 @@ pub(crate) fn max_width<'a>(texts: impl IntoIterator<Item = &'a str>, least: usi
     texts.into_iter().map(UnicodeWidthStr::width).max().unwrap_or(0).clamp(least, most)
 }
 
-/// Returns a number with its noun: "1 node", "3 nodes".
-pub(crate) fn format_count(number: usize, word: &str) -> String {
-    format!("{number} {word}{}", if number == 1 { "" } else { "s" })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -67,12 +67,11 @@ impl ClusterText {
         ours.sort();
         theirs.sort();
         if ours != theirs {
-            let list = |names: &[NodeId]| names.iter().map(NodeId::as_str).collect::<Vec<_>>().join(", ");
             return Err(Failure::refused(format!(
                 "{} has the nodes {}, the sandbox has {}",
                 self.shown,
-                list(&theirs),
-                list(&ours)
+                api::join_names(&theirs),
+                api::join_names(&ours)
             ))
             .hint(format!(
                 "to start the sandbox again with this file: paceline sandbox down && paceline sandbox up {}",

@@ -6,7 +6,7 @@
 
 use crate::fence_agent;
 use crate::sandbox::layout::Layout;
-use crate::sandbox::machine::{MachineReply, MachineRequest};
+use crate::sandbox::machine::MachineRequest;
 use config::NodeId;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -37,62 +37,55 @@ pub(crate) fn run() -> u8 {
     fence_agent::serve(run_action)
 }
 
-fn run_action(given: &BTreeMap<String, &str>) -> fence_agent::AgentResult {
-    let failed = |text: String| (1, String::new(), text);
+fn run_action(given: &BTreeMap<String, &str>) -> Result<fence_agent::AgentResult, String> {
     let action = given.get("action").or_else(|| given.get("option")).copied().unwrap_or("reboot");
     if action == "metadata" {
-        return (
-            0,
-            fence_agent::with_actions(METADATA, &["on", "off", "reboot", "status", "monitor", "list", "metadata"]),
-            String::new(),
-        );
+        let actions = ["on", "off", "reboot", "status", "monitor", "list", "metadata"];
+        return Ok((0, fence_agent::with_actions(METADATA, &actions), String::new()));
     }
-    let Some(dir) = given.get("socket-dir") else {
-        return failed("the parameter socket-dir is missing: the directory of the sandbox".to_owned());
-    };
+    let dir = given.get("socket-dir").ok_or("the parameter socket-dir is missing: the directory of the sandbox")?;
     let layout = Layout::find(Some(Path::new(dir)));
     match action {
         "monitor" | "list" => match layout.description() {
-            Err(failure) => failed(failure.to_string()),
-            Ok(_) if action == "monitor" => (0, String::new(), String::new()),
-            Ok(found) => (0, found.seats.iter().map(|seat| format!("{},\n", seat.name)).collect(), String::new()),
+            Err(failure) => Err(failure.to_string()),
+            Ok(_) if action == "monitor" => Ok((0, String::new(), String::new())),
+            Ok(found) => Ok((0, found.seats.iter().map(|seat| format!("{},\n", seat.name)).collect(), String::new())),
         },
         "on" | "off" | "reboot" | "status" => {
             let plug = given.get("plug").or_else(|| given.get("port")).copied().unwrap_or_default();
             match NodeId::new(plug) {
                 Ok(node) => switch_power(&layout, &node, action),
-                Err(error) => failed(format!("the parameter plug does not name a node ({plug:?}): {error}")),
+                Err(error) => Err(format!("the parameter plug does not name a node ({plug:?}): {error}")),
             }
         }
-        other => failed(format!("unknown action {other:?}")),
+        other => Err(format!("unknown action {other:?}")),
     }
 }
 
-fn switch_power(layout: &Layout, node: &NodeId, action: &str) -> fence_agent::AgentResult {
+fn switch_power(layout: &Layout, node: &NodeId, action: &str) -> Result<fence_agent::AgentResult, String> {
     let request = match action {
         "on" => MachineRequest::On,
         "off" => MachineRequest::Off,
         "reboot" => MachineRequest::Reboot,
         _ => MachineRequest::Status,
     };
-    match request.send(layout, node) {
-        Err(error) => (1, String::new(), format!("no reply from the power supply of {node}: {error}")),
-        Ok(MachineReply { error: Some(error), .. }) => {
-            (1, String::new(), format!("{action} of {node} failed: {error}"))
-        }
-        Ok(answer) => match (request, answer.on) {
-            (MachineRequest::Status, true) => (0, "Status: ON\n".to_owned(), String::new()),
-            (MachineRequest::Status, false) => (2, "Status: OFF\n".to_owned(), String::new()),
-            (MachineRequest::Off, true) => (1, String::new(), format!("{node} is still on")),
-            _ => (0, format!("Success: {action} of {node}, {} processes killed\n", answer.killed), String::new()),
-        },
+    let answer =
+        request.send(layout, node).map_err(|error| format!("no reply from the power supply of {node}: {error}"))?;
+    if let Some(error) = answer.error {
+        return Err(format!("{action} of {node} failed: {error}"));
+    }
+    match (request, answer.on) {
+        (MachineRequest::Status, true) => Ok((0, "Status: ON\n".to_owned(), String::new())),
+        (MachineRequest::Status, false) => Ok((2, "Status: OFF\n".to_owned(), String::new())),
+        (MachineRequest::Off, true) => Err(format!("{node} is still on")),
+        _ => Ok((0, format!("Success: {action} of {node}, {} processes killed\n", answer.killed), String::new())),
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fence_agent::parameters;
+    use crate::fence_agent::call_agent;
 
     #[test]
     fn every_mistake_is_a_failure_that_says_what_is_wrong() {
@@ -106,7 +99,7 @@ mod tests {
             (format!("{place}action=off\nplug=alpha\n"), "no reply from the power supply"),
             (format!("{place}action=monitor\n"), "no sandbox"),
         ] {
-            let (status, _, err) = run_action(&parameters(&input));
+            let (status, _, err) = call_agent(run_action, &input);
             assert_eq!(status, 1, "{input}");
             assert!(err.contains(expected), "{input}: {err}");
         }
@@ -114,7 +107,7 @@ mod tests {
 
     #[test]
     fn describes_itself() {
-        let (status, out, _) = run_action(&parameters("action=metadata\n"));
+        let (status, out, _) = call_agent(run_action, "action=metadata\n");
         assert_eq!(status, 0);
         assert!(out.contains("<resource-agent name=\"fence_sandbox\""));
     }

@@ -104,8 +104,7 @@ pub(crate) fn down(layout: &Layout) -> Result<(), Failure> {
             .because(left.join("; "))
             .hint(format!("kill the remaining processes, then delete {}", layout.dir().display())));
     }
-    fs::remove_dir_all(layout.dir())
-        .map_err(|error| Failure::refused(format!("cannot remove {}", layout.dir().display())).because(error))
+    fs::remove_dir_all(layout.dir()).map_err(|error| Failure::cannot("remove", layout.dir(), error))
 }
 
 /// Stops the power supplies and all processes of their nodes. Returns an error for each node that could not be stopped.
@@ -138,12 +137,8 @@ fn kill_orphans(layout: &Layout) {
     mark.extend_from_slice(layout.dir().as_os_str().as_bytes());
     mark.push(b'/');
     let me = Pid::this();
-    let Ok(entries) = fs::read_dir("/proc") else { return };
-    for entry in entries.flatten() {
-        let Some(pid) = entry.file_name().to_str().and_then(|name| name.parse().ok()).map(Pid::from_raw) else {
-            continue;
-        };
-        let Ok(environment) = fs::read(entry.path().join("environ")) else { continue };
+    for pid in processes::all_processes() {
+        let Ok(environment) = fs::read(format!("/proc/{pid}/environ")) else { continue };
         if pid != me && environment.split(|byte| *byte == 0).any(|variable| variable.starts_with(&mark)) {
             for orphan in processes::descendants(pid).into_iter().chain([pid]).filter(|orphan| *orphan != me) {
                 let _ = kill(orphan, Signal::SIGKILL);
@@ -173,8 +168,7 @@ fn is_running(layout: &Layout) -> bool {
 /// Returns the program of the daemon: the given one, else the one next to this program, else the one in `PATH`.
 fn find_pacelined(given: Option<PathBuf>) -> Result<PathBuf, Failure> {
     if let Some(path) = given {
-        return std::path::absolute(&path)
-            .map_err(|error| Failure::refused(format!("cannot find {}", path.display())).because(error));
+        return std::path::absolute(&path).map_err(|error| Failure::cannot("find", &path, error));
     }
     let beside = own_program()?.with_file_name("pacelined");
     let path = std::env::var_os("PATH").unwrap_or_default();
@@ -222,14 +216,9 @@ fn choose_addresses(names: &[NodeId]) -> Result<Vec<SandboxNode>, Failure> {
 }
 
 fn write_files(layout: &Layout, description: &SandboxDescription, text: &str) -> Result<(), Failure> {
-    let write = |path: PathBuf, text: &str| {
-        fs::write(&path, text)
-            .map_err(|error| Failure::refused(format!("cannot write {}", path.display())).because(error))
-    };
-    let make = |path: &Path| {
-        fs::create_dir_all(path)
-            .map_err(|error| Failure::refused(format!("cannot create {}", path.display())).because(error))
-    };
+    let write =
+        |path: PathBuf, text: &str| fs::write(&path, text).map_err(|error| Failure::cannot("write", &path, error));
+    let make = |path: &Path| fs::create_dir_all(path).map_err(|error| Failure::cannot("create", path, error));
     description.save(layout)?;
     make(&layout.agents_dir())?;
     std::os::unix::fs::symlink(own_program()?, layout.agents_dir().join(fence::AGENT_NAME))

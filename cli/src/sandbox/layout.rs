@@ -146,7 +146,7 @@ impl Layout {
         let text = fs::read_to_string(&file).map_err(|error| match error.kind() {
             std::io::ErrorKind::NotFound => Failure::refused(format!("there is no sandbox in {}", self.dir.display()))
                 .hint("to start one: paceline sandbox up; to use another directory: --dir"),
-            _ => Failure::refused(format!("cannot read {}", file.display())).because(error),
+            _ => Failure::cannot("read", &file, error),
         })?;
         if !self.is_trusted() {
             return Err(Failure::refused(format!(
@@ -209,8 +209,7 @@ impl SandboxDescription {
     pub(crate) fn save(&self, layout: &Layout) -> Result<(), Failure> {
         let file = layout.description_file();
         let text = serde_json::to_string_pretty(self).expect("names, paths and addresses can be written as JSON");
-        fs::write(&file, text)
-            .map_err(|error| Failure::refused(format!("cannot write {}", file.display())).because(error))
+        fs::write(&file, text).map_err(|error| Failure::cannot("write", &file, error))
     }
 
     /// Returns the node with this name. If there is none, the error lists all nodes.

@@ -15,14 +15,16 @@ const KILL_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum number of processes named in an error.
 const MAX_NAMED: usize = 5;
 
+/// Returns all processes on the system.
+pub(crate) fn all_processes() -> impl Iterator<Item = Pid> {
+    let entries = std::fs::read_dir("/proc").into_iter().flatten().flatten();
+    entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok().map(Pid::from_raw))
+}
+
 /// Returns all descendants of `root`, according to the parent of each process on the system.
 pub(crate) fn descendants(root: Pid) -> BTreeSet<Pid> {
     let mut children: BTreeMap<Pid, Vec<Pid>> = BTreeMap::new();
-    let Ok(entries) = std::fs::read_dir("/proc") else { return BTreeSet::new() };
-    for entry in entries.flatten() {
-        let Some(pid) = entry.file_name().to_str().and_then(|name| name.parse().ok()).map(Pid::from_raw) else {
-            continue;
-        };
+    for pid in all_processes() {
         if let Some(parent) = parent(pid) {
             children.entry(parent).or_default().push(pid);
         }

@@ -54,10 +54,7 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
         )
     })?;
     let mut client = context.connect()?;
-    let text = match client.request(&ControlRequest::Config, REPLY_TIMEOUT)? {
-        ControlResponse::Config { text, .. } => text,
-        other => return Err(Failure::unexpected(&other)),
-    };
+    let (text, _) = client.request_config_text()?;
     let revoked = match client.request(&ControlRequest::Revocations, REPLY_TIMEOUT)? {
         ControlResponse::Revocations { revoked } => revoked,
         other => return Err(Failure::unexpected(&other)),
@@ -95,9 +92,8 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     let config = config::parse(text)
         .config
         .ok_or_else(|| Failure::refused(format!("this version cannot read the cluster file in {}", file.display())))?;
-    let revoked = serde_json::from_str(&files[REVOKED_FILE]).map_err(|error| {
-        Failure::refused(format!("cannot read the revoked certificates in {}", file.display())).because(error)
-    })?;
+    let revoked = serde_json::from_str(&files[REVOKED_FILE])
+        .map_err(|error| Failure::cannot("read the revoked certificates in", file, error))?;
     machine.check_host(config.cluster.port, context)?;
     let node = machine.name()?;
     if !config.nodes.contains_key(&node) {

@@ -32,7 +32,7 @@ pub(crate) struct Invite {
     #[arg(long)]
     remote: bool,
     /// Time until the invitation expires
-    #[arg(long, value_name = "TIME", default_value = "15m", value_parser = duration)]
+    #[arg(long, value_name = "TIME", default_value = "15m", value_parser = parse_duration)]
     valid_for: Duration,
     /// Local address to listen on, at the cluster's port number with TCP (default: the address of this node)
     #[arg(long, value_name = "IP")]
@@ -66,10 +66,6 @@ struct JoinRequest {
 enum JoinReply {
     Welcome { cluster: String, keys: KeyFiles, file: String },
     Refused(String),
-}
-
-fn duration(text: &str) -> Result<Duration, String> {
-    parse_duration(text).map_err(|error| error.to_string())
 }
 
 pub(super) fn invite(args: &Invite, context: &Context<'_>) -> Result<(), Failure> {
@@ -130,10 +126,7 @@ pub(super) fn invite(args: &Invite, context: &Context<'_>) -> Result<(), Failure
 /// Returns the first numeric address of this node's ring, if any, and the port of the cluster.
 fn ring_address(client: &mut Client) -> Result<(Option<SocketAddr>, u16), Failure> {
     let (config, ..) = active_config(client)?;
-    let own = match client.request(&ControlRequest::Nodes, REPLY_TIMEOUT)? {
-        ControlResponse::Nodes { node, .. } => node,
-        other => return Err(Failure::unexpected(&other)),
-    };
+    let own = client.request_node_name()?;
     let port = config.cluster.port;
     let mut addresses = config.nodes.get(&own).into_iter().flat_map(|node| &node.addresses);
     Ok((addresses.find_map(|address| Some(SocketAddr::new(address.parse().ok()?, port))), port))
@@ -141,13 +134,9 @@ fn ring_address(client: &mut Client) -> Result<(Option<SocketAddr>, u16), Failur
 
 /// Returns the active configuration, its text, and the base for a change of it.
 fn active_config(client: &mut Client) -> Result<(Config, String, ConfigBase), Failure> {
-    match client.request(&ControlRequest::Config, REPLY_TIMEOUT)? {
-        ControlResponse::Config { text, revision, checksum } => match config::parse_stored(&text).config {
-            Some(config) => Ok((config, text, ConfigBase::new(revision, checksum))),
-            None => Err(Failure::refused("this version cannot read the active configuration")),
-        },
-        other => Err(Failure::unexpected(&other)),
-    }
+    let (text, base) = client.request_config_text()?;
+    let unreadable = || Failure::refused("this version cannot read the active configuration");
+    Ok((config::parse_stored(&text).config.ok_or_else(unreadable)?, text, base))
 }
 
 /// Adds a host as a node. Returns its name and the reply with its keys, or the reason for a refusal.

@@ -4,12 +4,10 @@
 //! daemon loads them on request, without a view change.
 
 use super::{create_empty_dir, create_private_dir};
-use crate::client::REPLY_TIMEOUT;
-use crate::commands::settle::request_status;
-use crate::commands::{Context, name, ring};
+use crate::commands::Context;
 use crate::failure::Failure;
 use crate::render::text::{cell, clean, wrap};
-use api::control::{CertificateReport, ControlRequest, ControlResponse, Revocation, RingReport};
+use api::control::{CertificateReport, ControlRequest, Revocation, RingReport};
 use config::NodeId;
 use membership_io::{Authority, CertificateRole};
 use std::path::{Path, PathBuf};
@@ -42,7 +40,6 @@ pub(crate) enum KeyCommand {
     /// Create a key and a certificate for a new node, or replacements for an existing one
     Issue {
         /// Name of the node
-        #[arg(value_parser = name::<NodeId>)]
         node: NodeId,
         /// Directory of the cluster's certificate authority
         #[arg(long, value_name = "DIR", default_value = AUTHORITY)]
@@ -70,7 +67,6 @@ pub(crate) enum KeyCommand {
     /// Revoke the certificate of a node whose key was compromised: no member accepts it any more
     Revoke {
         /// Name of the node
-        #[arg(value_parser = name::<NodeId>)]
         node: NodeId,
         /// Fingerprint of the certificate (default: that of the last certificate received from the node)
         #[arg(long, value_name = "SHA256")]
@@ -115,7 +111,7 @@ pub(crate) fn run(command: KeyCommand, context: &Context<'_>) -> Result<(), Fail
 }
 
 fn show_certificates(json: bool, context: &Context<'_>) -> Result<(), Failure> {
-    let report = ring::request_report(context)?;
+    let report = context.connect()?.request_ring()?;
     if json {
         let peers: std::collections::BTreeMap<_, _> = report.certificates().collect();
         context.output.json(&serde_json::json!({
@@ -169,7 +165,7 @@ fn revoke_certificate(
     let is_current =
         seen.is_some_and(|seen| config::parse_fingerprint(&seen) == config::parse_fingerprint(&certificate));
     if is_current && !force {
-        let api::summary::Summary { nodes, quorum, .. } = request_status(&mut client)?;
+        let api::summary::Summary { nodes, quorum, .. } = client.request_status()?;
         // Without quorum, the others could not fence the node. With `two-node`, it could even fence the other one.
         let is_needed = quorum.voters.get(&node).is_some_and(|votes| quorum.votes < quorum.needed + votes);
         if nodes.iter().any(|it| it.name == node && it.state.is_member() && (it.is_remote || is_needed)) {
@@ -187,7 +183,7 @@ fn revoke_certificate(
 
 /// Returns the fingerprint of the certificate that this node last received from a node, if any.
 pub(in crate::commands) fn seen_certificate(node: &str, context: &Context<'_>) -> Result<Option<String>, Failure> {
-    let report = ring::request_report(context)?;
+    let report = context.connect()?.request_ring()?;
     let certificate = report.certificates().find(|(name, _)| name.as_str() == node).and_then(|(_, it)| it);
     Ok(certificate.map(|certificate| certificate.fingerprint.clone()))
 }
@@ -212,12 +208,7 @@ pub(in crate::commands) fn revoke_removed(
 
 /// Returns the role of a node in the active configuration, if a daemon on this host knows the node.
 fn find_role(node: &NodeId, context: &Context<'_>) -> Option<CertificateRole> {
-    let ControlResponse::Config { text, .. } =
-        context.connect().ok()?.request(&ControlRequest::Config, REPLY_TIMEOUT).ok()?
-    else {
-        return None;
-    };
-    let config = config::parse_stored(&text).config?;
+    let config = context.connect().ok()?.request_config().ok()?;
     config.nodes.contains_key(node).then(|| CertificateRole::in_config(&config, node))
 }
 
@@ -279,10 +270,7 @@ fn renew_keys(ca: &Path, keys: &Path, context: &Context<'_>) -> Result<(), Failu
             ));
     }
     let mut client = context.connect()?;
-    let node = match client.request(&ControlRequest::Nodes, REPLY_TIMEOUT)? {
-        ControlResponse::Nodes { node, .. } => node,
-        other => return Err(Failure::unexpected(&other)),
-    };
+    let node = client.request_node_name()?;
     // Remote nodes do not reply to the request for the cluster file.
     let role = find_role(&node, context).unwrap_or(CertificateRole::Remote);
     authority.issue_as(&node, role).and_then(|issued| issued.save(keys)).map_err(failed)?;

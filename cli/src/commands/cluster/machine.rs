@@ -110,8 +110,9 @@ impl HostOptions {
         match mark {
             Some(mark) => write_private_file(&path, &mark.to_json())?,
             // An interrupted `cluster init` may have left one.
-            None if path.exists() => std::fs::remove_file(&path)
-                .map_err(|error| Failure::refused(format!("cannot delete {}", path.display())).because(error))?,
+            None if path.exists() => {
+                std::fs::remove_file(&path).map_err(|error| Failure::cannot("delete", &path, error))?
+            }
             None => {}
         }
         write_private_file(&self.directory.join("cluster.toml"), cluster)?;

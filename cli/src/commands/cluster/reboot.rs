@@ -2,10 +2,10 @@
 
 use super::restart::reconnect;
 use crate::client::Client;
+use crate::commands::Context;
 use crate::commands::edit::confirm;
 use crate::commands::outage::request_preview;
-use crate::commands::settle::{request_status, request_status_once_joined};
-use crate::commands::{Context, name};
+use crate::commands::settle::request_status_once_joined;
 use crate::failure::Failure;
 use crate::render::text::wrap;
 use crate::render::time::format_span;
@@ -21,7 +21,7 @@ const PROGRESS_INTERVAL: Duration = Duration::from_millis(250);
 #[derive(clap::Args, Debug)]
 pub(crate) struct Reboot {
     /// Nodes to reboot, in this order (default: all members)
-    #[arg(value_parser = name::<NodeId>, value_name = "NODE", conflicts_with_all = ["resume", "cancel", "permission"])]
+    #[arg(value_name = "NODE", conflicts_with_all = ["resume", "cancel", "permission"])]
     nodes: Vec<NodeId>,
     /// Shell command that each node runs as root before it reboots, for example "apt-get --yes upgrade"
     #[arg(long = "run", value_name = "COMMAND", conflicts_with_all = ["resume", "cancel", "permission"])]
@@ -49,7 +49,7 @@ pub(super) fn run(args: Reboot, context: &Context<'_>) -> Result<(), Failure> {
     if args.cancel {
         let request = ControlRequest::Reboot { action: RebootAction::Cancel };
         client.request_change(&request)?;
-        context.output.line(&request_status(&mut client)?.reboots.to_string());
+        context.output.line(&client.request_status()?.reboots.to_string());
         return Ok(());
     }
     if args.permission {
@@ -117,7 +117,7 @@ fn describe_effects(client: &mut Client, nodes: &[NodeId]) -> Result<String, Fai
 fn follow(mut client: Client, context: &Context<'_>) -> Result<(), Failure> {
     let mut shown = String::new();
     loop {
-        let status = request_status(&mut client).or_else(|_| reconnect(&mut client, context));
+        let status = client.request_status().or_else(|_| reconnect(&mut client, context));
         let summary = status.map_err(|failure| {
             failure.hint("the cluster continues without this command; to follow it: paceline cluster reboot --continue")
         })?;

@@ -2,8 +2,8 @@
 
 use super::machine::connect_after_start;
 use crate::client::{Client, REPLY_TIMEOUT};
-use crate::commands::settle::{request_status, request_status_once_joined};
-use crate::commands::{Context, WAIT_TIMEOUT, name};
+use crate::commands::settle::request_status_once_joined;
+use crate::commands::{Context, WAIT_TIMEOUT};
 use crate::failure::Failure;
 use api::control::{ControlRequest, ControlResponse};
 use api::summary::Summary;
@@ -19,7 +19,7 @@ const RECONNECT_PAUSE: Duration = Duration::from_millis(50);
 #[derive(clap::Args, Debug)]
 pub(crate) struct Restart {
     /// Nodes whose daemons to restart (default: all that are online)
-    #[arg(value_parser = name::<NodeId>, value_name = "NODE")]
+    #[arg(value_name = "NODE")]
     nodes: Vec<NodeId>,
 }
 
@@ -60,7 +60,7 @@ pub(super) fn restart(args: Restart, context: &Context<'_>) -> Result<(), Failur
     }
     client.wait_idle(WAIT_TIMEOUT)?;
     context.output.line("all services continued to run");
-    if request_status(&mut client)?.upgradable {
+    if client.request_status()?.upgradable {
         context.output.line("to use all features of the new release: paceline cluster upgrade");
     }
     Ok(())

@@ -1,10 +1,11 @@
 //! `paceline cluster start`, `stop`, `enable`, `disable` and `destroy`: control the daemons of nodes.
 
-use crate::client::{Client, REPLY_TIMEOUT};
+use crate::client::Client;
 use crate::commands::fencing::confirm_by_name;
-use crate::commands::{Context, name, outage};
+use crate::commands::{Context, outage};
 use crate::failure::Failure;
-use api::control::{ControlRequest, ControlResponse, PreviewCommand};
+use api::control::{ControlRequest, PreviewCommand};
+use api::join_names;
 use config::NodeId;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -22,7 +23,7 @@ pub(super) const STATE: &str = "/var/lib/paceline";
 #[derive(clap::Args, Debug)]
 pub(crate) struct Stop {
     /// Nodes to stop (default: the node of this host)
-    #[arg(value_parser = name::<NodeId>, conflicts_with = "all")]
+    #[arg(conflicts_with = "all")]
     nodes: Vec<NodeId>,
     /// Stop all nodes at the same time, without moving services first
     #[arg(long)]
@@ -106,22 +107,17 @@ pub(super) fn stop_nodes(args: Stop, context: &Context<'_>) -> Result<(), Failur
     if nodes == members && !args.yes {
         let danger = "This stops all nodes and every service of the cluster.\n\
                       To start it again: `paceline cluster start` on each host\n";
-        confirm_by_name(danger, "cluster", &context.active_config(&mut client)?.cluster.name, "no node was stopped")?;
+        confirm_by_name(danger, "cluster", &client.request_config()?.cluster.name, "no node was stopped")?;
     }
-    let names: Vec<&str> = nodes.iter().map(NodeId::as_str).collect();
-    let done = format!("leaving the cluster once their services have moved or stopped: {}", names.join(", "));
+    let done = format!("leaving the cluster once their services have moved or stopped: {}", join_names(&nodes));
     context.request_change_with(&mut client, &ControlRequest::Leave { nodes }, &done, None)
 }
 
 /// Returns the name of the connected node, and all members, including vote-only nodes.
 fn members(client: &mut Client) -> Result<(NodeId, BTreeSet<NodeId>), Failure> {
-    match client.request(&ControlRequest::Status, REPLY_TIMEOUT)? {
-        ControlResponse::Summary(summary) => {
-            let members = summary.nodes.into_iter().filter(|node| node.state.is_member());
-            Ok((summary.node, members.map(|node| node.name).collect()))
-        }
-        other => Err(Failure::unexpected(&other)),
-    }
+    let summary = client.request_status()?;
+    let members = summary.nodes.into_iter().filter(|node| node.state.is_member());
+    Ok((summary.node, members.map(|node| node.name).collect()))
 }
 
 pub(super) fn destroy_node(args: &Destroy, context: &Context<'_>) -> Result<(), Failure> {
@@ -147,9 +143,7 @@ pub(super) fn destroy_node(args: &Destroy, context: &Context<'_>) -> Result<(), 
         match std::fs::remove_dir_all(directory) {
             Ok(()) => {}
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {}
-            Err(error) => {
-                return Err(Failure::refused(format!("cannot remove {}", directory.display())).because(error));
-            }
+            Err(error) => return Err(Failure::cannot("remove", directory, error)),
         }
     }
     context.output.line(&format!("{host} no longer belongs to a cluster"));

@@ -4,7 +4,6 @@ use crate::client::{Client, REPLY_TIMEOUT};
 use crate::cluster_file::ClusterFile;
 use crate::commands::Context;
 use crate::commands::apply::{self, apply_file};
-use crate::commands::edit::active_config;
 use crate::draft::DraftBase;
 use crate::failure::Failure;
 use crate::render::text::{cell, clean, wrap};
@@ -124,7 +123,7 @@ pub(in crate::commands) fn expect_unchanged(
     if base.revision == now && base.is_text("").is_none() {
         return Ok(());
     }
-    let (text, _) = active_config(client)?;
+    let (text, _) = client.request_config_text()?;
     let before = match client.request(&ControlRequest::Version { revision: base.revision }, REPLY_TIMEOUT)? {
         ControlResponse::Config { text, .. } => Some(ClusterFile::from_text("", text)),
         _ => None,

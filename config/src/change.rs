@@ -203,6 +203,13 @@ impl Fields {
             self.set(field, value);
         }
     }
+
+    /// Sets the field `TABLE.NAME` for each entry.
+    fn set_table(&mut self, table: &str, entries: impl IntoIterator<Item = (impl Display, impl Display)>) {
+        for (name, value) in entries {
+            self.set(&format!("{table}.{name}"), value);
+        }
+    }
 }
 
 fn collect_facts(config: &Config) -> Facts {

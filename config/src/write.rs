@@ -160,7 +160,7 @@ impl Writer {
         table.push_line("addresses", &format_array([quote(remote.map_or(&node.name, |it| &it.address))]));
         if let Some(RemoteNodeSettings { guest_of, .. }) = remote {
             table.push_line("role", &quote("remote"));
-            guest_of.iter().for_each(|resource| table.push_line("guest-of", &quote(resource)));
+            table.push_optional("guest-of", guest_of.as_ref());
         }
         if let Some(levels) = self.devices.levels_text(&node.name) {
             table.push_line("fencing", &levels);

@@ -100,6 +100,6 @@ impl Editor {
     }
 
     fn find_alert(&self, name: &str) -> Result {
-        if self.table("alerts", name).is_some() { Ok(()) } else { Err(self.unknown_name("alert", name, &["alerts"])) }
+        self.find_table("alert", "alerts", name).map(drop)
     }
 }

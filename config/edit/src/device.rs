@@ -42,9 +42,7 @@ impl Editor {
     pub(crate) fn update_device(&mut self, words: &[String]) -> Result {
         let mut words = CommandWords::new(words, UPDATE_USAGE);
         let name = words.take_name("a fence device")?;
-        let Some(table) = self.table("fencing", name) else {
-            return Err(self.unknown_name("fence device", name, &["fencing"]));
-        };
+        let table = self.find_table("fence device", "fencing", name)?;
         // Start with the current nodes, because those that stay keep their plugs.
         let mut changed = table_of(table.get("nodes").and_then(Item::as_value).map(|nodes| ("nodes", nodes.clone())));
         let pairs = self.device_options(name, &mut words)?;
@@ -84,9 +82,7 @@ impl Editor {
     /// `fencing delete NAME ...`: also removes the devices from fencing levels.
     pub(crate) fn delete_devices(&mut self, names: &[String]) -> Result {
         for name in names {
-            if self.table("fencing", name).is_none() {
-                return Err(self.unknown_name("fence device", name, &["fencing"]));
-            }
+            self.find_table("fence device", "fencing", name)?;
             self.remove_table("fencing", name);
             self.remove_from_levels(name);
         }

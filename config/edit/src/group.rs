@@ -22,9 +22,7 @@ impl Editor {
             None => None,
         };
         words.expect_end()?;
-        if members.is_empty() {
-            return Err(words.usage_error("no resource given"));
-        }
+        words.expect_any(&members, "no resource given")?;
         self.add_members(group, &members, neighbour)
     }
 
@@ -104,9 +102,7 @@ impl Editor {
         let group = words.take_name("a group")?;
         let members = words.take_names();
         words.expect_end()?;
-        if self.table("groups", group).is_none() {
-            return Err(self.unknown_name("group", group, &["groups"]));
-        }
+        self.find_table("group", "groups", group)?;
         let present = self.group_members(group);
         if let Some(stranger) = members.iter().find(|name| !present.iter().any(|member| member == *name)) {
             return Err(EditError::new(format!("{stranger} is not a member of group {group}"))

@@ -19,13 +19,9 @@ impl Editor {
         let devices: Vec<&str> = words.take_names().into_iter().flat_map(|names| names.split(',')).collect();
         words.expect_end()?;
         self.find_node(&node)?;
-        if devices.is_empty() {
-            return Err(words.usage_error("no fence device given"));
-        }
+        words.expect_any(&devices, "no fence device given")?;
         for device in &devices {
-            let Some(table) = self.table("fencing", device) else {
-                return Err(self.unknown_name("fence device", device, &["fencing"]));
-            };
+            let table = self.find_table("fence device", "fencing", device)?;
             if !can_fence(table, &node) {
                 let all = [&device_nodes(table)[..], &[node]].concat().join(",");
                 return Err(EditError::new(format!("fence device {device} does not list the node of this level"))

@@ -4,7 +4,7 @@ use crate::document::Editor;
 use crate::error::{EditError, Result};
 use crate::table::text_list;
 use config::{ResourceId, nearest_name};
-use toml_edit::Item;
+use toml_edit::{Item, TableLike};
 
 /// Sections that define resources of any kind. Their tables can contain constraint options such as `after`.
 pub(crate) const RESOURCE_SECTIONS: [&str; 3] = ["resources", "groups", "clones"];
@@ -21,6 +21,11 @@ impl Editor {
     /// Returns the section that defines a resource, or an error that suggests the nearest name.
     pub(crate) fn find_resource(&self, name: &str) -> Result<&'static str> {
         self.section_of(name).ok_or_else(|| self.unknown_name("resource", name, &RESOURCE_SECTIONS))
+    }
+
+    /// Returns the table of an object, or an error that suggests the nearest name. `what` is the kind of object.
+    pub(crate) fn find_table(&self, what: &str, section: &str, name: &str) -> Result<&dyn TableLike> {
+        self.table(section, name).ok_or_else(|| self.unknown_name(what, name, &[section]))
     }
 
     /// Checks the name of a resource, template or tag in a constraint. Returns the clone's name if it is cloned.

@@ -67,9 +67,7 @@ impl Editor {
         let pairs = words.take_pairs();
         words.expect_end()?;
         self.find_node(node)?;
-        if pairs.is_empty() {
-            return Err(words.usage_error("no NAME=VALUE given"));
-        }
+        words.expect_any(&pairs, "no NAME=VALUE given")?;
         if let Some((name, _)) = pairs.iter().find(|(name, _)| matches!(*name, "standby" | "maintenance")) {
             return Err(EditError::new(format!("{name} is not a node attribute"))
                 .hint(format!("use: paceline node {name} {node}")));

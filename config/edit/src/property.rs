@@ -102,9 +102,7 @@ impl Editor {
         let mut words = CommandWords::new(words, usage);
         let pairs = words.take_pairs();
         words.expect_end()?;
-        if pairs.is_empty() {
-            return Err(words.usage_error("no option given"));
-        }
+        words.expect_any(&pairs, "no option given")?;
         // Checked first, so that an unknown name does not create an empty table.
         for (name, _) in &pairs {
             of.option_name(name)?;

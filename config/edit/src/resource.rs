@@ -145,9 +145,7 @@ impl Editor {
         let pairs = words.take_pairs();
         words.expect_end()?;
         let of = if self.find_resource(name)? == "clones" { OptionTable::Clone } else { OptionTable::Meta };
-        if pairs.is_empty() {
-            return Err(words.usage_error("no attribute given"));
-        }
+        words.expect_any(&pairs, "no attribute given")?;
         set_meta(self.resource_mut(name)?, of, &pairs)
     }
 
@@ -170,9 +168,7 @@ impl Editor {
         let name = words.take_name("a resource")?;
         let pairs = words.take_pairs();
         words.expect_end()?;
-        if pairs.is_empty() {
-            return Err(words.usage_error("no capacity given"));
-        }
+        words.expect_any(&pairs, "no capacity given")?;
         set_pairs(self.primitive_mut(name)?, "utilization", pairs);
         Ok(())
     }

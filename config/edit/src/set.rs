@@ -22,9 +22,7 @@ impl Editor {
         let mut row = Table::new();
         loop {
             let names = words.take_names_until(&["set", "setoptions"]);
-            if names.is_empty() {
-                return Err(words.usage_error("no resource given after `set`"));
-            }
+            words.expect_any(&names, "no resource given after `set`")?;
             let names = names.into_iter().map(|name| self.constraint_name(name)).collect::<Result<Vec<String>>>()?;
             let members: Array = names.iter().map(String::as_str).collect();
             let mut one = table_of([("members", Value::Array(members))]);

@@ -263,9 +263,5 @@ pub(crate) fn remove_row(table: &mut dyn TableLike, key: &str, at: usize) -> Opt
 
 /// Creates a table with these options.
 pub(crate) fn table_of<'k>(options: impl IntoIterator<Item = (&'k str, Value)>) -> Table {
-    let mut table = Table::new();
-    for (key, value) in options {
-        table.insert(key, Item::Value(value));
-    }
-    table
+    Table::from_iter(options)
 }

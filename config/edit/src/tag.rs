@@ -20,9 +20,7 @@ impl Editor {
         }
         let members = words.take_names();
         words.expect_end()?;
-        if members.is_empty() {
-            return Err(words.usage_error("no resource given"));
-        }
+        words.expect_any(&members, "no resource given")?;
         self.add_to_tag(tag, &members)
     }
 
@@ -35,9 +33,7 @@ impl Editor {
         }
         while let Some(what) = words.take_one_of(&["add", "remove"]) {
             let members = words.take_names_until(&["add", "remove"]);
-            if members.is_empty() {
-                return Err(words.usage_error("no resource given"));
-            }
+            words.expect_any(&members, "no resource given")?;
             if what == "add" {
                 self.add_to_tag(tag, &members)?;
                 continue;

@@ -77,12 +77,7 @@ impl<'w> CommandWords<'w> {
 
     /// Removes and returns all names that follow.
     pub(crate) fn take_names(&mut self) -> Vec<&'w str> {
-        let mut names = Vec::new();
-        while let Some(name) = self.peek().filter(|word| !word.contains('=')) {
-            self.take();
-            names.push(name);
-        }
-        names
+        self.take_names_until(&[])
     }
 
     /// Removes and returns all names before one of these words.
@@ -106,6 +101,11 @@ impl<'w> CommandWords<'w> {
             None => Ok(()),
             Some(word) => Err(self.usage_error(format!("unexpected argument: {word:?}"))),
         }
+    }
+
+    /// Returns the error `message` if a required list of arguments is empty.
+    pub(crate) fn expect_any<T>(&self, arguments: &[T], message: &str) -> Result {
+        if arguments.is_empty() { Err(self.usage_error(message)) } else { Ok(()) }
     }
 
     /// Returns an error with the syntax of the command as its hint.
@@ -181,9 +181,7 @@ fn parse_operations<'w>(words: &mut CommandWords<'w>) -> Result<Vec<(&'w str, Ve
     while words.peek().is_some_and(|word| !PART_KEYWORDS.contains(&word) && !word.contains('=')) {
         operations.push((words.take_name("an operation")?, words.take_pairs()));
     }
-    if operations.is_empty() {
-        return Err(words.usage_error("no operation given after `op`, for example monitor"));
-    }
+    words.expect_any(&operations, "no operation given after `op`, for example monitor")?;
     Ok(operations)
 }
 

@@ -12,7 +12,6 @@ use crate::job::Job;
 use crate::node::Node;
 use crate::quorum::QuorumOptions;
 use crate::secret::url_secret;
-use std::collections::BTreeMap;
 
 pub(super) fn cluster(of: &Cluster) -> Fields {
     let Cluster { name, token, accelerated_window, port, mtu, link_mode } = of;
@@ -92,17 +91,11 @@ pub(super) fn device(of: &Device) -> Fields {
     } = of;
     let mut fields = Fields::default();
     fields.set("agent", agent);
-    for (name, value) in params {
-        fields.set(&format!("params.{name}"), value);
-    }
-    for (node, plug) in plugs {
-        fields.set(&format!("nodes.{node}"), plug);
-    }
+    fields.set_table("params", params);
+    fields.set_table("nodes", plugs);
     fields.set("timeout", format_duration(*timeout));
     fields.set("delay", format_duration(*delay));
-    for (node, delay) in node_delays {
-        fields.set(&format!("node-delay.{node}"), format_duration(*delay));
-    }
+    fields.set_table("node-delay", node_delays.iter().map(|(node, delay)| (node, format_duration(*delay))));
     fields.set("random-delay", format_duration(*random_delay));
     fields.set("call-limit", call_limit);
     fields.set("enabled", enabled);
@@ -127,9 +120,7 @@ pub(super) fn alert(of: &Alert) -> Fields {
     for (name, texts) in [("recipients", &recipients.collect()), ("attributes", attributes)] {
         fields.set_some(name, Some(join_items(texts, ", ")).filter(|text| !text.is_empty()));
     }
-    for (name, value) in env {
-        fields.set(&format!("env.{name}"), value);
-    }
+    fields.set_table("env", env);
     fields.set("timeout", format_duration(*timeout));
     fields
 }
@@ -157,11 +148,6 @@ pub(super) fn access(of: &Access) -> Fields {
 /// Returns the fields that define the resource's service, such as command lines. The module `written` adds the others.
 pub(super) fn service(of: &AgentRef) -> Fields {
     let mut fields = Fields::default();
-    let env = |env: &BTreeMap<String, String>, fields: &mut Fields| {
-        for (name, value) in env {
-            fields.set(&format!("env.{name}"), value);
-        }
-    };
     match of {
         // The module `written` adds the agents and parameters, which define these services.
         AgentRef::Ocf { .. }
@@ -173,26 +159,15 @@ pub(super) fn service(of: &AgentRef) -> Fields {
             fields.set("stop", stop);
             fields.set("check", check);
         }
-        AgentRef::Service(Service::Program(Program { run, user, env: variables, check })) => {
+        AgentRef::Service(Service::Program(Program { run, user, env, check })) => {
             fields.set("run", run);
             fields.set_some("user", user.as_ref());
             fields.set_some("check", check.as_ref());
-            env(variables, &mut fields);
+            fields.set_table("env", env);
         }
         AgentRef::Service(Service::Container(container)) => {
-            let Container {
-                engine,
-                image,
-                run,
-                ports,
-                mounts,
-                env: variables,
-                check,
-                options,
-                address,
-                agent,
-                is_replicated: _,
-            } = container;
+            let Container { engine, image, run, ports, mounts, env, check, options, address, agent, is_replicated: _ } =
+                container;
             fields.set("engine", engine.as_str());
             fields.set("image", image);
             fields.set_some("address", address.as_ref());
@@ -205,7 +180,7 @@ pub(super) fn service(of: &AgentRef) -> Fields {
             for (name, texts) in [("ports", ports), ("mounts", mounts), ("engine-options", options)] {
                 fields.set_some(name, Some(join_items(texts, " ")).filter(|text| !text.is_empty()));
             }
-            env(variables, &mut fields);
+            fields.set_table("env", env);
         }
     }
     fields

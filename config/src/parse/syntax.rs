@@ -46,8 +46,8 @@ fn report_error(
     done: &mut BTreeSet<u32>,
     report: &mut Report<'_>,
 ) -> Option<Range<usize>> {
-    let start = char_boundary(text, error.span().map_or(0, |span| span.start));
-    let end = char_boundary(text, error.span().map_or(0, |span| span.end));
+    let start = text.floor_char_boundary(error.span().map_or(0, |span| span.start));
+    let end = text.floor_char_boundary(error.span().map_or(0, |span| span.end));
     if done.contains(&report.line(start)) {
         return None;
     }
@@ -110,15 +110,6 @@ fn explain_error(message: &str, written: &str) -> (String, Option<String>) {
     (message.trim_end_matches(", expected nothing").to_owned(), hint.map(str::to_owned))
 }
 
-/// Returns the nearest character boundary at or before `at`.
-fn char_boundary(text: &str, at: usize) -> usize {
-    let mut at = at.min(text.len());
-    while !text.is_char_boundary(at) {
-        at -= 1;
-    }
-    at
-}
-
 fn first_line(text: &str) -> &str {
     text.lines().next().unwrap_or("").trim_end()
 }
@@ -126,7 +117,7 @@ fn first_line(text: &str) -> &str {
 /// Returns the last `key = value` that begins before `end`. Returns `None` for a header: without it, its options would
 /// belong to the table above.
 fn statement_at(text: &str, end: usize) -> Option<Range<usize>> {
-    let before = &text[..char_boundary(text, end)];
+    let before = &text[..text.floor_char_boundary(end)];
     let mut line_end = before.len();
     loop {
         let start = before[..line_end].rfind('\n').map_or(0, |at| at + 1);

@@ -1,7 +1,7 @@
 //! Writes `[alerts.NAME]`.
 
 use super::Writer;
-use super::table::{Table, format_array, format_key, quote};
+use super::table::{Table, format_array, format_key, format_pairs, quote};
 use crate::alert::Alert;
 use crate::duration::format_duration;
 use std::time::Duration;
@@ -23,9 +23,7 @@ impl Writer {
             table.push_line("attributes", &texts(attributes));
         }
         if !env.is_empty() {
-            let pairs: Vec<String> =
-                env.iter().map(|(name, value)| format!("{} = {}", format_key(name), quote(value))).collect();
-            table.push_line("env", &format!("{{ {} }}", pairs.join(", ")));
+            table.push_line("env", &format_pairs(env));
         }
         if *timeout != Duration::from_secs(30) {
             table.push_line("timeout", &quote(&format_duration(*timeout)));

@@ -82,7 +82,7 @@ impl Writer {
             }
             LocationSubject::Sets(sets) => table.push_line("sets", &sets_text(sets)),
         }
-        push_role(&mut table, "role", location.role);
+        table.push_optional("role", location.role.map(Role::as_str));
         match &location.preference {
             LocationPreference::Node(node) if !self.nodes.contains(&node.node) => {
                 self.leave_out(format!("{what}: there is no node {}", node.node));
@@ -129,16 +129,14 @@ impl Writer {
         let mut table = Table::new("[[colocation]]");
         if colocation.sets.is_empty() {
             table.push_line("dependent", &quote(&colocation.dependent));
-            push_role(&mut table, "dependent-role", colocation.dependent_role);
+            table.push_optional("dependent-role", colocation.dependent_role.map(Role::as_str));
             table.push_line("primary", &quote(&colocation.primary));
-            push_role(&mut table, "primary-role", colocation.primary_role);
+            table.push_optional("primary-role", colocation.primary_role.map(Role::as_str));
         } else {
             table.push_line("sets", &sets_text(&colocation.sets));
         }
         table.push_line("score", &format_score(colocation.score));
-        if let Some(attribute) = &colocation.node_attribute {
-            table.push_line("node-attribute", &quote(attribute));
-        }
+        table.push_optional("node-attribute", colocation.node_attribute.as_ref());
         if let Some(influence) = colocation.influence {
             table.push_line("influence", &influence.to_string());
         }
@@ -180,22 +178,14 @@ impl Writer {
         table.push_line("ticket", &quote(&ticket.ticket));
         if ticket.sets.is_empty() {
             table.push_line("resource", &quote(&ticket.resource));
-            push_role(&mut table, "role", ticket.role);
+            table.push_optional("role", ticket.role.map(Role::as_str));
         } else {
             table.push_line("sets", &sets_text(&ticket.sets));
         }
-        if let Some(policy) = ticket.loss_policy {
-            table.push_line("loss-policy", &quote(policy.as_str()));
-        }
+        table.push_optional("loss-policy", ticket.loss_policy.map(|policy| policy.as_str()));
         self.push_lifetime(&mut table, ticket.lifetime.as_ref(), &format!("the ticket constraint {}", ticket.id))?;
         self.push_table(table);
         Some(())
-    }
-}
-
-fn push_role(table: &mut Table, name: &str, role: Option<Role>) {
-    if let Some(role) = role {
-        table.push_line(name, &quote(role.as_str()));
     }
 }
 

@@ -1,7 +1,7 @@
 //! Writes fence devices.
 
 use super::Writer;
-use super::table::{Table, format_array, format_key, quote};
+use super::table::{Table, format_array, format_key, format_pairs, quote};
 use crate::device::{ActionOptions, Device, DeviceAction, Level};
 use crate::duration::format_duration;
 use crate::id::{DeviceId, NodeId};
@@ -32,16 +32,12 @@ impl Writer {
         let mut table = Table::new(&format!("[fencing.{}]", format_key(name.as_str())));
         table.push_line("agent", &quote(agent));
         if !params.is_empty() {
-            let pairs: Vec<String> =
-                params.iter().map(|(name, value)| format!("{} = {}", format_key(name), quote(value))).collect();
-            table.push_line("params", &format!("{{ {} }}", pairs.join(", ")));
+            table.push_line("params", &format_pairs(params));
         }
         if plugs.iter().all(|(node, plug)| node.as_str() == plug) {
             table.push_line("nodes", &format_array(plugs.keys().map(|node| quote(node.as_str()))));
         } else {
-            let pairs: Vec<String> =
-                plugs.iter().map(|(node, plug)| format!("{} = {}", format_key(node.as_str()), quote(plug))).collect();
-            table.push_line("nodes", &format!("{{ {} }}", pairs.join(", ")));
+            table.push_line("nodes", &format_pairs(plugs));
         }
         if *timeout != Duration::from_secs(60) {
             table.push_line("timeout", &quote(&format_duration(*timeout)));
@@ -60,17 +56,10 @@ impl Writer {
 /// Writes the options for calls of the agent that differ from their defaults.
 fn push_call_options(device: &Device, table: &mut Table) {
     let Device { plug_parameter, node_delays, random_delay, call_limit, actions, .. } = device;
-    if let Some(parameter) = plug_parameter {
-        table.push_line("plug-parameter", &quote(parameter));
-    }
+    table.push_optional("plug-parameter", plug_parameter.as_ref());
     if !node_delays.is_empty() {
-        let delay = |(node, delay): (&NodeId, &Duration)| {
-            format!("{} = {}", format_key(node.as_str()), quote(&format_duration(*delay)))
-        };
-        table.push_line(
-            "node-delay",
-            &format!("{{ {} }}", node_delays.iter().map(delay).collect::<Vec<_>>().join(", ")),
-        );
+        let delays = node_delays.iter().map(|(node, delay)| (node, format_duration(*delay)));
+        table.push_line("node-delay", &format_pairs(delays));
     }
     if !random_delay.is_zero() {
         table.push_line("random-delay", &quote(&format_duration(*random_delay)));

@@ -47,12 +47,8 @@ impl Writer {
 
     fn write_primitive(&mut self, resource: &Resource, agent: Option<&AgentRef>, section: &str) {
         let mut table = Table::new(&format!("[{section}.{}]", format_key(&resource.id)));
-        if let Some(agent) = agent {
-            table.push_line("agent", &quote(&agent.to_string()));
-        }
-        if let Some(template) = &resource.template {
-            table.push_line("template", &quote(template));
-        }
+        table.push_optional("agent", agent.map(ToString::to_string));
+        table.push_optional("template", resource.template.as_ref());
         self.finish_primitive(table, resource);
     }
 
@@ -71,7 +67,7 @@ impl Writer {
             }
         }
         for (name, text) in [("run", run), ("address", &address), ("agent", &agent)] {
-            text.iter().for_each(|text| table.push_line(name, &quote(text)));
+            table.push_optional(name, text.as_ref());
         }
         for (name, texts) in [("ports", ports), ("mounts", mounts), ("engine-options", options)] {
             if !texts.is_empty() {

@@ -28,6 +28,13 @@ impl Table {
         self.text.push_str(&format!("{name} = {value}\n"));
     }
 
+    /// Writes the option `name` as a string, if it is set.
+    pub(super) fn push_optional(&mut self, name: &str, text: Option<impl AsRef<str>>) {
+        if let Some(text) = text {
+            self.push_line(name, &quote(text.as_ref()));
+        }
+    }
+
     /// Adds lines unchanged.
     pub(super) fn push_lines(&mut self, lines: &str) {
         self.text.push_str(lines);
@@ -184,6 +191,12 @@ pub(super) fn format_key(name: &str) -> String {
 /// Formats `["a", "b"]`.
 pub(super) fn format_array(items: impl IntoIterator<Item = String>) -> String {
     format!("[{}]", items.into_iter().collect::<Vec<_>>().join(", "))
+}
+
+/// Formats pairs of a name and a text: `{ a = "1", b = "2" }`.
+pub(super) fn format_pairs(pairs: impl IntoIterator<Item = (impl ToString, impl AsRef<str>)>) -> String {
+    let pairs = pairs.into_iter().map(|(name, text)| format_key(&name.to_string()) + " = " + &quote(text.as_ref()));
+    format!("{{ {} }}", pairs.collect::<Vec<_>>().join(", "))
 }
 
 /// Formats a score as a TOML value.

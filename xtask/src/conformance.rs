@@ -5,8 +5,10 @@
 //! PACELINE_CORPUS, together with a program that compares results (`conformance.py`). Without them, the check is
 //! skipped. Known differences and their reasons are in `tests/conformance/known.txt`; any other difference is a
 //! failure. Cases with bundles, guests or connections are left out, because the import converts these forms.
+//!
+//! Each comparison returns `Some(true)` if there are no new differences, and `None` if it was skipped.
 
-use crate::workspace::{build_program, programs_directory, root};
+use crate::workspace::{build_program, check_success, programs_directory, root};
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use std::collections::BTreeMap;
@@ -30,33 +32,23 @@ pub struct ConformanceOptions {
     update: bool,
 }
 
-/// Result of a comparison with Pacemaker.
-pub enum Verdict {
-    /// The recordings or `crm_simulate` are missing.
-    Absent,
-    /// There are no new differences.
-    Good,
-    /// There are new differences.
-    Bad,
-}
-
 /// Known differences: levels and reason by case.
 type KnownDifferences = BTreeMap<String, (Vec<String>, String)>;
 
 /// Runs `cargo xtask conformance`. Returns `false` if there are new differences.
 pub fn run(options: &ConformanceOptions) -> Result<bool> {
-    let same = !matches!(compare_recorded(options.update)?, Verdict::Bad);
-    Ok(same && (options.update || !matches!(compare_changed()?, Verdict::Bad)))
+    let same = compare_recorded(options.update)? != Some(false);
+    Ok(same && (options.update || compare_changed()? != Some(false)))
 }
 
 /// Compares the scheduler with the recordings and prints the results.
-pub fn compare_recorded(update: bool) -> Result<Verdict> {
+pub fn compare_recorded(update: bool) -> Result<Option<bool>> {
     let Some(home) = find_recordings()? else {
         println!(
             "skipped: conformance: no recordings found; they are in the source package of Pacemaker (cts/scheduler); \
              set PACELINE_CORPUS to their directory"
         );
-        return Ok(Verdict::Absent);
+        return Ok(None);
     };
     build_program("paceline-simulate")?;
     let found = compare_cases(&home)?;
@@ -64,9 +56,9 @@ pub fn compare_recorded(update: bool) -> Result<Verdict> {
     let known = read_known(&path)?;
     if update {
         write_known(&path, &found, &known)?;
-        return Ok(Verdict::Good);
+        return Ok(Some(true));
     }
-    Ok(report_differences(&found, &known))
+    Ok(Some(report_differences(&found, &known)))
 }
 
 /// Number of random clusters in a test run. They take one core about a minute.
@@ -74,9 +66,9 @@ const RANDOM_CLUSTERS: &str = "2000";
 
 /// Compares results for random clusters with those of `crm_simulate`, if it is installed. Differences in the actions or
 /// their order are a failure unless a rule predicts them, or `tests/conformance/known-random.txt` lists them.
-pub fn compare_random() -> Result<Verdict> {
+pub fn compare_random() -> Result<Option<bool>> {
     if !peer_is_installed("differential") {
-        return Ok(Verdict::Absent);
+        return Ok(None);
     }
     run_paceline_random(["compare", "0", RANDOM_CLUSTERS].map(OsString::from))
 }
@@ -86,13 +78,13 @@ const CHANGED_CASES: [&str; 2] = ["300", "300"];
 
 /// Compares results for changed recorded cases with those of `crm_simulate`, if both are available. Differences that
 /// are not known, and plans that the audit refuses, are a failure.
-pub fn compare_changed() -> Result<Verdict> {
+pub fn compare_changed() -> Result<Option<bool>> {
     let Some(cases) = unpack_cases()? else {
         println!("skipped: changed cases: no recordings found (see the conformance check)");
-        return Ok(Verdict::Absent);
+        return Ok(None);
     };
     if !peer_is_installed("changed cases") {
-        return Ok(Verdict::Absent);
+        return Ok(None);
     }
     let [first, count] = CHANGED_CASES.map(OsString::from);
     run_paceline_random([OsString::from("mutate"), cases.into(), first, count])
@@ -108,12 +100,12 @@ fn peer_is_installed(what: &str) -> bool {
 }
 
 /// Builds and runs `paceline-random`.
-fn run_paceline_random(arguments: impl IntoIterator<Item = OsString>) -> Result<Verdict> {
+fn run_paceline_random(arguments: impl IntoIterator<Item = OsString>) -> Result<Option<bool>> {
     build_program("paceline-random")?;
     let mut random = Command::new(programs_directory()?.join("paceline-random"));
     let status = random.args(arguments).stdin(Stdio::null()).status();
     let status = status.context("cannot run paceline-random")?;
-    Ok(if status.success() { Verdict::Good } else { Verdict::Bad })
+    Ok(Some(status.success()))
 }
 
 /// Returns the directory of the recordings, if there is one.
@@ -132,7 +124,7 @@ pub fn unpack_cases() -> Result<Option<PathBuf>> {
     let mut unpack = Command::new("python3");
     unpack.arg(home.join("conformance.py")).arg("unpack").arg(&cases).stdin(Stdio::null());
     let output = unpack.output().context("cannot run python3")?;
-    ensure!(output.status.success(), "unpacking the cases failed: {}", String::from_utf8_lossy(&output.stderr));
+    check_success(&output, "unpacking the cases failed")?;
     std::fs::copy(home.join("manifest.tsv"), cases.join("manifest.tsv")).context("cannot copy the list of cases")?;
     Ok(Some(cases))
 }
@@ -151,7 +143,7 @@ fn compare_cases(home: &Path) -> Result<BTreeMap<String, Vec<String>>> {
         .arg(&answer);
     let output = python.stdin(Stdio::null()).output().context("cannot run python3")?;
     let printed = String::from_utf8_lossy(&output.stdout);
-    ensure!(output.status.success(), "the comparison failed: {}", String::from_utf8_lossy(&output.stderr));
+    check_success(&output, "the comparison failed")?;
     for line in printed.lines().take_while(|line| !line.starts_with("by feature")) {
         println!("{line}");
     }
@@ -190,26 +182,26 @@ fn write_known(path: &Path, found: &BTreeMap<String, Vec<String>>, known: &Known
     std::fs::write(path, text).with_context(|| format!("cannot write {}", path.display()))
 }
 
-fn report_differences(found: &BTreeMap<String, Vec<String>>, known: &KnownDifferences) -> Verdict {
-    let mut verdict = Verdict::Good;
+fn report_differences(found: &BTreeMap<String, Vec<String>>, known: &KnownDifferences) -> bool {
+    let mut good = true;
     for (name, missed) in found {
         let listed = known.get(name).map_or(&[][..], |(levels, _)| levels.as_slice());
         let fresh: Vec<&str> = missed.iter().filter(|level| !listed.contains(level)).map(String::as_str).collect();
         if !fresh.is_empty() {
             println!("{name}: new difference at {}", fresh.join(", "));
-            verdict = Verdict::Bad;
+            good = false;
         }
         let gone: Vec<&str> = listed.iter().filter(|level| !missed.contains(level)).map(String::as_str).collect();
         if !gone.is_empty() {
             println!("note: {name} no longer differs at {}: cargo xtask conformance --update", gone.join(", "));
         }
     }
-    verdict
+    good
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{KnownDifferences, Verdict, report_differences};
+    use super::{KnownDifferences, report_differences};
     use std::collections::BTreeMap;
 
     #[test]
@@ -218,9 +210,9 @@ mod tests {
         let found = |name: &str, levels: &[&str]| {
             BTreeMap::from([(name.to_owned(), levels.iter().map(|level| (*level).to_owned()).collect::<Vec<_>>())])
         };
-        assert!(matches!(report_differences(&found("a", &["L1b"]), &known), Verdict::Good));
-        assert!(matches!(report_differences(&found("a", &[]), &known), Verdict::Good));
-        assert!(matches!(report_differences(&found("a", &["L1b", "L2"]), &known), Verdict::Bad));
-        assert!(matches!(report_differences(&found("b", &["S"]), &known), Verdict::Bad));
+        assert!(report_differences(&found("a", &["L1b"]), &known));
+        assert!(report_differences(&found("a", &[]), &known));
+        assert!(!report_differences(&found("a", &["L1b", "L2"]), &known));
+        assert!(!report_differences(&found("b", &["S"]), &known));
     }
 }

@@ -9,7 +9,7 @@ mod phases;
 mod program;
 
 use crate::bench::scheduler;
-use crate::conformance::{self, Verdict};
+use crate::conformance;
 use crate::forward::Forwarded;
 use crate::workspace::{build_programs, cargo, package_names};
 use crate::{mutants, packages, tidy};
@@ -178,29 +178,14 @@ fn run_background(programs: &[TestProgram], depth: Depth, lints: bool) -> Result
 
 /// Compares the scheduler with Pacemaker and counts its instructions.
 fn compare_with_pacemaker(count: &mut TestCount) -> Result<()> {
-    match conformance::compare_recorded(false)? {
-        Verdict::Absent => count.skipped += 1,
-        Verdict::Good => count.record_check("conformance: recorded results of Pacemaker", true),
-        Verdict::Bad => count.record_check("conformance: recorded results of Pacemaker", false),
-    }
-    match conformance::compare_random()? {
-        Verdict::Absent => count.skipped += 1,
-        Verdict::Good => count.record_check("differential: results of Pacemaker for random clusters", true),
-        Verdict::Bad => count.record_check("differential: results of Pacemaker for random clusters", false),
-    }
-    match conformance::compare_changed()? {
-        Verdict::Absent => count.skipped += 1,
-        Verdict::Good => {
-            count.record_check("changed cases: results of Pacemaker for recorded cases with a change", true)
-        }
-        Verdict::Bad => {
-            count.record_check("changed cases: results of Pacemaker for recorded cases with a change", false)
-        }
-    }
-    match scheduler::run(&scheduler::SchedulerOptions::default())? {
+    let mut record = |name, result| match result {
         None => count.skipped += 1,
-        Some(good) => count.record_check("instructions of the scheduler", good),
-    }
+        Some(good) => count.record_check(name, good),
+    };
+    record("conformance: recorded results of Pacemaker", conformance::compare_recorded(false)?);
+    record("differential: results of Pacemaker for random clusters", conformance::compare_random()?);
+    record("changed cases: results of Pacemaker for recorded cases with a change", conformance::compare_changed()?);
+    record("instructions of the scheduler", scheduler::run(&scheduler::SchedulerOptions::default())?);
     Ok(())
 }
 

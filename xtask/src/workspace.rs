@@ -1,8 +1,8 @@
-//! Paths of the source tree and its programs, and cargo commands.
+//! Paths of the source tree and its programs, cargo commands, and child processes.
 
 use anyhow::{Context, Result, bail, ensure};
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Child, Command, Output};
 
 /// Returns the root of the source tree.
 pub fn root() -> &'static Path {
@@ -41,6 +41,25 @@ pub fn run_tool(command: &mut Command) -> Result<String> {
     let output = command.output().with_context(|| format!("cannot run {name}: is it installed?"))?;
     ensure!(output.status.success(), "{name}: {}", String::from_utf8_lossy(&output.stderr).trim());
     String::from_utf8(output.stdout).with_context(|| format!("unreadable output of {name}"))
+}
+
+/// Fails with `failure` and the error output unless the program has succeeded.
+pub fn check_success(output: &Output, failure: &str) -> Result<()> {
+    ensure!(output.status.success(), "{failure}: {}", String::from_utf8_lossy(&output.stderr));
+    Ok(())
+}
+
+/// Child processes that are killed when this value is dropped.
+pub struct Children(pub Vec<Child>);
+
+impl Drop for Children {
+    fn drop(&mut self) {
+        for child in &mut self.0 {
+            // The process may have ended already.
+            let _ = child.kill();
+            let _ = child.wait();
+        }
+    }
 }
 
 /// Returns a cargo command that runs at the root of the source tree.
@@ -83,7 +102,8 @@ pub fn e2e(arguments: &[&str]) -> Command {
     cargo(&[&["test", "--quiet", "--package=e2e", "--"], arguments].concat())
 }
 
-fn run_build(what: &[&str]) -> Result<()> {
+/// Runs `cargo build` with these arguments.
+pub fn run_build(what: &[&str]) -> Result<()> {
     let status = cargo(&["build"]).args(what).status().context("cannot run cargo build")?;
     if !status.success() {
         bail!("cargo build failed; see above");

@@ -1,5 +1,6 @@
 //! A node under test: its processes, and a client that reads orders and prints replies, one per line.
 
+use crate::workspace::Children;
 use anyhow::{Context, Result, bail};
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
@@ -14,10 +15,10 @@ const REPLY_TIMEOUT: Duration = Duration::from_secs(120);
 pub struct Member {
     /// Name of the node.
     pub name: String,
+    /// The client, followed by the other processes of the node.
+    processes: Children,
     stdin: ChildStdin,
     lines: Receiver<String>,
-    /// The client, followed by the other processes of the node.
-    processes: Vec<Child>,
     /// Sizes of the views since the last check.
     views: Vec<usize>,
 }
@@ -42,7 +43,7 @@ impl Member {
         });
         let mut processes = vec![child];
         processes.extend(daemons);
-        Ok(Member { name: name.to_owned(), stdin, lines, processes, views: Vec::new() })
+        Ok(Member { name: name.to_owned(), stdin, lines, processes: Children(processes), views: Vec::new() })
     }
 
     pub fn send_order(&mut self, order: &str) -> Result<()> {
@@ -93,7 +94,7 @@ impl Member {
     /// Returns the CPU time of all threads of the node.
     pub fn cpu_time(&self) -> Result<Duration> {
         let mut nanos = 0;
-        for process in &self.processes {
+        for process in &self.processes.0 {
             let threads = format!("/proc/{}/task", process.id());
             for thread in fs::read_dir(&threads).with_context(|| format!("{}: cannot read {threads}", self.name))? {
                 // `schedstat` counts nanoseconds, `stat` only hundredths of a second.
@@ -104,15 +105,5 @@ impl Member {
             }
         }
         Ok(Duration::from_nanos(nanos))
-    }
-}
-
-impl Drop for Member {
-    fn drop(&mut self) {
-        for process in &mut self.processes {
-            // The process may have ended already.
-            let _ = process.kill();
-            let _ = process.wait();
-        }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::System;
 use super::member::Member;
-use crate::workspace::{cargo, programs_directory};
+use crate::workspace::{programs_directory, run_build};
 use anyhow::{Context, Result, bail};
 use std::path::PathBuf;
 use test_network::Network;
@@ -19,10 +19,7 @@ impl Paceline {
     /// Builds the program. `mtu` is the MTU of the network.
     pub fn build(mtu: u16) -> Result<Paceline> {
         println!("building the node under test for release ...");
-        let status = cargo(&["build", "--release", "--package", "membership-io", "--example", "ring-bench"]).status();
-        if !status.context("cannot run cargo build")?.success() {
-            bail!("cargo build failed; see above");
-        }
+        run_build(&["--release", "--package", "membership-io", "--example", "ring-bench"])?;
         let target = programs_directory()?.parent().context("the programs are not in a target directory")?.to_owned();
         Ok(Paceline { program: target.join("release/examples/ring-bench"), mtu: mtu - HEADERS })
     }

@@ -3,7 +3,7 @@
 //! the cost per action or resource may grow only slightly with the size of the cluster.
 
 use crate::conformance;
-use crate::workspace::{build_program, cargo, root, target_directory};
+use crate::workspace::{build_program, cargo, check_success, root, target_directory};
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use std::collections::BTreeMap;
@@ -112,7 +112,7 @@ fn print_recorded_time(programs: &Programs) -> Result<()> {
     };
     let output = Command::new(&programs.simulate).arg("--recorded").arg(cases).stdin(Stdio::null()).output();
     let output = output.context("cannot run paceline-simulate")?;
-    ensure!(output.status.success(), "paceline-simulate failed: {}", String::from_utf8_lossy(&output.stderr));
+    check_success(&output, "paceline-simulate failed")?;
     print!("recorded clusters, each scheduled once: {}", String::from_utf8_lossy(&output.stdout));
     Ok(())
 }
@@ -127,7 +127,7 @@ fn count_cluster(programs: &Programs, event: &str, size: usize) -> Result<Count>
         .stdin(Stdio::null())
         .output()
         .context("cannot run paceline-random")?;
-    ensure!(made.status.success(), "paceline-random failed: {}", String::from_utf8_lossy(&made.stderr));
+    check_success(&made, "paceline-random failed")?;
     std::fs::write(&file, made.stdout).with_context(|| format!("cannot write {}", file.display()))?;
     let (read, _) = count_instructions(programs, &file, "read")?;
     let (all, printed) = count_instructions(programs, &file, "times")?;

@@ -1,8 +1,8 @@
 //! `cargo xtask bench watch`: measures how much clients slow down a cluster. Three daemons of a sandbox start hundreds
 //! of resources at once, first without clients, then with clients that wait or request the summary without a pause.
 
-use crate::workspace::{build_programs, programs_directory};
-use anyhow::{Context, Result, bail, ensure};
+use crate::workspace::{build_programs, check_success, programs_directory};
+use anyhow::{Context, Result, bail};
 use clap::{Args, ValueEnum};
 use std::fmt::Write as _;
 use std::io::{BufRead, BufReader, Write as _};
@@ -188,8 +188,7 @@ impl SandboxCluster {
 
     fn run_paceline(&self, arguments: &[&str]) -> Result<String> {
         let output = self.paceline_command(arguments).output().context("cannot run paceline")?;
-        let printed = String::from_utf8_lossy(&output.stderr);
-        ensure!(output.status.success(), "paceline {} failed: {printed}", arguments.join(" "));
+        check_success(&output, &format!("paceline {} failed", arguments.join(" ")))?;
         Ok(String::from_utf8_lossy(&output.stdout).into_owned())
     }
 

@@ -1,15 +1,13 @@
 //! Processes that keep every core busy, to run the demo on a loaded host.
 
+use crate::workspace::Children;
 use anyhow::{Context, Result};
-use std::process::{Child, Command, Stdio};
-
-/// Busy processes. They are killed when this value is dropped.
-pub struct Busy(Vec<Child>);
+use std::process::{Command, Stdio};
 
 /// Starts one endless loop per core.
-pub fn start() -> Result<Busy> {
+pub fn start() -> Result<Children> {
     let cores = std::thread::available_parallelism().map_or(2, usize::from);
-    let mut busy = Busy(Vec::new());
+    let mut busy = Children(Vec::new());
     for _ in 0..cores {
         // The loop ends when this process has ended, even after SIGKILL.
         let script = "while kill -0 \"$PPID\" 2>/dev/null; do i=0; while [ $i -lt 100000 ]; do i=$((i+1)); done; done";
@@ -22,14 +20,4 @@ pub fn start() -> Result<Busy> {
     }
     println!("{cores} busy loops keep the cores occupied");
     Ok(busy)
-}
-
-impl Drop for Busy {
-    fn drop(&mut self) {
-        for child in &mut self.0 {
-            // The process may have ended already.
-            let _ = child.kill();
-            let _ = child.wait();
-        }
-    }
 }

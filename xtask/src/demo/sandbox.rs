@@ -1,7 +1,7 @@
 //! Cluster of the demo: `paceline sandbox` with a web service.
 
-use crate::workspace::programs_directory;
-use anyhow::{Context, Result, bail};
+use crate::workspace::{check_success, programs_directory};
+use anyhow::{Context, Result};
 use nix::sys::signal::{SigSet, Signal};
 use std::fs;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
@@ -96,10 +96,7 @@ impl Sandbox {
     pub fn wait_idle(&self) -> Result<()> {
         let output =
             self.paceline_command(&["wait", "--timeout", "60s"]).output().context("cannot run paceline wait")?;
-        if !output.status.success() {
-            bail!("the cluster did not become idle: {}", String::from_utf8_lossy(&output.stderr));
-        }
-        Ok(())
+        check_success(&output, "the cluster did not become idle")
     }
 
     /// Starts `paceline events --follow` for one node.
@@ -116,10 +113,7 @@ impl Sandbox {
     /// Simulates a power failure of a node.
     pub fn kill(&self, node: &str) -> Result<()> {
         let output = self.sandbox_command(&["kill", node]).output().context("cannot run paceline sandbox kill")?;
-        if !output.status.success() {
-            bail!("cannot cut the power of {node}: {}", String::from_utf8_lossy(&output.stderr));
-        }
-        Ok(())
+        check_success(&output, &format!("cannot cut the power of {node}"))
     }
 
     /// Shuts the cluster down and deletes its directory. Returns an error if the shutdown was not clean.
@@ -134,10 +128,7 @@ impl Sandbox {
             guard.wait().context("cannot wait for the sandbox")?;
         }
         fs::remove_dir_all(&self.directory).with_context(|| format!("cannot remove {}", self.directory.display()))?;
-        if !output.status.success() {
-            bail!("the sandbox did not shut down cleanly: {}", String::from_utf8_lossy(&output.stderr));
-        }
-        Ok(())
+        check_success(&output, "the sandbox did not shut down cleanly")
     }
 }
 

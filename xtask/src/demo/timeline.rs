@@ -3,11 +3,11 @@
 use super::client::Client;
 use super::sandbox::Sandbox;
 use super::wall_ms;
+use crate::workspace::Children;
 use anyhow::{Context, Result, bail};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::io::{BufRead, BufReader};
-use std::process::Child;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -24,8 +24,8 @@ struct NodeEvent {
 
 /// Events of all surviving nodes.
 pub struct Timeline {
+    _followers: Children,
     events: Receiver<NodeEvent>,
-    followers: Vec<Child>,
     seen: Mutex<Vec<NodeEvent>>,
 }
 
@@ -48,7 +48,7 @@ impl Timeline {
             });
             followers.push(child);
         }
-        Ok(Timeline { events, followers, seen: Mutex::new(Vec::new()) })
+        Ok(Timeline { events, _followers: Children(followers), seen: Mutex::new(Vec::new()) })
     }
 
     /// Prints one line of the timeline.
@@ -132,16 +132,6 @@ impl Timeline {
             bail!("the service replies from {victim}, which has no power");
         }
         Ok(())
-    }
-}
-
-impl Drop for Timeline {
-    fn drop(&mut self) {
-        for child in &mut self.followers {
-            // The process may have ended with its node.
-            let _ = child.kill();
-            let _ = child.wait();
-        }
     }
 }
 

@@ -8,9 +8,9 @@
 //!   clusters/NAME/revoked.json  revoked certificates of the cluster's nodes
 //! ```
 
-use crate::tls;
 use arbiter::{Fingerprint, VoteGrant};
 use config::{NodeId, format_fingerprint, parse_fingerprint};
+use membership_io::tls::crypto_provider;
 use membership_io::{Authority, Identity, IdentityError};
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, UnixTime};
@@ -290,7 +290,7 @@ impl ClusterAuthorities {
         for authority in &authorities {
             roots.add(authority.clone()).map_err(|error| damaged(error.to_string()))?;
         }
-        let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), tls::crypto_provider())
+        let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), crypto_provider())
             .build()
             .map_err(|error| damaged(error.to_string()))?;
         Ok(ClusterAuthorities { authorities, verifier })

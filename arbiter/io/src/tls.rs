@@ -2,6 +2,7 @@
 //! certificate has the fingerprint in the cluster file. Sessions are not resumed, so every connection is checked.
 
 use crate::registry::ServedClusters;
+use membership_io::tls::{config_with_verifier, crypto_provider};
 use membership_io::{Identity, PinnedServer};
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use quinn::{EndpointConfig, IdleTimeout, TransportConfig, VarInt};
@@ -10,7 +11,6 @@ use rustls::client::Resumption;
 use rustls::client::danger::HandshakeSignatureValid;
 use rustls::crypto::{CryptoProvider, verify_tls13_signature};
 use rustls::pki_types::{CertificateDer, UnixTime};
-use rustls::server::NoServerSessionStorage;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::{DigitallySignedStruct, DistinguishedName, Error, PeerIncompatible, SignatureScheme};
 use std::sync::Arc;
@@ -27,10 +27,6 @@ const KEEP_ALIVE: Duration = Duration::from_millis(1500);
 
 /// Flow-control window in bytes: two messages of maximum length.
 const FLOW_WINDOW: u32 = 128 * 1024;
-
-pub(crate) fn crypto_provider() -> Arc<CryptoProvider> {
-    Arc::new(rustls::crypto::ring::default_provider())
-}
 
 /// Removes the prefixes that the TLS and QUIC layers add to the reason of a refused handshake.
 pub(crate) fn strip_error_prefix(reason: &str) -> &str {
@@ -59,15 +55,7 @@ fn transport_config(keep_alive: Option<Duration>) -> Arc<TransportConfig> {
 /// # Errors
 /// Fails with the reason if rustls rejects the key or the certificate.
 pub(crate) fn server_config(identity: &Identity, members: ServedClusters) -> Result<quinn::ServerConfig, String> {
-    let mut tls = rustls::ServerConfig::builder_with_provider(crypto_provider())
-        .with_protocol_versions(&[&rustls::version::TLS13])
-        .map_err(|error| error.to_string())?
-        .with_client_cert_verifier(Arc::new(ClusterCertVerifier(members, crypto_provider())))
-        .with_single_cert(vec![identity.certificate().clone()], identity.key().clone_key())
-        .map_err(|error| error.to_string())?;
-    tls.alpn_protocols = vec![ALPN.to_vec()];
-    tls.session_storage = Arc::new(NoServerSessionStorage {});
-    tls.send_tls13_tickets = 0;
+    let tls = config_with_verifier(identity, ALPN, Arc::new(ClusterCertVerifier(members, crypto_provider())))?;
     let crypto = QuicServerConfig::try_from(tls).map_err(|error| error.to_string())?;
     let mut server = quinn::ServerConfig::with_crypto(Arc::new(crypto));
     server.transport_config(transport_config(None));

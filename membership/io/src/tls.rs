@@ -31,7 +31,9 @@ fn root_store(identity: &Identity) -> Result<Arc<RootCertStore>, String> {
     Ok(Arc::new(roots))
 }
 
-fn crypto_provider() -> Arc<CryptoProvider> {
+/// Returns the cryptographic algorithms for all TLS connections.
+#[must_use]
+pub fn crypto_provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }
 
@@ -105,7 +107,11 @@ impl ClientCertVerifier for GuestVerifier {
     }
 }
 
-fn config_with_verifier(
+/// Like [`server_config`], but accepts the clients that `verifier` accepts.
+///
+/// # Errors
+/// Returns the reason if rustls rejects the identity.
+pub fn config_with_verifier(
     identity: &Identity,
     protocol: &[u8],
     verifier: Arc<dyn ClientCertVerifier>,

@@ -331,12 +331,6 @@ impl Node {
         self.member.controller.acknowledged_generation(client)
     }
 
-    /// Returns `true` if this node has stopped. It then ignores all input.
-    #[must_use]
-    pub fn is_stopped(&self) -> bool {
-        self.member.stopped
-    }
-
     /// Returns the number of plans that this node has requested, for the cluster and for clients.
     #[must_use]
     pub fn plan_count(&self) -> u64 {

@@ -54,7 +54,7 @@ impl References {
         if text.contains("id-ref") {
             let none = References { places: BTreeMap::new(), nested: Cell::new(0) };
             let mut xml = Xml::new(text, &none);
-            while let Some(element) = xml.next_start()? {
+            while let Some(element) = xml.next_element(None)? {
                 if element.name == "status" {
                     break;
                 }
@@ -92,12 +92,12 @@ impl<'a> Xml<'a> {
 
     /// Returns the root element. Everything before it is skipped.
     pub(crate) fn root(&mut self) -> Result<Element<'a>, ReadError> {
-        self.next_start()?.ok_or_else(|| self.error_at(0, "there is no element in the text".to_string()))
+        self.next_element(None)?.ok_or_else(|| self.error_at(0, "there is no element in the text".to_string()))
     }
 
     /// Returns an error if another element follows the root element.
     pub(crate) fn expect_end(&mut self) -> Result<(), ReadError> {
-        match self.next_start()? {
+        match self.next_element(None)? {
             None => Ok(()),
             Some(element) => Err(self.element_error(&element, "a second root element")),
         }
@@ -117,7 +117,7 @@ impl<'a> Xml<'a> {
         if self.depth > MAX_DEPTH {
             return Err(self.element_error(parent, "elements are nested too deeply"));
         }
-        while let Some(child) = self.next_inside(parent)? {
+        while let Some(child) = self.next_element(Some(parent))? {
             match child.get("id-ref") {
                 None => read(self, child)?,
                 Some(target) => {
@@ -194,27 +194,15 @@ impl<'a> Xml<'a> {
         }
     }
 
-    /// Returns the next child of `parent`, or `None` at its end.
-    fn next_inside(&mut self, parent: &Element<'a>) -> Result<Option<Element<'a>>, ReadError> {
+    /// Returns the next child of `parent`, or `None` at its end. Without a parent, returns the next element at any
+    /// depth, or `None` at the end of the text.
+    fn next_element(&mut self, parent: Option<&Element<'a>>) -> Result<Option<Element<'a>>, ReadError> {
         loop {
             let (length, name, empty) = match self.next_event()? {
                 Event::Start(start) => (start.len(), start.name().as_ref().len(), false),
                 Event::Empty(start) => (start.len(), start.name().as_ref().len(), true),
-                Event::End(_) => return Ok(None),
-                Event::Eof => return Err(self.unclosed_error(parent)),
-                _ => continue,
-            };
-            return self.read_element(length, name, empty).map(Some);
-        }
-    }
-
-    /// Returns the next element at any depth, or `None` at the end of the text.
-    fn next_start(&mut self) -> Result<Option<Element<'a>>, ReadError> {
-        loop {
-            let (length, name, empty) = match self.next_event()? {
-                Event::Start(start) => (start.len(), start.name().as_ref().len(), false),
-                Event::Empty(start) => (start.len(), start.name().as_ref().len(), true),
-                Event::Eof => return Ok(None),
+                Event::End(_) if parent.is_some() => return Ok(None),
+                Event::Eof => return parent.map_or(Ok(None), |parent| Err(self.unclosed_error(parent))),
                 _ => continue,
             };
             return self.read_element(length, name, empty).map(Some);

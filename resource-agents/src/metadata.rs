@@ -237,11 +237,7 @@ fn description(node: Node<'_, '_>, name: &'static str) -> String {
 }
 
 fn truncate(text: &str) -> String {
-    let mut end = text.len().min(TEXT_LIMIT);
-    while !text.is_char_boundary(end) {
-        end -= 1;
-    }
-    text[..end].to_owned()
+    text[..text.floor_char_boundary(TEXT_LIMIT)].to_owned()
 }
 
 /// Parses a boolean as agents write it. Returns `None` for other texts.

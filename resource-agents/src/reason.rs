@@ -49,13 +49,7 @@ fn without_stamp(line: &str) -> &str {
 #[must_use]
 pub fn single_line(text: &str) -> String {
     let mut line: String = text.chars().map(|c| if c.is_whitespace() { ' ' } else { c }).filter(is_printable).collect();
-    if line.len() > REASON_LIMIT {
-        let mut end = REASON_LIMIT;
-        while !line.is_char_boundary(end) {
-            end -= 1;
-        }
-        line.truncate(end);
-    }
+    line.truncate(line.floor_char_boundary(REASON_LIMIT));
     line.trim().to_owned()
 }
 

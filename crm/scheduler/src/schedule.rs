@@ -166,7 +166,7 @@ impl ChangeKind {
     #[must_use]
     pub fn fencing(self) -> Option<&'static str> {
         match self {
-            ChangeKind::Fence(action) => Some(operation::fencing_name(action)),
+            ChangeKind::Fence(action) => Some(action.as_str()),
             ChangeKind::Unfence => Some("on"),
             _ => None,
         }

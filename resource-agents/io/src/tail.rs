@@ -27,10 +27,7 @@ impl OutputTail {
     pub(crate) fn into_text(self) -> String {
         let cut = self.bytes.len().saturating_sub(OUTPUT_LIMIT);
         let text = String::from_utf8_lossy(&self.bytes[cut..]);
-        let mut start = text.len().saturating_sub(OUTPUT_LIMIT);
-        while !text.is_char_boundary(start) {
-            start += 1;
-        }
+        let mut start = text.ceil_char_boundary(text.len().saturating_sub(OUTPUT_LIMIT));
         if self.is_cut || cut > 0 || start > 0 {
             let next = text[start..].find('\n').map(|end| start + end + 1);
             start = next.filter(|next| *next < text.len()).unwrap_or(start);

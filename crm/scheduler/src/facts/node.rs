@@ -26,8 +26,6 @@ pub struct Node {
     pub maintenance: bool,
     /// `true` if the node requests a shutdown.
     pub shutdown: bool,
-    /// `true` for vote-only (ping) nodes, which run no resources.
-    pub votes_only: bool,
     /// Recorded time of the last unfencing (`#node-unfenced`); 0 if there was none.
     pub unfenced_at: i64,
     /// Built-in attributes (`#uname`, `#kind`, ...), transient and permanent ones. Earlier kinds override later ones.

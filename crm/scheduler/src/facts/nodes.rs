@@ -68,7 +68,6 @@ fn from_written(written: &situation::Node, options: &ClusterOptions, context: &R
         standby_for: Vec::new(),
         maintenance: false,
         shutdown: false,
-        votes_only: written.kind == situation::NodeKind::Ping,
         unfenced_at: 0,
         attributes: BTreeMap::new(),
         permanent,

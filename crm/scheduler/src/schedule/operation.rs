@@ -84,7 +84,7 @@ impl ScheduledOperation {
             ScheduledOperation::DropHistory => "lrm_delete",
             ScheduledOperation::ClearFailures => "clear_failcount",
             ScheduledOperation::Shutdown => "do_shutdown",
-            ScheduledOperation::Fence(action) => fencing_name(*action),
+            ScheduledOperation::Fence(action) => action.as_str(),
             ScheduledOperation::Unfence => "on",
             ScheduledOperation::Mark(Mark::Started) => "running",
             ScheduledOperation::Mark(Mark::Stopped) => "stopped",
@@ -118,14 +118,6 @@ impl ScheduledOperation {
 impl fmt::Display for ScheduledOperation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.pacemaker_name())
-    }
-}
-
-/// Returns the name of a fencing action.
-pub(super) fn fencing_name(action: FencingAction) -> &'static str {
-    match action {
-        FencingAction::Reboot => "reboot",
-        FencingAction::Off => "off",
     }
 }
 

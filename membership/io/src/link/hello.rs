@@ -39,10 +39,7 @@ impl Hello {
         bytes.extend_from_slice(&[self.versions.newest, self.versions.oldest]);
         bytes.extend_from_slice(&self.incarnation.0.to_le_bytes());
         bytes.push(self.link);
-        let mut end = self.cluster.len().min(255);
-        while !self.cluster.is_char_boundary(end) {
-            end -= 1;
-        }
+        let end = self.cluster.floor_char_boundary(255);
         for text in [self.node.as_str(), &self.cluster[..end]] {
             bytes.push(u8::try_from(text.len()).expect("at most 255"));
             bytes.extend_from_slice(text.as_bytes());

@@ -34,9 +34,10 @@ const DUEL_SEEDS: [u64; 2] = [20, 200];
 const FILE_SEEDS: [(u64, u64); 2] = [(30, 10), (30, 1_000)];
 /// Seeds that once failed, without and with random cluster files.
 const FAILED_SEEDS: [u64; 3] = [921_100_064, 97_123_820_061, 612_320_205_071];
-const FAILED_FILE_SEEDS: [u64; 8] = [
+const FAILED_FILE_SEEDS: [u64; 9] = [
     921_000_891,
     741_000_000_456,
+    741_000_010_049,
     462_988_755_413,
     612_290_300_192,
     710_398_284_092,

@@ -201,7 +201,7 @@ impl Draft<'_> {
 
     /// Returns the scores of `source` that others take into account. A resource that becomes unmanaged must not move
     /// others: the node that it keeps is mandatory only for mandatory colocations. One instance of a clone there is
-    /// enough, also for the stickiness of `source`, which attracts neither a second instance nor the promoted role.
+    /// enough: the stickiness of `source` attracts no second instance, and its preference for that node no promotion.
     fn shared_scores(&self, source: ResourceIx, of: &Colocation, merge: ScoreMerge) -> Cow<'_, [i32]> {
         let mut scores = Cow::Borrowed(self.scores.row(source));
         for &(_, node, usual) in self.kept.iter().filter(|(resource, ..)| *resource == source) {
@@ -210,23 +210,23 @@ impl Draft<'_> {
                 scores.to_mut()[node.at()] = usual;
             }
         }
-        let shares_nodes = |clone: ResourceIx| self.facts[clone].meta.clone_node_max > 1;
-        let is_promoted_elsewhere = |node: NodeIx| {
-            let parts = self.facts.primitives(merge.target).into_iter().map(|part| &self.facts[part]);
-            parts.filter(|it| it.role == Role::Promoted).map(|it| it.on.contains(&node)).max() == Some(false)
+        let (&[node], true) = (&self.facts[source].on[..], merge.factor > 0.0) else { return scores };
+        let shares_nodes = self.facts.clone_of(merge.target).is_some_and(|it| self.facts[it].meta.clone_node_max > 1);
+        let parts = self.is_promotable_clone(merge.target).then(|| self.facts.primitives(merge.target));
+        let promoted = || {
+            parts
+                .iter()
+                .flatten()
+                .map(|&it| &self.facts[it])
+                .filter(|it| it.role == Role::Promoted)
+                .flat_map(|it| &it.on)
         };
-        if merge.factor > 0.0
-            && let &[node] = &self.facts[source].on[..]
-            && (self.facts.clone_of(merge.target).is_some_and(shares_nodes)
-                || self.facts[merge.target].is_clone()
-                    && self.facts[merge.target].is_promotable()
-                    && is_promoted_elsewhere(node))
-            && self.has_other_instance(merge.target, node, of)
-        {
-            let stickiness = self.facts[source].meta.stickiness.map_or(0, |score| score.value());
+        let elsewhere = promoted().map(|on| scores[on.at()].max(0)).min().filter(|_| promoted().all(|on| *on != node));
+        if (shares_nodes || elsewhere.is_some()) && self.has_other_instance(merge.target, node, of) {
+            let stickiness = self.facts[source].meta.stickiness.map_or(0, |score| score.value().max(0));
             let score = scores[node.at()];
-            if stickiness > 0 && score > NEVER && (score < MANDATORY || stickiness >= MANDATORY) {
-                scores.to_mut()[node.at()] = score - stickiness;
+            if score > NEVER && (score < MANDATORY || stickiness >= MANDATORY) {
+                scores.to_mut()[node.at()] = (score - stickiness).min(elsewhere.unwrap_or(MANDATORY));
             }
         }
         scores

@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn the_message_arrives_and_a_refusal_is_told() {
+    fn the_message_arrives_and_a_refusal_is_reported() {
         let server = TcpListener::bind("127.0.0.1:0").unwrap();
         let url = format!("http://{}/hook", server.local_addr().unwrap());
         let heard = std::thread::spawn(move || {

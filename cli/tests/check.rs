@@ -83,7 +83,7 @@ fn first_and_last(file: &str, what_if: &[&str]) -> (String, String) {
 }
 
 #[test]
-fn what_should_run_and_does_not_is_told_first() {
+fn missing_resources_are_reported_first() {
     let disabled = format!("{FILE}target-role = \"stopped\"\n[[order]]\nfirst = \"db\"\nthen = \"web\"\n");
     let (first, last) = first_and_last(&disabled, &[]);
     assert!(first.starts_with("! web should run and does not: it starts after db (`[[order]]` at"), "{first}");

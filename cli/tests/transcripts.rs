@@ -62,7 +62,7 @@ fn replay(scenario: &str) -> String {
 }
 
 #[test]
-fn every_story_still_goes_as_it_is_told() {
+fn every_story_runs_as_documented() {
     let mut failed = Vec::new();
     let stories = stories();
     assert!(!stories.is_empty());

@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_told_with_what_would_be_right() {
+    fn errors_name_the_valid_form() {
         let message = read(OptionTable::Properties, "stonith-enabled", "nope");
         assert_eq!(message, "invalid value for stonith-enabled: \"nope\"; valid values: true or false");
         let message = read(OptionTable::Properties, "no-quorum-polcy", "stop");

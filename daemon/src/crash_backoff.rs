@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_failure_after_the_third_costs_a_longer_pause_until_one_life_ends_in_order() {
+    fn each_failure_after_the_third_costs_a_longer_pause_until_one_incarnation_ends_in_order() {
         let directory = std::env::temp_dir().join(format!("paceline-lives-{}", std::process::id()));
         std::fs::create_dir_all(&directory).unwrap();
         let socket = directory.join("control.sock");

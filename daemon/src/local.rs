@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn the_unit_keeps_what_the_next_life_of_a_daemon_needs() {
+    fn the_unit_keeps_what_the_next_incarnation_of_a_daemon_needs() {
         let dir = std::env::temp_dir().join(format!("paceline-unit-{}", std::process::id()));
         std::fs::create_dir_all(&dir).unwrap();
         let file = dir.join("local.toml");

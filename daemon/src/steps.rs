@@ -61,7 +61,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_step_that_comes_near_its_limit_is_told_and_not_again_and_again() {
+    fn a_step_that_comes_near_its_limit_is_reported_and_not_again_and_again() {
         let (start, ms) = (Instant::now(), Duration::from_millis);
         let mut steps = StepMonitor::default();
         let mut took = |from: u64, time: u64| {

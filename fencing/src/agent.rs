@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn what_an_agent_has_against_its_parameters_is_told_once() {
+    fn parameters_that_an_agent_rejects_are_reported_once() {
         let stderr = "ERROR:root:Failed: You have to enter fence address\n\n2026-12-22 00:12:28,479 ERROR: Failed: You have \
                       to enter fence address\nERROR:root:validate-all failed\n";
         let finished = |code| InvocationResult {
@@ -271,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn failures_are_told_without_secrets() {
+    fn failures_are_reported_without_secrets() {
         let words = "WARNING: Parse error: Ignoring unknown option 'passwd=hunter2'\n";
         assert_eq!(
             failure(words, Exit::Code(1)),

@@ -216,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn what_would_prove_nothing_and_what_is_unknown_is_left_out_and_told() {
+    fn useless_and_unknown_settings_are_omitted_and_reported() {
         let (device, left_out) =
             read(&[("pcmk_host_list", "alpha beta"), ("pcmk_off_action", "status"), ("pcmk_new", "1")]);
         assert_eq!(device.agent_action(DeviceAction::Off), "off");

@@ -342,7 +342,7 @@ mod tests {
     const MS: Duration = Duration::from_millis(1);
 
     #[test]
-    fn a_loss_is_told_with_reason_and_duration() {
+    fn a_loss_is_reported_with_reason_and_duration() {
         let (mut collector, start) = (StatisticsCollector::new(node("alpha")), Instant::now());
         collector.record_output(start, &view(1, &["alpha", "beta", "gamma"]));
         let silent = Notice::Quiet { peer: node("gamma"), silence: 750 * MS };

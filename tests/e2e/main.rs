@@ -129,7 +129,7 @@ fn untimed_tests() -> Vec<Test> {
             Needs::Files(monitoring::FILES),
             monitoring::everything,
         ),
-        ("alerts: programs and webhooks", Needs::Nothing, alerts::a_program_is_told),
+        ("alerts: programs and webhooks", Needs::Nothing, alerts::a_program_is_notified),
         ("remote nodes: their services", Needs::Nothing, remote::services),
         ("remote nodes: failures around them", Needs::Long(remote_hosts::FILES), remote_hosts::failures),
         ("remote nodes: ten minutes after a stop", Needs::Long(remote_hosts::FILES), remote_hosts::after_stop),
@@ -186,7 +186,7 @@ fn untimed_tests() -> Vec<Test> {
         ("edit: single commands change the running cluster", Needs::Nothing, edit::commands),
         ("edit: concurrent changes", Needs::Nothing, edit::at_one_time),
         ("operator: the history of a power cut", Needs::Nothing, operator::history),
-        ("incident: reported by a node that was off", Needs::Nothing, incident::told_to_who_was_off),
+        ("incident: reported by a node that was off", Needs::Nothing, incident::reported_by_a_node_that_was_off),
         ("operator: a fencing confirmed by hand", Needs::Nothing, operator::confirmed_by_hand),
         ("questions: explain, check and simulate", Needs::Nothing, explain::of_the_running_cluster),
         ("questions: tickets", Needs::Nothing, explain::tickets),
@@ -211,7 +211,11 @@ fn untimed_tests() -> Vec<Test> {
 fn timed_tests() -> Vec<Test> {
     vec![
         ("hosts: a restart of the switch", Needs::Root(failover::FILES), failover::switch_restart),
-        ("hosts: incidents survive a restart of all hosts", Needs::Root(failover::FILES), incident::told_after_restart),
+        (
+            "hosts: incidents survive a restart of all hosts",
+            Needs::Root(failover::FILES),
+            incident::reported_after_restart,
+        ),
         ("systemd: services of a whole site on three hosts", Needs::Root(site::FILES), site::everything),
         ("hosts: IPMI management boards", Needs::Root(boards::FILES), boards::everything),
         ("hosts: Redfish management boards", Needs::Root(redfish::HOSTS), redfish::hosts),

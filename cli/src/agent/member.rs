@@ -90,7 +90,7 @@ mod tests {
     use config::NodeMode;
 
     #[test]
-    fn nodes_are_told_by_number_and_name_and_the_last_question_counts() {
+    fn nodes_are_reported_by_number_and_name_and_the_last_question_counts() {
         let node = |name: &str, number, member| NodeReport {
             name: NodeId::new(name).unwrap(),
             number,

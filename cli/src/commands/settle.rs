@@ -228,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn a_restart_that_failed_and_fled_is_told() {
+    fn a_restart_that_failed_and_moved_is_reported() {
         let (before, after) = (cluster(&["alpha"], 1), cluster(&["beta"], 2));
         for name in ["web", "shop"] {
             let expected = ExpectedResult::Restarted(id(name));
@@ -247,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn each_wish_is_held_against_where_things_run() {
+    fn each_expected_result_is_compared_with_the_placement() {
         let (before, after) = (cluster(&["alpha"], 0), cluster(&["beta"], 0));
         let shown = |expected: ExpectedResult| misplaced_resources(&expected, &before, &after);
         assert_eq!(shown(ExpectedResult::RunsOn(id("web"), node("alpha"))), ["web is on beta, not on alpha"]);

@@ -115,7 +115,7 @@ mod tests {
     use config::ResourceId;
 
     #[test]
-    fn an_incident_is_told_with_its_outages_and_its_steps() {
+    fn an_incident_is_reported_with_its_outages_and_its_steps() {
         let node = |name: &str| NodeId::new(name).expect("a name of this test");
         let service = ResourceId::new("web").expect("a name of this test");
         let change = |runs, on: &str| ServiceChange {

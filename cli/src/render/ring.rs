@@ -242,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn the_ring_is_told_with_its_margin_and_its_past() {
+    fn the_ring_is_reported_with_its_margin_and_its_past() {
         let text = format_ring(&report()).split_whitespace().collect::<Vec<_>>().join(" ");
         for part in [
             "View 7/alpha (operate): alpha, beta",

@@ -302,7 +302,7 @@ fn constraints_stand_where_they_are_read_best() {
 }
 
 #[test]
-fn a_second_constraint_about_the_same_replaces_the_first_only_when_told() {
+fn a_second_constraint_about_the_same_replaces_the_first_only_on_request() {
     let first = apply_to(FILE, FileChange::Location(words("db prefers alpha=50"), false));
     let mut editor = Editor::parse(&first).expect("the file is valid");
     let error = editor

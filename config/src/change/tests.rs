@@ -87,14 +87,14 @@ fn the_order_of_resources_counts() {
 }
 
 #[test]
-fn what_needs_a_ticket_is_told() {
+fn resources_that_need_a_ticket_are_reported() {
     let with = |rest: &str| config(&format!("{EXAMPLE}\n[[ticket]]\nticket = \"here\"\nresource = \"web\"\n{rest}"));
     assert_eq!(diff(&config(EXAMPLE), &with("")), ["ticket here of web: added"]);
     assert_eq!(diff(&with(""), &with("loss-policy = \"fence\"")), ["ticket here of web: loss-policy default -> fence"]);
 }
 
 #[test]
-fn every_form_of_a_constraint_is_told() {
+fn every_form_of_a_constraint_is_reported() {
     let added = |rest: &str| diff(&config(EXAMPLE), &config(&format!("{EXAMPLE}\n{rest}")));
     for (rest, sentence) in [
         (
@@ -293,7 +293,7 @@ const MOST_UNTRIED: usize = 16;
 const ELSEWHERE: [&str; 1] = ["two-node of [quorum]"];
 
 #[test]
-fn two_nodes_are_told() {
+fn two_nodes_are_reported() {
     let file = |rest: &str| {
         let node = |name: &str, at: u8| format!("[nodes.{name}]\naddresses = [\"10.0.0.{at}\"]\n");
         config(&format!("[cluster]\nname = \"t\"\n{}{}{rest}", node("a", 1), node("b", 2)))

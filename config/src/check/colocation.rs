@@ -292,7 +292,7 @@ fn indirectly_allowed(written: &Configuration) -> BTreeSet<&str> {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn the_nodes_of_a_large_cluster_are_told_apart() {
+    fn the_nodes_of_a_large_cluster_are_distinguished() {
         let node = |at| format!("[nodes.r{at:03}]\naddresses = [\"10.0.1.{at}\"]\nrole = \"remote\"\n");
         let nodes: String = (1..=100).map(node).collect();
         let text = format!(

@@ -223,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failover_is_told_from_the_first_sign_with_its_outages() {
+    fn a_failover_is_reported_from_the_first_sign_with_its_outages() {
         let mut down = event(5_100, EventKind::Synced, "", Some("57"));
         down.services = vec![change("web", false, "beta", 1_100), change("db", false, "beta", 1_100)];
         let mut up = event(5_900, EventKind::Result, "web", Some("57"));

@@ -94,7 +94,7 @@ fn failures(cib: &Cib) -> (u32, bool) {
 }
 
 #[test]
-fn a_change_is_applied_once_per_life_of_its_sender() {
+fn a_change_is_applied_once_per_incarnation_of_its_sender() {
     let mut cib = cib();
     let change = CibChange::Leaving { node: node("alpha") };
     assert!(matches!(cib.apply(&from(1), &change, QUORATE), Applied::Changed(_)));
@@ -188,7 +188,7 @@ fn a_failure_that_its_forgetting_did_not_know_of_stays() {
 }
 
 #[test]
-fn a_result_of_an_earlier_life_is_ignored() {
+fn a_result_of_an_earlier_incarnation_is_ignored() {
     let mut cib = cib();
     begin(&mut cib, &[("alpha", 5), ("beta", 2)]);
     let applied = cib.apply(&from(1), &result(0, OperationName::Start, Outcome::Ok, 0), QUORATE);

@@ -176,13 +176,13 @@ mod tests {
     }
 
     #[test]
-    fn what_can_run_nowhere_is_told() {
+    fn a_resource_that_can_run_nowhere_is_reported() {
         let found = found(&format!("{WEB}avoid = [\"a\", \"b\"]\n"));
         assert!(found.len() == 1 && found[0].starts_with("web cannot run on any node"), "{found:?}");
     }
 
     #[test]
-    fn a_place_that_can_never_be_had_is_told() {
+    fn an_impossible_location_is_reported() {
         let db = "[resources.db]\nagent = \"ocf:heartbeat:pgsql\"\nwith = \"web\"\navoid = [\"a\"]\n";
         let found = found(&format!("{WEB}prefer = {{ a = \"mandatory\" }}\n{db}"));
         let described = "web must run on a according to `prefer` in line 12, but runs on b even with all nodes online: db, which \
@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failure_that_restarts_what_is_well_elsewhere_is_told() {
+    fn a_failure_that_restarts_healthy_resources_on_other_nodes_is_reported() {
         let db = "[resources.db]\nagent = \"ocf:heartbeat:pgsql\"\n";
         let clones = "[clones.dbs]\nresource = \"db\"\n[clones.webs]\nresource = \"web\"\n";
         let order = "[[order]]\nfirst = \"dbs\"\nthen = \"webs\"\n";
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_that_can_never_hold_are_told() {
+    fn rules_that_can_never_hold_are_reported() {
         for (rule, part) in [
             ("rack eq a and rack eq b", "both a and b"),
             ("not_defined rack and rack gt 3", "both defined and not"),

@@ -144,10 +144,10 @@ impl<'f, 'a> Simulation<'f, 'a> {
         let is_migration = |name| matches!(name, OperationName::MigrateTo | OperationName::MigrateFrom);
         // Earlier failures remain until they are cleaned up.
         history.operations.retain(|it| {
-            let anew = it.name == operation && it.interval_ms == interval_ms;
+            let repeated = it.name == operation && it.interval_ms == interval_ms;
             let older = interval_ms == 0 && it.interval_ms == 0 && !is_migration(it.name);
             let ended = operation == OperationName::Stop && it.interval_ms > 0;
-            it.is_last_failure || !(anew || older || ended || it.status == OperationStatus::Pending)
+            it.is_last_failure || !(repeated || older || ended || it.status == OperationStatus::Pending)
         });
         match operation {
             OperationName::Start => {

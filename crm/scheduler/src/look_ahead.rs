@@ -165,9 +165,9 @@ fn calls_any(action: &ScheduledAction, operations: &[OperationName]) -> bool {
 
 /// Returns the nodes that a schedule fences.
 fn fenced_nodes(schedule: &Schedule) -> BTreeSet<&str> {
-    let cuts_off =
+    let fences =
         |it: &&ScheduledAction| it.carrier == Carrier::Fencing && matches!(it.operation, ScheduledOperation::Fence(_));
-    let fencing = schedule.actions.iter().filter(cuts_off);
+    let fencing = schedule.actions.iter().filter(fences);
     fencing.filter_map(|it| it.node.as_deref()).collect()
 }
 

@@ -178,12 +178,12 @@ mod tests {
     }
 
     #[test]
-    fn neighbours_are_told_together() {
+    fn neighbours_are_reported_together() {
         assert_eq!(describe_start(&[1, 2, 3, 5, 7, 8]), "after 1-3, 5 and 7-8");
     }
 
     #[test]
-    fn of_very_many_steps_no_order_is_told() {
+    fn of_very_many_steps_no_order_is_reported() {
         let many = vec![ActionDependencies::default(); MAX_STEPS + 1];
         assert!(list_steps(&many).iter().all(|step| step.after.is_none()));
     }

@@ -173,7 +173,7 @@ fn a_node_leaves_only_after_a_stop_that_takes_long() {
 }
 
 #[test]
-fn a_node_half_cut_off_is_not_given_power_when_quorum_is_lost() {
+fn a_partly_fenced_node_is_not_switched_on_when_quorum_is_lost() {
     let second = "[fencing.second]\nagent = \"fence_pdu\"\nnodes = [\"gamma\"]\n\
                   [[location]]\nresource = \"web\"\nnode = \"gamma\"\nscore = 100\n";
     let both = "addresses = [\"10.0.0.3\"]\nfencing = [[\"pdu\", \"second\"]]\n";

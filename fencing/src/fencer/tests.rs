@@ -379,7 +379,7 @@ fn an_attempt_moves_to_another_node_with_the_members() {
 }
 
 #[test]
-fn an_answer_is_told_again_to_new_members() {
+fn a_reply_is_repeated_for_new_members() {
     let mut scenario = Scenario::new("a");
     scenario.request(1, "c", FencingAction::Reboot);
     let reported = scenario.exits(1, 0);
@@ -392,7 +392,7 @@ fn an_answer_is_told_again_to_new_members() {
 }
 
 #[test]
-fn a_node_without_a_device_is_told_again_and_again_but_never_busily() {
+fn a_node_without_a_device_is_reported_again_and_again_but_never_busily() {
     let mut scenario = Scenario::new("b");
     scenario.candidates = nodes("b c d");
     let lines = scenario.request(1, "a", FencingAction::Reboot);
@@ -531,7 +531,7 @@ const TELLING: &str = "<resource-agent name=\"fence\"><actions><action name=\"on
                        name=\"off\"/><action name=\"reboot\"/><action name=\"status\"/></actions></resource-agent>";
 
 #[test]
-fn devices_are_asked_whether_they_would_cut_off_the_others() {
+fn devices_are_checked_for_the_other_nodes() {
     let mut scenario = Scenario::with("a", FILE, TELLING);
     scenario.online.insert(node("c"), Incarnation(7));
     assert_eq!(scenario.situation(), NOTHING);
@@ -647,7 +647,7 @@ fn a_call_that_failed_is_made_again_as_often_as_the_device_says() {
 }
 
 #[test]
-fn a_delay_is_drawn_anew_within_its_bounds_and_may_be_that_of_the_node() {
+fn a_delay_is_drawn_again_within_its_bounds_and_may_be_that_of_the_node() {
     let file = FILE.replace("delay = \"5s\"", "node-delay = { b = \"3s\" }\nrandom-delay = \"4s\"");
     let mut scenario = Scenario::of("a", &file);
     let mut drawn = BTreeSet::new();

@@ -246,7 +246,7 @@ fn boards_without_basic_login_get_a_session_and_lose_it_again() {
 }
 
 #[test]
-fn a_wrong_password_and_a_small_privilege_are_told_for_what_they_are() {
+fn a_wrong_password_and_a_low_privilege_have_their_own_errors() {
     // The board quotes the request in its reply.
     let why = failure(place(None), OFF, |request, _| error(401, "X", request.body.as_deref().unwrap_or("no")));
     assert!(why.starts_with("login failed for the user admin: check the password"), "{why}");

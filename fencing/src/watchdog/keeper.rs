@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn signs_of_life_are_due_five_times_within_the_timeout() {
+    fn heartbeats_are_due_five_times_within_the_timeout() {
         let start = start();
         let mut keeper = WatchdogKeeper::default();
         keeper.note_armed(start, watchdog(5));

@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_that_refuses_is_told_once_and_tried_again() {
+    fn a_disk_that_refuses_is_reported_once_and_tried_again() {
         let dir = tempfile::tempdir().unwrap();
         let state = dir.path().join("state");
         fs::create_dir(&state).unwrap();

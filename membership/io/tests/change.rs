@@ -95,7 +95,7 @@ fn reserve(member: &Member, settings: &RingSettings) -> Result<ReservedSockets, 
 }
 
 #[test]
-fn what_a_change_needs_is_ready_before_it_comes_or_is_told_to_be_missing() {
+fn a_change_is_prepared_in_advance_or_refused() {
     let bed = TestCluster::new(&["alpha", "beta"]);
     let free = |ip: &str| UdpSocket::bind((ip, 0)).unwrap().local_addr().unwrap();
     let mut options = RingThreadOptions { bind: SocketSource::Configured, ..bed.options("alpha", 1) };

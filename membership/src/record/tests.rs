@@ -170,7 +170,7 @@ fn the_content_of_messages_is_in_no_recording() {
 }
 
 #[test]
-fn where_a_replay_is_not_the_same_is_told() {
+fn a_replay_reports_its_difference() {
     let recording = scenario(DEFAULT_RECORD_LIMIT).recording();
     let (count, _) = play(&recording);
     // Changes the kind of the first token from the second node.

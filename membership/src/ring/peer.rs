@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn a_late_frame_of_a_life_never_heard_of_ends_nothing() {
+    fn a_late_frame_of_an_unknown_incarnation_ends_nothing() {
         let (now, earlier) = (Incarnation(2), Incarnation(1));
         let mut peer = peer();
         assert_eq!(peer.update_incarnation(now, 1), FrameNews::News);
@@ -212,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn another_life_is_believed_when_the_last_one_is_over_or_silent() {
+    fn another_incarnation_is_believed_when_the_last_one_is_over_or_silent() {
         let (first, second, third) = (Incarnation(7), Incarnation(3), Incarnation(5));
         let mut peer = peer();
         assert_eq!(peer.update_incarnation(first, 9), FrameNews::News);
@@ -225,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn a_late_frame_of_an_earlier_life_does_not_bury_the_present_one_for_good() {
+    fn a_late_frame_of_an_earlier_incarnation_does_not_exclude_the_present_one_forever() {
         let (now, earlier) = (Incarnation(2), Incarnation(1));
         let mut peer = peer();
         assert_eq!(peer.update_incarnation(now, 1), FrameNews::News);
@@ -242,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn late_frames_of_an_earlier_life_are_stale_as_long_as_the_present_one_speaks() {
+    fn late_frames_of_an_earlier_incarnation_are_stale_as_long_as_the_present_one_speaks() {
         let (now, earlier) = (Incarnation(2), Incarnation(1));
         let mut peer = peer();
         assert_eq!(peer.update_incarnation(earlier, 1), FrameNews::News);

@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn half_and_most_are_told() {
+    fn half_and_most_are_reported() {
         let mut histogram = Histogram::default();
         assert_eq!(histogram.percentiles(), Percentiles::default());
         (0..980).for_each(|_| histogram.add(100));

@@ -149,7 +149,7 @@ mod tests {
     use std::process::{Command, Stdio};
 
     #[test]
-    fn what_an_earlier_life_left_running_is_ended_with_its_children_and_nothing_else_is() {
+    fn only_the_agents_of_an_earlier_incarnation_and_their_children_are_killed() {
         let directory = std::env::temp_dir().join(format!("paceline-leftover-{}", std::process::id()));
         let _ = std::fs::remove_dir_all(&directory);
         let (notes, killed) = InvocationRecords::open(&directory).unwrap();

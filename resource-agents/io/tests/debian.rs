@@ -45,7 +45,7 @@ async fn outcome(operation: &Operation, options: &RunnerOptions) -> (Outcome, Op
 }
 
 #[tokio::test]
-async fn a_resource_lives_through_start_monitor_and_stop() {
+async fn a_resource_is_started_monitored_and_stopped() {
     use OperationName::{Monitor, Start, Stop};
     if !installed("/usr/lib/ocf/resource.d/heartbeat/Dummy", "resource-agents") {
         return;

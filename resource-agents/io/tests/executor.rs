@@ -94,7 +94,7 @@ fn service(name: OperationName, check: &str, pid: &Path) -> Operation {
 
 /// Pacemaker's example of a promotable agent. A fake `crm_attribute` records its arguments.
 #[tokio::test]
-async fn an_instance_is_promoted_watched_demoted_and_told() {
+async fn an_instance_is_promoted_monitored_demoted_and_notified() {
     use OperationName::{Demote, Monitor, Notify, Promote, Reload, Start, Stop};
     if !Path::new("/usr/lib/ocf/resource.d/pacemaker/Stateful").exists() {
         return println!("skipped: ocf:pacemaker:Stateful is missing (apt install pacemaker-resource-agents)");
@@ -299,7 +299,7 @@ async fn attempt(
 }
 
 #[tokio::test]
-async fn a_node_is_cut_off_by_the_second_level_after_the_first_failed() {
+async fn a_node_is_fenced_by_the_second_level_after_the_first_failed() {
     if !Path::new("/usr/sbin/fence_dummy").exists() {
         println!("skipped: /usr/sbin/fence_dummy is missing (apt install fence-agents)");
         return;

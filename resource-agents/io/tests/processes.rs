@@ -56,7 +56,7 @@ async fn until(what: &str, condition: impl Fn() -> bool) {
 
 /// Runs an endless shell command until it times out. The speed of the host decides how far the command gets, so the
 /// timeout grows until `reached` returns `true`.
-async fn cut_off(line: &str, reached: impl Fn(&InvocationResult) -> bool) -> (Duration, InvocationResult) {
+async fn run_until_timeout(line: &str, reached: impl Fn(&InvocationResult) -> bool) -> (Duration, InvocationResult) {
     let mut limit = Duration::from_millis(300);
     loop {
         let finished = ended(shell(line, limit)).await;
@@ -102,8 +102,8 @@ async fn ten_megabytes_on_both_outputs_neither_block_nor_grow() {
 }
 
 #[tokio::test]
-async fn output_without_end_is_cut_off_by_the_timeout() {
-    let (_, finished) = cut_off("yes; yes >&2", |finished| !finished.stdout.is_empty()).await;
+async fn endless_output_ends_with_the_timeout() {
+    let (_, finished) = run_until_timeout("yes; yes >&2", |finished| !finished.stdout.is_empty()).await;
     assert!(finished.stdout.ends_with("y\ny\n") || finished.stdout.ends_with("y\ny"));
 }
 
@@ -117,7 +117,7 @@ async fn a_hanging_agent_and_its_children_die_at_the_timeout_also_when_they_igno
         pids.display()
     );
     let noted = || fs::read_to_string(&pids).unwrap_or_default();
-    let (limit, finished) = cut_off(&line, |_| noted().lines().count() == 2).await;
+    let (limit, finished) = run_until_timeout(&line, |_| noted().lines().count() == 2).await;
     // The child keeps the output open for ever, but the runner does not wait for it.
     assert!(finished.elapsed < limit + LONG / 2, "{:?}", finished.elapsed);
     let pids = noted();

@@ -56,7 +56,7 @@ async fn a_program_is_started_watched_and_ended_with_all_that_it_started() {
 }
 
 #[tokio::test]
-async fn the_end_of_a_program_is_told_within_milliseconds_and_with_its_reason() {
+async fn the_end_of_a_program_is_reported_within_milliseconds_and_with_its_reason() {
     let scratch = Scratch::new();
     let pid = scratch.0.join("pid");
     let service = program(&format!("echo $$ >{}; exec sleep 1000", pid.display()));
@@ -73,7 +73,7 @@ async fn the_end_of_a_program_is_told_within_milliseconds_and_with_its_reason() 
 }
 
 #[tokio::test]
-async fn the_next_life_of_a_daemon_knows_its_programs_again() {
+async fn the_next_incarnation_of_a_daemon_knows_its_programs_again() {
     let scratch = Scratch::new();
     let pid = scratch.0.join("pid");
     let service = program(&format!("echo $$ >{}; exec sleep 1000", pid.display()));

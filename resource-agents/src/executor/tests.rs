@@ -620,7 +620,7 @@ fn the_answer_about_a_failed_stop_comes_before_the_cluster_gives_the_order_up() 
 }
 
 #[test]
-fn why_a_stop_failed_is_told_with_what_it_left_behind() {
+fn a_failed_stop_reports_its_cause_and_its_leftovers() {
     for (asked, words) in [
         (7, "the service is not running, although stop failed: exit code 1"),
         (0, "the service is still running after stop failed: exit code 1"),

@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_of_the_missing_orders_is_told() {
+    fn the_first_of_the_missing_orders_is_reported() {
         let peer = plan(&[("a", &[]), ("b", &[0]), ("c", &[1])]);
         let ours = plan(&[("a", &[]), ("b", &[]), ("c", &[1])]);
         assert_eq!(order_differences(&peer, &ours), ["- b after a"]);
@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn other_steps_are_told_before_their_order() {
+    fn other_steps_are_reported_before_their_order() {
         assert_eq!(order_differences(&plan(&[("a", &[])]), &plan(&[("b", &[])])), ["- a", "+ b"]);
     }
 }

@@ -89,7 +89,7 @@ fn resources_do_not_move_again_and_again() {
 
 /// A monitor with changed parameters is scheduled again only once, even if its history entry has an old resource name.
 #[test]
-fn a_monitor_is_ordered_anew_only_once() {
+fn a_monitor_is_ordered_again_only_once() {
     let resources = "<primitive id=\"b\" class=\"ocf\" provider=\"x\" type=\"b\"><operations><op id=\"m\" name=\"monitor\" \
                      interval=\"10s\" timeout=\"30s\"/></operations></primitive>";
     let call = |id: &str, name: &str, interval: u32, number: u32| {

@@ -36,7 +36,7 @@ fn chat() -> Result<(String, Receiver<String>), String> {
 }
 
 /// A node loses power: the alert program is called for the loss and the fencing, and the webhook for the loss.
-pub fn a_program_is_told() -> Result<(), String> {
+pub fn a_program_is_notified() -> Result<(), String> {
     let directory = std::env::temp_dir().join(format!("paceline-alerts-{}", std::process::id()));
     let (program, log) = (directory.join("page"), directory.join("log"));
     fs::create_dir_all(&directory).map_err(|error| error.to_string())?;

@@ -39,7 +39,7 @@ fn last(hosts: &Hosts, node: &str, more: &[&str]) -> Result<Value, String> {
     serde_json::from_str(&text).map_err(|error| format!("{error}: {text}"))
 }
 
-pub fn told_after_restart() -> Result<(), String> {
+pub fn reported_after_restart() -> Result<(), String> {
     let mut hosts = Hosts::start_with_switch("incident", &services())?;
     hosts.wait_until_idle("alpha", NODES.len())?;
     let holders = hosts.address_holders();
@@ -127,7 +127,7 @@ fn reported_incidents(sandbox: &Sandbox, node: &str) -> Result<Vec<(Value, Value
 }
 
 /// After a power cut a node reports what it missed. If the other nodes are off, it reports that they know more.
-pub fn told_to_who_was_off() -> Result<(), String> {
+pub fn reported_by_a_node_that_was_off() -> Result<(), String> {
     with(&service("web", "prefer = { gamma = 10 }\nmonitor = \"1s\""), |sandbox| {
         let mark = watch::now_ms();
         sandbox.sandbox("kill", "gamma")?;

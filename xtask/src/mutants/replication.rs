@@ -233,7 +233,7 @@ const RULES: &[Rule] = &[
     Rule {
         name: "6: a node is dismissed before its removal is secured",
         patches: &[("crm/cib/src/replication/removals.rs", "secured().any(", "OFF || secured().any(")],
-        detector: Detector::Test("a_removal_is_told_only"),
+        detector: Detector::Test("a_removal_is_reported_only"),
     },
     Rule {
         name: "7: the checksum omits a field",

@@ -43,7 +43,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_are_counted_and_few_are_told() {
+    fn all_are_counted_and_few_are_reported() {
         let refusals = RefusalCounter::default();
         let mut logged = 0;
         for _ in 0..1000 {

@@ -22,7 +22,7 @@ fn note(attribute: &Attribute) -> CibChange {
 }
 
 #[test]
-fn a_note_about_a_former_life_does_not_count_for_the_new_one() {
+fn an_attribute_of_a_former_incarnation_does_not_count_for_the_new_one() {
     let mut cib = cib();
     let late = incarnation("alpha", "master-db", Some("10"));
     begin(&mut cib, &[("alpha", 2), ("beta", 2)]);
@@ -36,7 +36,7 @@ fn a_note_about_a_former_life_does_not_count_for_the_new_one() {
 }
 
 #[test]
-fn a_note_for_a_life_needs_no_quorum_and_ends_with_the_life() {
+fn a_temporary_attribute_needs_no_quorum_and_ends_with_the_incarnation() {
     let mut cib = cib();
     let score = incarnation("alpha", "master-db", Some("10"));
     let noted = cib.apply(&from(1), &note(&score), MINORITY);

@@ -209,7 +209,7 @@ mod tests {
                         fencing.pdu = { agent = \"fence_pdu\", nodes = [\"gamma\"] }\n";
 
     #[test]
-    fn a_watchdog_counts_in_the_life_that_armed_it_until_maintenance() {
+    fn a_watchdog_counts_in_the_incarnation_that_armed_it_until_maintenance() {
         let mut cib = cib_of(FILE.to_owned());
         let alpha = NodeId::new("alpha").unwrap();
         let timeout = Some(Duration::from_secs(10));

@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn what_stays_up_for_long_enough_begins_anew() {
+    fn a_long_uptime_resets_the_series_of_failures() {
         let minute = Duration::from_secs(60);
         assert_eq!(pauses(4, minute, minute / 6), [0, 0, 0, 0]);
         assert_eq!(pauses(4, 5 * minute, 5 * minute), [0, 1, 2, 4], "the next monitor found it stopped");

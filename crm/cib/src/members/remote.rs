@@ -477,7 +477,7 @@ mod tests {
     use crate::{Activity, Applied, CibChange, History};
     use fencing::UnfencingMode;
 
-    const LIFE: Incarnation = Incarnation(5);
+    const INCARNATION: Incarnation = Incarnation(5);
 
     fn with_far() -> Cib {
         let text = "[cluster]\nname = \"test\"\n[nodes.alpha]\naddresses = [\"10.0.0.1\"]\n[nodes.beta]\naddresses = \
@@ -485,11 +485,11 @@ mod tests {
                     \"fence_disk\"\nnodes = [\"alpha\", \"beta\", \"far\"]\n[resources.web]\nagent = \"command\"\nstart = \
                     \"up\"\nstop = \"down\"\ncheck = \"check\"\n";
         let mut cib = cib_of(text.to_owned());
-        let session = RemoteSession { incarnation: LIFE, boot: "1".to_owned(), release: Release::current() };
+        let session = RemoteSession { incarnation: INCARNATION, boot: "1".to_owned(), release: Release::current() };
         let change = RemoteChange::Connected { member: node("alpha"), session };
         cib.apply(&from(1), &CibChange::Remote { node: node("far"), change }, QUORATE);
         // A recurring monitor runs there.
-        cib.record_result(&node("far"), LIFE, &result(Outcome::NotRunning), 0, true);
+        cib.record_result(&node("far"), INCARNATION, &result(Outcome::NotRunning), 0, true);
         cib
     }
 
@@ -509,7 +509,7 @@ mod tests {
     fn report(number: u64, deleted: u64, report: ActionReport) -> CibChange {
         let report =
             NumberedReport { number, deleted, report: RemoteReport::Result { report, wall_ms: 0, started: None } };
-        CibChange::Remote { node: node("far"), change: RemoteChange::Report { incarnation: LIFE, report } }
+        CibChange::Remote { node: node("far"), change: RemoteChange::Report { incarnation: INCARNATION, report } }
     }
 
     #[test]
@@ -542,7 +542,7 @@ mod tests {
         for (invented, number) in invented.into_iter().zip(1..) {
             cib.apply(&from(number + 1), &report(number, 0, invented), QUORATE);
             assert_eq!(
-                cib.status.nodes.last_remote_report(&node("far"), LIFE),
+                cib.status.nodes.last_remote_report(&node("far"), INCARNATION),
                 number,
                 "the node need not send it again"
             );

@@ -19,8 +19,8 @@ use config::OperationName;
 pub(crate) fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
     let facts = plan.facts;
     let here = &facts[resource];
-    let left_alone = here.blocked.is_some() || plan.assignment.frozen[resource.at()].is_some();
-    if left_alone || here.meta.maintenance || facts.options.maintenance_mode {
+    let stuck = here.blocked.is_some() || plan.assignment.frozen[resource.at()].is_some();
+    if stuck || here.meta.maintenance || facts.options.maintenance_mode {
         return;
     }
     let to = plan.assignment.node(resource).filter(|&node| !facts[node].maintenance);

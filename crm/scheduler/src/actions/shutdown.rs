@@ -42,9 +42,9 @@ pub(crate) fn relate(facts: &Facts<'_>, assignment: &Assignment, graph: &mut Gra
             let node = graph[at].key.node?;
             let resource = graph[at].key.resource?;
             let here = &facts[resource];
-            let left_alone = here.meta.maintenance || facts.options.maintenance_mode || facts[node].maintenance;
+            let in_maintenance = here.meta.maintenance || facts.options.maintenance_mode || facts[node].maintenance;
             let stuck = here.blocked.is_some() || assignment.frozen[resource.at()].is_some();
-            let touched = !left_alone && (assignment.managed[resource.at()] || stuck);
+            let touched = !in_maintenance && (assignment.managed[resource.at()] || stuck);
             let shutdown = graph.find(ActionKey::node(Task::Shutdown, node)).filter(|_| touched)?;
             Some((at, shutdown))
         })

@@ -142,7 +142,7 @@ fn every_node_is_asked_before_the_first_start() {
 }
 
 #[test]
-fn what_runs_as_it_should_is_left_alone() {
+fn a_healthy_resource_needs_no_action() {
     let world = World::new(NO_FENCING).primitive("web", &[], &[("10s", None)]);
     let plan = world.runs("web", &[("start", 0, 0), ("monitor", 10_000, 0)]).plan();
     assert_eq!(plan, Vec::<String>::new());
@@ -258,7 +258,7 @@ fn two_instances_where_one_is_allowed_are_both_stopped_and_one_is_started() {
 }
 
 #[test]
-fn what_cannot_be_promoted_any_more_starts_anew() {
+fn a_resource_that_is_no_longer_promotable_restarts() {
     let world = World::new(NO_FENCING).primitive("web", &[], &[]);
     let plan = world.runs("web", &[("start", 0, 0), ("promote", 0, 0)]).plan();
     assert_eq!(plan, ["demote web n1", "start web n1", "stop web n1"]);

@@ -25,8 +25,8 @@ impl Draft<'_> {
         let stuck: Vec<Option<NodeIx>> = stuck.collect();
         stuck.iter().for_each(|&held| self.release_place(collective, held));
         // An unmanaged instance on several nodes displaces no other, but its places are not given to new instances.
-        let left_alone = instances.iter().zip(&held).filter(|(_, held)| held.is_some());
-        let surplus: Vec<NodeIx> = left_alone.flat_map(|(&instance, _)| self.surplus_nodes(instance)).collect();
+        let unmanaged = instances.iter().zip(&held).filter(|(_, held)| held.is_some());
+        let surplus: Vec<NodeIx> = unmanaged.flat_map(|(&instance, _)| self.surplus_nodes(instance)).collect();
         let mut assigned = 0;
         let facts = self.facts;
         let healthy = instances.iter().zip(&held).filter(|(it, _)| !facts.any_failed(**it));

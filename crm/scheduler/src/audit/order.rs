@@ -259,9 +259,9 @@ impl OrderCheck<'_, '_, '_, '_> {
         for then in self.steps(then) {
             for first in firsts.iter().filter(|first| same.pairs(self.case, first, &then)) {
                 // Actions implied by the fencing of their node wait for no other action.
-                let is_cut_off = then.carrier == Carrier::Nobody && self.case.fence_of[then.node].is_some();
+                let is_fenced = then.carrier == Carrier::Nobody && self.case.fence_of[then.node].is_some();
                 let concerns = first.subject != then.subject
-                    && !is_cut_off
+                    && !is_fenced
                     && !self.case.is_surplus(first.subject)
                     && !self.case.is_surplus(then.subject)
                     && !self.is_exempt_stop(first)

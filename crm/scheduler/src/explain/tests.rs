@@ -121,7 +121,7 @@ fn explained(file: &str, offered: bool, happens: &[(&str, &str)], resource: &str
 }
 
 #[test]
-fn the_real_reason_is_told_when_nobody_is_promoted() {
+fn the_real_reason_is_reported_when_nobody_is_promoted() {
     let promoted = |rest: &str| format!("{DATABASE}[[location]]\nrole = \"promoted\"\n{rest}\nscore = \"never\"\n");
     let nowhere = "rule = \"#uname eq a or #uname eq b\"";
     let tagged = "resource = \"night\"\nrule = \"#uname eq a or #uname eq b\"";

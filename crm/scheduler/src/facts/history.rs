@@ -153,10 +153,10 @@ fn mark_stale_histories(facts: &mut Facts<'_>) {
         // Surplus instances of a clone share their histories with the configured ones.
         let removed = it.removed && it.parent.is_none();
         let stale = it.history.iter().filter(|(node, history)| {
-            let left_alone = facts[*node].maintenance && it.on.contains(node);
+            let unmanaged = facts[*node].maintenance && it.on.contains(node);
             let awaits_probe = removed && history.unconfirmed && !it.on.contains(node);
             let node = &facts[*node];
-            let listens = node.online && !node.unclean && !node.shutdown && !node.is_in_standby() && !left_alone;
+            let listens = node.online && !node.unclean && !node.shutdown && !node.is_in_standby() && !unmanaged;
             listens && it.managed && !awaits_probe && (removed || it.has_other_agent(history))
         });
         let because = if removed { Reason::NotConfigured } else { Reason::AgentChanged };

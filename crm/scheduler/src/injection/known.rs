@@ -96,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn a_slip_of_the_pen_is_told_with_the_nearest_name() {
+    fn a_typing_error_is_reported_with_the_nearest_name() {
         for (option, value, message) in [
             ("node-fail", "alhpa", "there is no node alhpa; did you mean alpha?"),
             ("op-fail", "web:monitr:7@alpha", "there is no operation monitr; did you mean monitor?"),

@@ -125,11 +125,11 @@ fn next_transition(first: &Facts<'_>, facts: &Facts<'_>, constraints: &Constrain
 fn is_at_rest(facts: &Facts<'_>, assignment: &Assignment) -> bool {
     facts.all_resources().filter(|&at| facts[at].is_primitive()).all(|at| {
         let it = &facts[at];
-        let left_alone = !assignment.managed[at.at()] || it.blocked.is_some() || assignment.frozen[at.at()].is_some();
+        let unmanaged = !assignment.managed[at.at()] || it.blocked.is_some() || assignment.frozen[at.at()].is_some();
         let place = it.on.iter().copied().eq(assignment.node(at));
-        let anew = it.failed || it.recover.is_some() || it.stop_reason.is_some() || it.start_pending;
-        let right = place && !anew && it.must_stop_on.is_empty();
-        left_alone || right && assignment.role_now[at.at()] == assignment.role(at)
+        let restarts = it.failed || it.recover.is_some() || it.stop_reason.is_some() || it.start_pending;
+        let right = place && !restarts && it.must_stop_on.is_empty();
+        unmanaged || right && assignment.role_now[at.at()] == assignment.role(at)
     })
 }
 

@@ -30,7 +30,7 @@ fn described(resources: &str, size: usize) -> Vec<String> {
 }
 
 #[test]
-fn a_resource_moves_and_the_rest_is_left_alone() {
+fn a_resource_moves_and_the_others_stay() {
     let web = "[resources.web]\nagent = \"ocf:heartbeat:nginx\"\nprefer = { a = 50 }\n";
     assert_eq!(described(web, 1), ["a: web moves to b"]);
 }

@@ -12,7 +12,7 @@ fn logged(cluster: &Cluster, kind: &str) -> Vec<(String, BTreeMap<String, String
 }
 
 #[test]
-fn each_event_is_told_once_to_each_recipient() {
+fn each_event_is_reported_once_to_each_recipient() {
     let alert =
         "[alerts.page]\nrun = \"/usr/local/bin/page\"\nrecipients = [\"ops\", \"boss\"]\nenv = { sender = \"ha\" }\n";
     let mut cluster = Cluster::started(THREE, &(service("web") + alert));
@@ -50,7 +50,7 @@ fn each_event_is_told_once_to_each_recipient() {
 }
 
 #[test]
-fn only_what_is_asked_for_is_told() {
+fn only_what_is_asked_for_is_reported() {
     let alert = "[alerts.page]\nrun = \"/usr/local/bin/page\"\non = [\"fencing\"]\n";
     let mut cluster = Cluster::started(THREE, &(service("web") + alert));
     cluster.pass(Duration::from_secs(10));

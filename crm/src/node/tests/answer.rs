@@ -9,7 +9,7 @@ use config::TargetRole;
 use std::collections::BTreeMap;
 
 #[test]
-fn what_people_are_told_follows_what_the_cluster_plans() {
+fn reports_follow_the_plan() {
     let ban = "[[location]]\nresource = \"web\"\nrule = \"date gt 1970-01-01T00:20:00Z\"\nscore = \"never\"\n";
     let mut cluster = Cluster::started(THREE, &(service("web") + &service("db") + ban));
     let note = |cluster: &mut Cluster, name: &str, place: usize| cluster.summary(name).resources[place].note.clone();

@@ -22,10 +22,10 @@ use std::time::Duration;
 const KNOWN: u64 = 40;
 const NEW: u64 = 20;
 const STEPS: u32 = 250;
-const WISHES: u64 = 12;
+const CHANGES: u64 = 12;
 
 /// Client that renames the database.
-const RENAMER: ClientId = ClientId(WISHES);
+const RENAMER: ClientId = ClientId(CHANGES);
 
 struct Scenario {
     cluster: Cluster,
@@ -43,7 +43,7 @@ fn text(db: &str) -> String {
     // Remote nodes run no jobs.
     let mut rest = far() + &service("edge") + "prefer = { far = 100 }\n" + &service("web") + &service(db);
     rest += "prefer = { far = \"never\" }\n";
-    for number in 0..WISHES {
+    for number in 0..CHANGES {
         rest += &service(&wanted(number));
         rest += "target-role = \"stopped\"\n";
     }
@@ -187,7 +187,7 @@ impl Scenario {
 
     fn request_change(&mut self) {
         let name = node(self.anybody());
-        if self.requested == WISHES || !self.cluster.nodes.contains_key(&name) {
+        if self.requested == CHANGES || !self.cluster.nodes.contains_key(&name) {
             return;
         }
         let edit =

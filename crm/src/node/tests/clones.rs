@@ -185,7 +185,7 @@ fn one_instance_is_promoted_and_another_only_once_its_node_is_off() {
 }
 
 #[test]
-fn a_promotion_moves_with_the_wish_and_never_doubles() {
+fn a_promotion_follows_the_score_and_never_doubles() {
     let mut cluster = Cluster::started(THREE, PROMOTABLE);
     cluster.set_attribute("alpha", "master-many", Some("5"));
     cluster.rest("alpha");

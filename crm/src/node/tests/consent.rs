@@ -98,7 +98,7 @@ fn one_that_does_not_answer_cannot_take_it() {
 }
 
 #[test]
-fn of_two_asked_at_once_the_first_comes_and_the_other_is_told() {
+fn of_two_concurrent_requests_the_second_is_refused() {
     let mut cluster = Cluster::started(THREE, "");
     cluster.request("gamma", apply(&moved("")));
     let first = std::mem::take(&mut cluster.replies);

@@ -146,7 +146,7 @@ fn removed_nodes_that_have_quorum_together_are_dismissed() {
 }
 
 #[test]
-fn a_removal_is_told_only_when_it_is_secured_and_until_the_node_is_added_again() {
+fn a_removal_is_reported_only_when_it_is_secured_and_until_the_node_is_added_again() {
     let mut cluster = Cluster::started(THREE, &service("web"));
     cluster.lose("beta");
     cluster.pass(Duration::from_secs(5));

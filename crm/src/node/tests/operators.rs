@@ -88,7 +88,7 @@ fn a_service_that_is_taken_out_of_the_file_is_stopped_with_what_it_was_started_w
 }
 
 #[test]
-fn what_else_stops_is_told_before_a_member_of_a_group_is_disabled() {
+fn other_stops_are_reported_before_a_member_of_a_group_is_disabled() {
     let all = service("one") + &service("two") + &service("three") + &service("alone");
     let group = "[groups.nas]\nmembers = [\"one\", \"two\", \"three\"]\n";
     let mut cluster = Cluster::idle(THREE, &(all.clone() + group));

@@ -565,7 +565,7 @@ fn turncoat(forgets: bool) -> (bool, bool) {
 }
 
 #[test]
-fn who_counts_is_not_forgotten_with_the_life_of_a_daemon() {
+fn the_voters_survive_a_restart_of_the_daemon() {
     assert_eq!(turncoat(false), (true, false));
     assert_eq!(turncoat(true), (true, true), "without the stored voters both sides would be quorate");
 }

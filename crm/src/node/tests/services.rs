@@ -29,7 +29,7 @@ fn a_service_is_probed_started_and_watched() {
 }
 
 #[test]
-fn who_waits_for_a_cluster_without_quorum_is_told_what_is_missing() {
+fn a_client_that_waits_without_quorum_gets_the_reason() {
     let mut cluster = started();
     cluster.join(&[&["alpha"]]);
     cluster.pass(Duration::from_secs(5));
@@ -87,7 +87,7 @@ fn a_lost_nodes_service_starts_elsewhere_only_after_it_was_fenced() {
 }
 
 #[test]
-fn the_timeline_of_a_failover_is_told_in_order() {
+fn the_timeline_of_a_failover_is_reported_in_order() {
     let mut cluster = started();
     let place = cluster.place("web").unwrap();
     cluster.power_off(&place);
@@ -164,7 +164,7 @@ fn a_restarted_daemon_finds_its_services_running_and_nothing_moves() {
 }
 
 #[test]
-fn a_new_life_closes_the_request_to_fence_the_old_one() {
+fn a_new_incarnation_closes_the_request_to_fence_the_old_one() {
     let mut cluster = started();
     let place = cluster.place("web").unwrap();
     let rest = others(&place);
@@ -366,7 +366,7 @@ fn back_from_a_fencing_that_was_none(reaction: &str) -> (Cluster, String) {
 }
 
 #[test]
-fn a_node_that_was_fenced_and_still_runs_does_as_it_is_told() {
+fn a_node_that_was_fenced_and_still_runs_reacts_as_configured() {
     let (mut cluster, place) = back_from_a_fencing_that_was_none("stop");
     assert!(cluster.logged(&place, EventKind::Alert).iter().any(|text| text.contains("is not reliable")));
     cluster.pass(Duration::from_secs(5));

@@ -321,7 +321,7 @@ fn a_machine_that_was_sent_to_a_lost_node_is_looked_for_when_that_is_back() {
 }
 
 #[test]
-fn a_machine_that_was_sent_to_a_lost_node_is_looked_for_there_although_its_sender_has_started_anew() {
+fn a_machine_that_was_sent_to_a_lost_node_is_looked_for_there_although_its_sender_has_started_again() {
     let (mut cluster, here, there) = arrived_on_a_lost_node();
     let others: Vec<&str> = THREE.iter().copied().filter(|name| *name != there).collect();
     cluster.kill_daemon(&here);
@@ -589,7 +589,7 @@ fn a_machine_that_boot_started_beside_another_is_brought_down_to_one() {
 }
 
 #[test]
-fn members_of_a_clone_are_told_although_an_agent_noted_something_while_it_started() {
+fn instances_are_notified_although_an_agent_set_an_attribute_during_its_start() {
     let file = "[resources.many]\nagent = \"ocf:test:Stateful\"\n\
                 [clones.all]\nresource = \"many\"\npromotable = true\nnotify = true\n";
     let mut cluster = Cluster::started(THREE, "");

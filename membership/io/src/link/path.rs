@@ -470,7 +470,7 @@ mod tests {
     }
 
     #[test]
-    fn tests_are_told_from_frames() {
+    fn tests_are_distinguished_from_frames() {
         assert_eq!(LinkTest::parse(&LinkTest::Probe.encode(1400)), Some(LinkTest::Probe));
         assert_eq!(LinkTest::parse(&LinkTest::Echo.encode(0)), Some(LinkTest::Echo));
         assert_eq!(LinkTest::Probe.encode(1400).len(), 1400);

@@ -283,7 +283,7 @@ fn an_accepter_that_restarts_is_dialed_again() {
 }
 
 #[test]
-fn a_peer_that_starts_late_is_found_and_told_about() {
+fn a_peer_that_starts_late_is_found_and_reported() {
     let bed = TestCluster::new(&["alpha", "beta"]);
     let mut alpha = bed.valid_node("alpha", 1);
     let unreachable =

@@ -20,7 +20,7 @@ const DUMMY: &str = "agent = \"ocf:heartbeat:Dummy\"\n";
 const RULE: &str = "rule = \"date gt 2030-01-01\"";
 
 #[test]
-fn what_is_managed_is_told_by_the_resource_its_template_what_is_around_it_and_the_defaults() {
+fn managed_is_read_from_the_resource_its_template_its_parents_and_the_defaults() {
     let alpha = NodeId::new("alpha").unwrap();
     let managed = |rest: &str| cib(&format!("{rest}\n[resources.db]\n{DUMMY}")).cluster().is_managed(&alpha, &id("db"));
     let own = |rest: &str| cib(&format!("[resources.db]\n{DUMMY}{rest}")).cluster().is_managed(&alpha, &id("db"));

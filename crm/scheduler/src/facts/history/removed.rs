@@ -65,15 +65,15 @@ pub(super) fn add_primitive(facts: &mut Facts<'_>, history: &ResourceHistory) ->
     let stops = operations.filter(|operation| operation.name == "stop").cloned().collect();
     let made = tree::add_removed(facts, history.id.clone(), (*history.agent).clone());
     facts.resources[made.at()].definition_mut().operations = stops;
-    let left_alone = match facts.options.stop_removed_resources {
+    let unmanaged = match facts.options.stop_removed_resources {
         _ if with_clone => Some("its clone is unmanaged"),
         true => None,
         false => Some("removed resources are unmanaged"),
     };
     let resource = &mut facts.resources[made.at()];
-    if left_alone.is_some() {
+    if unmanaged.is_some() {
         resource.managed = false;
-        resource.definition_mut().meta.unmanaged_reason = left_alone;
+        resource.definition_mut().meta.unmanaged_reason = unmanaged;
     } else {
         resource.next_role = Some((Role::Stopped, Reason::NotConfigured.into()));
     }

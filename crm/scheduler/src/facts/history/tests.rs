@@ -280,7 +280,7 @@ fn what_ran_on_a_lost_node_gets_it_fenced() {
 }
 
 #[test]
-fn more_nodes_than_one_are_acted_upon_as_told() {
+fn several_nodes_are_handled_as_configured() {
     let twice = |meta: &[(&str, &str)]| {
         World::db(meta).history(0, "db", vec![call(1, "start", 0)]).history(1, "db", vec![call(1, "start", 0)])
     };

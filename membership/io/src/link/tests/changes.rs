@@ -107,7 +107,7 @@ fn another_packet_size_comes_with_another_connection_and_is_used_only_then() {
 }
 
 #[test]
-fn a_node_is_added_and_one_that_is_removed_is_told_why() {
+fn a_node_is_added_and_a_removed_one_gets_the_reason() {
     let bed = TestCluster::new(&["alpha", "beta", "gamma"]);
     let (mut alpha, mut beta, mut gamma) =
         (bed.valid_node("alpha", 1), bed.valid_node("beta", 2), bed.valid_node("gamma", 3));

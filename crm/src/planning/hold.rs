@@ -214,10 +214,7 @@ fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<Str
         performed(kind).filter(|it| it.is_probe() && definitions.resources.contains_key(it.resource.base_name()));
     let mut due = situation.cib.durable.inventory_due.iter().filter(|node| cluster.awaits_inventory(node));
     if let Some(node) = due.find(|node| brings_up || probe.is_some_and(|it| it.node == **node)) {
-        return Some(match cluster.unknown_services(node).next() {
-            Some(service) => format!("{service} is not in the cluster file, and must first stop on {node}"),
-            None => format!("{node} may run services of another cluster file, and has not listed them yet"),
-        });
+        return Some(format!("{node} may run services of another cluster file"));
     }
     let is_dangerous = brings_up || matches!(kind, ActionKind::Fence { .. });
     let cold_start =

@@ -7,7 +7,7 @@
 
 use super::edge::add_order;
 use crate::schedule::{ActionKind, performed};
-use cib::{Cib, Definition};
+use cib::{Activity, Cib, Definition};
 use config::{NodeId, OperationName, ResourceId};
 use resource_agents::Operation;
 use scheduler::facts::{Facts, digest};
@@ -33,7 +33,9 @@ enum Stop {
     Pending,
     /// Stop that a probe or a fencing must precede.
     Later,
-    /// No stop, for example in maintenance mode or after a failed stop.
+    /// No stop after a failure.
+    Failed,
+    /// No stop of a healthy service, for example in maintenance mode.
     Blocked,
 }
 
@@ -50,6 +52,7 @@ impl<'s> Takeovers<'s> {
         let stops: BTreeMap<_, _> = stops.map(|(at, it)| ((&it.node, &it.resource), at)).collect();
         let starts = operations(kinds).filter(|(_, it)| it.name.brings_up());
         let starts: BTreeSet<_> = starts.map(|(_, it)| &it.agent).collect();
+        let is_cloned = |id: &ResourceId| facts.resource_named(id.as_str()).and_then(|at| facts.clone_of(at)).is_some();
         let histories = cib.status.nodes.iter().flat_map(|(node, it)| it.resources.iter().map(move |it| (node, it)));
         let services = histories.filter_map(|(node, (resource, history))| {
             let started = history.running_definition()?;
@@ -61,7 +64,10 @@ impl<'s> Takeovers<'s> {
                 None if history.pending.values().any(|it| it.key.name == OperationName::Stop) => Stop::Pending,
                 None if history.is_starting() => Stop::Pending,
                 None if history.ran_when_last_known() => Stop::Later,
-                None => starts.contains(&started.agent).then_some(Stop::Blocked)?,
+                // A cloned service may run several times, and two roll-outs could wait for each other.
+                None if !starts.contains(&started.agent) || is_cloned(resource) => return None,
+                None if history.activity() == Activity::Doubtful => Stop::Failed,
+                None => Stop::Blocked,
             };
             let place = facts.resource_named(resource.as_str()).zip(facts.node_named(node.as_str()));
             let present =
@@ -94,10 +100,11 @@ impl<'s> Takeovers<'s> {
                 let lacks = |it: &&Definition| it.params.get(name) != Some(value);
                 !lacks(started) && (is_unprobed || used.iter().any(lacks))
             });
-            if *stop == Stop::Blocked {
-                // This may last, so only a value counts that passes from one resource to the other. If a probe has
-                // missed the service, the agent tells the two apart.
-                let passes = started.agent == *agent && gained.any(|(name, value)| present.get(name) != Some(value));
+            if matches!(stop, Stop::Failed | Stop::Blocked) {
+                // This wait lasts, so a similar definition does not suffice. If a probe has missed the service, the
+                // agent tells the two apart.
+                let is_given_up = |(name, value)| present.get(name) != Some(value);
+                let passes = *stop == Stop::Failed && started.agent == *agent && gained.any(is_given_up);
                 return name.brings_up() && (is_own(started) || passes) && !used_on(node).is_some_and(is_own);
             }
             let is_changed = is_unprobed || gained.next().is_some() || used.iter().any(|it| it.agent != *agent);
@@ -114,6 +121,19 @@ impl<'s> Takeovers<'s> {
                 add_order(actions, &[stop], at);
             }
         }
+    }
+
+    /// Returns a warning for each start that waits until an operator acts.
+    pub(super) fn warnings(&self, kinds: &[Result<ActionKind, String>]) -> BTreeSet<String> {
+        let waits = operations(kinds).flat_map(|(_, it)| self.taken_over_by(it).into_iter().map(move |old| (it, old)));
+        let lasting = waits.filter(|(_, old)| matches!(old.stop, Stop::Failed | Stop::Blocked));
+        let warning = |(it, OldService { resource, node, .. }): (&Operation, &OldService<'_>)| {
+            format!(
+                "{} cannot start or fail over: it takes over the service of {resource}, which cannot stop on {node}",
+                it.resource
+            )
+        };
+        lasting.map(warning).collect()
     }
 
     /// Returns a reason to wait if the service of this action may still run as another resource.

@@ -27,6 +27,18 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
         );
         risks.push(Risk::new(RiskKind::Quorum, format!("given up {node}"), text));
     }
+    for node in cib.durable.inventory_due.iter().filter(|node| cib.cluster().awaits_inventory(node)) {
+        let text = match cib.cluster().unknown_services(node).next() {
+            Some(service) => format!(
+                "nothing starts until {service}, which is not in the cluster file, has stopped on {node}. To end \
+                 maintenance mode there: paceline node online {node}"
+            ),
+            None => format!(
+                "nothing starts until {node} has listed its services. If it is off: paceline fencing confirm {node}"
+            ),
+        };
+        risks.push(Risk::new(RiskKind::Configuration, node, text));
+    }
     for node in &cib.status.strays {
         let text = format!(
             "nothing is started: {node} is not in the cluster file, but was in a version that the cluster dropped. \

@@ -103,6 +103,11 @@ const RULES: &[Rule] = &[
         detector: Detector::Test("services_that_they_do_not_probe_for"),
     },
     Rule {
+        name: "2: old definitions on remote nodes are forgotten",
+        patches: &[("crm/cib/src/replication/joining.rs", "if !is_complete {", "if !OFF && !is_complete {")],
+        detector: Detector::Test("a_service_that_another_resource_takes_over"),
+    },
+    Rule {
         name: "5: remote nodes do not list their services",
         patches: &[("crm/src/remote/services.rs", "services.chain(", "services.filter(|_| !OFF).chain(")],
         detector: Detector::Test("that_a_newer_file_has_started"),

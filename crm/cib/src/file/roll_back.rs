@@ -11,7 +11,7 @@
 use crate::history::record::is_failure;
 use crate::{Activity, ChangeNews, Cib, Durable, NodeStatus, Status, ViewContext};
 use api::risk::{Risk, RiskKind};
-use config::written::{AttributeSet, Resource, ResourceKind, Value};
+use config::written::{AttributeSet, Resource, ResourceKind};
 use config::{AgentRef, Config, NodeId, OperationName, Renames, ResourceId, RollOutFailure};
 use resource_agents::{ActionReport, OrderId};
 use serde::{Deserialize, Serialize};
@@ -50,10 +50,6 @@ impl ServiceDefinition {
         Some(ServiceDefinition { agent: resource.agent()?.clone(), params: resource.unnamed_params() })
     }
 
-    fn values(&self) -> impl Iterator<Item = &Value> {
-        self.params.iter().flat_map(|set| &set.values)
-    }
-
     fn replace_in(&self, resource: &mut Resource, name: &ResourceId) {
         if resource.id == name.as_str() {
             resource.kind = ResourceKind::Primitive(Some(self.agent.clone()));
@@ -61,6 +57,10 @@ impl ServiceDefinition {
         }
         resource.parts_mut().into_iter().for_each(|part| self.replace_in(part, name));
     }
+}
+
+fn former_name<'n>(renames: &'n Renames, name: &'n ResourceId) -> &'n ResourceId {
+    renames.iter().find(|(_, new)| *new == name).map_or(name, |(former, _)| former)
 }
 
 /// Returns the primitives in clones that roll back.
@@ -98,20 +98,14 @@ impl Cib {
         let mut roll_outs = std::mem::take(&mut self.status.roll_outs);
         let mut roll_backs = std::mem::take(&mut self.durable.roll_backs);
         for name in protected_primitives(next) {
-            let former = renames.iter().find(|(_, new)| **new == name).map_or(&name, |(former, _)| former);
+            let former = former_name(renames, &name);
             let (roll_out, roll_back) = (roll_outs.remove(former), roll_backs.remove(former));
             let (written, new) = (ServiceDefinition::of(&self.config, former), ServiceDefinition::of(next, &name));
             // No resource returns to a service that another one takes over.
             let is_free = |old: &ServiceDefinition| {
-                let gets = |id| {
-                    let (was, is) = (ServiceDefinition::of(&self.config, id), ServiceDefinition::of(next, id));
-                    let has = |it: &Option<ServiceDefinition>, value| {
-                        it.iter().flat_map(|it| it.values()).any(|it| it == value)
-                    };
-                    was != is && is.as_ref() == Some(old)
-                        || old.values().any(|it| has(&is, it) && !has(&was, it) && !has(&new, it))
-                };
-                !next.resources.iter().any(|(id, agent)| *agent == old.agent && gets(id))
+                let has_it = |config: &Config, id| ServiceDefinition::of(config, id).as_ref() == Some(old);
+                let mut others = next.resources.iter().filter(|(_, agent)| **agent == old.agent);
+                others.all(|(id, _)| !has_it(next, id) || has_it(&self.config, former_name(renames, id)))
             };
             if written == new {
                 self.status.roll_outs.extend(roll_out.filter(|it| is_free(&it.old)).map(|it| (name.clone(), it)));

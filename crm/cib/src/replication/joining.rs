@@ -22,9 +22,9 @@ impl Cib {
     pub(crate) fn distrust_remote_nodes(&mut self) {
         let remembers = |node: &NodeId| self.online_incarnation(node).is_some() && !self.status.is_joining(node);
         let is_complete = self.votes().roll().settled.tally(remembers, true).has_quorum();
-        self.durable
-            .inventory_due
-            .extend(self.durable.redefined.iter().filter(|_| !is_complete).map(|(node, _)| node.clone()));
+        if !is_complete {
+            self.durable.inventory_due.extend(self.durable.redefined.iter().map(|(node, _)| node.clone()));
+        }
         for name in self.cluster().online_remote_nodes().cloned().collect::<Vec<_>>() {
             if let Some(status) = self.status.nodes.get_mut(&name).filter(|_| !is_complete) {
                 status.resources = NodeStatus::last_known(status).resources;

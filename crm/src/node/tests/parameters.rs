@@ -165,9 +165,17 @@ fn a_service_stops_before_another_resource_takes_it_over() {
 fn a_service_that_cannot_stop_is_not_taken_over() {
     let mut cluster = started(&(service("one", 1) + &service("two", 2)));
     for (option, starts) in [("managed = false\n", 0), ("", 1)] {
-        apply(&mut cluster, &(service("one", 2) + "params.mask = 8\n" + &service("two", 3) + option));
+        apply(&mut cluster, &(service("one", 2) + &service("two", 3) + option));
         assert_eq!(cluster.ordered("beta", "start one"), starts, "{}", cluster.last_events(40));
+        assert_eq!(cluster.summary("beta").risks.iter().any(|it| it.text.contains("one cannot start")), starts == 0);
     }
+}
+
+#[test]
+fn a_roll_out_and_a_takeover_do_not_wait_for_each_other() {
+    let mut cluster = started(&(service("one", 1) + &clone(2, "max-unavailable = 1\n")));
+    apply(&mut cluster, &(service("one", 2) + &clone(1, "max-unavailable = 1\n")));
+    assert_eq!(cluster.ordered("beta", "start"), 4, "{}", cluster.last_events(40));
 }
 
 #[test]

@@ -98,13 +98,14 @@ impl<'s> Takeovers<'s> {
             let is_unprobed = used_on(node).is_none();
             let mut gained = params.iter().filter(|&(name, value)| {
                 let lacks = |it: &&Definition| it.params.get(name) != Some(value);
-                !lacks(started) && (is_unprobed || used.iter().any(lacks))
+                !lacks(started) && (is_unprobed && *stop == Stop::Failed || used.iter().any(lacks))
             });
             if matches!(stop, Stop::Failed | Stop::Blocked) {
                 // This wait lasts, so a similar definition does not suffice. If a probe has missed the service, the
                 // agent tells the two apart.
                 let is_given_up = |(name, value)| present.get(name) != Some(value);
-                let passes = *stop == Stop::Failed && started.agent == *agent && gained.any(is_given_up);
+                let passes =
+                    (*stop == Stop::Failed || is_unprobed) && started.agent == *agent && gained.any(is_given_up);
                 return name.brings_up() && (is_own(started) || passes) && !used_on(node).is_some_and(is_own);
             }
             let is_changed = is_unprobed || gained.next().is_some() || used.iter().any(|it| it.agent != *agent);

@@ -2,7 +2,7 @@
 //! until they have stopped, so that they stop as that file says.
 
 use crate::{Activity, Cib, Cluster, Definitions, History, NodeState, ViewContext};
-use config::{Config, Renames, ResourceId};
+use config::{Config, NodeId, Renames, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -19,6 +19,23 @@ pub struct RemovedResources {
 impl Cluster<'_> {
     pub(crate) fn stops_removed_resources(self) -> bool {
         self.config.written.properties.iter().all(|set| set.values.stop_removed_resources != Some(false))
+    }
+
+    /// Returns the stopped resources that had another definition `before`, on nodes with an unmanaged service of their
+    /// agent. They may control that service now, and only a new probe can show it.
+    fn outdated_probes(self, before: &Config) -> Vec<(NodeId, ResourceId)> {
+        let unmanaged = self.unmanaged_services(History::may_run).into_iter();
+        let agents =
+            unmanaged.filter_map(|(node, id)| Some((&self.nodes.history(&node, &id)?.started.as_ref()?.agent, node)));
+        let agents: BTreeSet<_> = agents.collect();
+        let all = self.nodes.iter().flat_map(|(node, it)| it.resources.iter().map(move |(id, it)| (node, id, it)));
+        let outdated = all.filter(|&(node, id, history)| {
+            self.config.resources.get(id.base_name()).is_some_and(|agent| agents.contains(&(agent, node.clone())))
+                && !history.may_run()
+                && history.records.iter().all(|it| it.report.interval.is_none())
+                && !before.has_same_service(self.config, id.base_name())
+        });
+        outdated.map(|(node, id, _)| (node.clone(), id.clone())).collect()
     }
 
     /// Returns `true` unless the resource is known to be stopped on every node.
@@ -61,6 +78,9 @@ impl Cib {
         self.status.nodes.keep_due_probes(&old, &self.definitions, &renames, &self.config);
         self.durable.unprobed = self.cluster().unprobed_services(&BTreeSet::new());
         self.durable.redefined.extend(self.cluster().redefined_services(&before));
+        for (node, id) in self.cluster().outdated_probes(&before) {
+            self.status.nodes.delete_history(&node, &id, self.status.calls);
+        }
         (before, renames)
     }
 

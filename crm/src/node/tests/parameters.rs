@@ -164,8 +164,12 @@ fn a_service_stops_before_another_resource_takes_it_over() {
 #[test]
 fn a_service_that_cannot_stop_is_not_taken_over() {
     let mut cluster = started(&(service("one", 1) + &service("two", 2)));
+    apply(&mut cluster, &(service("one", 4) + &service("two", 2) + "managed = false\n"));
+    assert_eq!(cluster.ordered("beta", "probe one on beta"), 1, "only the agent knows whether it is the same service");
+    cluster.events.clear();
+    let unprobed = "[[location]]\nresource = \"one\"\nnode = \"beta\"\nscore = -1\ndiscovery = \"never\"\n";
     for (option, starts) in [("managed = false\n", 0), ("", 1)] {
-        apply(&mut cluster, &(service("one", 2) + &service("two", 3) + option));
+        apply(&mut cluster, &(service("one", 2) + &service("two", 3) + option + unprobed));
         assert_eq!(cluster.ordered("beta", "start one"), starts, "{}", cluster.last_events(40));
         assert_eq!(cluster.summary("beta").risks.iter().any(|it| it.text.contains("one cannot start")), starts == 0);
     }

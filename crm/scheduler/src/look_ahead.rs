@@ -175,7 +175,8 @@ fn fenced_nodes(schedule: &Schedule) -> BTreeSet<&str> {
 /// and are not included.
 fn resources_taken_down(schedule: &Schedule) -> BTreeSet<String> {
     let named = |operations: &'static [OperationName]| {
-        schedule.actions.iter().filter(move |it| calls_any(it, operations)).filter_map(|it| it.resource.as_deref())
+        let actions = schedule.actions.iter().filter(|it| *it.cause != Reason::MigrationLeft);
+        actions.filter(move |it| calls_any(it, operations)).filter_map(|it| it.resource.as_deref())
     };
     let migrated: BTreeSet<&str> = named(&[OperationName::MigrateTo, OperationName::MigrateFrom]).collect();
     let down = named(&DOWN_OPERATIONS).filter(|it| !migrated.contains(it));

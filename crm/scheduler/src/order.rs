@@ -65,14 +65,18 @@ pub(crate) fn order_actions(
     let mut relating = EdgeBuilder { facts, assignment, wholes: &wholes, graph: &mut graph, edges: &mut edges };
     relating.add_impossible_actions(&relations);
     edges.add_relations(&graph, &wholes, &relations);
-    let before = edges.list.len();
     let pinned = group::pinned_members(facts, assignment);
     let is_pinned = |key: ActionKey| {
         key.resource
             .is_some_and(|it| key.task == Task::Start && pinned.contains(&it) || assignment.kept_running.contains(&it))
     };
+    let is_fixed = |action: &Action| is_unmanaged(assignment, action) || is_pinned(action.key);
+    if !edges.if_possible.is_empty() {
+        propagate::propagate(&mut graph, &edges.list, is_fixed);
+        edges.list.extend(edges.if_possible.drain(..).filter(|edge| graph[edge.first].possible));
+    }
+    let before = edges.list.len();
     loop {
-        let is_fixed = |action: &Action| is_unmanaged(assignment, action) || is_pinned(action.key);
         propagate::propagate(&mut graph, &edges.list, is_fixed);
         drop_superfluous(&mut graph, &edges);
         clone::relate_large_clones(facts, &graph, &wholes, &mut edges);

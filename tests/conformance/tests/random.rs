@@ -144,6 +144,8 @@ fn clusters_that_showed_a_fault_keep_the_rules() {
         (731_294_012_866, "a plan that avoids endless restarts omits a blocked stop"),
         (731_294_017_970, "a member after a blocked one starts on a banned node"),
         (731_294_019_556, "an order does not apply to the copy that `stop_unexpected` keeps"),
+        (744_000_005_407, "a member starts although a surplus instance with this member cannot stop"),
+        (744_000_019_189, "a resource migrates there and back while a stop is due on its former node"),
     ] {
         let found = properties::check_situation(&situation(seed), 0);
         assert_eq!([found.wrong, found.doubts].concat(), [""; 0], "{fault}");

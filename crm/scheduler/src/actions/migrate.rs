@@ -75,9 +75,10 @@ pub(crate) fn plan(
     plan.graph[start].preserved = true;
     plan.graph.relate_actions(migrate_from, stop, Terms::ORDERED | Terms::UNLESS_MIGRATING);
     plan.graph.relate_actions(migrate_from, start, Terms::ORDERED | Terms::UNLESS_MIGRATING);
-    let probes: Vec<_> = plan.graph.tasks(resource, Task::Monitor).collect();
-    for probe in probes {
-        plan.graph.relate_actions(probe, first, Terms::ORDERED);
+    // The stop of what an earlier migration has left on the target would end the service that arrives.
+    let left = plan.graph.tasks(resource, Task::Stop).filter(|&at| plan.graph[at].key.node == Some(to));
+    for before in plan.graph.tasks(resource, Task::Monitor).chain(left).collect::<Vec<_>>() {
+        plan.graph.relate_actions(before, first, Terms::ORDERED);
     }
 }
 

@@ -72,6 +72,24 @@ impl Draft<'_> {
                 self.reserve_place(collective, here);
             }
         }
+        self.limit_members(instances, usize::try_from(most).unwrap_or(0));
+    }
+
+    /// Keeps members of a cloned group stopped if they would exceed `most`, together with those of surplus instances
+    /// that cannot stop.
+    fn limit_members(&mut self, instances: &[ResourceIx], most: usize) {
+        let facts = self.facts;
+        for at in 0..instances.first().map_or(0, |&it| facts[it].children.len()) {
+            let members = || instances.iter().filter_map(|&it| facts[it].children.get(at).copied());
+            let stays = |it| self.held_node(it).is_some_and(|node| !facts[node].unclean);
+            let count = members().filter(|&it| self.placed.node(it).is_some() || stays(it)).count();
+            let new = members().rev().filter(|&it| self.placed.node(it).is_some() && facts[it].on.is_empty());
+            for member in new.take(count.saturating_sub(most)).collect::<Vec<_>>() {
+                self.forbid_all_nodes(member);
+                self.note_cause(|| ScoreCause::EnoughInstances);
+                self.set_node(member, None, true);
+            }
+        }
     }
 
     /// Reserves the nodes that unmanaged instances keep, and returns them by instance. If no instance is managed,

@@ -291,7 +291,10 @@ impl Draft<'_> {
             if Some(self.role_next(instance)) != of.primary_role {
                 continue;
             }
-            hosts.insert(0, (host, score));
+            // A resource that becomes unmanaged holds its instance, but must not attract the dependents of others.
+            let is_held = score >= MANDATORY && self.kept.iter().any(|(_, node, _)| *node == host);
+            let runs_elsewhere = self.facts.current_node(dependent).is_some_and(|node| node != host);
+            hosts.insert(0, (host, if is_held && runs_elsewhere { 0 } else { score }));
             if of.score.is_mandatory() {
                 continue;
             }

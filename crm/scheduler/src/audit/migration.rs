@@ -12,6 +12,11 @@ pub(super) fn check(case: &Case<'_>, before: &mut PrecedenceSearch<'_>, found: &
         }
         for to in case.planned_steps(subject, StepVerb::MigrateTo) {
             check_departure(case, to, found);
+            let target = case.action(to).migration.as_ref().map(|(_, target)| target.as_str());
+            let mut stops = case.planned_steps(subject, StepVerb::Stop);
+            if stops.any(|stop| Some(case.nodes[stop.node].name) == target && !before.precedes(stop.at, to.at)) {
+                found.push(case.step_violation(AuditRule::Migration, to, "does not wait for the stop on the target"));
+            }
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Turns order constraints into edges: between whole resources, or instance by instance for interleaved clones.
 
-use super::edge::{Edges, common_terms};
+use super::edge::{Edge, Edges, common_terms};
 use super::pseudo_action::{Verb, Whole, Wholes};
 use crate::assign::Assignment;
 use crate::constraint::order::reverse_task;
@@ -150,16 +150,18 @@ impl EdgeBuilder<'_, '_> {
 
     /// Relates a resource to those instances of another one that are on the same node.
     fn relate_by_node(&mut self, first: (ResourceIx, Task), then: (ResourceIx, Task), terms: Terms) {
-        let mut of_node: BTreeMap<NodeIx, Vec<ActionIx>> = BTreeMap::new();
+        let mut of_node: BTreeMap<NodeIx, Vec<(ActionIx, bool)>> = BTreeMap::new();
         for part in self.assigned_parts(first.0) {
             for (node, action) in self.actions_by_node(part, first.1, |whole| whole.begin) {
-                of_node.entry(node).or_default().push(action);
+                let is_new = terms == Terms::FIRST_NEEDS_THEN && !self.facts[part].on.contains(&node);
+                of_node.entry(node).or_default().push((action, is_new));
             }
         }
         for part in self.assigned_parts(then.0) {
             for (node, action) in self.actions_by_node(part, then.1, |whole| whole.demand) {
-                for &before in of_node.get(&node).map_or(&[][..], Vec::as_slice) {
-                    self.edges.add(before, action, terms);
+                for &(first, is_new) in of_node.get(&node).into_iter().flatten() {
+                    let list = if is_new { &mut self.edges.if_possible } else { &mut self.edges.list };
+                    list.push(Edge { first, then: action, terms });
                 }
             }
         }

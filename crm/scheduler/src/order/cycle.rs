@@ -230,7 +230,7 @@ mod tests {
                 let terms = if firm { Terms::ORDERED } else { Terms::ORDERED | Terms::NOT_TOGETHER };
                 edges.add(actions[one], actions[other], terms);
             }
-            let mut expected = Edges { list: edges.list.clone() };
+            let mut expected = Edges { list: edges.list.clone(), ..Edges::default() };
             one_by_one(&graph, &mut expected);
             remove_cycles(&graph, &mut edges, loose);
             let terms = |edges: &Edges| edges.list.iter().map(|edge| edge.terms).collect::<Vec<_>>();

@@ -31,6 +31,8 @@ pub(crate) const BACKWARD: Terms = Terms::THEN_NEEDS_FIRST.union(Terms::PROMOTED
 pub struct Edges {
     /// All edges.
     pub list: Vec<Edge>,
+    /// Edges that apply only if their first action is possible: an instance that cannot start restarts no dependent.
+    pub(super) if_possible: Vec<Edge>,
 }
 
 impl Edges {

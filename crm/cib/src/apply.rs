@@ -456,7 +456,9 @@ impl Cib {
         self.cluster().may_remove_nodes(config)?;
         self.cluster().may_change_roles(config)?;
         self.may_change_guests(config)?;
-        self.cluster().check_migrations(config, || self.renamed_by(config))?;
+        let renames = self.renamed_by(config);
+        self.cluster().check_migrations(config, &renames)?;
+        crate::file::takeover::check_takeovers(self, config, &renames)?;
         self.votes().roll_for(config).map(drop)
     }
 

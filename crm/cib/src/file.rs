@@ -9,3 +9,4 @@ pub(crate) mod revision;
 pub(crate) mod roll_back;
 pub(crate) mod service_name;
 pub(crate) mod settings;
+pub(crate) mod takeover;

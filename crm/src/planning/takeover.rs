@@ -64,7 +64,7 @@ impl<'s> Takeovers<'s> {
                 None if history.pending.values().any(|it| it.key.name == OperationName::Stop) => Stop::Pending,
                 None if history.is_starting() => Stop::Pending,
                 None if history.ran_when_last_known() => Stop::Later,
-                // A cloned service may run several times, and two roll-outs could wait for each other.
+                // Two roll-outs could wait for each other, so `apply` refuses a takeover from a clone.
                 None if !starts.contains(&started.agent) || is_cloned(resource) => return None,
                 None if history.activity() == Activity::Doubtful => Stop::Failed,
                 None => Stop::Blocked,

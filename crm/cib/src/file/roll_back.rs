@@ -8,6 +8,7 @@
 //! The cluster file stays as it was applied, because it may have other changes too. Only the definitions that the
 //! scheduler reads get the old agent and parameters, so the usual roll-out brings the instances back.
 
+use super::takeover::{FileChange, Service, former_name};
 use crate::history::record::is_failure;
 use crate::{Activity, ChangeNews, Cib, Durable, NodeStatus, Status, ViewContext};
 use api::risk::{Risk, RiskKind};
@@ -59,10 +60,6 @@ impl ServiceDefinition {
     }
 }
 
-fn former_name<'n>(renames: &'n Renames, name: &'n ResourceId) -> &'n ResourceId {
-    renames.iter().find(|(_, new)| *new == name).map_or(name, |(former, _)| former)
-}
-
 /// Returns the primitives in clones that roll back.
 fn protected_primitives(config: &Config) -> impl Iterator<Item = ResourceId> {
     let rolls_back = |it: &&Resource| it.meta.iter().any(|set| set.values.on_failure == Some(RollOutFailure::RollBack));
@@ -94,7 +91,8 @@ impl Durable {
 
 impl Cib {
     /// Begins the roll-outs of a cluster file that is about to replace the active one.
-    pub(crate) fn begin_roll_outs(&mut self, next: &Config, renames: &Renames) {
+    pub(crate) fn begin_roll_outs(&mut self, next: &Arc<Config>, renames: &Renames) {
+        let change = FileChange::new(&self.config, next, renames);
         let mut roll_outs = std::mem::take(&mut self.status.roll_outs);
         let mut roll_backs = std::mem::take(&mut self.durable.roll_backs);
         for name in protected_primitives(next) {
@@ -102,10 +100,10 @@ impl Cib {
             let (roll_out, roll_back) = (roll_outs.remove(former), roll_backs.remove(former));
             let (written, new) = (ServiceDefinition::of(&self.config, former), ServiceDefinition::of(next, &name));
             // No resource returns to a service that another one takes over.
+            let around = next.written.chain(name.as_str()).unwrap_or_default();
             let is_free = |old: &ServiceDefinition| {
-                let has_it = |config: &Config, id| ServiceDefinition::of(config, id).as_ref() == Some(old);
-                let mut others = next.resources.iter().filter(|(_, agent)| **agent == old.agent);
-                others.all(|(id, _)| !has_it(next, id) || has_it(&self.config, former_name(renames, id)))
+                let params = [&old.params].into_iter().chain(around.iter().rev().skip(1).map(|it| &it.params));
+                change.successor(name.as_str(), &Service::new(&old.agent, params)).is_none()
             };
             if written == new {
                 self.status.roll_outs.extend(roll_out.filter(|it| is_free(&it.old)).map(|it| (name.clone(), it)));

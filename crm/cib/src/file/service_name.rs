@@ -186,6 +186,7 @@ impl Cib {
                 renames.get(old.base_name()).map_or_else(|| old.clone(), |new| old.with_base_name(new))
             };
             self.status.name_resources(&name);
+            self.durable.redefined = self.durable.redefined.iter().map(|(node, id)| (node.clone(), name(id))).collect();
             let overrides = &mut self.durable.overrides;
             name_keys(&mut overrides.target_roles, &name);
             name_keys(&mut overrides.moves, &name);

@@ -179,7 +179,14 @@ impl RemoteReport {
         match self {
             RemoteReport::Result { report, .. } => report.order == Some(order),
             RemoteReport::Dropped(orders) => orders.contains(&order),
-            _ => false,
+            RemoteReport::Leaving
+            | RemoteReport::Armed(_)
+            | RemoteReport::Running(_)
+            | RemoteReport::JobEnded { .. }
+            | RemoteReport::KeyProblem(_)
+            | RemoteReport::Service(..)
+            | RemoteReport::Listed(_)
+            | RemoteReport::Reboot { .. } => false,
         }
     }
 }

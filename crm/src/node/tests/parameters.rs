@@ -176,10 +176,14 @@ fn a_service_that_cannot_stop_is_not_taken_over() {
 }
 
 #[test]
-fn a_roll_out_and_a_takeover_do_not_wait_for_each_other() {
-    let mut cluster = started(&(service("one", 1) + &clone(2, "max-unavailable = 1\n")));
-    apply(&mut cluster, &(service("one", 2) + &clone(1, "max-unavailable = 1\n")));
-    assert_eq!(cluster.ordered("beta", "start"), 4, "{}", cluster.last_events(40));
+fn the_service_of_a_clone_is_taken_over_only_after_its_roll_out() {
+    let mut cluster = started(&(service("one", 1) + &clone(2, "")));
+    let next = file(THREE, &(service("one", 2) + "params.mask = 8\n" + &clone(3, "")));
+    for is_refused in [true, false] {
+        let answer = format!("{:?}", cluster.ask("beta", ControlRequest::apply(next.clone(), None)));
+        assert_eq!(answer.contains("could run twice"), is_refused, "{answer}");
+        apply(&mut cluster, &(service("one", 1) + &clone(3, "")));
+    }
 }
 
 #[test]
@@ -222,8 +226,12 @@ fn a_definition_that_fails_is_rolled_back_until_it_changes() {
     cluster.running.pop_first();
     cluster.pass(Duration::from_secs(30));
     assert!(!is_rolled_back(&mut cluster));
-    apply(&mut cluster, &(clone(0, options) + &service("heir", 3)));
-    assert!(!is_rolled_back(&mut cluster), "another resource has the old definition");
+    apply(&mut cluster, &clone(0, options));
+    let stopped = clone(0, options) + "target-role = \"stopped\"\n";
+    for (other, stays) in [(String::new(), true), (service("other", 3) + "params.mask = 8\n", false)] {
+        apply(&mut cluster, &(other + &stopped));
+        assert_eq!(is_rolled_back(&mut cluster), stays, "unless another resource has the old address");
+    }
 }
 
 #[test]

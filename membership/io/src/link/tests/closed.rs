@@ -8,7 +8,7 @@ fn down(node: &Node, peer: &str) -> bool {
 }
 
 fn suspects_beta(alpha: &Node) -> bool {
-    alpha.links.peers.get(&node("beta")).unwrap().suspicion.is_some()
+    alpha.links.peers.get(&node("beta")).expect("beta is a peer").suspicion.is_some()
 }
 
 /// Returns two nodes with a working link. No other socket holds their ports, so dropping a node closes its port.

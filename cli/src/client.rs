@@ -178,7 +178,7 @@ impl Client {
 
     /// Waits until the cluster is idle.
     pub(crate) fn wait_idle(&mut self, timeout: Duration) -> Result<(), Failure> {
-        let timeout_ms = u64::try_from(timeout.as_millis()).unwrap_or(u64::MAX);
+        let timeout_ms = config::to_millis(timeout);
         match self.request(&ControlRequest::WaitIdle { timeout_ms }, timeout + REPLY_TIMEOUT)? {
             ControlResponse::Done { .. } => Ok(()),
             other => Err(Failure::unexpected(&other)),

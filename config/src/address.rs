@@ -1,6 +1,5 @@
 //! Address of a node: `HOST` or `HOST:PORT`, where HOST is a name, an IPv4 address or an IPv6 address.
 
-use std::fmt;
 use std::net::Ipv6Addr;
 
 /// Host and port of a parsed address.
@@ -13,30 +12,21 @@ pub struct Address {
 }
 
 /// Error in the syntax of an address.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AddressError {
     /// The address has no host.
+    #[error("the host is missing")]
     NoHost,
     /// The host has an invalid character or is longer than 253 bytes.
+    #[error("the host is neither a name nor an IP address")]
     BadHost,
     /// The text has brackets or several colons but is not an IPv6 address.
+    #[error("invalid IPv6 address")]
     BadIpv6,
     /// The port is not a number from 1 to 65535.
+    #[error("the port must be a number from 1 to 65535")]
     BadPort,
 }
-
-impl fmt::Display for AddressError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            AddressError::NoHost => "the host is missing",
-            AddressError::BadHost => "the host is neither a name nor an IP address",
-            AddressError::BadIpv6 => "invalid IPv6 address",
-            AddressError::BadPort => "the port must be a number from 1 to 65535",
-        })
-    }
-}
-
-impl std::error::Error for AddressError {}
 
 impl Address {
     /// Parses `10.0.0.1`, `alpha.example.net:5405`, `fd00::1` or `[fd00::1]:5405`.

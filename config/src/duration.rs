@@ -2,40 +2,30 @@
 //!
 //! A number without a unit is rejected: some cluster tools use seconds, others milliseconds.
 
-use std::fmt;
 use std::time::Duration;
 
 /// Units from large to small with their length in milliseconds.
 const UNITS: [(&str, u64); 4] = [("h", 3_600_000), ("m", 60_000), ("s", 1_000), ("ms", 1)];
 
 /// Error in the syntax of a duration.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DurationError {
     /// The text is empty.
+    #[error("a duration cannot be empty")]
     Empty,
     /// A number has no unit.
+    #[error("the unit is missing (ms, s, m or h)")]
     NoUnit,
     /// A unit other than `ms`, `s`, `m`, `h`, or something that is not a number.
+    #[error("expected whole numbers with the units ms, s, m or h")]
     Malformed,
     /// Units repeat or do not go from large to small.
+    #[error("the units must be in descending order, each only once")]
     Order,
     /// The duration exceeds 64 bits of milliseconds.
+    #[error("the duration is too long")]
     TooLong,
 }
-
-impl fmt::Display for DurationError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            DurationError::Empty => "a duration cannot be empty",
-            DurationError::NoUnit => "the unit is missing (ms, s, m or h)",
-            DurationError::Malformed => "expected whole numbers with the units ms, s, m or h",
-            DurationError::Order => "the units must be in descending order, each only once",
-            DurationError::TooLong => "the duration is too long",
-        })
-    }
-}
-
-impl std::error::Error for DurationError {}
 
 /// Parses `"10s"`, `"500ms"`, `"1m30s"`, `"2h"`.
 ///
@@ -75,7 +65,7 @@ pub fn parse_duration(text: &str) -> Result<Duration, DurationError> {
 /// Formats a duration for [`parse_duration`], rounded down to milliseconds: `"1m30s"`, `"250ms"`, `"0s"`.
 #[must_use]
 pub fn format_duration(duration: Duration) -> String {
-    let mut millis = u64::try_from(duration.as_millis()).unwrap_or(u64::MAX);
+    let mut millis = to_millis(duration);
     if millis == 0 {
         return "0s".to_owned();
     }
@@ -87,6 +77,12 @@ pub fn format_duration(duration: Duration) -> String {
         }
     }
     text
+}
+
+/// Converts a duration to milliseconds, at most `u64::MAX`.
+#[must_use]
+pub fn to_millis(duration: Duration) -> u64 {
+    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
 
 #[cfg(test)]

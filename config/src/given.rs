@@ -9,7 +9,6 @@ use crate::option::{
 };
 use crate::reference::describe_kind;
 use crate::write::format_value;
-use std::fmt;
 
 /// A table of the cluster file whose options can be set on a command line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,18 +49,13 @@ pub struct ParsedOption {
 }
 
 /// Error in the name or value of an option.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{message}")]
 pub struct OptionError {
     /// Error message.
     pub message: String,
     /// Suggested correction.
     pub hint: Option<String>,
-}
-
-impl fmt::Display for OptionError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.message)
-    }
 }
 
 impl OptionTable {

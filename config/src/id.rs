@@ -14,29 +14,18 @@ use std::sync::Arc;
 pub const MAX_NAME: usize = 64;
 
 /// Error in the syntax of a name.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NameError {
     /// The text is empty.
+    #[error("a name cannot be empty")]
     Empty,
     /// The text is longer than [`MAX_NAME`] bytes.
+    #[error("a name has at most {MAX_NAME} characters")]
     TooLong,
     /// The character is invalid in a name, or at its start.
+    #[error("invalid character {0:?} (valid: letters, digits, '.', '_', '-'; first a letter or digit)")]
     BadCharacter(char),
 }
-
-impl fmt::Display for NameError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            NameError::Empty => write!(f, "a name cannot be empty"),
-            NameError::TooLong => write!(f, "a name has at most {MAX_NAME} characters"),
-            NameError::BadCharacter(c) => {
-                write!(f, "invalid character {c:?} (valid: letters, digits, '.', '_', '-'; first a letter or digit)")
-            }
-        }
-    }
-}
-
-impl std::error::Error for NameError {}
 
 fn check(text: &str) -> Result<(), NameError> {
     let first = text.chars().next().ok_or(NameError::Empty)?;

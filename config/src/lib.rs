@@ -61,7 +61,7 @@ pub use constraint::{
 };
 pub use cycle::strong_components;
 pub use device::{ActionOptions, Confirm, Device, DeviceAction, Level, MAX_CALLS, NO_PLUG, SBD, WATCHDOG};
-pub use duration::{DurationError, format_duration, parse_duration};
+pub use duration::{DurationError, format_duration, parse_duration, to_millis};
 pub use given::{OptionError, OptionTable, ParsedOption};
 pub use id::{AlertId, DeviceId, JobId, MAX_NAME, NameError, NodeId, ResourceId};
 pub use job::{Job, Schedule};

@@ -142,7 +142,7 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
 /// Returns the current time on both clocks.
 pub(crate) fn current_moment() -> Moment {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    Moment { at: Instant::now(), wall_ms: u64::try_from(since.as_millis()).unwrap_or(u64::MAX) }
+    Moment { at: Instant::now(), wall_ms: config::to_millis(since) }
 }
 
 /// End of a run without an error.

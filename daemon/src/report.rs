@@ -6,11 +6,7 @@ use membership::DerivedTime;
 use membership_io::{Certificate, LinkStatus, PeerStatus, RingThreadStatus};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use std::time::{Duration, SystemTime};
-
-fn millis(time: Duration) -> u64 {
-    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
-}
+use std::time::SystemTime;
 
 /// Returns the reply to a request for a recording of the ring.
 pub fn recording_reply(stored: Result<PathBuf, String>) -> ControlResponse {
@@ -37,8 +33,8 @@ pub fn ring_report(
         phase: status.ring.phase.to_owned(),
         view: view.map(|view| view.ring.to_string()),
         members: view.map_or_else(Vec::new, |view| view.members.keys().cloned().collect()),
-        token_timeout_ms: millis(status.token),
-        warning_ms: warning.map_or(0, |warning| millis(warning.time)),
+        token_timeout_ms: config::to_millis(status.token),
+        warning_ms: warning.map_or(0, |warning| config::to_millis(warning.time)),
         times: status.times.iter().map(time_report).collect(),
         scheduling: status.scheduling.to_owned(),
         views: status.ring.views,
@@ -60,7 +56,7 @@ pub fn ring_report(
 }
 
 fn time_report(of: &DerivedTime) -> TimeReport {
-    TimeReport { name: of.name.to_owned(), ms: millis(of.time), meaning: of.meaning.to_owned() }
+    TimeReport { name: of.name.to_owned(), ms: config::to_millis(of.time), meaning: of.meaning.to_owned() }
 }
 
 fn peer_links(peer: &PeerStatus) -> PeerLinks {
@@ -88,8 +84,8 @@ fn link_report(link: &LinkStatus) -> LinkReport {
         used: link.used,
         packet_bytes: link.packet,
         round_trip_us: link.round_trip.map(|time| u64::try_from(time.as_micros()).unwrap_or(u64::MAX)),
-        silence_ms: link.silence.map(millis),
-        unconfirmed_ms: link.unconfirmed.map(millis),
+        silence_ms: link.silence.map(config::to_millis),
+        unconfirmed_ms: link.unconfirmed.map(config::to_millis),
         sent: link.sent,
         lost: link.lost,
         losses: link.losses,

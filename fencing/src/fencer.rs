@@ -399,7 +399,7 @@ impl Fencer {
 
     /// Returns the device with its delay for this attempt: that of the node or device, plus a random part.
     fn with_delay(&mut self, device: &Device, target: &NodeId) -> Device {
-        let most = u64::try_from(device.random_delay.as_millis()).unwrap_or(u64::MAX);
+        let most = config::to_millis(device.random_delay);
         let delay = device.node_delays.get(target).unwrap_or(&device.delay);
         Device { delay: *delay + Duration::from_millis(self.random.u64(0..=most)), ..device.clone() }
     }

@@ -78,7 +78,7 @@ impl Clock {
 /// Returns the current time in milliseconds since 1970.
 pub(crate) fn wall_ms() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
+    config::to_millis(since)
 }
 
 /// Returns the current time for a log line.

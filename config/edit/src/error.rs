@@ -1,10 +1,10 @@
 //! Error type for changes to a cluster file.
 
 use config::OptionError;
-use std::fmt;
 
 /// Reason why a change to a cluster file was rejected.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{message}")]
 pub struct EditError {
     /// Error message.
     pub message: String,
@@ -25,14 +25,6 @@ impl EditError {
         self
     }
 }
-
-impl fmt::Display for EditError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.message)
-    }
-}
-
-impl std::error::Error for EditError {}
 
 impl From<OptionError> for EditError {
     fn from(error: OptionError) -> EditError {

@@ -74,7 +74,7 @@ pub(super) fn read(id: &str, fields: &Fields<'_>, file: &Fields<'_>, report: &mu
         }
         _ => {
             report_missing_lines(fields, text.is_some(), &lines, report);
-            let line = |name: &str| self::text(fields, name).unwrap_or_default();
+            let line = |name: &str| fields.string(name).unwrap_or_default();
             return AgentRef::Command(CommandLines { start: line("start"), stop: line("stop"), check: line("check") });
         }
     };
@@ -126,10 +126,6 @@ fn read_params<'a>(fields: &Fields<'a>, report: &mut Report<'_>) -> Vec<(Located
     sets.into_iter().flat_map(|(_, values)| values).collect()
 }
 
-fn text(fields: &Fields<'_>, name: &str) -> Option<String> {
-    fields.text(name).map(|text| text.value.to_owned())
-}
-
 fn texts(fields: &Fields<'_>, name: &str) -> Vec<String> {
     fields.texts(name).iter().map(|text| text.value.to_owned()).collect()
 }
@@ -167,10 +163,10 @@ fn check_dependent(fields: &Fields<'_>, report: &mut Report<'_>) {
 
 fn read_program(fields: &Fields<'_>) -> Program {
     Program {
-        run: text(fields, "run").unwrap_or_default(),
-        user: text(fields, "user"),
+        run: fields.string("run").unwrap_or_default(),
+        user: fields.string("user"),
         env: super::to_map(fields.pairs("env")),
-        check: text(fields, "check"),
+        check: fields.string("check"),
     }
 }
 
@@ -195,12 +191,12 @@ fn read_container(fields: &Fields<'_>, report: &mut Report<'_>) -> Container {
         agent,
         is_replicated: fields.has("replicas"),
         engine: if fields.choice("engine") == "docker" { Engine::Docker } else { Engine::Podman },
-        image: text(fields, "image").unwrap_or_default(),
-        run: text(fields, "run"),
+        image: fields.string("image").unwrap_or_default(),
+        run: fields.string("run"),
         ports: texts(fields, "ports"),
         mounts: texts(fields, "mounts"),
         env: super::to_map(fields.pairs("env")),
-        check: text(fields, "check"),
+        check: fields.string("check"),
         options: texts(fields, "engine-options"),
     }
 }

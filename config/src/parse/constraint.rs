@@ -105,10 +105,6 @@ impl Drafts {
     }
 }
 
-fn text(fields: &Fields<'_>, name: &str) -> Option<String> {
-    fields.text(name).map(|text| text.value.to_owned())
-}
-
 fn role(fields: &Fields<'_>, name: &str) -> Option<Role> {
     fields.given_choice(name).and_then(Role::parse)
 }
@@ -151,7 +147,7 @@ fn check_resources(fields: &Fields<'_>, names: [&str; 2], table: &Table<'_>, rep
 
 fn read_location(table: &Table<'_>, report: &mut Report<'_>) -> Option<Location> {
     let fields = Fields::read(&LOCATION, "", table.span.clone(), table.value, report);
-    let subject = match (text(&fields, "resource"), text(&fields, "pattern"), fields.has("sets")) {
+    let subject = match (fields.string("resource"), fields.string("pattern"), fields.has("sets")) {
         (Some(resource), None, false) => LocationSubject::Resource(resource),
         (None, Some(pattern), false) => match pattern.strip_prefix('!') {
             Some(rest) => LocationSubject::Pattern { expression: rest.to_owned(), negated: true },
@@ -179,7 +175,7 @@ fn read_preference(fields: &Fields<'_>, table: &Table<'_>, report: &mut Report<'
     let message = match (fields.has("node"), fields.has("rule"), fields.has("rules")) {
         (true, false, false) => match fields.given_score("score") {
             Some(score) => {
-                return Some(LocationPreference::Node(LocationScore { node: text(fields, "node")?, score }));
+                return Some(LocationPreference::Node(LocationScore { node: fields.string("node")?, score }));
             }
             None if fields.has("score") => return None,
             None => "a [[location]] with a `node` needs a `score`",
@@ -205,7 +201,7 @@ fn read_preference(fields: &Fields<'_>, table: &Table<'_>, report: &mut Report<'
 
 fn read_location_rule(fields: &Fields<'_>, table: &Table<'_>, report: &mut Report<'_>) -> Option<LocationRule> {
     let rule = parse_rule(&fields.text("rule")?, report)?;
-    let score = match (fields.given_score("score"), text(fields, "score-attribute")) {
+    let score = match (fields.given_score("score"), fields.string("score-attribute")) {
         (Some(score), None) => RuleScore::Score(score),
         (None, Some(attribute)) => RuleScore::Attribute(attribute),
         _ => {
@@ -222,11 +218,11 @@ fn read_colocation(table: &Table<'_>, report: &mut Report<'_>) -> Option<Colocat
     check_resources(&fields, ["dependent", "primary"], table, report).then(|| Colocation {
         id: origin_id("[[colocation]]", table, report),
         score: fields.score("score"),
-        dependent: text(&fields, "dependent").unwrap_or_default(),
+        dependent: fields.string("dependent").unwrap_or_default(),
         dependent_role: role(&fields, "dependent-role"),
-        primary: text(&fields, "primary").unwrap_or_default(),
+        primary: fields.string("primary").unwrap_or_default(),
         primary_role: role(&fields, "primary-role"),
-        node_attribute: text(&fields, "node-attribute"),
+        node_attribute: fields.string("node-attribute"),
         influence: fields.given_bool("influence"),
         sets: read_sets(&fields, report),
         lifetime: read_lifetime(&fields, report),
@@ -262,9 +258,9 @@ fn read_order(table: &Table<'_>, report: &mut Report<'_>) -> Option<OrderConstra
         kind,
         symmetrical: kind != OrderKind::Serialize && symmetrical.unwrap_or(has_reverse),
         require_all: fields.bool("require-all"),
-        first: text(&fields, "first").unwrap_or_default(),
+        first: fields.string("first").unwrap_or_default(),
         first_action,
-        then: text(&fields, "then").unwrap_or_default(),
+        then: fields.string("then").unwrap_or_default(),
         then_action,
         sets,
         lifetime: read_lifetime(&fields, report),
@@ -279,9 +275,9 @@ fn read_ticket(table: &Table<'_>, report: &mut Report<'_>) -> TicketConstraint {
     }
     TicketConstraint {
         id: origin_id("[[ticket]]", table, report),
-        ticket: text(&fields, "ticket").unwrap_or_default(),
+        ticket: fields.string("ticket").unwrap_or_default(),
         loss_policy: fields.given_choice("loss-policy").and_then(LossPolicy::parse),
-        resource: text(&fields, "resource").unwrap_or_default(),
+        resource: fields.string("resource").unwrap_or_default(),
         role: role(&fields, "role"),
         sets: read_sets(&fields, report),
         lifetime: read_lifetime(&fields, report),

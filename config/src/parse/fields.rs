@@ -187,6 +187,10 @@ impl<'a> Fields<'a> {
         }
     }
 
+    pub(super) fn string(&self, name: &str) -> Option<String> {
+        self.text(name).map(|text| text.value.to_owned())
+    }
+
     pub(super) fn texts(&self, name: &str) -> &[Located<&'a str>] {
         match self.valid_value(name) {
             Some(ParsedValue::Texts(texts)) => texts,

@@ -13,7 +13,6 @@
 //! with spaces or parentheses needs single quotes. Imported [`Rule`]s are formatted in the same syntax.
 
 use super::{Combine, Comparison, Condition, DateParts, DateTest, Rule, ValueSource, ValueType};
-use std::fmt;
 use std::iter::Peekable;
 use std::vec::IntoIter;
 
@@ -21,18 +20,11 @@ use std::vec::IntoIter;
 const MAX_DEPTH: usize = 16;
 
 /// Syntax error in a rule.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{message}")]
 pub struct ExpressionError {
     message: String,
 }
-
-impl fmt::Display for ExpressionError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.message)
-    }
-}
-
-impl std::error::Error for ExpressionError {}
 
 fn syntax_error<T>(message: impl Into<String>) -> Result<T, ExpressionError> {
     Err(ExpressionError { message: message.into() })

@@ -78,7 +78,7 @@ impl Cib {
 
     /// Returns the overrides that an operator may have forgotten (`override-reminder`).
     pub fn forgotten_overrides(&self, wall_ms: u64) -> Vec<&ActiveOverride> {
-        let limit = u64::try_from(self.config.properties.override_reminder.as_millis()).unwrap_or(u64::MAX);
+        let limit = config::to_millis(self.config.properties.override_reminder);
         let is_old = |since: u64| limit > 0 && wall_ms.saturating_sub(since) > limit;
         let known = self.status.overridden_since.iter().filter(|(known, since)| is_old(*since) && known.is_limit());
         let mut old: Vec<&ActiveOverride> = known.map(|(known, _)| known).collect();

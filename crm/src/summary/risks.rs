@@ -94,7 +94,7 @@ fn add_reminders(cib: &Cib, wall_ms: u64, risks: &mut Vec<Risk>) {
         let text = format!("{what}. This was set more than {limit} ago. If it is no longer needed: {undo}");
         risks.push(Risk::new(RiskKind::Override, what, text));
     }
-    let interval = u64::try_from(properties.fencing_test_interval.as_millis()).unwrap_or(u64::MAX);
+    let interval = config::to_millis(properties.fencing_test_interval);
     if interval == 0 || !properties.fencing_enabled {
         return;
     }

@@ -83,7 +83,7 @@ impl FlightRecorder {
     fn queue_recording(&self, reason: String, answer: Option<RecordingCallback>) {
         let release = env!("CARGO_PKG_VERSION").to_owned();
         let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        let written_ms = u64::try_from(since.as_millis()).unwrap_or(u64::MAX);
+        let written_ms = config::to_millis(since);
         let about = RecordOrigin { release, node: self.me.clone(), reason, written_ms };
         // Fails only if the queue is full. A recording that was not requested is then dropped.
         let order = RecordingRequest { recording: self.recorder.recording(about), answer };

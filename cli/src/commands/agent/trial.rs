@@ -42,7 +42,7 @@ pub(super) fn run(
         let (outcome, reason, elapsed) = run_operation(agent, metadata, &params, name)?;
         let is_good = outcome == expect || name == OperationName::Stop && outcome == Outcome::NotRunning;
         let (style, word) = if is_good { (Style::Good, "ok    ") } else { (Style::Bad, "failed") };
-        let time = format_duration(Duration::from_millis(u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX)));
+        let time = format_duration(Duration::from_millis(config::to_millis(elapsed)));
         context.output.line(&format!("{}  {:8} {why} ({time})", context.output.paint.text(style, word), name.as_str()));
         if is_good {
             continue;

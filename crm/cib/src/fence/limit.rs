@@ -152,7 +152,7 @@ impl<'c> Fencing<'c> {
             return &[];
         }
         let properties = &self.cluster.config.properties;
-        let window = u64::try_from(properties.fencing_limit_window.as_millis()).unwrap_or(u64::MAX);
+        let window = config::to_millis(properties.fencing_limit_window);
         // The entries are in the order of the ring: by time, except for clock differences between nodes.
         let old = fenced.iter().take_while(|it| it.wall_ms.saturating_add(window) <= failed).count();
         let counted = &fenced[old..];

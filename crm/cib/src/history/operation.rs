@@ -3,7 +3,6 @@
 use crate::{Activity, Cluster, History, OperationKey};
 use api::control::{OperationReport, OperationResult};
 use config::{NodeId, ResourceId};
-use std::time::Duration;
 
 impl Cluster<'_> {
     /// Returns the last results of a resource on a node, followed by the pending operations.
@@ -17,7 +16,7 @@ impl Cluster<'_> {
             resource: resource.clone(),
             agent: agent.clone(),
             name: key.name.as_str().to_owned(),
-            interval_ms: key.interval.map_or(0, milliseconds),
+            interval_ms: key.interval.map_or(0, config::to_millis),
             result,
             runs,
             promoted: runs && history.is_promoted(),
@@ -29,15 +28,11 @@ impl Cluster<'_> {
                 call: record.call,
                 code: record.report.outcome.code(),
                 wall_ms: record.wall_ms,
-                elapsed_ms: milliseconds(record.report.elapsed),
+                elapsed_ms: config::to_millis(record.report.elapsed),
             };
             report(record.key(), Some(result))
         });
         let pending = history.pending.values().map(|pending| report(pending.key, None));
         ended.chain(pending).collect()
     }
-}
-
-fn milliseconds(time: Duration) -> u64 {
-    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }

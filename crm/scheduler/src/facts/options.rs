@@ -7,7 +7,6 @@ use crate::word;
 pub(crate) use config::{HealthStrategy, NoQuorumPolicy, PlacementStrategy};
 use config::{OPERATION_TIMEOUT, Properties, PropertyOptions, Score};
 use std::ops::Deref;
-use std::time::Duration;
 
 /// Cluster options. Those in [`Properties`] can be read directly.
 #[derive(Clone, Debug)]
@@ -64,7 +63,7 @@ impl ClusterOptions {
             options.other("default-action-timeout").and_then(word::parse_interval).unwrap_or(OPERATION_TIMEOUT);
         ClusterOptions {
             fencing_possible: properties.fencing_enabled,
-            action_timeout_ms: milliseconds(timeout),
+            action_timeout_ms: config::to_millis(timeout),
             default_stickiness: options.other("default-resource-stickiness").and_then(word::parse_score),
             quorate: situation.quorate,
             properties,
@@ -75,11 +74,6 @@ impl ClusterOptions {
     pub(crate) fn trusts_watchdogs(&self) -> bool {
         self.have_watchdog && word::parse_interval_ms(&self.fencing_watchdog_timeout) != Some(0)
     }
-}
-
-/// Converts a duration to milliseconds.
-pub(crate) fn milliseconds(length: Duration) -> u64 {
-    u64::try_from(length.as_millis()).unwrap_or(u64::MAX)
 }
 
 /// Sets the scores of the health colours, unless the strategy leaves them to the configuration.

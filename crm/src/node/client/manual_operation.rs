@@ -172,7 +172,7 @@ fn send_call_report(member: &mut Member, call: DebugCall, outcome: Outcome, reas
         }),
         stdout: output(invocation_result.as_ref().map(|invocation_result| &invocation_result.stdout)),
         stderr: output(invocation_result.as_ref().map(|invocation_result| &invocation_result.stderr)),
-        elapsed_ms: u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX),
+        elapsed_ms: config::to_millis(elapsed),
     };
     member.reply(client, ControlResponse::Called(Box::new(report)));
 }

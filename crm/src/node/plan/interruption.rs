@@ -50,7 +50,7 @@ pub(crate) fn interruptions(now: &Cib, schedule: &Schedule) -> Vec<Interruption>
     }
     let interruption = |resource: &ResourceId| {
         let (gone, back) = (gone.get(resource.as_str())?, back.get(resource.as_str())?);
-        let expected_ms = u64::try_from(back.time.saturating_sub(gone.time).as_millis()).unwrap_or(u64::MAX);
+        let expected_ms = config::to_millis(back.time.saturating_sub(gone.time));
         Some(Interruption { resource: resource.clone(), expected_ms, at_least: back.at_least })
     };
     now.config.resource_order.iter().filter_map(interruption).collect()

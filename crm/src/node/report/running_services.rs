@@ -89,7 +89,7 @@ impl RunningServices {
         let polled = report.interval.filter(|_| is_polled(cib, &service));
         let mut change = self.record_service(&service, nodes)?;
         if let Some(interval) = polled.filter(|_| !change.runs) {
-            change.unnoticed_ms = millis(interval + report.elapsed);
+            change.unnoticed_ms = config::to_millis(interval + report.elapsed);
         }
         Some(change)
     }
@@ -122,7 +122,7 @@ impl RunningServices {
         for change in changes.iter_mut().filter(|change| !change.runs) {
             // The service ran until the last of its nodes was lost.
             let heard = change.nodes.iter().map(|node| self.last_heard(now, node)).max();
-            change.before_ms = heard.map_or(0, |heard| millis(now.at.saturating_duration_since(heard)));
+            change.before_ms = heard.map_or(0, |heard| config::to_millis(now.at.saturating_duration_since(heard)));
         }
         self.heard.clear();
         changes
@@ -156,8 +156,4 @@ fn is_alive(cib: &Cib, returns: &ExpectedReturns, node: &NodeId) -> bool {
 /// Returns `true` if the name begins with that of the resource, as the names of all its instances do.
 fn may_be_instance(id: &ResourceId, service: &ResourceId) -> bool {
     id.as_str().starts_with(service.as_str())
-}
-
-fn millis(time: Duration) -> u64 {
-    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }

@@ -3,7 +3,7 @@
 use api::JobEnd;
 use cib::MAX_JOB_OUTPUT;
 use config::{Job, NodeId, mask_line, secrets_in_line};
-use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy, reason_of, redact_values};
+use resource_agents::{Exit, Invocation, InvocationResult, reason_of, redact_values};
 use std::path::PathBuf;
 
 /// Directories of `runuser`.
@@ -46,15 +46,7 @@ pub(crate) fn job_invocation(job: &Job, node: &NodeId) -> Invocation {
             ("runuser", vec!["--shell=/bin/sh".to_owned(), format!("--session-command={}", job.run), user.clone()])
         }
     };
-    Invocation {
-        program: program.into(),
-        search: DIRECTORIES.map(PathBuf::from).into(),
-        args,
-        env: [("PACELINE_JOB", job.name.as_str()), ("PACELINE_NODE", node.as_str())]
-            .map(|(name, value)| (name.to_owned(), value.to_owned()))
-            .into(),
-        stdin: None,
-        timeout: job.timeout,
-        lasting: LeftoverPolicy::Free,
-    }
+    let env = [("PACELINE_JOB", job.name.as_str()), ("PACELINE_NODE", node.as_str())];
+    let env = env.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
+    Invocation { search: DIRECTORIES.map(PathBuf::from).into(), env, ..Invocation::new(program, args, job.timeout) }
 }

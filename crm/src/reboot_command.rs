@@ -1,8 +1,7 @@
 //! Command that prepares the reboot of a host (`paceline cluster reboot --run`), on a member or a remote node.
 
 use config::{NodeId, mask_line};
-use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy};
-use std::collections::BTreeMap;
+use resource_agents::{Exit, Invocation, InvocationResult};
 use std::time::Duration;
 
 /// Timeout for the command. The upgrade of a distribution can take long.
@@ -10,15 +9,7 @@ pub(crate) const COMMAND_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
 
 /// Returns the invocation for the command.
 pub(crate) fn preparation_invocation(command: &str) -> Invocation {
-    Invocation {
-        program: "/bin/sh".into(),
-        search: Vec::new(),
-        args: vec!["-c".to_owned(), command.to_owned()],
-        env: BTreeMap::new(),
-        stdin: None,
-        timeout: COMMAND_TIMEOUT,
-        lasting: LeftoverPolicy::Free,
-    }
+    Invocation::shell(command, COMMAND_TIMEOUT)
 }
 
 /// Returns the problem if the command has failed.

@@ -11,9 +11,8 @@ use arbiter_io::{ArbiterConnection, ArbiterEvent, ArbiterOptions};
 use config::{Arbiter, NodeId};
 use crm::node::{Input, Node};
 use membership::{Incarnation, RingId};
-use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy};
+use resource_agents::{Exit, Invocation, InvocationResult};
 use resource_agents_io::{Runner, RunnerOptions};
-use std::collections::BTreeMap;
 use std::future::poll_fn;
 use std::path::PathBuf;
 use std::pin::Pin;
@@ -108,16 +107,7 @@ impl ArbiterClient {
         self.tally = (commands.len(), 0);
         self.heuristics = if commands.is_empty() { HeuristicsState::None } else { HeuristicsState::Running };
         for (place, command) in commands.iter().enumerate() {
-            let invocation = Invocation {
-                program: PathBuf::from("/bin/sh"),
-                search: Vec::new(),
-                args: vec!["-c".to_owned(), command.clone()],
-                env: BTreeMap::new(),
-                stdin: None,
-                timeout,
-                lasting: LeftoverPolicy::Free,
-            };
-            self.invocations.start((ring.number, place), invocation);
+            self.invocations.start((ring.number, place), Invocation::shell(command, timeout));
         }
     }
 

@@ -14,7 +14,7 @@ use api::risk::{HostProblem, ProblemKind};
 use config::{AgentRef, Config, Container, Engine, ResourceId, Service};
 use crm::host_check::HostNeeds;
 use crm::node::Input;
-use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy, StartError};
+use resource_agents::{Exit, Invocation, InvocationResult, StartError};
 use resource_agents_io::RunnerOptions;
 use std::collections::BTreeMap;
 use std::fs;
@@ -260,15 +260,8 @@ impl Programs {
     }
 
     fn run<'a>(&self, program: &str, args: impl IntoIterator<Item = &'a str>) -> InvocationResult {
-        let invocation = Invocation {
-            program: PathBuf::from(program),
-            search: self.search.clone(),
-            args: args.into_iter().map(str::to_owned).collect(),
-            env: BTreeMap::new(),
-            stdin: None,
-            timeout: self.timeout,
-            lasting: LeftoverPolicy::Free,
-        };
+        let args = args.into_iter().map(str::to_owned).collect();
+        let invocation = Invocation { search: self.search.clone(), ..Invocation::new(program, args, self.timeout) };
         self.runtime.block_on(resource_agents_io::run(invocation, &RunnerOptions::default()))
     }
 

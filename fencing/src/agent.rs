@@ -5,7 +5,7 @@ use crate::description::Description;
 use crate::{sbd, watchdog};
 use config::{Device, NO_PLUG, NodeId};
 use resource_agents::{
-    Exit, Invocation, InvocationResult, LeftoverPolicy, StartError, quote_stdin_value, reason_of, redact, single_line,
+    Exit, Invocation, InvocationResult, StartError, quote_stdin_value, reason_of, redact, single_line,
 };
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -131,13 +131,10 @@ fn agent_invocation(agent: &str, directories: &[PathBuf], stdin: String, timeout
     let (program, args) =
         if BUILTIN_AGENTS.contains(&agent) { (PROGRAM, vec!["fence-agent", agent]) } else { (agent, Vec::new()) };
     Invocation {
-        program: PathBuf::from(program),
         search: directories.to_vec(),
-        args: args.into_iter().map(str::to_owned).collect(),
         env: [NO_AGENT_TIMEOUTS].map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
         stdin: Some(stdin),
-        timeout,
-        lasting: LeftoverPolicy::Free,
+        ..Invocation::new(program, args.into_iter().map(str::to_owned).collect(), timeout)
     }
 }
 

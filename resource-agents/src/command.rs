@@ -5,7 +5,6 @@ use crate::invocation::{ExitCodes, Invocation, LeftoverPolicy};
 use crate::operation::Operation;
 use crate::outcome::Outcome;
 use config::{CommandLines, OperationName};
-use std::path::PathBuf;
 
 /// Exit codes of a successful stop.
 const STOPPED: ExitCodes = &[0..=0];
@@ -46,18 +45,11 @@ pub fn invocation(commands: &CommandLines, operation: &Operation) -> Result<Invo
     env.insert("PACELINE_RESOURCE".to_owned(), operation.resource.to_string());
     env.insert("PACELINE_NODE".to_owned(), operation.node.to_string());
     env.insert("PACELINE_ACTION".to_owned(), action.to_owned());
-    Ok(Invocation {
-        program: PathBuf::from("/bin/sh"),
-        search: Vec::new(),
-        args: vec!["-c".to_owned(), line.clone()],
-        env,
-        stdin: None,
-        timeout: operation.timeout,
-        lasting: match operation.name {
-            OperationName::Start => LeftoverPolicy::Kept(operation.resource.clone()),
-            OperationName::Stop => LeftoverPolicy::Ended(operation.resource.clone(), STOPPED),
-            _ if operation.interval.is_none() => LeftoverPolicy::Checked(operation.resource.clone(), NOT_RUNNING),
-            _ => LeftoverPolicy::Free,
-        },
-    })
+    let lasting = match operation.name {
+        OperationName::Start => LeftoverPolicy::Kept(operation.resource.clone()),
+        OperationName::Stop => LeftoverPolicy::Ended(operation.resource.clone(), STOPPED),
+        _ if operation.interval.is_none() => LeftoverPolicy::Checked(operation.resource.clone(), NOT_RUNNING),
+        _ => LeftoverPolicy::Free,
+    };
+    Ok(Invocation { env, lasting, ..Invocation::shell(line, operation.timeout) })
 }

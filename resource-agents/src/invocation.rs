@@ -36,6 +36,28 @@ pub struct Invocation {
     pub lasting: LeftoverPolicy,
 }
 
+impl Invocation {
+    /// Creates an invocation without input and variables. Processes that outlive it continue.
+    #[must_use]
+    pub fn new(program: impl Into<PathBuf>, args: Vec<String>, timeout: Duration) -> Invocation {
+        Invocation {
+            program: program.into(),
+            search: Vec::new(),
+            args,
+            env: BTreeMap::new(),
+            stdin: None,
+            timeout,
+            lasting: LeftoverPolicy::Free,
+        }
+    }
+
+    /// Like [`Invocation::new`], for a command line that `/bin/sh` runs.
+    #[must_use]
+    pub fn shell(line: &str, timeout: Duration) -> Invocation {
+        Invocation::new("/bin/sh", vec!["-c".to_owned(), line.to_owned()], timeout)
+    }
+}
+
 /// Policy for processes that outlive an invocation.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum LeftoverPolicy {

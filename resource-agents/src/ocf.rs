@@ -106,15 +106,7 @@ pub fn meta_data_invocation(ocf_root: &Path, provider: &str, kind: &str) -> Invo
 }
 
 fn agent_invocation(program: PathBuf, action: &str, env: BTreeMap<String, String>, timeout: Duration) -> Invocation {
-    Invocation {
-        program,
-        search: Vec::new(),
-        args: vec![action.to_owned()],
-        env,
-        stdin: None,
-        timeout,
-        lasting: LeftoverPolicy::Free,
-    }
+    Invocation { env, ..Invocation::new(program, vec![action.to_owned()], timeout) }
 }
 
 fn base_environment(ocf_root: &Path, provider: &str, kind: &str, instance: &str) -> BTreeMap<String, String> {

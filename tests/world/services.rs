@@ -267,19 +267,11 @@ mod tests {
     use super::{AgentCall, DeviceBehaviour, FailureRates, ServiceAction, draw_fence_result, draw_service_result};
     use fastrand::Rng;
     use resource_agents::{Exit, Invocation};
-    use std::collections::BTreeMap;
     use std::time::Duration;
 
     fn invocation(program: &str, args: &[&str], stdin: Option<&str>) -> Invocation {
-        Invocation {
-            program: program.into(),
-            search: Vec::new(),
-            args: args.iter().map(|arg| (*arg).to_owned()).collect(),
-            env: BTreeMap::new(),
-            stdin: stdin.map(str::to_owned),
-            timeout: Duration::from_secs(4),
-            lasting: resource_agents::LeftoverPolicy::Free,
-        }
+        let args = args.iter().map(|arg| (*arg).to_owned()).collect();
+        Invocation { stdin: stdin.map(str::to_owned), ..Invocation::new(program, args, Duration::from_secs(4)) }
     }
 
     #[test]

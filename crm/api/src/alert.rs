@@ -1,7 +1,7 @@
 //! Builds the invocations that run alert agents, with the event in Pacemaker's `CRM_alert_*` environment variables.
 
 use config::{Alert, AlertProgram, SecretSource, WEBHOOK_COMMAND, secrets_in_line, url_secret};
-use resource_agents::{Invocation, InvocationResult, LeftoverPolicy, reason_of, redact_env, redact_values};
+use resource_agents::{Invocation, InvocationResult, reason_of, redact_env, redact_values};
 use std::path::PathBuf;
 
 /// Pacemaker version that alert agents receive in `CRM_alert_version`. Some of them check it.
@@ -25,15 +25,7 @@ pub fn alert_invocation(alert: &Alert, recipient: &str, variables: &Variables, d
         AlertProgram::File(path) => (path.as_str(), Vec::new()),
         AlertProgram::Webhook => (fencing::agent::PROGRAM, vec![WEBHOOK_COMMAND.to_owned()]),
     };
-    Invocation {
-        program: program.into(),
-        search: directories.to_vec(),
-        args,
-        env,
-        stdin: None,
-        timeout: alert.timeout,
-        lasting: LeftoverPolicy::Free,
-    }
+    Invocation { search: directories.to_vec(), env, ..Invocation::new(program, args, alert.timeout) }
 }
 
 /// Adds a leading space to a value that looks like a reference to a secret. Event data can contain untrusted text, such

@@ -176,8 +176,8 @@ pub async fn run(invocation: Invocation, options: &RunnerOptions) -> InvocationR
     run_recorded(invocation, options, |_| {}, never).await
 }
 
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // No change under this lock is left unfinished, so the value is valid even after a panic elsewhere.
+pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    // No change under these locks is left unfinished, so the values are valid even after a panic elsewhere.
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 

@@ -3,7 +3,7 @@
 
 use crate::process::run_with_secrets;
 use config::SecretSource;
-use resource_agents::{Exit, Invocation, LeftoverPolicy, redact_values};
+use resource_agents::{Exit, Invocation, redact_values};
 use std::collections::BTreeMap;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
@@ -149,15 +149,7 @@ async fn read_file(path: PathBuf, limit: Duration) -> Result<String, String> {
 }
 
 async fn run_command(line: &str, limit: Duration) -> Result<String, String> {
-    let invocation = Invocation {
-        program: PathBuf::from("/bin/sh"),
-        search: Vec::new(),
-        args: vec!["-c".to_owned(), line.to_owned()],
-        env: BTreeMap::new(),
-        stdin: None,
-        timeout: limit,
-        lasting: LeftoverPolicy::Free,
-    };
+    let invocation = Invocation::shell(line, limit);
     let (_keep, never) = tokio::sync::oneshot::channel();
     // The output is not part of the error, because it may contain a part of the secret.
     let finished = Box::pin(run_with_secrets(invocation, &BTreeMap::new(), never)).await;

@@ -20,6 +20,7 @@ mod unit;
 pub use container::{image_command, program_directories};
 
 use crate::process::RunnerOptions;
+use crate::process::lock;
 use config::{Config, ResourceId, Service};
 use process_identity::ProcessIdentity;
 use record::ServiceRecords;
@@ -27,7 +28,7 @@ use resource_agents::{Exit, InvocationResult, Outcome, ServiceAction, ServiceTas
 use std::collections::BTreeMap;
 use std::future::Future;
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Instant, sleep};
@@ -131,11 +132,6 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
     pub fn prepare_shutdown(&self) {
         self.shared.units.prepare_shutdown();
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // No change under these locks is left unfinished, so the values are valid even after a panic elsewhere.
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// State that all tasks share.

@@ -7,7 +7,6 @@ use resource_agents::{
     ActionReport, Executor, ExecutorOptions, Input, InvocationId, InvocationResult, Operation, OrderId, Outcome, Output,
 };
 use resource_agents_io::{InvocationRecords, Runner, RunnerOptions};
-use std::collections::BTreeMap;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
@@ -348,15 +347,7 @@ async fn invocations_of_two_machines_share_one_runner() {
     }
     let (sender, mut answers) = mpsc::unbounded_channel();
     let runner = Runner::new(RunnerOptions::default(), sender);
-    let invocation = |line: &str| resource_agents::Invocation {
-        program: "/bin/sh".into(),
-        search: Vec::new(),
-        args: vec!["-c".to_owned(), line.to_owned()],
-        env: BTreeMap::new(),
-        stdin: None,
-        timeout: Duration::from_secs(60),
-        lasting: resource_agents::LeftoverPolicy::Free,
-    };
+    let invocation = |line: &str| resource_agents::Invocation::shell(line, Duration::from_secs(60));
     runner.start(Key::Executor(InvocationId(1)), invocation("sleep 100"));
     runner.start(Key::Fencer(InvocationId(1)), invocation("exit 4"));
     let (key, finished) = answers.recv().await.unwrap();

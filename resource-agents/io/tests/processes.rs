@@ -21,19 +21,11 @@ fn file(scratch: &Scratch, name: &str, text: &str, mode: u32) -> PathBuf {
 const LONG: Duration = Duration::from_secs(60);
 
 fn invocation(program: &Path, timeout: Duration) -> Invocation {
-    Invocation {
-        program: program.to_owned(),
-        search: Vec::new(),
-        args: Vec::new(),
-        env: BTreeMap::new(),
-        stdin: None,
-        timeout,
-        lasting: LeftoverPolicy::Free,
-    }
+    Invocation::new(program, Vec::new(), timeout)
 }
 
 fn shell(line: &str, timeout: Duration) -> Invocation {
-    Invocation { args: vec!["-c".to_owned(), line.to_owned()], ..invocation(Path::new("/bin/sh"), timeout) }
+    Invocation::shell(line, timeout)
 }
 
 async fn ended(invocation: Invocation) -> InvocationResult {

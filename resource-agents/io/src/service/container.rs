@@ -10,9 +10,7 @@ use crate::process::run;
 use config::{Container, Engine, ResourceId, SecretSource, is_secret, secrets_in_line};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
-use resource_agents::{
-    Exit, Invocation, InvocationResult, LeftoverPolicy, Outcome, ServiceTask, StartError, reason_of, redact_env,
-};
+use resource_agents::{Exit, Invocation, InvocationResult, Outcome, ServiceTask, StartError, reason_of, redact_env};
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
@@ -64,20 +62,8 @@ impl SharedState {
         args: Vec<String>,
         limit: Duration,
     ) -> InvocationResult {
-        let (program, env) = (PathBuf::from(container.engine.as_str()), env.clone());
-        run(
-            Invocation {
-                program,
-                search: program_directories(),
-                args,
-                env,
-                stdin: None,
-                timeout: limit,
-                lasting: LeftoverPolicy::Free,
-            },
-            &self.options.runner,
-        )
-        .await
+        let engine = Invocation::new(container.engine.as_str(), args, limit);
+        run(Invocation { search: program_directories(), env: env.clone(), ..engine }, &self.options.runner).await
     }
 
     pub(super) fn container_name(&self, resource: &ResourceId) -> String {

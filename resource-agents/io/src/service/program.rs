@@ -10,13 +10,12 @@ use crate::process::run;
 use crate::secret::Secrets;
 use config::{Program, ResourceId};
 use nix::unistd::User;
-use resource_agents::{Exit, Invocation, LeftoverPolicy, Outcome, ServiceTask, reason_of, redact_env};
+use resource_agents::{Exit, Invocation, Outcome, ServiceTask, reason_of, redact_env};
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
 use std::os::unix::process::ExitStatusExt;
-use std::path::PathBuf;
 use std::process::{ExitStatus, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -148,15 +147,8 @@ impl SharedState {
         words: Vec<String>,
     ) -> Verdict {
         let mut words = words.into_iter();
-        let invocation = Invocation {
-            program: PathBuf::from(words.next().unwrap_or_default()),
-            search: super::container::program_directories(),
-            args: words.collect(),
-            env: env.clone(),
-            stdin: None,
-            timeout: task.timeout,
-            lasting: LeftoverPolicy::Free,
-        };
+        let check = Invocation::new(words.next().unwrap_or_default(), words.collect(), task.timeout);
+        let invocation = Invocation { search: super::container::program_directories(), env: env.clone(), ..check };
         let finished = run(invocation, &self.options.runner).await;
         let text =
             reason_of(&finished.stderr).or_else(|| reason_of(&finished.stdout)).map(|text| redact_env(&text, env));

@@ -80,6 +80,7 @@ struct Port {
     cut: bool,
 }
 
+#[derive(Default)]
 struct Switch {
     ports: Vec<Port>,
     loss_percent: u8,
@@ -107,7 +108,7 @@ pub(crate) fn run_switch(layout: &Layout, description: &SandboxDescription, guar
             .add(fd, EpollEvent::new(EpollFlags::EPOLLIN, data))
             .map_err(|errno| failed("wait for events", errno.into()))
     };
-    let mut switch = Switch::new();
+    let mut switch = Switch::default();
     for (place, seat) in description.seats.iter().enumerate() {
         let port = Port::open(seat.name.clone(), seat.public, seat.real)
             .map_err(|error| failed(&format!("use the address {} for {}", seat.public, seat.name), error))?;
@@ -151,18 +152,6 @@ impl Port {
 }
 
 impl Switch {
-    fn new() -> Switch {
-        Switch {
-            ports: Vec::new(),
-            loss_percent: 0,
-            random: fastrand::Rng::new(),
-            carried: 0,
-            dropped: 0,
-            strangers: 0,
-            finished: false,
-        }
-    }
-
     /// Forwards the datagrams that have arrived at the public address of a node.
     fn forward_datagrams(&mut self, to: usize, buffer: &mut [u8]) {
         for _ in 0..MAX_BURST {
@@ -222,7 +211,7 @@ mod tests {
 
     /// Returns a switch with two nodes, the sockets of their daemons, and their public addresses.
     fn two_nodes() -> (Switch, Vec<UdpSocket>, Vec<SocketAddr>) {
-        let mut switch = Switch::new();
+        let mut switch = Switch::default();
         let mut daemons = Vec::new();
         for name in ["alpha", "beta"] {
             let daemon = UdpSocket::bind("127.0.0.1:0").unwrap();

@@ -85,7 +85,7 @@ pub struct ChangeCounter {
 }
 
 /// Status of one node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeStatus {
     /// Membership state, which shows if the node may still run resources.
     pub state: NodeState,
@@ -123,30 +123,12 @@ pub struct NodeStatus {
     pub last_report: Option<(Incarnation, u64)>,
 }
 
-impl Default for NodeStatus {
-    fn default() -> Self {
-        NodeStatus {
-            state: NodeState::Unseen,
-            release: Release::default(),
-            leaving: false,
-            has_said_goodbye: false,
-            attributes: BTreeMap::new(),
-            resources: BTreeMap::new(),
-            arrivals: BTreeSet::new(),
-            risks: Vec::new(),
-            connected_to: BTreeSet::new(),
-            boot: String::new(),
-            left: None,
-            last_report: None,
-        }
-    }
-}
-
 /// Membership state of a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum NodeState {
     /// Not seen since this cluster started. It may run resources, so it is unclean unless `startup-fencing = false`.
+    #[default]
     Unseen,
     /// Member of the view.
     Online {

@@ -13,7 +13,7 @@ use std::sync::Arc;
 const MAX_QUERIES: usize = 4;
 
 /// Agent metadata known to this node.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct AgentMetadata {
     ocf_root: PathBuf,
     /// Cluster file and view of the last update.
@@ -29,15 +29,7 @@ pub(crate) struct AgentMetadata {
 
 impl AgentMetadata {
     pub(crate) fn new(ocf_root: PathBuf) -> AgentMetadata {
-        AgentMetadata {
-            ocf_root,
-            known: None,
-            unread: BTreeSet::new(),
-            asked: BTreeMap::new(),
-            read: BTreeMap::new(),
-            unlogged: BTreeSet::new(),
-            last_invocation: 0,
-        }
+        AgentMetadata { ocf_root, ..AgentMetadata::default() }
     }
 
     /// Updates the list of agents to query. With a new cluster file, agents that returned no metadata are queried

@@ -40,6 +40,7 @@ use std::fmt;
 use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 /// File with the certificates of the cluster's authority.
 const CA_CERTIFICATE: &str = "ca.pem";
@@ -109,13 +110,14 @@ pub enum IdentityError {
 }
 
 /// Keys and certificates with which a node proves its identity and checks its peers. See [`Identity::load`].
+#[derive(Clone)]
 pub struct Identity {
     node: NodeId,
     authorities: Vec<CertificateDer<'static>>,
     certificate: CertificateDer<'static>,
     /// Certificate of the member that signed `certificate`, if this node is a guest without one of the authority.
     issuer: Option<CertificateDer<'static>>,
-    key: PrivateKeyDer<'static>,
+    key: Arc<PrivateKeyDer<'static>>,
     about: Certificate,
     revoked: BTreeSet<[u8; 32]>,
 }
@@ -123,20 +125,6 @@ pub struct Identity {
 impl fmt::Debug for Identity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Identity").field("node", &self.node).finish_non_exhaustive()
-    }
-}
-
-impl Clone for Identity {
-    fn clone(&self) -> Identity {
-        Identity {
-            node: self.node.clone(),
-            authorities: self.authorities.clone(),
-            certificate: self.certificate.clone(),
-            issuer: self.issuer.clone(),
-            key: self.key.clone_key(),
-            about: self.about.clone(),
-            revoked: self.revoked.clone(),
-        }
     }
 }
 
@@ -167,7 +155,8 @@ impl Identity {
                 _ => damaged(reason),
             })?;
         let about = Certificate::read(&certificate).map_err(damaged)?;
-        let identity = Identity { node, authorities, certificate, issuer, key, about, revoked: BTreeSet::new() };
+        let identity =
+            Identity { node, authorities, certificate, issuer, key: Arc::new(key), about, revoked: BTreeSet::new() };
         crate::quic::check_key_pair(&identity).map_err(|reason| IdentityError::Damaged { path: key_path, reason })?;
         Ok(identity)
     }

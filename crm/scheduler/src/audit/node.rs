@@ -7,7 +7,7 @@ use crate::situation::{self, NodeStatus, Presence, Situation};
 use std::collections::BTreeMap;
 
 /// Configuration and reported state of a node.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Node<'a> {
     /// Name of the node.
     pub(super) name: &'a str,
@@ -34,18 +34,7 @@ pub(super) struct Node<'a> {
 impl<'a> Node<'a> {
     /// Creates a node of which only the name is known.
     pub(super) fn with_name(name: &'a str) -> Node<'a> {
-        Node {
-            name,
-            written: None,
-            status: None,
-            present: false,
-            gone: false,
-            joining: false,
-            standby: false,
-            maintenance: false,
-            leaving: false,
-            terminate: false,
-        }
+        Node { name, ..Node::default() }
     }
 
     /// Returns `true` if the node is a member that can stop resources.

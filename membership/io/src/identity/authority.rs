@@ -323,7 +323,7 @@ impl NodeKeys {
             revoked: BTreeSet::new(),
             certificate: self.certificate.clone(),
             issuer: None,
-            key: rustls::pki_types::PrivatePkcs8KeyDer::from(self.key.serialize_der()).into(),
+            key: Arc::new(rustls::pki_types::PrivatePkcs8KeyDer::from(self.key.serialize_der()).into()),
         }
     }
 }

@@ -120,11 +120,8 @@ pub async fn listen(path: &Path) -> Result<UnixListener> {
     if UnixStream::connect(path).await.is_ok() {
         bail!("another daemon already uses the control socket {}; stop it first", path.display());
     }
-    match std::fs::remove_file(path) {
-        Ok(()) => {}
-        Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-        Err(error) => return Err(error).with_context(|| format!("cannot replace the old socket {}", path.display())),
-    }
+    membership_io::ignore_missing(std::fs::remove_file(path))
+        .with_context(|| format!("cannot replace the old socket {}", path.display()))?;
     let listener =
         UnixListener::bind(path).with_context(|| format!("cannot listen on the control socket {}", path.display()))?;
     std::fs::set_permissions(path, std::fs::Permissions::from_mode(0o600))

@@ -10,7 +10,7 @@ use api::control::ControlResponse;
 use api::event::Event;
 use serde::de::IgnoredAny;
 use std::fs::{self, File, OpenOptions};
-use std::io::{self, BufRead, BufReader, ErrorKind, Read, Seek, SeekFrom, Write};
+use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, Sender, SyncSender, TrySendError, channel, sync_channel};
@@ -114,11 +114,8 @@ impl EventReader {
 pub fn read_last_events(directory: &Path) -> Vec<Event> {
     let mut text = Vec::new();
     for name in [PREVIOUS, FILE] {
-        match read_end(&directory.join(name), &mut text) {
-            Err(error) if error.kind() != ErrorKind::NotFound => {
-                tracing::warn!("cannot read old events from {}: {error}", directory.join(name).display());
-            }
-            _ => {}
+        if let Err(error) = membership_io::ignore_missing(read_end(&directory.join(name), &mut text)) {
+            tracing::warn!("cannot read old events from {}: {error}", directory.join(name).display());
         }
     }
     let from = text.len().saturating_sub(usize::try_from(MAX_OLD_BYTES).unwrap_or(usize::MAX));

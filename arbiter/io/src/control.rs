@@ -63,12 +63,8 @@ pub(crate) fn bind_socket(path: &Path) -> Result<UnixListener> {
     if std::os::unix::net::UnixStream::connect(path).is_ok() {
         bail!("another paceline-arbiter uses {shown}; stop it, or set other paths with --socket and --state");
     }
-    match std::fs::remove_file(path) {
-        Err(error) if error.kind() != std::io::ErrorKind::NotFound => {
-            return Err(error).with_context(|| format!("cannot replace the old socket {shown}"));
-        }
-        _ => {}
-    }
+    membership_io::ignore_missing(std::fs::remove_file(path))
+        .with_context(|| format!("cannot replace the old socket {shown}"))?;
     let listener = UnixListener::bind(path).with_context(|| format!("cannot listen on {shown}"))?;
     std::fs::set_permissions(path, std::fs::Permissions::from_mode(0o600))
         .with_context(|| format!("cannot restrict {shown} to its owner"))?;

@@ -181,10 +181,7 @@ impl Registry {
         // later cluster of the same name.
         let aside = self.cluster_directory(&format!(".{name}.removed"));
         let removed = (|| {
-            match fs::remove_dir_all(&aside) {
-                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
-                _ => {}
-            }
+            membership_io::ignore_missing(fs::remove_dir_all(&aside))?;
             fs::rename(&directory, &aside)?;
             fs::remove_dir_all(&aside)
         })();

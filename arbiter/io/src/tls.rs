@@ -6,7 +6,6 @@ use membership_io::tls::{config_with_verifier, crypto_provider};
 use membership_io::{Identity, PinnedServer};
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use quinn::{EndpointConfig, IdleTimeout, TransportConfig, VarInt};
-use quinn_proto::HashedConnectionIdGenerator;
 use rustls::client::Resumption;
 use rustls::client::danger::HandshakeSignatureValid;
 use rustls::crypto::{CryptoProvider, verify_tls13_signature};
@@ -66,14 +65,7 @@ pub(crate) fn server_config(identity: &Identity, members: ServedClusters) -> Res
 /// Returns the endpoint configuration. Its keys for resets and connection ids are derived from the service's private
 /// key, so a restarted service can reset old connections. The nodes then reconnect at once.
 pub(crate) fn endpoint_config(identity: &Identity) -> EndpointConfig {
-    use ring::hmac::{HMAC_SHA256, Key, sign};
-    let secret = Key::new(HMAC_SHA256, identity.key().secret_der());
-    let reset = sign(&secret, b"paceline arbiter reset key");
-    let label = sign(&secret, b"paceline arbiter connection ids");
-    let label = u64::from_le_bytes(label.as_ref()[..8].try_into().expect("a SHA-256 tag has 32 bytes"));
-    let mut config = EndpointConfig::new(Arc::new(Key::new(HMAC_SHA256, reset.as_ref())));
-    config.cid_generator(move || Box::new(HashedConnectionIdGenerator::from_key(label)));
-    config
+    membership_io::restartable_endpoint(identity, "paceline arbiter")
 }
 
 /// Returns the configuration of a node, which uses `identity` and accepts only an arbiter with this fingerprint.

@@ -220,10 +220,8 @@ impl Machine {
         if !self.on {
             // Files in memory do not survive a power failure.
             let run = self.layout.run_dir(&self.node);
-            let emptied = match std::fs::remove_dir_all(&run) {
-                Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error),
-                _ => std::fs::create_dir(&run),
-            };
+            let emptied =
+                membership_io::ignore_missing(std::fs::remove_dir_all(&run)).and_then(|()| std::fs::create_dir(&run));
             emptied.map_err(|error| format!("cannot empty {}: {error}", run.display()))?;
             self.boot = format!(" {:016x}", fastrand::u64(..));
             self.on = true;

@@ -118,10 +118,7 @@ fn store_recording(directory: &Path, write: impl FnOnce(&mut File) -> io::Result
     let number = numbers.last().map_or(1, |last| last + 1);
     let (beside, path) = (directory.join(TEMPORARY_FILE), record_path(directory, number));
     // A partly written file of an earlier attempt would keep its permissions.
-    match fs::remove_file(&beside) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
-        _ => {}
-    }
+    crate::ignore_missing(fs::remove_file(&beside))?;
     let mut new: File = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&beside)?;
     write(&mut new)?;
     drop(new);

@@ -14,6 +14,7 @@ mod invitation;
 mod link;
 mod local_addresses;
 mod mailbox;
+mod missing;
 mod pinned;
 mod quic;
 mod realtime;
@@ -29,8 +30,9 @@ pub use identity::{
 pub use invitation::{Invitation, InvitationError, InvitationText};
 pub use local_addresses::{AddressCheck, MissingAddress, check_addresses, watch_addresses};
 pub use mailbox::MulticastError;
+pub use missing::ignore_missing;
 pub use pinned::{PinnedServer, fingerprint};
-pub use quic::frame_limit;
+pub use quic::{frame_limit, restartable_endpoint};
 pub use realtime::set_nice;
 pub use ring_number::RingNumberError;
 pub use thread::{ReservedSockets, RingHandle, RingSettings, RingThread, RingThreadOptions, SocketSource, SpawnError};

@@ -90,17 +90,24 @@ impl QuicConfigs {
     }
 }
 
-fn endpoint_config(identity: &Identity, seed: u64) -> Result<EndpointConfig, String> {
+/// Returns the configuration of an endpoint that can reset its old connections. `name` separates the keys of protocols.
+#[must_use]
+pub fn restartable_endpoint(identity: &Identity, name: &str) -> EndpointConfig {
     // Both keys are derived from the node's private key. After a restart, the daemon therefore recognizes packets for
     // its previous incarnation and replies with a reset that the peer accepts. The peer then dials again immediately
     // instead of waiting for a timeout.
     let secret = ring::hmac::Key::new(ring::hmac::HMAC_SHA256, identity.key().secret_der());
-    let reset = ring::hmac::sign(&secret, b"paceline reset key");
-    let label = ring::hmac::sign(&secret, b"paceline connection ids");
+    let reset = ring::hmac::sign(&secret, format!("{name} reset key").as_bytes());
+    let label = ring::hmac::sign(&secret, format!("{name} connection ids").as_bytes());
     let label = u64::from_le_bytes(label.as_ref()[..8].try_into().expect("a SHA-256 tag has 32 bytes"));
 
     let mut config = EndpointConfig::new(Arc::new(ring::hmac::Key::new(ring::hmac::HMAC_SHA256, reset.as_ref())));
     config.cid_generator(move || Box::new(HashedConnectionIdGenerator::from_key(label)));
+    config
+}
+
+fn endpoint_config(identity: &Identity, seed: u64) -> Result<EndpointConfig, String> {
+    let mut config = restartable_endpoint(identity, "paceline");
     // Accept packets of any size, so that the packet size can be changed on one node after the other.
     config.max_udp_payload_size(65_527).map_err(|error| error.to_string())?;
     config.grease_quic_bit(false);

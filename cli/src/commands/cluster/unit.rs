@@ -140,11 +140,8 @@ pub(super) fn destroy_node(args: &Destroy, context: &Context<'_>) -> Result<(), 
     }
     systemctl(&["disable", "--now"])?;
     for directory in [args.directory.as_path(), Path::new(STATE)] {
-        match std::fs::remove_dir_all(directory) {
-            Ok(()) => {}
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => {}
-            Err(error) => return Err(Failure::cannot("remove", directory, error)),
-        }
+        membership_io::ignore_missing(std::fs::remove_dir_all(directory))
+            .map_err(|error| Failure::cannot("remove", directory, error))?;
     }
     context.output.line(&format!("{host} no longer belongs to a cluster"));
     Ok(())

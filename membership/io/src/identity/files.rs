@@ -48,10 +48,7 @@ pub(super) fn write_file(dir: &Path, name: &str, content: &[u8], mode: u32) -> R
     let beside = dir.join(format!(".{name}.new"));
     let written = (|| {
         fs::create_dir_all(dir)?;
-        match fs::remove_file(&beside) {
-            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
-            _ => {}
-        }
+        crate::ignore_missing(fs::remove_file(&beside))?;
         // Created with its final mode: a key is never readable by others, not even for a moment.
         let mut file = OpenOptions::new().write(true).create_new(true).mode(mode).open(&beside)?;
         file.write_all(content)?;

@@ -35,10 +35,8 @@ pub(crate) fn read_access<'a>(
         // The id is the user's name unless there is a separate `name`.
         let name = item.get("name").map_or(id, str::to_owned);
         let user = if item.name == "acl_group" { format!("%{name}") } else { name };
-        xml.for_each_child(&item, &mut |xml, of| {
-            users.push((user.clone(), of.text("id")));
-            xml.skip(&of)
-        })
+        users.extend(xml.children(&item)?.iter().map(|role| (user.clone(), role.text("id"))));
+        Ok(())
     })?;
     let mut access = Access::default();
     let of = |id: &String| roles.get(id).copied().unwrap_or_default();
@@ -68,7 +66,7 @@ pub(crate) fn read_access<'a>(
 fn read_role<'a>(xml: &mut Xml<'a>, role: &Element<'a>) -> Result<RolePermissions, ReadError> {
     let (mut reads, mut writes, mut denied, mut writes_parts) = (false, false, false, false);
     let mut denies_all = false;
-    xml.for_each_child(role, &mut |xml, permission| {
+    for permission in xml.children(role)? {
         let is_whole = permission.get("xpath") == Some(CIB_XPATH);
         match permission.get("kind") {
             Some("read") => reads |= is_whole,
@@ -79,8 +77,7 @@ fn read_role<'a>(xml: &mut Xml<'a>, role: &Element<'a>) -> Result<RolePermission
                 denies_all |= is_whole;
             }
         }
-        xml.skip(&permission)
-    })?;
+    }
     Ok(match (writes, denied) {
         (true, false) => RolePermissions { equivalent: Some(AccessRole::Admin), ..RolePermissions::default() },
         _ => RolePermissions {

@@ -17,10 +17,7 @@ pub(crate) fn read_alerts<'a>(
     left_out: &mut Vec<String>,
 ) -> Result<Vec<Alert>, ReadError> {
     let mut alerts = Vec::new();
-    xml.for_each_child(parent, &mut |xml, element| {
-        if element.name != "alert" {
-            return xml.skip(&element);
-        }
+    xml.for_each_named(parent, "alert", &mut |xml, element| {
         alerts.extend(read_alert(xml, &element, left_out)?);
         Ok(())
     })?;
@@ -55,10 +52,9 @@ fn read_alert<'a>(
             "recipient" => {
                 recipients.push(child.text("value"));
                 let of = child.text("value");
-                xml.for_each_child(&child, &mut |xml, own| {
+                for own in xml.children(&child)? {
                     left_out.push(format!("{} of the recipient {of} of the alert {id}", own.name));
-                    xml.skip(&own)
-                })?;
+                }
             }
             "select" => read_selection(xml, &child, &mut on, &mut attributes)?,
             _ => xml.skip(&child)?,
@@ -90,9 +86,7 @@ fn read_selection<'a>(
             "select_attributes" => Some(AlertKind::Attribute),
             _ => None,
         });
-        xml.for_each_child(&kind, &mut |xml, attribute| {
-            attributes.push(attribute.text("name"));
-            xml.skip(&attribute)
-        })
+        attributes.extend(xml.children(&kind)?.iter().map(|attribute| attribute.text("name")));
+        Ok(())
     })
 }

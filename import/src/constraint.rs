@@ -47,11 +47,8 @@ fn read_children<'a>(xml: &mut Xml<'a>, element: &Element<'a>) -> Result<Constra
             "resource_set" => inner.sets.extend(read_resource_set(xml, &child)?),
             "lifetime" => {
                 let mut rules = Vec::new();
-                xml.for_each_child(&child, &mut |xml, child| {
-                    match child.name {
-                        "rule" => rules.push(rule::read_rule(xml, &child)?),
-                        _ => xml.skip(&child)?,
-                    }
+                xml.for_each_named(&child, "rule", &mut |xml, child| {
+                    rules.push(rule::read_rule(xml, &child)?);
                     Ok(())
                 })?;
                 inner.lifetime = any_rule(rules, &element.text("id"));
@@ -78,13 +75,8 @@ fn action_attribute(element: &Element, name: &str) -> Option<OrderAction> {
 }
 
 fn read_resource_set<'a>(xml: &mut Xml<'a>, element: &Element<'a>) -> Result<Option<ResourceSet>, ReadError> {
-    let mut members = Vec::new();
-    xml.for_each_child(element, &mut |xml, child| {
-        if child.name == "resource_ref" {
-            members.push(child.text("id"));
-        }
-        xml.skip(&child)
-    })?;
+    let members =
+        xml.children(element)?.iter().filter(|it| it.name == "resource_ref").map(|it| it.text("id")).collect();
     let Ok(role) = role_attribute(element, "role") else { return Ok(None) };
     Ok(Some(ResourceSet {
         id: element.text("id"),
@@ -184,14 +176,7 @@ fn ticket(element: &Element, inner: ConstraintChildren) -> Option<TicketConstrai
 
 /// Reads the fencing levels of a CIB.
 pub(crate) fn read_levels<'a>(xml: &mut Xml<'a>, parent: &Element<'a>) -> Result<Vec<FencingLevel>, ReadError> {
-    let mut levels = Vec::new();
-    xml.for_each_child(parent, &mut |xml, element| {
-        if element.name == "fencing-level" {
-            levels.extend(read_level(&element));
-        }
-        xml.skip(&element)
-    })?;
-    Ok(levels)
+    Ok(xml.children(parent)?.iter().filter(|it| it.name == "fencing-level").filter_map(read_level).collect())
 }
 
 fn read_level(element: &Element) -> Option<FencingLevel> {

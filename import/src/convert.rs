@@ -189,10 +189,7 @@ fn read_other_sections(text: &str, left_out: &mut Vec<String>) -> Result<(Vec<Al
     let references = References::find(text)?;
     let mut xml = Xml::new(text, &references);
     let root = xml.root()?;
-    xml.for_each_child(&root, &mut |xml, part| {
-        if part.name != "configuration" {
-            return xml.skip(&part);
-        }
+    xml.for_each_named(&root, "configuration", &mut |xml, part| {
         xml.for_each_child(&part, &mut |xml, section| {
             if section.name == "alerts" {
                 alerts.extend(alert::read_alerts(xml, &section, left_out)?);

@@ -60,10 +60,7 @@ fn promotable_options(id: &str) -> AttributeSet<MetaAttributes> {
 }
 
 fn read_operations<'a>(xml: &mut Xml<'a>, element: &Element<'a>, into: &mut Vec<Operation>) -> Result<(), ReadError> {
-    xml.for_each_child(element, &mut |xml, child| {
-        if child.name != "op" {
-            return xml.skip(&child);
-        }
+    xml.for_each_named(element, "op", &mut |xml, child| {
         let mut operation = Operation { id: child.text("id"), name: child.text("name"), ..Operation::default() };
         for (name, value) in &child.attributes {
             match *name {

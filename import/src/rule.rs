@@ -96,7 +96,7 @@ fn attribute_condition(element: &Element) -> Condition {
 
 fn date_condition<'a>(xml: &mut Xml<'a>, element: &Element<'a>) -> Result<Condition, ReadError> {
     let (mut duration, mut spec) = (None, None);
-    xml.for_each_child(element, &mut |xml, child| {
+    for child in xml.children(element)? {
         let parts = child.attributes.iter().filter(|(name, _)| *name != "id");
         let parts = parts.map(|(name, value)| ((*name).to_string(), value.to_string())).collect();
         match child.name {
@@ -104,8 +104,7 @@ fn date_condition<'a>(xml: &mut Xml<'a>, element: &Element<'a>) -> Result<Condit
             "date_spec" => spec = Some(DateParts { parts }),
             _ => {}
         }
-        xml.skip(&child)
-    })?;
+    }
     let test = match element.get("operation").unwrap_or_default().to_ascii_lowercase().as_str() {
         "gt" => DateTest::Greater,
         "lt" => DateTest::Less,

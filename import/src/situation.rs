@@ -109,10 +109,7 @@ fn read_nodes<'a>(
     into: &mut Vec<Node>,
     forms: &mut PacemakerForms,
 ) -> Result<(), ReadError> {
-    xml.for_each_child(parent, &mut |xml, element| {
-        if element.name != "node" {
-            return xml.skip(&element);
-        }
+    xml.for_each_named(parent, "node", &mut |xml, element| {
         let kind = if element.get("type") == Some("ping") { NodeKind::Ping } else { NodeKind::Member };
         let id = element.text("id");
         let mut node = Node {
@@ -159,18 +156,9 @@ fn read_template<'a>(xml: &mut Xml<'a>, element: &Element<'a>) -> Result<Option<
 }
 
 fn read_tags<'a>(xml: &mut Xml<'a>, parent: &Element<'a>, into: &mut Vec<Tag>) -> Result<(), ReadError> {
-    xml.for_each_child(parent, &mut |xml, element| {
-        if element.name != "tag" {
-            return xml.skip(&element);
-        }
-        let mut tag = Tag { id: element.text("id"), members: Vec::new() };
-        xml.for_each_child(&element, &mut |xml, child| {
-            if child.name == "obj_ref" {
-                tag.members.push(child.text("id"));
-            }
-            xml.skip(&child)
-        })?;
-        into.push(tag);
+    xml.for_each_named(parent, "tag", &mut |xml, element| {
+        let members = xml.children(&element)?.into_iter().filter(|it| it.name == "obj_ref");
+        into.push(Tag { id: element.text("id"), members: members.map(|it| it.text("id")).collect() });
         Ok(())
     })
 }

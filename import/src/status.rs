@@ -126,10 +126,7 @@ fn read_histories<'a>(
     parent: &Element<'a>,
     into: &mut Vec<Arc<ResourceHistory>>,
 ) -> Result<(), ReadError> {
-    xml.for_each_child(parent, &mut |xml, element| {
-        if element.name != "lrm_resource" {
-            return xml.skip(&element);
-        }
+    xml.for_each_named(parent, "lrm_resource", &mut |xml, element| {
         let mut history = ResourceHistory {
             id: element.text("id"),
             agent: Arc::new(read_agent(&element).unwrap_or_default()),

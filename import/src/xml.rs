@@ -138,6 +138,25 @@ impl<'a> Xml<'a> {
         Ok(())
     }
 
+    /// Like [`Xml::for_each_child`], but skips the children that do not have this name.
+    pub(crate) fn for_each_named(
+        &mut self,
+        parent: &Element<'a>,
+        name: &str,
+        read: &mut dyn FnMut(&mut Xml<'a>, Element<'a>) -> Result<(), ReadError>,
+    ) -> Result<(), ReadError> {
+        self.for_each_child(parent, &mut |xml, child| {
+            if child.name == name { read(xml, child) } else { xml.skip(&child) }
+        })
+    }
+
+    /// Returns the children of `parent`, and skips their contents.
+    pub(crate) fn children(&mut self, parent: &Element<'a>) -> Result<Vec<Element<'a>>, ReadError> {
+        let mut children = Vec::new();
+        self.for_each_child(parent, &mut |xml, child| xml.skip(&child).map(|()| children.push(child)))?;
+        Ok(children)
+    }
+
     /// Skips the contents of an element.
     pub(crate) fn skip(&mut self, element: &Element<'a>) -> Result<(), ReadError> {
         if element.empty {

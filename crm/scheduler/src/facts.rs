@@ -162,11 +162,12 @@ impl Facts<'_> {
     /// Returns the top-level resource that contains `resource`, or `resource` itself.
     #[must_use]
     pub fn top_level(&self, resource: ResourceIx) -> ResourceIx {
-        let mut top = resource;
-        while let Some(parent) = self[top].parent {
-            top = parent;
-        }
-        top
+        self.ancestors(resource).last().unwrap_or(resource)
+    }
+
+    /// Returns a resource and all that contain it, from the innermost to the outermost.
+    pub(crate) fn ancestors(&self, resource: ResourceIx) -> impl Iterator<Item = ResourceIx> {
+        std::iter::successors(Some(resource), |&inner| self[inner].parent)
     }
 
     /// Returns the clone that contains `resource`.

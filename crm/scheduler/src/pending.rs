@@ -112,8 +112,7 @@ fn related_primitives(
 ) -> BTreeMap<ResourceIx, Vec<PendingRelation>> {
     let mut related: BTreeMap<ResourceIx, Vec<PendingRelation>> = BTreeMap::new();
     for (to, order) in orders.iter().enumerate().filter(|(_, order)| order.changes_state()) {
-        let around: Vec<ResourceIx> =
-            std::iter::successors(Some(order.resource), |&inner| facts[inner].parent).collect();
+        let around: Vec<ResourceIx> = facts.ancestors(order.resource).collect();
         // Constraints on the child of an anonymous clone refer to its first instance.
         let is_meant = |end: ResourceIx| around.iter().any(|&it| it == end || facts[it].base == facts[end].base);
         let mut add = |whole: ResourceIx, on: Option<NodeIx>| {

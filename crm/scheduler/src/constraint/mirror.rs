@@ -62,7 +62,7 @@ impl StartOrders {
 
     /// Returns `true` if `upper`, or a part of it, starts after `lower`, directly or through other resources.
     fn leads_to(&self, facts: &Facts<'_>, lower: ResourceIx, upper: ResourceIx) -> bool {
-        let wholes = |at: ResourceIx| std::iter::successors(Some(at), |&here| facts[here].parent);
+        let wholes = |at: ResourceIx| facts.ancestors(at);
         let mut seen: BTreeSet<ResourceIx> = BTreeSet::new();
         let mut next = vec![lower];
         while let Some(at) = next.pop() {

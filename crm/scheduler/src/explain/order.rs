@@ -49,7 +49,7 @@ impl Explainer<'_, '_> {
 
     fn order_obstacle(&self, step: &Action, resource: ResourceIx, depth: usize) -> Option<Obstacle> {
         let it = if step.key.task == Task::Promote { "it is promoted" } else { "it starts" };
-        let around = |inner: ResourceIx| successors(Some(inner), |&it| self.facts[it].parent).collect::<Vec<_>>();
+        let around = |inner: ResourceIx| self.facts.ancestors(inner).collect::<Vec<_>>();
         let after = around(resource);
         // The chain can include pseudo-actions of a group or clone that contains the resource.
         let why = |action: &&Action| Some(&self.graph[action.blocked_by.or(action.needed_by)?]);

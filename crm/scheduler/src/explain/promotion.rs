@@ -6,7 +6,6 @@ use crate::assign::score::{MANDATORY, NEVER, to_score};
 use crate::index::{NodeIx, ResourceIx};
 use crate::reason::{BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, describe_constraint};
 use crate::role::Role;
-use std::iter::successors;
 
 impl Explainer<'_, '_> {
     /// Returns the nodes on which instances of this clone, or of the resource's clone, will be promoted.
@@ -223,12 +222,12 @@ impl Explainer<'_, '_> {
 
     /// Returns the clone that a resource is or belongs to.
     pub(super) fn clone_of(&self, resource: ResourceIx) -> Option<ResourceIx> {
-        successors(Some(resource), |&inner| self.facts[inner].parent).find(|&it| self.facts[it].is_clone())
+        self.facts.ancestors(resource).find(|&it| self.facts[it].is_clone())
     }
 
     /// Returns the clone instance that a primitive is or belongs to.
     pub(super) fn instance_of(&self, clone: ResourceIx, part: ResourceIx) -> Option<ResourceIx> {
-        successors(Some(part), |&inner| self.facts[inner].parent).find(|&it| self.facts[it].parent == Some(clone))
+        self.facts.ancestors(part).find(|&it| self.facts[it].parent == Some(clone))
     }
 
     /// Returns the clone instance that is assigned to a node.

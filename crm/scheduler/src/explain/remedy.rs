@@ -10,7 +10,6 @@ use crate::reason::{
 };
 use crate::role::Role;
 use config::Score;
-use std::iter::successors;
 
 /// Command that applies a changed cluster file whose name is not known yet.
 const APPLY_COMMAND: &str = "paceline apply FILE";
@@ -48,7 +47,7 @@ impl Remedy {
 impl Explainer<'_, '_> {
     /// Returns the command that enables a resource, or the group or clone that disables it.
     pub(super) fn enable_resource(&self, resource: ResourceIx) -> Remedy {
-        let around = successors(Some(resource), |&inner| self.facts[inner].parent);
+        let around = self.facts.ancestors(resource);
         let marked = around.filter(|&it| self.facts[it].meta.target_role == Some(Role::Stopped)).last();
         let name = &self.facts[marked.unwrap_or(resource)].base;
         Remedy::new(format!("paceline resource enable {name}"), "lets it run again")

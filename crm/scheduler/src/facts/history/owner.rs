@@ -28,14 +28,7 @@ pub(super) struct Owners<'a> {
 
 /// Returns the anonymous clone that contains `resource`; `None` if its clone is globally unique.
 pub(super) fn anonymous_clone(facts: &Facts<'_>, resource: ResourceIx) -> Option<ResourceIx> {
-    let mut at = resource;
-    while let Some(parent) = facts[at].parent {
-        at = parent;
-        if facts[at].is_clone() {
-            return (!facts[resource].unique).then_some(at);
-        }
-    }
-    None
+    facts.ancestors(resource).skip(1).find(|&it| facts[it].is_clone()).filter(|_| !facts[resource].unique)
 }
 
 impl<'a> Owners<'a> {
@@ -150,14 +143,7 @@ fn free_instance(facts: &Facts<'_>, instances: &[ResourceIx], node: NodeIx) -> O
 
 /// Returns the clone instance that `member` is or belongs to.
 fn instance_of(facts: &Facts<'_>, member: ResourceIx) -> ResourceIx {
-    let mut at = member;
-    while let Some(parent) = facts[at].parent {
-        if facts[parent].is_clone() {
-            break;
-        }
-        at = parent;
-    }
-    at
+    facts.ancestors(member).skip(1).take_while(|&it| !facts[it].is_clone()).last().unwrap_or(member)
 }
 
 /// Returns the node on which a member of an instance is active. A group's own `on` may lack nodes of unmanaged members.

@@ -117,10 +117,7 @@ impl Client {
         time_limit: Duration,
     ) -> Result<ControlResponse, Failure> {
         self.send(request)?;
-        match self.receive(time_limit)? {
-            Some(response) => Ok(response),
-            None => Err(self.timeout_failure(time_limit)),
-        }
+        self.receive(time_limit)?.ok_or_else(|| self.timeout_failure(time_limit))
     }
 
     /// Returns the status of the cluster.

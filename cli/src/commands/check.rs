@@ -62,10 +62,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     if args.json {
         context.output.json(&serde_json::json!({ "missing": missing, "findings": found, "losses": lost }));
     } else {
-        let mut text = String::new();
-        for sentence in &missing {
-            text.push_str(&wrap("! ", sentence));
-        }
+        let mut text: String = missing.iter().map(|sentence| wrap("! ", sentence)).collect();
         if !missing.is_empty() {
             text.push('\n');
         }

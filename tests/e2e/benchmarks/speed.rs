@@ -8,12 +8,13 @@
 use crate::harness::hosts::{Hosts, NODES, SERVICE};
 use crate::harness::pacemaker::{self, PacemakerCluster};
 use crate::harness::systemd_host::SystemdHost;
+use crate::harness::watch::now_ms;
 use nix::sched::{CloneFlags, setns};
 use std::fmt::Write as _;
 use std::io::ErrorKind;
 use std::net::{SocketAddr, TcpStream};
 use std::process::ExitCode;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 
 /// Time limit for the start of all services.
 const WAIT_TIMEOUT: Duration = Duration::from_secs(900);
@@ -288,10 +289,6 @@ fn time_of_a_call(hosts: &Hosts) -> Result<Duration, String> {
     Ok(began.elapsed() / CALLS)
 }
 
-fn wall_ms() -> u64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| u64::try_from(since.as_millis()).unwrap_or(0))
-}
-
 /// Returns the time of an event since `since` whose text starts with `words`.
 fn event_time(hosts: &Hosts, since: u64, words: &str) -> Result<u64, String> {
     let began = Instant::now();
@@ -317,7 +314,7 @@ fn measure_restart(hosts: &Hosts, name: &str, process: &str) -> Result<Duration,
     hosts.paceline("alpha", &["resource", "cleanup", name, "--wait"])?;
     let find = |node| Some((node, hosts.run(node, &["pgrep", "-f", process]).ok()?.trim().to_owned()));
     let (node, pid) = NODES.into_iter().find_map(find).ok_or(format!("{name} does not run"))?;
-    let since = wall_ms();
+    let since = now_ms();
     hosts.run(node, &["kill", "-KILL", &pid])?;
     let began = event_time(hosts, since, &format!("start {name} on"))?;
     Ok(Duration::from_millis(began - since))
@@ -327,7 +324,7 @@ fn measure_restart(hosts: &Hosts, name: &str, process: &str) -> Result<Duration,
 fn reach_address(hosts: &Hosts) -> Result<Duration, String> {
     let client =
         std::fs::File::open(format!("/run/netns/{}", hosts.network_of("client"))).map_err(|e| e.to_string())?;
-    let since = wall_ms();
+    let since = now_ms();
     let asking = std::thread::spawn(move || {
         // The network namespace is that of this thread only.
         setns(client, CloneFlags::CLONE_NEWNET).map_err(|error| error.to_string())?;
@@ -336,7 +333,7 @@ fn reach_address(hosts: &Hosts) -> Result<Duration, String> {
         while began.elapsed() < Duration::from_secs(30) {
             // No program uses this port: a refused connection shows that the address works.
             match TcpStream::connect_timeout(&address, Duration::from_millis(5)) {
-                Err(error) if error.kind() == ErrorKind::ConnectionRefused => return Ok(wall_ms()),
+                Err(error) if error.kind() == ErrorKind::ConnectionRefused => return Ok(now_ms()),
                 _ => {}
             }
         }

@@ -3,11 +3,11 @@
 use super::redfish::run_agent;
 use crate::harness::boards::FencingTest;
 use crate::harness::hosts::{Hosts, NODES};
-use crate::harness::programs::{directory, output, run};
+use crate::harness::programs::{KilledOnDrop, directory, output, run};
 use std::io::{BufRead, BufReader};
 use std::net::{TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 /// Files that the tests require.
@@ -30,16 +30,6 @@ ip route replace 169.254.169.254 dev eth0
 export AWS_CA_BUNDLE=@DIRECTORY@/aws.pem AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=test
 exec unshare --mount sh -c 'mount --bind @DIRECTORY@/names /etc/hosts; exec /usr/sbin/fence_aws'
 "#;
-
-/// Running emulator.
-struct Emulator(Child);
-
-impl Drop for Emulator {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
 
 /// Installs the emulators next to the built programs. Returns the directory of their programs.
 fn install() -> Result<PathBuf, String> {
@@ -84,7 +74,7 @@ pub fn aws() -> Result<(), String> {
     let mut command = Command::new("nsenter");
     command.arg(format!("--net=/run/netns/{switch}")).arg(python).args(["-c", include_str!("aws.py")]);
     command.arg(&hosts.directory).args(example.split('"').filter(|word| word.starts_with("i-")));
-    let mut cloud = Emulator(command.stdout(Stdio::piped()).spawn().map_err(|error| error.to_string())?);
+    let mut cloud = KilledOnDrop(command.stdout(Stdio::piped()).spawn().map_err(|error| error.to_string())?);
     let mut lines = BufReader::new(cloud.0.stdout.take().expect("it is a pipe")).lines();
     lines.next().and_then(Result::ok).ok_or("moto does not start")?;
 
@@ -119,7 +109,8 @@ pub fn sushy() -> Result<(), String> {
     let mut command = Command::new(install()?.join("sushy-emulator"));
     let words = format!("--fake -i 127.0.0.1 -p {} --ssl-certificate board.pem --ssl-key board.key", address.port());
     command.args(words.split(' ')).current_dir(&place).env("TMPDIR", place.path());
-    let _board = Emulator(command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().map_err(|it| it.to_string())?);
+    let _board =
+        KilledOnDrop(command.stdout(Stdio::null()).stderr(Stdio::null()).spawn().map_err(|it| it.to_string())?);
     wait_for("sushy-emulator", || TcpStream::connect(address).is_ok())?;
     for (action, expected) in [("on", 0), ("status", 0), ("off", 0), ("status", 2), ("off", 0)] {
         let parameters = format!("action={action}\nip={address}\nusername=admin\npassword=secret\nca_file=board.pem\n");

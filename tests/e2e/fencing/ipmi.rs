@@ -2,11 +2,11 @@
 
 use super::redfish::{is_thorough, run_agent};
 use crate::harness::boards::{DEVICES, LAN};
-use crate::harness::programs::directory;
+use crate::harness::programs::{KilledOnDrop, directory};
 use std::collections::BTreeMap;
 use std::net::{SocketAddr, UdpSocket};
 use std::os::unix::fs::PermissionsExt;
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 use std::{fs, thread};
@@ -37,16 +37,9 @@ enum Implementation {
 
 /// Running BMC, whose host is on at first.
 struct Board {
-    process: Child,
+    _process: KilledOnDrop,
     directory: TempDir,
     address: SocketAddr,
-}
-
-impl Drop for Board {
-    fn drop(&mut self) {
-        let _ = self.process.kill();
-        let _ = self.process.wait();
-    }
 }
 
 fn bind() -> UdpSocket {
@@ -79,7 +72,7 @@ impl Board {
         let mut command = Command::new(words[0]);
         command.args(&words[1..]).current_dir(&place).stdin(Stdio::null()).stdout(Stdio::null());
         let process = command.spawn().map_err(|error| format!("{command:?}: {error}"))?;
-        let (board, began) = (Board { process, directory, address }, Instant::now());
+        let (board, began) = (Board { _process: KilledOnDrop(process), directory, address }, Instant::now());
         while let Err(why) = board.expect(address, "status", "", Ok(true)) {
             if began.elapsed() > START_TIMEOUT {
                 return Err(format!("{implementation:?} does not start: {why}"));

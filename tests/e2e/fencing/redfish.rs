@@ -3,12 +3,12 @@
 
 use crate::harness::boards::{FencingTest, REST, address};
 use crate::harness::hosts::{Hosts, NODES};
-use crate::harness::programs::{directory, run};
+use crate::harness::programs::{KilledOnDrop, directory, run};
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 /// Files that a board requires.
@@ -41,7 +41,7 @@ esac
 
 /// The simulated boards of some nodes, in one process.
 struct RedfishBoards {
-    process: Child,
+    _process: KilledOnDrop,
     directory: PathBuf,
     ports: Vec<String>,
     fingerprint: String,
@@ -82,20 +82,14 @@ impl RedfishBoards {
         let read = BufReader::new(stdout).read_line(&mut ports).map_err(|error| error.to_string());
         let ports = ports.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
         let fingerprint = format!("sha256:{digits}");
-        let boards = RedfishBoards { process, directory: directory.to_owned(), ports, fingerprint };
+        let boards =
+            RedfishBoards { _process: KilledOnDrop(process), directory: directory.to_owned(), ports, fingerprint };
         if read? == 0 { Err("the boards do not start".to_owned()) } else { Ok(boards) }
     }
 
     /// Sets the fault of a node's board. An empty string clears it.
     fn set_fault(&self, node: &str, fault: &str) -> Result<(), String> {
         fs::write(self.directory.join(format!("{node}.fault")), fault).map_err(|error| error.to_string())
-    }
-}
-
-impl Drop for RedfishBoards {
-    fn drop(&mut self) {
-        let _ = self.process.kill();
-        let _ = self.process.wait();
     }
 }
 

@@ -4,7 +4,7 @@
 
 use super::watchdogs::{BOUND, POLL_INTERVAL, Watchdogs};
 use crate::harness::hosts::{Hosts, NODES};
-use crate::harness::programs::{self, output, run};
+use crate::harness::programs::{self, KilledOnDrop, output, run};
 use std::fs;
 use std::io::Write;
 use std::os::unix::process::ExitStatusExt;
@@ -132,16 +132,6 @@ impl Drop for Disks {
             let _ = server.wait();
         }
         let _ = fs::remove_dir_all(&self.directory);
-    }
-}
-
-/// A process that is killed when the value is dropped.
-struct KilledOnDrop(Child);
-
-impl Drop for KilledOnDrop {
-    fn drop(&mut self) {
-        let _ = self.0.kill();
-        let _ = self.0.wait();
     }
 }
 

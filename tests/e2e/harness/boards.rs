@@ -3,10 +3,11 @@
 
 use super::hosts::{Hosts, NODES};
 use super::programs::run;
+use crate::harness::programs::KilledOnDrop;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 /// Files that the test requires.
@@ -77,7 +78,7 @@ pub fn devices(agent: &str, password: &str) -> String {
 /// Simulated boards. Dropping the value stops them.
 pub struct Boards {
     directory: PathBuf,
-    boards: Vec<(&'static str, Child)>,
+    boards: Vec<(&'static str, KilledOnDrop)>,
 }
 
 impl Boards {
@@ -115,24 +116,15 @@ impl Boards {
                 .stderr(Stdio::null())
                 .spawn()
                 .map_err(|error| format!("ipmi_sim: {error}"))?;
-            boards.boards.push((node, board));
+            boards.boards.push((node, KilledOnDrop(board)));
         }
         Ok(boards)
     }
 
     /// Stops or resumes the board of a node by a signal.
     fn signal(&self, node: &str, signal: &str) -> Result<(), String> {
-        let (_, board) = self.boards.iter().find(|(name, _)| *name == node).ok_or("no such board")?;
+        let (_, KilledOnDrop(board)) = self.boards.iter().find(|(name, _)| *name == node).ok_or("no such board")?;
         run("kill", &[signal, &board.id().to_string()]).map(drop)
-    }
-}
-
-impl Drop for Boards {
-    fn drop(&mut self) {
-        for (_, board) in &mut self.boards {
-            let _ = board.kill();
-            let _ = board.wait();
-        }
     }
 }
 

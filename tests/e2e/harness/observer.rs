@@ -2,8 +2,9 @@
 //! reports which host announces the address.
 
 use super::hosts::{Hosts, NODES, SERVICE};
+use crate::harness::programs::KilledOnDrop;
 use std::io::{BufRead, BufReader};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -26,7 +27,7 @@ enum AddressEvent {
 /// A running observer. Dropping the value stops it.
 pub struct Observer {
     seen: Arc<Mutex<Vec<Observation>>>,
-    watchers: Vec<Child>,
+    watchers: Vec<KilledOnDrop>,
     hardware: Vec<(String, &'static str)>,
 }
 
@@ -88,7 +89,7 @@ impl Observer {
             .spawn()
             .map_err(|error| format!("cannot run {shown}: {error}"))?;
         let output = child.stdout.take().ok_or("stdout was piped above")?;
-        self.watchers.push(child);
+        self.watchers.push(KilledOnDrop(child));
         let seen = self.seen.clone();
         std::thread::spawn(move || {
             for line in BufReader::new(output).lines().map_while(Result::ok) {
@@ -147,15 +148,5 @@ impl Observer {
             return Err(format!("the observer saw no failover:\n{}", scenario.join("\n")));
         }
         Ok(scenario.join("\n"))
-    }
-}
-
-impl Drop for Observer {
-    fn drop(&mut self) {
-        for watcher in &mut self.watchers {
-            // The process may have ended with its namespace.
-            let _ = watcher.kill();
-            let _ = watcher.wait();
-        }
     }
 }

@@ -1,6 +1,7 @@
 //! Paths of the programs under test, and functions that run commands.
 
 use std::path::PathBuf;
+use std::process::Child;
 pub use test_network::{output, run};
 
 /// Returns the directory with `paceline`, `pacelined` and `paceline-arbiter`: `PACELINE_PROGRAMS`, if it is set.
@@ -25,4 +26,15 @@ pub fn missing() -> Option<String> {
         .iter()
         .find(|name| !directory().join(name).exists())
         .map(|name| format!("{name} is not built (cargo xtask test builds it)"))
+}
+
+/// A process that is killed when the value is dropped.
+pub struct KilledOnDrop(pub Child);
+
+impl Drop for KilledOnDrop {
+    fn drop(&mut self) {
+        // It may have ended already.
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
 }

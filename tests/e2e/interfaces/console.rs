@@ -2,7 +2,7 @@
 //! browser.
 
 use super::api;
-use crate::harness::programs;
+use crate::harness::programs::{self, KilledOnDrop};
 use crate::harness::sandbox::{self, Sandbox, service};
 use std::fs;
 use std::io::{BufRead, BufReader, Read};
@@ -31,17 +31,6 @@ stop = 'true'
 check = 'exit 7'
 ";
 
-/// Running program, which ends when it is dropped.
-struct Program(Child);
-
-impl Drop for Program {
-    fn drop(&mut self) {
-        // It may have ended already.
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
-
 /// Returns a command for a user, in which `paceline` uses the node alpha and the files of the test.
 fn command_as(cluster: &Sandbox, user: u32, program: &str) -> Command {
     let mut command = Command::new(program);
@@ -60,10 +49,10 @@ fn prepare(cluster: &Sandbox) -> Result<(), String> {
 }
 
 /// Starts a console for the cluster of this host, or for the named ones. Returns it with its link.
-fn start(cluster: &Sandbox, user: u32, clusters: &[&str]) -> Result<(Program, String), String> {
+fn start(cluster: &Sandbox, user: u32, clusters: &[&str]) -> Result<(KilledOnDrop, String), String> {
     let mut command = command_as(cluster, user, "paceline");
     command.args(["console", "--port", "0"]).args(clusters).stdout(Stdio::piped()).stderr(Stdio::null());
-    let mut console = Program(command.spawn().map_err(|error| error.to_string())?);
+    let mut console = KilledOnDrop(command.spawn().map_err(|error| error.to_string())?);
     let mut link = String::new();
     let output = console.0.stdout.take().ok_or("no output")?;
     BufReader::new(output).read_line(&mut link).map_err(|error| error.to_string())?;
@@ -94,7 +83,7 @@ pub fn in_browser() -> Result<(), String> {
             .arg(&paceline)
             .args(std::env::var("PACELINE_SCREENSHOT"));
         let path = format!("{}:/usr/bin:/bin", programs::directory().display());
-        let mut script = Program(spawn(command.current_dir(&cluster.base).env("PATH", path))?);
+        let mut script = KilledOnDrop(spawn(command.current_dir(&cluster.base).env("PATH", path))?);
         let mut output = BufReader::new(script.0.stdout.take().ok_or("no output")?);
         let mut text = String::new();
         while !text.ends_with("ready\n") && output.read_line(&mut text).map_err(|error| error.to_string())? > 0 {}
@@ -121,7 +110,7 @@ pub fn in_cockpit() -> Result<(), String> {
         let port = free.map_err(|error| error.to_string())?.port().to_string();
         let mut server = command_as(cluster, NOBODY, COCKPIT_SERVER);
         server.args(["--local-session=/usr/bin/cockpit-bridge", "--no-tls", "--address=127.0.0.1", "--port", &port]);
-        let _server = Program(spawn(server.env("XDG_DATA_DIRS", format!("{base}/files/usr/share:/usr/share")))?);
+        let _server = KilledOnDrop(spawn(server.env("XDG_DATA_DIRS", format!("{base}/files/usr/share:/usr/share")))?);
         cluster.write("cockpit.js", include_str!("cockpit.js"))?;
         let mut script = command_as(cluster, 0, "/usr/bin/node");
         script.args(["cockpit.js", &port]).args(std::env::var("PACELINE_SCREENSHOT"));

@@ -1,6 +1,6 @@
 //! Tests the shipped files for Prometheus and Grafana with a real Prometheus while a cluster loses a node.
 
-use crate::harness::programs::{output, run};
+use crate::harness::programs::{KilledOnDrop, output, run};
 use crate::harness::sandbox::{NODES, POLL_INTERVAL, Sandbox, WAIT_TIMEOUT, service, with};
 use crate::harness::watch;
 use serde_json::Value;
@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::io::Write as _;
 use std::net::{Ipv4Addr, TcpListener};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::Instant;
 
 const PROMETHEUS: &str = "/usr/bin/prometheus";
@@ -100,7 +100,7 @@ fn questions_of_console() -> Result<BTreeSet<String>, String> {
 /// A Prometheus server that queries every node of a sandbox. Dropping the value stops it and the metrics servers.
 struct Prometheus {
     address: String,
-    programs: Vec<Child>,
+    programs: Vec<KilledOnDrop>,
 }
 
 impl Prometheus {
@@ -130,7 +130,7 @@ impl Prometheus {
     fn run(&mut self, command: &mut Command) -> Result<(), String> {
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
         let child = command.spawn().map_err(|error| format!("cannot start {command:?}: {error}"))?;
-        self.programs.push(child);
+        self.programs.push(KilledOnDrop(child));
         Ok(())
     }
 
@@ -146,16 +146,6 @@ impl Prometheus {
                 None if Instant::now() > deadline => return Err(format!("{question} returns no data: {printed:?}")),
                 None => std::thread::sleep(POLL_INTERVAL),
             }
-        }
-    }
-}
-
-impl Drop for Prometheus {
-    fn drop(&mut self) {
-        for program in &mut self.programs {
-            // The program may have exited already.
-            let _ = program.kill();
-            let _ = program.wait();
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Attacks by a damaged file, by local users and by other hosts. `SECURITY.md` names the test for each fault.
 
+use crate::harness::programs::KilledOnDrop;
 use crate::harness::sandbox::{NODES, Sandbox, service, with};
 use crate::harness::{programs, watch};
 use std::fs;
@@ -7,7 +8,7 @@ use std::io::{BufRead, BufReader};
 use std::os::unix::fs::{PermissionsExt, chown};
 use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
 const PYTHON: &str = "/usr/bin/python3";
@@ -40,22 +41,11 @@ pub fn absurd_ring_number() -> Result<(), String> {
     })
 }
 
-/// Running script, which ends when it is dropped.
-struct Script(Child);
-
-impl Drop for Script {
-    fn drop(&mut self) {
-        // It may have ended already.
-        let _ = self.0.kill();
-        let _ = self.0.wait();
-    }
-}
-
 /// Starts a Python script as `nobody`, and waits for its first line of output.
-fn start_script(script: &str, arguments: &[&Path]) -> Result<Script, String> {
+fn start_script(script: &str, arguments: &[&Path]) -> Result<KilledOnDrop, String> {
     let mut command = Command::new(PYTHON);
     command.args(["-c", script]).args(arguments).uid(NOBODY).gid(NOBODY).current_dir("/").stdout(Stdio::piped());
-    let mut script = Script(command.spawn().map_err(|error| error.to_string())?);
+    let mut script = KilledOnDrop(command.spawn().map_err(|error| error.to_string())?);
     let mut line = String::new();
     let output = script.0.stdout.take().ok_or("no output")?;
     BufReader::new(output).read_line(&mut line).map_err(|error| error.to_string())?;

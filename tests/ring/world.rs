@@ -12,8 +12,7 @@ use config::NodeId;
 use fastrand::Rng;
 use membership::frame::Frame;
 use membership::{Delivery, Incarnation, Input, Notice, Output, Reconfiguration, Recorder, Ring, RingOptions, View};
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, BinaryHeap, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
@@ -64,7 +63,7 @@ pub struct World {
     pub has_false_frames: bool,
     /// Duration of a write to disk, in microseconds.
     pub disk_delay: Range<u64>,
-    queue: BinaryHeap<Reverse<HostEvent>>,
+    queue: BTreeMap<(u64, u64), HostEvent>,
     counter: u64,
     /// Detail of the trace.
     pub detail: Detail,
@@ -87,26 +86,6 @@ struct HostEvent {
 impl HostEvent {
     fn key(&self) -> (u64, u64) {
         (self.at, self.order)
-    }
-}
-
-impl PartialEq for HostEvent {
-    fn eq(&self, other: &HostEvent) -> bool {
-        self.key() == other.key()
-    }
-}
-
-impl Eq for HostEvent {}
-
-impl PartialOrd for HostEvent {
-    fn partial_cmp(&self, other: &HostEvent) -> Option<std::cmp::Ordering> {
-        Some(self.cmp(other))
-    }
-}
-
-impl Ord for HostEvent {
-    fn cmp(&self, other: &HostEvent) -> std::cmp::Ordering {
-        self.key().cmp(&other.key())
     }
 }
 
@@ -155,7 +134,7 @@ impl World {
             notices: Vec::new(),
             has_false_frames: false,
             disk_delay: MS / 2..4 * MS,
-            queue: BinaryHeap::new(),
+            queue: BTreeMap::new(),
             counter: 0,
             detail,
             limit,
@@ -295,11 +274,11 @@ impl World {
     pub fn run_until(&mut self, limit: u64, done: impl Fn(&World) -> bool) -> Result<Option<u64>, Violation> {
         let began = self.now;
         while !done(self) {
-            if self.queue.peek().is_none_or(|Reverse(event)| event.at > began + limit) {
+            if self.queue.first_key_value().is_none_or(|(_, event)| event.at > began + limit) {
                 self.now = began + limit;
                 return Ok(None);
             }
-            let Reverse(event) = self.queue.pop().expect("just seen");
+            let (_, event) = self.queue.pop_first().expect("just seen");
             self.now = self.now.max(event.at);
             self.handle_event(event)?;
         }
@@ -327,7 +306,7 @@ impl World {
                 event.waits = true;
             }
             event.at = free;
-            self.queue.push(Reverse(event));
+            self.queue.insert(event.key(), event);
             return Ok(());
         }
         host.waiting -= usize::from(event.waits);
@@ -347,7 +326,8 @@ impl World {
     fn push(&mut self, at: u64, host: usize, input: Option<Input>) {
         self.counter += 1;
         let incarnation = self.hosts[host].incarnation;
-        self.queue.push(Reverse(HostEvent { at, order: self.counter, host, incarnation, input, waits: false }));
+        let event = HostEvent { at, order: self.counter, host, incarnation, input, waits: false };
+        self.queue.insert(event.key(), event);
     }
 
     fn schedule_input(&mut self, delay: u64, host: usize, input: Input) {

@@ -1,8 +1,7 @@
 //! Virtual time and the queue of future events. Events at the same time are returned in the order of insertion, so a
 //! seed always gives the same result.
 
-use std::cmp::Ordering;
-use std::collections::BinaryHeap;
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 /// One millisecond of virtual time, in microseconds.
@@ -18,38 +17,14 @@ pub(crate) struct Clock<E> {
     base: Instant,
     now: u64,
     entered: u64,
-    queue: BinaryHeap<Entry<E>>,
-}
-
-#[derive(Debug)]
-struct Entry<E> {
-    at: u64,
-    number: u64,
-    event: E,
-}
-
-impl<E> PartialEq for Entry<E> {
-    fn eq(&self, other: &Self) -> bool {
-        (self.at, self.number) == (other.at, other.number)
-    }
-}
-impl<E> Eq for Entry<E> {}
-impl<E> PartialOrd for Entry<E> {
-    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
-}
-impl<E> Ord for Entry<E> {
-    // `BinaryHeap` returns the greatest entry first, so the earliest event must be the greatest.
-    fn cmp(&self, other: &Self) -> Ordering {
-        (other.at, other.number).cmp(&(self.at, self.number))
-    }
+    /// Events by their time and their number.
+    queue: BTreeMap<(u64, u64), E>,
 }
 
 impl<E> Clock<E> {
     /// Creates a clock. `base` is the instant of virtual time 0; any value works, as instants are only compared.
     pub(crate) fn new(base: Instant) -> Self {
-        Clock { base, now: 0, entered: 0, queue: BinaryHeap::with_capacity(256) }
+        Clock { base, now: 0, entered: 0, queue: BTreeMap::new() }
     }
 
     /// Returns the virtual time in microseconds.
@@ -71,7 +46,7 @@ impl<E> Clock<E> {
     /// Schedules an event at virtual time `at`, or now if that has passed.
     pub(crate) fn schedule(&mut self, at: u64, event: E) {
         self.entered += 1;
-        self.queue.push(Entry { at: at.max(self.now), number: self.entered, event });
+        self.queue.insert((at.max(self.now), self.entered), event);
     }
 
     /// Schedules an event after `delay` microseconds.
@@ -81,9 +56,9 @@ impl<E> Clock<E> {
 
     /// Returns the next event and advances the time to it.
     pub(crate) fn next(&mut self) -> Option<E> {
-        let entry = self.queue.pop()?;
-        self.now = entry.at;
-        Some(entry.event)
+        let ((at, _), event) = self.queue.pop_first()?;
+        self.now = at;
+        Some(event)
     }
 }
 

@@ -18,16 +18,9 @@ use ureq::unversioned::transport::{
 pub(crate) struct Tls(Arc<ClientConfig>);
 
 /// Reason why there is no secure connection. Another attempt would fail as well.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
 pub(crate) struct Untrusted(String);
-
-impl fmt::Display for Untrusted {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
-    }
-}
-
-impl std::error::Error for Untrusted {}
 
 impl Tls {
     pub(crate) fn new(trust: Trust) -> Result<Tls, String> {

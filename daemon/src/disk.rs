@@ -48,16 +48,9 @@ fn checksum(durable: &Value) -> String {
 }
 
 /// Error for a stored CIB whose bytes are not those that were written, with the cause.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
 pub struct Damaged(String);
-
-impl fmt::Display for Damaged {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
-    }
-}
-
-impl std::error::Error for Damaged {}
 
 /// Returns the stored part of the CIB in a state directory, or `None` if there is none, as at the very first start.
 /// Also works while a daemon uses the directory.

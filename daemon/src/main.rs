@@ -56,7 +56,6 @@ use log::Log;
 use membership::{Incarnation, Release};
 use membership_io::IdentityError;
 use start_state::StartState;
-use std::fmt;
 use std::io::{IsTerminal, Write};
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -140,16 +139,9 @@ const EXIT_MISCONFIGURED: u8 = 78;
 const CLOCK_PAUSE: Duration = Duration::from_secs(5);
 
 /// Error in a file of this host. A restart would not help.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
 struct Misconfigured(String);
-
-impl fmt::Display for Misconfigured {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
-    }
-}
-
-impl std::error::Error for Misconfigured {}
 
 /// Makes a panic in any thread abort the process. The other nodes then fence this node and recover its services.
 fn abort_on_panic() {

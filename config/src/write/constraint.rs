@@ -93,10 +93,8 @@ impl Writer {
                 table.push_line("score", &format_score(node.score));
             }
             LocationPreference::Rules(rules) => {
-                let mut lines = Vec::new();
-                for rule in rules {
-                    lines.push(self.location_rule_parts(rule, &what)?);
-                }
+                let lines: Vec<_> =
+                    rules.iter().map(|rule| self.location_rule_parts(rule, &what)).collect::<Option<_>>()?;
                 match rules.as_slice() {
                     [one] if one.role.is_none() => table.push_lines(&lines[0].join("\n")),
                     _ => {

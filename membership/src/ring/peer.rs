@@ -16,7 +16,7 @@ const FRAMES_TO_REVIVE: u8 = 12;
 /// reported as ended. A single frame may be a late one of an earlier incarnation.
 const FRAMES_TO_ACCEPT: u8 = 2;
 
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Peer {
     /// Time of the last frame, or of the last restart of the silence timer.
     pub(crate) heard: Moment,
@@ -69,26 +69,7 @@ pub(crate) enum FrameNews {
 
 impl Peer {
     pub(crate) fn new(now: Moment) -> Peer {
-        Peer {
-            heard: now,
-            steady: now,
-            met: false,
-            incarnation: None,
-            dead: VecDeque::new(),
-            ended: false,
-            other: None,
-            serial: 0,
-            hears: DecodedNames::default(),
-            members: DecodedNames::default(),
-            pace: None,
-            down: None,
-            left: false,
-            hold_down: None,
-            splitting: None,
-            segments: SegmentAssembly::default(),
-            quiet: false,
-            logged_bad: None,
-        }
+        Peer { heard: now, steady: now, ..Peer::default() }
     }
 
     pub(crate) fn silence(&self, now: Moment) -> Duration {

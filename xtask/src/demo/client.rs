@@ -56,10 +56,8 @@ impl Client {
         let (guard, _) = changed
             .wait_timeout_while(guard, time_limit, |seen| seen.first_of_node.is_empty())
             .unwrap_or_else(PoisonError::into_inner);
-        match guard.first_of_node.first() {
-            Some(answer) => Ok(answer.node.clone()),
-            None => bail!("no reply within {} s", time_limit.as_secs()),
-        }
+        let Some(answer) = guard.first_of_node.first() else { bail!("no reply within {} s", time_limit.as_secs()) };
+        Ok(answer.node.clone())
     }
 
     /// Returns `None` until a node other than `victim` has replied. Then returns the time of the last reply before

@@ -62,19 +62,18 @@ impl StartOrders {
 
     /// Returns `true` if `upper`, or a part of it, starts after `lower`, directly or through other resources.
     fn leads_to(&self, facts: &Facts<'_>, lower: ResourceIx, upper: ResourceIx) -> bool {
-        let wholes = |at: ResourceIx| facts.ancestors(at);
         let mut seen: BTreeSet<ResourceIx> = BTreeSet::new();
         let mut next = vec![lower];
         while let Some(at) = next.pop() {
             if !seen.insert(at) {
                 continue;
             }
-            if at != lower && wholes(at).any(|whole| whole == upper) {
+            if at != lower && facts.ancestors(at).any(|whole| whole == upper) {
                 return true;
             }
             next.extend(&facts[at].children);
             // Resources that follow a group or clone also follow each of its parts.
-            next.extend(wholes(at).filter_map(|whole| self.after.get(&whole)).flatten());
+            next.extend(facts.ancestors(at).filter_map(|whole| self.after.get(&whole)).flatten());
         }
         false
     }

@@ -2,8 +2,7 @@
 //! own fence agent and the public one use the same boards.
 
 use super::hosts::{Hosts, NODES};
-use super::programs::run;
-use crate::harness::programs::KilledOnDrop;
+use super::programs::{KilledOnDrop, run};
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;

@@ -2,7 +2,7 @@
 //! reports which host announces the address.
 
 use super::hosts::{Hosts, NODES, SERVICE};
-use crate::harness::programs::KilledOnDrop;
+use super::programs::KilledOnDrop;
 use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
 use std::sync::{Arc, Mutex, PoisonError};

@@ -517,3 +517,15 @@ impl Drop for Sandbox {
         let _ = fs::remove_dir_all(&self.base);
     }
 }
+
+/// Polls until `is_met` returns `true`. After [`WAIT_TIMEOUT`], fails with the text of `problem`.
+pub fn poll_until(is_met: impl Fn() -> Result<bool, String>, problem: impl Fn() -> String) -> Result<(), String> {
+    let deadline = Instant::now() + WAIT_TIMEOUT;
+    while !is_met()? {
+        if Instant::now() > deadline {
+            return Err(problem());
+        }
+        std::thread::sleep(POLL_INTERVAL);
+    }
+    Ok(())
+}

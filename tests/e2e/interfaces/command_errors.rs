@@ -3,13 +3,12 @@
 
 use crate::harness::hosts::{Hosts, NODES};
 use crate::harness::programs;
-use crate::harness::sandbox::{POLL_INTERVAL, WAIT_TIMEOUT};
+use crate::harness::sandbox::poll_until;
 use std::fmt::Write as _;
 use std::os::unix::fs::PermissionsExt;
 use std::os::unix::net::UnixStream;
 use std::os::unix::process::CommandExt;
 use std::process::{Command, Stdio};
-use std::time::Instant;
 
 pub const FILES: &[&str] = &["/usr/sbin/nft", "/usr/sbin/fence_dummy"];
 
@@ -100,14 +99,7 @@ pub fn answers() -> Result<(), String> {
 
 /// Polls until `is_so` returns `true`. There is no event for most of these conditions.
 fn until(what: &str, is_so: impl Fn() -> Result<bool, String>) -> Result<(), String> {
-    let deadline = Instant::now() + WAIT_TIMEOUT;
-    while !is_so()? {
-        if Instant::now() > deadline {
-            return Err(format!("timed out waiting until {what}"));
-        }
-        std::thread::sleep(POLL_INTERVAL);
-    }
-    Ok(())
+    poll_until(is_so, || format!("timed out waiting until {what}"))
 }
 
 fn run_commands(scenario: &mut Transcript<'_>) -> Result<(), String> {

@@ -1,13 +1,12 @@
 //! Bad input from users and from the network: invalid files, garbage on the ring's port, a foreign certificate.
 
-use crate::harness::sandbox::{NODES, POLL_INTERVAL, Sandbox, WAIT_TIMEOUT, service, with};
+use crate::harness::sandbox::{NODES, Sandbox, WAIT_TIMEOUT, poll_until, service, with};
 use crate::harness::{programs, watch};
 use std::fs;
 use std::io::{Read, Write};
 use std::net::UdpSocket;
 use std::os::unix::net::UnixStream;
 use std::process::Command;
-use std::time::Instant;
 
 /// Number of packets that are sent to each node.
 const GARBAGE: usize = 5000;
@@ -245,13 +244,10 @@ pub fn damaged_files() -> Result<(), String> {
 /// Starts gamma, whose daemon must exit with these words in its log.
 fn ends_with(sandbox: &Sandbox, words: &[&str]) -> Result<(), String> {
     sandbox.sandbox("start", "gamma")?;
-    let deadline = Instant::now() + WAIT_TIMEOUT;
-    while sandbox.request_power("gamma", "status")?["ended"].is_null() {
-        if Instant::now() > deadline {
-            return Err(format!("the daemon of gamma runs; it should have exited with {words:?}"));
-        }
-        std::thread::sleep(POLL_INTERVAL);
-    }
+    poll_until(
+        || Ok(!sandbox.request_power("gamma", "status")?["ended"].is_null()),
+        || format!("the daemon of gamma runs; it should have exited with {words:?}"),
+    )?;
     let log = sandbox.log("gamma");
     match words.iter().find(|word| !log.contains(*word)) {
         Some(word) => Err(format!("the log of gamma does not contain {word:?}")),

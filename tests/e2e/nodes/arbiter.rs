@@ -6,7 +6,7 @@ pub mod installation;
 pub mod keys;
 
 use crate::harness::programs::{directory, output};
-use crate::harness::sandbox::{POLL_INTERVAL, Sandbox, WAIT_TIMEOUT, service, with_pair};
+use crate::harness::sandbox::{POLL_INTERVAL, Sandbox, WAIT_TIMEOUT, poll_until, service, with_pair};
 use crate::harness::watch;
 use serde_json::Value;
 use std::fs::{self, File};
@@ -252,14 +252,10 @@ pub fn refused() -> Result<(), String> {
     with_pair("e2e", &(service("web", "") + &arbiter.table()), |sandbox| {
         let reported = |words: &str| {
             sandbox.wait_for_event("alpha", 0, &["no connection to the arbiter", words])?;
-            let deadline = Instant::now() + WAIT_TIMEOUT;
-            while !arbiter.log().contains(words) {
-                if Instant::now() > deadline {
-                    return Err(format!("the arbiter does not log {words:?}:\n{}", arbiter.log()));
-                }
-                std::thread::sleep(POLL_INTERVAL);
-            }
-            Ok(())
+            poll_until(
+                || Ok(arbiter.log().contains(words)),
+                || format!("the arbiter does not log {words:?}:\n{}", arbiter.log()),
+            )
         };
         reported("the node's CA is not registered")?;
         arbiter.serve(sandbox, "shop")?;

@@ -1,13 +1,12 @@
 //! Agents that are missing or misbehave: they hang, print megabytes, return garbage, or do not stop.
 
-use crate::harness::sandbox::{CHECK, NODES, POLL_INTERVAL, START, STOP, WAIT_TIMEOUT, service, with};
+use crate::harness::sandbox::{CHECK, NODES, START, STOP, poll_until, service, with};
 use crate::harness::{programs, watch};
 use crate::nodes::daemon_restart::restart_daemon;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::Command;
-use std::time::Instant;
 
 /// Maximum growth of a daemon's memory when an agent prints 20 MB to each output, in KiB.
 const GROWTH: u64 = 8 * 1024;
@@ -253,14 +252,7 @@ pub fn status_page() -> Result<(), String> {
         sandbox.wait_for_event("beta", 0, &["start page on", "ok"])?;
         let read = |name: &str| fs::read_to_string(sandbox.dir.join(name)).unwrap_or_default();
         let wait = |what: &str, met: &dyn Fn() -> bool| {
-            let deadline = Instant::now() + WAIT_TIMEOUT;
-            while !met() {
-                if Instant::now() > deadline {
-                    return Err(format!("timeout for {what}: {}", read("page.html")));
-                }
-                std::thread::sleep(POLL_INTERVAL);
-            }
-            Ok(())
+            poll_until(|| Ok(met()), || format!("timeout for {what}: {}", read("page.html")))
         };
         sandbox.paceline("beta", &["node", "standby", "gamma"])?;
         wait("a page with the new status", &|| read("page.html").contains("standby"))?;

@@ -2,9 +2,8 @@
 //! heuristics that overrule the tie-breaker.
 
 use super::{Arbiter, wait_for_quorum_loss, wait_for_vote, with_vote};
-use crate::harness::sandbox::{POLL_INTERVAL, WAIT_TIMEOUT, service, with_pair};
+use crate::harness::sandbox::{poll_until, service, with_pair};
 use crate::harness::watch;
-use std::time::Instant;
 
 /// Returns the number of beta's connections that the arbiter has refused.
 fn refusals(arbiter: &Arbiter) -> usize {
@@ -13,14 +12,7 @@ fn refusals(arbiter: &Arbiter) -> usize {
 
 /// Waits until the arbiter has refused beta `times` times. Polls the log, because there is no event for this.
 fn wait_for_refusals(arbiter: &Arbiter, times: usize) -> Result<(), String> {
-    let deadline = Instant::now() + WAIT_TIMEOUT;
-    while refusals(arbiter) < times {
-        if Instant::now() > deadline {
-            return Err(format!("the arbiter has not refused beta {times} times"));
-        }
-        std::thread::sleep(POLL_INTERVAL);
-    }
-    Ok(())
+    poll_until(|| Ok(refusals(arbiter) >= times), || format!("the arbiter has not refused beta {times} times"))
 }
 
 /// The arbiter refuses nodes with revoked certificates and reports the reason. Revocations survive its restart.

@@ -146,6 +146,9 @@ fn clusters_that_showed_a_fault_keep_the_rules() {
         (731_294_019_556, "an order does not apply to the copy that `stop_unexpected` keeps"),
         (744_000_005_407, "a member starts although a surplus instance with this member cannot stop"),
         (744_000_019_189, "a resource migrates there and back while a stop is due on its former node"),
+        (755_000_018_900, "an instance starts on a node that it then leaves"),
+        (755_000_024_843, "a member takes the capacity of a resource that it needs"),
+        (755_000_029_525, "the blocked restart of a group delays the start of a member"),
     ] {
         let found = properties::check_situation(&situation(seed), 0);
         assert_eq!([found.wrong, found.doubts].concat(), [""; 0], "{fault}");

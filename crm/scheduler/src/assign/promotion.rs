@@ -58,12 +58,11 @@ impl Draft<'_> {
 
     fn promotion_score_applies(&self, instance: ResourceIx, node: NodeIx) -> bool {
         let here = &self.facts[instance];
-        if here.on.contains(&node) || here.known_on.contains(&node) || (here.on.is_empty() && here.known_on.is_empty())
-        {
+        if here.on.contains(&node) || (here.on.is_empty() && here.known_on.is_empty()) {
             return true;
         }
         if here.unique {
-            return false;
+            return here.known_on.contains(&node);
         }
         let all = self.facts.primitives(self.facts.clone_of(instance).unwrap_or(instance));
         let same = || all.iter().map(|&other| &self.facts[other]).filter(|other| other.base == here.base);

@@ -4,8 +4,11 @@ use super::colocation::ColocationSide;
 use super::draft::Draft;
 use super::influence::ScoreMerge;
 use super::score::{ABSENT, NEVER, add};
+use crate::constraint::OrderSymmetry;
 use crate::facts::options::PlacementStrategy;
+use crate::graph::Task;
 use crate::index::{NodeIx, ResourceIx};
+use crate::situation::OrderKind;
 use std::cmp::{Ordering, Reverse};
 
 /// Length of the pieces into which long chains of colocations are split.
@@ -88,7 +91,23 @@ impl Draft<'_> {
             let priority = self.facts[*other].meta.priority.cmp(&self.facts[*one].meta.priority);
             priority.then_with(|| compare_scores((*here, row), (*there, other_row), &nodes))
         });
-        scored.into_iter().map(|(top, _, _)| top).collect()
+        scored.into_iter().flat_map(|(top, _, _)| self.needed_by_members(top).into_iter().chain([top])).collect()
+    }
+
+    /// Returns the running resources that only the stopped members of a running group need, by asymmetric orders. They
+    /// get their capacity first: a member that takes it could not start.
+    fn needed_by_members(&self, group: ResourceIx) -> Vec<ResourceIx> {
+        let facts = self.facts;
+        let is_incomplete = |it| facts.any_part(it, &|part| facts[part].on.is_empty());
+        if !facts[group].is_group() || facts[group].on.is_empty() || !is_incomplete(group) {
+            return Vec::new();
+        }
+        let orders = self.constraints.orders.iter().filter(|it| {
+            (it.kind, it.symmetry) == (OrderKind::Mandatory, OrderSymmetry::Asymmetric)
+                && (it.first_task, it.then, it.then_task) == (Task::Start, group, Task::Start)
+        });
+        let needed = orders.map(|it| facts.top_level(it.first));
+        needed.filter(|&it| !is_incomplete(it) && facts[it].meta.priority == facts[group].meta.priority).collect()
     }
 
     /// Returns the scores of a resource combined with those of its primaries. For a group, the scores of the members

@@ -89,9 +89,21 @@ impl EdgeBuilder<'_, '_> {
         } else if self.interleaves(order) {
             self.connect(first, then, Terms::ORDERED);
             self.interleave(order, terms);
+        } else if let Some(free) = self.members_that_can_stop(then).filter(|_| terms.contains(Terms::FIRST_NEEDS_THEN))
+        {
+            self.relate_resources(first, then, terms.without(Terms::FIRST_NEEDS_THEN));
+            free.into_iter().for_each(|member| self.relate_resources(first, (member, then.1), Terms::FIRST_NEEDS_THEN));
         } else {
             self.relate_resources(first, then, terms);
         }
+    }
+
+    /// For the stop of a group with pinned members, returns the other members. A blocked stop would block their starts.
+    fn members_that_can_stop(&self, (group, task): (ResourceIx, Task)) -> Option<Vec<ResourceIx>> {
+        let members = &self.facts[group].children;
+        let has_unmanaged = task == Task::Stop && members.iter().any(|it| !self.assignment.managed[it.at()]);
+        let pinned = has_unmanaged.then(|| super::group::pinned_members(self.facts, self.assignment))?;
+        Some(members[members.iter().rposition(|it| pinned.contains(it))? + 1..].to_vec())
     }
 
     fn connect(&mut self, first: (ResourceIx, Task), then: (ResourceIx, Task), terms: Terms) {

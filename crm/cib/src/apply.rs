@@ -400,6 +400,7 @@ impl Cib {
             ));
         };
         self.check_new_config(&config)?;
+        crate::check_takeovers(self, &config, author.wall_ms)?;
         let roll = self.votes().roll_for(&config)?;
         self.durable.author = Some(author.clone());
         self.durable.revision = self.durable.revision.next();
@@ -456,9 +457,7 @@ impl Cib {
         self.cluster().may_remove_nodes(config)?;
         self.cluster().may_change_roles(config)?;
         self.may_change_guests(config)?;
-        let renames = self.renamed_by(config);
-        self.cluster().check_migrations(config, &renames)?;
-        crate::file::takeover::check_takeovers(self, config, &renames)?;
+        self.cluster().check_migrations(config, || self.renamed_by(config))?;
         self.votes().roll_for(config).map(drop)
     }
 

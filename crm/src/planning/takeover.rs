@@ -53,9 +53,12 @@ impl<'s> Takeovers<'s> {
         let starts = operations(kinds).filter(|(_, it)| it.name.brings_up());
         let starts: BTreeSet<_> = starts.map(|(_, it)| &it.agent).collect();
         let is_cloned = |id: &ResourceId| facts.resource_named(id.as_str()).and_then(|at| facts.clone_of(at)).is_some();
+        let former = cib.cluster().former_definitions(&cib.durable);
         let histories = cib.status.nodes.iter().flat_map(|(node, it)| it.resources.iter().map(move |it| (node, it)));
         let services = histories.filter_map(|(node, (resource, history))| {
             let started = history.running_definition()?;
+            // While a removed resource or a former clone stops, the facts have its definition from an earlier file.
+            let is_former = former.contains(resource.base_name());
             let stop = match stops.get(&(node, resource)) {
                 Some(&at) => Stop::Planned(at),
                 None if cib.online_incarnation(node).is_none() && !cib.status.nodes[node].leaving => {
@@ -65,15 +68,19 @@ impl<'s> Takeovers<'s> {
                 None if history.is_starting() => Stop::Pending,
                 None if history.ran_when_last_known() => Stop::Later,
                 // Two roll-outs could wait for each other, so `apply` refuses a takeover from a clone.
-                None if !starts.contains(&started.agent) || is_cloned(resource) => return None,
+                None if !starts.contains(&started.agent) || is_cloned(resource) && !is_former => return None,
                 None if history.activity() == Activity::Doubtful => Stop::Failed,
                 None => Stop::Blocked,
             };
             let place = facts.resource_named(resource.as_str()).zip(facts.node_named(node.as_str()));
-            let present =
-                place.map_or_else(|| started.params.clone(), |(at, on)| digest::parameters(facts, at, on, "start", 0));
-            let is_defined =
-                cib.config.resources.get(resource.base_name()) == Some(&started.agent) && present == started.params;
+            let present = match place {
+                _ if is_former => BTreeMap::new(),
+                Some((at, on)) => digest::parameters(facts, at, on, "start", 0),
+                None => started.params.clone(),
+            };
+            let is_defined = !is_former
+                && cib.config.resources.get(resource.base_name()) == Some(&started.agent)
+                && present == started.params;
             (!is_defined).then_some(OldService { resource, node, started, present, stop })
         });
         Takeovers { cib, services: services.collect() }

@@ -1,7 +1,8 @@
 //! Resources that left the cluster file while they may have been running. The CIB keeps the file that defined them
 //! until they have stopped, so that they stop as that file says.
 
-use crate::{Activity, Cib, Cluster, Definitions, History, NodeState, ViewContext};
+use crate::{Activity, Cib, Cluster, Definitions, Durable, History, NodeState, ViewContext};
+use config::written::Resource;
 use config::{Config, NodeId, Renames, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -36,6 +37,19 @@ impl Cluster<'_> {
                 && !before.has_same_service(self.config, id.base_name())
         });
         outdated.map(|(node, id, _)| (node.clone(), id.clone())).collect()
+    }
+
+    /// Returns the primitives that stop with the definition of an earlier file, and have another one or none now.
+    pub fn former_definitions(self, durable: &Durable) -> BTreeSet<ResourceId> {
+        let names = durable.removed.iter().flat_map(|old| &old.names);
+        // The members of a group stop together.
+        let tops = names.clone().filter_map(|name| self.config.written.chain(name.as_str())?.first().copied());
+        let members = tops.flat_map(Resource::with_contents).filter_map(|part| ResourceId::new(&part.id).ok());
+        names
+            .cloned()
+            .chain(members)
+            .filter(|name| !self.definitions.has_same_service(self.config, name.as_str()))
+            .collect()
     }
 
     /// Returns `true` unless the resource is known to be stopped on every node.

@@ -8,7 +8,7 @@
 //! The cluster file stays as it was applied, because it may have other changes too. Only the definitions that the
 //! scheduler reads get the old agent and parameters, so the usual roll-out brings the instances back.
 
-use super::takeover::{FileChange, Service, former_name};
+use super::takeover::{FileChange, former_name};
 use crate::history::record::is_failure;
 use crate::{Activity, ChangeNews, Cib, Durable, NodeStatus, Status, ViewContext};
 use api::risk::{Risk, RiskKind};
@@ -92,7 +92,8 @@ impl Durable {
 impl Cib {
     /// Begins the roll-outs of a cluster file that is about to replace the active one.
     pub(crate) fn begin_roll_outs(&mut self, next: &Arc<Config>, renames: &Renames) {
-        let change = FileChange::new(&self.config, next, renames);
+        let change =
+            FileChange::new(&self.config, next, renames, self.durable.author.as_ref().map_or(0, |it| it.wall_ms));
         let mut roll_outs = std::mem::take(&mut self.status.roll_outs);
         let mut roll_backs = std::mem::take(&mut self.durable.roll_backs);
         for name in protected_primitives(next) {
@@ -103,7 +104,7 @@ impl Cib {
             let around = next.written.chain(name.as_str()).unwrap_or_default();
             let is_free = |old: &ServiceDefinition| {
                 let params = [&old.params].into_iter().chain(around.iter().rev().skip(1).map(|it| &it.params));
-                change.successor(name.as_str(), &Service::new(&old.agent, params)).is_none()
+                change.successor(name.as_str(), &change.service(&old.agent, params)).is_none()
             };
             if written == new {
                 self.status.roll_outs.extend(roll_out.filter(|it| is_free(&it.old)).map(|it| (name.clone(), it)));

@@ -169,6 +169,8 @@ impl Cib {
     /// new name belongs to a removed resource that may still run.
     pub fn renamed_by(&self, next: &Config) -> Renames {
         let mut renames = self.config.renamed_in(next);
+        // A resource that is still stopping in its former form, such as a clone, keeps its name for that.
+        renames.retain(|old, _| !self.is_stopping(old));
         let known = || self.status.nodes.values().flat_map(|node| node.resources.keys());
         let is_used = |name: &ResourceId| self.is_stopping(name) || known().any(|id| id.base_name() == name.as_str());
         // A name that is in use becomes free if its resource is renamed too.

@@ -7,9 +7,9 @@ use super::definitions::Definitions;
 use crate::Cib;
 use api::RefusedChange;
 use api::control::Refusal;
-use config::written::AttributeSet;
-use config::{AgentRef, Config, Renames, ResourceId};
-use std::cmp::Reverse;
+use config::written::{AttributeSet, strongest_first};
+use config::{AgentRef, Config, Renames, ResourceId, Role};
+use scheduler::rule::final_result;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -22,61 +22,76 @@ pub(super) struct Service<'d> {
     names: BTreeSet<&'d str>,
 }
 
-impl<'d> Service<'d> {
-    /// Reads the parameters of a primitive, followed by those that it inherits.
-    pub(super) fn new(agent: &'d AgentRef, params: impl IntoIterator<Item = &'d Vec<AttributeSet>>) -> Self {
-        let mut sets: Vec<_> =
-            params.into_iter().enumerate().flat_map(|(at, it)| it.iter().zip(std::iter::repeat(at))).collect();
-        sets.sort_by_key(|(set, at)| (*at, Reverse(set.score)));
-        let (mut values, mut names) = (BTreeSet::new(), BTreeSet::new());
-        for (set, _) in sets {
-            let given = set.values.iter().filter_map(|it| Some((it.name.as_str(), it.value.as_deref()?)));
-            values.extend(given.clone().filter(|(name, _)| !names.contains(name)));
-            names.extend(given.filter(|_| set.rule.is_none()).map(|(name, _)| name));
-        }
-        Service { agent, values, names }
-    }
-
-    fn of(file: &'d Definitions, name: &str) -> Option<Self> {
-        let around = file.enclosing_chain(name);
-        let starts = around.last()?.operations.iter().filter(|it| it.name == "start").map(|it| &it.params);
-        Some(Service::new(file.resources.get(name)?, starts.chain(around.iter().rev().map(|it| &it.params))))
-    }
-}
-
 /// The active cluster file and the one that is about to replace it.
 pub(super) struct FileChange<'r> {
     now: Definitions,
     next: Definitions,
     renames: &'r Renames,
+    wall_ms: u64,
 }
 
 impl<'r> FileChange<'r> {
-    pub(super) fn new(now: &Arc<Config>, next: &Arc<Config>, renames: &'r Renames) -> Self {
-        FileChange { now: Definitions::new(Arc::clone(now)), next: Definitions::new(Arc::clone(next)), renames }
+    pub(super) fn new(now: &Arc<Config>, next: &Arc<Config>, renames: &'r Renames, wall_ms: u64) -> Self {
+        FileChange {
+            now: Definitions::new(Arc::clone(now)),
+            next: Definitions::new(Arc::clone(next)),
+            renames,
+            wall_ms,
+        }
+    }
+
+    /// Reads the parameters of a primitive, followed by those that it inherits.
+    pub(super) fn service<'d>(
+        &self,
+        agent: &'d AgentRef,
+        params: impl Iterator<Item = &'d Vec<AttributeSet>>,
+    ) -> Service<'d> {
+        let (mut values, mut names) = (BTreeSet::new(), BTreeSet::new());
+        for set in params.flat_map(strongest_first) {
+            let applies = set.rule.as_ref().map_or(Some(true), |rule| final_result(rule, self.wall_ms.cast_signed()));
+            let given = set.values.iter().filter_map(|it| Some((it.name.as_str(), it.value.as_deref()?)));
+            values.extend(given.clone().filter(|(name, _)| applies != Some(false) && !names.contains(name)));
+            names.extend(given.filter(|_| applies == Some(true)).map(|(name, _)| name));
+        }
+        Service { agent, values, names }
+    }
+
+    fn service_in<'d>(&self, file: &'d Definitions, name: &str) -> Option<Service<'d>> {
+        let around = file.enclosing_chain(name);
+        let starts = around.last()?.operations.iter().filter(|it| it.name == "start").map(|it| &it.params);
+        Some(self.service(file.resources.get(name)?, starts.chain(around.iter().rev().map(|it| &it.params))))
     }
 
     /// Returns another resource that gets what the resource `name` of the next file has given up of its `old` service:
-    /// the agent, the value of a parameter, or the lack of a parameter.
-    pub(super) fn successor(&self, name: &str, old: &Service<'_>) -> Option<&ResourceId> {
-        let own = Service::of(&self.next, name)?;
+    /// the agent, the value of a parameter, or its default. The name of that option follows.
+    pub(super) fn successor(&self, name: &str, old: &Service<'_>) -> Option<(&ResourceId, String)> {
+        let own = self.service_in(&self.next, name)?;
         let given_up: Vec<_> = old.values.difference(&own.values).collect();
         let added: Vec<_> = own.names.difference(&old.names).collect();
         if own.agent == old.agent && given_up.is_empty() && added.is_empty() {
             return None;
         }
         let others = self.next.resources.iter().filter(|(id, agent)| id.as_str() != name && agent.is_same(old.agent));
-        others.map(|(id, _)| id).find(|id| {
-            let new = Service::of(&self.next, id.as_str());
+        others.map(|(id, _)| id).find_map(|id| {
+            let (new, former) = (self.service_in(&self.next, id.as_str())?, former_name(self.renames, id));
+            // A resource that this file enables may have been prepared for the takeover.
+            let is_enabled = is_disabled(&self.now, former) && !is_disabled(&self.next, id);
             let before =
-                Service::of(&self.now, former_name(self.renames, id).as_str()).filter(|it| it.agent.is_same(old.agent));
-            let gets =
-                |has: &dyn Fn(&Service<'_>) -> bool| new.as_ref().is_some_and(has) && !before.as_ref().is_some_and(has);
-            given_up.iter().any(|value| gets(&|it| it.values.contains(value)))
-                || added.iter().any(|name| gets(&|it| it.agent == old.agent && !it.names.contains(*name)))
-                || own.agent != old.agent && gets(&|it| it.agent == old.agent && Some(it) != before.as_ref())
+                self.service_in(&self.now, former.as_str()).filter(|it| it.agent.is_same(old.agent) && !is_enabled);
+            let gets = |has: &dyn Fn(&Service<'_>) -> bool| has(&new) && !before.as_ref().is_some_and(has);
+            let lacks = |it: &Service<'_>, name: &str| it.agent == old.agent && it.values.iter().all(|it| it.0 != name);
+            let value = given_up.iter().find(|value| gets(&|it| it.values.contains(value))).map(|it| it.0);
+            let default = || added.iter().map(|name| **name).find(|name| gets(&|it| lacks(it, name)));
+            let gets_agent = own.agent != old.agent && new.agent == old.agent && before.as_ref() != Some(&new);
+            Some((id, value.or_else(default).or(gets_agent.then_some("agent"))?.to_owned()))
         })
     }
+}
+
+fn is_disabled(file: &Definitions, name: &ResourceId) -> bool {
+    file.possible_values(&file.enclosing_chain(name.as_str()), |meta| meta.target_role)
+        .iter()
+        .all(|it| *it == Some(Role::Stopped))
 }
 
 /// Returns the name that a resource had before these renames.
@@ -84,9 +99,11 @@ pub(super) fn former_name<'n>(renames: &'n Renames, name: &'n ResourceId) -> &'n
     renames.iter().find(|(_, new)| *new == name).map_or(name, |(former, _)| former)
 }
 
-/// Refuses a file in which another resource may get a service that an instance of a clone still runs.
-pub(crate) fn check_takeovers(cib: &Cib, next: &Arc<Config>, renames: &Renames) -> Result<(), RefusedChange> {
-    let change = FileChange::new(&cib.config, next, renames);
+/// Refuses a file in which another resource may get a service that an instance of a clone still runs. Rules are
+/// evaluated for `wall_ms` (milliseconds since 1970).
+pub fn check_takeovers(cib: &Cib, next: &Arc<Config>, wall_ms: u64) -> Result<(), RefusedChange> {
+    let renames = &cib.renamed_by(next);
+    let change = FileChange::new(&cib.config, next, renames, wall_ms);
     let clones = change.next.clones();
     let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
     let running = online.flat_map(|(_, it)| &it.resources).filter_map(|(id, history)| {
@@ -99,10 +116,10 @@ pub(crate) fn check_takeovers(cib: &Cib, next: &Arc<Config>, renames: &Renames) 
         ))
     });
     for (name, old) in running.collect::<BTreeSet<_>>() {
-        if let Some(other) = change.successor(name, &old) {
+        if let Some((other, option)) = change.successor(name, &old) {
             let clone = &clones[name].id;
             let message = format!(
-                "{other} gets a part of the former definition of {name}, with which {clone} still runs, so the same \
+                "{other} gets the former `{option}` of {name}, with which {clone} still runs, so the same \
                  service could run twice"
             );
             let hint = format!(

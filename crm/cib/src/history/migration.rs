@@ -218,12 +218,16 @@ impl Cluster<'_> {
     }
 
     /// Refuses a cluster file with which no probe would look for a resource that may be migrating.
-    pub(crate) fn check_migrations(self, next: &Arc<Config>, renames: &Renames) -> Result<(), RefusedChange> {
+    pub(crate) fn check_migrations(
+        self,
+        next: &Arc<Config>,
+        renames: impl FnOnce() -> Renames,
+    ) -> Result<(), RefusedChange> {
         let migrating = self.possibly_migrating();
         if migrating.is_empty() {
             return Ok(());
         }
-        let next = Definitions::new(Arc::clone(next));
+        let (next, renames) = (Definitions::new(Arc::clone(next)), renames());
         for resource in migrating.iter().filter(|it| self.config.resources.contains_key(*it)) {
             let name = renames.get(resource).unwrap_or(resource);
             let mut targets = self.nodes.keys().filter(|node| self.definitions.may_migrate_to(resource, node));

@@ -177,13 +177,28 @@ fn a_service_that_cannot_stop_is_not_taken_over() {
 
 #[test]
 fn the_service_of_a_clone_is_taken_over_only_after_its_roll_out() {
-    let mut cluster = started(&(service("one", 1) + &clone(2, "")));
     let next = file(THREE, &(service("one", 2) + "params.mask = 8\n" + &clone(3, "")));
-    for is_refused in [true, false] {
-        let answer = format!("{:?}", cluster.ask("beta", ControlRequest::apply(next.clone(), None)));
-        assert_eq!(answer.contains("could run twice"), is_refused, "{answer}");
-        apply(&mut cluster, &(service("one", 1) + &clone(3, "")));
+    for one in [service("one", 1), service("one", 2) + "target-role = \"stopped\"\n"] {
+        let mut cluster = started(&format!("{one}{}", clone(2, "")));
+        for is_refused in [true, false] {
+            let answer = format!("{:?}", cluster.ask("beta", ControlRequest::apply(next.clone(), None)));
+            assert_eq!(answer.contains("could run twice"), is_refused, "{answer}");
+            apply(&mut cluster, &format!("{one}{}", clone(3, "")));
+        }
     }
+}
+
+#[test]
+fn a_former_clone_stops_before_it_is_taken_over_or_renamed() {
+    let mut cluster = started(&(service("one", 1) + &clone(2, "")));
+    cluster.hanging.insert("stop many".to_owned());
+    for name in ["many", "renamed"] {
+        apply(&mut cluster, &(service("one", 2) + &service(name, 3)));
+        assert_eq!(cluster.ordered("beta", "start"), 0, "{}", cluster.last_events(40));
+    }
+    cluster.hanging.clear();
+    cluster.pass(Duration::from_secs(5));
+    assert_eq!((last_ip(&cluster, "start one"), last_ip(&cluster, "start renamed")), ("2", "3"));
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use api::JobEnd;
 use cib::MAX_JOB_OUTPUT;
 use config::{Job, NodeId, mask_line, secrets_in_line};
-use resource_agents::{Exit, Invocation, InvocationResult, reason_of, redact_values};
+use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy, reason_of, redact_values};
 use std::path::PathBuf;
 
 /// Directories of `runuser`.
@@ -48,5 +48,10 @@ pub(crate) fn job_invocation(job: &Job, node: &NodeId) -> Invocation {
     };
     let env = [("PACELINE_JOB", job.name.as_str()), ("PACELINE_NODE", node.as_str())];
     let env = env.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
-    Invocation { search: DIRECTORIES.map(PathBuf::from).into(), env, ..Invocation::new(program, args, job.timeout) }
+    Invocation {
+        search: DIRECTORIES.map(PathBuf::from).into(),
+        env,
+        lasting: LeftoverPolicy::KilledWithIt,
+        ..Invocation::new(program, args, job.timeout)
+    }
 }

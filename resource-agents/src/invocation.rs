@@ -64,6 +64,8 @@ pub enum LeftoverPolicy {
     /// Remaining processes continue, and nothing keeps track of them.
     #[default]
     Free,
+    /// Like `Free`, but a timeout or a cancellation also kills the processes that have left the process group.
+    KilledWithIt,
     /// Remaining processes belong to this resource.
     Kept(ResourceId),
     /// If the invocation exits with one of these codes, the service has stopped: the remaining processes of this

@@ -105,7 +105,7 @@ impl Drop for InvocationRecord {
 }
 
 /// Kills all processes with one of these marks, and waits for their end.
-fn kill_marked(marks: &BTreeSet<String>) -> Result<usize, LeftoverError> {
+pub(crate) fn kill_marked(marks: &BTreeSet<String>) -> Result<usize, LeftoverError> {
     let deadline = Instant::now() + KILL_TIMEOUT;
     let mut all = BTreeSet::new();
     loop {

@@ -4,7 +4,7 @@
 //! The runner then reads and discards that output, so that the service neither blocks nor is killed when it writes. If
 //! a invocation times out, is cancelled or is refused, its whole process group is killed.
 
-use crate::leftover::InvocationRecords;
+use crate::leftover::{InvocationRecords, LeftoverError, kill_marked};
 use crate::program;
 use crate::scan::is_program;
 use crate::secret::Secrets;
@@ -235,6 +235,13 @@ async fn run_recorded(
             if let Some(pid) = mark(resource).and_then(|mark| ServiceGroup::first_pid(&mark)) {
                 let why = format!("the agent does not find the service, but process {pid} of its start still runs");
                 finished.exit = Exit::Reported(Outcome::Error, why);
+            }
+        }
+        LeftoverPolicy::KilledWithIt if matches!(finished.exit, Exit::TimedOut | Exit::Cancelled) => {
+            let marks = note.iter().map(|note| note.environment().1.to_owned()).collect();
+            if let Ok(Err(LeftoverError::Undead(pids))) = tokio::task::spawn_blocking(move || kill_marked(&marks)).await
+            {
+                tracing::warn!("cannot kill the processes {pids:?} of a command; they may hang in the kernel");
             }
         }
         _ => {}

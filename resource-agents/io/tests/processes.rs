@@ -286,6 +286,17 @@ async fn what_a_start_line_leaves_running_ends_with_its_stop_line() {
 }
 
 #[tokio::test]
+async fn a_job_is_killed_with_the_processes_that_have_left_its_group() {
+    let scratch = Scratch::new();
+    let (notes, _) = InvocationRecords::open(&scratch.0.join("invocations")).unwrap();
+    let options = RunnerOptions { notes: Some(notes), ..RunnerOptions::default() };
+    let line = shell("timeout 60 sh -c 'echo $$; exec sleep 60'; true", Duration::from_secs(3));
+    let pid = run(Invocation { lasting: LeftoverPolicy::KilledWithIt, ..line }, &options).await.stdout;
+    let command = fs::read(format!("/proc/{}/cmdline", pid.trim().parse::<u32>().unwrap()));
+    assert_eq!(command.unwrap_or_default(), b"");
+}
+
+#[tokio::test]
 async fn an_invocation_that_nobody_waits_for_any_more_does_nothing_behind_their_back() {
     let scratch = Scratch::new();
     let late = scratch.0.join("late");

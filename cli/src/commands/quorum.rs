@@ -85,6 +85,7 @@ fn force_quorum(sworn: bool, fence: bool, context: &Context<'_>) -> Result<(), F
     if quorum.votes == 0 && !quorum.blank.is_empty() {
         meaning
             .push_str("Only the cluster file is left: standby, disabled resources, moves and attributes are lost.\n");
+        meaning.push_str("Revoked certificates become valid: revoke them again, or restore a backup instead.\n");
     }
     if fence && !given_up.is_empty() {
         meaning.push_str(&format!("No service is started before these nodes are switched off: {away}.\n"));

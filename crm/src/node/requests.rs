@@ -68,9 +68,7 @@ impl Node {
                 changes::set_attribute(member, now, client, attribute, true)
             }
             ControlRequest::Revoke(revocation) => changes::revoke(member, now, client, revocation),
-            ControlRequest::Revocations => {
-                Ok(Some(ControlResponse::Revocations { revoked: member.cib().durable.revoked.clone() }))
-            }
+            ControlRequest::Revocations => queries::revocations_response(member).map(Some),
             ControlRequest::Attributes => Ok(Some(queries::attributes_response(member))),
             ControlRequest::Nodes => queries::nodes_response(member).map(Some),
             ControlRequest::Operations { node, resource } => {

@@ -96,3 +96,17 @@ pub(crate) fn operations_response(
         .flat_map(|(name, id, of)| cib.cluster().operation_reports(name, id, of));
     Ok(ControlResponse::Operations { operations: reports.collect() })
 }
+
+/// Returns the revoked certificates. A node without state refuses: a backup would make them valid again.
+pub(crate) fn revocations_response(member: &Member) -> Result<ControlResponse, RefusedChange> {
+    let durable = &member.cib().durable;
+    if durable.generation == cib::Generation::default() {
+        let message = format!("{} has no state yet, so it does not know which certificates are revoked", member.me);
+        return Err(RefusedChange::new(
+            Refusal::Unavailable,
+            message,
+            Some("try again when it has joined its cluster"),
+        ));
+    }
+    Ok(ControlResponse::Revocations { revoked: durable.revoked.clone() })
+}

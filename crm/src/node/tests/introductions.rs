@@ -133,6 +133,8 @@ fn removed_nodes_that_have_quorum_together_are_dismissed() {
     dismiss(&mut cluster, "beta");
     assert!(cluster.stops[&node("beta")].contains("given up its state") && !has_state(&cluster, "beta"));
     cluster.boot("beta");
+    let answer = cluster.ask("beta", ControlRequest::Revocations);
+    assert!(super::cluster::refusal(answer).contains("has no state"), "a backup would lack the revocations");
     cluster.join(&[removed]);
     cluster.pass(Duration::from_secs(60));
     assert!(!cluster.nodes[&node("beta")].is_quorate());

@@ -231,6 +231,11 @@ const RULES: &[Rule] = &[
         detector: Detector::Test("after_a_cold_start"),
     },
     Rule {
+        name: "6: an old disk with a revoked key keeps its state",
+        patches: &[("crm/src/node/peers/introduction.rs", "must_drop || ", "must_drop && !OFF || ")],
+        detector: Detector::Test("an_old_disk_whose_key"),
+    },
+    Rule {
         name: "6: a removed node keeps its state",
         patches: &[("crm/src/controller.rs", "let has_state = ", "let has_state = !OFF && ")],
         detector: Detector::Test("removed_nodes_that_have_quorum"),

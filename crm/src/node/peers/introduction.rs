@@ -125,7 +125,11 @@ impl IntroducedSettings {
         if has_cluster && !is_known && (was_removed || !has_old_disk && !is_given_up) {
             return None;
         }
-        let is_wanted = (has_old_disk || is_newer) && held.is_none_or(|held| held.generation < generation);
+        let known = &member.cib().durable.revoked;
+        let may_be_revoked = revoked.iter().any(|(key, node)| *node == member.me && !known.contains_key(key));
+        // This node may have got quorum only after it accepted the same introduction.
+        let must_drop = has_old_disk && is_quorate && may_be_revoked && member.is_quorate();
+        let is_wanted = must_drop || (has_old_disk || is_newer) && held.is_none_or(|held| held.generation < generation);
         let removal =
             removals.get(&member.me).filter(|it| is_known && member.cib().durable.is_unknown_removal(&member.me, **it));
         if !is_wanted && removal.is_none() {
@@ -139,9 +143,7 @@ impl IntroducedSettings {
         if !is_wanted || !has(&member.me) || !has(&from) {
             return None;
         }
-        let known = &member.cib().durable.revoked;
-        let may_be_revoked = revoked.iter().any(|(key, node)| *node == member.me && !known.contains_key(key));
-        let fate = if has_old_disk && is_quorate && may_be_revoked && member.is_quorate() {
+        let fate = if must_drop {
             StateFate::Dropped
         } else if is_usurper {
             StateFate::Disowned

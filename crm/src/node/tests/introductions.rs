@@ -287,11 +287,12 @@ fn an_old_disk_whose_key_may_be_revoked_gives_up_its_state() {
     let (mut cluster, snapshot) = grown_without(&["alpha"]);
     cluster.disks.insert(node("alpha"), snapshot);
     cluster.boot("alpha");
-    cluster.join(&[&["alpha"]]);
-    cluster.settle();
     let mut introduction: serde_json::Value =
         serde_json::from_slice(&next_introduction(&mut cluster, "zeta").unwrap().1).unwrap();
     introduction["revoked"] = serde_json::json!({ "sha256:00": "alpha" });
+    introduce(&mut cluster, "zeta", "alpha", &introduction.to_string().into());
+    cluster.join(&[&["alpha"]]);
+    cluster.settle();
     introduce(&mut cluster, "zeta", "alpha", &introduction.to_string().into());
     cluster.settle();
     assert!(!has_state(&cluster, "alpha") && cluster.stops.contains_key(&node("alpha")));

@@ -34,7 +34,9 @@ const DUEL_SEEDS: [u64; 2] = [20, 200];
 const FILE_SEEDS: [(u64, u64); 2] = [(30, 10), (30, 1_000)];
 /// Seeds that once failed, without and with random cluster files.
 const FAILED_SEEDS: [u64; 3] = [921_100_064, 97_123_820_061, 612_320_205_071];
-const FAILED_FILE_SEEDS: [u64; 11] = [
+const FAILED_FILE_SEEDS: [u64; 13] = [
+    745_000_100_635,
+    746_000_101_239,
     921_000_891,
     743_000_700_503,
     743_000_701_911,

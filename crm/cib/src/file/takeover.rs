@@ -75,7 +75,8 @@ impl<'r> FileChange<'r> {
         others.map(|(id, _)| id).find_map(|id| {
             let (new, former) = (self.service_in(&self.next, id.as_str())?, former_name(self.renames, id));
             // A resource that this file enables may have been prepared for the takeover.
-            let is_enabled = is_disabled(&self.now, former) && !is_disabled(&self.next, id);
+            let is_enabled = roles(&self.now, former).iter().all(|it| *it == Some(Role::Stopped))
+                && !roles(&self.next, id).contains(&Some(Role::Stopped));
             let before =
                 self.service_in(&self.now, former.as_str()).filter(|it| it.agent.is_same(old.agent) && !is_enabled);
             let gets = |has: &dyn Fn(&Service<'_>) -> bool| has(&new) && !before.as_ref().is_some_and(has);
@@ -88,10 +89,9 @@ impl<'r> FileChange<'r> {
     }
 }
 
-fn is_disabled(file: &Definitions, name: &ResourceId) -> bool {
+/// Returns the target roles that a resource can have.
+fn roles(file: &Definitions, name: &ResourceId) -> Vec<Option<Role>> {
     file.possible_values(&file.enclosing_chain(name.as_str()), |meta| meta.target_role)
-        .iter()
-        .all(|it| *it == Some(Role::Stopped))
 }
 
 /// Returns the name that a resource had before these renames.

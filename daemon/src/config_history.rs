@@ -4,8 +4,10 @@
 use anyhow::{Context, Result};
 use api::control::{ControlResponse, Refusal, VersionReport};
 use api::{Author, Revision};
-use cib::Durable;
+use cib::{Durable, Generation};
+use config::NodeId;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::fs;
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
@@ -26,6 +28,9 @@ struct Version {
     revision: Revision,
     author: Option<Author>,
     text: String,
+    /// Removed nodes. If quorum is forced with this version, they must not pass for a cluster that still runs.
+    #[serde(default)]
+    removals: BTreeMap<NodeId, Generation>,
 }
 
 /// Versions of the cluster file that this node has stored.
@@ -46,7 +51,12 @@ impl ConfigHistory {
     pub fn add_version(&self, durable: &Durable) -> Result<()> {
         fs::create_dir_all(&self.0).with_context(|| format!("cannot create {}", self.0.display()))?;
         let Durable { revision, author, text, .. } = durable;
-        let version = Version { revision: *revision, author: author.clone(), text: text.clone() };
+        let version = Version {
+            revision: *revision,
+            author: author.clone(),
+            text: text.clone(),
+            removals: durable.removals.clone(),
+        };
         // File names sort from oldest to newest.
         let path = self.0.join(format!("{:020}.json", revision.0));
         for replaced in self.files().into_iter().filter(|file| *file > path) {
@@ -90,10 +100,11 @@ impl ConfigHistory {
         ControlResponse::Versions { versions }
     }
 
-    /// Returns the newest version that can be read, as a state that has only a cluster file.
+    /// Returns the newest version that can be read, as a state that has only a cluster file and its removals.
     pub fn newest(&self) -> Option<Durable> {
-        let Version { revision, author, text } = self.files().iter().rev().find_map(|file| read_version(file).ok())?;
-        Some(Durable { revision, author, ..Durable::first(text) })
+        let Version { revision, author, text, removals } =
+            self.files().iter().rev().find_map(|file| read_version(file).ok())?;
+        Some(Durable { revision, author, ..Durable::first(text).with_removals(removals) })
     }
 
     /// Returns the text of one version.
@@ -145,6 +156,10 @@ mod tests {
             add(revision, &revision.to_string());
         }
         assert_eq!((revisions().len(), revisions()[0]), (MAX_VERSIONS, 10));
+        let mut last = durable(999, "[cluster]\nname = \"c\"\n[nodes.again]\naddresses = [\"10.0.0.1\"]\n");
+        last.removals = ["again", "gone"].map(|name| (NodeId::new(name).unwrap(), Generation::new(1, 1))).into();
+        history.add_version(&last).unwrap();
+        assert_eq!(Vec::from_iter(history.newest().unwrap().removals.keys().map(NodeId::as_str)), ["gone"]);
         fs::remove_dir_all(&state).unwrap();
     }
 }

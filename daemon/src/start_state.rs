@@ -66,10 +66,11 @@ impl StartState {
                 if durable.generation == Generation::default() { read_mark(&local.keys_directory)? } else { None };
             return Ok(StartState { durable, founding: mark.map(|mark| mark.founding) });
         }
-        let Some(FoundingMark { founding, revoked }) = read_mark(&local.keys_directory)? else {
+        let Some(FoundingMark { founding, revoked, removed }) = read_mark(&local.keys_directory)? else {
             return StartState::without_state(local);
         };
-        let durable = Durable { revoked, ..Durable::first(read_cluster_file(local)?) };
+        let removals = removed.into_iter().map(|(node, (term, index))| (node, Generation { term, index }));
+        let durable = Durable { revoked, ..Durable::first(read_cluster_file(local)?).with_removals(removals) };
         Ok(StartState { durable, founding: Some(founding) })
     }
 
@@ -138,15 +139,17 @@ mod tests {
         assert!(load().founding.is_none());
 
         let revoked = [("sha256:00".to_owned(), local.node.clone())].into();
-        let mark = FoundingMark { founding: Founding::Restore, revoked };
+        let removed = [(config::NodeId::new("gone").unwrap(), Default::default())].into();
+        let mark = FoundingMark { founding: Founding::Restore, revoked, removed };
         let path = dir.join("keys").join(FoundingMark::FILE);
         fs::write(&path, mark.to_json()).unwrap();
         let StartState { mut durable, founding } = load();
         assert!(founding == Some(Founding::Restore) && durable.revoked == mark.revoked);
+        assert!(durable.removals.keys().eq(mark.removed.keys()));
         state.store(&durable).unwrap();
         assert!(load().founding.is_some(), "the cluster has not started yet");
         durable.generation.index += 1;
-        state.store(&Durable { text: later.clone(), ..durable }).unwrap();
+        state.store(&Durable { text: later.clone(), ..durable.clone() }).unwrap();
         assert!(StartState::read(&local).unwrap().founding.is_none() && path.exists());
         assert!(load().founding.is_none() && !path.exists());
 
@@ -155,7 +158,7 @@ mod tests {
         assert!(StartState::read(&local).unwrap().founding.is_none() && dir.join("state/cib.json").exists());
         for start in [load(), load()] {
             assert!(start.founding.is_none());
-            assert_eq!(start.durable, Durable::first(later.clone()));
+            assert_eq!(start.durable, Durable { removals: durable.removals.clone(), ..Durable::first(later.clone()) });
         }
         assert!(dir.join("state/cib.damaged.json").exists());
         fs::remove_dir_all(&dir).unwrap();

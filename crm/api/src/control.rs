@@ -448,6 +448,9 @@ pub enum ControlResponse {
     Revocations {
         /// Node of each revoked certificate, by fingerprint.
         revoked: BTreeMap<String, NodeId>,
+        /// Removed nodes, each with the term and the index of the version that removed it.
+        #[serde(default)]
+        removed: BTreeMap<NodeId, (membership::Term, u64)>,
     },
     /// Response to [`ControlRequest::Versions`].
     Versions {

@@ -22,6 +22,9 @@ pub struct FoundingMark {
     pub founding: Founding,
     /// Certificates that the cluster refuses from its start: the node of each, by fingerprint.
     pub revoked: BTreeMap<String, NodeId>,
+    /// Nodes that stay out, each with the term and the index of the version that removed it.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub removed: BTreeMap<NodeId, (membership::Term, u64)>,
 }
 
 impl FoundingMark {

@@ -1,5 +1,5 @@
 //! `paceline cluster backup` and `restore`: the cluster file, the authority that signs the keys of nodes, and the
-//! revoked certificates, in one file. With it, any host can replace any node.
+//! revocations and removals, in one file. With it, any host can replace any node.
 
 use super::machine::HostOptions;
 use super::{create_private_dir, write_private_file};
@@ -17,9 +17,6 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 const CLUSTER_FILE: &str = "cluster.toml";
-
-/// File with the revoked certificates: the node of each, by fingerprint.
-const REVOKED_FILE: &str = "revoked.json";
 
 /// File names of the authority, as in [`Authority::save`].
 const AUTHORITY_FILES: [&str; 2] = ["ca.pem", "ca.key"];
@@ -55,14 +52,16 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
     })?;
     let mut client = context.connect()?;
     let (text, _) = client.request_config_text()?;
-    let revoked = match client.request(&ControlRequest::Revocations, REPLY_TIMEOUT)? {
-        ControlResponse::Revocations { revoked } => revoked,
+    let mark = match client.request(&ControlRequest::Revocations, REPLY_TIMEOUT)? {
+        ControlResponse::Revocations { revoked, removed } => {
+            FoundingMark { founding: Founding::Restore, revoked, removed }
+        }
         other => return Err(Failure::unexpected(&other)),
     };
     let written = (|| {
         let mut archive = Writer::create(&args.file, "paceline-backup")?;
         archive.add(CLUSTER_FILE, text.as_bytes())?;
-        archive.add(REVOKED_FILE, &serde_json::to_vec_pretty(&revoked)?)?;
+        archive.add(FoundingMark::FILE, mark.to_json().as_bytes())?;
         for name in AUTHORITY_FILES {
             archive.add(name, &fs::read(args.ca.join(name))?)?;
         }
@@ -92,7 +91,7 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     let config = config::parse(text)
         .config
         .ok_or_else(|| Failure::refused(format!("this version cannot read the cluster file in {}", file.display())))?;
-    let revoked = serde_json::from_str(&files[REVOKED_FILE])
+    let mark: FoundingMark = serde_json::from_str(&files[FoundingMark::FILE])
         .map_err(|error| Failure::cannot("read the revoked certificates in", file, error))?;
     machine.check_host(config.cluster.port, context)?;
     let node = machine.name()?;
@@ -118,7 +117,7 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     let directory = machine.directory.join("ca");
     let authority = restore_authority(&directory, &files)?;
     let role = CertificateRole::in_config(&config, &node);
-    let mark = (role == CertificateRole::Member).then_some(FoundingMark { founding: Founding::Restore, revoked });
+    let mark = (role == CertificateRole::Member).then_some(mark);
     let keys =
         authority.issue_as(&node, role).map_err(|error| Failure::refused("cannot create the keys").because(error))?;
     machine.write_node_files(&node, &keys.key_files(), text, mark.as_ref())?;
@@ -143,7 +142,7 @@ fn read_backup(path: &Path) -> Result<BTreeMap<String, String>, Failure> {
     let files = File::open(path).and_then(unpack).map_err(|error| failed().because(error))?;
     let texts = files.into_iter().filter_map(|(name, text)| Some((name, String::from_utf8(text).ok()?)));
     let texts: BTreeMap<String, String> = texts.collect();
-    match [CLUSTER_FILE, REVOKED_FILE].iter().chain(&AUTHORITY_FILES).find(|name| !texts.contains_key(**name)) {
+    match [CLUSTER_FILE, FoundingMark::FILE].iter().chain(&AUTHORITY_FILES).find(|name| !texts.contains_key(**name)) {
         Some(missing) => Err(failed().because(format!("{missing} is missing"))),
         None => Ok(texts),
     }

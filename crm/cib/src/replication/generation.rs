@@ -37,7 +37,7 @@ impl Cib {
         if term.cluster == 0 {
             term.cluster = self.status.founding_ms.unwrap_or(term.epoch).max(1);
             self.start_with_newest_protocol();
-            // Of the removals, a backup has only the revoked certificates.
+            // A host with a revoked certificate stays out of a restored cluster, whatever its disk says.
             let removed = self.durable.revoked.values().map(|node| (node.clone(), Generation { term, index: 0 }));
             self.durable.removals.extend(removed);
         }

@@ -4,6 +4,14 @@ use crate::{Cib, Durable, Generation};
 use config::{Config, NodeId};
 
 impl Durable {
+    /// Adds the removals that were saved with the cluster file, except those of nodes that were added again.
+    #[must_use]
+    pub fn with_removals(mut self, removals: impl IntoIterator<Item = (NodeId, Generation)>) -> Durable {
+        let nodes = config::parse_stored(&self.text).config.map(|it| it.nodes).unwrap_or_default();
+        self.removals.extend(removals.into_iter().filter(|(node, _)| !nodes.contains_key(node)));
+        self
+    }
+
     /// Returns `true` if this CIB lacks a removal of `node`, and no forced quorum or restore has overruled it.
     pub fn is_unknown_removal(&self, node: &NodeId, removal: Generation) -> bool {
         self.removals.get(node) < Some(&removal) && removal.term.series() >= self.generation.term.series()

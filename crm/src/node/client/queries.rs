@@ -97,7 +97,7 @@ pub(crate) fn operations_response(
     Ok(ControlResponse::Operations { operations: reports.collect() })
 }
 
-/// Returns the revoked certificates. A node without state refuses: a backup would make them valid again.
+/// Returns the revoked certificates and the removed nodes. A node without state refuses: a backup would lack them.
 pub(crate) fn revocations_response(member: &Member) -> Result<ControlResponse, RefusedChange> {
     let durable = &member.cib().durable;
     if durable.generation == cib::Generation::default() {
@@ -108,5 +108,6 @@ pub(crate) fn revocations_response(member: &Member) -> Result<ControlResponse, R
             Some("try again when it has joined its cluster"),
         ));
     }
-    Ok(ControlResponse::Revocations { revoked: durable.revoked.clone() })
+    let removed = member.cib().secured_removals().map(|(node, it)| (node.clone(), (it.term, it.index))).collect();
+    Ok(ControlResponse::Revocations { revoked: durable.revoked.clone(), removed })
 }

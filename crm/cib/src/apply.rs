@@ -9,7 +9,7 @@ use crate::{
 };
 use api::control::{Refusal, Revocation};
 use api::{Attribute, Author, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange, TicketEdit};
-use config::{AgentRef, Config, JobId, NodeId, Renames, ResourceId, Ticket};
+use config::{AgentRef, Config, JobId, NodeId, Renames, ResourceId, TargetRole, Ticket};
 use fencing::{FencingAttempt, FencingRequest, HistoryEntry, OffReport, OnAttempt, OnPurpose, UnfencingMode};
 use membership::Incarnation;
 use resource_agents::ActionReport;
@@ -478,6 +478,9 @@ impl Cib {
 
     /// Refuses an override that cannot be applied.
     pub fn check_override(&self, edit: &OverrideEdit) -> Result<(), RefusedChange> {
+        if let OverrideEdit::TargetRole { resource, role: None | Some(TargetRole::Started) } = edit {
+            crate::file::takeover::check_enabling(self, resource)?;
+        }
         let (node, resource) = match edit {
             OverrideEdit::Node { node, .. } => (Some(node), None),
             // An override can be removed even if its resource is no longer configured.

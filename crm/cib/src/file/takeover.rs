@@ -1,7 +1,8 @@
 //! Cluster files in which another resource may get the service that a clone gives up.
 //!
 //! Usually, that resource just waits for the stop. But a roll-out stops the service in many transitions, may itself
-//! wait for that resource, or may be rolled back. So such a file is refused while the service runs.
+//! wait for that resource, or may be rolled back. So such a file is refused while the service runs, and so is a
+//! command that enables that resource.
 
 use super::definitions::Definitions;
 use crate::Cib;
@@ -27,6 +28,8 @@ pub(super) struct FileChange<'r> {
     now: Definitions,
     next: Definitions,
     renames: &'r Renames,
+    /// Primitives that a command enables.
+    enabled: Vec<ResourceId>,
     wall_ms: u64,
 }
 
@@ -36,6 +39,7 @@ impl<'r> FileChange<'r> {
             now: Definitions::new(Arc::clone(now)),
             next: Definitions::new(Arc::clone(next)),
             renames,
+            enabled: Vec::new(),
             wall_ms,
         }
     }
@@ -74,9 +78,10 @@ impl<'r> FileChange<'r> {
         let others = self.next.resources.iter().filter(|(id, agent)| id.as_str() != name && agent.is_same(old.agent));
         others.map(|(id, _)| id).find_map(|id| {
             let (new, former) = (self.service_in(&self.next, id.as_str())?, former_name(self.renames, id));
-            // A resource that this file enables may have been prepared for the takeover.
+            // A resource that is being enabled may have been prepared for the takeover.
             let is_enabled = roles(&self.now, former).iter().all(|it| *it == Some(Role::Stopped))
-                && !roles(&self.next, id).contains(&Some(Role::Stopped));
+                && !roles(&self.next, id).contains(&Some(Role::Stopped))
+                || self.enabled.contains(id);
             let before =
                 self.service_in(&self.now, former.as_str()).filter(|it| it.agent.is_same(old.agent) && !is_enabled);
             let gets = |has: &dyn Fn(&Service<'_>) -> bool| has(&new) && !before.as_ref().is_some_and(has);
@@ -102,12 +107,23 @@ pub(super) fn former_name<'n>(renames: &'n Renames, name: &'n ResourceId) -> &'n
 /// Refuses a file in which another resource may get a service that an instance of a clone still runs. Rules are
 /// evaluated for `wall_ms` (milliseconds since 1970).
 pub fn check_takeovers(cib: &Cib, next: &Arc<Config>, wall_ms: u64) -> Result<(), RefusedChange> {
-    let renames = &cib.renamed_by(next);
-    let change = FileChange::new(&cib.config, next, renames, wall_ms);
+    check(cib, &FileChange::new(&cib.config, next, &cib.renamed_by(next), wall_ms))
+}
+
+/// Refuses to enable a stopped resource that may get a service which an instance of a clone still runs.
+pub(crate) fn check_enabling(cib: &Cib, resource: &ResourceId) -> Result<(), RefusedChange> {
+    let primitives = cib.definitions.primitives(resource).into_iter();
+    let enabled = primitives.filter(|it| cib.status.nodes.active_nodes(it).is_empty()).collect();
+    // All members must evaluate the rules for the same time.
+    let wall_ms = cib.durable.author.as_ref().map_or(0, |it| it.wall_ms);
+    check(cib, &FileChange { enabled, ..FileChange::new(&cib.config, &cib.config, &Renames::new(), wall_ms) })
+}
+
+fn check(cib: &Cib, change: &FileChange<'_>) -> Result<(), RefusedChange> {
     let clones = change.next.clones();
     let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
     let running = online.flat_map(|(_, it)| &it.resources).filter_map(|(id, history)| {
-        let name = renames.get(id.base_name()).map_or(id.base_name(), ResourceId::as_str);
+        let name = change.renames.get(id.base_name()).map_or(id.base_name(), ResourceId::as_str);
         let started = history.running_definition().filter(|_| clones.contains_key(name))?;
         let values = started.params.iter().map(|(name, value)| (name.as_str(), value.as_str())).collect();
         Some((
@@ -122,9 +138,8 @@ pub fn check_takeovers(cib: &Cib, next: &Arc<Config>, wall_ms: u64) -> Result<()
                 "{other} gets the former `{option}` of {name}, with which {clone} still runs, so the same \
                  service could run twice"
             );
-            let hint = format!(
-                "first change or disable only {clone}; when no instance has the former definition, apply this file"
-            );
+            let hint =
+                format!("first change or disable only {clone}; when no instance has the former definition, try again");
             return Err(RefusedChange::new(Refusal::Invalid, message, Some(&hint)));
         }
     }

@@ -189,6 +189,22 @@ fn the_service_of_a_clone_is_taken_over_only_after_its_roll_out() {
 }
 
 #[test]
+fn a_resource_with_the_former_service_of_a_clone_is_enabled_only_after_the_roll_out() {
+    let one = service("one", 2) + "target-role = \"stopped\"\n";
+    let mut cluster = started(&format!("{one}{}", clone(2, "")));
+    cluster.hanging.insert("stop many".to_owned());
+    apply(&mut cluster, &format!("{one}{}", clone(3, "")));
+    for is_refused in [true, false] {
+        let edit =
+            OverrideEdit::TargetRole { resource: "one".parse().unwrap(), role: Some(config::TargetRole::Started) };
+        let answer = format!("{:?}", cluster.ask("beta", ControlRequest::Override { edit }));
+        assert_eq!(answer.contains("could run twice"), is_refused, "{answer}");
+        cluster.hanging.clear();
+        cluster.pass(Duration::from_secs(5));
+    }
+}
+
+#[test]
 fn a_former_clone_stops_before_it_is_taken_over_or_renamed() {
     let mut cluster = started(&(service("one", 1) + &clone(2, "")));
     cluster.hanging.insert("stop many".to_owned());

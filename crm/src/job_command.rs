@@ -5,12 +5,39 @@ use cib::MAX_JOB_OUTPUT;
 use config::{Job, NodeId, mask_line, secrets_in_line};
 use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy, reason_of, redact_values};
 use std::path::PathBuf;
+use std::time::Duration;
 
 /// Directories of `runuser`.
 const DIRECTORIES: [&str; 4] = ["/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
-/// Returns the end of a run with the command line `run`. `killed` is the reason if this node has killed it.
-pub(crate) fn job_end(run: &str, finished: &InvocationResult, killed: Option<String>, wall_ms: u64) -> JobEnd {
+/// Time from SIGTERM to SIGKILL.
+pub(crate) const GRACE_PERIOD: Duration = Duration::from_secs(10);
+
+/// Signal that ends a command because of its resource.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Signal {
+    /// The stop of the resource waits for the end of the command.
+    Terminate,
+    /// The resource stops now.
+    Kill,
+}
+
+impl Signal {
+    /// Returns the signal that a command must get now, and records it as `sent`.
+    pub(crate) fn next(sent: &mut Option<Signal>, can_continue: bool, is_terminated: bool) -> Option<Signal> {
+        let due = if can_continue { is_terminated.then_some(Signal::Terminate) } else { Some(Signal::Kill) };
+        due.filter(|_| due > *sent).inspect(|_| *sent = due)
+    }
+}
+
+/// Returns the end of a run. `job` is `None` if it was removed. `sent` is the last signal from this node.
+pub(crate) fn job_end(job: Option<&Job>, finished: &InvocationResult, sent: Option<Signal>, wall_ms: u64) -> JobEnd {
+    let run = job.map_or("", |job| &job.run);
+    let killed = sent.map(|signal| match (signal, job) {
+        (_, None) => "killed because the job was removed".to_owned(),
+        (Signal::Terminate, Some(job)) => format!("terminated because {} had to stop", job.with),
+        (Signal::Kill, Some(job)) => format!("killed because {} stopped", job.with),
+    });
     let [stdout, stderr] = [&finished.stdout, &finished.stderr].map(|it| redact_values(it, secrets_in_line(run)));
     let finished = &InvocationResult { stdout, stderr, ..finished.clone() };
     let failure = killed.or_else(|| match &finished.exit {

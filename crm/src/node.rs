@@ -519,12 +519,7 @@ impl Node {
                     self.member.controller.submit_change(CibChange::Override(edit));
                 }
             }
-            (Requester::Reboots, ResultContent::Change(Ok(change))) => {
-                self.member.controller.submit_change(change);
-            }
-            (Requester::Reboots, ResultContent::Change(Err(refused))) => {
-                reboot::stop_reboots(&mut self.member, refused.message)
-            }
+            (Requester::Reboots, ResultContent::Change(change)) => self.reboots.on_checked(&mut self.member, change),
             (
                 Requester::Dc | Requester::People(_) | Requester::Client(_) | Requester::Moves | Requester::Reboots,
                 _,
@@ -693,7 +688,7 @@ impl Node {
                 let text = format!("a change from {} was refused: {}", origin.node, refused.message);
                 self.member.record_event(now, EventKind::Configuration, Some(origin.node.to_string()), text);
                 if matches!(change, CibChange::Reboots { .. }) && origin.node == self.member.me {
-                    self.reboots.on_refused(&mut self.member, refused.message);
+                    self.reboots.on_refused(&mut self.member, refused);
                 }
             }
             Applied::Unchanged | Applied::Repeated => {
@@ -754,8 +749,8 @@ impl Node {
         self.agents.read(&mut self.member);
         self.act_as_dc(now);
         let member = &mut self.member;
-        self.reboots.proceed(member, now, self.dc_state.as_ref().is_some_and(DcState::is_idle));
-        self.jobs.proceed(member, now);
+        self.reboots.proceed(member, now, self.dc_state.as_ref().filter(|dc| dc.is_idle()).map(|dc| dc.plans));
+        self.jobs.proceed(member, now, self.dc_state.as_ref().is_some_and(DcState::is_busy));
         self.unstable.proceed(member, now);
         if let Some(dc_state) = &self.dc_state {
             dc_state.report_outlook(member);

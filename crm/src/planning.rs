@@ -12,6 +12,7 @@ mod configuration;
 mod edge;
 mod guest;
 mod hold;
+mod jobs;
 mod later;
 mod notify;
 mod orders;
@@ -149,6 +150,7 @@ fn complete_schedule(
         warnings: answer.warnings.iter().filter(|warning| !facts.warnings.contains(warning)).cloned().collect(),
         recheck_wall_ms: answer.recheck_ms.and_then(|at| u64::try_from(at).ok()).into_iter().chain(ends).min(),
         awaits_disks: held.awaits_disks,
+        ending_jobs: held.ending_jobs,
         held: held.words,
         pauses: held.pauses,
     })

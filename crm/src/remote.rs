@@ -138,6 +138,9 @@ pub struct RemoteRun {
     pub started_ms: u64,
     /// `false` if the resource of the job stops, so that the command must end.
     pub can_continue: bool,
+    /// `true` if the command must get SIGTERM.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_terminated: bool,
     /// `true` if a quorum has stored the run, so that the command may start.
     pub is_stored: bool,
 }

@@ -1,6 +1,6 @@
 //! Target state of the cluster as computed by the DC: placements, ordered actions, and reasons.
 
-use config::{NodeId, ResourceId};
+use config::{JobId, NodeId, ResourceId};
 use membership::Incarnation;
 use resource_agents::Operation;
 use scheduler::reason::Reason;
@@ -30,6 +30,8 @@ pub struct Schedule {
     pub held: Vec<String>,
     /// `true` if an action waits until a quorum has stored the return of its node.
     pub awaits_disks: bool,
+    /// Jobs for whose end actions wait, with the numbers of their runs.
+    pub ending_jobs: BTreeMap<JobId, u64>,
     /// Misplaced resources that cannot be moved now. Filled only if reasons were requested.
     pub staying: BTreeMap<ResourceId, MisplacedResource>,
     /// Reasons why no instance of a promotable clone is promoted. Filled only if reasons were requested.

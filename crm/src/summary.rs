@@ -6,7 +6,7 @@ mod risks;
 
 use derive::agent_error;
 pub(crate) use derive::{
-    SummaryContext, cluster_activity, duplicated_resources, is_disabled, is_duplicated, summarize,
+    SummaryContext, cluster_activity, duplicated_resources, is_disabled, is_duplicated, is_managed, summarize,
 };
 pub(crate) use misplaced::{leave_obstacles, misplaced_resources};
 pub(crate) use risks::cluster_risks;

@@ -554,6 +554,7 @@ impl EventLoop {
             }
             Effect::Start { key, invocation } => self.host.invocations.start(key, invocation),
             Effect::Do { key, task } => self.host.services.start_task(key, task),
+            Effect::Terminate(key, grace) => self.host.invocations.terminate(&key, grace),
             Effect::Kill(key) => self.host.kill(&key),
             Effect::Store(durable) => {
                 self.writes.start_write(Instant::now(), durable.generation);

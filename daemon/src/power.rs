@@ -12,6 +12,10 @@ pub(crate) async fn reboot_host(has_service_manager: bool, key_problem: Option<S
     if is_in_sandbox() {
         return Ok(());
     }
+    let enabled = Command::new("systemctl").args(["is-enabled", "pacelined"]).output().await;
+    if enabled.is_ok_and(|output| matches!(output.stdout.trim_ascii(), b"disabled" | b"masked" | b"enabled-runtime")) {
+        return Err("its daemon would not start at boot; run there: paceline cluster enable".to_owned());
+    }
     match Command::new("systemctl").arg("reboot").output().await {
         Ok(output) if output.status.success() => Ok(()),
         Ok(output) => Err(format!("`systemctl reboot` failed: {}", String::from_utf8_lossy(&output.stderr).trim())),

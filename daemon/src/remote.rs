@@ -264,6 +264,7 @@ impl RemoteDaemon {
                 }
                 RemoteEffect::Start(id, invocation) => self.host.invocations.start(id, invocation),
                 RemoteEffect::Do(id, task) => self.host.services.start_task(id, task),
+                RemoteEffect::Terminate(id, grace) => self.host.invocations.terminate(&id, grace),
                 RemoteEffect::Kill(id) => self.host.kill(&id),
                 RemoteEffect::Reply(client, response) => self.host.reply(client, response),
                 RemoteEffect::File(text) => self.store_file(text)?,

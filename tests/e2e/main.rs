@@ -161,6 +161,7 @@ fn untimed_tests() -> Vec<Test> {
         ("terms: the arbiter after forced quorum", Needs::Nothing, arbiter::changes::after_forced_quorum),
         ("life: restart of all daemons, of two nodes and with one off", Needs::Nothing, releases::restarted),
         ("life: reboots one after the other, with a failed command", Needs::Nothing, reboot::one_after_the_other),
+        ("life: planned work and a running job", Needs::Nothing, reboot::running_job),
         ("life: reboots of two nodes, and with one off", Needs::Long(&[echo::PYTHON]), reboot::two_nodes),
         ("life: power cuts during reboots", Needs::Long(&[]), reboot::power_cuts),
         ("systemd: reboots of three hosts", Needs::Long(reboot::FILES), reboot::hosts),

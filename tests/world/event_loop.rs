@@ -431,6 +431,8 @@ impl World {
                 self.clock.schedule_after(GOODBYE_TIME, WorldEvent::ToRing { at, run_id: daemon.run_id, input });
             }
             Effect::Start { key, invocation } => self.start_invocation(at, key, &invocation),
+            // The job ignores the signal, and ends within the grace period.
+            Effect::Terminate(..) => {}
             Effect::Kill(key) => self.kill_invocation(at, key),
             Effect::Store(durable) => {
                 if self.machines[at].disk.store(durable) {

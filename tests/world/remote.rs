@@ -445,7 +445,7 @@ impl World {
                 }
                 self.schedule_remote(ends, RemoteWorldEvent::InvocationEnds { run_id, id });
             }
-            RemoteEffect::Kill(id) => {
+            RemoteEffect::Kill(id) | RemoteEffect::Terminate(id, _) => {
                 let (run_id, soon) = (daemon.run_id, host.rng.u64(MS..20 * MS));
                 if let Some(running) = daemon.invocations.get_mut(&id) {
                     running.exit = Exit::Cancelled;

@@ -49,7 +49,7 @@ pub(super) struct ApplyOptions {
     /// members stop with them
     #[arg(long)]
     force: bool,
-    /// Do not ask for confirmation if the file gets a node fenced
+    /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
 }
@@ -107,13 +107,11 @@ pub(super) fn apply_file(
     let ways = outage::avoidance_hints(outages, config);
     if !how.force && !ways.is_empty() {
         let failure = Failure::refused("nothing was changed: disabling a member of a group would stop other members");
-        let failure = outages.iter().fold(failure, |failure, outage| failure.because(outage::describe_outage(outage)));
+        let failure = outages.iter().fold(failure, |failure, outage| failure.because(outage));
         return Err(failure.hint(format!("{}; to stop all of them: paceline apply --force", ways.join("; "))));
     }
     outage::report_outages(outages, context);
-    if !how.yes {
-        outage::confirm_fencings(&mut client, &plan.preview.actions)?;
-    }
+    outage::confirm_preview(&mut client, &plan.preview, how.yes, context)?;
     let done = client.request_change(&ControlRequest::apply(text.clone(), Some(base)))?;
     file.renew_draft(done.revision, &text, context.output);
     if done.changed {

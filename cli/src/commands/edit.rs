@@ -226,6 +226,7 @@ impl EditRequest<'_> {
                 context.output.print(&render::plan::format_plan(differences, preview, stopped, context.output.paint));
                 return Ok(());
             }
+            super::outage::confirm_harm(preview, self.how.yes, context)?;
             let others = self.unnamed_interruptions(&preview.actions, [&old.parsed.config, &file.parsed.config]);
             if !others.is_empty() && !self.how.yes {
                 let anyway = FilePlan::request(&mut client, old.text.clone())?.preview.actions;

@@ -1,10 +1,13 @@
-//! `paceline job`: shows the jobs and their last runs, runs one now, or resets it.
+//! `paceline job`: shows the jobs and their last runs, runs one now, suspends or resets it.
 
 use super::Context;
+use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
 use crate::render::job::{format_job, format_jobs};
+use crate::render::text::clean;
 use crate::render::time::Clock;
-use api::control::ControlRequest;
+use api::JobRun;
+use api::control::{ControlRequest, EventQuery};
 use config::JobId;
 
 #[derive(clap::Subcommand, Debug)]
@@ -21,6 +24,19 @@ pub(crate) enum JobCommand {
     Run {
         /// Name of the job
         job: JobId,
+        /// Wait for the end of the run, show its output, and fail if it has failed
+        #[arg(long)]
+        wait: bool,
+    },
+    /// Skip the scheduled times of a job until `resume`; a run that has begun continues
+    Suspend {
+        /// Name of the job
+        job: JobId,
+    },
+    /// Run a suspended job at its scheduled times again
+    Resume {
+        /// Name of the job
+        job: JobId,
     },
     /// Schedule a job from the present time, after it ran while the clocks were ahead
     ///
@@ -33,7 +49,16 @@ pub(crate) enum JobCommand {
 
 pub(crate) fn run(command: JobCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
-        JobCommand::Run { job } => {
+        JobCommand::Suspend { job } => {
+            let done = format!("{job} is suspended; undo with: paceline job resume {job}");
+            context.request_change(&ControlRequest::SuspendJob { job, suspended: true }, &done, None)
+        }
+        JobCommand::Resume { job } => {
+            let done = format!("{job} runs at its scheduled times");
+            context.request_change(&ControlRequest::SuspendJob { job, suspended: false }, &done, None)
+        }
+        JobCommand::Run { job, wait: true } => run_and_wait(&job, context),
+        JobCommand::Run { job, wait: false } => {
             let done = format!("{job} is running; to see its result: paceline job status {job}");
             context.request_change(&ControlRequest::RunJob { job }, &done, None)
         }
@@ -57,6 +82,45 @@ pub(crate) fn run(command: JobCommand, context: &Context<'_>) -> Result<(), Fail
             Ok(())
         }
     }
+}
+
+fn run_and_wait(job: &JobId, context: &Context<'_>) -> Result<(), Failure> {
+    let mut client = context.connect()?;
+    let earlier = request_runs(&mut client, job)?.last().map_or(0, |run| run.number);
+    client.request_change(&ControlRequest::RunJob { job: job.clone() })?;
+    context.output.note(&format!("waiting for the end of {job}; it continues if you end this command"));
+    let hint = format!("see: paceline job status {job}");
+    let ended = wait_for_run(&mut client, job, |run| run.number > earlier && run.author.is_some(), context)?;
+    let Some(JobRun { node, end: Some(end), .. }) = ended else {
+        return Err(Failure::refused(format!("the cluster no longer knows this run of {job}")).hint(hint));
+    };
+    end.output.lines().for_each(|line| context.output.line(&clean(line)));
+    if let Some(failure) = end.failure {
+        return Err(Failure::refused(format!("{job} failed on {node}: {failure}")).hint(hint));
+    }
+    context.output.line(&format!("{job} succeeded on {node}"));
+    Ok(())
+}
+
+/// Waits for the end of the first selected run of a job. Returns `None` if there is no such run.
+pub(super) fn wait_for_run(
+    client: &mut Client,
+    job: &JobId,
+    is_selected: impl Fn(&JobRun) -> bool,
+    context: &Context<'_>,
+) -> Result<Option<JobRun>, Failure> {
+    let mut events = context.connect()?;
+    events.subscribe(EventQuery { about: Some(job.to_string()), ..EventQuery::default() })?;
+    loop {
+        match request_runs(client, job)?.into_iter().find(&is_selected) {
+            Some(JobRun { end: None, .. }) => _ = events.next_event(REPLY_TIMEOUT)?,
+            run => return Ok(run),
+        }
+    }
+}
+
+fn request_runs(client: &mut Client, job: &JobId) -> Result<Vec<JobRun>, Failure> {
+    Ok(client.request_status()?.jobs.into_iter().filter(|it| it.name == *job).flat_map(|it| it.runs).collect())
 }
 
 /// Prints the last runs of a job. Returns `false` if there is no job with this name.

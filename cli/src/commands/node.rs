@@ -67,7 +67,7 @@ pub(crate) struct Args {
     /// Wait until the cluster is idle
     #[arg(long)]
     wait: bool,
-    /// Do not ask for confirmation if a node would be fenced
+    /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
 }
@@ -117,11 +117,7 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
         return outage::show_preview(&mut client, PreviewCommand::Override(edit), context);
     }
     let intent = PreviewCommand::Override(edit.clone());
-    let preview = if args.yes {
-        outage::request_preview(&mut client, intent).unwrap_or_default()
-    } else {
-        outage::confirm_command(&mut client, intent)?
-    };
+    let preview = outage::confirm_command(&mut client, intent, args.yes, context)?;
     if mode == Some(NodeMode::Standby) {
         outage::report_outages(&preview.outages, context);
     }

@@ -1,23 +1,16 @@
-//! Reports, before a change, which other resources it would stop, and how to avoid that.
+//! Reports, before a change, what else it would interrupt, and asks for confirmation.
 
 use super::Context;
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
 use crate::render;
 use crate::render::text::wrap;
-use api::OverrideEdit;
-use api::control::{ControlRequest, ControlResponse, Outage, PlannedAction, Preview, PreviewCommand};
+use api::control::{ControlRequest, ControlResponse, Outage, OutageKind, PlannedAction, Preview, PreviewCommand};
 use api::summary::{NodeCondition, NodeSummary};
 use config::written::Resource;
 use config::written::possible_values;
 use config::{Config, NodeId, ResourceId, Role};
 use std::collections::BTreeSet;
-
-/// Returns the resources that an override would also stop. Empty if the daemon does not reply, so that the operator is
-/// never blocked.
-pub(super) fn other_outages(client: &mut Client, edit: &OverrideEdit) -> Vec<Outage> {
-    request_preview(client, PreviewCommand::Override(edit.clone())).unwrap_or_default().outages
-}
 
 /// Returns the effects that a command would have.
 pub(super) fn request_preview(client: &mut Client, intent: PreviewCommand) -> Result<Preview, Failure> {
@@ -28,14 +21,13 @@ pub(super) fn request_preview(client: &mut Client, intent: PreviewCommand) -> Re
 }
 
 /// Reports the resources that a command interrupts in addition to `named`.
-pub(super) fn report_others(client: &mut Client, intent: PreviewCommand, named: &[String], context: &Context<'_>) {
-    let is_restart = matches!(intent, PreviewCommand::Restart(_));
-    let Preview { actions, outages, .. } = request_preview(client, intent).unwrap_or_default();
+pub(super) fn report_others(preview: &Preview, is_restart: bool, named: &[String], context: &Context<'_>) {
+    let Preview { actions, outages, .. } = preview;
     let is_other = |resource: &ResourceId| !named.iter().any(|name| name == resource.base_name());
     outages
         .iter()
         .filter(|outage| is_other(&outage.resource))
-        .for_each(|outage| context.output.note(&describe_outage(outage)));
+        .for_each(|outage| context.output.note(&outage.to_string()));
     if is_restart {
         let others: BTreeSet<&str> = actions
             .iter()
@@ -49,20 +41,54 @@ pub(super) fn report_others(client: &mut Client, intent: PreviewCommand, named: 
     }
 }
 
-/// Returns the effects of a command after [`confirm_fencings`]. There is no preview while the members change.
-pub(super) fn confirm_command(client: &mut Client, intent: PreviewCommand) -> Result<Preview, Failure> {
+/// Returns the effects of a command after [`confirm_preview`]. There is no preview while the members change, which
+/// blocks no operator who has said `yes`.
+pub(super) fn confirm_command(
+    client: &mut Client,
+    intent: PreviewCommand,
+    yes: bool,
+    context: &Context<'_>,
+) -> Result<Preview, Failure> {
     let preview = request_preview(client, intent.clone()).or_else(|_| {
+        if yes {
+            return Ok(Preview::default());
+        }
         if client.request_status()?.dc.is_none() {
             super::settle::request_status_once_joined(client)?;
         }
         request_preview(client, intent)
     })?;
-    confirm_fencings(client, &preview.actions)?;
+    confirm_preview(client, &preview, yes, context)?;
     Ok(preview)
 }
 
+/// Fails unless the user confirms fencings and avoidable harm, or has said `yes`.
+pub(super) fn confirm_preview(
+    client: &mut Client,
+    preview: &Preview,
+    yes: bool,
+    context: &Context<'_>,
+) -> Result<(), Failure> {
+    confirm_harm(preview, yes, context)?;
+    if yes { Ok(()) } else { confirm_fencings(client, &preview.actions) }
+}
+
+/// Fails unless the user accepts the harm that waiting would avoid. With `yes`, it is only reported.
+pub(super) fn confirm_harm(preview: &Preview, yes: bool, context: &Context<'_>) -> Result<(), Failure> {
+    let harm = preview.avoidable_harm();
+    if yes || harm.is_empty() {
+        harm.iter().for_each(|harm| context.output.note(&format!("this command does not wait, although {harm}")));
+        return Ok(());
+    }
+    let lines: String = harm.iter().map(|harm| wrap("  ", harm)).collect();
+    super::edit::confirm(
+        &format!("This ends running jobs, or leaves no promoted instance. Waiting would avoid it:\n{lines}"),
+        "nothing was changed",
+    )
+}
+
 /// Fails unless the user confirms the fencings that a command would cause. Those that are under way do not count.
-pub(super) fn confirm_fencings(client: &mut Client, actions: &[PlannedAction]) -> Result<(), Failure> {
+fn confirm_fencings(client: &mut Client, actions: &[PlannedAction]) -> Result<(), Failure> {
     let mut fencings: Vec<&PlannedAction> = actions.iter().filter(|action| action.fences.is_some()).collect();
     if !fencings.is_empty() {
         let summary = super::settle::request_status_once_joined(client)?;
@@ -88,21 +114,16 @@ pub(super) fn confirm_fencings(client: &mut Client, actions: &[PlannedAction]) -
 
 /// Shows the effects that a command would have.
 pub(super) fn show_preview(client: &mut Client, intent: PreviewCommand, context: &Context<'_>) -> Result<(), Failure> {
-    let preview = request_preview(client, intent)?;
+    let mut preview = request_preview(client, intent)?;
     context.output.print(&render::plan::format_preview(&preview, context.output.paint));
+    preview.outages.retain(|it| it.kind == OutageKind::Stops);
     report_outages(&preview.outages, context);
     Ok(())
 }
 
-/// Reports the resources that a change will also stop.
+/// Reports the lasting losses that a change causes.
 pub(super) fn report_outages(outages: &[Outage], context: &Context<'_>) {
-    outages.iter().for_each(|outage| context.output.note(&describe_outage(outage)));
-}
-
-/// Describes which resource stops, and why.
-pub(super) fn describe_outage(Outage { resource, because }: &Outage) -> String {
-    let because = if because.is_empty() { String::new() } else { format!(": {because}") };
-    format!("{resource} also stops{because}")
+    outages.iter().for_each(|outage| context.output.note(&outage.to_string()));
 }
 
 /// Refuses to disable a resource if other members of its group would stop. Other outages are only reported.

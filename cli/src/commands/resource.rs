@@ -154,13 +154,11 @@ impl RunOptions {
             if self.dry_run {
                 return outage::show_preview(client, intent, context);
             }
-            if !self.yes {
-                outage::confirm_command(client, intent.clone())?;
-            }
+            let preview = outage::confirm_command(client, intent.clone(), self.yes, context)?;
             // For a disabled resource, other outages were already reported or refused.
             if !matches!(intent, PreviewCommand::Override(OverrideEdit::TargetRole { .. })) {
                 let named = requested_names(request, client);
-                outage::report_others(client, intent, &named, context);
+                outage::report_others(&preview, matches!(intent, PreviewCommand::Restart(_)), &named, context);
             }
         }
         context.request_change_with(client, request, done, self.wait.then_some(expected))
@@ -238,7 +236,8 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             if args.how.dry_run {
                 return outage::show_preview(&mut client, PreviewCommand::Override(edit), context);
             }
-            let outages = outage::other_outages(&mut client, &edit);
+            let outages =
+                outage::request_preview(&mut client, PreviewCommand::Override(edit)).unwrap_or_default().outages;
             if force {
                 outage::report_outages(&outages, context);
             } else {

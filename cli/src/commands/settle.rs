@@ -186,6 +186,7 @@ mod tests {
     /// Returns a cluster with `web`, in the group `shop`, on these nodes, with `failed` failures on alpha.
     fn cluster(nodes: &[&str], failed: u32) -> Summary {
         let web = ResourceSummary {
+            lacks_promoted: false,
             name: id("web"),
             group: Some(id("shop")),
             clone: None,
@@ -208,6 +209,7 @@ mod tests {
             wall_ms: u64::from(failed),
         };
         Summary {
+            procedures: Vec::new(),
             upgradable: false,
             reboots: api::Reboots::default(),
             cluster: "test".to_owned(),

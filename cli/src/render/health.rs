@@ -107,6 +107,7 @@ fn find_problems(summary: &Summary) -> Vec<Problem> {
             ResourceCondition::Stopped if resource.note.is_some() => {
                 add(Health::Critical, name, format!("{name} is down{why}"))
             }
+            _ if resource.lacks_promoted => add(Health::Critical, name, format!("{name} is down{why}")),
             ResourceCondition::Degraded => add(Health::Warning, name, format!("{name} is degraded{why}")),
             ResourceCondition::Started
             | ResourceCondition::Stopped
@@ -124,5 +125,6 @@ fn find_problems(summary: &Summary) -> Vec<Problem> {
         let health = if risk.kind == RiskKind::RunsTwice { Health::Critical } else { Health::Warning };
         add(health, &risk.subject, risk.text.clone());
     }
+    summary.procedures.iter().for_each(|text| add(Health::Ok, &"", text.clone()));
     findings
 }

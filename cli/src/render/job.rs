@@ -43,7 +43,8 @@ pub(crate) fn format_job(job: &JobSummary, clock: &Clock) -> String {
 }
 
 fn format_next(job: &JobSummary, clock: &Clock) -> String {
-    job.next_ms.map_or_else(|| "no next run".to_owned(), |next| format!("next {}", clock.minute(next)))
+    let none = if job.suspended { "suspended" } else { "no next run" };
+    job.next_ms.map_or_else(|| none.to_owned(), |next| format!("next {}", clock.minute(next)))
 }
 
 fn describe_run(run: &JobRun, clock: &Clock) -> String {
@@ -59,8 +60,7 @@ fn describe_run(run: &JobRun, clock: &Clock) -> String {
         None => "running".to_owned(),
         Some(end) => {
             let elapsed = format_span(Duration::from_millis(end.wall_ms.saturating_sub(run.started_ms)));
-            let result = end.failure.as_ref().map_or("ok".to_owned(), |failure| format!("failed, {failure}"));
-            format!("{result} after {elapsed}")
+            end.failure.as_ref().map_or(format!("ok after {elapsed}"), |why| format!("failed after {elapsed}, {why}"))
         }
     };
     format!("{start}{cause}: {result}")

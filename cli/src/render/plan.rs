@@ -3,9 +3,12 @@
 use crate::output::{Paint, Style};
 use crate::render::text::wrap;
 use crate::render::time::format_span;
-use api::control::{Interruption, PlannedAction, Preview};
+use api::control::{Interruption, OutageKind, PlannedAction, Preview};
 use scheduler::steps::describe_start;
 use std::time::Duration;
+
+/// Warning for a command that costs quorum.
+pub(crate) const NO_QUORUM: &str = "the nodes that neither leave nor reboot have no quorum";
 
 /// Formats the differences, actions and stopped resources of a plan.
 pub(crate) fn format_plan(
@@ -37,9 +40,17 @@ pub(crate) fn format_plan(
 }
 
 /// Formats actions with their reasons, and the expected outages.
-pub(crate) fn format_preview(Preview { actions, interruptions, roll_out_ms, .. }: &Preview, paint: Paint) -> String {
+pub(crate) fn format_preview(preview: &Preview, paint: Paint) -> String {
+    let Preview { actions, interruptions, roll_out_ms, jobs, loses_quorum, outages } = preview;
+    let losses = outages.iter().filter(|it| it.kind != OutageKind::Stops).map(ToString::to_string);
+    let jobs = jobs.iter().map(|(job, node)| format!("job {job} on {node} ends early"));
+    let mut losses: String =
+        losses.chain(jobs).chain(loses_quorum.then(|| NO_QUORUM.to_owned())).map(|it| wrap("  ", &it)).collect();
+    if !losses.is_empty() {
+        losses = format!("\n{}\n{losses}", paint.text(Style::Bad, "Other effects"));
+    }
     if actions.is_empty() {
-        return "Nothing would be started, stopped or moved.\n".to_owned();
+        return format!("Nothing would be started, stopped or moved.\n{losses}");
     }
     let mut out = paint.text(Style::Head, "Actions, each started as soon as those that it waits for are done") + "\n";
     for (number, action) in actions.iter().enumerate() {
@@ -55,9 +66,16 @@ pub(crate) fn format_preview(Preview { actions, interruptions, roll_out_ms, .. }
         let head = "Expected outages, if each step takes as long as the last time";
         out.push_str(&format!("\n{}\n", paint.text(Style::Head, head)));
     }
-    for Interruption { resource, expected_ms, at_least } in interruptions {
-        let at_least = if *at_least { "at least " } else { "" };
-        out.push_str(&format!("  {resource}: {at_least}{}\n", format_span(Duration::from_millis(*expected_ms))));
+    out.extend(interruptions.iter().map(|it| format!("  {}: {}\n", it.resource, format_downtime(it))));
+    out + &losses
+}
+
+/// Formats the expected length of an interruption.
+pub(crate) fn format_downtime(Interruption { expected_ms, at_least, .. }: &Interruption) -> String {
+    let span = format_span(Duration::from_millis(*expected_ms));
+    match (at_least, expected_ms) {
+        (true, 0) => "time unknown".to_owned(),
+        (true, _) => format!("at least {span}"),
+        (false, _) => span,
     }
-    out
 }

@@ -82,6 +82,7 @@ fn headline(summary: &Summary, paint: Paint) -> String {
     out.push_str(&paint.text(style, text.trim_end()));
     out.push('\n');
     out.push_str(&wrap("", &capitalize(&summary.activity.to_string())));
+    out.extend(summary.procedures.iter().map(|text| wrap("Planned work: ", text)));
     if summary.upgradable {
         out.push_str(&wrap("", "All nodes run a new release. To use all its features: paceline cluster upgrade"));
     }

@@ -50,6 +50,7 @@ fn node(name: &str) -> NodeId {
 
 fn resource(name: &str, group: Option<&str>, state: ResourceCondition, nodes: &[&str]) -> ResourceSummary {
     ResourceSummary {
+        lacks_promoted: false,
         name: ResourceId::new(name).unwrap(),
         group: group.map(|group| ResourceId::new(group).unwrap()),
         clone: None,
@@ -82,6 +83,7 @@ fn healthy() -> Summary {
         note: None,
     };
     Summary {
+        procedures: Vec::new(),
         cluster: "web".to_owned(),
         node: node("alpha"),
         view: "12/alpha".to_owned(),
@@ -313,7 +315,7 @@ fn plans() {
         at_least,
     };
     let interruptions = vec![interruption("site", 1420, false), interruption("mail", 300, true)];
-    let preview = Preview { actions, outages: Vec::new(), interruptions, roll_out_ms: None };
+    let preview = Preview { actions, interruptions, ..Preview::default() };
     golden("plan.txt", &plan::format_plan(&differences, &preview, &stopped, Paint(false)));
 }
 
@@ -409,6 +411,7 @@ fn jobs_show_their_last_result_and_the_next_time() {
         Some(JobEnd { wall_ms: NOW - 35 * MINUTE, failure: failure.map(str::to_owned), output: output.to_owned() })
     };
     let job = |name: &str, runs: Vec<JobRun>| JobSummary {
+        suspended: false,
         name: JobId::new(name).unwrap(),
         with: ResourceId::new("web").unwrap(),
         schedule: Schedule::new("02:30", "Europe/Berlin").unwrap(),

@@ -284,6 +284,13 @@ pub enum ControlRequest {
         /// Name of the job.
         job: JobId,
     },
+    /// Suspends or resumes the schedule of a job. A run that has begun continues.
+    SuspendJob {
+        /// Name of the job.
+        job: JobId,
+        /// `false` to resume.
+        suspended: bool,
+    },
     /// Returns the events that this node has on disk, including those before a restart, oldest first. The last object
     /// is `events-end`.
     #[schemars(extend("get" = "event"))]
@@ -673,12 +680,18 @@ pub enum PreviewCommand {
 pub struct Preview {
     /// Actions, in a possible order.
     pub actions: Vec<PlannedAction>,
-    /// Resources that would stop everywhere, although the change neither disables nor removes them.
+    /// Lasting losses of resources that the change neither disables nor removes.
     #[serde(default)]
     pub outages: Vec<Outage>,
     /// Services that would be interrupted.
     #[serde(default)]
     pub interruptions: Vec<Interruption>,
+    /// Running jobs that would end early, with their nodes.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub jobs: BTreeMap<JobId, NodeId>,
+    /// `true` if the remaining nodes would have no quorum.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub loses_quorum: bool,
     /// Expected duration in milliseconds, if instances of a clone restart one after the other. Operations whose last
     /// duration is unknown do not count.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -696,13 +709,56 @@ pub struct Interruption {
     pub at_least: bool,
 }
 
-/// Resource that would stop because of a change to something else.
+/// Lasting loss of a resource because of a change to something else.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Outage {
     /// Name of the resource.
     pub resource: ResourceId,
-    /// Reason why it would stop.
+    /// Kind of the loss.
+    #[serde(default)]
+    pub kind: OutageKind,
+    /// Reason; may be empty.
     pub because: String,
+}
+
+/// Kind of an [`Outage`].
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum OutageKind {
+    /// The resource stops everywhere.
+    #[default]
+    Stops,
+    /// The resource stays on a node that leaves, and ends with that host.
+    Stays,
+    /// No instance may be promoted.
+    Demoted,
+    /// No instance is promoted until the agent of another one sets a promotion score.
+    NoSuccessor,
+    /// More instances are down than `max-unavailable` allows.
+    TooFew,
+}
+
+impl std::fmt::Display for Outage {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let loss = match self.kind {
+            OutageKind::Stops => "also stops",
+            OutageKind::Stays => "cannot move",
+            OutageKind::Demoted | OutageKind::NoSuccessor => "loses its promoted instance",
+            OutageKind::TooFew => "loses too many instances",
+        };
+        let colon = if self.because.is_empty() { "" } else { ": " };
+        write!(f, "{} {loss}{colon}{}", self.resource, self.because)
+    }
+}
+
+impl Preview {
+    /// Describes the harm that an operator can avoid by waiting: for a job to end, or for a replica to catch up.
+    #[must_use]
+    pub fn avoidable_harm(&self) -> Vec<String> {
+        let jobs = self.jobs.iter().map(|(job, node)| format!("job {job} is running on {node}"));
+        let roles = self.outages.iter().filter(|it| it.kind == OutageKind::NoSuccessor);
+        jobs.chain(roles.map(|it| format!("no other instance of {} can be promoted yet", it.resource))).collect()
+    }
 }
 
 /// Planned action, as text.

@@ -2,7 +2,7 @@
 
 use crate::Author;
 use crate::risk::{Risk, RiskKind};
-use config::{NodeId, mask_line};
+use config::{JobId, NodeId, ResourceId, mask_line};
 use membership::Incarnation;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -43,12 +43,29 @@ pub struct RebootTurn {
     /// Risks of the host before the turn. Only new ones count as problems afterwards.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub known: Vec<Risk>,
+    /// Primitives that could not be promoted on the node before the turn. All others must offer promotion afterwards.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unpromotable: Vec<ResourceId>,
+    /// Jobs whose resources the turn interrupts, perhaps again when they move back.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub jobs: Vec<JobId>,
+}
+
+impl RebootTurn {
+    fn is_long(&self, wall_ms: u64) -> bool {
+        u128::from(wall_ms.saturating_sub(self.wall_ms)) > LONG_TURN.as_millis()
+    }
 }
 
 /// Stage of a reboot.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum RebootStage {
+    /// The node keeps its resources until their move does no harm.
+    Waiting {
+        /// Reason why the reboot waits.
+        reason: String,
+    },
     /// The node's resources move to other nodes.
     Emptying,
     /// The node runs the command.
@@ -103,6 +120,11 @@ impl Reboots {
     pub fn resumed(&self, wall_ms: u64) -> Reboots {
         let resumed = |turn: RebootTurn| match turn.stage {
             RebootStage::Preparing { .. } => RebootTurn { stage: RebootStage::Emptying, wall_ms, ..turn },
+            // The node was not kept empty, and may run jobs again.
+            RebootStage::Waiting { .. } | RebootStage::Emptying if self.problem.is_some() => {
+                let stage = RebootStage::Waiting { reason: "the cluster is not idle".to_owned() };
+                RebootTurn { stage, wall_ms, ..turn }
+            }
             _ => RebootTurn { wall_ms, ..turn },
         };
         Reboots { problem: None, turn: self.turn.clone().map(resumed), ..self.clone() }
@@ -112,7 +134,11 @@ impl Reboots {
     /// finishes its turn, unless it has a problem.
     pub fn cancelled(&self) -> Reboots {
         let goes_on = |turn: &RebootTurn| {
-            self.problem.is_none() && !matches!(turn.stage, RebootStage::Emptying | RebootStage::Permitted { .. })
+            self.problem.is_none()
+                && !matches!(
+                    turn.stage,
+                    RebootStage::Waiting { .. } | RebootStage::Emptying | RebootStage::Permitted { .. }
+                )
         };
         match self.turn.clone().filter(goes_on) {
             Some(turn) => Reboots { turn: Some(turn), waiting: Vec::new(), ..self.clone() },
@@ -129,17 +155,37 @@ impl Reboots {
                 && match turn.stage {
                     RebootStage::Preparing { .. } => true,
                     RebootStage::Emptying | RebootStage::Rebooting { .. } => problem.is_none(),
-                    RebootStage::Permitted { .. } | RebootStage::Returned => false,
+                    RebootStage::Waiting { .. } | RebootStage::Permitted { .. } | RebootStage::Returned => false,
                 }
         })
     }
 
+    /// Returns `true` if a node may go down for its reboot at any time.
+    pub fn takes_down(&self, node: &NodeId) -> bool {
+        let turn = self.turn.as_ref().filter(|turn| turn.node == *node && self.problem.is_none());
+        turn.is_some_and(|turn| !matches!(turn.stage, RebootStage::Waiting { .. } | RebootStage::Returned))
+    }
+
+    /// Returns `true` if a job must not begin on a node at `wall_ms` (milliseconds since 1970), because a reboot would
+    /// end it or wait for it. A host that does not return holds back no backup for long.
+    pub fn holds_job(&self, job: &JobId, node: &NodeId, wall_ms: u64) -> bool {
+        let turn = self.turn.as_ref().filter(|turn| self.problem.is_none() && !turn.is_long(wall_ms));
+        self.takes_down(node) || turn.is_some_and(|turn| turn.jobs.contains(job))
+    }
+
+    /// Drops the turns of nodes that are no longer in the cluster.
+    pub fn retain_nodes(&mut self, exists: impl Fn(&NodeId) -> bool) {
+        self.waiting.retain(&exists);
+        if self.turn.as_ref().is_none_or(|turn| !exists(&turn.node)) {
+            *self = self.without_turn();
+        }
+    }
+
     /// Returns the risk that reboots have stopped, or that one takes long.
     pub fn risk(&self, wall_ms: u64) -> Option<Risk> {
-        let is_long = |turn: &RebootTurn| u128::from(wall_ms.saturating_sub(turn.wall_ms)) > LONG_TURN.as_millis();
         let remedy = match &self.problem {
             Some(_) => "To continue: paceline cluster reboot --continue; to end this: paceline cluster reboot --cancel",
-            None if self.turn.as_ref().is_some_and(is_long) => {
+            None if self.turn.as_ref().is_some_and(|turn| turn.is_long(wall_ms)) => {
                 "This takes more than an hour, and no other node can reboot meanwhile. To end this: paceline cluster \
                  reboot --cancel"
             }
@@ -164,6 +210,7 @@ impl fmt::Display for Reboots {
             };
         };
         match (stage, &self.command) {
+            (RebootStage::Waiting { reason }, _) => write!(f, "{node} reboots next, but waits: {reason}")?,
             (RebootStage::Emptying, _) => write!(f, "{node} reboots next: its resources move to other nodes")?,
             (RebootStage::Preparing { .. }, Some(command)) => {
                 write!(f, "{node} reboots next: it runs `{}`", mask_line(command))?;

@@ -31,6 +31,9 @@ pub struct Summary {
     /// Reboots of hosts that are in progress or planned.
     #[serde(default, skip_serializing_if = "Reboots::is_complete")]
     pub reboots: Reboots,
+    /// Planned work that continues without an operator, as sentences that say what it waits for.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub procedures: Vec<String>,
     /// Remaining work of the cluster.
     pub activity: ClusterActivity,
     /// All configured nodes.
@@ -82,6 +85,9 @@ pub struct JobSummary {
     pub schedule: Schedule,
     /// Next scheduled time, milliseconds since 1970. If it has passed, the job runs as soon as possible.
     pub next_ms: Option<u64>,
+    /// `true` while an operator has suspended the schedule.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub suspended: bool,
     /// Last runs, latest last.
     pub runs: Vec<JobRun>,
 }
@@ -109,6 +115,9 @@ pub struct ResourceSummary {
     /// Nodes where the primitive is promoted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub promoted: Vec<NodeId>,
+    /// `true` if an instance should be promoted, and none can be.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_promoted: bool,
     /// `true` if the cluster starts and stops the primitive.
     #[serde(default = "is_managed")]
     pub managed: bool,

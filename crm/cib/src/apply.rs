@@ -411,6 +411,7 @@ impl Cib {
         self.record_removals(&before);
         self.sync_nodes();
         self.drop_orphaned_overrides();
+        self.durable.reboots.retain_nodes(|node| self.config.nodes.contains_key(node));
         self.drop_removed_jobs();
         self.drop_removed_histories();
         self.status.fenced_for.update(&mut self.status.nodes, &before, &self.definitions);

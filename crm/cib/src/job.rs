@@ -18,8 +18,10 @@ use api::risk::{Risk, RiskKind};
 use api::{Author, JobEnd, JobRun, RefusedChange};
 use config::{Job, JobId, NodeId, OperationName, ResourceId, Schedule};
 use jiff::Timestamp;
+use resource_agents::Operation;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 
 /// Maximum number of runs to keep for each job.
 const MAX_RUNS: usize = 5;
@@ -49,6 +51,12 @@ pub struct JobState {
     /// Last runs, latest last. Only the latest may not have ended yet.
     #[serde(default)]
     pub runs: Vec<JobRun>,
+    /// `true` if the latest run must end, or had to, because its resource is about to stop.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub terminated: bool,
+    /// `true` while an operator has suspended the schedule.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub suspended: bool,
 }
 
 /// Next scheduled time of a job.
@@ -83,6 +91,10 @@ pub enum JobChange {
     },
     /// Deletes the scheduled times of the last run and of the next one, at the request of an operator.
     Reset,
+    /// Has the node send SIGTERM to the run with this number.
+    Terminate(u64),
+    /// Suspends the schedule (`true`) or resumes it. Times that pass meanwhile have no run.
+    Suspend(bool),
 }
 
 /// Next step of a job, as the DC decides it.
@@ -120,6 +132,11 @@ impl JobState {
     }
 }
 
+/// Returns `true` if the jobs of a resource must end before this operation.
+fn ends_jobs(name: OperationName) -> bool {
+    matches!(name, OperationName::Stop | OperationName::Demote | OperationName::MigrateTo)
+}
+
 impl<'c> Cluster<'c> {
     /// Returns the job that an operator names.
     pub fn find_job(self, name: &JobId) -> Result<&'c Job, RefusedChange> {
@@ -134,14 +151,13 @@ impl<'c> Cluster<'c> {
     /// `is_up` decides which states count as running.
     fn serves(self, resource: &ResourceId, node: &NodeId, is_up: impl Fn(Activity) -> bool) -> bool {
         let Some(status) = self.nodes.get(node) else { return false };
-        let ends = |name| matches!(name, OperationName::Stop | OperationName::Demote | OperationName::MigrateTo);
         self.definitions.primitives(resource).iter().all(|primitive| {
             let is_promotable = self.definitions.promotable_clone(primitive).is_some();
             status.resources.iter().any(|(id, history)| {
                 id.base_name() == primitive.as_str()
                     && is_up(history.activity())
                     && (history.is_promoted() || !is_promotable)
-                    && !history.pending.values().any(|order| ends(order.key.name))
+                    && !history.pending.values().any(|order| ends_jobs(order.key.name))
             })
         })
     }
@@ -173,8 +189,33 @@ impl<'c> Jobs<'c> {
         self.jobs.get(job)?.current_run()
     }
 
-    /// Decides what the DC does for a job. `wall_ms` is the median of the members' clocks.
-    pub fn next_job_step(self, job: &Job, wall_ms: u64) -> JobStep {
+    /// Returns the runs on online nodes that have not ended.
+    pub fn running(self) -> impl Iterator<Item = (&'c Job, &'c JobRun)> {
+        let runs = self.cluster.config.jobs.values().filter_map(move |job| Some((job, self.current_run(&job.name)?)));
+        runs.filter(move |(_, run)| self.cluster.nodes.online_incarnation(&run.node) == Some(run.incarnation))
+    }
+
+    /// Returns the runs that must end before an operation.
+    pub fn runs_ended_by(self, operation: &Operation) -> impl Iterator<Item = (&'c JobId, &'c JobRun)> {
+        let is_its = |primitive: &ResourceId| primitive.as_str() == operation.resource.base_name();
+        let here = self.running().filter(|(_, run)| ends_jobs(operation.name) && run.node == operation.node);
+        let ended = here.filter(move |(job, _)| self.cluster.definitions.primitives(&job.with).iter().any(is_its));
+        ended.map(|(job, run)| (&job.name, run))
+    }
+
+    /// Returns `true` if the latest run of a job must end, or had to, because its resource is about to stop.
+    pub fn is_terminated(self, job: &JobId) -> bool {
+        self.jobs.get(job).is_some_and(|state| state.terminated)
+    }
+
+    /// Returns `true` if an operator has suspended the schedule of a job.
+    pub fn is_suspended(self, job: &JobId) -> bool {
+        self.jobs.get(job).is_some_and(|state| state.suspended)
+    }
+
+    /// Decides what the DC does for a job. `wall_ms` is the median of the members' clocks. `unmanaged` returns the
+    /// resources that rules make unmanaged now.
+    pub fn next_job_step(self, job: &Job, wall_ms: u64, unmanaged: impl FnOnce() -> BTreeSet<ResourceId>) -> JobStep {
         let state = self.jobs.get(&job.name);
         if let Some(run) = state.and_then(JobState::current_run) {
             if self.cluster.may_still_run(run) {
@@ -188,43 +229,68 @@ impl<'c> Jobs<'c> {
         let after_ms = wall_ms.max(state.and_then(|state| state.last_due_ms).unwrap_or(0));
         let later = || NextTime { due_ms: job.schedule.next_after(after_ms), after_ms: wall_ms, schedule };
         match state.and_then(|state| state.valid_next(job, wall_ms)).map(|next| next.due_ms) {
+            _ if self.is_suspended(&job.name) => JobStep::Wait(None),
             None => JobStep::Change(JobChange::Schedule(later())),
-            Some(due_ms) if due_ms.is_some_and(|due| due <= wall_ms) => match self.new_run(job, wall_ms) {
-                Some(run) => {
-                    let run = Box::new(JobRun { due_ms, ..run });
-                    JobStep::Change(JobChange::Begin { run, next: Some(later()) })
+            Some(due_ms) if due_ms.is_some_and(|due| due <= wall_ms) => {
+                match self.new_run(job, wall_ms, &unmanaged()) {
+                    Ok(run) => {
+                        let run = Box::new(JobRun { due_ms, ..run });
+                        JobStep::Change(JobChange::Begin { run, next: Some(later()) })
+                    }
+                    Err(_) => JobStep::Wait(None),
                 }
-                None => JobStep::Wait(None),
-            },
+            }
             Some(due_ms) => JobStep::Wait(due_ms),
         }
     }
 
-    /// Returns a run that would begin now, or `None` if the job's resource does not run on any node.
-    fn new_run(self, job: &Job, wall_ms: u64) -> Option<JobRun> {
-        let number = self.jobs.get(&job.name).map_or(1, JobState::next_number);
-        let can_run = |node: &&NodeId| {
-            self.cluster.nodes.get(*node).is_some_and(|status| !status.leaving)
-                && self.cluster.serves(&job.with, node, |activity| activity == Activity::Active)
-        };
-        let node = self.cluster.config.nodes.keys().filter(|node| self.votes.takes_orders(node)).find(can_run)?;
-        let incarnation = self.cluster.nodes.online_incarnation(node)?;
-        let node = node.clone();
-        Some(JobRun { number, due_ms: None, author: None, node, incarnation, started_ms: wall_ms, end: None })
+    /// Returns the reason why a job must not begin on a node where its resource runs.
+    fn obstacle(self, job: &Job, node: &NodeId, wall_ms: u64, unmanaged: &BTreeSet<ResourceId>) -> Option<String> {
+        let primitives = self.cluster.definitions.primitives(&job.with);
+        if self.cluster.is_in_maintenance(node) {
+            Some(format!("{node} is in maintenance mode"))
+        } else if let Some(it) = primitives.iter().find(|it| !self.cluster.is_managed_except(node, it, unmanaged)) {
+            Some(format!("{it} is unmanaged"))
+        } else if self.reboots.holds_job(&job.name, node, wall_ms) {
+            Some(self.reboots.to_string())
+        } else {
+            self.cluster.nodes.get(node)?.leaving.then(|| format!("{node} is leaving"))
+        }
     }
 
-    /// Returns the run that an operator requests.
-    pub fn requested_run(self, name: &JobId, author: Author) -> Result<JobRun, RefusedChange> {
+    /// Returns a run that would begin now, or the reason why none can.
+    fn new_run(self, job: &Job, started_ms: u64, unmanaged: &BTreeSet<ResourceId>) -> Result<JobRun, String> {
+        let number = self.jobs.get(&job.name).map_or(1, JobState::next_number);
+        let nodes = self.cluster.config.nodes.keys().filter(|node| self.votes.takes_orders(node));
+        let nodes = nodes.filter(|node| self.cluster.serves(&job.with, node, |activity| activity == Activity::Active));
+        let runs = nodes.cloned().filter_map(|node| {
+            let (incarnation, obstacle) =
+                (self.cluster.nodes.online_incarnation(&node)?, self.obstacle(job, &node, started_ms, unmanaged));
+            let run = JobRun { number, due_ms: None, author: None, node, incarnation, started_ms, end: None };
+            Some(obstacle.map_or(Ok(run), Err))
+        });
+        runs.min_by_key(Result::is_err).unwrap_or_else(|| Err(format!("{} is not running", job.with)))
+    }
+
+    /// Returns the run that an operator requests. Rules make the resources in `unmanaged` unmanaged now.
+    pub fn requested_run(
+        self,
+        name: &JobId,
+        author: Author,
+        unmanaged: &BTreeSet<ResourceId>,
+    ) -> Result<JobRun, RefusedChange> {
         let job = self.cluster.find_job(name)?;
         if let Some(run) = self.current_run(name) {
             let why = format!("{name} was not started: it is already running on {}", run.node);
             return Err(RefusedChange::new(Refusal::Unavailable, why, Some("see: paceline job status")));
         }
-        let Some(run) = self.new_run(job, author.wall_ms) else {
-            let why = format!("{name} was not started: {} is not running", job.with);
-            let hint = format!("see: paceline explain {}", job.with);
-            return Err(RefusedChange::new(Refusal::Unavailable, why, Some(&hint)));
-        };
+        let run = self.new_run(job, author.wall_ms, unmanaged).map_err(|why| {
+            RefusedChange::new(
+                Refusal::Unavailable,
+                format!("{name} was not started: {why}"),
+                Some("see: paceline status"),
+            )
+        })?;
         Ok(JobRun { author: Some(author), ..run })
     }
 
@@ -235,9 +301,9 @@ impl<'c> Jobs<'c> {
     }
 
     /// Returns the risks that the last run of a job failed or lies in the future, or that a run is late.
-    pub fn job_risks(self, wall_ms: u64) -> Vec<Risk> {
+    pub fn job_risks(self, wall_ms: u64, unmanaged: impl Fn() -> BTreeSet<ResourceId>) -> Vec<Risk> {
         let describe = |job: &Job| {
-            let Job { name, with, .. } = job;
+            let name = &job.name;
             let state = self.jobs.get(name)?;
             if let Some(due) = state.last_due_ms.filter(|due| *due > wall_ms.saturating_add(MAX_CLOCK_ERROR_MS)) {
                 let text = format!(
@@ -250,11 +316,9 @@ impl<'c> Jobs<'c> {
             let last = state.runs.last();
             let late = self.next_job_time(job).filter(|due| due + LATE_MS <= wall_ms);
             if let Some(due) = late.filter(|_| last.is_none_or(|run| run.end.is_some())) {
-                let text = format!(
-                    "job {name} has not run at {}, because {with} was not running. It runs as soon as {with} does; see: \
-                     paceline explain {with}",
-                    format_minute(due)
-                );
+                let why =
+                    self.new_run(job, wall_ms, &unmanaged()).err().map(|why| format!(": {why}")).unwrap_or_default();
+                let text = format!("job {name} has not run at {}{why}. It runs as soon as it can", format_minute(due));
                 return Some(Risk::new(RiskKind::Job, name, text));
             }
             let run = last?;
@@ -287,12 +351,14 @@ impl Cib {
             (JobChange::Schedule(next), Some(job)) if state.valid_next(job, next.after_ms).is_some() => {
                 return Ok(None);
             }
+            (JobChange::Schedule(_), _) if state.suspended => return Ok(None),
             (JobChange::Schedule(next), Some(_)) => state.next = Some(next.clone()),
             (JobChange::Begin { run, next }, Some(job)) => {
                 let due_ms = state.valid_next(job, run.started_ms).and_then(|next| next.due_ms);
                 let is_due = run.due_ms.is_none() || (run.due_ms == due_ms && !state.is_used(due_ms));
                 let is_next = state.current_run().is_none() && run.number == state.next_number();
                 let is_here = self.online_incarnation(&run.node) == Some(run.incarnation)
+                    && self.jobs().obstacle(job, &run.node, run.started_ms, &BTreeSet::new()).is_none()
                     && self.cluster().serves(&job.with, &run.node, |activity| activity == Activity::Active);
                 if !is_due || !is_next || !is_here {
                     if run.author.is_none() {
@@ -303,6 +369,7 @@ impl Cib {
                 }
                 state.last_due_ms = run.due_ms.or(state.last_due_ms);
                 state.next = next.clone().or(state.next.take()).filter(|next| !state.is_used(next.due_ms));
+                state.terminated = false;
                 state.runs.push((**run).clone());
                 state.runs.drain(..state.runs.len().saturating_sub(MAX_RUNS));
             }
@@ -314,7 +381,15 @@ impl Cib {
             (JobChange::Reset, Some(_)) if state.last_due_ms.is_some() => {
                 (state.last_due_ms, state.next) = (None, None)
             }
-            (JobChange::Reset, _) | (_, None) => return Ok(None),
+            (JobChange::Terminate(number), _)
+                if !state.terminated && state.current_run().is_some_and(|run| run.number == *number) =>
+            {
+                state.terminated = true;
+            }
+            (&JobChange::Suspend(suspended), Some(_)) if suspended != state.suspended => {
+                (state.suspended, state.next) = (suspended, None);
+            }
+            (JobChange::Reset | JobChange::Terminate(_) | JobChange::Suspend(_), _) | (_, None) => return Ok(None),
         }
         self.durable.jobs.insert(name.clone(), state);
         self.create_version(context);

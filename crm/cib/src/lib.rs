@@ -41,7 +41,7 @@ pub use members::number::NodeNumbers;
 pub use members::remote::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
 pub use parts::{Cluster, Fencing, Jobs, Votes};
 pub use quorum::electorate::ArbiterReply;
-pub use reboot::{RebootStep, RemoteReboot};
+pub use reboot::{RebootStep, RemoteReboot, describe_reboots, new_turn, problem_after_reboot};
 pub use replication::generation::Generation;
 pub use replication::last_known::{Evidence, LastKnown};
 pub use replication::lineage::{ChangeId, ChangeLog, Lineage};

@@ -57,6 +57,7 @@ pub struct Jobs<'c> {
     pub(crate) cluster: Cluster<'c>,
     pub(crate) votes: Votes<'c>,
     pub(crate) jobs: &'c BTreeMap<JobId, JobState>,
+    pub(crate) reboots: &'c api::Reboots,
 }
 
 impl Cib {
@@ -94,6 +95,6 @@ impl Cib {
     /// Returns the runs of jobs.
     #[must_use]
     pub fn jobs(&self) -> Jobs<'_> {
-        Jobs { cluster: self.cluster(), votes: self.votes(), jobs: &self.durable.jobs }
+        Jobs { cluster: self.cluster(), votes: self.votes(), jobs: &self.durable.jobs, reboots: &self.durable.reboots }
     }
 }

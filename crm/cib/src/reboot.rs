@@ -2,33 +2,33 @@
 //! permission to reboot their host. The state is durable: it survives the reboot of any node, and a new DC continues.
 //!
 //! ```text
-//!   Emptying --------> Preparing ------> Rebooting --> Returned --> turn of the next node
-//!   resources move     the command runs  the host      the DC checks that
-//!   to other nodes                       restarts      the node is healthy
-//!                                                      ^
-//!   Permitted: another program reboots the host -------'
+//!   Waiting -----> Emptying --------> Preparing ------> Rebooting --> Returned --> turn of the next node
+//!   for jobs and   resources move     the command runs  the host      the DC checks that
+//!   replicas       to other nodes                       restarts      the node is healthy
+//!                                                                     ^
+//!                  Permitted: another program reboots the host -------'
 //! ```
 //!
 //! The first problem stops all of this until an operator continues or cancels.
 
 use crate::apply::{ChangeNews, ViewContext, require_quorum};
-use crate::{Cib, Fencing, Nodes, Votes};
+use crate::{Cib, Nodes, Votes};
 use api::control::Refusal;
 use api::risk::{Risk, RiskKind};
 use api::{RebootStage, RebootTurn, Reboots, RefusedChange};
-use config::NodeId;
+use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
 
 impl Nodes {
     /// Returns `true` if all members reach the arbiter, or if there is none.
-    fn reaches_arbiter(&self) -> bool {
+    pub fn reaches_arbiter(&self) -> bool {
         let online = self.iter().filter(|(node, _)| self.online_incarnation(node).is_some());
         !online.flat_map(|(_, status)| &status.risks).any(|risk| risk.kind == RiskKind::Arbiter)
     }
 }
 
 impl Votes<'_> {
-    /// Checks that the cluster keeps its quorum while a node reboots.
+    /// Checks that the cluster keeps its quorum while a node reboots, and may move its services.
     pub fn may_reboot(self, node: &NodeId) -> Result<(), RefusedChange> {
         self.cluster.check_node(node)?;
         let refuse = |why: String, hint: String| {
@@ -38,7 +38,13 @@ impl Votes<'_> {
         if self.cluster.nodes.online_incarnation(node).is_none() {
             return refuse(format!("{node} is offline"), "see: paceline status".to_owned());
         }
-        if self.keeps_quorum_without(node, self.cluster.nodes.reaches_arbiter()) {
+        if self.cluster.is_in_maintenance(node) {
+            return refuse(
+                "it is in maintenance mode".to_owned(),
+                "end this mode, or reboot the host yourself".to_owned(),
+            );
+        }
+        if self.keeps_quorum_without(|it| it == node, self.cluster.nodes.reaches_arbiter()) {
             return Ok(());
         }
         let ring: Vec<&NodeId> = self.cluster.config.ring_nodes().map(|node| &node.name).collect();
@@ -55,20 +61,44 @@ impl Votes<'_> {
     }
 }
 
-impl Fencing<'_> {
-    /// Returns the reason why a node that has rebooted is not healthy, if it is not.
-    pub fn problem_after_reboot(self, turn: &RebootTurn) -> Option<String> {
-        let node = &turn.node;
-        let status = self.cluster.nodes.get(node)?;
-        if self.cluster.nodes.online_incarnation(node).is_none() {
-            return Some(format!("{node} is offline"));
-        }
-        let failed = status.resources.iter().find(|(_, history)| history.last_failure.is_some());
-        let failed = failed.map(|(resource, _)| format!("{resource} failed on {node}"));
-        let unfencing = || Some(format!("unfencing of {node} failed: {}", self.unfencing_error(node)?));
-        let is_new = |risk: &&Risk| !turn.known.iter().any(|known| known.is_same(risk));
-        failed.or_else(unfencing).or_else(|| status.risks.iter().find(is_new).map(|risk| risk.text.clone()))
+/// Creates the turn of a node, with what it must regain to be healthy.
+pub fn new_turn(cib: &Cib, node: &NodeId, stage: RebootStage, wall_ms: u64) -> RebootTurn {
+    let known = cib.status.nodes.get(node).map(|status| status.risks.clone()).unwrap_or_default();
+    let unpromotable = promotable(cib).filter(|name| !cib.offers_promotion(name, node)).cloned().collect();
+    RebootTurn { node: node.clone(), stage, wall_ms, known, unpromotable, jobs: Vec::new() }
+}
+
+/// Returns the primitives of promotable clones.
+fn promotable(cib: &Cib) -> impl Iterator<Item = &ResourceId> {
+    cib.config.resources.keys().filter(|name| cib.definitions.promotable_clone(name).is_some())
+}
+
+/// Returns the reason why a node that has rebooted cannot take over, if there is one.
+pub fn problem_after_reboot(cib: &Cib, turn: &RebootTurn) -> Option<String> {
+    let node = &turn.node;
+    let status = cib.status.nodes.get(node)?;
+    if cib.online_incarnation(node).is_none() {
+        return Some(format!("{node} is offline"));
     }
+    let failed = status.resources.iter().find(|(_, history)| history.last_failure.is_some());
+    let failed = failed.map(|(resource, _)| format!("{resource} failed on {node}"));
+    let unfencing = || Some(format!("unfencing of {node} failed: {}", cib.fencing().unfencing_error(node)?));
+    let is_new = |risk: &&Risk| !turn.known.iter().any(|known| known.is_same(risk));
+    let is_behind = |name: &&ResourceId| {
+        !turn.unpromotable.contains(name)
+            && cib.status.nodes.active_nodes(name).contains(node)
+            && !cib.offers_promotion(name, node)
+    };
+    let behind = || Some(format!("{} cannot be promoted on {node} yet", promotable(cib).find(is_behind)?));
+    failed.or_else(unfencing).or_else(|| Some(status.risks.iter().find(is_new)?.text.clone())).or_else(behind)
+}
+
+/// Describes reboots that are in progress, with what they wait for.
+pub fn describe_reboots(cib: &Cib) -> Option<String> {
+    let reboots = Some(&cib.durable.reboots).filter(|it| !it.is_complete() && it.problem.is_none())?;
+    let returned = reboots.turn.as_ref().filter(|turn| turn.stage == RebootStage::Returned);
+    let cause = returned.and_then(|turn| problem_after_reboot(cib, turn)).map(|cause| format!(" ({cause})"));
+    Some(format!("{reboots}{}", cause.unwrap_or_default()))
 }
 
 impl Cib {
@@ -93,6 +123,11 @@ impl Cib {
             && *stage != RebootStage::Returned
         {
             self.votes().may_reboot(node)?;
+            let begins = matches!(stage, RebootStage::Emptying | RebootStage::Permitted { .. });
+            if let Some((job, _)) = self.jobs().running().find(|(_, run)| begins && run.node == *node) {
+                let why = format!("{node} was not rebooted: job {} has just begun there", job.name);
+                return Err(RefusedChange::new(Refusal::Conflict, why, Some("try again")));
+            }
         }
         self.durable.reboots = after.clone();
         self.create_version(context);

@@ -64,8 +64,9 @@ fn has_effect(cib: &Cib, wanted: DurableChange<'_>) -> bool {
         DurableChange::Job(job, JobChange::Reset) => {
             cib.durable.jobs.get(job).is_none_or(|it| it.last_due_ms.is_none())
         }
+        DurableChange::Job(job, JobChange::Suspend(suspended)) => cib.jobs().is_suspended(job) == *suspended,
         // No client requests these.
-        DurableChange::Job(_, JobChange::Schedule(_) | JobChange::End { .. }) => false,
+        DurableChange::Job(_, JobChange::Schedule(_) | JobChange::Terminate(_) | JobChange::End { .. }) => false,
         DurableChange::Revocation(revocation) => cib.durable.revoked.contains_key(&revocation.certificate),
     }
 }

@@ -10,7 +10,7 @@ use crate::shell::Moment;
 use crate::transition::{Engine, OrderDeadlines, OwedNotifications, Progress, TransitionCommand};
 use api::event::EventKind;
 use api::{RefusedChange, format_count};
-use cib::{ChangeNews, Cib, CibChange};
+use cib::{ChangeNews, Cib, CibChange, JobChange};
 use config::{Config, NodeId};
 use fencing::FencingPurpose;
 use membership::{Quorum, Term};
@@ -114,6 +114,11 @@ impl DcState {
         self.idle && self.stale.is_none() && self.asked.is_none()
     }
 
+    /// Returns `true` while a plan is due, is being made, or runs.
+    pub(crate) fn is_busy(&self) -> bool {
+        self.stale.is_some() || self.asked.is_some() || self.engine.is_busy()
+    }
+
     /// Returns `true` while a plan for the DC is being made.
     pub(crate) fn is_planning(&self) -> bool {
         self.asked.is_some()
@@ -170,12 +175,9 @@ impl DcState {
             // Resources that depended on a removed one can start again. A roll-back follows a failure, which is news.
             self.handle_progress(member, now, Progress::Unforeseen("removed resources have stopped".to_owned()), false);
         }
-        if self.stale.is_none()
-            && self.planned.as_ref().is_some_and(|plan| plan.awaits_disks)
-            && self.asked.is_none()
-            && member.cib().status.joining.is_empty()
-        {
-            self.handle_progress(member, now, Progress::Unforeseen("nodes have joined".to_owned()), false);
+        let plan = self.planned.as_ref().filter(|_| self.stale.is_none() && self.asked.is_none());
+        if let Some(why) = plan.and_then(|plan| ended_wait(plan, member.cib())) {
+            self.handle_progress(member, now, Progress::Unforeseen(why), false);
         }
         self.fence_for_quorum(member, now);
         if self.engine.is_done() {
@@ -349,10 +351,14 @@ impl DcState {
         if !schedule.refused.is_empty() {
             self.warned.push(omission_warning(&schedule.refused));
         }
+        for (job, &number) in &schedule.ending_jobs {
+            member.controller.submit_change(CibChange::Job { job: job.clone(), change: JobChange::Terminate(number) });
+        }
         let recheck = next_recheck(self.wait_end, now, &schedule);
         let quiet = is_quiet(member)
             && self.wait_end.is_none()
             && !schedule.awaits_disks
+            && schedule.ending_jobs.is_empty()
             && !member.cib().durable.inventory_due.iter().any(|node| member.cib().online_incarnation(node).is_some())
             && !schedule.pauses.iter().any(RestartPause::is_short);
         let graph = schedule.graph.clone();
@@ -447,6 +453,13 @@ impl DcState {
             member.controller.send_outlook(self.plans, self.repeated + self.engine.waiting_count(), self.idle);
         }
     }
+}
+
+/// Returns an event for which actions of a plan have waited, if it has happened.
+fn ended_wait(plan: &Schedule, cib: &Cib) -> Option<String> {
+    let has_ended = |(job, number): &(&_, &u64)| cib.jobs().current_run(job).is_none_or(|run| run.number != **number);
+    let job = plan.ending_jobs.iter().find(has_ended).map(|(job, _)| format!("job {job} has ended"));
+    job.or_else(|| (plan.awaits_disks && cib.status.joining.is_empty()).then(|| "nodes have joined".to_owned()))
 }
 
 /// Returns the next time at which the plan may change without an event.

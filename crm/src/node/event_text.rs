@@ -255,6 +255,9 @@ fn describe_job(job: &JobId, change: &JobChange, cib: &Cib) -> (EventKind, Strin
     match change {
         JobChange::Schedule(_) => (EventKind::Configuration, format!("the next run of job {job} is scheduled")),
         JobChange::Reset => (EventKind::Configuration, format!("job {job} was reset")),
+        JobChange::Suspend(true) => (EventKind::Configuration, format!("job {job} is suspended")),
+        JobChange::Suspend(false) => (EventKind::Configuration, format!("job {job} is resumed")),
+        JobChange::Terminate(_) => (EventKind::Ordered, format!("job {job} gets SIGTERM: its resource must stop")),
         JobChange::Begin { run, .. } => {
             let cause = match (&run.author, run.due_ms) {
                 (Some(author), _) => format!(" (requested by {author})"),

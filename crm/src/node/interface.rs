@@ -258,6 +258,8 @@ pub enum Effect {
     },
     /// Kill an invocation or abandon a task. [`Input::InvocationDone`] still follows.
     Kill(InvocationKey),
+    /// Send SIGTERM to the processes of an invocation, and kill it if they have not ended after this time.
+    Terminate(InvocationKey, Duration),
     /// Write this to stable storage and reply with [`Input::Stored`]. Replaces an earlier write that has not begun.
     Store(Durable),
     /// Keep this for the next incarnation of the daemon, but only until the host boots or the node has left the cluster

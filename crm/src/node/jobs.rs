@@ -3,7 +3,8 @@
 use super::clocks::Clocks;
 use super::member::Answer;
 use super::{Effect, InvocationKey, Member};
-use crate::job_command::{job_end, job_invocation, not_started};
+use crate::job_command::{GRACE_PERIOD, Signal, job_end, job_invocation, not_started};
+use crate::planning::unmanaged_at;
 use crate::shell::{ClientId, Moment};
 use api::{JobEnd, JobRun};
 use cib::{CibChange, Generation, JobChange, JobStep};
@@ -41,8 +42,8 @@ struct OwnRun {
 enum RunProgress {
     /// The command starts when a quorum has stored this version, which contains the run.
     Recorded(Generation),
-    /// The command runs, or was killed for this reason.
-    Running(InvocationId, Option<String>),
+    /// The command runs, and has got this signal last.
+    Running(InvocationId, Option<Signal>),
     /// The command has ended. The result was last sent in the quorate view with this ring number.
     Ended(JobEnd, Option<u64>),
 }
@@ -63,14 +64,14 @@ impl Jobs {
         self.clocks = Clocks::new(member.view().map_or(1, |view| view.members.len()), now);
     }
 
-    /// Continues all jobs, as far as this node is responsible.
-    pub(crate) fn proceed(&mut self, member: &mut Member, now: Moment) {
+    /// Continues all jobs, as far as this node is responsible. `is_busy` is `true` on a DC with orders to send.
+    pub(crate) fn proceed(&mut self, member: &mut Member, now: Moment, is_busy: bool) {
         self.continue_own_runs(member, now);
-        self.direct_jobs(member, now);
+        self.direct_jobs(member, now, is_busy);
     }
 
     /// Does the part of the DC: begins runs, and ends those whose daemon has ended.
-    fn direct_jobs(&mut self, member: &mut Member, now: Moment) {
+    fn direct_jobs(&mut self, member: &mut Member, now: Moment, is_busy: bool) {
         self.due = None;
         if !member.is_dc() || !member.is_quorate() || member.cib().config.jobs.is_empty() {
             return;
@@ -83,7 +84,9 @@ impl Jobs {
         let cib = member.controller.cib();
         let mut changes = Vec::new();
         for job in cib.config.jobs.values() {
-            match cib.jobs().next_job_step(job, wall_ms) {
+            match cib.jobs().next_job_step(job, wall_ms, || unmanaged_at(cib, now.wall_ms)) {
+                // The stop that has waited for the last run would wait again.
+                JobStep::Change(JobChange::Begin { .. }) if is_busy && cib.jobs().is_terminated(&job.name) => {}
                 JobStep::Change(change) => changes.push((job.name.clone(), change)),
                 JobStep::Wait(until) => {
                     let until = until.map(|until| now.at + Duration::from_millis(until.saturating_sub(wall_ms)));
@@ -117,10 +120,10 @@ impl Jobs {
         self.own.retain(|name, own| {
             let is_current = cib.jobs().current_run(name).is_some_and(|run| is_own(run) && run.number == own.number);
             let can_continue = is_current && cib.cluster().can_continue_job(name, &member.me);
-            let job = cib.config.jobs.get(name);
+            let (job, is_terminated) = (cib.config.jobs.get(name), cib.jobs().is_terminated(name));
             match &mut own.progress {
                 RunProgress::Recorded(_) if !is_current => return false,
-                RunProgress::Recorded(_) if !can_continue => {
+                RunProgress::Recorded(_) if !can_continue || is_terminated => {
                     own.progress = RunProgress::Ended(not_started(now.wall_ms), None);
                 }
                 RunProgress::Recorded(generation) => {
@@ -132,12 +135,12 @@ impl Jobs {
                         own.progress = RunProgress::Running(id, None);
                     }
                 }
-                RunProgress::Running(id, killed @ None) if !can_continue => {
-                    let with = job.map_or("its resource".to_owned(), |job| job.with.to_string());
-                    *killed = Some(format!("killed because {with} stopped on {}", member.me));
-                    member.effects.push(Effect::Kill(InvocationKey::Job(*id)));
+                RunProgress::Running(id, sent) => {
+                    member.effects.extend(Signal::next(sent, can_continue, is_terminated).map(|it| match it {
+                        Signal::Terminate => Effect::Terminate(InvocationKey::Job(*id), GRACE_PERIOD),
+                        Signal::Kill => Effect::Kill(InvocationKey::Job(*id)),
+                    }))
                 }
-                RunProgress::Running(..) => {}
                 RunProgress::Ended(end, _) if !is_current => {
                     self.ended.insert(name.clone(), OwnRun { progress: RunProgress::Ended(end.clone(), None), ..*own });
                     return false;
@@ -172,9 +175,8 @@ impl Jobs {
         member.moved = true;
         let is_it = |own: &OwnRun| matches!(own.progress, RunProgress::Running(running, _) if running == id);
         let Some((job, own)) = self.own.iter_mut().find(|(_, own)| is_it(own)) else { return };
-        let RunProgress::Running(_, killed) = &mut own.progress else { return };
-        let run = member.controller.cib().config.jobs.get(job).map_or("", |job| &job.run);
-        let end = job_end(run, finished, killed.take(), now.wall_ms);
+        let RunProgress::Running(_, sent) = own.progress else { return };
+        let end = job_end(member.cib().config.jobs.get(job), finished, sent, now.wall_ms);
         own.progress = RunProgress::Ended(end, None);
     }
 }
@@ -182,14 +184,24 @@ impl Jobs {
 /// Handles the request of a client to run a job now.
 pub(crate) fn request_run(member: &mut Member, now: Moment, client: ClientId, job: JobId) -> Answer {
     member.check_quorate_change(&format!("{job} was not started"))?;
-    let run = member.cib().jobs().requested_run(&job, member.author(now, client))?;
+    let run = member.cib().jobs().requested_run(
+        &job,
+        member.author(now, client),
+        &unmanaged_at(member.cib(), now.wall_ms),
+    )?;
     let change = JobChange::Begin { run: Box::new(run), next: None };
     member.submit(now, client, CibChange::Job { job, change })
 }
 
-/// Handles the request of a client to schedule a job without regard to its last run.
-pub(crate) fn request_reset(member: &mut Member, now: Moment, client: ClientId, job: JobId) -> Answer {
-    member.check_quorate_change(&format!("{job} was not reset"))?;
+/// Handles the request of a client to reset, suspend or resume a job.
+pub(crate) fn request_change(
+    member: &mut Member,
+    now: Moment,
+    client: ClientId,
+    job: JobId,
+    change: JobChange,
+) -> Answer {
+    member.check_quorate_change(&format!("{job} was not changed"))?;
     member.cib().cluster().find_job(&job)?;
-    member.submit(now, client, CibChange::Job { job, change: JobChange::Reset })
+    member.submit(now, client, CibChange::Job { job, change })
 }

@@ -1,6 +1,7 @@
 //! Requests to the scheduler, for plans and previews. They work on a copy of the CIB, outside the event loop.
 
 pub(super) mod command_preview;
-pub(super) mod interruption;
+mod disruption;
+mod interruption;
 pub(super) mod scheduler_request;
 pub(super) mod what_if;

@@ -13,6 +13,7 @@ use crate::summary::{cluster_risks, summarize};
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::summary::Summary;
 use api::{Attribute, AttributeTarget, RefusedChange};
+use cib::JobChange;
 
 impl Node {
     pub(crate) fn handle_request(&mut self, now: Moment, client: ClientId, request: ControlRequest) {
@@ -87,9 +88,14 @@ impl Node {
             ControlRequest::Leave { nodes } => changes::request_leave(member, now, client, nodes),
             ControlRequest::RestartDaemon { node } => self.restarts.request(member, now, client, node, &self.remote),
             ControlRequest::Upgrade { dry_run } => changes::upgrade(member, now, client, dry_run),
-            ControlRequest::Reboot { action } => self.reboots.request(member, now, client, action),
+            ControlRequest::Reboot { action } => {
+                self.reboots.request(member, now, client, self.remote.node_of(client), action)
+            }
             ControlRequest::RunJob { job } => jobs::request_run(member, now, client, job),
-            ControlRequest::ResetJob { job } => jobs::request_reset(member, now, client, job),
+            ControlRequest::ResetJob { job } => jobs::request_change(member, now, client, job, JobChange::Reset),
+            ControlRequest::SuspendJob { job, suspended } => {
+                jobs::request_change(member, now, client, job, JobChange::Suspend(suspended))
+            }
             ControlRequest::Shutdown => {
                 self.leave.begin(member, now);
                 self.leave.add_client(client);

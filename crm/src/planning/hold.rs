@@ -19,13 +19,14 @@
 //! - the metadata of its agent, which contains timeouts and monitors, is not loaded yet.
 //! - the daemon does not support it.
 //! - the resource failed several times in a row ([`super::pause`]).
+//! - a job must end first ([`super::jobs`]).
 //! - it would stop a healthy resource that cannot be started again now.
 
 use super::takeover::Takeovers;
-use super::{Situation, pause, removed};
+use super::{Situation, jobs, pause, removed};
 use crate::schedule::{ActionKind, RestartPause, performed};
 use cib::{History, NodeState};
-use config::{AgentRef, NodeId, OperationName};
+use config::{AgentRef, JobId, NodeId, OperationName};
 use scheduler::cut::add_consequences;
 use scheduler::facts::Facts;
 use scheduler::{pending, schedule as answer};
@@ -41,6 +42,8 @@ pub(super) struct HeldActions {
     pub(super) pauses: Vec<RestartPause>,
     /// `true` if an action waits for a joining node.
     pub(super) awaits_disks: bool,
+    /// Jobs for whose end actions wait, with the numbers of their runs.
+    pub(super) ending_jobs: BTreeMap<JobId, u64>,
 }
 
 pub(super) fn find_held_actions<'k>(
@@ -88,8 +91,10 @@ pub(super) fn find_held_actions<'k>(
         }
     }
     add_consequences(facts, &schedule.actions, &mut actions);
+    let ending_jobs = jobs::hold_for_jobs(situation, facts, &schedule.actions, kinds, &mut actions);
+    words.extend(ending_jobs.keys().map(|job| format!("job {job} must end first")));
     let awaits_disks = kinds.iter().flatten().any(|kind| waits_for_disks(situation, kind).is_some());
-    HeldActions { actions, words: words.into_iter().collect(), pauses, awaits_disks }
+    HeldActions { actions, words: words.into_iter().collect(), pauses, awaits_disks, ending_jobs }
 }
 
 /// Planned probe of a service.

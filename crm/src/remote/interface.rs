@@ -57,6 +57,8 @@ pub enum RemoteEffect {
     Do(InvocationId, ServiceTask),
     /// Kill an invocation or abandon a task. [`RemoteInput::InvocationDone`] still follows.
     Kill(InvocationId),
+    /// Send SIGTERM to the processes of an invocation, and kill it if they have not ended after this time.
+    Terminate(InvocationId, std::time::Duration),
     /// Reply to a local client.
     Reply(ClientId, ControlResponse),
     /// Store and apply this part of the cluster file.

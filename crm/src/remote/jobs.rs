@@ -1,7 +1,7 @@
 //! Runs of jobs on a remote node. It starts each run that a member with quorum lists, and never the same one again.
 
 use super::{RemoteEffect, RemoteReport, RemoteRun};
-use crate::job_command::{job_end, job_invocation, not_started};
+use crate::job_command::{GRACE_PERIOD, Signal, job_end, job_invocation, not_started};
 use api::JobEnd;
 use config::{JobId, NodeId};
 use resource_agents::{InvocationId, InvocationResult};
@@ -19,8 +19,8 @@ pub(super) struct RemoteJobs {
 
 #[derive(Debug)]
 enum Progress {
-    /// The command runs, or was killed for this reason.
-    Running(InvocationId, Option<String>),
+    /// The command runs, and has got this signal last.
+    Running(InvocationId, Option<Signal>),
     Ended(JobEnd),
 }
 
@@ -40,11 +40,14 @@ impl RemoteJobs {
         effects: &mut Vec<RemoteEffect>,
     ) -> Vec<RemoteReport> {
         for (own, progress) in self.runs.values_mut() {
-            let can_continue = listed.iter().any(|run| run.is_same(own) && run.can_continue);
-            if let (Progress::Running(id, killed @ None), false) = (progress, can_continue) {
-                *killed = Some(format!("killed because {} stopped on {me}", own.job.with));
-                effects.push(RemoteEffect::Kill(*id));
-            }
+            let Progress::Running(id, sent) = progress else { continue };
+            let run = listed.iter().find(|run| run.is_same(own) && run.can_continue);
+            effects.extend(Signal::next(sent, run.is_some(), run.is_some_and(|run| run.is_terminated)).map(
+                |it| match it {
+                    Signal::Terminate => RemoteEffect::Terminate(*id, GRACE_PERIOD),
+                    Signal::Kill => RemoteEffect::Kill(*id),
+                },
+            ));
         }
         let mut ends = Vec::new();
         for run in listed {
@@ -64,7 +67,7 @@ impl RemoteJobs {
     }
 
     fn start(&mut self, run: &RemoteRun, me: &NodeId, wall_ms: u64, effects: &mut Vec<RemoteEffect>) -> Progress {
-        if !run.can_continue {
+        if !run.can_continue || run.is_terminated {
             return Progress::Ended(not_started(wall_ms));
         }
         self.invocations += 1;
@@ -76,10 +79,10 @@ impl RemoteJobs {
     /// Handles the end of an invocation. Returns `false` if it is not that of a job.
     pub(super) fn on_done(&mut self, id: InvocationId, finished: &InvocationResult, wall_ms: u64) -> bool {
         for (run, progress) in self.runs.values_mut() {
-            if let Progress::Running(running, killed) = progress
+            if let Progress::Running(running, sent) = progress
                 && *running == id
             {
-                *progress = Progress::Ended(job_end(&run.job.run, finished, killed.take(), wall_ms));
+                *progress = Progress::Ended(job_end(Some(&run.job), finished, *sent, wall_ms));
             }
         }
         id.0 >= FIRST_INVOCATION

@@ -50,7 +50,7 @@ pub(crate) fn is_disabled(now: &Facts<'_>, resource: &ResourceId) -> bool {
 }
 
 /// Returns `true` if the cluster may start and stop this resource on this node now.
-fn is_managed(now: &Facts<'_>, node: &NodeId, resource: &ResourceId) -> bool {
+pub(crate) fn is_managed(now: &Facts<'_>, node: &NodeId, resource: &ResourceId) -> bool {
     now.resource_named(resource.as_str()).is_some_and(|at| now[at].managed) && !is_in_maintenance(now, node)
 }
 
@@ -109,6 +109,7 @@ pub(crate) fn summarize(
         revision: cib.durable.revision,
         upgradable: cib.can_upgrade(),
         reboots: cib.durable.reboots.clone(),
+        procedures: cib::describe_reboots(cib).into_iter().collect(),
         activity: cluster_activity(cib, context),
         nodes: cib.config.nodes.keys().map(|name| summarize_node(cib, now, name, schedule)).collect(),
         resources,
@@ -126,6 +127,7 @@ fn summarize_job(cib: &Cib, job: &Job) -> JobSummary {
         with: job.with.clone(),
         schedule: job.schedule.clone(),
         next_ms: cib.jobs().next_job_time(job),
+        suspended: cib.jobs().is_suspended(&job.name),
         runs: cib.durable.jobs.get(&job.name).map(|state| state.runs.clone()).unwrap_or_default(),
     }
 }
@@ -151,6 +153,8 @@ pub(crate) fn cluster_activity(cib: &Cib, context: &SummaryContext<'_>) -> Clust
     if pending > 0 {
         parts.push(format!("waiting for {}", api::format_count(pending, "result")));
     }
+    let ending = cib.jobs().running().filter(|(job, _)| cib.jobs().is_terminated(&job.name));
+    parts.extend(ending.map(|(job, _)| format!("waiting for job {} to end", job.name)));
     if !cib.status.fencing.open.is_empty() {
         let targets = cib.status.fencing.open.values().map(|request| &request.target);
         parts.push(format!("waiting for {} to be fenced", join_names(targets)));
@@ -316,6 +320,15 @@ fn instance_histories(cib: &Cib) -> BTreeMap<&str, Vec<InstanceHistory<'_>>> {
     known
 }
 
+/// Returns `true` unless an option or a missing ticket may keep all instances of a promotable clone unpromoted.
+fn needs_promotion(cib: &Cib, now: &Facts<'_>, name: &ResourceId) -> bool {
+    let Some(at) = now.resource_named(name.as_str()) else { return false };
+    let mut tickets = cib.config.written.constraints.tickets.iter();
+    !matches!(now[at].meta.target_role, Some(Role::Stopped | Role::Unpromoted))
+        && now.clone_of(at).is_some_and(|clone| now[clone].meta.promoted_max > 0)
+        && tickets.all(|it| cib.has_ticket(&it.ticket).is_some_and(|ticket| !ticket.standby))
+}
+
 fn summarize_resource(
     cib: &Cib,
     now: &Facts<'_>,
@@ -337,6 +350,9 @@ fn summarize_resource(
     promoted.dedup();
     let blocked = blocked.iter().find(|blocked| blocked.resource.base_name() == name.as_str());
     Some(ResourceSummary {
+        lacks_promoted: promoted.is_empty()
+            && schedule.is_some_and(|it| it.unpromoted.contains_key(name))
+            && needs_promotion(cib, now, name),
         name: name.clone(),
         group: cib.config.group_of(name).and_then(|group| ResourceId::new(&group.id).ok()),
         clone,

@@ -78,7 +78,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
         risks.push(Risk::new(RiskKind::RunsTwice, name, text));
     }
     risks.extend(cib.durable.reboots.risk(wall_ms));
-    risks.extend(cib.jobs().job_risks(wall_ms));
+    risks.extend(cib.jobs().job_risks(wall_ms, || crate::planning::unmanaged_at(cib, wall_ms)));
     risks.extend(cib.durable.roll_back_risks());
     add_reminders(cib, wall_ms, &mut risks);
     risks
@@ -120,7 +120,7 @@ fn next_failure_risk(cib: &Cib, arbiter: bool) -> Option<Risk> {
         return None;
     }
     let critical: Vec<&NodeId> =
-        online.into_iter().filter(|node| !cib.votes().keeps_quorum_without(node, arbiter)).collect();
+        online.into_iter().filter(|node| !cib.votes().keeps_quorum_without(|it| it == *node, arbiter)).collect();
     if critical.is_empty() {
         return None;
     }

@@ -3,7 +3,7 @@
 //! After a boot, a message in this node's slot is outdated: the host was reset since. After a restart of only the
 //! daemon, the message may concern services that still run here, and must be obeyed.
 
-use crate::boot::boot_id;
+use crate::boot::kernel_boot_id;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -19,7 +19,7 @@ pub(super) struct SeenDisks {
 impl SeenDisks {
     /// Reads the record. A record from before the last boot is ignored.
     pub(super) fn open(file: PathBuf) -> SeenDisks {
-        SeenDisks::open_for_boot(file, boot_id())
+        SeenDisks::open_for_boot(file, kernel_boot_id())
     }
 
     fn open_for_boot(file: PathBuf, boot: String) -> SeenDisks {

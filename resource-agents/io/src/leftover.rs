@@ -6,7 +6,7 @@
 //! joins its cluster. Services whose start had finished are not recorded and continue.
 
 use nix::sys::signal::{Signal, kill};
-use nix::unistd::Pid;
+use nix::unistd::{Pid, getpgid};
 use std::collections::BTreeSet;
 use std::fs;
 use std::io;
@@ -128,9 +128,22 @@ pub(crate) fn kill_marked(marks: &BTreeSet<String>) -> Result<usize, LeftoverErr
 /// Returns the processes that have one of these marks in the environment variable `name`. Zombies are not included,
 /// because they have no environment.
 pub(crate) fn marked_processes(name: &str, marks: &BTreeSet<String>) -> BTreeSet<i32> {
-    let Ok(processes) = fs::read_dir("/proc") else { return BTreeSet::new() };
-    let numbers = processes.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse::<i32>().ok());
-    numbers.filter(|pid| has_mark(*pid, name, marks)).collect()
+    all_processes().filter(|pid| has_mark(*pid, name, marks)).collect()
+}
+
+/// Returns the processes that are in the group of an invocation or have its mark, without zombies. `runuser` is left
+/// out: two seconds after a signal, it would kill its child.
+pub(crate) fn invocation_processes(group: Option<u32>, mark: Option<String>) -> Vec<Pid> {
+    let (group, marks) = (group.map(|it| Pid::from_raw(it.cast_signed())), mark.into_iter().collect());
+    let is_its =
+        |&pid: &Pid| getpgid(Some(pid)).is_ok_and(|it| Some(it) == group) || has_mark(pid.as_raw(), MARK, &marks);
+    let counts = |stat: String| !stat.contains(") Z ") && !stat.contains(" (runuser) ");
+    let all = all_processes().map(Pid::from_raw).filter(is_its);
+    all.filter(|pid| fs::read_to_string(format!("/proc/{pid}/stat")).is_ok_and(counts)).collect()
+}
+
+fn all_processes() -> impl Iterator<Item = i32> {
+    fs::read_dir("/proc").into_iter().flatten().filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok())
 }
 
 fn has_mark(pid: i32, name: &str, marks: &BTreeSet<String>) -> bool {

@@ -4,14 +4,14 @@
 //! The runner then reads and discards that output, so that the service neither blocks nor is killed when it writes. If
 //! a invocation times out, is cancelled or is refused, its whole process group is killed.
 
-use crate::leftover::{InvocationRecords, LeftoverError, kill_marked};
+use crate::leftover::{InvocationRecords, LeftoverError, invocation_processes, kill_marked};
 use crate::program;
 use crate::scan::is_program;
 use crate::secret::Secrets;
 use crate::service::cgroup::ServiceGroup;
 use crate::tail::OutputTail;
 use config::ResourceId;
-use nix::sys::signal::{Signal, killpg};
+use nix::sys::signal::{Signal, kill, killpg};
 use nix::unistd::Pid;
 use resource_agents::{Exit, ExitCodes, Invocation, InvocationResult, LeftoverPolicy, Outcome, StartError};
 use std::collections::BTreeMap;
@@ -32,6 +32,9 @@ use tokio::time::{Instant, sleep_until, timeout};
 /// Timeout for a killed process to exit. A process that takes longer hangs in the kernel, and its invocation ends
 /// without it. An invocation that is killed during its start needs this time twice, which must stay below a second.
 const KILL_WAIT: Duration = Duration::from_millis(450);
+
+/// Interval between two searches for the processes of an invocation after SIGTERM. Most are not children of this one.
+const GRACE_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Maximum number of bytes read from each output after the child has ended.
 const FINAL_READ_LIMIT: usize = 1024 * 1024;
@@ -72,16 +75,30 @@ pub struct Runner<K> {
 /// Control of a running invocation.
 struct InvocationControl {
     /// Sender of a request to end the invocation, which then reports the requested exit.
-    end: oneshot::Sender<Exit>,
+    end: oneshot::Sender<Ending>,
     /// Mark in the environment of the invocation and of all processes that it starts. `None` until the invocation is
     /// recorded.
     mark: Option<String>,
 }
 
+/// Request to end an invocation.
+pub(crate) struct Ending {
+    exit: Exit,
+    grace: Option<GracePeriod>,
+}
+
+/// Time that the processes of an invocation get after SIGTERM.
+struct GracePeriod {
+    until: Instant,
+    mark: Option<String>,
+    /// Receives a request that ends the period at once.
+    cut: oneshot::Receiver<Ending>,
+}
+
 impl InvocationControl {
     fn end(&mut self, exit: Exit) {
         // Only the first call has an effect; later ones find the channel closed.
-        let _ = std::mem::replace(&mut self.end, oneshot::channel().0).send(exit);
+        let _ = std::mem::replace(&mut self.end, oneshot::channel().0).send(Ending { exit, grace: None });
     }
 }
 
@@ -146,6 +163,16 @@ impl<K: Ord + Clone + Send + 'static> Runner<K> {
         }
     }
 
+    /// Like [`Runner::kill`], but the processes first get SIGTERM, and up to `grace` to end.
+    pub fn terminate(&self, key: &K, grace: Duration) {
+        if let Some(invocation) = lock(&self.running).get_mut(key) {
+            let (end, cut) = oneshot::channel();
+            let grace = Some(GracePeriod { until: Instant::now() + grace, mark: invocation.mark.clone(), cut });
+            // Sending fails if the invocation is being killed already.
+            let _ = std::mem::replace(&mut invocation.end, end).send(Ending { exit: Exit::Cancelled, grace });
+        }
+    }
+
     /// Kills the process group of the invocation with this mark in its environment. The invocation reports
     /// [`Exit::Refused`] with this reason. Returns `false` if no such invocation is running; then the process with the
     /// mark has outlived its invocation.
@@ -191,7 +218,7 @@ async fn run_recorded(
     mut invocation: Invocation,
     options: &RunnerOptions,
     marked: impl FnOnce(&str),
-    ended: oneshot::Receiver<Exit>,
+    ended: oneshot::Receiver<Ending>,
 ) -> InvocationResult {
     let note = match options.notes.as_ref().map(InvocationRecords::record_invocation).transpose() {
         Ok(note) => note,
@@ -261,11 +288,11 @@ fn group_mark(notes: &InvocationRecords, resource: &ResourceId) -> String {
 pub(crate) async fn run_with_secrets(
     mut invocation: Invocation,
     base: &BTreeMap<String, String>,
-    ended: oneshot::Receiver<Exit>,
+    ended: oneshot::Receiver<Ending>,
 ) -> InvocationResult {
     let started = Instant::now();
     let deadline = started + invocation.timeout;
-    let mut ended = EndRequest(Some(ended));
+    let mut ended = EndRequest { receiver: Some(ended), grace: None };
     let secrets = tokio::select! {
         secrets = Secrets::resolve_invocation(&mut invocation) => secrets,
         exit = wait_for_abort(deadline, &mut ended) => return empty_result(exit, started),
@@ -331,15 +358,22 @@ async fn kill_and_wait(mut child: Child) {
 }
 
 /// Receives at most one request to end an invocation. A dropped sender is not a request.
-struct EndRequest(Option<oneshot::Receiver<Exit>>);
+struct EndRequest {
+    receiver: Option<oneshot::Receiver<Ending>>,
+    /// Grace period of the request that was received.
+    grace: Option<GracePeriod>,
+}
 
 impl EndRequest {
     async fn wait_for_request(&mut self) -> Exit {
-        let Some(receiver) = &mut self.0 else { return std::future::pending().await };
+        let Some(receiver) = &mut self.receiver else { return std::future::pending().await };
         let asked = receiver.await;
-        self.0 = None;
+        self.receiver = None;
         match asked {
-            Ok(exit) => exit,
+            Ok(Ending { exit, grace }) => {
+                self.grace = grace;
+                exit
+            }
             Err(_) => std::future::pending().await,
         }
     }
@@ -387,6 +421,32 @@ impl WatchedChild {
         WatchedChild { child, feeding, stdout, stderr }
     }
 
+    /// Sends SIGTERM to all processes, and waits for their end. A shell often ends before the program that it runs.
+    async fn terminate(&mut self, GracePeriod { until, mark, mut cut }: GracePeriod) {
+        let group = self.child.id();
+        let find = || {
+            let mark = mark.clone();
+            tokio::task::spawn_blocking(move || invocation_processes(group, mark))
+        };
+        let ended = async {
+            // A process may have ended in the meantime.
+            find().await.into_iter().flatten().for_each(|pid| _ = kill(pid, Signal::SIGTERM));
+            while find().await.is_ok_and(|left| !left.is_empty()) {
+                tokio::time::sleep(GRACE_INTERVAL).await;
+            }
+        };
+        tokio::pin!(ended);
+        loop {
+            tokio::select! {
+                () = &mut ended => return,
+                () = sleep_until(until) => return,
+                _ = &mut cut => return,
+                () = self.stdout.read_chunk() => {}
+                () = self.stderr.read_chunk() => {}
+            }
+        }
+    }
+
     async fn watch(mut self, started: Instant, deadline: Instant, mut ended: EndRequest) -> InvocationResult {
         let mut forsaken = KillOnDrop(self.child.id());
         let status = {
@@ -404,6 +464,9 @@ impl WatchedChild {
                 }
             }
         };
+        if let Some(grace) = ended.grace {
+            self.terminate(grace).await;
+        }
         forsaken.0 = None;
         let exit = match status {
             Ok(Ok(status)) => exit_of(status),

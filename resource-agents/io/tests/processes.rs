@@ -297,6 +297,25 @@ async fn a_job_is_killed_with_the_processes_that_have_left_its_group() {
 }
 
 #[tokio::test]
+async fn a_program_outlasts_its_shell_after_sigterm_until_the_grace_period_ends() {
+    let (short, endless) = ("sleep 0.3; echo cleaned; exit", "sleep 60");
+    for (handler, grace, is_cut) in [(short, LONG, false), (endless, LONG, true), (endless, LONG / 100, false)] {
+        let (scratch, (done, mut results)) = (Scratch::new(), mpsc::unbounded_channel());
+        let (runner, ready) = (Runner::new(RunnerOptions::default(), done), scratch.0.join("ready"));
+        let program = format!("trap '{handler}' TERM; touch {}; while :; do sleep 0.1; done", ready.display());
+        runner.start((), shell(&format!("sh -c \"{program}\"; true"), LONG));
+        until("the handler", || ready.exists()).await;
+        runner.terminate(&(), grace);
+        if is_cut {
+            runner.kill(&());
+        }
+        let ((), result) = results.recv().await.unwrap();
+        assert!(result.exit == Exit::Cancelled && result.elapsed < LONG / 2, "{result:?}");
+        assert_eq!(result.stdout.contains("cleaned"), handler == short, "{result:?}");
+    }
+}
+
+#[tokio::test]
 async fn an_invocation_that_nobody_waits_for_any_more_does_nothing_behind_their_back() {
     let scratch = Scratch::new();
     let late = scratch.0.join("late");

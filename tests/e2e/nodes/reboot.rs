@@ -57,6 +57,35 @@ pub fn one_after_the_other() -> Result<(), String> {
     })
 }
 
+/// Planned commands name a running job. If an operator insists, it gets SIGTERM and time for its handler.
+pub fn running_job() -> Result<(), String> {
+    sandbox::with(&service("web", "prefer = { beta = 100 }"), |sandbox| {
+        let ready = sandbox.base.join("ready");
+        let run =
+            format!("trap 'sleep 1; echo cleaned; exit' TERM; mkdir {} && while sleep 1; do :; done", ready.display());
+        let file = sandbox.paceline("alpha", &["config", "show"])?;
+        sandbox.write(
+            "job.toml",
+            &format!("{file}[jobs.backup]\nrun = {run:?}\nschedule = \"0 0 29 2 *\"\nwith = \"web\"\n"),
+        )?;
+        sandbox.paceline("alpha", &["apply", &sandbox.base.join("job.toml").display().to_string(), "--wait"])?;
+        sandbox.paceline("alpha", &["job", "run", "backup"])?;
+        let check = |line: &str, status, text| {
+            sandbox.run_on("beta", &line.split(' ').collect::<Vec<_>>())?.expect_output(status, &[text]).map(drop)
+        };
+        for line in ["node standby beta", "cluster stop beta", "resource restart web", "resource disable web"] {
+            check(line, 2, "job backup is running on beta")?;
+        }
+        check("cluster reboot --permission", 1, "job backup is running on beta")?;
+        check("cluster reboot --dry-run", 0, "waits: job backup")?;
+        check("resource move web gamma --dry-run", 0, "job backup on beta ends early")?;
+        sandbox.wait_for_status("beta", "the handler of the job", |_| ready.exists())?;
+        check("node standby beta --yes --wait", 0, "job backup")?;
+        check("job status backup", 0, "cleaned")?;
+        check("job run backup --wait", 1, "exit status 1")
+    })
+}
+
 /// Two nodes reboot with outages like that of a planned move. Two of three do not reboot, because that costs quorum.
 pub fn two_nodes() -> Result<(), String> {
     let (server, reboot) = (echo::server("web", "prefer = { alpha = 100 }"), ["cluster", "reboot", "--yes"]);

@@ -48,11 +48,14 @@ pub fn services() -> Result<(), String> {
         reboot("true")?.expect_output(0, &["all reboots are complete"])?;
         wait_for_place(sandbox, "web1")?;
 
+        sandbox.run_on("web1", &["cluster", "reboot", "--permission"])?.expect_output(0, &["web1 may reboot now"])?;
+        sandbox.expect_status_text("beta", &["Planned work: web1 has the permission to reboot"])?;
         let began = Instant::now();
         sandbox.sandbox("kill", "web1")?;
         sandbox.wait_for_status("beta", "shop elsewhere", |_| !sandbox.running_nodes("shop").is_empty())?;
         println!("outage after a power failure of a remote node: {} ms", began.elapsed().as_millis());
         sandbox.sandbox("start", "web1")?;
+        sandbox.wait_for_status("beta", "the end of the permission", |status| status["reboots"].is_null())?;
         wait_for_place(sandbox, "web1")?;
 
         let mark = watch::now_ms();

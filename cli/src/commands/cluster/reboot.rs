@@ -1,18 +1,19 @@
 //! `paceline cluster reboot`: reboots hosts one after the other. The cluster stores the progress and continues alone.
 
 use super::restart::reconnect;
+use super::unit::expect_start_at_boot;
 use crate::client::Client;
 use crate::commands::Context;
 use crate::commands::edit::confirm;
 use crate::commands::outage::request_preview;
 use crate::commands::settle::request_status_once_joined;
 use crate::failure::Failure;
+use crate::render::plan::format_downtime;
 use crate::render::text::wrap;
-use crate::render::time::format_span;
-use api::control::{ControlRequest, Interruption, Preview, PreviewCommand, RebootAction};
+use crate::sandbox::layout::Layout;
+use api::control::{ControlRequest, OutageKind, PreviewCommand, RebootAction};
 use api::summary::Summary;
 use config::NodeId;
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// Interval between checks of the progress.
@@ -51,6 +52,10 @@ pub(super) fn run(args: Reboot, context: &Context<'_>) -> Result<(), Failure> {
         client.request_change(&request)?;
         context.output.line(&client.request_status()?.reboots.to_string());
         return Ok(());
+    }
+    let reboots_own = !args.resume && (args.nodes.is_empty() || args.nodes.contains(&summary.node));
+    if reboots_own && context.place.is_this_host() && Layout::of_socket(client.socket()).is_none() {
+        expect_start_at_boot(&summary.node)?;
     }
     if args.permission {
         let request = ControlRequest::Reboot { action: RebootAction::Permit };
@@ -95,20 +100,16 @@ fn choose_nodes(named: Vec<NodeId>, summary: &Summary, context: &Context<'_>) ->
 fn describe_effects(client: &mut Client, nodes: &[NodeId]) -> Result<String, Failure> {
     let mut out = "These nodes reboot one after the other. Their services first move to other nodes:\n".to_owned();
     for node in nodes {
-        let Preview { interruptions, outages, .. } =
-            request_preview(client, PreviewCommand::Leave([node.clone()].into()))?;
-        let mut services: BTreeMap<&str, String> = BTreeMap::new();
-        for Interruption { resource, expected_ms, at_least } in &interruptions {
-            let at_least = if *at_least { "at least " } else { "" };
-            let span = format_span(Duration::from_millis(*expected_ms));
-            services.insert(resource.as_str(), format!("{resource} ({at_least}{span})"));
-        }
-        for outage in &outages {
-            services.insert(outage.resource.as_str(), format!("{} (CANNOT MOVE: {})", outage.resource, outage.because));
-        }
-        let services: Vec<String> = services.into_values().collect();
+        let preview = request_preview(client, PreviewCommand::Leave([node.clone()].into()))?;
+        let moved = preview.interruptions.iter().map(|it| format!("{} ({})", it.resource, format_downtime(it)));
+        let lost = preview.outages.iter().map(|it| match it.kind {
+            OutageKind::NoSuccessor => it.resource.to_string(),
+            _ => format!("{} (CANNOT MOVE: {})", it.resource, it.because),
+        });
+        let services: Vec<String> = moved.chain(lost).collect();
         let text = if services.is_empty() { "no service".to_owned() } else { services.join(", ") };
         out.push_str(&wrap(&format!("  {node}: "), &text));
+        out.extend(preview.avoidable_harm().iter().map(|harm| wrap("    waits: ", harm)));
     }
     Ok(out)
 }
@@ -131,7 +132,7 @@ fn follow(mut client: Client, context: &Context<'_>) -> Result<(), Failure> {
                 return Err(Failure::refused(summary.reboots.to_string())
                     .hint("to continue afterwards: paceline cluster reboot --continue; to end this: --cancel"));
             }
-            let progress = summary.reboots.to_string();
+            let progress = summary.procedures.join("; ");
             if progress != shown {
                 context.output.line(&progress);
                 shown = progress;

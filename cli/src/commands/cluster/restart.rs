@@ -2,9 +2,11 @@
 
 use super::machine::connect_after_start;
 use crate::client::{Client, REPLY_TIMEOUT};
+use crate::commands::job::wait_for_run;
 use crate::commands::settle::request_status_once_joined;
 use crate::commands::{Context, WAIT_TIMEOUT};
 use crate::failure::Failure;
+use api::JobRun;
 use api::control::{ControlRequest, ControlResponse};
 use api::summary::Summary;
 use config::NodeId;
@@ -48,6 +50,7 @@ pub(super) fn restart(args: Restart, context: &Context<'_>) -> Result<(), Failur
     let mut left = if args.nodes.is_empty() { members.collect() } else { args.nodes };
     left.sort_by_key(|node| *node == summary.node);
     while let Some(node) = left.first() {
+        wait_for_jobs(&mut client, node, context)?;
         let began = Instant::now();
         let restarted = restart_daemon(&mut client, node, &summary, context).map_err(|failure| {
             let names: Vec<&str> = left.iter().map(NodeId::as_str).collect();
@@ -62,6 +65,19 @@ pub(super) fn restart(args: Restart, context: &Context<'_>) -> Result<(), Failur
     context.output.line("all services continued to run");
     if client.request_status()?.upgradable {
         context.output.line("to use all features of the new release: paceline cluster upgrade");
+    }
+    Ok(())
+}
+
+/// Waits until no job runs on a node. Its command would end with the daemon.
+fn wait_for_jobs(client: &mut Client, node: &NodeId, context: &Context<'_>) -> Result<(), Failure> {
+    let is_running = |run: &JobRun| run.node == *node && run.end.is_none();
+    while let Some(job) = client.request_status()?.jobs.into_iter().find(|job| job.runs.iter().any(is_running)) {
+        let name = &job.name;
+        context
+            .output
+            .note(&format!("waiting for job {name} on {node}; to skip further runs: paceline job suspend {name}"));
+        wait_for_run(client, name, is_running, context)?;
     }
     Ok(())
 }

@@ -4,6 +4,7 @@ use crate::client::Client;
 use crate::commands::fencing::confirm_by_name;
 use crate::commands::{Context, outage};
 use crate::failure::Failure;
+use crate::render::plan::NO_QUORUM;
 use api::control::{ControlRequest, PreviewCommand};
 use api::join_names;
 use config::NodeId;
@@ -31,7 +32,7 @@ pub(crate) struct Stop {
     /// Only show what would be done
     #[arg(long)]
     dry_run: bool,
-    /// Do not ask for confirmation before all services stop
+    /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
 }
@@ -75,6 +76,15 @@ pub(crate) fn enabled_replacements() -> Vec<&'static str> {
     REPLACED_UNITS.into_iter().filter(|unit| ask_systemctl(&["is-enabled", unit]) == "enabled").collect()
 }
 
+/// Refuses to reboot this host if its daemon would not return.
+pub(super) fn expect_start_at_boot(node: &NodeId) -> Result<(), Failure> {
+    if matches!(&*ask_systemctl(&["is-enabled", UNIT]), "disabled" | "masked" | "enabled-runtime") {
+        return Err(Failure::refused(format!("{node} was not rebooted: its daemon would not start at boot"))
+            .hint("run: paceline cluster enable; or reboot the host yourself"));
+    }
+    Ok(())
+}
+
 /// Refuses a host on which Pacemaker runs, because both would start services. Prints a note if systemd starts units of
 /// Pacemaker at boot: Corosync could use the port of the ring, and sbd the watchdog.
 pub(super) fn expect_no_pacemaker(context: &Context<'_>) -> Result<(), Failure> {
@@ -104,6 +114,15 @@ pub(super) fn stop_nodes(args: Stop, context: &Context<'_>) -> Result<(), Failur
     if args.dry_run {
         return outage::show_preview(&mut client, PreviewCommand::Leave(nodes), context);
     }
+    // A node must be able to leave in any state of the cluster.
+    let preview = outage::request_preview(&mut client, PreviewCommand::Leave(nodes.clone())).unwrap_or_default();
+    if nodes != members {
+        outage::report_outages(&preview.outages, context);
+        if preview.loses_quorum {
+            context.output.note(NO_QUORUM);
+        }
+    }
+    outage::confirm_harm(&preview, args.yes || nodes == members, context)?;
     if nodes == members && !args.yes {
         let danger = "This stops all nodes and every service of the cluster.\n\
                       To start it again: `paceline cluster start` on each host\n";

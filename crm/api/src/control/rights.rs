@@ -1,6 +1,6 @@
 //! Roles of `[access]` that requests require, and the secrets hidden from users without full access.
 
-use super::{ControlRequest, ControlResponse};
+use super::{ControlRequest, ControlResponse, RebootAction};
 use crate::{Attribute, AttributeTarget, ConfigBase, OverrideEdit};
 use config::{AccessRole, NodeId, is_secret, mask_line, mask_secrets};
 use serde_json::Value;
@@ -109,6 +109,7 @@ impl ControlRequest {
             | ControlRequest::Cleanup { .. }
             | ControlRequest::Restart { .. }
             | ControlRequest::RunJob { .. }
+            | ControlRequest::SuspendJob { .. }
             | ControlRequest::ResetJob { .. } => Right::Manage,
             ControlRequest::RecordRing => Right::Record,
             ControlRequest::RunAgent { .. }
@@ -134,9 +135,9 @@ impl ControlRequest {
 }
 
 impl ControlRequest {
-    /// Returns `true` if programs on this remote node may send the request: they can read the status, and set the
-    /// attributes of their own node. Rules rely on the attributes in the cluster file, and on built-in ones such as
-    /// `#uname`, so these stay as they are.
+    /// Returns `true` if programs on this remote node may send the request: they can read the status, request the
+    /// permission to reboot, and set the attributes of their own node. Rules rely on the attributes in the cluster
+    /// file, and on built-in ones such as `#uname`, so these stay as they are.
     pub fn is_allowed_for_remote(&self, remote: &config::Node) -> bool {
         let may_set = |node: &NodeId, name: &str| {
             let is_built_in = name.starts_with('#') && !name.starts_with("#health");
@@ -150,6 +151,7 @@ impl ControlRequest {
             | ControlRequest::Nodes
             | ControlRequest::Operations { .. }
             | ControlRequest::WaitIdle { .. }
+            | ControlRequest::Reboot { action: RebootAction::Permit }
             | ControlRequest::Events(_) => true,
             ControlRequest::SetAttribute { attribute: Attribute { subject, name, .. } } => matches!(
                 subject,

@@ -117,9 +117,9 @@ impl<'c> Votes<'c> {
         arbiters
     }
 
-    /// Returns `true` if the members would continue without this one. `arbiter` is `true` if they reach the arbiter.
-    pub fn keeps_quorum_without(self, lost: &NodeId, arbiter: bool) -> bool {
-        let here = |node: &NodeId| node != lost && self.cluster.nodes.online_incarnation(node).is_some();
+    /// Returns `true` if the members would continue without some. `arbiter` is `true` if they reach the arbiter.
+    pub fn keeps_quorum_without(self, is_lost: impl Fn(&NodeId) -> bool, arbiter: bool) -> bool {
+        let here = |node: &NodeId| !is_lost(node) && self.cluster.nodes.online_incarnation(node).is_some();
         self.roll().electorates().all(|electorate| electorate.can_continue(here, arbiter))
     }
 

@@ -86,6 +86,7 @@ impl RemoteLink {
                 number: run.number,
                 started_ms: run.started_ms,
                 can_continue,
+                is_terminated: cib.jobs().is_terminated(&job.name),
                 is_stored,
             })
         };
@@ -94,6 +95,11 @@ impl RemoteLink {
 }
 
 impl RemoteNodes {
+    /// Returns the remote node of a client; `None` for a local client.
+    pub(crate) fn node_of(&self, client: ClientId) -> Option<&NodeId> {
+        self.clients.get(&client).map(|(node, _)| node)
+    }
+
     /// Addresses the replies to clients of remote nodes to these nodes.
     pub(crate) fn address_replies(&self, effects: Vec<Effect>) -> Vec<Effect> {
         if self.clients.is_empty() {
@@ -233,8 +239,8 @@ impl RemoteNodes {
     ) -> Option<(Refusal, String)> {
         if !member.cib().config.nodes.get(node).is_some_and(|remote| request.is_allowed_for_remote(remote)) {
             let message = format!(
-                "the remote node {node} may only read the status, and set its own attributes unless the cluster defines \
-                 them"
+                "the remote node {node} may only read the status, request the permission to reboot, and set its own \
+                 attributes unless the cluster defines them"
             );
             return Some((Refusal::Forbidden, message));
         }

@@ -1,15 +1,18 @@
 //! Preview of what an operator's command would do.
 
-use super::what_if::{preview, run_scheduler};
+use super::disruption::preview;
+use super::what_if::run_scheduler;
 use crate::planning::Situation;
-use api::control::{Preview, PreviewCommand, Refusal};
-use api::{Reboots, RefusedChange};
+use api::control::{OutageKind, Preview, PreviewCommand, Refusal};
+use api::{RebootStage, Reboots, RefusedChange};
 use cib::{Activity, Cib};
 use std::collections::BTreeSet;
 
 /// Returns the actions that a command would cause, and the services that would stop although it does not name them.
 pub(crate) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand) -> Result<Preview, RefusedChange> {
     let mut cib = situation.cib.clone();
+    // The preview includes the actions that follow the end of a job.
+    cib.durable.jobs.clear();
     match intent {
         PreviewCommand::Override(edit) => {
             cib.check_override(edit)?;
@@ -42,7 +45,8 @@ pub(crate) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
             }
         }
     }
-    let after = Situation { cib: &cib, ..*situation };
+    // The instances of a clone restart in several transitions.
+    let after = Situation { cib: &cib, looks_ahead: matches!(intent, PreviewCommand::Restart(_)), ..*situation };
     let schedule = run_scheduler(&after)?;
     Ok(preview(situation, &after, &schedule))
 }
@@ -58,15 +62,30 @@ fn restore_known_state(cib: &mut Cib, before: &Cib) {
     }
 }
 
-/// Checks that no service stops while the node whose turn it is reboots.
-pub(crate) fn check_reboot(situation: &Situation<'_>, reboots: &Reboots) -> Result<(), RefusedChange> {
-    let Some(turn) = &reboots.turn else { return Ok(()) };
+/// Checks the disruption of the reboot whose turn begins. Returns the state in which it proceeds or waits.
+pub(crate) fn check_reboot(situation: &Situation<'_>, mut reboots: Reboots) -> Result<Reboots, RefusedChange> {
+    let Some(turn) = &mut reboots.turn else { return Ok(reboots) };
     let node = &turn.node;
     situation.cib.votes().may_reboot(node)?;
     let preview = preview_intent(situation, &PreviewCommand::Leave([node.clone()].into()))?;
-    let Some(outage) = preview.outages.first() else { return Ok(()) };
-    let why = format!("{node} was not rebooted: {} would stop: {}", outage.resource, outage.because);
+    let stopped: BTreeSet<&str> =
+        preview.actions.iter().filter_map(|it| Some(it.interrupts.as_ref()?.base_name())).collect();
+    let is_stopped = |with| situation.cib.definitions.primitives(with).iter().any(|it| stopped.contains(it.as_str()));
+    turn.jobs =
+        situation.cib.config.jobs.values().filter(|job| is_stopped(&job.with)).map(|job| job.name.clone()).collect();
+    // Other services may stop only for lack of a promoted instance.
+    let lacks_successor = preview.outages.iter().any(|it| it.kind == OutageKind::NoSuccessor);
+    let why = match (preview.outages.first().filter(|_| !lacks_successor), preview.avoidable_harm().join(", ")) {
+        (Some(it), _) if it.kind == OutageKind::Stops => format!("{} would stop: {}", it.resource, it.because),
+        (Some(outage), _) => outage.to_string(),
+        (None, reason) if reason.is_empty() => {
+            turn.wall_ms = situation.wall_ms;
+            return Ok(reboots);
+        }
+        (None, reason) if matches!(turn.stage, RebootStage::Permitted { .. }) => reason,
+        (None, reason) => return Ok(reboots.with_stage(RebootStage::Waiting { reason })),
+    };
     let hint =
         format!("to accept this, reboot the host yourself; to see all effects: paceline cluster stop {node} --dry-run");
-    Err(RefusedChange::new(Refusal::Unavailable, why, Some(&hint)))
+    Err(RefusedChange::new(Refusal::Unavailable, format!("{node} was not rebooted: {why}"), Some(&hint)))
 }

@@ -241,7 +241,8 @@ impl SchedulerRequest {
                 ResultContent::Change(check_move(&situation, &edit).map(|()| CibChange::Override(edit)))
             }
             RequestSubject::Reboot(before, after) => {
-                ResultContent::Change(check_reboot(&situation, &after).map(|()| CibChange::Reboots { before, after }))
+                let after = check_reboot(&situation, *after).map(Box::new);
+                ResultContent::Change(after.map(|after| CibChange::Reboots { before, after }))
             }
         };
         SchedulerResult { number: self.number, content, file }

@@ -1,17 +1,15 @@
 //! Previews: plans for a copy of the CIB. They change nothing, and any member can make them.
 
-use super::interruption::{action_dependencies, interruptions, roll_out_ms};
+use super::disruption::preview;
 use crate::host_check::HostNeeds;
-use crate::node::event_text;
 use crate::planning::{self, Situation, exclusion_reason, schedule, unmanaged_at};
-use crate::schedule::{ActionKind, MisplacedResource, Schedule, TargetPlace, format_reasons};
-use crate::summary::{is_disabled, misplaced_resources};
-use api::control::{ControlResponse, Outage, PlannedAction, Preview, Refusal};
+use crate::schedule::{MisplacedResource, Schedule, TargetPlace, format_reasons};
+use crate::summary::misplaced_resources;
+use api::control::{ControlResponse, PlannedAction, Refusal};
 use api::{OverrideEdit, RefusedChange, join_names};
-use cib::{Activity, Cib, ProposedFile};
-use config::{NodeId, OperationName, ResourceId};
-use scheduler::steps::list_steps;
-use std::collections::{BTreeMap, BTreeSet};
+use cib::{Cib, ProposedFile};
+use config::{NodeId, ResourceId};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Returns the schedule, with the reasons why resources run nowhere or stay where they should not be.
@@ -189,81 +187,9 @@ pub(crate) fn unsynced_refusal(awaited: &[NodeId]) -> RefusedChange {
     RefusedChange::new(Refusal::Unavailable, message, Some("try again in a moment"))
 }
 
-/// Returns the actions that do something, each after those that it waits for.
-pub(crate) fn ordered_actions(schedule: &Schedule) -> Vec<PlannedAction> {
-    let actions = &schedule.graph.actions;
-    let steps = list_steps(&action_dependencies(actions));
-    let planned = steps.into_iter().map(|step| (&actions[step.action], step.after));
-    let planned = planned.map(|(action, after)| PlannedAction {
-        what: event_text::describe_action(&action.kind),
-        why: action.cause.to_string(),
-        after,
-        interrupts: interrupted_resource(&action.kind),
-        fences: if let ActionKind::Fence { node, .. } = &action.kind { Some(node.clone()) } else { None },
-    });
-    planned.collect()
-}
-
-/// Returns the resource that an action stops or demotes, if any.
-fn interrupted_resource(kind: &ActionKind) -> Option<ResourceId> {
-    match kind {
-        ActionKind::Perform { operation, .. }
-            if matches!(operation.name, OperationName::Stop | OperationName::Demote) =>
-        {
-            Some(operation.resource.clone())
-        }
-        _ => None,
-    }
-}
-
 /// Runs the scheduler. Fails if all actions that it planned are unsafe.
 pub(crate) fn run_scheduler(situation: &Situation<'_>) -> Result<Schedule, RefusedChange> {
     schedule(situation).map_err(|bug| {
         RefusedChange::new(Refusal::Unavailable, bug.to_string(), Some("please report it, with the cluster file"))
     })
-}
-
-/// Returns the effects of a schedule on services. `now` is the state before it, `after` the input it was made from.
-pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Schedule) -> Preview {
-    let mut actions = ordered_actions(schedule);
-    if actions.iter().any(|action| action.interrupts.is_some()) {
-        // What the cluster does anyway is no effect of the command.
-        let anyway = run_scheduler(now).map(|schedule| ordered_actions(&schedule)).unwrap_or_default();
-        let anyway: BTreeSet<String> = anyway.into_iter().map(|action| action.what).collect();
-        actions.iter_mut().filter(|it| anyway.contains(&it.what)).for_each(|it| it.interrupts = None);
-    }
-    let (interruptions, roll_out_ms) = (interruptions(now.cib, schedule), roll_out_ms(now.cib, schedule));
-    Preview { actions, outages: outages(now.cib, after, schedule), interruptions, roll_out_ms }
-}
-
-/// Returns the resources that run now and would run nowhere after this plan, with reasons. Resources that are disabled
-/// or removed from the cluster file do not count.
-fn outages(now: &Cib, after: &Situation<'_>, schedule: &Schedule) -> Vec<Outage> {
-    let mut balance: BTreeMap<&str, i32> = BTreeMap::new();
-    for action in &schedule.graph.actions {
-        let ActionKind::Perform { operation, .. } = &action.kind else { continue };
-        let change = match operation.name {
-            OperationName::Stop => -1,
-            OperationName::Start | OperationName::MigrateFrom => 1,
-            _ => continue,
-        };
-        *balance.entry(operation.resource.base_name()).or_default() += change;
-    }
-    let runs_on = |name: &ResourceId| {
-        let histories = now.status.nodes.iter().filter(|(node, _)| now.online_incarnation(node).is_some());
-        let histories = histories.flat_map(|(_, status)| &status.resources);
-        let here =
-            histories.filter(|(id, history)| id.base_name() == name.as_str() && history.activity() == Activity::Active);
-        i32::try_from(here.count()).unwrap_or(i32::MAX)
-    };
-    let settings = planning::settings_at(after.cib, after.wall_ms);
-    let facts = &scheduler::facts::read(&settings);
-    let ends = |name: &&ResourceId| {
-        let change = balance.get(name.as_str()).copied().unwrap_or(0);
-        change < 0 && runs_on(name) + change <= 0 && !is_disabled(facts, name)
-    };
-    let names: Vec<ResourceId> = after.cib.config.resource_order.iter().filter(ends).cloned().collect();
-    let mut reasons = planning::explain(after, &names);
-    let outage = |resource: ResourceId| Outage { because: reasons.remove(&resource).unwrap_or_default(), resource };
-    names.into_iter().map(outage).collect()
 }

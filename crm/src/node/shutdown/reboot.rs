@@ -8,8 +8,8 @@ use crate::reboot_command::{COMMAND_TIMEOUT, preparation_invocation, preparation
 use crate::shell::{ClientId, Moment};
 use api::control::{RebootAction, Refusal};
 use api::{RebootStage, RebootTurn, Reboots, RefusedChange};
-use cib::CibChange;
-use config::{ResourceId, format_duration};
+use cib::{CibChange, Generation, new_turn, problem_after_reboot};
+use config::{NodeId, ResourceId, format_duration};
 use resource_agents::InvocationResult;
 use std::time::{Duration, Instant};
 
@@ -28,6 +28,8 @@ pub(crate) struct RebootProgress {
     own: Option<RebootTurn>,
     /// Last state on which this node has acted as DC.
     directed: Option<Reboots>,
+    /// Version of the CIB and number of the DC's plan for which it has last checked whether the next node can reboot.
+    checked: Option<(Generation, u64)>,
     /// Turn that this node watches as DC, and the time by which the present stage must end.
     watched: Option<(RebootTurn, Option<Instant>)>,
 }
@@ -41,12 +43,13 @@ impl RebootProgress {
         self.watched.as_ref()?.1
     }
 
-    /// Handles the request of a client.
+    /// Handles the request of a client, which may be on a `remote` node.
     pub(crate) fn request(
         &mut self,
         member: &mut Member,
         now: Moment,
         client: ClientId,
+        remote: Option<&NodeId>,
         action: RebootAction,
     ) -> Answer {
         member.check_quorate_change("no node was rebooted")?;
@@ -56,15 +59,16 @@ impl RebootProgress {
             RebootAction::Continue => return submit_reboots(member, now, client, before.resumed(now.wall_ms), before),
             RebootAction::Cancel => return submit_reboots(member, now, client, before.cancelled(), before),
             RebootAction::Permit => {
-                let stage = RebootStage::Permitted { boot: self.boot.clone() };
-                (None, new_turn(&member.me, stage, cib, now.wall_ms), Vec::new())
+                let node = remote.unwrap_or(&member.me);
+                let boot = cib.status.nodes.get(node).map(|status| status.boot.clone()).unwrap_or_default();
+                (None, new_turn(cib, node, RebootStage::Permitted { boot }, now.wall_ms), Vec::new())
             }
             RebootAction::Start { nodes, command } => {
                 let Some((first, waiting)) = nodes.split_first() else {
                     return Err(RefusedChange::new(Refusal::Invalid, "no node to reboot was given", None));
                 };
                 nodes.iter().try_for_each(|node| cib.cluster().check_node(node))?;
-                (command, new_turn(first, RebootStage::Emptying, cib, now.wall_ms), waiting.to_vec())
+                (command, new_turn(cib, first, RebootStage::Emptying, now.wall_ms), waiting.to_vec())
             }
         };
         if !before.is_complete() {
@@ -77,11 +81,12 @@ impl RebootProgress {
         member.request_for_client(now, client, RequestSubject::Reboot(Box::new(before), Box::new(after)))
     }
 
-    /// Continues the reboots, as far as this node is responsible. `is_idle` is `true` on the DC of an idle cluster.
-    pub(crate) fn proceed(&mut self, member: &mut Member, now: Moment, is_idle: bool) {
+    /// Continues the reboots, as far as this node is responsible. The DC of an idle cluster passes the number of its
+    /// last plan.
+    pub(crate) fn proceed(&mut self, member: &mut Member, now: Moment, idle_plan: Option<u64>) {
         let reboots = &member.cib().durable.reboots;
         if reboots.is_complete() || reboots.problem.is_some() || !member.is_quorate() || !member.is_dc() {
-            (self.directed, self.watched) = (None, None);
+            (self.directed, self.checked, self.watched) = (None, None, None);
         }
         if reboots.is_complete() || reboots.problem.is_some() || !member.is_quorate() {
             return;
@@ -91,7 +96,8 @@ impl RebootProgress {
             self.continue_own_reboot(member, &reboots, turn);
         }
         if member.is_dc() {
-            self.direct_reboots(member, now, reboots, is_idle);
+            self.check_next_node(member, now, &reboots, idle_plan);
+            self.direct_reboots(member, now, reboots, idle_plan.is_some());
         }
     }
 
@@ -123,18 +129,35 @@ impl RebootProgress {
         self.own = Some(turn.clone());
     }
 
-    /// Does the part of the DC: starts and ends turns, and stops the reboots if there is a problem.
+    /// Has the scheduler check whether the next node can reboot, and again after each change while it waits.
+    fn check_next_node(&mut self, member: &mut Member, now: Moment, reboots: &Reboots, idle_plan: Option<u64>) {
+        let state = idle_plan.map(|plan| (member.cib().durable.generation, plan));
+        let next = match reboots.turn.as_ref().map(|turn| &turn.stage) {
+            _ if state.is_none() || state == self.checked => None,
+            None => reboots.with_next_turn(|node| new_turn(member.cib(), node, RebootStage::Emptying, now.wall_ms)),
+            Some(RebootStage::Waiting { .. }) => Some(reboots.with_stage(RebootStage::Emptying)),
+            Some(_) => None,
+        };
+        let Some(next) = next else { return };
+        let subject = RequestSubject::Reboot(Box::new(reboots.clone()), Box::new(next));
+        if member.ask_scheduler(now, Requester::Reboots, subject).is_ok() {
+            (self.directed, self.checked) = (Some(reboots.clone()), state);
+        }
+    }
+
+    /// Handles the result of that check.
+    pub(crate) fn on_checked(&mut self, member: &mut Member, result: Result<CibChange, RefusedChange>) {
+        match result {
+            Ok(CibChange::Reboots { before, after }) if before == after || *before != member.cib().durable.reboots => {}
+            Ok(change) => member.controller.submit_change(change),
+            Err(refused) => self.on_refused(member, refused),
+        }
+    }
+
+    /// Does the part of the DC during a turn: ends its stages, and stops the reboots if there is a problem.
     fn direct_reboots(&mut self, member: &mut Member, now: Moment, reboots: Reboots, is_idle: bool) {
         let Some(turn) = &reboots.turn else {
-            let next = reboots
-                .with_next_turn(|node| new_turn(node, RebootStage::Emptying, member.cib(), now.wall_ms))
-                .filter(|_| is_idle);
-            if let Some(next) = next.filter(|_| self.directed.as_ref() != Some(&reboots)) {
-                let subject = RequestSubject::Reboot(Box::new(reboots.clone()), Box::new(next));
-                if member.ask_scheduler(now, Requester::Reboots, subject).is_ok() {
-                    self.directed = Some(reboots);
-                }
-            }
+            self.watched = None;
             return;
         };
         if self.watched.as_ref().is_none_or(|(watched, _)| watched != turn) {
@@ -145,11 +168,8 @@ impl RebootProgress {
         let after = match next_reboot_state(member, &reboots, turn, is_idle) {
             None if is_late => {
                 let timeout = format_duration(stage_timeout(&turn.stage).unwrap_or_default());
-                let cause = member
-                    .cib()
-                    .fencing()
-                    .problem_after_reboot(turn)
-                    .unwrap_or_else(|| "the cluster is not idle".to_owned());
+                let cause =
+                    problem_after_reboot(member.cib(), turn).unwrap_or_else(|| "the cluster is not idle".to_owned());
                 reboots.with_problem(format!("{} did not finish its reboot within {timeout}: {cause}", turn.node))
             }
             None => return,
@@ -184,23 +204,23 @@ impl RebootProgress {
     }
 
     /// Handles the refusal of a change that this node has requested. The turn then has a problem.
-    pub(crate) fn on_refused(&mut self, member: &mut Member, why: String) {
+    pub(crate) fn on_refused(&mut self, member: &mut Member, refused: RefusedChange) {
         // If the state has changed meanwhile, this node acts on the new one. A client gets the refusal itself.
         let reboots = &member.cib().durable.reboots;
         let is_own = self.own.is_some() && self.own == reboots.turn;
-        if is_own || self.directed.as_ref() == Some(reboots) {
-            stop_reboots(member, why);
+        if refused.kind != Refusal::Conflict && (is_own || self.directed.as_ref() == Some(reboots)) {
+            stop_reboots(member, refused.message);
         }
     }
 }
 
-/// Returns the timeout of a stage. An operator may use a permission at any time.
+/// Returns the timeout of a stage. An operator may use a permission at any time, and a job may run for hours.
 fn stage_timeout(stage: &RebootStage) -> Option<Duration> {
     match stage {
         RebootStage::Emptying | RebootStage::Returned => Some(SETTLE_TIMEOUT),
         RebootStage::Preparing { .. } => Some(COMMAND_TIMEOUT + SETTLE_TIMEOUT),
         RebootStage::Rebooting { .. } => Some(REBOOT_TIMEOUT),
-        RebootStage::Permitted { .. } => None,
+        RebootStage::Waiting { .. } | RebootStage::Permitted { .. } => None,
     }
 }
 
@@ -234,12 +254,12 @@ fn next_reboot_state(member: &Member, reboots: &Reboots, turn: &RebootTurn, is_i
             Some(reboots.with_problem(format!("the daemon of {node} ended before the reboot")))
         }
         // A member reports its return itself.
-        (RebootStage::Rebooting { boot }, Some(_))
+        (RebootStage::Rebooting { boot } | RebootStage::Permitted { boot }, Some(_))
             if cib.config.is_remote(node) && cib.status.nodes.get(node).is_some_and(|status| status.boot != *boot) =>
         {
             Some(reboots.with_stage(RebootStage::Returned))
         }
-        (RebootStage::Returned, Some(_)) if is_idle && cib.fencing().problem_after_reboot(turn).is_none() => {
+        (RebootStage::Returned, Some(_)) if is_idle && problem_after_reboot(cib, turn).is_none() => {
             Some(reboots.without_turn())
         }
         _ => None,
@@ -257,10 +277,4 @@ pub(crate) fn stop_reboots(member: &mut Member, problem: String) {
 fn change_reboots(member: &mut Member, before: &Reboots, after: Reboots) {
     let before = Box::new(before.clone());
     member.controller.submit_change(CibChange::Reboots { before, after: Box::new(after) });
-}
-
-/// Creates the turn of a node.
-fn new_turn(node: &config::NodeId, stage: RebootStage, cib: &cib::Cib, wall_ms: u64) -> RebootTurn {
-    let known = cib.status.nodes.get(node).map(|status| status.risks.clone()).unwrap_or_default();
-    RebootTurn { node: node.clone(), stage, wall_ms, known }
 }

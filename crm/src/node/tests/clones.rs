@@ -11,7 +11,7 @@ use std::time::Duration;
 const CLONE: &str = "[resources.many]\nagent = \"command\"\nstart = \"up\"\nstop = \"down\"\ncheck = \"check\"\n\
                      monitor = \"10s\"\n[clones.all]\nresource = \"many\"\n";
 
-const PROMOTABLE: &str = "[resources.many]\nagent = \"ocf:test:Stateful\"\noperations = [\n\
+pub(super) const PROMOTABLE: &str = "[resources.many]\nagent = \"ocf:test:Stateful\"\noperations = [\n\
                           { name = \"monitor\", interval = \"10s\", role = \"promoted\" },\n\
                           { name = \"monitor\", interval = \"11s\", role = \"unpromoted\" }]\n\
                           [clones.all]\nresource = \"many\"\npromotable = true\nnotify = true\n";

@@ -472,7 +472,8 @@ impl Cluster {
                 self.invocations.push(Running { node: name.clone(), key, invocation, started: self.now.at });
             }
             Effect::Do { task, .. } => panic!("every service in these tests has an agent: {task:?}"),
-            Effect::Kill(key) => {
+            Effect::Terminate(..) if self.hanging.contains("SIGTERM") => {}
+            Effect::Kill(key) | Effect::Terminate(key, _) => {
                 if let Some(place) =
                     self.invocations.iter().position(|invocation| invocation.node == *name && invocation.key == key)
                 {

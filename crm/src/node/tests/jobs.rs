@@ -2,7 +2,7 @@
 //! scheduled time, and that the job runs nowhere else.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, refusal, resource, service, target_role};
+use super::cluster::{Cluster, file, node, node_mode, refusal, resource, service, target_role};
 use crate::message::Message;
 use crate::node::Input;
 use api::control::{ControlRequest, ControlResponse};
@@ -171,7 +171,58 @@ fn an_interrupted_run_is_a_risk_and_is_not_repeated() {
 }
 
 #[test]
-fn a_job_is_killed_before_its_resource_stops_and_runs_late_if_that_was_stopped() {
+fn a_planned_stop_waits_for_the_end_of_a_job_and_a_failover_does_not() {
+    for fails in [false, true] {
+        let mut cluster = Cluster::started(THREE, &format!("{}{}after = \"db\"\n", backup("12:00"), service("web")));
+        cluster.hanging.extend(["run backup".to_owned(), "SIGTERM".to_owned()]);
+        cluster.ask("beta", run_now());
+        cluster.ask("beta", ControlRequest::Restart { resource: resource("db") });
+        assert_eq!(cluster.ordered("beta", "stop "), 0, "{}", cluster.last_events(30));
+        assert_eq!(cluster.summary("beta").activity.to_string(), "waiting for job backup to end");
+        if fails {
+            cluster.failing.insert("check db".to_owned());
+        } else {
+            cluster.hanging.clear();
+        }
+        cluster.pass(Duration::from_secs(11));
+        let expected = if fails { "killed because db stopped" } else { "terminated because db had to stop" };
+        assert_eq!(failure(&job(&mut cluster, "beta").runs[0]), Some(expected));
+        assert!(cluster.ordered("beta", "stop db") > 0);
+    }
+}
+
+#[test]
+fn no_job_starts_in_maintenance_mode_or_for_an_unmanaged_resource() {
+    let rest = backup("00:20");
+    let with = |line: &str| super::cluster::apply(&file(THREE, &rest.replace("[jobs", &format!("{line}\n[jobs"))));
+    for (begin, end, why) in [
+        (node_mode("alpha", Some(config::NodeMode::Maintenance)), node_mode("alpha", None), "in maintenance mode"),
+        (with("[properties]\nmaintenance-mode = true"), with(""), "in maintenance mode"),
+        (with("maintenance = true"), with(""), "db is unmanaged"),
+    ] {
+        let mut cluster = daily(MINUTE);
+        assert!(cluster.change("beta", begin));
+        cluster.pass(5 * MINUTE);
+        assert!(refusal(cluster.ask("beta", run_now())).contains(why) && risks(&mut cluster)[0].contains(why));
+        assert!(cluster.job_runs.is_empty() && cluster.change("beta", end));
+        cluster.pass(MINUTE);
+        assert_eq!(cluster.job_runs.len(), 1);
+    }
+}
+
+#[test]
+fn a_suspended_job_skips_its_times() {
+    let mut cluster = daily(MINUTE);
+    for (suspended, next_ms) in [(true, None), (false, Some(DUE + DAY))] {
+        assert!(cluster.change("beta", ControlRequest::SuspendJob { job: JobId::new("backup").unwrap(), suspended }));
+        cluster.pass(5 * MINUTE);
+        assert!(cluster.job_runs.is_empty() && risks(&mut cluster).is_empty());
+        assert_eq!(job(&mut cluster, "beta").next_ms, next_ms);
+    }
+}
+
+#[test]
+fn a_job_ends_before_its_resource_stops_and_runs_late_if_that_was_stopped() {
     let mut cluster = Cluster::started(THREE, &backup("* * * * *"));
     cluster.hanging.insert("run backup".to_owned());
     cluster.pass(2 * MINUTE);
@@ -179,7 +230,7 @@ fn a_job_is_killed_before_its_resource_stops_and_runs_late_if_that_was_stopped()
     let to = node("gamma");
     cluster.ask("beta", ControlRequest::Override { edit: OverrideEdit::MoveOnce { resource: resource("db"), to } });
     let found = job(&mut cluster, "beta");
-    assert_eq!(failure(&found.runs[0]), Some("killed because db stopped on alpha"));
+    assert_eq!(failure(&found.runs[0]), Some("terminated because db had to stop"));
     cluster.hanging.clear();
     cluster.pass(MINUTE);
     assert_eq!(cluster.job_runs.last().unwrap().node, node("gamma"));
@@ -188,7 +239,7 @@ fn a_job_is_killed_before_its_resource_stops_and_runs_late_if_that_was_stopped()
     let before = cluster.job_runs.len();
     cluster.pass(10 * MINUTE);
     let found = risks(&mut cluster);
-    assert!(found.len() == 1 && found[0].contains("because db was not running"), "{found:?}");
+    assert!(found.len() == 1 && found[0].contains("db is not running"), "{found:?}");
     let ControlResponse::Refused { message, .. } = cluster.ask("beta", run_now()) else { panic!("db is stopped") };
     assert_eq!(message, "backup was not started: db is not running");
     assert_eq!(cluster.job_runs.len(), before);

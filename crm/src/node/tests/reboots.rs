@@ -1,7 +1,7 @@
 //! Tests for reboots of hosts, one at a time.
 
 use super::THREE;
-use super::cluster::{Cluster, file, node, refusal, service};
+use super::cluster::{Cluster, apply, file, node, node_mode, refusal, service};
 use api::control::{ControlRequest, RebootAction};
 use api::risk::RiskKind;
 use api::{RebootStage, Reboots};
@@ -163,4 +163,81 @@ fn a_host_that_does_not_return_stops_the_reboots() {
     return_node(&mut cluster, "alpha", THREE);
     cluster.ask("gamma", request(RebootAction::Continue));
     assert_eq!(next_reboot(&mut cluster, THREE).as_deref(), Some("beta"), "{}", cluster.last_events(30));
+}
+
+#[test]
+fn a_reboot_waits_for_a_running_job_which_does_not_begin_again() {
+    let mut cluster = started(THREE, "[jobs.backup]\nrun = \"save\"\nschedule = \"* * * * *\"\nwith = \"web\"\n");
+    cluster.hanging.insert("run backup".to_owned());
+    cluster.pass(Duration::from_secs(60));
+    assert!(refusal(cluster.ask("alpha", request(RebootAction::Permit))).contains("job backup is running on alpha"));
+    cluster.ask("beta", start(&["alpha"], None));
+    cluster.pass(Duration::from_secs(1000));
+    assert_eq!(cluster.summary("beta").procedures, ["alpha reboots next, but waits: job backup is running on alpha"]);
+    cluster.hanging.clear();
+    let before = cluster.job_runs.len();
+    assert_eq!(next_reboot(&mut cluster, THREE).as_deref(), Some("alpha"));
+    assert_eq!(cluster.job_runs.len(), before, "web may move back");
+    return_node(&mut cluster, "alpha", THREE);
+    cluster.pass(Duration::from_secs(30));
+    assert!(cluster.job_runs.len() > before);
+    assert_eq!(cluster.ordered("beta", "job backup gets SIGTERM"), 0);
+}
+
+#[test]
+fn a_node_that_is_lost_with_the_permission_holds_back_jobs_for_an_hour() {
+    let mut cluster = started(THREE, "[jobs.backup]\nrun = \"save\"\nschedule = \"00:30\"\nwith = \"web\"\n");
+    assert!(cluster.change("alpha", request(RebootAction::Permit)));
+    cluster.lose("alpha");
+    for runs in [0, 1] {
+        cluster.pass(Duration::from_secs(2000));
+        // The daemon sends this input regularly.
+        cluster.step(&cluster.dc(), crate::node::Input::RingRisks(Vec::new()));
+        cluster.settle();
+        assert_eq!(cluster.job_runs.len(), runs);
+    }
+}
+
+#[test]
+fn a_primary_waits_for_a_successor_and_the_next_turn_for_its_replica() {
+    let mut cluster = started(THREE, super::clones::PROMOTABLE);
+    assert!(cluster.summary("beta").resources.iter().any(|it| it.lacks_promoted));
+    cluster.set_attribute("alpha", "master-many", Some("10"));
+    cluster.rest("alpha");
+    assert!(refusal(cluster.ask("alpha", request(RebootAction::Permit))).contains("no other instance of many"));
+    cluster.ask("beta", start(&["alpha", "gamma"], None));
+    assert_eq!(next_reboot(&mut cluster, THREE), None);
+    cluster.set_attribute("beta", "master-many", Some("5"));
+    assert_eq!(next_reboot(&mut cluster, THREE).as_deref(), Some("alpha"));
+    return_node(&mut cluster, "alpha", THREE);
+    assert_eq!(next_reboot(&mut cluster, THREE), None);
+    assert!(cluster.summary("beta").procedures[0].contains("many cannot be promoted on alpha yet"));
+    cluster.set_attribute("alpha", "master-many", Some("1"));
+    assert_eq!(next_reboot(&mut cluster, THREE).as_deref(), Some("gamma"));
+}
+
+#[test]
+fn no_permission_is_given_for_unmanaged_services_or_too_few_instances() {
+    let rest = |line| apply(&file(THREE, &(service("web") + line)));
+    let clone = service("many") + "[clones.all]\nresource = \"many\"\nclone-max = 3\n";
+    for (more, change, why) in [
+        ("", rest("[properties]\nmaintenance-mode = true\n"), "it is in maintenance mode"),
+        ("", rest("managed = false\n"), "web cannot move: it is unmanaged on alpha"),
+        (&clone, node_mode("gamma", Some(config::NodeMode::Standby)), "1 would run, and `max-unavailable` requires 2"),
+    ] {
+        let mut cluster = started(THREE, more);
+        assert!(cluster.change("beta", change));
+        let refused = refusal(cluster.ask("alpha", request(RebootAction::Permit)));
+        assert!(refused.contains(why), "{refused}");
+    }
+}
+
+#[test]
+fn the_permission_ends_with_the_removal_of_its_node() {
+    let mut cluster = started(THREE, "");
+    assert!(cluster.change("gamma", request(RebootAction::Permit)));
+    cluster.lose("gamma");
+    cluster.pass(Duration::from_secs(30));
+    assert!(cluster.change("alpha", apply(&file(TWO, &service("web")))));
+    assert!(reboots(&cluster).is_complete());
 }

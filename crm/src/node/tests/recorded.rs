@@ -279,6 +279,8 @@ fn record() -> String {
                     stage: RebootStage::Emptying,
                     wall_ms: 7,
                     known: vec![Risk::new(RiskKind::Link, "beta", "a link is down")],
+                    unpromotable: Vec::new(),
+                    jobs: Vec::new(),
                 }),
                 waiting: vec![gamma.clone()],
                 command: Some("apt-get --yes upgrade".to_owned()),

@@ -189,7 +189,7 @@ impl Cluster {
                     self.invocations.push(Running { node: name.clone(), key, invocation, started: self.now.at });
                 }
                 RemoteEffect::Do(_, task) => panic!("every service in these tests has an agent: {task:?}"),
-                RemoteEffect::Kill(id) => {
+                RemoteEffect::Kill(id) | RemoteEffect::Terminate(id, _) => {
                     let is_it = |it: &Running| it.node == *name && it.key == InvocationKey::Executor(id);
                     if let Some(place) = self.invocations.iter().position(is_it) {
                         let running = self.invocations.remove(place);
@@ -627,7 +627,7 @@ fn a_job_runs_once_on_a_remote_node_although_a_member_fails() {
     cluster.run();
     assert_eq!(runs(&cluster), 0, "{}", cluster.last_events(40));
     let logged = cluster.last_events(40);
-    assert!(logged.contains("killed because web stopped on far"), "{logged}");
+    assert!(logged.contains("terminated because web had to stop"), "{logged}");
 }
 
 #[test]

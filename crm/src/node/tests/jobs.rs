@@ -172,20 +172,20 @@ fn an_interrupted_run_is_a_risk_and_is_not_repeated() {
 
 #[test]
 fn a_planned_stop_waits_for_the_end_of_a_job_and_a_failover_does_not() {
-    for fails in [false, true] {
+    for failed in [None, Some("db"), Some("web")] {
         let mut cluster = Cluster::started(THREE, &format!("{}{}after = \"db\"\n", backup("12:00"), service("web")));
         cluster.hanging.extend(["run backup".to_owned(), "SIGTERM".to_owned()]);
         cluster.ask("beta", run_now());
         cluster.ask("beta", ControlRequest::Restart { resource: resource("db") });
         assert_eq!(cluster.ordered("beta", "stop "), 0, "{}", cluster.last_events(30));
         assert_eq!(cluster.summary("beta").activity.to_string(), "waiting for job backup to end");
-        if fails {
-            cluster.failing.insert("check db".to_owned());
+        if let Some(name) = failed {
+            cluster.failing.insert(format!("check {name}"));
         } else {
             cluster.hanging.clear();
         }
         cluster.pass(Duration::from_secs(11));
-        let expected = if fails { "killed because db stopped" } else { "terminated because db had to stop" };
+        let expected = if failed.is_some() { "killed because db stopped" } else { "terminated because db had to stop" };
         assert_eq!(failure(&job(&mut cluster, "beta").runs[0]), Some(expected));
         assert!(cluster.ordered("beta", "stop db") > 0);
     }

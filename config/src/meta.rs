@@ -49,6 +49,8 @@ options! {
         clone_min: i64 = "clone-min",
         /// `max-unavailable`: number of instances that may be down at the same time while a change restarts the clone.
         max_unavailable: i64 = "max-unavailable",
+        /// `min-healthy-time`: time for which an instance must run with a new definition before the next one follows.
+        min_healthy_time: Duration = "min-healthy-time",
         /// `on-failure`: reaction if an instance fails while a change restarts the clone.
         on_failure: RollOutFailure = "on-failure",
         /// `globally-unique`: `true` if each instance of the clone is a separate service.

@@ -34,7 +34,7 @@ impl Signal {
 pub(crate) fn job_end(job: Option<&Job>, finished: &InvocationResult, sent: Option<Signal>, wall_ms: u64) -> JobEnd {
     let run = job.map_or("", |job| &job.run);
     let killed = sent.map(|signal| match (signal, job) {
-        (_, None) => "killed because the job was removed".to_owned(),
+        (_, None) => "terminated because the job was removed".to_owned(),
         (Signal::Terminate, Some(job)) => format!("terminated because {} had to stop", job.with),
         (Signal::Kill, Some(job)) => format!("killed because {} stopped", job.with),
     });

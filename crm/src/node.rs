@@ -750,7 +750,7 @@ impl Node {
         self.act_as_dc(now);
         let member = &mut self.member;
         self.reboots.proceed(member, now, self.dc_state.as_ref().filter(|dc| dc.is_idle()).map(|dc| dc.plans));
-        self.jobs.proceed(member, now, self.dc_state.as_ref().is_some_and(DcState::is_busy));
+        self.jobs.proceed(member, now, |cib, job| self.dc_state.as_ref().is_some_and(|dc| dc.may_end_job(cib, job)));
         self.unstable.proceed(member, now);
         if let Some(dc_state) = &self.dc_state {
             dc_state.report_outlook(member);

@@ -9,9 +9,11 @@
 
 mod call;
 mod configuration;
+mod dependency;
 mod edge;
 mod guest;
 mod hold;
+mod instances;
 mod jobs;
 mod later;
 mod notify;
@@ -21,11 +23,15 @@ mod removed;
 mod restart;
 mod status;
 mod takeover;
+mod unprobed;
 
 pub(crate) use call::build_single_call;
 pub(crate) use configuration::{settings_at, unmanaged_at};
+pub(crate) use dependency::depends_on;
+pub(crate) use instances::{CloneState, Instance, read_clones};
+pub(crate) use later::append_graph;
 
-use crate::schedule::{Schedule, TargetPlace};
+use crate::schedule::{Schedule, TargetPlace, configured_name};
 use cib::Cib;
 use config::{NodeId, ResourceId, Ticket};
 use later::plan_after_stops;
@@ -88,6 +94,7 @@ impl Situation<'_> {
             configuration: Arc::new(configuration),
             status,
             tickets: site_tickets(self.cib),
+            roll_outs: roll_out_progress(self.cib),
         };
         if self.looks_ahead { with_promotion_offered(&input).0 } else { input }
     }
@@ -130,10 +137,8 @@ fn complete_schedule(
     }
     if situation.looks_ahead && !situation.cib.durable.removed.is_empty() {
         let (after, rest) = plan_after_stops(situation, facts, &answer);
-        graph = later::append_graph(graph, rest, |it| removed::is_stop_of_removed(situation.cib, it));
+        graph = append_graph(graph, rest, |it| removed::is_stop_of_removed(situation.cib, it));
         answer = after;
-    } else if situation.looks_ahead {
-        graph = later::append_roll_out(situation, facts, &answer, graph);
     }
     let ends = held.pauses.iter().map(|pause| pause.until_wall_ms);
     Ok(Schedule {
@@ -152,6 +157,9 @@ fn complete_schedule(
         awaits_disks: held.awaits_disks,
         ending_jobs: held.ending_jobs,
         held: held.words,
+        held_resources: held.resources,
+        unprobed: held.unprobed,
+        steps: None,
         pauses: held.pauses,
     })
 }
@@ -160,6 +168,11 @@ fn complete_schedule(
 fn standby_nodes(facts: &Facts<'_>) -> BTreeSet<NodeId> {
     let nodes = facts.nodes.iter().filter(|node| !node.standby_for.is_empty());
     nodes.filter_map(|node| NodeId::new(&node.name).ok()).collect()
+}
+
+fn roll_out_progress(cib: &Cib) -> BTreeMap<String, input::RollOutProgress> {
+    let parts = |(clone, it)| cib.definitions.primitives(clone).into_iter().map(move |name| (name, it));
+    cib.durable.roll_outs.iter().flat_map(parts).map(|(name, it)| (name.to_string(), it.progress(&name))).collect()
 }
 
 /// Returns the tickets that this site holds.
@@ -192,7 +205,7 @@ impl fmt::Display for UnsafePlan {
 fn placement(answer: &answer::Schedule) -> BTreeMap<ResourceId, Vec<TargetPlace>> {
     let mut placement: BTreeMap<ResourceId, Vec<TargetPlace>> = BTreeMap::new();
     for placed in &answer.placements {
-        let Some(name) = orders::configured_name(&placed.resource) else { continue };
+        let Some(name) = configured_name(&placed.resource) else { continue };
         let places = placement.entry(name).or_default();
         let node = placed.node.as_deref().and_then(|node| NodeId::new(node).ok());
         places.extend(node.map(|node| TargetPlace { node, promoted: placed.role == Role::Promoted }));
@@ -206,7 +219,7 @@ fn placement(answer: &answer::Schedule) -> BTreeMap<ResourceId, Vec<TargetPlace>
 /// Returns the primitives that run nowhere because an operator wants this.
 fn intended_stops(facts: &Facts<'_>, answer: &answer::Schedule) -> BTreeSet<ResourceId> {
     let placed = answer.placements.iter().filter(|placed| placed.node.is_some());
-    let placed: BTreeSet<ResourceId> = placed.filter_map(|placed| orders::configured_name(&placed.resource)).collect();
+    let placed: BTreeSet<ResourceId> = placed.filter_map(|placed| configured_name(&placed.resource)).collect();
     let mut intended: BTreeSet<ResourceId> = BTreeSet::new();
     // A resource follows those that its constraints refer to, which may come later in the list.
     loop {
@@ -224,7 +237,7 @@ fn intended_stops(facts: &Facts<'_>, answer: &answer::Schedule) -> BTreeSet<Reso
         };
         let stopped = answer.placements.iter().filter(|stopped| stopped.node.is_none());
         let stopped = stopped.filter(|stopped| is_disabled(&stopped.resource) || stopped.because.iter().any(explains));
-        let stopped = stopped.filter_map(|stopped| orders::configured_name(&stopped.resource));
+        let stopped = stopped.filter_map(|stopped| configured_name(&stopped.resource));
         let stopped = stopped.filter(|name| !placed.contains(name));
         // These have a node, but must start after another resource.
         let waits = |change: &&answer::Change| match change.because.as_deref() {
@@ -235,7 +248,7 @@ fn intended_stops(facts: &Facts<'_>, answer: &answer::Schedule) -> BTreeSet<Reso
             _ => false,
         };
         let waiting = answer.summary.iter().filter(waits);
-        let waiting = waiting.filter_map(|change| orders::configured_name(change.resource.as_deref()?));
+        let waiting = waiting.filter_map(|change| configured_name(change.resource.as_deref()?));
         let found: BTreeSet<ResourceId> = stopped.chain(waiting).collect();
         if found == intended {
             return intended;
@@ -249,14 +262,14 @@ fn blocked_starts(answer: &answer::Schedule) -> BTreeMap<ResourceId, String> {
     let mut waiting: BTreeMap<ResourceId, (Vec<&str>, &Reason)> = BTreeMap::new();
     for placed in &answer.placements {
         if let Some(reason @ Reason::NoPartner(_)) = placed.because.last()
-            && let Some(name) = orders::configured_name(&placed.resource)
+            && let Some(name) = configured_name(&placed.resource)
         {
             waiting.entry(name).or_insert((Vec::new(), reason)).0.extend(placed.node.as_deref());
         }
     }
     for change in answer.summary.iter().filter(|it| it.blocked && it.kind == answer::ChangeKind::Start) {
         if let Some(reason @ Reason::Follows { event: ResourceEvent::CannotStop, .. }) = change.because.as_deref()
-            && let Some(name) = change.resource.as_deref().and_then(orders::configured_name)
+            && let Some(name) = change.resource.as_deref().and_then(configured_name)
         {
             waiting
                 .entry(name)
@@ -273,7 +286,7 @@ fn blocked_starts(answer: &answer::Schedule) -> BTreeMap<ResourceId, String> {
 fn placement_reasons(answer: &answer::Schedule) -> BTreeMap<ResourceId, Vec<String>> {
     let mut reasons: BTreeMap<ResourceId, Vec<String>> = BTreeMap::new();
     for placed in &answer.placements {
-        let Some(name) = orders::configured_name(&placed.resource) else { continue };
+        let Some(name) = configured_name(&placed.resource) else { continue };
         let lines = reasons.entry(name).or_default();
         for line in placed.because.iter().map(ToString::to_string) {
             if !lines.contains(&line) {

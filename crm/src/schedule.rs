@@ -15,8 +15,10 @@ pub struct Schedule {
     pub placement: BTreeMap<ResourceId, Vec<TargetPlace>>,
     /// Actions that lead to the target state; empty if it is reached.
     pub graph: Graph,
-    /// `true` if instances of a clone restart in later transitions, because others restart first.
+    /// `true` if instances of a clone must restart, but wait for their turn.
     pub continues: bool,
+    /// Steps of roll-outs that the CIB must have before the actions are valid.
+    pub steps: Option<cib::CibChange>,
     /// Reasons for the placement of primitives, for example why one runs on no node.
     pub reasons: BTreeMap<ResourceId, Vec<String>>,
     /// Primitives that run nowhere because an operator wants this: they are disabled, another site has their ticket, or
@@ -28,6 +30,10 @@ pub struct Schedule {
     pub standby: BTreeSet<NodeId>,
     /// Reasons why actions must wait.
     pub held: Vec<String>,
+    /// Primitives with actions that must wait.
+    pub held_resources: BTreeSet<ResourceId>,
+    /// Primitives for whose first probes the stops of others wait.
+    pub unprobed: BTreeSet<ResourceId>,
     /// `true` if an action waits until a quorum has stored the return of its node.
     pub awaits_disks: bool,
     /// Jobs for whose end actions wait, with the numbers of their runs.
@@ -180,6 +186,13 @@ impl Graph {
         self.len() == 0
     }
 
+    /// Returns the nodes that are fenced.
+    pub(crate) fn fenced_nodes(&self) -> impl Iterator<Item = &NodeId> {
+        self.actions
+            .iter()
+            .filter_map(|it| if let ActionKind::Fence { node, .. } = &it.kind { Some(node) } else { None })
+    }
+
     /// Returns the number of actions, without marks.
     #[must_use]
     pub fn len(&self) -> usize {
@@ -199,4 +212,10 @@ pub(crate) fn performed(kind: &ActionKind) -> Option<&Operation> {
         ActionKind::Perform { operation, .. } => Some(operation),
         _ => None,
     }
+}
+
+/// Returns the configured name of a resource from its name in a schedule; `None` if that is not a valid name.
+pub(crate) fn configured_name(name: &str) -> Option<ResourceId> {
+    let base = name.split_once(':').map_or(name, |(base, _)| base);
+    ResourceId::new(base).ok()
 }

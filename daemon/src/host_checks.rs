@@ -7,7 +7,9 @@
 //! The same checks run for a cluster file that is not applied yet, together with those of its fence devices.
 
 use crate::device_checks::check_devices;
+use crate::installed_program::is_in_sandbox;
 use crate::local::LocalConfig;
+use crate::power;
 use anyhow::{Context, Result};
 use api::HostReport;
 use api::risk::{HostProblem, ProblemKind};
@@ -90,6 +92,8 @@ impl HostChecks {
                 resources: problems.filter_map(|it| Some((it.resource, it.kind.describe_missing()?))).collect(),
                 alerts: alerts.map(|(alert, path)| (alert, format!("{path} is not installed"))).collect(),
                 devices,
+                is_disabled: !is_in_sandbox()
+                    && power::is_disabled(programs.run("systemctl", power::IS_ENABLED).stdout.as_bytes()),
             });
         };
         if let Err(error) = std::thread::Builder::new().name("file-check".into()).spawn(check) {

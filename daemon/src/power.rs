@@ -12,8 +12,8 @@ pub(crate) async fn reboot_host(has_service_manager: bool, key_problem: Option<S
     if is_in_sandbox() {
         return Ok(());
     }
-    let enabled = Command::new("systemctl").args(["is-enabled", "pacelined"]).output().await;
-    if enabled.is_ok_and(|output| matches!(output.stdout.trim_ascii(), b"disabled" | b"masked" | b"enabled-runtime")) {
+    let enabled = Command::new("systemctl").args(IS_ENABLED).output().await;
+    if enabled.is_ok_and(|output| is_disabled(&output.stdout)) {
         return Err("its daemon would not start at boot; run there: paceline cluster enable".to_owned());
     }
     match Command::new("systemctl").arg("reboot").output().await {
@@ -21,6 +21,14 @@ pub(crate) async fn reboot_host(has_service_manager: bool, key_problem: Option<S
         Ok(output) => Err(format!("`systemctl reboot` failed: {}", String::from_utf8_lossy(&output.stderr).trim())),
         Err(error) => Err(format!("cannot run `systemctl reboot`: {error}")),
     }
+}
+
+/// Arguments with which `systemctl` prints whether the daemon starts at boot.
+pub(crate) const IS_ENABLED: [&str; 2] = ["is-enabled", "pacelined"];
+
+/// Returns `true` if that output says that it does not.
+pub(crate) fn is_disabled(output: &[u8]) -> bool {
+    matches!(output.trim_ascii(), b"disabled" | b"masked" | b"enabled-runtime")
 }
 
 /// Resets the host, switches it off, or crashes it for a memory dump. Returns the reason if the kernel refuses.

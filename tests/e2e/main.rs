@@ -32,7 +32,8 @@ use nodes::{
 };
 use random::{chaos, drawn};
 use services::{
-    agent_calls, agents, broker, calls, database, drbd, jobs, renamed, replicas, replication, site, systemd,
+    agent_calls, agents, broker, calls, database, drbd, jobs, planned_work, renamed, replicas, replication, site,
+    systemd,
 };
 use std::process::ExitCode;
 
@@ -211,6 +212,11 @@ fn untimed_tests() -> Vec<Test> {
 /// Returns the tests that compare times, or in which something must happen within a fraction of a second.
 fn timed_tests() -> Vec<Test> {
     vec![
+        (
+            "planned work: reboots and roll-outs with clients",
+            Needs::Long(planned_work::FILES),
+            planned_work::reboots_and_roll_outs,
+        ),
         ("hosts: a restart of the switch", Needs::Root(failover::FILES), failover::switch_restart),
         (
             "hosts: incidents survive a restart of all hosts",

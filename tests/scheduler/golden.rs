@@ -2,10 +2,7 @@
 #![allow(clippy::disallowed_methods)] // reads, and with UPDATE=1 rewrites, the case files
 
 use crate::{audited_plan, facts, render, walk};
-use config::OperationName;
-use crm::schedule::{Action, ActionKind};
 use libtest_mimic::{Failed, Trial};
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 pub(crate) const SEPARATOR: &str = "\n---\n";
@@ -73,25 +70,14 @@ fn run_case(path: &Path, update: bool) -> Result<(), Failed> {
     Err(format!("expected\n{expected}\ngot\n{got}").into())
 }
 
-/// Checks that nothing is left to do after the plan, in two different orders of execution. A roll-out continues with
-/// the next instance, which did not restart before.
+/// Checks that nothing is left to do after the plan, in two different orders of execution.
 fn check_idle_after(scene: &facts::ClusterState, answer: &crm::schedule::Schedule) -> Result<(), Failed> {
     for pick in [|_: usize| 0, |ready: usize| ready - 1] {
         let mut pick = pick;
         let mut state = walk::execute_graph(scene, &answer.graph, &mut pick);
-        let mut stopped = stops(answer);
-        let mut last = answer.clone();
-        while last.continues {
-            last = audited_plan(&state.situation());
-            let again = stops(&last);
-            if again.is_empty() {
-                break;
-            }
-            if !stopped.is_disjoint(&again) {
-                return Err(format!("a roll-out restarts {again:?}, which restarted before").into());
-            }
-            stopped.extend(again);
-            state = walk::execute_graph(&state, &last.graph, &mut pick);
+        // Stops that wait for first probes are in the next plan.
+        if !answer.unprobed.is_empty() {
+            state = walk::execute_graph(&state, &audited_plan(&state.situation()).graph, &mut pick);
         }
         let again = audited_plan(&state.situation());
         if !again.graph.is_empty() {
@@ -100,15 +86,4 @@ fn check_idle_after(scene: &facts::ClusterState, answer: &crm::schedule::Schedul
         }
     }
     Ok(())
-}
-
-/// Returns the resources that a plan stops, with their nodes.
-fn stops(plan: &crm::schedule::Schedule) -> BTreeSet<(String, String)> {
-    let stop = |action: &Action| match &action.kind {
-        ActionKind::Perform { node, operation, .. } if operation.name == OperationName::Stop => {
-            Some((operation.resource.to_string(), node.to_string()))
-        }
-        _ => None,
-    };
-    plan.graph.actions.iter().filter_map(stop).collect()
 }

@@ -8,6 +8,7 @@
 //!     [--mutation NAME]         with an injected bug
 //!     [--duel]                  two nodes that lose contact
 //!     [--files]                 random cluster files that change while services run
+//!     [--planned]               planned work and bad releases, compared with the previews
 //!     [--releases]              two releases in one cluster, which is upgraded
 //!     [--remote]                a remote node in every cluster that can have one
 //!     [--rare]                  a ticket, revocations and rare faults in every cluster, forced quorum in most
@@ -32,9 +33,15 @@ const NEW_SEEDS: [u64; 2] = [10, 50];
 const DUEL_SEEDS: [u64; 2] = [20, 200];
 /// Numbers of fixed and of new seeds with random cluster files.
 const FILE_SEEDS: [(u64, u64); 2] = [(30, 10), (30, 1_000)];
+/// Numbers of fixed and of new seeds with planned work.
+const PLANNED_SEEDS: [(u64, u64); 2] = [(10, 10), (30, 500)];
 /// Seeds that once failed, without and with random cluster files.
 const FAILED_SEEDS: [u64; 3] = [921_100_064, 97_123_820_061, 612_320_205_071];
-const FAILED_FILE_SEEDS: [u64; 13] = [
+const FAILED_FILE_SEEDS: [u64; 17] = [
+    752_000_428,
+    751_000_082,
+    751_000_281,
+    751_000_610,
     745_000_100_635,
     746_000_101_239,
     921_000_891,
@@ -49,6 +56,8 @@ const FAILED_FILE_SEEDS: [u64; 13] = [
     766_499_002_866,
     970_162_700_125,
 ];
+/// Seeds that once failed with planned work.
+const FAILED_PLANNED_SEEDS: [u64; 14] = [88, 128, 149, 208, 222, 333, 388, 458, 460, 511, 987, 1457, 2394, 2873];
 /// Maximum number of seeds until an injected bug must be detected.
 const MAX_MUTATION_SEEDS: u64 = 200;
 /// Number of failed seeds after which a run stops.
@@ -76,6 +85,8 @@ struct Arguments {
     #[arg(long)]
     files: bool,
     #[arg(long)]
+    planned: bool,
+    #[arg(long)]
     releases: bool,
     #[arg(long)]
     remote: bool,
@@ -92,8 +103,8 @@ impl Arguments {
     }
 
     fn options(&self) -> WorldOptions {
-        let Arguments { mutation, duel, files, releases, remote, rare, .. } = *self;
-        WorldOptions { mutation, duel, files, releases, remote, rare, ..WorldOptions::default() }
+        let Arguments { mutation, duel, files, planned, releases, remote, rare, .. } = *self;
+        WorldOptions { mutation, duel, files, planned, releases, remote, rare, ..WorldOptions::default() }
     }
 }
 
@@ -167,7 +178,13 @@ fn run_tests() -> ExitCode {
     let test = |name: &str, (fixed, new): (u64, u64), options: WorldOptions| {
         Trial::test(name, move || {
             println!("sim: {fixed} seeds from 0, and {new} from {first}");
-            let once_failed = if options.files { &FAILED_FILE_SEEDS[..] } else { &FAILED_SEEDS };
+            let once_failed = if options.files {
+                &FAILED_FILE_SEEDS[..]
+            } else if options.planned {
+                &FAILED_PLANNED_SEEDS[..]
+            } else {
+                &FAILED_SEEDS
+            };
             let once_failed = once_failed.iter().copied().filter(|_| !options.duel);
             let seeds = (0..fixed).chain(once_failed).chain(first..first + new).collect();
             if run_until(seeds, options, MAX_FAILURES) { Ok(()) } else { Err("a seed failed; see above".into()) }
@@ -178,6 +195,7 @@ fn run_tests() -> ExitCode {
         test("seeds", (FIXED_SEEDS[all], NEW_SEEDS[all]), usual),
         test("the right one of two nodes survives", (DUEL_SEEDS[all], 0), WorldOptions { duel: true, ..usual }),
         test("laws of cluster files", FILE_SEEDS[all], WorldOptions { files: true, ..usual }),
+        test("planned work", PLANNED_SEEDS[all], WorldOptions { planned: true, ..usual }),
     ];
     let of_files = Mutation::OF_FILES.into_iter().map(|bug| (bug, true));
     let bugs = Mutation::ALL.into_iter().map(|bug| (bug, false)).chain(of_files);
@@ -289,6 +307,8 @@ fn run_until(seeds: Vec<u64>, options: WorldOptions, max_failures: usize) -> boo
                 " --releases"
             } else if options.rare {
                 " --rare"
+            } else if options.planned {
+                " --planned"
             } else if options.files {
                 " --files"
             } else {

@@ -16,7 +16,7 @@ pub(crate) struct FenceCapabilities {
     /// `true` if nodes must be unfenced with `on` before they start services.
     lets_in: bool,
     /// `true` if `on` works only on the node that is unfenced.
-    on_target: bool,
+    pub(crate) on_target: bool,
 }
 
 impl FenceCapabilities {

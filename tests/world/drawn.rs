@@ -4,7 +4,7 @@
 mod agent;
 mod planted;
 
-use crate::checks::Violation;
+use crate::checks::{Verdict, Violation};
 use crate::clock::{MS, SECOND};
 use crate::cluster::MACHINES;
 use crate::event::WorldEvent;
@@ -13,14 +13,14 @@ use crate::mutation::Mutation;
 use crate::operators::{RequestKind, node_id};
 use crate::trace::note;
 use crate::world::World;
-use api::control::{ControlRequest, ControlResponse, Refusal};
+use api::control::{ControlRequest, ControlResponse, PreviewCommand, Refusal};
 use api::summary::ClusterActivity;
 use api::{OverrideEdit, TicketEdit};
-use cluster_files::{Agent, Broken, Call, Instance, Mode, Observation, Progress, Site, Step, TICKET, Trial};
+use cluster_files::{Action, Agent, Broken, Call, Instance, Mode, Observation, Progress, Site, Step, TICKET, Trial};
 use config::{NodeMode, ResourceId, TargetRole};
 use crm::shell::ClientId;
 use fastrand::Rng;
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 /// Maximum delay of a monitor.
 const MONITOR_DELAY_MS: u64 = 1_500;
@@ -38,6 +38,8 @@ pub(crate) struct DrawnFiles {
     /// Node to which requests are sent.
     through: usize,
     client: Option<ClientId>,
+    /// Resources whose interruption the previews of the present step have named; `None` if it is a fault.
+    announced: Option<BTreeSet<String>>,
 }
 
 impl DrawnFiles {
@@ -50,6 +52,7 @@ impl DrawnFiles {
             parts: VecDeque::new(),
             through: 0,
             client: None,
+            announced: None,
         }
     }
 
@@ -68,6 +71,23 @@ impl DrawnFiles {
         self.trial.is_settling()
     }
 
+    /// Checks that a call interrupts only a service that a preview has named, unless there was a fault.
+    fn only_announced_interruptions(&self, call: &Call) -> Verdict {
+        let period = self.trial.period();
+        let Some(announced) = self.announced.as_ref().filter(|_| period.failed.is_empty() && !period.fences) else {
+            return Ok(());
+        };
+        let mut names = [&period.before, &period.intent].into_iter().filter_map(|it| it.service(&call.place.service));
+        let interrupts = call.is_change() && matches!(call.action, Action::Stop | Action::Demote);
+        match interrupts && !names.any(|(_, service)| announced.contains(&service.name)) {
+            true => Err(Violation::new(
+                "only_announced_interruptions",
+                format!("{} (after: {})", call.describe(), period.what),
+            )),
+            false => Ok(()),
+        }
+    }
+
     /// Returns the text of the last file.
     pub(crate) fn text(&self) -> &str {
         self.trial.text()
@@ -83,6 +103,17 @@ enum StepPart {
     StopDaemon { at: usize },
     /// Wait until a daemon has replaced the one with this id, and the cluster is idle.
     AwaitDaemon { at: usize, run_id: u64 },
+}
+
+fn preview_of(request: &ControlRequest) -> Option<ControlRequest> {
+    let command = match request.clone() {
+        ControlRequest::Apply { text, .. } => return Some(ControlRequest::Plan { text }),
+        ControlRequest::Override { edit } => PreviewCommand::Override(edit),
+        ControlRequest::Restart { resource } => PreviewCommand::Restart(resource),
+        ControlRequest::Cleanup { resource, node } => PreviewCommand::Cleanup { resource, node },
+        _ => return None,
+    };
+    Some(ControlRequest::Preview { command })
 }
 
 fn can_be_refused(part: Option<&StepPart>) -> bool {
@@ -180,7 +211,8 @@ impl World {
     fn perform(&mut self, step: Step) {
         let resource = |name: &str| ResourceId::new(name).expect("drawn names are valid");
         let at = |name: &str| MACHINES.iter().position(|known| *known == name).expect("the node exists");
-        let request = |request| vec![StepPart::Request(request)];
+        let request =
+            |request| Vec::from_iter(preview_of(&request).into_iter().chain([request]).map(StepPart::Request));
         let change = |edit: OverrideEdit| request(ControlRequest::Override { edit });
         let set_mode = |node: &str, mode| {
             let mode = match mode {
@@ -254,6 +286,7 @@ impl World {
         };
         let through = self.rng.usize(..self.machines.len());
         if let Some(drawn) = &mut self.drawn {
+            drawn.announced = parts.first().map(|_| BTreeSet::new());
             (drawn.parts, drawn.through) = (parts.into(), through);
         }
         self.continue_step();
@@ -293,6 +326,12 @@ impl World {
         drawn.client = None;
         match response {
             ControlResponse::Done { .. } => drop(drawn.parts.pop_front()),
+            ControlResponse::Preview(preview) | ControlResponse::Plan { preview, .. } => {
+                let names =
+                    preview.actions.iter().filter_map(|it| Some(it.interrupts.as_ref()?.base_name().to_owned()));
+                drawn.announced.get_or_insert_default().extend(names);
+                drawn.parts.pop_front();
+            }
             // Resources that do not run cannot be restarted, and some cannot move to every node.
             ControlResponse::Refused { kind: Refusal::Invalid, .. } if can_be_refused(drawn.parts.front()) => {
                 drawn.parts.clear();

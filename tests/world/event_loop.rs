@@ -11,6 +11,7 @@ use crate::event::WorldEvent;
 use crate::guest::GuestAction;
 use crate::machine::{Machine, RunningInvocation};
 use crate::mutation::Mutation;
+use crate::operators::RequestKind;
 use crate::services::{
     self, AgentCall, FailureRates, ServiceAction, draw_fence_result, draw_read_result, draw_service_result,
 };
@@ -19,6 +20,7 @@ use crate::trace::{Detail, note};
 use crate::watchdog::{self, WatchdogAction};
 use crate::world::World;
 use api::HostReport;
+use api::control::ControlRequest;
 use api::event::EventKind;
 use bytes::Bytes;
 use crm::node::{Effect, Input, InvocationKey};
@@ -424,13 +426,17 @@ impl World {
                 self.clock.schedule_after(delay, WorldEvent::ToNode { at, run_id, input });
             }
             // In worlds with other faults, the last messages of a daemon are lost.
-            Effect::Leave if self.drawn.is_none() => self.queue_for_ring(at, membership::Input::Leave),
+            Effect::Leave if !self.is_calm() => self.queue_for_ring(at, membership::Input::Leave),
             Effect::Leave => {
                 let Some(daemon) = &self.machines[at].daemon else { return };
                 let input = Box::new(membership::Input::Leave);
                 self.clock.schedule_after(GOODBYE_TIME, WorldEvent::ToRing { at, run_id: daemon.run_id, input });
             }
             Effect::Start { key, invocation } => self.start_invocation(at, key, &invocation),
+            Effect::Terminate(key, _) if self.planned.is_some() => {
+                self.terminate_planned_job();
+                self.kill_invocation(at, key);
+            }
             // The job ignores the signal, and ends within the grace period.
             Effect::Terminate(..) => {}
             Effect::Kill(key) => self.kill_invocation(at, key),
@@ -452,11 +458,10 @@ impl World {
             // Simulated connections have no certificates.
             Effect::GuestCredential(_) => {}
             Effect::CheckProgram => self.step_node(at, Input::ProgramChecked(Ok(()))),
-            // The node runs nothing. If the others fence it before its goodbye arrives, that does no harm.
+            // The service manager stops the daemon first.
             Effect::Reboot => {
-                note!(self, Some(at), "reboots");
-                self.power_off(at);
-                self.schedule_power_on(at);
+                self.planned.iter_mut().for_each(|work| work.rebooting = Some(at));
+                self.send_request(at, RequestKind::Leave, ControlRequest::Shutdown);
             }
             Effect::Stop { reason, kind } => {
                 note!(self, Some(at), "stops: {reason}");
@@ -465,7 +470,7 @@ impl World {
                 }
                 match &self.machines[at].daemon {
                     // The peers still receive the last frames of a daemon that leaves.
-                    Some(daemon) if kind == StopKind::Left && self.drawn.is_some() => {
+                    Some(daemon) if kind == StopKind::Left && self.is_calm() => {
                         self.clock.schedule_after(EXIT_TIME, WorldEvent::DaemonExits { at, run_id: daemon.run_id });
                     }
                     _ => self.handle_daemon_exit(at),
@@ -543,6 +548,9 @@ impl World {
     }
 
     fn start_invocation(&mut self, at: usize, key: InvocationKey, invocation: &Invocation) {
+        if let Some((call, result)) = self.begin_planned_call(at, invocation) {
+            return self.schedule_invocation(at, key, AgentCall::Planned(call), result);
+        }
         let names: Vec<&str> = self.machines.iter().map(|machine| machine.name.as_str()).collect();
         let known = AgentCall::from_invocation(invocation, &cluster::RESOURCES, &names);
         let Some(call) = known.or_else(|| self.begin_drawn_invocation(at, invocation)) else {
@@ -570,7 +578,7 @@ impl World {
             AgentCall::Watchdog(verb) => self.watchdog_result(at, verb),
             AgentCall::Remote(call) => self.draw_remote_result(at, call, invocation.timeout),
             AgentCall::Job => services::CallResult { acts: None, ends: JOB_TIME, exit: Exit::Code(0) },
-            AgentCall::Metadata | AgentCall::Advice | AgentCall::Alert => {
+            AgentCall::Metadata | AgentCall::Advice | AgentCall::Alert | AgentCall::Planned(_) => {
                 draw_read_result(&mut self.rng, FailureRates::default(), invocation.timeout)
             }
         };
@@ -694,6 +702,7 @@ impl World {
             | AgentCall::Advice
             | AgentCall::Alert
             | AgentCall::Job
+            | AgentCall::Planned(_)
             | AgentCall::Watchdog(_) => {}
         }
     }
@@ -776,6 +785,7 @@ impl World {
             AgentCall::Store(verb) if well => return self.store_exit(at, verb),
             AgentCall::Guest(verb) if well => return self.guest_exit(at, verb),
             AgentCall::Remote(call) if well => return self.remote_call_exit(at, call),
+            AgentCall::Planned(call) => return self.finish_planned_call(call, invocation.exit.clone()),
             AgentCall::Drawn(number) if well => return self.finish_drawn_call(number),
             AgentCall::PowerStatus(target) if well => {
                 return Exit::Code(if self.machines[target].power { 0 } else { services::EXIT_OFF });

@@ -10,6 +10,7 @@
 //! Some worlds also have `arbiters` or a vote-only node, `revocations`, a `ticket`, a `lost_disk`, or `rare_faults`.
 //!
 //! Worlds with `drawn` cluster files change the file and the cluster while services run, and have no other faults.
+//! Nor do worlds with `planned` work.
 
 mod arbiters;
 mod checks;
@@ -31,6 +32,7 @@ mod mutation;
 mod network;
 mod node_changes;
 mod operators;
+mod planned;
 mod power;
 mod rare_faults;
 mod recovery;

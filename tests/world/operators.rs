@@ -66,6 +66,8 @@ pub(crate) enum RequestKind {
     Grant,
     /// Revoke the ticket, after this number of grants has ended.
     RevokeTicket { grants: u64 },
+    /// Command of [planned work](crate::planned), or its preview.
+    Planned,
     /// Force quorum.
     Force,
     /// A request without a durable change.
@@ -264,6 +266,7 @@ impl World {
         match request_kind {
             RequestKind::File(marker) => self.handle_apply_reply(marker, &response, generation),
             RequestKind::Look | RequestKind::Leave => {}
+            RequestKind::Planned => self.handle_planned_reply(&response),
             _ => self.handle_scenario_reply(&response),
         }
         match (request_kind, response) {
@@ -318,7 +321,8 @@ impl World {
         );
         // The laws for a cluster at rest need no status, which takes much of the time.
         let needs_status = self.drawn.as_ref().is_none_or(DrawnFiles::is_settling);
-        for at in 0..self.machines.len() {
+        // The operator of planned work uses one of the first two nodes.
+        for at in 0..if self.planned.is_some() { 2 } else { self.machines.len() } {
             if needs_status && self.machines[at].daemon.is_some() && self.machines[at].paused.is_none() {
                 self.send_request(at, RequestKind::Look, ControlRequest::Status);
             }
@@ -326,6 +330,7 @@ impl World {
         let verdict = self.operators.every_request_is_answered(self.clock.now(), &self.machines);
         self.record_violation(verdict);
         self.continue_scenario();
+        self.continue_planned_work();
         self.continue_recovery();
     }
 }

@@ -7,6 +7,7 @@ use crate::event::WorldEvent;
 use crate::event_loop::FRAME_LIMIT;
 use crate::machine::{Daemon, QueuedEvents};
 use crate::mutation::Mutation;
+use crate::planned::PlannedCall;
 use crate::ring_config;
 use crate::services::{AgentCall, DeviceBehaviour};
 use crate::trace::note;
@@ -101,7 +102,7 @@ impl World {
         note!(self, Some(at), "POWER on");
         // Sometimes a service is enabled in the init system, so that boot starts it.
         let has_services = self.machines[at].file.is_some() && self.operators.file.vote_only != Some(at);
-        if self.drawn.is_none() && has_services && self.rng.u32(0..8) == 0 {
+        if !self.is_calm() && has_services && self.rng.u32(0..8) == 0 {
             let resource = self.rng.usize(0..RESOURCE_COUNT);
             note!(self, Some(at), "SERVICE {} is started by boot", RESOURCES[resource]);
             let machine = &mut self.machines[at];
@@ -234,6 +235,12 @@ impl World {
     pub(crate) fn handle_daemon_exit(&mut self, at: usize) {
         note!(self, Some(at), "DAEMON exits");
         self.report_closed_links(at, 1_000);
+        let mut calls = self.machines[at].daemon.iter().flat_map(|daemon| daemon.invocations.values());
+        let runs_job = calls.any(|it| it.call == AgentCall::Planned(PlannedCall::Job));
+        if self.end_planned_daemon(at, runs_job) {
+            self.power_off(at);
+            return self.schedule_power_on(at);
+        }
         self.remove_daemon(at);
         let soon = self.rng.bool();
         let later = if soon { self.rng.u64(100 * MS..SECOND) } else { self.rng.u64(SECOND..10 * SECOND) };

@@ -170,7 +170,7 @@ struct Connection {
 
 #[derive(Debug)]
 struct RunningInvocation {
-    verb: ServiceAction,
+    call: AgentCall,
     exit: Exit,
     since: u64,
 }
@@ -214,12 +214,10 @@ pub(crate) struct RemoteHost {
 
 impl RemoteHost {
     /// Returns the remote node of a world. One in four ordinary worlds has one, or all with `always`.
-    pub(crate) fn new(seed: u64, members: usize, ordinary: bool, always: bool) -> Option<RemoteHost> {
+    pub(crate) fn new(seed: u64, methods: &[RemoteFencing], ordinary: bool, always: bool) -> Option<RemoteHost> {
         let mut rng = Rng::with_seed(seed ^ 0x7265_6d6f_7465);
         let exists = ordinary && rng.u32(0..4) == 0 || always;
-        // With `two-node`, a watchdog cannot fence.
-        let methods = [RemoteFencing::Power, RemoteFencing::Guest, RemoteFencing::Watchdog];
-        let fencing = methods[rng.usize(..members.min(methods.len()))];
+        let fencing = methods[rng.usize(..methods.len())];
         exists.then(|| RemoteHost {
             rng,
             fencing,
@@ -430,20 +428,10 @@ impl World {
                 let event = RemoteWorldEvent::ToMember { connection: id, message: Box::new(message) };
                 self.clock.schedule(connection.last[0], WorldEvent::Remote(event));
             }
-            RemoteEffect::Start(id, invocation) => {
-                let Some(RemoteCall::Service(verb)) = RemoteCall::from_invocation(&invocation) else {
-                    let text = format!("{NAME} runs an unexpected invocation: {invocation:?}");
-                    return self.record_violation(Err(Violation::new("world", text)));
-                };
-                let run_id = daemon.run_id;
-                let CallResult { acts, ends, exit } =
-                    draw_service_result(&mut host.rng, verb, self.manners, invocation.timeout);
-                daemon.invocations.insert(id, RunningInvocation { verb, exit: exit.clone(), since: now });
-                self.trace_remote(&format!("{verb:?} begins, ends in {ends} us: {exit:?}"));
-                if let Some(acts) = acts {
-                    self.schedule_remote(acts, RemoteWorldEvent::InvocationActs { run_id, id });
-                }
-                self.schedule_remote(ends, RemoteWorldEvent::InvocationEnds { run_id, id });
+            RemoteEffect::Start(id, invocation) => self.start_remote_invocation(id, &invocation),
+            RemoteEffect::Terminate(id, _) if self.planned.is_some() => {
+                self.terminate_planned_job();
+                self.apply_remote_effect(RemoteEffect::Kill(id));
             }
             RemoteEffect::Kill(id) | RemoteEffect::Terminate(id, _) => {
                 let (run_id, soon) = (daemon.run_id, host.rng.u64(MS..20 * MS));
@@ -455,10 +443,17 @@ impl World {
             RemoteEffect::Stop(reason, _) => {
                 self.trace_remote(&format!("stops: {reason}"));
                 self.end_remote_daemon(false);
+                if self.end_planned_daemon(HOST, false) {
+                    self.power_off_remote_node();
+                    return self.power_on_remote_node(4 * SECOND);
+                }
                 self.restart_remote_daemon(10 * SECOND);
             }
             RemoteEffect::CheckProgram => self.step_remote(RemoteInput::ProgramChecked(Ok(()))),
-            RemoteEffect::Reboot => self.step_remote(RemoteInput::RebootFailed("not simulated".to_owned())),
+            RemoteEffect::Reboot => {
+                self.planned.iter_mut().for_each(|work| work.rebooting = Some(HOST));
+                self.step_remote(RemoteInput::Shutdown);
+            }
             RemoteEffect::Remember(services) => host.services = services,
             RemoteEffect::Disarm => host.watchdog = None,
             // The operators of these worlds add no watchdog.
@@ -468,25 +463,49 @@ impl World {
         }
     }
 
+    fn start_remote_invocation(&mut self, id: InvocationId, invocation: &Invocation) {
+        let planned = self.begin_planned_call(HOST, invocation);
+        let Some(RemoteHost { daemon: Some(daemon), rng, .. }) = &mut self.remote else { return };
+        let (call, CallResult { acts, ends, exit }) = match (planned, RemoteCall::from_invocation(invocation)) {
+            (Some((call, result)), _) => (AgentCall::Planned(call), result),
+            (_, Some(call @ RemoteCall::Service(verb))) => {
+                (AgentCall::Remote(call), draw_service_result(rng, verb, self.manners, invocation.timeout))
+            }
+            _ => {
+                let text = format!("{NAME} runs an unexpected invocation: {invocation:?}");
+                return self.record_violation(Err(Violation::new("world", text)));
+            }
+        };
+        let run_id = daemon.run_id;
+        daemon.invocations.insert(id, RunningInvocation { call, exit: exit.clone(), since: self.clock.now() });
+        self.trace_remote(&format!("{call:?} begins, ends in {ends} us: {exit:?}"));
+        if let Some(acts) = acts {
+            self.schedule_remote(acts, RemoteWorldEvent::InvocationActs { run_id, id });
+        }
+        self.schedule_remote(ends, RemoteWorldEvent::InvocationEnds { run_id, id });
+    }
+
     fn apply_remote_invocation(&mut self, id: InvocationId) {
         let running = self.remote.as_ref().and_then(|host| host.daemon.as_ref()?.invocations.get(&id));
-        let Some(verb) = running.filter(|running| running.exit != Exit::Cancelled).map(|running| running.verb) else {
-            return;
-        };
-        self.change_remote_service(HOST, verb);
+        let call = running.filter(|running| running.exit != Exit::Cancelled).map(|running| running.call);
+        if let Some(AgentCall::Remote(RemoteCall::Service(verb))) = call {
+            self.change_remote_service(HOST, verb);
+        }
     }
 
     fn finish_remote_invocation(&mut self, id: InvocationId) {
         let now = self.clock.now();
         let Some(host) = &mut self.remote else { return };
         let running = host.daemon.as_mut().and_then(|daemon| daemon.invocations.remove(&id));
-        let Some(RunningInvocation { verb, mut exit, since }) = running else { return };
-        if exit == Exit::Code(0) && verb == ServiceAction::Check && !host.running[HOST] {
-            exit = Exit::Code(7);
-        }
+        let Some(RunningInvocation { call, exit, since }) = running else { return };
         let run_id = host.daemon.as_ref().map_or(0, |daemon| daemon.run_id);
-        let exit = self.record_stop_result(run_id, AgentCall::Remote(RemoteCall::Service(verb)), exit);
-        self.trace_remote(&format!("{verb:?} ends: {exit:?}"));
+        let exit = match call {
+            AgentCall::Planned(call) => self.finish_planned_call(call, exit),
+            AgentCall::Remote(call) if exit == Exit::Code(0) => self.remote_call_exit(HOST, call),
+            _ => exit,
+        };
+        let exit = self.record_stop_result(run_id, call, exit);
+        self.trace_remote(&format!("{call:?} ends: {exit:?}"));
         let elapsed = Duration::from_micros(now - since);
         let finished = InvocationResult { exit, stdout: String::new(), stderr: String::new(), elapsed };
         self.step_remote(RemoteInput::InvocationDone(id, finished));
@@ -579,7 +598,7 @@ impl World {
     }
 
     fn cause_remote_fault(&mut self) {
-        if self.settling.is_some() {
+        if self.settling.is_some() || self.is_calm() {
             return;
         }
         let Some(host) = &mut self.remote else { return };

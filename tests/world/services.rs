@@ -42,6 +42,8 @@ pub(crate) enum AgentCall {
     Guest(GuestAction),
     /// Recorded call with this number, in worlds with [random cluster files](crate::drawn).
     Drawn(usize),
+    /// Call in a world with [planned work](crate::planned).
+    Planned(crate::planned::PlannedCall),
     /// Fence agent: switch this node off.
     Off(usize),
     /// Fence agent: reboot this node.

@@ -17,9 +17,10 @@ use crate::machine::{MAX_QUEUED_FRAMES, Machine, QueuedEvents};
 use crate::mutation::Mutation;
 use crate::network::Network;
 use crate::operators::Operators;
+use crate::planned::PlannedWork;
 use crate::recovery::Recovery;
 use crate::releases::Releases;
-use crate::remote::RemoteHost;
+use crate::remote::{RemoteFencing, RemoteHost};
 use crate::revocations::Revocations;
 use crate::services::{DeviceBehaviour, FailureRates};
 use crate::store::{Replica, one_promoted_instance};
@@ -43,6 +44,8 @@ pub struct WorldOptions {
     pub duel: bool,
     /// `true` to simulate changes of random cluster files, without other faults.
     pub files: bool,
+    /// `true` to simulate planned work, without faults other than bad releases.
+    pub planned: bool,
     /// `true` to simulate two releases in one cluster.
     pub releases: bool,
     /// `true` to simulate a remote node in every cluster.
@@ -111,6 +114,7 @@ pub struct World {
     pub(crate) duel: Option<Duel>,
     /// Random cluster file and its changes, in worlds that have them.
     pub(crate) drawn: Option<DrawnFiles>,
+    pub(crate) planned: Option<PlannedWork>,
     pub(crate) releases: Releases,
     pub(crate) remote: Option<RemoteHost>,
     pub(crate) arbiters: [ArbiterHost; ARBITER_COUNT],
@@ -146,16 +150,22 @@ impl World {
         let first = match options {
             WorldOptions { duel: true, .. } => 2,
             WorldOptions { files: true, .. } => [3, 3, 2, 4, 5][rng.usize(0..5)],
+            WorldOptions { planned: true, .. } => [3, 3, 2, 2, 4][rng.usize(0..5)],
             _ => [3, 3, 3, 4, 5, 5, 2][rng.usize(0..7)],
         };
         let mut file = ClusterFile::generate(first, &mut rng);
         file.duel = options.duel;
         let mut drawn = options.files.then(|| DrawnFiles::new(&MACHINES[..first], rng.fork()));
-        let watchdogs = if options.files { WatchdogUse::None } else { WatchdogUse::new(seed, first, options.mutation) };
+        let is_calm = options.files || options.planned;
+        let watchdogs = if is_calm { WatchdogUse::None } else { WatchdogUse::new(seed, first, options.mutation) };
         file.watchdogs = watchdogs;
-        let is_ordinary = !options.files && !options.duel && options.mutation.is_none();
+        let is_ordinary = !is_calm && !options.duel && options.mutation.is_none();
         let may_be_remote = is_ordinary && watchdogs == WatchdogUse::None;
-        let remote = RemoteHost::new(seed, first, may_be_remote, options.remote && may_be_remote);
+        // With `two-node`, a watchdog cannot fence.
+        let methods = [RemoteFencing::Power, RemoteFencing::Guest, RemoteFencing::Watchdog];
+        let methods = &methods[..if options.planned { 1 } else { first.min(methods.len()) }];
+        let remote = RemoteHost::new(seed, methods, may_be_remote || options.planned, options.remote && may_be_remote);
+        let planned = options.planned.then(|| PlannedWork::new(first, remote.is_some(), rng.fork()));
         file.remote = remote.as_ref().map(|host| host.fencing);
         let wants = |what| options.mutation == Some(what);
         let mut rare_rng = Rng::with_seed(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ 0x7261_7265);
@@ -171,7 +181,7 @@ impl World {
         file.vote_only = (one_in(4) && first > 2).then(|| rare_rng.usize(0..first));
         let forces_often = (rare_rng.u32(0..3) == 0 && first == 2 && is_ordinary) || options.rare;
         // With `ForgetsRoll`, neither new nodes nor forced quorum may change the voting nodes.
-        let plain = first < 3 || options.files || wants(Mutation::ForgetsRoll);
+        let plain = first < 3 || is_calm || wants(Mutation::ForgetsRoll);
         let moves = !plain && rng.u32(0..3) == 0;
         // Not in the same world: after forced quorum, operators could not tell which history contains a new node.
         let disasters = !moves && (!plain && rng.u32(0..3) == 0 || forces_often);
@@ -183,11 +193,14 @@ impl World {
             file.counting.get_or_insert(VotingOptions::LAST_MAN);
         }
         let counting = file.counting.is_some() || file.arbiter.is_some() || moves || disasters;
-        let talents = FenceCapabilities::new(seed, wants(Mutation::EntryLies), watchdogs);
+        let mut talents = FenceCapabilities::new(seed, wants(Mutation::EntryLies), watchdogs);
+        // A remote node cannot unfence itself, and would run nothing.
+        talents.on_target &= !options.planned;
         // Old disks and forced quorum may lose the evidence against a device.
         let keeps_evidence = is_ordinary && !moves && !disasters && !has_rare_faults && talents.switches_power();
         file.miswired = keeps_evidence.then(|| rare_rng.usize(0..first)).filter(|at| file.vote_only != Some(*at));
-        let text = drawn.as_mut().map_or_else(|| file.text(), DrawnFiles::write_file);
+        let text = drawn.as_mut().map(DrawnFiles::write_file).or(planned.as_ref().map(PlannedWork::text));
+        let text = text.unwrap_or_else(|| file.text());
         let machines: Vec<Machine> = MACHINES[..machines]
             .iter()
             .enumerate()
@@ -225,9 +238,10 @@ impl World {
             device: DeviceBehaviour::Obeys,
             talents,
             board_is_known: false,
-            boards_share_power: !options.files && rng.u32(0..4) == 0,
+            boards_share_power: !is_calm && rng.u32(0..4) == 0,
             duel: options.duel.then(|| Duel::new(&mut rng)),
             drawn,
+            planned,
             releases: Releases::new(seed, is_ordinary, options.releases || wants(Mutation::SpeaksEarly)),
             remote,
             arbiters: Default::default(),
@@ -269,6 +283,9 @@ impl World {
             return note!(self, None, "FILE\n{}", drawn.text());
         }
         self.schedule_remote_node();
+        if let Some(planned) = &self.planned {
+            return note!(self, None, "FILE\n{}", planned.text());
+        }
         let first = self.rng.u64(SECOND..12 * SECOND);
         self.clock.schedule_after(first, WorldEvent::Fault);
         let last = first + self.rng.u64(10 * SECOND..50 * SECOND);
@@ -391,6 +408,11 @@ impl World {
             note!(self, None, "VIOLATION {violation}");
             self.violation = Some(violation);
         }
+    }
+
+    /// Returns `true` in worlds without random faults.
+    pub(crate) fn is_calm(&self) -> bool {
+        self.drawn.is_some() || self.planned.is_some()
     }
 
     /// Returns a new unique id.

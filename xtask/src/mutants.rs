@@ -3,6 +3,7 @@
 
 mod files;
 pub mod later_release;
+mod planned;
 mod replication;
 mod ring;
 
@@ -24,8 +25,11 @@ pub struct MutantsOptions {
     /// Plant bugs for the simulation of random cluster files, instead of that of rings
     #[arg(long)]
     files: bool,
+    /// Plant bugs for the simulation of planned work
+    #[arg(long, conflicts_with = "files")]
+    planned: bool,
     /// Switch off each rule of replication, for the model checker
-    #[arg(long, conflicts_with_all = ["files", "seeds"])]
+    #[arg(long, conflicts_with_all = ["files", "planned", "seeds"])]
     replication: bool,
 }
 
@@ -85,12 +89,26 @@ const FILES: Simulation = Simulation {
     seeds: 1_000,
 };
 
+const PLANNED: Simulation = Simulation {
+    mutants: planned::MUTANTS,
+    sources: "crm/src",
+    arguments: &["--package", "tests", "--test", "sim", "--", "--planned"],
+    packages: &[],
+    seeds: 400,
+};
+
 /// Runs the mutants. Returns `true` if each of them was detected.
 pub fn run(options: &MutantsOptions) -> Result<bool> {
     if options.replication {
         return replication::run(options.name.as_deref().unwrap_or_default());
     }
-    let simulation = if options.files { FILES } else { RINGS };
+    let simulation = if options.files {
+        FILES
+    } else if options.planned {
+        PLANNED
+    } else {
+        RINGS
+    };
     let copy = target_directory().join("mutants/project");
     let wanted = |mutant: &&Mutant| options.name.as_ref().is_none_or(|name| mutant.name.contains(name.as_str()));
     println!("| planted bug | detected by | seed | time |\n|---|---|---|---|");

@@ -14,7 +14,7 @@ use crate::installed::AgentCheck;
 use crate::output::{NO_TERMINAL, prompt};
 use crate::render;
 use crate::render::text::wrap;
-use api::control::{ControlRequest, ControlResponse, PlannedAction, Refusal};
+use api::control::{ControlRequest, ControlResponse, Interruption, PlannedAction, Preview, Refusal};
 use config::{Config, Severity};
 use config_edit::{EditError, Editor, FileChange};
 use std::collections::BTreeSet;
@@ -227,7 +227,14 @@ impl EditRequest<'_> {
                 return Ok(());
             }
             super::outage::confirm_harm(preview, self.how.yes, context)?;
-            let others = self.unnamed_interruptions(&preview.actions, [&old.parsed.config, &file.parsed.config]);
+            if preview.roll_out_ms.is_some() {
+                let describe = |it: &Interruption| {
+                    format!("{} is interrupted ({})", it.resource, render::plan::format_downtime(it))
+                };
+                preview.interruptions.iter().for_each(|it| context.output.note(&describe(it)));
+                super::outage::report_outages(&preview.outages, context);
+            }
+            let others = self.unnamed_interruptions(preview, [&old.parsed.config, &file.parsed.config]);
             if !others.is_empty() && !self.how.yes {
                 let anyway = FilePlan::request(&mut client, old.text.clone())?.preview.actions;
                 confirm_interruptions(others.iter().copied().filter(|action| !anyway.contains(action)).collect())?;
@@ -255,17 +262,18 @@ impl EditRequest<'_> {
     }
 
     /// Returns the actions that fence a node, or interrupt services that the command line does not name.
-    fn unnamed_interruptions<'p>(
-        &self,
-        actions: &'p [PlannedAction],
-        configs: [&Option<Config>; 2],
-    ) -> Vec<&'p PlannedAction> {
-        let named = self.named_resources(configs);
+    fn unnamed_interruptions<'p>(&self, preview: &'p Preview, configs: [&Option<Config>; 2]) -> Vec<&'p PlannedAction> {
+        let mut named = self.named_resources(configs);
+        // A roll-out moves dependents to spare them a longer outage.
+        let moved = preview.interruptions.iter().map(|it| &it.resource).filter(|_| preview.roll_out_ms.is_some());
+        named.extend(
+            moved.filter(|it| preview.outages.iter().all(|outage| outage.resource != **it)).map(|it| it.as_str()),
+        );
         let is_other = |action: &&PlannedAction| {
             action.fences.is_some()
                 || action.interrupts.as_ref().is_some_and(|resource| !named.contains(resource.base_name()))
         };
-        actions.iter().filter(is_other).collect()
+        preview.actions.iter().filter(is_other).collect()
     }
 
     /// Returns the resources that the command line names, including members of groups and cloned resources.

@@ -75,6 +75,7 @@ pub(super) fn confirm_preview(
 
 /// Fails unless the user accepts the harm that waiting would avoid. With `yes`, it is only reported.
 pub(super) fn confirm_harm(preview: &Preview, yes: bool, context: &Context<'_>) -> Result<(), Failure> {
+    render::plan::describe_waits(preview).for_each(|text| context.output.note(&text));
     let harm = preview.avoidable_harm();
     if yes || harm.is_empty() {
         harm.iter().for_each(|harm| context.output.note(&format!("this command does not wait, although {harm}")));

@@ -4,6 +4,7 @@ use super::source::running_situation;
 use super::{Context, WAIT_TIMEOUT};
 use crate::client::Client;
 use crate::failure::Failure;
+use api::risk::RiskKind;
 use api::summary::{FailureSummary, ResourceSummary, Summary};
 use config::{NodeId, ResourceId};
 use scheduler::check::missing_resources;
@@ -15,6 +16,9 @@ const JOIN_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// Interval between checks if the local node has joined.
 const JOIN_INTERVAL: Duration = Duration::from_millis(100);
+
+/// Interval at which the progress of planned work is shown.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Maximum number of problems to report.
 const MAX_PROBLEMS: usize = 10;
@@ -76,9 +80,11 @@ pub(super) fn wait_and_check(
     expected: &ExpectedResult,
     before: &Summary,
 ) -> Result<(), Failure> {
+    follow_procedures(client, context)?;
     client.wait_idle(WAIT_TIMEOUT)?;
     let after = client.request_status()?;
     let mut complaints = new_failures(expected, before, &after);
+    complaints.extend(failed_roll_outs(expected, before, &after));
     complaints.extend(misplaced_resources(expected, before, &after));
     if let ExpectedResult::Unused(ticket) = expected {
         complaints.extend(super::ticket::remaining_users(&running_situation(client)?, ticket));
@@ -95,6 +101,30 @@ pub(super) fn wait_and_check(
     let failure = shown.fold(failure, |failure, complaint| failure.because(complaint));
     let failure = if more > 0 { failure.because(format!("{more} more")) } else { failure };
     Err(failure.hint("see: paceline status; for the reasons: paceline explain RESOURCE"))
+}
+
+/// Shows the progress of planned work while the cluster is busy with it. A roll-out may wait for a job for hours.
+fn follow_procedures(client: &mut Client, context: &Context<'_>) -> Result<(), Failure> {
+    let mut shown = Vec::new();
+    while client.wait_idle(PROGRESS_INTERVAL).is_err() {
+        let Summary { procedures, quorum, .. } = request_status_once_joined(client)?;
+        if procedures.is_empty() || !quorum.quorate {
+            break;
+        }
+        procedures.iter().filter(|text| !shown.contains(*text)).for_each(|text| context.output.note(text));
+        shown = procedures;
+    }
+    Ok(())
+}
+
+/// Returns the roll-outs that have failed since the change, or of a resource that it names.
+fn failed_roll_outs(expected: &ExpectedResult, before: &Summary, after: &Summary) -> Vec<String> {
+    let is_named = |clone: &str| {
+        let mut parts = after.resources.iter().filter(|it| it.clone.as_ref().is_some_and(|it| it.as_str() == clone));
+        matches!(expected, ExpectedResult::Runs(_)) && parts.any(|it| expected.is_about(it))
+    };
+    let risks = after.risks.iter().filter(|it| it.kind == RiskKind::RollOut);
+    risks.filter(|it| !before.risks.contains(it) || is_named(&it.subject)).map(|it| it.text.clone()).collect()
 }
 
 /// Returns the failures since the change.

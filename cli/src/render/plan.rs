@@ -41,7 +41,7 @@ pub(crate) fn format_plan(
 
 /// Formats actions with their reasons, and the expected outages.
 pub(crate) fn format_preview(preview: &Preview, paint: Paint) -> String {
-    let Preview { actions, interruptions, roll_out_ms, jobs, loses_quorum, outages } = preview;
+    let Preview { actions, interruptions, roll_out_ms, jobs, loses_quorum, outages, .. } = preview;
     let losses = outages.iter().filter(|it| it.kind != OutageKind::Stops).map(ToString::to_string);
     let jobs = jobs.iter().map(|(job, node)| format!("job {job} on {node} ends early"));
     let mut losses: String =
@@ -62,12 +62,25 @@ pub(crate) fn format_preview(preview: &Preview, paint: Paint) -> String {
         let time = format_span(time);
         out.push_str(&format!("\nThe roll-out takes about {time}, if each step takes as long as the last time.\n"));
     }
+    out.extend(describe_waits(preview).map(|text| format!("\n{}", wrap("Note: ", &text))));
     if !interruptions.is_empty() {
         let head = "Expected outages, if each step takes as long as the last time";
         out.push_str(&format!("\n{}\n", paint.text(Style::Head, head)));
     }
     out.extend(interruptions.iter().map(|it| format!("  {}: {}\n", it.resource, format_downtime(it))));
     out + &losses
+}
+
+/// Describes what the actions of a preview wait for.
+pub(crate) fn describe_waits(Preview { awaited_jobs, unprobed, .. }: &Preview) -> impl Iterator<Item = String> {
+    let probes = unprobed.first().map(|_| {
+        let names = api::join_names(unprobed);
+        format!(
+            "the result depends on the first probes of {names}. This plan assumes that they find nothing running. No \
+             related service stops before they have replied"
+        )
+    });
+    awaited_jobs.iter().map(|(job, node)| format!("some steps wait for job {job} on {node}")).chain(probes)
 }
 
 /// Formats the expected length of an interruption.

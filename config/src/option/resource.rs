@@ -146,8 +146,8 @@ const INSTANCES: &[Opt] = &[
         ValueKind::Integer { min: 1, max: 10_000 },
         OptionDefault::Unset("1"),
         "Number of instances that may be down at the same time while a change or `resource restart` restarts the clone. \
-         The others restart when these run again. Promoted instances restart last. If another resource must restart \
-         with the clone, all instances restart at once.",
+         The others restart when these run again. Promoted instances restart last. If a clone without `interleave` \
+         starts after this one, all instances restart at once.",
     ),
     Opt::new(
         "globally-unique",
@@ -170,12 +170,21 @@ const INSTANCES: &[Opt] = &[
     ),
 ];
 
+const MIN_HEALTHY_TIME: Opt = Opt::new(
+    "min-healthy-time",
+    duration_between(0, YEAR),
+    OptionDefault::Unset("10s, or until the next monitor if that is later"),
+    "Time for which an instance must run with a new definition before the next one gets it. A failure counts only if it \
+     is noticed, so this should be longer than the interval of the monitor.",
+);
+
 const ON_FAILURE: Opt = Opt::new(
     "on-failure",
     ValueKind::Choice(RollOutFailure::WORDS),
     OptionDefault::Choice("pause"),
     "Reaction if an instance fails while a change restarts one after the other. `pause`: the other instances keep the \
-     old definition. `roll-back`: all return to it, until the definition changes again or `resource cleanup` is run.",
+     old definition. `roll-back`: all return to it, also within a minute after the end. Both last until the definition \
+     changes again or `resource cleanup` is run.",
 );
 
 /// Options of a container with replicas.
@@ -426,6 +435,7 @@ pub(crate) static RESOURCE: Section = Section {
         REPLICAS[2],
         REPLICAS[3],
         INSTANCES[6],
+        MIN_HEALTHY_TIME,
         ON_FAILURE,
         MONITOR,
         OPERATIONS,
@@ -485,6 +495,7 @@ pub(crate) static CLONE: Section = Section {
         INSTANCES[4],
         INSTANCES[5],
         INSTANCES[6],
+        MIN_HEALTHY_TIME,
         ON_FAILURE,
         INSTANCES[7],
         INSTANCES[8],

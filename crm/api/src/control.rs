@@ -664,6 +664,8 @@ pub enum PreviewCommand {
         #[serde(default)]
         purpose: FencingPurpose,
     },
+    /// End of the reboots; see [`RebootAction::Cancel`].
+    CancelReboots,
     /// Confirmation that a node is off; see [`ControlRequest::ConfirmFenced`].
     ConfirmFenced(NodeId),
     /// Cleanup of failures; see [`ControlRequest::Cleanup`].
@@ -696,6 +698,12 @@ pub struct Preview {
     /// duration is unknown do not count.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub roll_out_ms: Option<u64>,
+    /// Running jobs for which a roll-out would wait, with their nodes.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub awaited_jobs: BTreeMap<JobId, NodeId>,
+    /// Resources that are assumed to be stopped, because they were not probed yet. Stops of others depend on this.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub unprobed: BTreeSet<ResourceId>,
 }
 
 /// Service that stops, or loses its promoted role, and comes back.
@@ -728,7 +736,7 @@ pub enum OutageKind {
     /// The resource stops everywhere.
     #[default]
     Stops,
-    /// The resource stays on a node that leaves, and ends with that host.
+    /// The resource stays on a node that leaves, or with an instance that restarts.
     Stays,
     /// No instance may be promoted.
     Demoted,

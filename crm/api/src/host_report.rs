@@ -17,4 +17,7 @@ pub struct HostReport {
     pub alerts: BTreeMap<AlertId, String>,
     /// Errors of fence devices, without secrets.
     pub devices: Vec<String>,
+    /// `true` if the daemon would not start at boot.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_disabled: bool,
 }

@@ -118,10 +118,13 @@ impl Reboots {
 
     /// Returns the state after an operator has solved the problem. A failed command runs again.
     pub fn resumed(&self, wall_ms: u64) -> Reboots {
+        if self.problem.is_none() {
+            return self.clone();
+        }
         let resumed = |turn: RebootTurn| match turn.stage {
             RebootStage::Preparing { .. } => RebootTurn { stage: RebootStage::Emptying, wall_ms, ..turn },
             // The node was not kept empty, and may run jobs again.
-            RebootStage::Waiting { .. } | RebootStage::Emptying if self.problem.is_some() => {
+            RebootStage::Waiting { .. } | RebootStage::Emptying => {
                 let stage = RebootStage::Waiting { reason: "the cluster is not idle".to_owned() };
                 RebootTurn { stage, wall_ms, ..turn }
             }
@@ -135,10 +138,7 @@ impl Reboots {
     pub fn cancelled(&self) -> Reboots {
         let goes_on = |turn: &RebootTurn| {
             self.problem.is_none()
-                && !matches!(
-                    turn.stage,
-                    RebootStage::Waiting { .. } | RebootStage::Emptying | RebootStage::Permitted { .. }
-                )
+                && matches!(turn.stage, RebootStage::Preparing { .. } | RebootStage::Rebooting { .. })
         };
         match self.turn.clone().filter(goes_on) {
             Some(turn) => Reboots { turn: Some(turn), waiting: Vec::new(), ..self.clone() },
@@ -162,8 +162,12 @@ impl Reboots {
 
     /// Returns `true` if a node may go down for its reboot at any time.
     pub fn takes_down(&self, node: &NodeId) -> bool {
-        let turn = self.turn.as_ref().filter(|turn| turn.node == *node && self.problem.is_none());
-        turn.is_some_and(|turn| !matches!(turn.stage, RebootStage::Waiting { .. } | RebootStage::Returned))
+        self.begun_turn().is_some_and(|turn| turn.node == *node && turn.stage != RebootStage::Returned)
+    }
+
+    /// Returns the turn of a node, unless it still waits, or the reboots have stopped.
+    pub fn begun_turn(&self) -> Option<&RebootTurn> {
+        self.turn.as_ref().filter(|turn| self.problem.is_none() && !matches!(turn.stage, RebootStage::Waiting { .. }))
     }
 
     /// Returns `true` if a job must not begin on a node at `wall_ms` (milliseconds since 1970), because a reboot would

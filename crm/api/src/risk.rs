@@ -163,6 +163,8 @@ pub enum RiskKind {
     Override,
     /// Reboots have stopped because of a problem, or one takes long.
     Reboot,
+    /// A roll-out is paused or was rolled back.
+    RollOut,
     /// A resource that was removed from the cluster file still runs.
     Removed,
     /// The partition has no quorum, quorum was forced, or one more lost node would cost it.
@@ -178,7 +180,7 @@ pub enum RiskKind {
 
 impl RiskKind {
     /// All kinds that this release knows.
-    pub const ALL: [RiskKind; 19] = [
+    pub const ALL: [RiskKind; 20] = [
         RiskKind::Address,
         RiskKind::Alert,
         RiskKind::Arbiter,
@@ -194,6 +196,7 @@ impl RiskKind {
         RiskKind::Maintenance,
         RiskKind::Override,
         RiskKind::Reboot,
+        RiskKind::RollOut,
         RiskKind::Removed,
         RiskKind::Quorum,
         RiskKind::Resource,
@@ -219,6 +222,7 @@ impl RiskKind {
             RiskKind::Maintenance => "maintenance",
             RiskKind::Override => "override",
             RiskKind::Reboot => "reboot",
+            RiskKind::RollOut => "roll-out",
             RiskKind::Removed => "removed",
             RiskKind::Quorum => "quorum",
             RiskKind::Resource => "resource",

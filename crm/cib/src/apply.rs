@@ -5,7 +5,7 @@ use crate::history::record::is_failure;
 use crate::replication::unprobed;
 use crate::{
     ChangeCounter, Cib, CibChange, Cluster, DeviceChange, History, JobChange, MemberChange, NodeState, Nodes,
-    ProposedFile,
+    ProposedFile, roll_out,
 };
 use api::control::{Refusal, Revocation};
 use api::{Attribute, Author, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange, TicketEdit};
@@ -121,6 +121,8 @@ pub enum ChangeNews {
     Upgraded(u8),
     /// The state of the reboots changed.
     Reboots,
+    /// Roll-outs have taken steps. Contains their previous states.
+    RollOuts(crate::RollOuts),
     /// The state of a job changed.
     Job(JobId, JobChange),
     /// The connections or keys of a remote node changed, orders to it were lost, or it must be probed again.
@@ -264,7 +266,12 @@ impl Cib {
                     unprobed::store_result(self, node, report, context);
                 }
                 self.end_stopped(context);
-                self.follow_roll_outs(&news, context);
+                if let ChangeNews::Cleaned { resource, .. } = &news
+                    && context.quorate
+                    && crate::resume_roll_outs(self, resource.as_ref())
+                {
+                    self.create_version(context);
+                }
                 let is_ignored = matches!(&news, ChangeNews::Recorded { report, .. }
                     if is_failure(report) && self.cluster().ignores_failure(&report.resource, report));
                 self.record_failure(change, &news, is_ignored, context);
@@ -331,6 +338,7 @@ impl Cib {
             CibChange::Revoke(revocation) => self.revoke(revocation, context),
             CibChange::Upgrade { version } => self.activate_protocol(*version, context),
             CibChange::Reboots { before, after } => self.update_reboots(before, after, context),
+            CibChange::RollOuts { base, after } => Ok(roll_out::update_roll_outs(self, *base, after, context)),
             CibChange::Job { job, change } => self.change_job(job, change, context),
             CibChange::Granted(grant) => Ok(self.record_arbiter_reply(grant, context)),
             CibChange::Count { view, nodes } => self.propose_electorate(*view, nodes, context),
@@ -545,6 +553,7 @@ impl Cib {
     ) -> Result<Option<ChangeNews>, RefusedChange> {
         require_quorum(context, &format!("{resource} was not restarted"))?;
         self.cluster().check_resource(resource)?;
+        roll_out::check_restart(self, resource)?;
         // The arrival would count as the new start.
         if self.definitions.primitives(resource).iter().any(|it| self.status.nodes.is_on_its_way(it)) {
             let message = format!("{resource} was not restarted: a live migration is in progress");

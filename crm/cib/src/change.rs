@@ -216,6 +216,13 @@ pub enum CibChange {
         /// Number of its losses when the wait began.
         losses: u32,
     },
+    /// Replaces the states of the roll-outs. Sent by the DC. Durable, but no client waits for it.
+    RollOuts {
+        /// Version on which the DC has decided. The change is ignored if there is a later one.
+        base: crate::Generation,
+        /// New states.
+        after: crate::RollOuts,
+    },
 }
 
 /// News of a fence device, other than checks and attempts to fence a node.
@@ -314,6 +321,7 @@ impl CibChange {
             | CibChange::Unfence { .. }
             | CibChange::Device(_)
             | CibChange::Stable { .. }
+            | CibChange::RollOuts { .. }
             | CibChange::Armed { .. }
             | CibChange::Risks { .. }
             | CibChange::Checked { .. }

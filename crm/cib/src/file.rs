@@ -6,7 +6,6 @@ pub(crate) mod proposed_file;
 pub(crate) mod relocation;
 pub(crate) mod removed;
 pub(crate) mod revision;
-pub(crate) mod roll_back;
 pub(crate) mod service_name;
 pub(crate) mod settings;
 pub(crate) mod takeover;

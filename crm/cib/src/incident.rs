@@ -163,6 +163,7 @@ impl Cib {
                 | CibChange::Unfence { .. }
                 | CibChange::Device(_)
                 | CibChange::Stable { .. }
+                | CibChange::RollOuts { .. }
                 | CibChange::Armed { .. }
                 | CibChange::Risks { .. }
                 | CibChange::Checked { .. }

@@ -133,7 +133,7 @@ impl JobState {
 }
 
 /// Returns `true` if the jobs of a resource must end before this operation.
-fn ends_jobs(name: OperationName) -> bool {
+pub fn ends_jobs(name: OperationName) -> bool {
     matches!(name, OperationName::Stop | OperationName::Demote | OperationName::MigrateTo)
 }
 
@@ -253,6 +253,8 @@ impl<'c> Jobs<'c> {
             Some(format!("{it} is unmanaged"))
         } else if self.reboots.holds_job(&job.name, node, wall_ms) {
             Some(self.reboots.to_string())
+        } else if let Some((clone, it)) = self.roll_outs.iter().find(|(_, it)| it.jobs.contains(&job.name)) {
+            Some(it.describe(clone))
         } else {
             self.cluster.nodes.get(node)?.leaving.then(|| format!("{node} is leaving"))
         }

@@ -15,6 +15,7 @@ mod parts;
 mod quorum;
 mod reboot;
 mod replication;
+mod roll_out;
 mod status;
 
 pub use active_override::ActiveOverride;
@@ -28,13 +29,12 @@ pub use file::advice::AgentAdvice;
 pub use file::definitions::Definitions;
 pub use file::proposed_file::ProposedFile;
 pub use file::removed::RemovedResources;
-pub use file::roll_back::{RollBack, RollOut};
 pub use file::service_name::ServiceNames;
 pub use file::takeover::check_takeovers;
 pub use history::manual_operation::{is_manual_order, manual_order_id};
 pub use history::restart_backoff::FailureSeries;
 pub use incident::Incidents;
-pub use job::{JobChange, JobState, JobStep, MAX_JOB_OUTPUT, NextTime, format_minute};
+pub use job::{JobChange, JobState, JobStep, MAX_JOB_OUTPUT, NextTime, ends_jobs, format_minute};
 pub use members::handover::MemberChange;
 pub use members::nodes::Nodes;
 pub use members::number::NodeNumbers;
@@ -45,6 +45,7 @@ pub use reboot::{RebootStep, RemoteReboot, describe_reboots, new_turn, problem_a
 pub use replication::generation::Generation;
 pub use replication::last_known::{Evidence, LastKnown};
 pub use replication::lineage::{ChangeId, ChangeLog, Lineage};
+pub use roll_out::{RollOut, RollOutObstacle, RollOutStage, RollOuts, resume_roll_outs, roll_out_of};
 pub use status::{
     Activity, ChangeCounter, Definition, FailureCount, FencingStatus, History, NodeState, NodeStatus, OperationKey,
     OperationRecord, PendingOrder, RecordSlot, Status,
@@ -136,9 +137,9 @@ pub struct Durable {
     /// Next scheduled time and last runs of each job.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub jobs: BTreeMap<JobId, JobState>,
-    /// Resources that use an old definition, because that of the cluster file failed.
+    /// Roll-outs that are in progress or paused, or were rolled back.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub roll_backs: BTreeMap<ResourceId, RollBack>,
+    pub roll_outs: RollOuts,
 }
 
 impl Durable {
@@ -169,7 +170,7 @@ impl Durable {
             failed_calls: Vec::new(),
             last_incident: 0,
             removed: Vec::new(),
-            roll_backs: BTreeMap::new(),
+            roll_outs: BTreeMap::new(),
             service_names: ServiceNames::default(),
             reboots: Reboots::default(),
             jobs: BTreeMap::new(),

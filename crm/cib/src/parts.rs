@@ -58,6 +58,7 @@ pub struct Jobs<'c> {
     pub(crate) votes: Votes<'c>,
     pub(crate) jobs: &'c BTreeMap<JobId, JobState>,
     pub(crate) reboots: &'c api::Reboots,
+    pub(crate) roll_outs: &'c crate::RollOuts,
 }
 
 impl Cib {
@@ -95,6 +96,7 @@ impl Cib {
     /// Returns the runs of jobs.
     #[must_use]
     pub fn jobs(&self) -> Jobs<'_> {
-        Jobs { cluster: self.cluster(), votes: self.votes(), jobs: &self.durable.jobs, reboots: &self.durable.reboots }
+        let Durable { jobs, reboots, roll_outs, .. } = &self.durable;
+        Jobs { cluster: self.cluster(), votes: self.votes(), jobs, reboots, roll_outs }
     }
 }

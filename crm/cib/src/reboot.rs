@@ -90,6 +90,13 @@ pub fn problem_after_reboot(cib: &Cib, turn: &RebootTurn) -> Option<String> {
             && !cib.offers_promotion(name, node)
     };
     let behind = || Some(format!("{} cannot be promoted on {node} yet", promotable(cib).find(is_behind)?));
+    // The next reboot could take the last connection of a remote node.
+    let is_apart = |it: &crate::NodeStatus| !it.connected_to.is_empty() && !it.connected_to.contains(node);
+    let apart = cib.status.nodes.iter().find(|(_, it)| is_apart(it) && !cib.config.is_remote(node));
+    let own =
+        cib.config.ring_nodes().filter(|it| cib.config.is_remote(node) && cib.online_incarnation(&it.name).is_some());
+    let apart = apart.map(|it| it.0).or(own.map(|it| &it.name).find(|it| !status.connected_to.contains(*it)));
+    let failed = failed.or(apart.map(|other| format!("{node} is not connected to {other} yet")));
     failed.or_else(unfencing).or_else(|| Some(status.risks.iter().find(is_new)?.text.clone())).or_else(behind)
 }
 
@@ -124,8 +131,12 @@ impl Cib {
         {
             self.votes().may_reboot(node)?;
             let begins = matches!(stage, RebootStage::Emptying | RebootStage::Permitted { .. });
-            if let Some((job, _)) = self.jobs().running().find(|(_, run)| begins && run.node == *node) {
-                let why = format!("{node} was not rebooted: job {} has just begun there", job.name);
+            let job =
+                self.jobs().running().find(|(_, run)| run.node == *node).map(|(job, _)| format!("job {}", job.name));
+            let roll_out =
+                self.durable.roll_outs.values().any(crate::RollOut::is_busy).then(|| "a roll-out".to_owned());
+            if let Some(what) = job.or(roll_out).filter(|_| begins) {
+                let why = format!("{node} was not rebooted: {what} has just begun");
                 return Err(RefusedChange::new(Refusal::Conflict, why, Some("try again")));
             }
         }

@@ -58,9 +58,6 @@ pub struct Status {
     pub calls: u64,
     /// Requested restarts (`paceline resource restart`): instances started before this call number must restart.
     pub restarts: BTreeMap<ResourceId, u64>,
-    /// Roll-outs that are rolled back if an instance fails.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub roll_outs: BTreeMap<ResourceId, crate::RollOut>,
     /// Removed resources that have stopped, but are still in the durable part.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub stopped: BTreeSet<ResourceId>,

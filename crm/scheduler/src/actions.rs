@@ -106,10 +106,7 @@ fn try_plan(
     for resource in facts.all_resources().filter(|&resource| facts[resource].is_primitive()) {
         role::plan(&mut plan, resource);
         changed::plan_reload(&mut plan, resource);
-        // A monitor of the new definition could fail for a service of the old one.
-        if !plan.graph.delayed.contains(&resource) {
-            recurring::plan(&mut plan, resource);
-        }
+        recurring::plan(&mut plan, resource);
     }
     unfencing::repeat_unfencing(&mut plan);
     failures::plan(&mut plan);

@@ -116,7 +116,8 @@ fn harmful_stops(facts: &Facts<'_>, actions: &[ScheduledAction], gone: &BTreeSet
 }
 
 /// Returns the only node on which the resource runs, if it is healthy and may stay there.
-fn healthy_on<'f>(facts: &'f Facts<'_>, resource: ResourceIx) -> Option<&'f str> {
+#[must_use]
+pub fn healthy_on<'f>(facts: &'f Facts<'_>, resource: ResourceIx) -> Option<&'f str> {
     let here = &facts[resource];
     let wanted = here.next_role.as_ref().is_none_or(|(role, _)| *role != Role::Stopped);
     let [node] = here.on.as_slice() else { return None };

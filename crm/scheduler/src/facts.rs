@@ -28,7 +28,8 @@ mod unclean;
 
 use crate::index::{NodeIx, ResourceIx};
 use crate::rule::next_change_ms;
-use crate::situation::Situation;
+use crate::situation::{InstanceId, RollOutProgress, ServiceDefinition, Situation};
+use crate::word::without_instance_number;
 use failure::Failures;
 use meta::Requires;
 use node::Node;
@@ -66,8 +67,6 @@ pub struct Facts<'a> {
     pub dc: Option<NodeIx>,
     /// Warnings about invalid parts of the situation, one sentence each.
     pub warnings: Vec<String>,
-    /// `true` if the instances of clones that do not run cannot start now, so that a roll-out does not wait for them.
-    pub rolls_on: bool,
     /// Next time, in milliseconds since 1970, at which a fact changes without an event, for example because a failure
     /// expires or a date rule changes its result.
     pub recheck_ms: Option<i64>,
@@ -176,6 +175,18 @@ impl Facts<'_> {
         Some(self.top_level(resource)).filter(|&top| top != resource && self[top].is_clone())
     }
 
+    /// Returns the roll-out that a primitive is part of, and the identity of its instance on `node`.
+    pub(crate) fn roll_out(&self, resource: ResourceIx, node: NodeIx) -> Option<(&RollOutProgress, InstanceId)> {
+        let name = &self[resource].base;
+        Some((self.situation.roll_outs.get(without_instance_number(name))?, InstanceId::new(name, &self[node].name)))
+    }
+
+    /// Returns the definition that a primitive keeps on `node` until a roll-out reaches it.
+    #[must_use]
+    pub fn old_definition(&self, resource: ResourceIx, node: NodeIx) -> Option<&ServiceDefinition> {
+        self.roll_out(resource, node).filter(|(it, id)| !it.updated.contains(id))?.0.old.as_ref()
+    }
+
     /// Returns `true` if a node can be fenced. If it is offline, this requires quorum or `no-quorum-policy = "ignore"`.
     pub(crate) fn can_fence(&self, node: NodeIx) -> bool {
         let has_quorum = self.options.quorate || self.options.no_quorum_policy == NoQuorumPolicy::Ignore;
@@ -228,7 +239,6 @@ pub fn read(situation: &Situation) -> Facts<'_> {
         failures: Failures::default(),
         dc: None,
         warnings,
-        rolls_on: false,
         recheck_ms: None,
         node_names: nodes.by_name,
         reporting: nodes.reporting,

@@ -39,6 +39,8 @@ pub mod steps;
 mod summary;
 pub mod word;
 
+pub use actions::changed::required_change;
+
 use schedule::Schedule;
 use situation::Situation;
 
@@ -78,17 +80,8 @@ fn plan_assignment(
     constraints: &constraint::Constraints,
     assignment: &assign::Assignment,
 ) -> Schedule {
-    let mut ordered = ordered_actions(facts, constraints, assignment);
+    let ordered = ordered_actions(facts, constraints, assignment);
     let mut schedule = schedule::write_schedule(facts, assignment, &ordered);
-    if schedule.is_idle() && schedule.continues {
-        let mut facts = facts.clone();
-        facts.rolls_on = true;
-        let facts = &facts;
-        ordered = ordered_actions(facts, constraints, assignment);
-        schedule = schedule::write_schedule(facts, assignment, &ordered);
-        let stopped = actions::roll_out::stopped_warning(facts, &ordered.graph.delayed);
-        schedule.warnings.extend(stopped.filter(|_| schedule.is_idle()));
-    }
     schedule.warnings.extend(constraints.warnings.iter().cloned());
     schedule
 }

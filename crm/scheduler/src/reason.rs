@@ -303,6 +303,9 @@ pub const OUTDATED_CONSTRAINT: &str = "paceline drbd fence-peer";
 /// Name of the location constraint that bans resources from a node whose watchdog is not armed.
 pub const UNARMED_CONSTRAINT: &str = "paceline watchdog";
 
+/// Name of the location constraint that keeps dependents away from an instance that a roll-out restarts.
+pub const ROLL_OUT_CONSTRAINT: &str = "paceline roll-out";
+
 /// Name of the location constraint that bans resources from a node that was lost repeatedly.
 pub const UNSTABLE_CONSTRAINT: &str = "paceline unstable node";
 
@@ -313,6 +316,7 @@ pub(crate) fn describe_constraint(what: &str, name: &str) -> String {
         None if [MOVE_CONSTRAINT, BAN_CONSTRAINT].contains(&name) => format!("`{name}`"),
         None if name == OUTDATED_CONSTRAINT => "its outdated copy of the disk".to_owned(),
         None if name == UNARMED_CONSTRAINT => "a watchdog that is not armed".to_owned(),
+        None if name == ROLL_OUT_CONSTRAINT => "a roll-out".to_owned(),
         None if name == UNSTABLE_CONSTRAINT => "the repeated loss of the node".to_owned(),
         None => format!("{what} {name}"),
     }

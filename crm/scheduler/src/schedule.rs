@@ -24,7 +24,7 @@ pub struct Schedule {
     pub summary: Vec<Change>,
     /// Target node and role of each instance.
     pub placements: Vec<Placement>,
-    /// `true` if instances of a clone restart in later transitions, because others restart first.
+    /// `true` if instances of a clone must restart, but wait for their turn.
     pub continues: bool,
     /// Time (milliseconds since 1970) at which the plan may change even if nothing else happens.
     pub recheck_ms: Option<i64>,

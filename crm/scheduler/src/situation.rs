@@ -6,6 +6,7 @@
 
 mod history;
 mod node;
+mod roll_out;
 
 pub use config::written::*;
 pub use config::{
@@ -15,8 +16,10 @@ pub use config::{
 };
 pub use history::{OperationHistory, OperationStatus, ResourceHistory, Restart, operation_named, sort_operations};
 pub use node::{FailureRecord, NodeStatus, Presence, Ticket};
+pub use roll_out::{InstanceId, RollOutProgress, ServiceDefinition};
 
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// State of a cluster at one point in time.
@@ -37,6 +40,9 @@ pub struct Situation {
     pub status: Vec<NodeStatus>,
     /// State of the tickets.
     pub tickets: Vec<Ticket>,
+    /// Progress of roll-outs, by the names of the primitives in their clones.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub roll_outs: BTreeMap<String, RollOutProgress>,
 }
 
 impl Situation {

@@ -5,13 +5,13 @@ use super::peers::electorate::ElectorateProposals;
 use super::peers::guests::Guests;
 use super::plan::scheduler_request::{RequestSubject, Requester};
 use super::{Effect, Member, SchedulerRequest};
-use crate::schedule::{Graph, RestartPause, Schedule};
+use crate::schedule::{Graph, RestartPause, Schedule, performed};
 use crate::shell::Moment;
 use crate::transition::{Engine, OrderDeadlines, OwedNotifications, Progress, TransitionCommand};
 use api::event::EventKind;
 use api::{RefusedChange, format_count};
-use cib::{ChangeNews, Cib, CibChange, JobChange};
-use config::{Config, NodeId};
+use cib::{ChangeNews, Cib, CibChange, JobChange, RollOut};
+use config::{Config, Job, NodeId};
 use fencing::FencingPurpose;
 use membership::{Quorum, Term};
 use resource_agents::{Operation, OrderId};
@@ -114,9 +114,20 @@ impl DcState {
         self.idle && self.stale.is_none() && self.asked.is_none()
     }
 
-    /// Returns `true` while a plan is due, is being made, or runs.
-    pub(crate) fn is_busy(&self) -> bool {
-        self.stale.is_some() || self.asked.is_some() || self.engine.is_busy()
+    /// Returns `true` if a new run of a job could be ended at once: a plan is due, or stops the resource of the job.
+    pub(crate) fn may_end_job(&self, cib: &Cib, job: &Job) -> bool {
+        let has_steps = self.planned.as_ref().is_some_and(|plan| plan.steps.is_some());
+        self.stale.is_some() || self.asked.is_some() || has_steps || self.stops_resource(cib, job)
+    }
+
+    fn stops_resource(&self, cib: &Cib, job: &Job) -> bool {
+        let primitives = cib.definitions.primitives(&job.with);
+        let mut operations = self.engine.graph().actions.iter().filter_map(|action| performed(&action.kind));
+        let mut held = self.planned.iter().filter(|_| !self.idle).flat_map(|plan| &plan.held_resources);
+        held.any(|it| primitives.contains(it))
+            || operations.any(|it| {
+                cib::ends_jobs(it.name) && primitives.iter().any(|name| name.as_str() == it.resource.base_name())
+            })
     }
 
     /// Returns `true` while a plan for the DC is being made.
@@ -172,11 +183,11 @@ impl DcState {
         }
         let present = &member.cib().definitions;
         if self.stale.is_none() && self.planned_for.as_ref().is_some_and(|known| !Arc::ptr_eq(known, present)) {
-            // Resources that depended on a removed one can start again. A roll-back follows a failure, which is news.
+            // Resources that depended on a removed one can start again.
             self.handle_progress(member, now, Progress::Unforeseen("removed resources have stopped".to_owned()), false);
         }
         let plan = self.planned.as_ref().filter(|_| self.stale.is_none() && self.asked.is_none());
-        if let Some(why) = plan.and_then(|plan| ended_wait(plan, member.cib())) {
+        if let Some(why) = plan.filter(|it| it.steps.is_none()).and_then(|plan| ended_wait(plan, member.cib())) {
             self.handle_progress(member, now, Progress::Unforeseen(why), false);
         }
         self.fence_for_quorum(member, now);
@@ -292,7 +303,21 @@ impl DcState {
             ChangeNews::Configured(renames) if !renames.is_empty() => self.overdue.track_orders(member.cib(), now.at),
             _ => {}
         }
-        let progress = self.engine.handle_news(news);
+        let is_awaited = |job| member.cib().durable.roll_outs.values().any(|it| it.jobs.contains(job));
+        let progress = match news {
+            ChangeNews::Job(job, _) if is_awaited(job) => Progress::Unforeseen(format!("job {job} has changed")),
+            // Its resource may move now. A transition that runs is followed by a new plan anyway.
+            ChangeNews::Job(job, JobChange::End { .. }) if !self.engine.is_busy() => {
+                Progress::Unforeseen(format!("job {job} has ended"))
+            }
+            // The stop must wait for the SIGTERM of this run.
+            ChangeNews::Job(job, JobChange::Begin { .. })
+                if member.cib().config.jobs.get(job).is_some_and(|job| self.may_end_job(member.cib(), job)) =>
+            {
+                Progress::Unforeseen(format!("job {job} has begun"))
+            }
+            _ => self.engine.handle_news(news),
+        };
         self.handle_progress(member, now, progress, false);
     }
 
@@ -305,6 +330,14 @@ impl DcState {
             }
             // The current plan does not wait for a request of an earlier view.
             CibChange::RequestFencing { .. } => {}
+            CibChange::RollOuts { .. } => {
+                self.handle_progress(
+                    member,
+                    now,
+                    Progress::Unforeseen("a step of a roll-out was outdated".to_owned()),
+                    false,
+                );
+            }
             _ => self.engine.finish_unchanged(change),
         }
     }
@@ -351,6 +384,12 @@ impl DcState {
         if !schedule.refused.is_empty() {
             self.warned.push(omission_warning(&schedule.refused));
         }
+        if let Some(steps) = schedule.steps.clone() {
+            // Their delivery leads to the next plan.
+            member.controller.submit_change(steps);
+            (self.idle, self.planned) = (false, Some(Arc::new(schedule)));
+            return;
+        }
         for (job, &number) in &schedule.ending_jobs {
             member.controller.submit_change(CibChange::Job { job: job.clone(), change: JobChange::Terminate(number) });
         }
@@ -359,6 +398,7 @@ impl DcState {
             && self.wait_end.is_none()
             && !schedule.awaits_disks
             && schedule.ending_jobs.is_empty()
+            && !(member.is_quorate() && member.cib().durable.roll_outs.values().any(RollOut::is_busy))
             && !member.cib().durable.inventory_due.iter().any(|node| member.cib().online_incarnation(node).is_some())
             && !schedule.pauses.iter().any(RestartPause::is_short);
         let graph = schedule.graph.clone();

@@ -220,6 +220,15 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
                 format!("the certificate {} of {} is revoked (from {origin})", revocation.certificate, revocation.node);
             (EventKind::Alert, Some(revocation.node.to_string()), text)
         }
+        ChangeNews::RollOuts(before) => {
+            let after = &cib.durable.roll_outs;
+            let changed = after.iter().filter(|(clone, it)| before.get(*clone) != Some(it));
+            let ended = before.keys().filter(|clone| !after.contains_key(*clone));
+            let ended = ended.map(|clone| (clone, format!("the roll-out of {clone} has ended")));
+            let (clones, texts): (Vec<_>, Vec<_>) =
+                changed.map(|(clone, it)| (clone, it.describe(clone))).chain(ended).unzip();
+            (EventKind::Configuration, clones.first().map(ToString::to_string), texts.join("; "))
+        }
         ChangeNews::Reboots => {
             let reboots = &cib.durable.reboots;
             let kind = if reboots.problem.is_some() { EventKind::Alert } else { EventKind::Configuration };

@@ -44,6 +44,16 @@ impl LocalExecutor {
             let guest = member.cib().config.guests().find(|(_, runs_guest)| **runs_guest == resource);
             member.effects.extend(guest.map(|(guest, _)| Effect::GuestCredential(guest.clone())));
         }
+        // After the cleanup of a service that has ended, no stop follows that would end its monitors.
+        let history =
+            member.cib().history(&member.me, &member.cib().durable.service_names.resource_of(&operation.resource));
+        if operation.is_probe() && history.is_some_and(|it| it.records.is_empty() && it.pending.len() == 1) {
+            for (resource, interval) in
+                self.executor.running_monitors().into_iter().filter(|it| it.0 == operation.resource)
+            {
+                self.step(member, now, resource_agents::Input::CancelMonitor { resource, interval });
+            }
+        }
         self.step(member, now, resource_agents::Input::Perform { order, operation });
     }
 

@@ -64,14 +64,19 @@ impl Jobs {
         self.clocks = Clocks::new(member.view().map_or(1, |view| view.members.len()), now);
     }
 
-    /// Continues all jobs, as far as this node is responsible. `is_busy` is `true` on a DC with orders to send.
-    pub(crate) fn proceed(&mut self, member: &mut Member, now: Moment, is_busy: bool) {
+    /// Continues all jobs, as far as this node is responsible. `must_wait` selects those that must not begin now.
+    pub(crate) fn proceed(
+        &mut self,
+        member: &mut Member,
+        now: Moment,
+        must_wait: impl Fn(&cib::Cib, &config::Job) -> bool,
+    ) {
         self.continue_own_runs(member, now);
-        self.direct_jobs(member, now, is_busy);
+        self.direct_jobs(member, now, must_wait);
     }
 
     /// Does the part of the DC: begins runs, and ends those whose daemon has ended.
-    fn direct_jobs(&mut self, member: &mut Member, now: Moment, is_busy: bool) {
+    fn direct_jobs(&mut self, member: &mut Member, now: Moment, must_wait: impl Fn(&cib::Cib, &config::Job) -> bool) {
         self.due = None;
         if !member.is_dc() || !member.is_quorate() || member.cib().config.jobs.is_empty() {
             return;
@@ -85,8 +90,7 @@ impl Jobs {
         let mut changes = Vec::new();
         for job in cib.config.jobs.values() {
             match cib.jobs().next_job_step(job, wall_ms, || unmanaged_at(cib, now.wall_ms)) {
-                // The stop that has waited for the last run would wait again.
-                JobStep::Change(JobChange::Begin { .. }) if is_busy && cib.jobs().is_terminated(&job.name) => {}
+                JobStep::Change(JobChange::Begin { .. }) if must_wait(cib, job) => {}
                 JobStep::Change(change) => changes.push((job.name.clone(), change)),
                 JobStep::Wait(until) => {
                     let until = until.map(|until| now.at + Duration::from_millis(until.saturating_sub(wall_ms)));
@@ -135,12 +139,14 @@ impl Jobs {
                         own.progress = RunProgress::Running(id, None);
                     }
                 }
-                RunProgress::Running(id, sent) => {
-                    member.effects.extend(Signal::next(sent, can_continue, is_terminated).map(|it| match it {
-                        Signal::Terminate => Effect::Terminate(InvocationKey::Job(*id), GRACE_PERIOD),
-                        Signal::Kill => Effect::Kill(InvocationKey::Job(*id)),
-                    }))
-                }
+                RunProgress::Running(id, sent) => member.effects.extend(
+                    Signal::next(sent, can_continue || job.is_none(), is_terminated || job.is_none()).map(
+                        |it| match it {
+                            Signal::Terminate => Effect::Terminate(InvocationKey::Job(*id), GRACE_PERIOD),
+                            Signal::Kill => Effect::Kill(InvocationKey::Job(*id)),
+                        },
+                    ),
+                ),
                 RunProgress::Ended(end, _) if !is_current => {
                     self.ended.insert(name.clone(), OwnRun { progress: RunProgress::Ended(end.clone(), None), ..*own });
                     return false;

@@ -2,6 +2,8 @@
 
 pub(super) mod command_preview;
 mod disruption;
+mod forecast;
 mod interruption;
+mod roll_out;
 pub(super) mod scheduler_request;
 pub(super) mod what_if;

@@ -33,6 +33,7 @@ mod renamed;
 mod replication;
 mod restarts;
 mod risks;
+mod roll_outs;
 mod services;
 mod tickets;
 mod underway;

@@ -6,7 +6,7 @@ use cib::{Activity, Definition, History};
 use config::{NodeId, OperationName, ResourceId};
 use notify::NotificationData;
 use resource_agents::{Operation, Outcome};
-use scheduler::facts::{Facts, digest};
+use scheduler::facts::{Facts, digest, operation};
 use scheduler::graph::Carrier;
 use scheduler::index::{NodeIx, ResourceIx};
 use scheduler::reason::Reason;
@@ -79,7 +79,16 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         let history = self.situation.cib.history(node, &recorded);
         let started =
             history.and_then(|it| if is_gone { it.started.as_ref() } else { it.running_definition() }).cloned();
-        let mut agent = resource.agent.as_deref();
+        let mut agent = self.facts.old_definition(like, place).map(|old| &old.agent).or(resource.agent.as_deref());
+        if name == OperationName::Monitor
+            && action.interval_ms == 0
+            && self.probes_new_definition(&recorded, history, (at, place))
+        {
+            let new = operation::parameters_of(self.facts, like, Some(place), None).into_iter();
+            params = new.map(|(name, value)| (name.into_owned(), value.into_owned())).collect();
+            params.extend(digest::operation_parameters(self.facts, like, place, name.as_str(), 0));
+            agent = resource.agent.as_deref();
+        }
         let mut fingerprint = digest::compute(&params);
         if let Some(running) = history.and_then(|history| self.running_definition(history, action, name)) {
             self.use_running_parameters(&mut params, running, (at, place), (name, action.interval_ms));
@@ -122,6 +131,19 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         Ok((operation, fingerprint))
     }
 
+    /// Returns `true` if a probe in a roll-out looks for what an operator may have started by hand: in maintenance
+    /// mode, after it, or after a cleanup.
+    fn probes_new_definition(
+        &self,
+        id: &ResourceId,
+        history: Option<&History>,
+        (at, place): (ResourceIx, NodeIx),
+    ) -> bool {
+        let has_failed = |it: &cib::RollOut| it.paused.is_some() || it.rolled_back.is_some();
+        cib::roll_out_of(self.situation.cib, id).is_some_and(|(_, it)| !has_failed(it))
+            && (history.is_some() || !self.facts[at].managed || self.facts[place].maintenance)
+    }
+
     /// Returns the definition with which the service runs during this action. It differs from the cluster file while a
     /// restart is due, for example in a roll-out. With the new parameters, the agent would not find the service, or its
     /// result would hide that the restart is still due.
@@ -137,11 +159,17 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             OperationName::Demote => true,
             // A removed member would inherit the new parameters of its group.
             OperationName::Notify => {
-                self.recorded_resource(action).is_some_and(|it| self.situation.cib.is_stopping(&it))
+                let is_before_start = action
+                    .operation
+                    .notification()
+                    .is_some_and(|(_, about)| matches!(about.as_str(), "stop" | "demote"));
+                runs && (is_before_start || !is_redefined())
+                    || self.recorded_resource(action).is_some_and(|it| self.situation.cib.is_stopping(&it))
             }
             OperationName::Monitor if action.interval_ms == 0 => history.ran_when_last_known(),
             // While the service was unmanaged, an operator may have restarted it with the new parameters.
-            OperationName::Monitor | OperationName::Promote => runs && !history.released && !is_redefined(),
+            OperationName::Monitor if history.released => false,
+            OperationName::Monitor | OperationName::Promote => runs && !is_redefined(),
             _ => false,
         };
         history.started.as_ref().filter(|_| applies)

@@ -3,14 +3,15 @@
 
 use super::Situation;
 use cib::{Activity, Cib, Durable};
+use config::written::possible_values;
 use config::{MetaAttributes, NodeId, NodeMode, PropertyOptions, ResourceId, Role, Score, TargetRole};
 use fencing::HistoryEntry;
 use scheduler::reason::{
-    BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT,
+    BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, ROLL_OUT_CONSTRAINT, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT,
 };
 use scheduler::situation::{
     AdvisedTimeouts, AttributeSet, Configuration, Discovery, Location, LocationPreference, LocationScore,
-    LocationSubject, LossPolicy, NodeKind, Resource, ResourceKind, Value,
+    LocationSubject, LossPolicy, NodeKind, OrderKind, Resource, ResourceKind, Value,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -18,11 +19,19 @@ use std::time::Duration;
 /// Time after its fencing during which a node is not fenced again because of a ticket.
 const FENCING_REPEAT_MS: u64 = 600_000;
 
+/// Stickiness during a job. It outweighs all usual scores, but no mandatory ones.
+const JOB_STICKINESS: i64 = 10_000;
+
 /// Returns the active configuration with all overrides, and the settings that agents advise.
 pub(super) fn active_configuration(situation: &Situation<'_>) -> Configuration {
     let mut configuration = with_overrides(situation.cib);
     spare_fenced_nodes(&mut configuration, situation);
     avoid_nodes(&mut configuration, situation.cib);
+    // Without quorum, a ban that stops a resource could not be lifted.
+    if situation.quorum.quorate {
+        avoid_restarting_instances(&mut configuration, situation.cib);
+    }
+    keep_for_jobs(&mut configuration, situation.cib);
     set_properties(&mut configuration, situation);
     apply_advice(&mut configuration, situation.cib);
     configuration.unfencing = situation.cib.status.nodes.keys().any(|node| !situation.cib.fencing().is_unfenced(node));
@@ -80,16 +89,98 @@ fn with_overrides(cib: &Cib) -> Configuration {
     configuration
 }
 
-/// Bans resources from nodes that are unstable, or whose watchdog is not armed. Those that run there may stay.
+/// Bans resources from nodes that are unstable, or whose watchdog is not armed. Those that run there may stay. So
+/// may a crashed standby: PAF repairs it only in a transition that starts it again.
 fn avoid_nodes(configuration: &mut Configuration, cib: &Cib) {
     for (node, status) in &cib.status.nodes {
         let unarmed = cib.fencing().lacks_watchdog(node).then_some(UNARMED_CONSTRAINT);
         let Some(id) = unarmed.or(cib.fencing().is_avoided(node).then_some(UNSTABLE_CONSTRAINT)) else { continue };
-        let stays = status.resources.iter().filter(|(_, it)| it.activity() == Activity::Active || it.is_starting());
+        let stays = status.resources.iter().filter(|(id, it)| {
+            it.activity() == Activity::Active || it.is_starting() || is_crashed_standby(cib, id, it)
+        });
         let stays: BTreeSet<&str> = stays.map(|(id, _)| id.base_name()).collect();
         let is_absent = |top: &&Resource| !top.with_contents().iter().any(|part| stays.contains(part.id.as_str()));
         let ban = |top: &Resource| place(id, top.id.clone(), None, node, Score::NEVER);
         configuration.constraints.locations.extend(configuration.resources.iter().filter(is_absent).map(ban));
+    }
+}
+
+/// Returns `true` if the first probe has found a failed instance of a promotable clone, and not as promoted.
+pub(super) fn is_crashed_standby(cib: &Cib, id: &ResourceId, history: &cib::History) -> bool {
+    history.activity() == Activity::Doubtful
+        && history.records.iter().all(|it| it.report.is_probe())
+        && history.runs_since == 0
+        && !history.is_promoted()
+        && cib.definitions.promotable_clone(id).is_some()
+}
+
+/// Keeps the resources of running jobs on their nodes, and those that they start after, unless they must leave. They
+/// move to a better node after the run. This does not apply if scores can stand for a fault, as with rules for
+/// connectivity or the health of nodes.
+fn keep_for_jobs(configuration: &mut Configuration, cib: &Cib) {
+    let (written, score) = (&cib.definitions.written, Score::new(JOB_STICKINESS));
+    let has_rules =
+        written.constraints.locations.iter().any(|it| matches!(it.preference, LocationPreference::Rules(_)));
+    if has_rules || written.properties.iter().any(|set| set.values.node_health_strategy.is_some()) {
+        return;
+    }
+    let running = cib.jobs().running().filter(|(job, run)| cib.cluster().can_continue_job(&job.name, &run.node));
+    let (mut next, mut kept) =
+        (Vec::from_iter(running.flat_map(|(job, _)| cib.definitions.primitives(&job.with))), BTreeSet::new());
+    while let Some(name) = next.pop() {
+        let Some(around) = written.chain(name.as_str()).filter(|_| kept.insert(name.clone())) else { continue };
+        let orders = written
+            .constraints
+            .orders
+            .iter()
+            .filter(|it| it.kind == OrderKind::Mandatory && around[0].chain(&it.then).is_some());
+        next.extend(
+            orders.filter_map(|it| ResourceId::new(&it.first).ok()).flat_map(|it| cib.definitions.primitives(&it)),
+        );
+        if let Some(clone) = cib.definitions.promotable_clone(&name) {
+            let is_primary = |(id, it): (&ResourceId, &cib::History)| {
+                id.base_name() == name.as_str() && it.is_promoted() && it.activity() == Activity::Active
+            };
+            let nodes = cib
+                .status
+                .nodes
+                .iter()
+                .filter(|(node, it)| it.resources.iter().any(is_primary) && cib.offers_promotion(&name, node));
+            let keep = |(node, _)| place("of a running job", clone.id.clone(), Some(Role::Promoted), node, score);
+            configuration.constraints.locations.extend(nodes.map(keep));
+        } else if possible_values(written, &around, |it| it.stickiness).iter().all(|it| *it < Some(score))
+            && let Some(resource) = configuration.resources.iter_mut().find_map(|it| find_resource(it, name.as_str()))
+        {
+            resource.meta.insert(
+                0,
+                overriding_set("job", MetaAttributes { stickiness: Some(score), ..MetaAttributes::default() }),
+            );
+        }
+    }
+}
+
+/// Applies the bans of roll-outs. The instance must not follow its dependent to a spare node.
+fn avoid_restarting_instances(configuration: &mut Configuration, cib: &Cib) {
+    for (name, node) in cib.durable.roll_outs.values().flat_map(|it| &it.bans) {
+        let role = cib.definitions.promotable_clone(name).map(|_| Role::Promoted);
+        configuration.constraints.locations.push(place(
+            ROLL_OUT_CONSTRAINT,
+            name.to_string(),
+            role,
+            node,
+            Score::NEVER,
+        ));
+    }
+    for (clone, _) in cib.durable.roll_outs.iter().filter(|(_, it)| !it.bans.is_empty()) {
+        let is_part = |name: &String| {
+            ResourceId::new(name).is_ok_and(|it| cib::roll_out_of(cib, &it).is_some_and(|it| it.0 == clone))
+        };
+        for it in configuration.constraints.colocations.iter_mut().filter(|it| it.primary_role != Some(Role::Promoted))
+        {
+            if is_part(&it.primary) || it.sets.iter().flat_map(|set| &set.members).any(is_part) {
+                it.influence = Some(false);
+            }
+        }
     }
 }
 

@@ -11,6 +11,8 @@
 //! - it migrates a service that is still being probed: the result may show how an earlier migration has ended.
 //! - it stops, demotes or moves a service of which only the last known state is known. A probe confirms it first.
 //! - it starts something without quorum, even where Pacemaker would recover resources that it keeps running.
+//! - it stops a crashed standby after a boot, before the first quorum lets the same transition start it.
+//! - it stops a numbered instance while another one is being stopped, which may make that unnecessary.
 //! - the last of two nodes has not fenced the other one yet, and it concerns a third node.
 //! - it starts something on a node whose return no quorum has stored yet, or before the nodes that forced quorum has
 //!   given up, or strays, are off.
@@ -19,16 +21,19 @@
 //! - the metadata of its agent, which contains timeouts and monitors, is not loaded yet.
 //! - the daemon does not support it.
 //! - the resource failed several times in a row ([`super::pause`]).
+//! - it stops a service for a resource that was not probed yet ([`super::unprobed`]).
 //! - a job must end first ([`super::jobs`]).
+//! - it only prepares an action that waits: a notification before it, or the end of the monitor of the old role.
 //! - it would stop a healthy resource that cannot be started again now.
 
-use super::takeover::Takeovers;
-use super::{Situation, jobs, pause, removed};
+use super::takeover::{Takeovers, operations};
+use super::{Situation, jobs, pause, removed, unprobed};
 use crate::schedule::{ActionKind, RestartPause, performed};
 use cib::{History, NodeState};
-use config::{AgentRef, JobId, NodeId, OperationName};
-use scheduler::cut::add_consequences;
+use config::{AgentRef, JobId, NodeId, OperationName, ResourceId};
+use scheduler::cut::{add_consequences, healthy_on};
 use scheduler::facts::Facts;
+use scheduler::reason::Reason;
 use scheduler::{pending, schedule as answer};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,6 +41,10 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) struct HeldActions {
     /// Indices of the scheduled actions.
     pub(super) actions: BTreeSet<usize>,
+    /// Primitives of these actions.
+    pub(super) resources: BTreeSet<ResourceId>,
+    /// Primitives for whose first probes actions wait.
+    pub(super) unprobed: BTreeSet<ResourceId>,
     /// Distinct reasons.
     pub(super) words: Vec<String>,
     /// Resources that are started again only after a pause.
@@ -56,7 +65,7 @@ pub(super) fn find_held_actions<'k>(
     let waiting = pending::waiting_actions(facts, &schedule.actions, &reporting_members(situation, kinds));
     let mut actions = BTreeSet::new();
     let mut words = BTreeSet::new();
-    let pauses = pause::planned_pauses(situation, kinds);
+    let pauses = pause::planned_pauses(situation, facts, &schedule.actions, kinds);
     let probes = planned_probes(situation, kinds);
     let unread = situation.cib.status.advice.unread_agents(&situation.cib.definitions);
     for (at, kind) in kinds.iter().enumerate() {
@@ -77,6 +86,8 @@ pub(super) fn find_held_actions<'k>(
                 let advice = || waits_for_advice(situation, &unread, kind);
                 waits_for_members(situation, kind)
                     .or_else(|| waits_for_disks(situation, kind))
+                    .or_else(|| waits_for_recovery(situation, kind))
+                    .or_else(|| waits_for_sibling(situation, facts, kind))
                     .or_else(advice)
                     .or_else(probe)
                     .or_else(removed)
@@ -91,10 +102,39 @@ pub(super) fn find_held_actions<'k>(
         }
     }
     add_consequences(facts, &schedule.actions, &mut actions);
+    let unprobed = unprobed::hold_for_first_probes(situation, facts, &schedule.actions, kinds, &mut actions);
+    words.extend(unprobed.iter().map(|name| format!("{name} was not probed yet")));
     let ending_jobs = jobs::hold_for_jobs(situation, facts, &schedule.actions, kinds, &mut actions);
     words.extend(ending_jobs.keys().map(|job| format!("job {job} must end first")));
+    actions.extend(idle_preparations(facts, &schedule.actions, &actions));
+    add_consequences(facts, &schedule.actions, &mut actions);
     let awaits_disks = kinds.iter().flatten().any(|kind| waits_for_disks(situation, kind).is_some());
-    HeldActions { actions, words: words.into_iter().collect(), pauses, awaits_disks, ending_jobs }
+    let resources = operations(kinds).filter(|(at, _)| actions.contains(at));
+    let resources = resources.filter_map(|(_, it)| ResourceId::new(it.resource.base_name()).ok()).collect();
+    HeldActions { actions, resources, unprobed, words: words.into_iter().collect(), pauses, awaits_disks, ending_jobs }
+}
+
+/// Returns the actions that prepare only `held` ones.
+fn idle_preparations(facts: &Facts<'_>, actions: &[answer::ScheduledAction], held: &BTreeSet<usize>) -> Vec<usize> {
+    if held.is_empty() {
+        return Vec::new();
+    }
+    let clone_of = |it: &answer::ScheduledAction| facts.clone_of(facts.resource_named(it.resource.as_deref()?)?);
+    // For each clone and operation: `true` if all of these wait.
+    let (mut all_wait, mut keep_role) = (BTreeMap::new(), BTreeSet::new());
+    for (at, action) in actions.iter().enumerate() {
+        let (answer::ScheduledOperation::Agent(name), Some(clone)) = (&action.operation, clone_of(action)) else {
+            continue;
+        };
+        *all_wait.entry((clone, name.as_str())).or_insert(true) &= held.contains(&at);
+        let changes_role = matches!(name, OperationName::Promote | OperationName::Demote);
+        keep_role.extend((changes_role && held.contains(&at)).then_some(&action.resource));
+    }
+    let is_idle = |action: &answer::ScheduledAction| match action.operation.notification().zip(clone_of(action)) {
+        Some(((_, about), clone)) => all_wait.get(&(clone, about.as_str())) == Some(&true),
+        None => *action.cause == Reason::OtherRole && keep_role.contains(&action.resource),
+    };
+    (0..actions.len()).filter(|&at| is_idle(&actions[at])).collect()
 }
 
 /// Planned probe of a service.
@@ -179,6 +219,28 @@ fn waits_for_disks(situation: &Situation<'_>, kind: &ActionKind) -> Option<Strin
     };
     let waits = situation.quorum.quorate && situation.cib.status.is_joining(node);
     waits.then(|| format!("no quorum has stored yet that {node} has joined"))
+}
+
+/// Returns a reason to wait if the action concerns a crashed standby that cannot start yet. PAF repairs it only if the
+/// notification before its stop lists its start. Otherwise the stop fails, and the node is fenced again.
+fn waits_for_recovery(Situation { cib, quorum, .. }: &Situation<'_>, kind: &ActionKind) -> Option<String> {
+    let resource_agents::Operation { resource, node, .. } =
+        performed(kind).filter(|it| it.meta.contains_key("notify_start_uname"))?;
+    let is_booting = !quorum.quorate && !cib.status.had_quorum && !cib.status.nodes.get(node)?.leaving;
+    let waits = is_booting && super::configuration::is_crashed_standby(cib, resource, cib.history(node, resource)?);
+    waits.then(|| format!("{resource} is recovered on {node} once there is quorum"))
+}
+
+/// Returns a reason to wait if a healthy instance of a globally unique clone would stop during the stop of another.
+fn waits_for_sibling(Situation { cib, .. }: &Situation<'_>, facts: &Facts<'_>, kind: &ActionKind) -> Option<String> {
+    let own = &performed(kind)
+        .filter(|it| it.name == OperationName::Stop && it.resource.instance_number().is_some())?
+        .resource;
+    healthy_on(facts, facts.resource_named(own.as_str())?)?;
+    let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
+    let mut all = online.flat_map(|(_, node)| &node.resources).filter(|(id, _)| id.base_name() == own.base_name());
+    let (other, _) = all.find(|(_, it)| it.pending.values().any(|order| order.key.name == OperationName::Stop))?;
+    Some(format!("{other} is being stopped"))
 }
 
 /// Returns a reason to wait if quorum is missing, or if nodes not yet seen may still join.

@@ -22,7 +22,14 @@ pub(super) fn hold_for_jobs(
 ) -> BTreeMap<JobId, u64> {
     let (mut jobs, mut waiting) = (BTreeMap::new(), held.clone());
     for (at, operation) in operations(kinds).filter(|(at, _)| !held.contains(at)) {
-        for (job, run) in cib.jobs().runs_ended_by(operation) {
+        // The resource of a removed job is no longer known. Only members report its end.
+        let removed = cib.durable.jobs.iter().filter(|(job, _)| !cib.config.jobs.contains_key(*job));
+        let removed = removed.filter_map(|(job, state)| Some((job, state.current_run()?))).filter(|(_, run)| {
+            cib::ends_jobs(operation.name)
+                && !cib.config.is_remote(&run.node)
+                && cib.online_incarnation(&operation.node) == Some(run.incarnation)
+        });
+        for (job, run) in cib.jobs().runs_ended_by(operation).chain(removed) {
             jobs.insert(job.clone(), run.number);
             waiting.insert(at);
         }

@@ -9,35 +9,9 @@ use scheduler::facts::Facts;
 use scheduler::schedule::Schedule;
 use std::sync::Arc;
 
-/// Maximum number of later transitions in a preview. A failed instance and a resource that restarts endlessly would
-/// otherwise lead to ever more.
-const MAX_TRANSITIONS: usize = 64;
-
-/// Appends the transitions in which the other instances of clones restart.
-pub(super) fn append_roll_out(situation: &Situation<'_>, facts: &Facts<'_>, first: &Schedule, graph: Graph) -> Graph {
-    if !first.continues {
-        return graph;
-    }
-    let mut graph = graph;
-    let mut input = simulate_transition(facts, first);
-    for _ in 0..MAX_TRANSITIONS {
-        let facts = scheduler::facts::read(&input);
-        let orders::AuditedPlan { schedule: next, graph: rest, .. } =
-            orders::build_graph(situation, &facts, scheduler::plan_facts(&facts));
-        // If an instance does not run, the others do not restart.
-        let ends = !next.continues || rest.is_empty();
-        graph = append_graph(graph, rest, |operation| operation.name.brings_up());
-        if ends {
-            break;
-        }
-        input = simulate_transition(&facts, &next);
-    }
-    graph
-}
-
 /// Appends the actions of a later transition. They wait for the operations of the first one for which `is_awaited`
 /// returns `true`.
-pub(super) fn append_graph(mut first: Graph, rest: Graph, is_awaited: impl Fn(&Operation) -> bool) -> Graph {
+pub(crate) fn append_graph(mut first: Graph, rest: Graph, is_awaited: impl Fn(&Operation) -> bool) -> Graph {
     let awaited = first.actions.iter().filter(|action| performed(&action.kind).is_some_and(&is_awaited));
     let awaited: Vec<ActionId> = awaited.map(|action| action.id).collect();
     let count = u32::try_from(first.actions.len()).unwrap_or(u32::MAX);

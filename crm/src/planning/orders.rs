@@ -9,9 +9,9 @@ use super::edge::add_order;
 use super::hold::{self, HeldActions};
 use super::takeover::{Takeovers, operations};
 use super::{Situation, removed};
-use crate::schedule::{Action, ActionId, ActionKind, Graph};
+use crate::schedule::{Action, ActionId, ActionKind, Graph, configured_name};
 use cib::{Cib, NodeState};
-use config::{NodeId, OperationName, ResourceId};
+use config::{NodeId, OperationName};
 use membership::Incarnation;
 use resource_agents::Operation;
 use scheduler::audit::Violation;
@@ -165,10 +165,4 @@ fn fence_kind(situation: &Situation<'_>, facts: &Facts<'_>, node: NodeId) -> Res
     };
     let failed = facts.fencing_causes(node.as_str()).into_iter().filter_map(configured_name).collect();
     Ok(ActionKind::Fence { node, incarnation, failed })
-}
-
-/// Returns the configured name of a resource from its name in a schedule; `None` if that is not a valid name.
-pub(super) fn configured_name(name: &str) -> Option<ResourceId> {
-    let base = name.split_once(':').map_or(name, |(base, _)| base);
-    ResourceId::new(base).ok()
 }

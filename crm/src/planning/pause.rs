@@ -2,20 +2,38 @@
 //! limit ([`cib::FailureSeries`]). This keeps a broken service from occupying its node and the cluster.
 //!
 //! There is no pause on nodes without a failure, after a change of the definition, or for recovery from a lost node.
+//! Nor is there one for an instance of a clone whose start delays the service of other instances.
 
 use super::Situation;
+use super::takeover::operations;
 use crate::schedule::{ActionKind, RestartPause};
-use cib::{Activity, Definition, NodeState};
+use cib::{Activity, Cib, Definition, NodeState};
 use config::{NodeId, OperationName, ResourceId};
 use resource_agents::Operation;
+use scheduler::cut::add_consequences;
+use scheduler::facts::Facts;
+use scheduler::schedule::ScheduledAction;
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// Returns the pauses that delay planned starts and promotions.
-pub(super) fn planned_pauses(situation: &Situation<'_>, kinds: &[Result<ActionKind, String>]) -> Vec<RestartPause> {
+pub(super) fn planned_pauses(
+    situation: &Situation<'_>,
+    facts: &Facts<'_>,
+    actions: &[ScheduledAction],
+    kinds: &[Result<ActionKind, String>],
+) -> Vec<RestartPause> {
     let mut pauses = Vec::new();
-    for kind in kinds.iter().flatten() {
-        let ActionKind::Perform { node, operation, .. } = kind else { continue };
-        pauses.extend(pause_before(situation, node, operation).filter(|pause| !pauses.contains(pause)));
+    for (at, operation) in operations(kinds) {
+        let delays_others = || {
+            let mut waiting = BTreeSet::from([at]);
+            add_consequences(facts, actions, &mut waiting);
+            operations(kinds)
+                .any(|(at, other)| waiting.contains(&at) && needs_other_instance(situation.cib, operation, other))
+        };
+        pauses.extend(
+            pause_before(situation, &operation.node, operation).filter(|it| !pauses.contains(it) && !delays_others()),
+        );
     }
     pauses
 }
@@ -27,6 +45,20 @@ pub(super) fn waits_for_pause(pauses: &[RestartPause], kind: &ActionKind) -> Opt
         |pause: &&RestartPause| pause.resource == operation.resource && pause.node == *node && brings_up(operation);
     let pause = pauses.iter().find(here)?;
     Some(format!("{} failed {} times in a row on {node}; next start after a pause", operation.resource, pause.failures))
+}
+
+/// Returns `true` if `other` promotes an instance of the clone that `start` belongs to, or starts a single service
+/// with a running one. It does not need the failed instance, but all orders refer to the whole clone.
+fn needs_other_instance(cib: &Cib, start: &Operation, other: &Operation) -> bool {
+    let (name, clones) = (start.resource.base_name(), cib.definitions.clones());
+    let serves = match other.name {
+        OperationName::Promote => other.resource.base_name() == name,
+        other_name => other_name.brings_up() && !clones.contains_key(other.resource.base_name()),
+    };
+    serves
+        && start.name == OperationName::Start
+        && other.node != start.node
+        && cib.status.nodes.active_nodes(&start.resource).contains(&other.node)
 }
 
 fn brings_up(operation: &Operation) -> bool {

@@ -4,7 +4,7 @@
 use super::Situation;
 use cib::{Activity, History};
 use config::{NodeId, ResourceId};
-use scheduler::situation::Restart;
+use scheduler::situation::{InstanceId, Restart};
 
 /// Returns the reason for a restart; `None` if none is needed.
 pub(super) fn restart_reason(
@@ -20,7 +20,9 @@ pub(super) fn restart_reason(
     if situation.cib.status.is_restart_due(id, history) {
         return Some(Restart::Asked);
     }
-    let today = situation.cib.definitions.resources.get(id.base_name())?;
+    let keeps_old = |(_, it): &(_, &cib::RollOut)| it.keeps_old(&InstanceId::new(id.as_str(), node.as_str()));
+    let old = cib::roll_out_of(situation.cib, id).filter(keeps_old).and_then(|(_, it)| it.old.get(id.base_name()));
+    let today = old.map(|old| &old.agent).or(situation.cib.definitions.resources.get(id.base_name()))?;
     let started = history.started.as_ref()?;
     let changed = started.agent.is_inline() && today.is_inline() && started.agent != *today;
     changed.then_some(Restart::Changed)

@@ -163,6 +163,11 @@ fn resource_history(
         is_mended: record.call < history.runs_since,
         ..finished_operation(record)
     }));
+    // An invalid new definition must not stop the instances that still have the old one.
+    if history.last_failure.is_some() && cib::roll_out_of(situation.cib, id).is_some() {
+        let fatal = operations.iter_mut().filter(|it| it.exit_code == Outcome::NotConfigured.code());
+        fatal.for_each(|it| it.exit_code = Outcome::InvalidParameter.code());
+    }
     operations.extend(history.pending.values().map(pending_operation));
     sort_operations(&mut operations);
     ResourceHistory {

@@ -41,8 +41,10 @@ impl RemoteJobs {
     ) -> Vec<RemoteReport> {
         for (own, progress) in self.runs.values_mut() {
             let Progress::Running(id, sent) = progress else { continue };
-            let run = listed.iter().find(|run| run.is_same(own) && run.can_continue);
-            effects.extend(Signal::next(sent, run.is_some(), run.is_some_and(|run| run.is_terminated)).map(
+            // A job that is not listed was removed.
+            let run = listed.iter().find(|run| run.job.name == own.job.name);
+            let can_continue = run.is_none_or(|run| run.is_same(own) && run.can_continue);
+            effects.extend(Signal::next(sent, can_continue, run.is_none_or(|run| run.is_terminated)).map(
                 |it| match it {
                     Signal::Terminate => RemoteEffect::Terminate(*id, GRACE_PERIOD),
                     Signal::Kill => RemoteEffect::Kill(*id),

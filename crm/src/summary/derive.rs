@@ -100,6 +100,7 @@ pub(crate) fn summarize(
             Some(resource)
         })
         .collect();
+    let roll_outs = cib.durable.roll_outs.iter().filter(|(_, it)| it.is_running());
     Summary {
         cluster: cib.config.cluster.name.clone(),
         node: context.me.clone(),
@@ -109,7 +110,10 @@ pub(crate) fn summarize(
         revision: cib.durable.revision,
         upgradable: cib.can_upgrade(),
         reboots: cib.durable.reboots.clone(),
-        procedures: cib::describe_reboots(cib).into_iter().collect(),
+        procedures: cib::describe_reboots(cib)
+            .into_iter()
+            .chain(roll_outs.map(|(clone, it)| it.describe(clone)))
+            .collect(),
         activity: cluster_activity(cib, context),
         nodes: cib.config.nodes.keys().map(|name| summarize_node(cib, now, name, schedule)).collect(),
         resources,
@@ -153,6 +157,9 @@ pub(crate) fn cluster_activity(cib: &Cib, context: &SummaryContext<'_>) -> Clust
     if pending > 0 {
         parts.push(format!("waiting for {}", api::format_count(pending, "result")));
     }
+    parts.extend(
+        cib.durable.roll_outs.iter().filter(|(_, it)| it.is_busy()).map(|(clone, _)| format!("rolling out {clone}")),
+    );
     let ending = cib.jobs().running().filter(|(job, _)| cib.jobs().is_terminated(&job.name));
     parts.extend(ending.map(|(job, _)| format!("waiting for job {} to end", job.name)));
     if !cib.status.fencing.open.is_empty() {
@@ -323,7 +330,8 @@ fn instance_histories(cib: &Cib) -> BTreeMap<&str, Vec<InstanceHistory<'_>>> {
 /// Returns `true` unless an option or a missing ticket may keep all instances of a promotable clone unpromoted.
 fn needs_promotion(cib: &Cib, now: &Facts<'_>, name: &ResourceId) -> bool {
     let Some(at) = now.resource_named(name.as_str()) else { return false };
-    let mut tickets = cib.config.written.constraints.tickets.iter();
+    let rules = scheduler::constraint::resolve(now).tickets;
+    let mut tickets = rules.iter().filter(|it| crate::planning::depends_on(now, at, it.resource));
     !matches!(now[at].meta.target_role, Some(Role::Stopped | Role::Unpromoted))
         && now.clone_of(at).is_some_and(|clone| now[clone].meta.promoted_max > 0)
         && tickets.all(|it| cib.has_ticket(&it.ticket).is_some_and(|ticket| !ticket.standby))

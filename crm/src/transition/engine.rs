@@ -310,6 +310,7 @@ impl Engine {
             ChangeNews::Cleaned { .. } => Progress::Unforeseen("failures were cleared".to_owned()),
             ChangeNews::Restart(resource) => Progress::Unforeseen(format!("restart of {resource} requested")),
             ChangeNews::Leaving(node) => Progress::Unforeseen(format!("{node} is leaving")),
+            ChangeNews::RollOuts(_) => Progress::Unforeseen("a roll-out has progressed".to_owned()),
             ChangeNews::Reboots => Progress::Unforeseen("the reboots have progressed".to_owned()),
             ChangeNews::Remote { node, .. } => Progress::Unforeseen(format!("the state of {node} has changed")),
             ChangeNews::FailuresCleared { resource, node } => {
@@ -367,6 +368,7 @@ impl Engine {
             | CibChange::Unfence { .. }
             | CibChange::Device(_)
             | CibChange::Stable { .. }
+            | CibChange::RollOuts { .. }
             | CibChange::Armed { .. }
             | CibChange::Risks { .. }
             | CibChange::Checked { .. }

@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 /// Environment variable with the name of the record, for the invocation and all processes that it starts.
-const MARK: &str = "PACELINE_INVOCATION";
+pub(crate) const MARK: &str = "PACELINE_INVOCATION";
 
 /// Timeout for killed processes to exit.
 const KILL_TIMEOUT: Duration = Duration::from_secs(5);

@@ -4,7 +4,7 @@
 //! The runner then reads and discards that output, so that the service neither blocks nor is killed when it writes. If
 //! a invocation times out, is cancelled or is refused, its whole process group is killed.
 
-use crate::leftover::{InvocationRecords, LeftoverError, invocation_processes, kill_marked};
+use crate::leftover::{InvocationRecords, LeftoverError, MARK, invocation_processes, kill_marked};
 use crate::program;
 use crate::scan::is_program;
 use crate::secret::Secrets;
@@ -32,6 +32,9 @@ use tokio::time::{Instant, sleep_until, timeout};
 /// Timeout for a killed process to exit. A process that takes longer hangs in the kernel, and its invocation ends
 /// without it. An invocation that is killed during its start needs this time twice, which must stay below a second.
 const KILL_WAIT: Duration = Duration::from_millis(450);
+
+/// Time from SIGTERM to SIGKILL for a job that has exceeded its timeout.
+const TIMEOUT_GRACE: Duration = Duration::from_secs(10);
 
 /// Interval between two searches for the processes of an invocation after SIGTERM. Most are not children of this one.
 const GRACE_INTERVAL: Duration = Duration::from_millis(50);
@@ -316,6 +319,7 @@ async fn run_process(
     mut ended: EndRequest,
 ) -> InvocationResult {
     let stdin = invocation.stdin.clone();
+    let job_mark = invocation.env.get(MARK).filter(|_| invocation.lasting == LeftoverPolicy::KilledWithIt).cloned();
     let base = base.clone();
     // The start runs on a thread of its own, because a hanging file system may block it.
     let mut spawning = tokio::task::spawn_blocking(move || program::start_program(&invocation, &base));
@@ -328,7 +332,7 @@ async fn run_process(
         }
     };
     match (spawned, unwanted) {
-        (Ok(Ok(Ok(child))), None) => WatchedChild::new(child, stdin).watch(started, deadline, ended).await,
+        (Ok(Ok(Ok(child))), None) => WatchedChild::new(child, stdin).watch(started, deadline, ended, job_mark).await,
         (Ok(Ok(Err(why))), None) => empty_result(Exit::NotStarted(why), started),
         (Ok(Err(error)), None) => empty_result(Exit::NotStarted(StartError::Other(error.to_string())), started),
         (Ok(spawned), Some(exit)) => {
@@ -447,7 +451,13 @@ impl WatchedChild {
         }
     }
 
-    async fn watch(mut self, started: Instant, deadline: Instant, mut ended: EndRequest) -> InvocationResult {
+    async fn watch(
+        mut self,
+        started: Instant,
+        deadline: Instant,
+        mut ended: EndRequest,
+        job_mark: Option<String>,
+    ) -> InvocationResult {
         let mut forsaken = KillOnDrop(self.child.id());
         let status = {
             let given_up = wait_for_abort(deadline, &mut ended);
@@ -464,7 +474,13 @@ impl WatchedChild {
                 }
             }
         };
-        if let Some(grace) = ended.grace {
+        let is_late = status.is_err() && job_mark.is_some();
+        let late = ended.receiver.filter(|_| is_late).map(|cut| GracePeriod {
+            until: deadline + TIMEOUT_GRACE,
+            mark: job_mark,
+            cut,
+        });
+        if let Some(grace) = ended.grace.or(late) {
             self.terminate(grace).await;
         }
         forsaken.0 = None;

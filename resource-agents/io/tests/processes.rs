@@ -297,6 +297,16 @@ async fn a_job_is_killed_with_the_processes_that_have_left_its_group() {
 }
 
 #[tokio::test]
+async fn a_job_gets_sigterm_at_its_timeout() {
+    let scratch = Scratch::new();
+    let (notes, _) = InvocationRecords::open(&scratch.0.join("invocations")).unwrap();
+    let options = RunnerOptions { notes: Some(notes), ..RunnerOptions::default() };
+    let line = shell("trap 'sleep 0.3; echo cleaned' TERM; sleep 60", Duration::from_secs(3));
+    let finished = run(Invocation { lasting: LeftoverPolicy::KilledWithIt, ..line }, &options).await;
+    assert_eq!((finished.exit, finished.stdout.trim()), (Exit::TimedOut, "cleaned"));
+}
+
+#[tokio::test]
 async fn a_program_outlasts_its_shell_after_sigterm_until_the_grace_period_ends() {
     let (short, endless) = ("sleep 0.3; echo cleaned; exit", "sleep 60");
     for (handler, grace, is_cut) in [(short, LONG, false), (endless, LONG, true), (endless, LONG / 100, false)] {

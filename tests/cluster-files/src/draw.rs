@@ -209,6 +209,8 @@ pub(crate) fn draw_clone(nodes: usize, rng: &mut Rng) -> CloneOptions {
     if rng.u32(0..4) == 0 {
         options.insert("max-unavailable", rng.u32(1..3).to_string());
     }
+    // With the default, a step would take minutes.
+    options.insert("min-healthy-time", format!("\"{}ms\"", 500 * options.len()));
     CloneOptions {
         max: (rng.u32(0..4) == 0).then(|| rng.usize(1..=nodes)),
         node_max: if !promotable && rng.u32(0..5) == 0 { 2 } else { 1 },

@@ -47,15 +47,16 @@ impl Service {
         match call.action {
             Action::Start | Action::MigrateFrom | Action::Reload => return of_file,
             Action::Stop | Action::Demote | Action::MigrateTo => {}
-            Action::Notify => return of_file,
             // A check by the daemon does not use the environment of the service.
             _ if !self.agent.has_params() => return call.params.clone(),
             // These may run before or after a reload.
-            Action::Monitor | Action::Promote if call.params.get(RELOADABLE) == of_file.get(RELOADABLE) => {
+            Action::Monitor | Action::Promote | Action::Notify
+                if call.params.get(RELOADABLE) == of_file.get(RELOADABLE) =>
+            {
                 params.remove(RELOADABLE);
                 params.extend(of_file.get_key_value(RELOADABLE).map(|(name, value)| (name.clone(), value.clone())));
             }
-            Action::Monitor | Action::Promote => {}
+            Action::Monitor | Action::Promote | Action::Notify => {}
         }
         let own = self.operation(call.action, interval_ms).filter(|_| self.agent.has_params());
         params.extend(own.into_iter().flat_map(|it| it.params.clone()));

@@ -163,7 +163,7 @@ fn start_site(test: &str) -> Result<(Hosts, Client), String> {
 }
 
 /// Returns a `paceline` command that uses a node.
-fn paceline(hosts: &Hosts, node: &str, arguments: &[&str]) -> Command {
+pub fn paceline(hosts: &Hosts, node: &str, arguments: &[&str]) -> Command {
     let mut command = Command::new(programs::directory().join("paceline"));
     command.env("PACELINE_SOCKET", hosts.directory.join("bundle").join(node).join("control.sock"));
     command.args(arguments).env("NO_COLOR", "1").stdin(Stdio::null());

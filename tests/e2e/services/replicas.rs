@@ -10,18 +10,19 @@ use std::time::{Duration, Instant};
 pub const FILES: &[&str] =
     &[systemd_host::NSPAWN, "/usr/sbin/nft", "/usr/bin/podman", "/usr/sbin/runc", "/bin/busybox"];
 
-/// Builds three images. The first two serve their number after a second, and the third one never does.
-const IMAGES: &str = r#"podman image exists localhost/shop:3 && exit
+/// Builds four images. They serve their number after a second, but the third never does, and the fourth soon ends.
+const IMAGES: &str = r#"podman image exists localhost/shop:4 && exit
 mkdir -p /tmp/shop/bin /tmp/shop/www /tmp/shop/run /tmp/shop/usr/lib/ocf/resource.d/test /srv/shop
 cd /tmp/shop
 cp /bin/busybox bin
 for tool in sh sleep httpd test rm; do ln -f bin/busybox bin/$tool; done
 cp /etc/agent usr/lib/ocf/resource.d/test/Store
 chmod +x usr/lib/ocf/resource.d/test/Store
-for number in 1 2 3; do
+for number in 1 2 3 4; do
     echo $number >www/index.html
-    echo 'trap exit TERM; sleep 1; httpd -p 8080 -h /www && : >/run/ready; sleep 1d & wait' >serve
+    echo 'trap exit TERM; sleep 1; httpd -p 80 -h /www && : >/run/ready; sleep 1d & wait' >serve
     [ $number != 3 ] || echo 'trap exit TERM; sleep 1d & wait' >serve
+    [ $number != 4 ] || sed -i s/1d/3/ serve
     tar -c . | podman import --change 'CMD ["/bin/sh", "/serve"]' - localhost/shop:$number
 done
 "#;
@@ -38,7 +39,8 @@ monitor) test ! -e /data/promoted || exit 8; test -e /data/started || exit 7 ;;
 esac
 "#;
 
-fn start_hosts(test: &str) -> Result<Hosts, String> {
+/// Starts three hosts with podman and the images.
+pub fn start_hosts(test: &str) -> Result<Hosts, String> {
     let hosts = Hosts::with_systemd(test, "", |machine| {
         machine.install_podman("localhost/unused:1", "true")?;
         machine.write("etc/agent", AGENT)?;
@@ -64,7 +66,7 @@ operations     = [{{ name = "start", timeout = "8s" }}]
 
 /// Returns the numbers of the images that the client gets from the addresses of the replicas.
 fn served(hosts: &Hosts) -> String {
-    let ask = "for last in 60 61 62; do curl -s -m 1 10.77.0.$last:8080 & done; wait";
+    let ask = "for last in 60 61 62; do curl -s -m 1 10.77.0.$last & done; wait";
     let replies = run("ip", &["netns", "exec", &hosts.network_of("client"), "sh", "-c", ask]);
     replies.unwrap_or_default().replace('\n', "")
 }

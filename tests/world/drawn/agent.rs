@@ -72,10 +72,11 @@ impl World {
         let drawn = self.drawn.as_mut()?;
         call.find(&drawn.running);
         distort_call(self.mutation, &mut call);
-        let line = call.describe();
+        let (line, verdict) = (call.describe(), drawn.only_announced_interruptions(&call));
         drawn.calls.push(call);
         let number = drawn.calls.len() - 1;
         note!(self, None, "CALL {number}: {line}");
+        self.record_violation(verdict);
         Some(AgentCall::Drawn(number))
     }
 

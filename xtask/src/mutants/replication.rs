@@ -302,7 +302,7 @@ const RULES: &[Rule] = &[
     },
     Rule {
         name: "takeover: a clone returns to a service that it has lost",
-        patches: &[("crm/cib/src/file/roll_back.rs", "change.successor(", "OFF || change.successor(")],
+        patches: &[("crm/cib/src/roll_out.rs", "change.successor(", "OFF || change.successor(")],
         detector: Detector::Test("a_definition_that_fails_is_rolled"),
     },
     Rule {

@@ -5,13 +5,13 @@ use super::unit::expect_start_at_boot;
 use crate::client::Client;
 use crate::commands::Context;
 use crate::commands::edit::confirm;
-use crate::commands::outage::request_preview;
+use crate::commands::outage::{confirm_command, request_preview};
 use crate::commands::settle::request_status_once_joined;
 use crate::failure::Failure;
 use crate::render::plan::format_downtime;
 use crate::render::text::wrap;
 use crate::sandbox::layout::Layout;
-use api::control::{ControlRequest, OutageKind, PreviewCommand, RebootAction};
+use api::control::{ControlRequest, ControlResponse, OutageKind, PreviewCommand, RebootAction};
 use api::summary::Summary;
 use config::NodeId;
 use std::time::Duration;
@@ -48,6 +48,7 @@ pub(super) fn run(args: Reboot, context: &Context<'_>) -> Result<(), Failure> {
     let mut client = context.connect()?;
     let summary = request_status_once_joined(&mut client)?;
     if args.cancel {
+        confirm_command(&mut client, PreviewCommand::CancelReboots, args.yes, context)?;
         let request = ControlRequest::Reboot { action: RebootAction::Cancel };
         client.request_change(&request)?;
         context.output.line(&client.request_status()?.reboots.to_string());
@@ -66,6 +67,7 @@ pub(super) fn run(args: Reboot, context: &Context<'_>) -> Result<(), Failure> {
         RebootAction::Continue
     } else {
         let nodes = choose_nodes(args.nodes, &summary, context);
+        expect_return(&mut client, &nodes)?;
         let effects = describe_effects(&mut client, &nodes)?;
         if args.dry_run {
             context.output.print(&effects);
@@ -94,6 +96,20 @@ fn choose_nodes(named: Vec<NodeId>, summary: &Summary, context: &Context<'_>) ->
     let mut nodes: Vec<NodeId> = members.into_iter().map(|node| node.name.clone()).collect();
     nodes.sort_by_key(|node| *node == summary.node);
     nodes
+}
+
+/// Refuses nodes whose daemons would not start at boot. Each node checks this again before its reboot, so a user who
+/// may not request the check can continue.
+fn expect_return(client: &mut Client, nodes: &[NodeId]) -> Result<(), Failure> {
+    let request = ControlRequest::CheckHosts { text: client.request_config_text()?.0 };
+    let Ok(ControlResponse::HostsChecked { reports, .. }) = client.request(&request, 2 * api::REPORT_TIMEOUT) else {
+        return Ok(());
+    };
+    match api::join_names(nodes.iter().filter(|node| reports.get(*node).is_some_and(|it| it.is_disabled))).as_str() {
+        "" => Ok(()),
+        names => Err(Failure::refused(format!("no node was rebooted: the daemon would not start at boot on {names}"))
+            .hint("run there: paceline cluster enable; or reboot the host yourself")),
+    }
 }
 
 /// Describes which services each node has to stop or demote now, and for how long they are interrupted.

@@ -59,6 +59,7 @@ pub(super) fn read(fields: &Fields<'_>, report: &mut Report<'_>) -> MetaAttribut
         clone_node_max: Some(per_node.into()),
         promoted_max: (promoted > 0).then_some(promoted.into()),
         max_unavailable: Some(fields.given_integer("max-unavailable").unwrap_or(1)),
+        min_healthy_time: fields.given_duration("min-healthy-time"),
         on_failure: fields.given_choice("on-failure").and_then(RollOutFailure::parse),
         ..MetaAttributes::default()
     }

@@ -83,7 +83,7 @@ impl Cib {
         let renames = self.renamed_by(&config);
         self.durable.removed = self.removed_by(&config, &renames);
         self.rename_resources(&renames, &config);
-        self.begin_roll_outs(&config, &renames);
+        self.durable.roll_outs = crate::roll_out::roll_outs_for(self, &config, &renames);
         self.durable.text = text;
         self.config = config;
         let before = self.definitions.with_names(&renames);
@@ -117,7 +117,7 @@ impl Cib {
 
     /// Updates `definitions` after a change of the cluster file or of the removed resources.
     pub(crate) fn update_definitions(&mut self) {
-        self.definitions = Definitions::new(self.config_with_roll_backs());
+        self.definitions = Definitions::new(Arc::clone(&self.config));
         if !self.cluster().stops_removed_resources() {
             return;
         }
@@ -163,6 +163,7 @@ impl Cib {
         let mut copy = self.clone();
         copy.durable.removed.clear();
         copy.update_definitions();
+        copy.drop_removed_histories();
         copy
     }
 

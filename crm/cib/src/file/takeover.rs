@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 /// Agent of a service, and the values that its parameters can have.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Service<'d> {
+pub(crate) struct Service<'d> {
     agent: &'d AgentRef,
     values: BTreeSet<(&'d str, &'d str)>,
     /// Parameters that are set regardless of rules.
@@ -24,9 +24,9 @@ pub(super) struct Service<'d> {
 }
 
 /// The active cluster file and the one that is about to replace it.
-pub(super) struct FileChange<'r> {
-    now: Definitions,
-    next: Definitions,
+pub(crate) struct FileChange<'r> {
+    pub(crate) now: Definitions,
+    pub(crate) next: Definitions,
     renames: &'r Renames,
     /// Primitives that a command enables.
     enabled: Vec<ResourceId>,
@@ -34,7 +34,7 @@ pub(super) struct FileChange<'r> {
 }
 
 impl<'r> FileChange<'r> {
-    pub(super) fn new(now: &Arc<Config>, next: &Arc<Config>, renames: &'r Renames, wall_ms: u64) -> Self {
+    pub(crate) fn new(now: &Arc<Config>, next: &Arc<Config>, renames: &'r Renames, wall_ms: u64) -> Self {
         FileChange {
             now: Definitions::new(Arc::clone(now)),
             next: Definitions::new(Arc::clone(next)),
@@ -45,7 +45,7 @@ impl<'r> FileChange<'r> {
     }
 
     /// Reads the parameters of a primitive, followed by those that it inherits.
-    pub(super) fn service<'d>(
+    pub(crate) fn service<'d>(
         &self,
         agent: &'d AgentRef,
         params: impl Iterator<Item = &'d Vec<AttributeSet>>,
@@ -68,7 +68,7 @@ impl<'r> FileChange<'r> {
 
     /// Returns another resource that gets what the resource `name` of the next file has given up of its `old` service:
     /// the agent, the value of a parameter, or its default. The name of that option follows.
-    pub(super) fn successor(&self, name: &str, old: &Service<'_>) -> Option<(&ResourceId, String)> {
+    pub(crate) fn successor(&self, name: &str, old: &Service<'_>) -> Option<(&ResourceId, String)> {
         let own = self.service_in(&self.next, name)?;
         let given_up: Vec<_> = old.values.difference(&own.values).collect();
         let added: Vec<_> = own.names.difference(&old.names).collect();
@@ -100,7 +100,7 @@ fn roles(file: &Definitions, name: &ResourceId) -> Vec<Option<Role>> {
 }
 
 /// Returns the name that a resource had before these renames.
-pub(super) fn former_name<'n>(renames: &'n Renames, name: &'n ResourceId) -> &'n ResourceId {
+pub(crate) fn former_name<'n>(renames: &'n Renames, name: &'n ResourceId) -> &'n ResourceId {
     renames.iter().find(|(_, new)| *new == name).map_or(name, |(former, _)| former)
 }
 

@@ -56,7 +56,7 @@ impl Nodes {
 
     /// Deletes the history of a resource on a node, unless an order for it is pending or there is a result later than
     /// call `known`.
-    pub(crate) fn delete_history(&mut self, node: &NodeId, resource: &ResourceId, known: u64) -> Option<ChangeNews> {
+    pub fn delete_history(&mut self, node: &NodeId, resource: &ResourceId, known: u64) -> Option<ChangeNews> {
         let resources = &mut self.get_mut(node)?.resources;
         let old = |history: &&History| history.records.iter().all(|record| record.call <= known);
         resources.get(resource).filter(|history| history.pending.is_empty()).filter(old)?;
@@ -128,7 +128,7 @@ impl Status {
 
     /// Clears the failures of a resource on a node, but keeps its other results. Does nothing if there is a failure
     /// later than call `known`, which the sender had not seen.
-    pub(crate) fn clear_failures(&mut self, node: &NodeId, resource: &ResourceId, known: u64) -> Option<ChangeNews> {
+    pub fn clear_failures(&mut self, node: &NodeId, resource: &ResourceId, known: u64) -> Option<ChangeNews> {
         let history = self.nodes.get_mut(node)?.resources.get_mut(resource)?;
         if history.last_failure.as_ref().is_some_and(|failure| failure.call > known) {
             return None;
@@ -201,7 +201,11 @@ impl Cib {
         let history = status.resources.entry(resource.clone()).or_default();
         // A resource that a probe finds running is adopted: it is stopped with the definition of the probe.
         if name.brings_up() || *name == OperationName::Reload || history.running_definition().is_none() {
-            history.started = Some(Definition::of(operation));
+            let before = history.started.replace(Definition::of(operation));
+            // The failures of another definition delay no start or promotion.
+            if (name.brings_up() || operation.is_probe()) && before.is_some() && before != history.started {
+                history.setbacks = FailureSeries::default();
+            }
         }
         let key = OperationKey { name: *name, interval: operation.interval };
         let Operation { timeout, expect, .. } = *operation;

@@ -41,11 +41,7 @@ pub(crate) fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
         for operation in sequence::since_start(history).iter().filter(|it| !it.is_last_failure) {
             if operation.interval_ms > 0 {
                 changed |= compare_recurring(plan, resource, *node, operation);
-            } else if match operation.name {
-                // A probe counts only if it found the resource running.
-                OperationName::Monitor => matches!(operation.exit_code, code::OK | code::PROMOTED),
-                name => name.brings_up() || matches!(name, OperationName::Promote | OperationName::Demote),
-            } {
+            } else if shows_definition(operation) {
                 changed |= compare_single(plan, resource, *node, operation);
             }
         }
@@ -54,6 +50,28 @@ pub(crate) fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
             let clear = plan.add_action(resource, Task::ClearFailures, *node, true);
             plan.graph[clear].because.push(Reason::DefinitionChanged);
         }
+    }
+}
+
+/// Returns what a primitive that runs on `node` needs, because its definition has changed or a restart was requested.
+#[must_use]
+pub fn required_change(facts: &Facts<'_>, resource: ResourceIx, node: NodeIx) -> ParameterChange {
+    let histories = facts[resource].history.iter().filter(|(on, _)| *on == node).map(|(_, history)| *history);
+    if histories.clone().any(|it| it.restart.is_some() || facts[resource].has_other_agent(it)) {
+        return ParameterChange::Restart;
+    }
+    let operations = histories.flat_map(sequence::since_start).filter(|it| !it.is_last_failure && shows_definition(it));
+    operations.map(|it| digest::compare(facts, resource, node, it)).max().unwrap_or(ParameterChange::Same)
+}
+
+/// Returns `true` if an operation has recorded the parameters of the running service.
+fn shows_definition(operation: &OperationHistory) -> bool {
+    match operation.name {
+        // A probe counts only if it found the resource running.
+        OperationName::Monitor => {
+            operation.interval_ms == 0 && matches!(operation.exit_code, code::OK | code::PROMOTED)
+        }
+        name => name.brings_up() || matches!(name, OperationName::Promote | OperationName::Demote),
     }
 }
 

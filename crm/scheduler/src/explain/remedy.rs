@@ -5,8 +5,8 @@ use super::{Explainer, Explanation, Remedy};
 use crate::assign::ledger::{ScoreCause, ScoreChange};
 use crate::index::ResourceIx;
 use crate::reason::{
-    BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, Reason, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT,
-    describe_constraint,
+    BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, ROLL_OUT_CONSTRAINT, Reason, UNARMED_CONSTRAINT,
+    UNSTABLE_CONSTRAINT, describe_constraint,
 };
 use crate::role::Role;
 use config::Score;
@@ -88,6 +88,9 @@ impl Explainer<'_, '_> {
             }
             ScoreCause::Location(at) if self.constraints.locations[*at].id == UNARMED_CONSTRAINT => {
                 Some(Remedy::new("journalctl -u pacelined".to_owned(), "shows on that node why it is not armed"))
+            }
+            ScoreCause::Location(at) if self.constraints.locations[*at].id == ROLL_OUT_CONSTRAINT => {
+                Some(Remedy::new("paceline status".to_owned(), "shows what the roll-out waits for"))
             }
             ScoreCause::Location(at) if self.constraints.locations[*at].id == UNSTABLE_CONSTRAINT => {
                 Some(Remedy::new("paceline status".to_owned(), "shows the wait of that node, and how to end it"))

@@ -18,8 +18,8 @@ use crate::situation::OperationHistory;
 use md5::{Digest, Md5};
 use std::collections::BTreeMap;
 
-/// Change of a resource's parameters since a recorded operation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// Change of a resource's parameters since a recorded operation, ordered by its effect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ParameterChange {
     /// No change, except perhaps of secrets.
     Same,
@@ -34,7 +34,7 @@ pub enum ParameterChange {
 impl ParameterChange {
     /// Returns `true` if a parameter is known to have changed.
     #[must_use]
-    pub(crate) fn is_changed(self) -> bool {
+    pub fn is_changed(self) -> bool {
         matches!(self, ParameterChange::Reload | ParameterChange::Restart)
     }
 }

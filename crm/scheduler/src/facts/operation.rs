@@ -133,9 +133,24 @@ pub(super) fn milliseconds(text: &str) -> Option<u64> {
 /// Returns the parameters that an agent receives on a node. Rules may depend on the node's attributes.
 #[must_use]
 pub fn parameters<'f>(facts: &'f Facts<'_>, resource: ResourceIx, node: Option<NodeIx>) -> Texts<'f> {
+    parameters_of(facts, resource, node, node.and_then(|node| facts.old_definition(resource, node)))
+}
+
+/// Like [`parameters`], for this `old` definition, or else for that of the configuration.
+#[must_use]
+pub fn parameters_of<'f>(
+    facts: &'f Facts<'_>,
+    resource: ResourceIx,
+    node: Option<NodeIx>,
+    old: Option<&'f crate::situation::ServiceDefinition>,
+) -> Texts<'f> {
     let node = node.map(|node| &facts[node].attributes);
     let context = RuleContext { now_ms: facts.situation.now_ms, node, ..RuleContext::default() };
     let mut params = Texts::new();
+    if let Some(old) = old {
+        old.params.iter().for_each(|sets| sets::fill_table(&mut params, sets, &context));
+        return params;
+    }
     let mut at = Some(resource);
     while let Some(here) = at {
         let here = &facts[here];

@@ -1,6 +1,7 @@
 //! Preview of what an operator's command would do.
 
-use super::disruption::preview;
+use super::disruption::affected_jobs;
+use super::forecast::preview_to_end;
 use super::what_if::run_scheduler;
 use crate::planning::Situation;
 use api::control::{OutageKind, Preview, PreviewCommand, Refusal};
@@ -11,8 +12,6 @@ use std::collections::BTreeSet;
 /// Returns the actions that a command would cause, and the services that would stop although it does not name them.
 pub(crate) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand) -> Result<Preview, RefusedChange> {
     let mut cib = situation.cib.clone();
-    // The preview includes the actions that follow the end of a job.
-    cib.durable.jobs.clear();
     match intent {
         PreviewCommand::Override(edit) => {
             cib.check_override(edit)?;
@@ -29,12 +28,14 @@ pub(crate) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
                 cib.status.nodes.mark_leaving(node);
             }
         }
+        PreviewCommand::CancelReboots => cib.durable.reboots = cib.durable.reboots.cancelled(),
         PreviewCommand::ConfirmFenced(node) => {
             cib.may_confirm_off(node)?;
             cib.mark_confirmed_off(node, situation.wall_ms);
         }
         PreviewCommand::Cleanup { resource, node } => {
             cib.cleanup(resource.as_ref(), node.as_ref())?;
+            cib::resume_roll_outs(&mut cib, resource.as_ref());
             restore_known_state(&mut cib, situation.cib);
         }
         PreviewCommand::Fence { node, purpose } => {
@@ -45,10 +46,8 @@ pub(crate) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
             }
         }
     }
-    // The instances of a clone restart in several transitions.
-    let after = Situation { cib: &cib, looks_ahead: matches!(intent, PreviewCommand::Restart(_)), ..*situation };
-    let schedule = run_scheduler(&after)?;
-    Ok(preview(situation, &after, &schedule))
+    let after = Situation { cib: &cib, looks_ahead: true, ..*situation };
+    Ok(preview_to_end(situation, &after, &run_scheduler(&after)?))
 }
 
 /// Restores the known state of all resources in a preview of a cleanup. The probes would probably find the same.
@@ -58,6 +57,13 @@ fn restore_known_state(cib: &mut Cib, before: &Cib) {
             let known = before.history(node, resource);
             let known = known.filter(|known| matches!(known.activity(), Activity::Active | Activity::Inactive));
             known.into_iter().for_each(|known| history.records.clone_from(&known.records));
+            // A probe finds a failed service stopped, which is no failure.
+            if history.last_failure.is_none()
+                && history.activity() == Activity::Inactive
+                && history.records.iter().any(|it| it.is_failure())
+            {
+                history.records.clear();
+            }
         }
     }
 }
@@ -68,14 +74,14 @@ pub(crate) fn check_reboot(situation: &Situation<'_>, mut reboots: Reboots) -> R
     let node = &turn.node;
     situation.cib.votes().may_reboot(node)?;
     let preview = preview_intent(situation, &PreviewCommand::Leave([node.clone()].into()))?;
-    let stopped: BTreeSet<&str> =
-        preview.actions.iter().filter_map(|it| Some(it.interrupts.as_ref()?.base_name())).collect();
-    let is_stopped = |with| situation.cib.definitions.primitives(with).iter().any(|it| stopped.contains(it.as_str()));
-    turn.jobs =
-        situation.cib.config.jobs.values().filter(|job| is_stopped(&job.with)).map(|job| job.name.clone()).collect();
-    // Other services may stop only for lack of a promoted instance.
-    let lacks_successor = preview.outages.iter().any(|it| it.kind == OutageKind::NoSuccessor);
-    let why = match (preview.outages.first().filter(|_| !lacks_successor), preview.avoidable_harm().join(", ")) {
+    let stopped = preview.actions.iter().filter_map(|it| it.interrupts.as_ref());
+    turn.jobs = affected_jobs(situation.cib, stopped).into_iter().collect();
+    let roll_out = situation.cib.durable.roll_outs.iter().find(|(_, it)| it.is_busy());
+    let reason =
+        roll_out.map_or_else(|| preview.avoidable_harm().join(", "), |(clone, _)| format!("{clone} has a roll-out"));
+    // Other services may stop only for lack of a promoted instance, or of one that restarts.
+    let may_pass = roll_out.is_some() || preview.outages.iter().any(|it| it.kind == OutageKind::NoSuccessor);
+    let why = match (preview.outages.first().filter(|_| !may_pass), reason) {
         (Some(it), _) if it.kind == OutageKind::Stops => format!("{} would stop: {}", it.resource, it.because),
         (Some(outage), _) => outage.to_string(),
         (None, reason) if reason.is_empty() => {

@@ -1,7 +1,7 @@
 //! Disruption of a plan: what it costs in services, roles, instances, jobs and quorum. Previews, the questions of
-//! commands and the waits of reboots all use it.
+//! commands and the waits of reboots and roll-outs all use it.
 
-use super::interruption::{action_dependencies, interruptions, roll_out_ms};
+use super::interruption::{action_dependencies, interruptions};
 use crate::node::event_text;
 use crate::planning::{self, Situation};
 use crate::schedule::{ActionKind, Schedule, performed};
@@ -12,40 +12,39 @@ use config::written::possible_values;
 use config::{JobId, NodeId, OperationName, ResourceId, Role};
 use resource_agents::Operation;
 use scheduler::facts::Facts;
+use scheduler::situation::InstanceId;
 use scheduler::steps::list_steps;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Returns the effects of a schedule. `now` is the state before it, `after` the input it was made from.
 pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Schedule) -> Preview {
-    let mut actions = ordered_actions(schedule);
-    if actions.iter().any(|action| action.interrupts.is_some()) {
-        // What the cluster does anyway is no effect of the command.
-        let anyway = planning::schedule(now).map(|schedule| ordered_actions(&schedule)).unwrap_or_default();
-        let anyway: BTreeSet<String> = anyway.into_iter().map(|action| action.what).collect();
-        actions.iter_mut().filter(|it| anyway.contains(&it.what)).for_each(|it| it.interrupts = None);
-    }
     let leaves = |cib: &Cib, node: &NodeId| cib.status.nodes.get(node).is_some_and(|status| status.leaving);
     let leaving: BTreeSet<&NodeId> =
         now.cib.config.nodes.keys().filter(|node| leaves(after.cib, node) && !leaves(now.cib, node)).collect();
-    let gone: BTreeSet<&NodeId> = actions.iter().filter_map(|it| it.fences.as_ref()).chain(leaving.clone()).collect();
+    let gone: BTreeSet<&NodeId> = schedule.graph.fenced_nodes().chain(leaving.clone()).collect();
     let is_gone =
         |node: &NodeId| gone.contains(node) || leaves(now.cib, node) || now.cib.durable.reboots.takes_down(node);
     let keeps_quorum = now.cib.votes().keeps_quorum_without(is_gone, now.cib.status.nodes.reaches_arbiter());
+    // A renamed resource has its new name in the schedule.
+    let mut jobs = BTreeMap::from_iter([now.cib, after.cib].into_iter().flat_map(|cib| ended_jobs(cib, schedule)));
+    let running = now.cib.jobs().running().map(|(job, run)| (job.name.clone(), run.node.clone()));
+    jobs.extend(running.filter(|(job, node)| gone.contains(node) || !after.cib.cluster().can_continue_job(job, node)));
     Preview {
         outages: outages(now.cib, after, schedule, &leaving),
         interruptions: interruptions(now.cib, schedule),
-        jobs: ended_jobs(now.cib, after.cib, schedule, &gone),
+        jobs,
         loses_quorum: now.quorum.quorate
             && !gone.is_empty()
             && !keeps_quorum
             && now.members.iter().any(|node| !gone.contains(node)),
-        roll_out_ms: roll_out_ms(now.cib, schedule),
-        actions,
+        unprobed: schedule.unprobed.clone(),
+        actions: ordered_actions(schedule),
+        ..Preview::default()
     }
 }
 
 /// Returns the actions that do something, each after those that it waits for.
-fn ordered_actions(schedule: &Schedule) -> Vec<PlannedAction> {
+pub(super) fn ordered_actions(schedule: &Schedule) -> Vec<PlannedAction> {
     let actions = &schedule.graph.actions;
     let steps = list_steps(&action_dependencies(actions));
     let planned = steps.into_iter().map(|step| (&actions[step.action], step.after));
@@ -71,19 +70,31 @@ fn interrupted_resource(kind: &ActionKind) -> Option<ResourceId> {
     }
 }
 
-fn operations(schedule: &Schedule) -> impl Iterator<Item = &Operation> {
+pub(super) fn operations(schedule: &Schedule) -> impl Iterator<Item = &Operation> {
     schedule.graph.actions.iter().filter_map(|action| performed(&action.kind))
 }
 
-/// Returns the running jobs that would end early, with their nodes.
-fn ended_jobs(now: &Cib, after: &Cib, schedule: &Schedule, gone: &BTreeSet<&NodeId>) -> BTreeMap<JobId, NodeId> {
-    let running = now.jobs().running().map(|(job, run)| (&job.name, run));
-    let dropped =
-        running.filter(|(job, run)| gone.contains(&run.node) || !after.cluster().can_continue_job(job, &run.node));
-    // A renamed resource has its new name in the schedule.
-    let stopped =
-        operations(schedule).flat_map(|it| now.jobs().runs_ended_by(it).chain(after.jobs().runs_ended_by(it)));
-    dropped.chain(stopped).map(|(job, run)| (job.clone(), run.node.clone())).collect()
+/// Returns the running jobs that the operations of a plan end, with their nodes.
+pub(super) fn ended_jobs(cib: &Cib, schedule: &Schedule) -> BTreeMap<JobId, NodeId> {
+    let ended = operations(schedule).flat_map(|it| cib.jobs().runs_ended_by(it));
+    ended.map(|(job, run)| (job.clone(), run.node.clone())).collect()
+}
+
+/// Returns the jobs of these resources or instances, whether they run or not.
+pub(super) fn affected_jobs<'a>(cib: &Cib, stopped: impl Iterator<Item = &'a ResourceId>) -> BTreeSet<JobId> {
+    let stopped: BTreeSet<&str> = stopped.map(ResourceId::base_name).collect();
+    let is_stopped = |with| cib.definitions.primitives(with).iter().any(|it| stopped.contains(it.as_str()));
+    cib.config.jobs.values().filter(|job| is_stopped(&job.with)).map(|job| job.name.clone()).collect()
+}
+
+/// Returns the primitives that have fewer instances, or fewer promoted ones, after `plan` than after `best`.
+pub(super) fn loses_places<'a>(best: &'a Schedule, plan: &Schedule) -> BTreeSet<&'a ResourceId> {
+    let count = |of: &Schedule, name: &ResourceId, all: bool| {
+        of.placement.get(name).into_iter().flatten().filter(|place| all || place.promoted).count()
+    };
+    let loses =
+        |name: &&ResourceId| [true, false].into_iter().any(|all| count(plan, name, all) < count(best, name, all));
+    best.placement.keys().filter(loses).collect()
 }
 
 /// Instances of a primitive, and what a plan does to them.
@@ -106,6 +117,10 @@ fn count_instances<'a>(now: &'a Cib, schedule: &'a Schedule) -> BTreeMap<&'a str
     for operation in operations(schedule) {
         let instances = all.entry(operation.resource.base_name()).or_default();
         match operation.name {
+            // The stop of a service that has ended only cleans up.
+            OperationName::Stop
+                if !instances.running.contains(&&operation.node)
+                    && cib::roll_out_of(now, &operation.resource).is_some() => {}
             OperationName::Stop => instances.stops.push(&operation.node),
             OperationName::Start | OperationName::MigrateFrom => instances.starts += 1,
             OperationName::Demote => instances.is_demoted = true,
@@ -121,8 +136,9 @@ fn outages(now: &Cib, after: &Situation<'_>, schedule: &Schedule, leaving: &BTre
     let facts = &scheduler::facts::read(&settings);
     let outage = |name: &ResourceId| {
         let Instances { running, stops, starts, is_demoted } = all.get(name.as_str())?;
-        let (left, shrinks) =
-            ((running.len() + starts).saturating_sub(stops.len()), stops.len() > *starts && !is_disabled(facts, name));
+        let left = (running.len() + starts).saturating_sub(stops.len());
+        let proven = left.saturating_sub(unproven_instances(now, name, stops));
+        let shrinks = (stops.len() > *starts || proven < left) && !is_disabled(facts, name);
         let places = schedule.placement.get(name).map(Vec::as_slice).unwrap_or_default();
         let is_wanted = facts.resource_named(name.as_str()).and_then(|at| facts[at].meta.target_role);
         let is_wanted = matches!(is_wanted, Some(Role::Stopped | Role::Unpromoted));
@@ -135,10 +151,13 @@ fn outages(now: &Cib, after: &Situation<'_>, schedule: &Schedule, leaving: &BTre
                 (OutageKind::NoSuccessor, "no other instance offers promotion yet".to_owned())
             }
             _ if loses_role => (OutageKind::Demoted, String::new()),
-            _ if shrinks => {
-                let needed = needed_instances(after.cib, facts, name).filter(|needed| left < *needed)?;
-                (OutageKind::TooFew, format!("{left} would run, and `max-unavailable` requires {needed}"))
+            _ if leaving.is_empty() && *starts > 0 && stops.len() >= running.len() && running.len() > 1 => {
+                (OutageKind::TooFew, "all restart at once".to_owned())
             }
+            _ if shrinks && proven == 0 => {
+                (OutageKind::TooFew, "the others have a definition that has failed".to_owned())
+            }
+            _ if shrinks => (OutageKind::TooFew, too_few(after.cib, facts, name, proven)?),
             _ => return None,
         };
         Some(Outage { resource: name.clone(), kind, because })
@@ -151,10 +170,30 @@ fn outages(now: &Cib, after: &Situation<'_>, schedule: &Schedule, leaving: &BTre
     outages
 }
 
-/// Returns the number of instances that must keep running. A clone that just runs on every node has no such number.
-fn needed_instances(cib: &Cib, facts: &Facts<'_>, name: &ResourceId) -> Option<usize> {
-    let clone = &facts[facts.clone_of(facts.resource_named(name.as_str())?)?];
+/// Returns the number of instances that stay with the definition of a paused roll-out, if one with the old definition
+/// stops on one of these nodes. They may run only between two crashes.
+fn unproven_instances(cib: &Cib, name: &ResourceId, stops: &[&NodeId]) -> usize {
+    let Some((_, roll_out)) = cib::roll_out_of(cib, name).filter(|(_, it)| it.paused.is_some()) else { return 0 };
+    let all = cib.status.nodes.iter().flat_map(|(node, it)| it.resources.iter().map(move |(id, it)| (node, id, it)));
+    let own = all.filter(|(_, id, _)| id.base_name() == name.as_str());
+    // A failed start is not repeated.
+    let own = own.filter(|(.., it)| {
+        it.activity() == Activity::Active || it.setbacks.count > 0 && it.failures.iter().all(|it| !it.fatal)
+    });
+    let (old, new): (Vec<_>, Vec<_>) =
+        own.partition(|(node, id, _)| roll_out.keeps_old(&InstanceId::new(id.as_str(), node.as_str())));
+    if old.iter().any(|(node, ..)| stops.contains(node)) {
+        new.iter().filter(|(node, ..)| !stops.contains(node)).count()
+    } else {
+        0
+    }
+}
+
+/// Explains why `left` instances are too few, if they are. A clone that just runs on every node has no such limit.
+pub(super) fn too_few(cib: &Cib, facts: &Facts<'_>, name: &ResourceId, left: usize) -> Option<String> {
+    let clone = Some(&facts[facts.top_level(facts.resource_named(name.as_str())?)]).filter(|it| it.is_clone())?;
     let written = &cib.config.written;
     possible_values(written, &written.chain(&clone.id)?, |meta| meta.clone_max).into_iter().flatten().next()?;
-    usize::try_from(clone.meta.clone_max).ok()?.checked_sub(clone.meta.max_unavailable?)
+    let needed = usize::try_from(clone.meta.clone_max).ok()?.checked_sub(clone.meta.max_unavailable?)?;
+    (left < needed).then(|| format!("{left} would run, and `max-unavailable` requires {needed}"))
 }

@@ -17,49 +17,56 @@ struct PlanTime {
     at_least: bool,
 }
 
-/// Returns the services that a plan stops and starts again. For clones only the promoted role counts: when one instance
-/// stops, the others continue.
+/// Returns the services that a plan stops and starts again, each with its longest interruption. A clone is interrupted
+/// if it has no instance, or from a demotion to the next promotion.
 pub(crate) fn interruptions(now: &Cib, schedule: &Schedule) -> Vec<Interruption> {
     let clones = now.definitions.clones();
-    let mut gone: BTreeMap<&str, PlanTime> = BTreeMap::new();
-    let mut back: BTreeMap<&str, PlanTime> = BTreeMap::new();
+    let histories = |node| now.status.nodes.get(node).into_iter().flat_map(|status| &status.resources);
+    let running = |node| histories(node).filter(|(_, history)| history.activity() == Activity::Active);
+    // Each entry has a time, a service, `true` for its promoted role, and the change of the number that run.
+    let mut changes: Vec<(PlanTime, &str, bool, i32)> = Vec::new();
     for (action, begin, end) in timeline(now, &schedule.graph.actions) {
         match &action.kind {
             ActionKind::Perform { operation, .. } => {
-                let name = operation.resource.base_name();
-                match (operation.name, clones.contains_key(name)) {
-                    (OperationName::Stop, false) | (OperationName::Demote, _) => {
-                        gone.entry(name).or_insert(begin);
-                    }
-                    (OperationName::Start, false) | (OperationName::Promote, _) => {
-                        back.insert(name, end);
-                    }
-                    _ => {}
-                }
+                let (time, change) = match operation.name {
+                    OperationName::Stop | OperationName::Demote => (begin, -1),
+                    OperationName::Start | OperationName::Promote => (end, 1),
+                    _ => continue,
+                };
+                let is_role = matches!(operation.name, OperationName::Demote | OperationName::Promote);
+                changes.push((time, operation.resource.base_name(), is_role, change));
             }
             ActionKind::Fence { node, .. } => {
-                let histories = now.status.nodes.get(node).into_iter().flat_map(|status| &status.resources);
-                let running = histories.filter(|(_, history)| history.activity() == Activity::Active);
-                let services = running.filter(|(name, it)| it.is_promoted() || !clones.contains_key(name.base_name()));
-                for (name, _) in services {
-                    gone.entry(name.base_name()).or_insert(begin);
-                }
+                changes.extend(running(node).map(|(name, it)| (begin, name.base_name(), it.is_promoted(), -1)));
             }
             _ => {}
         }
     }
+    let mut instances: BTreeMap<&str, i32> = BTreeMap::new();
+    now.status.nodes.keys().flat_map(running).for_each(|(id, _)| *instances.entry(id.base_name()).or_default() += 1);
+    let (mut gone, mut longest) = (BTreeMap::new(), BTreeMap::<&str, (Duration, bool)>::new());
+    for (at, name, is_role, change) in changes {
+        let count = instances.entry(name).or_default();
+        *count += if is_role { 0 } else { change };
+        if change < 0 && (is_role || *count <= 0 || !clones.contains_key(name)) {
+            gone.entry((name, is_role)).or_insert(at.time);
+        } else if change > 0
+            && let Some(since) = gone.remove(&(name, is_role))
+        {
+            let known = longest.entry(name).or_default();
+            *known = (at.time.saturating_sub(since), at.at_least).max(*known);
+        }
+    }
     let interruption = |resource: &ResourceId| {
-        let (gone, back) = (gone.get(resource.as_str())?, back.get(resource.as_str())?);
-        let expected_ms = config::to_millis(back.time.saturating_sub(gone.time));
-        Some(Interruption { resource: resource.clone(), expected_ms, at_least: back.at_least })
+        let &(time, at_least) = longest.get(resource.as_str())?;
+        Some(Interruption { resource: resource.clone(), expected_ms: config::to_millis(time), at_least })
     };
     now.config.resource_order.iter().filter_map(interruption).collect()
 }
 
-/// Returns the duration of a plan that restarts instances one after the other, in milliseconds.
-pub(crate) fn roll_out_ms(now: &Cib, schedule: &Schedule) -> Option<u64> {
-    let ends = timeline(now, &schedule.graph.actions).into_iter().map(|(.., end)| end.time);
-    u64::try_from(ends.max().filter(|_| schedule.continues)?.as_millis()).ok()
+/// Returns the duration of a plan.
+pub(super) fn duration(now: &Cib, schedule: &Schedule) -> Duration {
+    timeline(now, &schedule.graph.actions).into_iter().map(|(.., end)| end.time).max().unwrap_or_default()
 }
 
 /// Returns the actions with their start and end, each after those that it waits for.

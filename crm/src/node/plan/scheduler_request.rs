@@ -3,8 +3,9 @@
 //! decides whether it is still valid.
 
 use super::command_preview::{check_reboot, preview_intent};
+use super::roll_out::{Pace, plan_with_steps};
 use super::what_if::{
-    add_reasons, check_move, completed_move, plan_for, refusal_response, run_scheduler, schedule_with_reasons,
+    add_reasons, check_move, completed_move, plan_for, refusal_response, schedule_with_reasons, unsafe_refusal,
 };
 use crate::planning::Situation;
 use crate::schedule::Schedule;
@@ -223,7 +224,9 @@ impl SchedulerRequest {
         };
         let mut file = None;
         let content = match self.about {
-            RequestSubject::Plan => ResultContent::Schedule(run_scheduler(&situation)),
+            RequestSubject::Plan => {
+                ResultContent::Schedule(plan_with_steps(&situation, Pace::Real).map_err(unsafe_refusal))
+            }
             RequestSubject::Reasons(None) => ResultContent::Schedule(schedule_with_reasons(&situation)),
             RequestSubject::Reasons(Some(schedule)) => {
                 ResultContent::Schedule(Ok(add_reasons(&situation, Schedule::clone(&schedule))))

@@ -1,14 +1,16 @@
 //! Previews: plans for a copy of the CIB. They change nothing, and any member can make them.
 
-use super::disruption::preview;
+use super::forecast::{assume_scores, preview_to_end};
+use super::roll_out::{Pace, plan_with_steps};
 use crate::host_check::HostNeeds;
-use crate::planning::{self, Situation, exclusion_reason, schedule, unmanaged_at};
+use crate::planning::{self, Situation, exclusion_reason, unmanaged_at};
 use crate::schedule::{MisplacedResource, Schedule, TargetPlace, format_reasons};
 use crate::summary::misplaced_resources;
 use api::control::{ControlResponse, PlannedAction, Refusal};
 use api::{OverrideEdit, RefusedChange, join_names};
-use cib::{Cib, ProposedFile};
+use cib::{Cib, NodeState, ProposedFile};
 use config::{NodeId, ResourceId};
+use membership::Incarnation;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -84,7 +86,7 @@ pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Contro
         base: now.durable.base(),
         differences,
         stopped: stopped.collect(),
-        preview: preview(situation, &after, &schedule),
+        preview: preview_to_end(situation, &after, &schedule),
         warnings: file.warnings.clone(),
         needs_host_check: HostNeeds::added_by(config, &now.config) != HostNeeds::default(),
     }
@@ -129,13 +131,14 @@ pub(crate) fn check_move(situation: &Situation<'_>, edit: &OverrideEdit) -> Resu
 }
 
 /// Returns the first temporary move that is complete: the resource runs on the target and would stay without the move,
-/// also when all resources are managed, and all standby and maintenance modes have ended.
+/// also when all planned work has ended.
 pub(crate) fn completed_move(situation: &Situation<'_>) -> Option<OverrideEdit> {
     let overrides = &situation.cib.durable.overrides;
     let moves = overrides.passing_moves.iter().filter_map(|resource| Some((resource, overrides.moves.get(resource)?)));
     moves.into_iter().find_map(|(resource, at)| {
         let edit = OverrideEdit::EndMove { resource: resource.clone(), at: at.clone() };
         let mut copy = situation.cib.clone();
+        copy.durable.jobs.clear();
         edit.apply_to(&mut copy.durable.overrides);
         let schedule = run_scheduler(&Situation { cib: &copy, ..*situation }).ok()?;
         let promotable = situation.cib.definitions.promotable_clone(resource).is_some();
@@ -146,9 +149,23 @@ pub(crate) fn completed_move(situation: &Situation<'_>) -> Option<OverrideEdit> 
             })
         };
         let stays = schedule.graph.is_empty() && is_there(&schedule.placement);
-        (stays && is_there(&planning::placement_after_maintenance(&Situation { cib: &copy, ..*situation })))
-            .then_some(edit)
+        (stays && is_there(&placement_with_all_nodes(situation, copy))).then_some(edit)
     })
+}
+
+/// Returns where resources would run after all maintenance, when all nodes are back and their replicas have caught up.
+fn placement_with_all_nodes(situation: &Situation<'_>, mut cib: Cib) -> BTreeMap<ResourceId, Vec<TargetPlace>> {
+    cib.durable.reboots = api::Reboots::default();
+    cib.durable.roll_outs.values_mut().for_each(|it| it.bans.clear());
+    let mut members = situation.members.clone();
+    for (node, status) in cib.status.nodes.iter_mut().filter(|(_, it)| it.leaving || it.state == NodeState::Offline) {
+        (status.state, status.leaving) = (NodeState::Online { incarnation: Incarnation(0) }, false);
+        status.connected_to.clone_from(situation.members);
+        members.insert(node.clone());
+    }
+    let place = |cib: &Cib| planning::placement_after_maintenance(&Situation { cib, members: &members, ..*situation });
+    let placement = place(&cib);
+    if assume_scores(&mut cib, &placement) { place(&cib) } else { placement }
 }
 
 /// Refuses to move a clone to a node that already has an instance, because all instances are alike.
@@ -189,7 +206,9 @@ pub(crate) fn unsynced_refusal(awaited: &[NodeId]) -> RefusedChange {
 
 /// Runs the scheduler. Fails if all actions that it planned are unsafe.
 pub(crate) fn run_scheduler(situation: &Situation<'_>) -> Result<Schedule, RefusedChange> {
-    schedule(situation).map_err(|bug| {
-        RefusedChange::new(Refusal::Unavailable, bug.to_string(), Some("please report it, with the cluster file"))
-    })
+    plan_with_steps(situation, Pace::Reactions).map_err(unsafe_refusal)
+}
+
+pub(super) fn unsafe_refusal(bug: planning::UnsafePlan) -> RefusedChange {
+    RefusedChange::new(Refusal::Unavailable, bug.to_string(), Some("please report it, with the cluster file"))
 }

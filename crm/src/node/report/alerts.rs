@@ -115,6 +115,7 @@ impl Alerts {
             | ChangeNews::Revoked(_)
             | ChangeNews::Upgraded(_)
             | ChangeNews::Reboots
+            | ChangeNews::RollOuts(_)
             | ChangeNews::Job(..)
             | ChangeNews::Described { .. }
             | ChangeNews::Advised(_)

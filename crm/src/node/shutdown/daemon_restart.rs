@@ -67,6 +67,16 @@ impl DaemonRestarts {
             let why = format!("the daemon of {node} was not restarted: {node} is offline");
             return Err(RefusedChange::new(Refusal::Unavailable, why, Some("see: paceline status")));
         };
+        let reboots = &member.cib().durable.reboots;
+        // The command before its reboot would end with the daemon.
+        if reboots.takes_down(&node) && reboots.empties(&node) {
+            let why = format!("the daemon of {node} was not restarted: {reboots}");
+            return Err(RefusedChange::new(
+                Refusal::Unavailable,
+                why,
+                Some("to follow this: paceline cluster reboot --continue"),
+            ));
+        }
         if !member.cib().config.is_remote(&node) {
             member.controller.send_restart(node.clone(), RestartStep::Requested);
         } else if remote.is_connected(&node) {

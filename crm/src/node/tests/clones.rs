@@ -315,3 +315,45 @@ fn an_outdated_copy_of_a_disk_is_not_promoted() {
     cluster.rest("beta");
     assert_eq!(promoted(&cluster), ["beta"]);
 }
+
+/// PAF repairs a crashed standby only if the notification before its stop lists its start.
+#[test]
+fn a_crashed_standby_is_stopped_in_the_transition_that_starts_it() {
+    for (losses, seconds_alone) in [(0, 0), (1, 0), (1, 5), (4, 0)] {
+        let mut cluster = Cluster::idle(THREE, PROMOTABLE);
+        cluster.set_attribute("alpha", "master-many", Some("10"));
+        cluster.hanging.insert("stop many".to_owned());
+        for loss in 1..=losses {
+            cluster.lose("gamma");
+            cluster.pass(Duration::from_secs(10));
+            cluster.answers.extend((loss == losses).then(|| ("check many on gamma".to_owned(), 1)));
+            cluster.boot("gamma");
+            cluster.join(&[&["alpha", "beta"], &["gamma"]]);
+            if seconds_alone > 0 {
+                cluster.pass(Duration::from_secs(seconds_alone));
+            }
+            cluster.join(&[THREE]);
+            cluster.run();
+        }
+        cluster.answers.insert("check many on gamma".to_owned(), 1);
+        cluster.pass(Duration::from_secs(12));
+        cluster.answers.clear();
+        cluster.hanging.clear();
+        cluster.run();
+        let starts = &cluster.calls["stop many on gamma"]["OCF_RESKEY_CRM_meta_notify_start_uname"];
+        assert_eq!(starts, "gamma", "after {losses} losses, {seconds_alone} s without quorum");
+    }
+}
+
+#[test]
+fn a_standby_that_keeps_failing_does_not_delay_the_promotion_of_another() {
+    let mut cluster = Cluster::idle(THREE, PROMOTABLE);
+    cluster.set_attribute("alpha", "master-many", Some("10"));
+    cluster.set_attribute("beta", "master-many", Some("5"));
+    cluster.failing.insert("check many on gamma".to_owned());
+    cluster.pass(Duration::from_secs(100));
+    cluster.change("beta", super::cluster::node_mode("alpha", Some(config::NodeMode::Standby)));
+    cluster.run();
+    assert_eq!(cluster.promoted, [(node("beta"), "many".to_owned())].into(), "{}", cluster.last_events(60));
+    assert!(cluster.ordered("beta", "start many on gamma") < 12);
+}

@@ -150,7 +150,7 @@ pub(super) struct Cluster {
     /// Agent calls that fail or hang, such as "start web". "start web on beta" means only that node.
     pub(super) failing: BTreeSet<String>,
     pub(super) hanging: BTreeSet<String>,
-    /// Environment of the last call of each kind, such as "stop web".
+    /// Environment of the last call of each kind, such as "stop web" and "stop web on beta".
     pub(super) calls: BTreeMap<String, BTreeMap<String, String>>,
     /// Services that have a second name, by that name.
     pub(super) same: BTreeMap<String, String>,
@@ -459,6 +459,7 @@ impl Cluster {
                 let finished = InvocationResult { exit, stdout: String::new(), stderr: String::new(), elapsed };
                 self.step(name, Input::InvocationDone { key, finished });
             }
+            Effect::Start { key: InvocationKey::Reboot, .. } if self.hanging.contains("upgrade") => {}
             Effect::Start { key: key @ InvocationKey::Reboot, invocation } => {
                 let fails = self.failing.iter().any(|what| invocation.args[1].starts_with(what));
                 let (stdout, stderr, elapsed) = (String::new(), String::new(), Duration::ZERO);
@@ -621,12 +622,12 @@ impl Cluster {
     /// Runs an agent. The service `in-box` ends with `box`, and `many-promoted` may be promoted several times. A
     /// start with the parameter `ip = 0` fails. With `file`, only the same agent and file find the service.
     fn serve(&mut self, running: Running, action: &str, name: &str) {
-        self.calls.insert(format!("{action} {name}"), running.invocation.env.clone());
         let env = &running.invocation.env;
         let file = env.get("OCF_RESKEY_file").map(|it| format!("{}--{}{it}", family(name), env["OCF_RESOURCE_TYPE"]));
         let real = file.or(self.same.get(name).cloned()).unwrap_or_else(|| name.to_owned());
         let here = (running.node.clone(), real.clone());
         let whats = [format!("{action} {name}"), format!("{action} {name} on {}", running.node)];
+        self.calls.extend(whats.clone().map(|what| (what, env.clone())));
         let fails = whats.iter().any(|what| self.failing.contains(what))
             || action == "start" && running.invocation.env.get("OCF_RESKEY_ip").is_some_and(|ip| ip == "0");
         let code = match action {

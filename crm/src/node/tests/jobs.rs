@@ -459,3 +459,29 @@ fn a_run_is_refused_while_the_job_runs_and_a_misspelled_name_gets_a_hint() {
     let text = file(THREE, &backup("00:30"));
     assert!(cluster.change("beta", ControlRequest::apply(text, Some(base))));
 }
+
+#[test]
+fn a_resource_moves_to_a_better_node_after_the_run() {
+    let mut cluster = Cluster::started(THREE, &backup("12:00"));
+    cluster.hanging.insert("run backup".to_owned());
+    cluster.ask("beta", run_now());
+    cluster.change_file("beta", &(backup("12:00") + "[[location]]\nresource = \"db\"\nnode = \"beta\"\nscore = 500\n"));
+    for expected in ["alpha", "beta"] {
+        cluster.run();
+        assert_eq!(cluster.place("db").as_deref(), Some(expected));
+        cluster.hanging.clear();
+    }
+    assert_eq!(failure(&job(&mut cluster, "beta").runs[0]), None);
+}
+
+#[test]
+fn a_removed_job_gets_sigterm() {
+    let mut cluster = Cluster::started(THREE, &backup("12:00"));
+    cluster.hanging.extend(["run backup".to_owned(), "SIGTERM".to_owned()]);
+    cluster.ask("beta", run_now());
+    cluster.change_file("beta", "");
+    assert_eq!((cluster.invocations.len(), cluster.running.len()), (1, 1), "the stop waits for its end");
+    cluster.hanging.clear();
+    cluster.run();
+    assert!(cluster.running.is_empty(), "{}", cluster.last_events(30));
+}

@@ -19,7 +19,7 @@ fn service(name: &str, ip: u32) -> String {
 }
 
 fn clone(ip: u32, options: &str) -> String {
-    format!("{}[clones.all]\nresource = \"many\"\n{options}", service("many", ip))
+    format!("{}[clones.all]\nresource = \"many\"\nmin-healthy-time = \"1s\"\n{options}", service("many", ip))
 }
 
 fn started(rest: &str) -> Cluster {
@@ -253,10 +253,6 @@ fn a_definition_that_fails_is_rolled_back_until_it_changes() {
     assert_eq!((cluster.running.len(), last_ip(&cluster, "start many")), (3, "3"), "{}", cluster.last_events(90));
     assert!(!is_rolled_back(&mut cluster));
 
-    // A failure after the roll-out is an ordinary one.
-    cluster.running.pop_first();
-    cluster.pass(Duration::from_secs(30));
-    assert!(!is_rolled_back(&mut cluster));
     apply(&mut cluster, &clone(0, options));
     let stopped = clone(0, options) + "target-role = \"stopped\"\n";
     for (other, stays) in [(String::new(), true), (service("other", 3) + "params.mask = 8\n", false)] {

@@ -1,7 +1,7 @@
 //! Tests for previews of commands and the expected downtime of services. All agents of this cluster take 5 ms.
 
 use super::THREE;
-use super::cluster::{Cluster, move_to, node, resource, service};
+use super::cluster::{Cluster, file, move_to, node, resource, service};
 use api::control::{ControlRequest, ControlResponse, Interruption, Preview, PreviewCommand};
 use std::time::Duration;
 
@@ -85,4 +85,22 @@ fn a_cleanup_can_be_looked_at_first() {
     let preview = foresee(&mut cluster, cleanup());
     assert!(preview.actions.iter().any(|action| action.what == "start web on alpha"), "{preview:?}");
     assert_eq!(preview.interruptions, [away("web", 10, false)]);
+}
+
+#[test]
+fn a_service_keeps_running_until_its_new_dependency_was_probed() {
+    for (option, runs) in [("managed = false\n", true), ("", true), ("managed = false\n", false)] {
+        let mut cluster = Cluster::idle(THREE, &service("app"));
+        cluster.running.extend(runs.then(|| (node("alpha"), "db".to_owned())));
+        let rest = service("db") + option + &service("app") + "with = \"db\"\nafter = \"db\"\n";
+        let plan = cluster.ask("beta", ControlRequest::Plan { text: file(THREE, &rest) });
+        assert!(matches!(&plan, ControlResponse::Plan { preview, .. } if preview.unprobed.contains("db")), "{plan:?}");
+        cluster.hanging.insert("check db on alpha".to_owned());
+        cluster.change_file("beta", &rest);
+        // The next transition must wait too.
+        cluster.set_attribute("beta", "other", Some("1"));
+        cluster.hanging.clear();
+        cluster.rest("beta");
+        assert_eq!(cluster.ordered("beta", "stop app"), usize::from(!runs), "{}", cluster.last_events(40));
+    }
 }

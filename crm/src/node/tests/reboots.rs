@@ -241,3 +241,16 @@ fn the_permission_ends_with_the_removal_of_its_node() {
     assert!(cluster.change("alpha", apply(&file(TWO, &service("web")))));
     assert!(reboots(&cluster).is_complete());
 }
+
+#[test]
+fn nothing_disturbs_the_command_before_a_reboot() {
+    let mut cluster = started(THREE, "");
+    cluster.hanging.insert("upgrade".to_owned());
+    cluster.ask("beta", start(&["alpha"], Some("upgrade")));
+    cluster.run();
+    assert!(!cluster.change("beta", request(RebootAction::Continue)));
+    assert!(
+        refusal(cluster.ask("beta", ControlRequest::RestartDaemon { node: node("alpha") }))
+            .contains("alpha reboots next: it runs")
+    );
+}

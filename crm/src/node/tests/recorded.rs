@@ -269,6 +269,10 @@ fn record() -> String {
             wall_ms: 7,
         },
         CibChange::Stable { node: node("gamma"), losses: 3 },
+        CibChange::RollOuts {
+            base: cib::Generation::default(),
+            after: [(resource("all"), cib::RollOut::default())].into(),
+        },
         CibChange::Leaving { node: gamma.clone() },
         CibChange::Reboots {
             before: Box::default(),

@@ -1,0 +1,105 @@
+//! Random commands, each with the previews that the command line shows for it.
+
+use super::PlannedWork;
+use super::file::{PlannedFile, SERVICES, host_name};
+use crate::cluster::MACHINES;
+use api::OverrideEdit;
+use api::control::{ControlRequest, PreviewCommand, RebootAction};
+use config::{JobId, NodeId, NodeMode, ResourceId, TargetRole};
+
+#[derive(Clone, Debug)]
+pub(super) struct Command {
+    pub(super) previews: Vec<ControlRequest>,
+    pub(super) request: ControlRequest,
+    /// Host that must get the request.
+    pub(super) host: Option<usize>,
+    /// File that the command applies.
+    pub(super) file: Option<PlannedFile>,
+}
+
+impl Command {
+    fn new(previews: impl IntoIterator<Item = PreviewCommand>, request: ControlRequest) -> Command {
+        let previews = previews.into_iter().map(|command| ControlRequest::Preview { command }).collect();
+        Command { previews, request, host: None, file: None }
+    }
+
+    fn edit(edit: OverrideEdit) -> Command {
+        Command::new([PreviewCommand::Override(edit.clone())], ControlRequest::Override { edit })
+    }
+
+    fn apply(file: PlannedFile) -> Command {
+        let previews = vec![ControlRequest::Plan { text: file.text() }];
+        Command { previews, request: ControlRequest::apply(file.text(), None), host: None, file: Some(file) }
+    }
+
+    pub(super) fn cancel_reboots() -> Command {
+        Command::new([PreviewCommand::CancelReboots], ControlRequest::Reboot { action: RebootAction::Cancel })
+    }
+}
+
+fn node_id(host: usize) -> NodeId {
+    NodeId::new(host_name(host)).expect("names in the simulation are valid")
+}
+
+impl PlannedWork {
+    /// Draws a command. While a node reboots or leaves (`!is_complete`), operators change no overrides.
+    pub(super) fn draw_command(&mut self, is_at_rest: bool, is_complete: bool) -> Command {
+        let (rng, mut file) = (&mut self.rng, self.file.clone());
+        let (host, service) = (file.hosts[rng.usize(..file.hosts.len())], rng.usize(..SERVICES.len()));
+        let (node, resource) = (node_id(host), ResourceId::new(SERVICES[service]).expect("a valid name"));
+        let (edit, undo) = match rng.u32(..if is_complete { 22 } else { 7 }) {
+            0..=1 => {
+                return Command::new([], ControlRequest::RunJob { job: JobId::new("backup").expect("a valid name") });
+            }
+            2..=5 => {
+                let is_bad = is_at_rest && !self.announced.has_fault(service) && rng.bool();
+                file.releases[service % 2] = file.releases[service % 2].next(is_bad, rng);
+                return Command::apply(file);
+            }
+            6 if is_complete || file.is_in_maintenance => {
+                file.is_in_maintenance ^= true;
+                return Command::apply(file);
+            }
+            6..=8 => {
+                return Command::new([PreviewCommand::Restart(resource.clone())], ControlRequest::Restart { resource });
+            }
+            9..=11 => {
+                rng.shuffle(&mut file.hosts);
+                let nodes: Vec<NodeId> = file.hosts[rng.usize(..2)..].iter().map(|host| node_id(*host)).collect();
+                let previews: Vec<_> = nodes.iter().map(|node| PreviewCommand::Leave([node.clone()].into())).collect();
+                return Command::new(
+                    previews,
+                    ControlRequest::Reboot { action: RebootAction::Start { nodes, command: None } },
+                );
+            }
+            12 if host < MACHINES.len() => {
+                return Command {
+                    host: Some(host),
+                    ..Command::new([PreviewCommand::Leave([node].into())], ControlRequest::Shutdown)
+                };
+            }
+            13..=15 if let Some(undo) = self.undo.pop_front() => return undo,
+            16 => {
+                let set = |role| OverrideEdit::TargetRole { resource: resource.clone(), role };
+                (set(Some(TargetRole::Stopped)), set(None))
+            }
+            17..=18 => (
+                OverrideEdit::MoveOnce { resource: resource.clone(), to: node },
+                OverrideEdit::Move { resource, to: None },
+            ),
+            number => {
+                let set = |mode| OverrideEdit::Node { node: node.clone(), mode };
+                (set(Some(if number == 19 { NodeMode::Maintenance } else { NodeMode::Standby })), set(None))
+            }
+        };
+        self.undo.push_back(Command::edit(undo));
+        Command::edit(edit)
+    }
+
+    /// Returns the command that replaces bad releases and ends the maintenance mode, if one is needed.
+    pub(super) fn draw_repair(&mut self) -> Option<Command> {
+        let releases = self.file.releases.map(|it| if it.is_bad() { it.next(false, &mut self.rng) } else { it });
+        let is_needed = self.file.is_in_maintenance || releases != self.file.releases;
+        is_needed.then(|| Command::apply(PlannedFile { releases, is_in_maintenance: false, ..self.file.clone() }))
+    }
+}

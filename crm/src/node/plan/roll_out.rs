@@ -182,13 +182,13 @@ impl Step<'_> {
             .then(|| Obstacle::Missing(id.clone()))
     }
 
-    /// Returns the state in which the turn follows an anonymous instance that starts on a spare node.
+    /// Returns the state in which the turn passes from an instance that has stopped to one that starts instead.
     fn with_replacement(&self, now: &RollOut) -> Option<RollOut> {
         let (CloneState { running, failures, .. }, starts) = (self.clone, self.instances_with(&[OperationName::Start]));
         let gone =
             now.turn.iter().find(|id| !running.contains_key(id) && !starts.contains(id) && now.obstacle.is_none())?;
         let is_spare = |id: &&InstanceId| !running.contains_key(id) && failures.iter().all(|it| it.0 != **id);
-        let spare = starts.difference(&now.updated).find(is_spare).filter(|id| matches!(id, InstanceId::Node(_)))?;
+        let spare = starts.difference(&now.updated).find(is_spare)?;
         let turn: BTreeSet<InstanceId> = now.turn.iter().filter(|id| *id != gone).chain([spare]).cloned().collect();
         Some(RollOut { updated: &now.updated | &turn, turn, ..now.clone() })
     }
@@ -343,7 +343,12 @@ impl Step<'_> {
         if self.clone.rolls_back && now.rolled_back.is_none() && !now.old.is_empty() {
             RollOut { rolled_back: Some(failure), updated: BTreeSet::new(), is_proven: true, ..next }
         } else {
-            RollOut { paused: Some(failure), obstacle: now.obstacle.clone(), ..next }
+            // An instance that is absent now returns with the old definition.
+            let is_present = |id: &&InstanceId| {
+                running.contains_key(id) || failures.iter().any(|it| it.0 == **id) || now.turn.contains(id)
+            };
+            let updated = now.updated.iter().filter(is_present).cloned().collect();
+            RollOut { paused: Some(failure), updated, obstacle: now.obstacle.clone(), ..next }
         }
     }
 

@@ -106,18 +106,17 @@ pub(super) fn find_held_actions<'k>(
     words.extend(unprobed.iter().map(|name| format!("{name} was not probed yet")));
     let ending_jobs = jobs::hold_for_jobs(situation, facts, &schedule.actions, kinds, &mut actions);
     words.extend(ending_jobs.keys().map(|job| format!("job {job} must end first")));
-    actions.extend(idle_preparations(facts, &schedule.actions, &actions));
-    add_consequences(facts, &schedule.actions, &mut actions);
+    hold_preparations(facts, &schedule.actions, &mut actions);
     let awaits_disks = kinds.iter().flatten().any(|kind| waits_for_disks(situation, kind).is_some());
     let resources = operations(kinds).filter(|(at, _)| actions.contains(at));
     let resources = resources.filter_map(|(_, it)| ResourceId::new(it.resource.base_name()).ok()).collect();
     HeldActions { actions, resources, unprobed, words: words.into_iter().collect(), pauses, awaits_disks, ending_jobs }
 }
 
-/// Returns the actions that prepare only `held` ones.
-fn idle_preparations(facts: &Facts<'_>, actions: &[answer::ScheduledAction], held: &BTreeSet<usize>) -> Vec<usize> {
+/// Adds the actions that prepare only `held` ones.
+fn hold_preparations(facts: &Facts<'_>, actions: &[answer::ScheduledAction], held: &mut BTreeSet<usize>) {
     if held.is_empty() {
-        return Vec::new();
+        return;
     }
     let clone_of = |it: &answer::ScheduledAction| facts.clone_of(facts.resource_named(it.resource.as_deref()?)?);
     // For each clone and operation: `true` if all of these wait.
@@ -134,7 +133,8 @@ fn idle_preparations(facts: &Facts<'_>, actions: &[answer::ScheduledAction], hel
         Some(((_, about), clone)) => all_wait.get(&(clone, about.as_str())) == Some(&true),
         None => *action.cause == Reason::OtherRole && keep_role.contains(&action.resource),
     };
-    (0..actions.len()).filter(|&at| is_idle(&actions[at])).collect()
+    held.extend((0..actions.len()).filter(|&at| is_idle(&actions[at])));
+    add_consequences(facts, actions, held);
 }
 
 /// Planned probe of a service.

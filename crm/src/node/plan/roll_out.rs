@@ -178,8 +178,8 @@ impl Step<'_> {
         let running = &self.clone.running;
         let id = now.turn.iter().find(|id| !running.contains_key(id) && now.updated.contains(id))?;
         let is_short = running.len() < now.instances.min(self.clone.clone_max);
-        (is_short && !running.is_empty() && self.outdated().count() == running.len())
-            .then(|| Obstacle::Missing(id.clone()))
+        let is_proven = running.iter().any(|(id, it)| now.updated.contains(id) && !it.change.is_changed());
+        (is_short && !is_proven && self.outdated().next().is_some()).then(|| Obstacle::Missing(id.clone()))
     }
 
     /// Returns the state in which the turn passes from an instance that has stopped to one that starts instead.

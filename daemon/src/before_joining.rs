@@ -19,6 +19,9 @@ use tokio::sync::mpsc;
 /// Timeout for clients to receive their last reply.
 const DISCONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// Time for which requests wait for the first address check. Only a slow name server makes it take longer.
+const FIRST_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
+
 /// Clients of the control socket.
 pub type Clients = BTreeMap<ClientId, Client>;
 
@@ -52,6 +55,7 @@ impl StartupPhase<'_> {
         let mut waiting = Clients::new();
         let until = Instant::now() + failures.pause();
         let mut logged = String::new();
+        let _ = tokio::time::timeout(FIRST_CHECK_TIMEOUT, addresses.wait_for_check()).await;
         loop {
             let paused = Instant::now() < until;
             let reason = match addresses.all_missing() {

@@ -16,7 +16,7 @@ pub struct TestCount {
     pub skipped: u64,
     /// Names of the failed checks and test programs.
     pub failures: Vec<String>,
-    /// Name and last lines of each failed test. The end of a long log is often all that a CI system shows.
+    /// Name, first and last lines of each failed test. The end of a long log is often all that a CI system shows.
     reports: Vec<(String, VecDeque<String>)>,
     /// Set while the lines of a test program belong to the last of `reports`.
     is_in_report: bool,
@@ -44,7 +44,7 @@ impl TestCount {
             self.is_in_report = false;
         } else if let Some((_, lines)) = self.reports.last_mut().filter(|_| self.is_in_report && !line.is_empty()) {
             if lines.len() == REPEATED_LINES {
-                lines.pop_front();
+                lines.remove(REPEATED_LINES / 2);
             }
             lines.push_back(line.to_owned());
         }

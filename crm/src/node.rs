@@ -758,6 +758,7 @@ impl Node {
         self.leave.proceed(member, now, &self.remote, &mut self.unmanaged);
         self.stall.report(member, now, &self.leave, &self.plans, self.dc_state.as_ref());
         clients::reply_to_waiters(member, now);
+        self.restarts.proceed(member, now, &self.remote);
         self.announcer.announce_doubled(member, now);
         self.announcer.announce_blocked(member, now);
         let own = self.own_risks();

@@ -74,7 +74,7 @@ impl World {
             }
             1..=3 => {
                 let node = node_id(rng.usize(0..self.machines.len()));
-                Some((RequestKind::Leave, ControlRequest::RestartDaemon { node }))
+                Some((RequestKind::Leave, ControlRequest::RestartDaemon { node, wait: false }))
             }
             _ => None,
         }

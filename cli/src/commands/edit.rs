@@ -14,7 +14,7 @@ use crate::installed::AgentCheck;
 use crate::output::{NO_TERMINAL, prompt};
 use crate::render;
 use crate::render::text::wrap;
-use api::control::{ControlRequest, ControlResponse, Interruption, PlannedAction, Preview, Refusal};
+use api::control::{ControlRequest, ControlResponse, Interruption, OutageKind, Refusal};
 use config::{Config, Severity};
 use config_edit::{EditError, Editor, FileChange};
 use std::collections::BTreeSet;
@@ -226,23 +226,26 @@ impl EditRequest<'_> {
                 context.output.print(&render::plan::format_plan(differences, preview, stopped, context.output.paint));
                 return Ok(());
             }
-            super::outage::confirm_harm(preview, self.how.yes, context)?;
+            super::outage::confirm_preview(&mut client, preview, self.how.yes, context)?;
             if preview.roll_out_ms.is_some() {
                 let describe = |it: &Interruption| {
                     format!("{} is interrupted ({})", it.resource, render::plan::format_downtime(it))
                 };
                 preview.interruptions.iter().for_each(|it| context.output.note(&describe(it)));
-                super::outage::report_outages(&preview.outages, context);
             }
-            let others = self.unnamed_interruptions(preview, [&old.parsed.config, &file.parsed.config]);
-            if !others.is_empty() && !self.how.yes {
-                let anyway = FilePlan::request(&mut client, old.text.clone())?.preview.actions;
-                confirm_interruptions(others.iter().copied().filter(|action| !anyway.contains(action)).collect())?;
-            }
+            super::outage::report_outages(&preview.outages, context);
+            let named = self.named_resources([&old.parsed.config, &file.parsed.config]);
+            // The name of its group or neighbor is no reason for a new resource to end a service.
+            let is_lost = |name: &str| {
+                matches!(self.change, FileChange::CreateResource(_))
+                    && preview.outages.iter().any(|it| it.kind == OutageKind::Stops && it.resource.as_str() == name)
+            };
+            let has_others =
+                super::outage::confirm_others(preview, |it| named.contains(it) && !is_lost(it), self.how.yes)?;
             if !self.how.force {
                 check_environment(&mut client, (&text, file.valid_config(context.output)?), &plan, context)?;
             }
-            let expected = if others.is_empty() { ExpectedResult::Well } else { ExpectedResult::Less };
+            let expected = if has_others { ExpectedResult::Less } else { ExpectedResult::Well };
             match client.request(&ControlRequest::apply(text, Some(base)), CHANGE_TIMEOUT)? {
                 ControlResponse::Done { revision, changed, only_copy } => {
                     differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));
@@ -261,21 +264,6 @@ impl EditRequest<'_> {
             .hint("to see other changes: paceline events; then try again"))
     }
 
-    /// Returns the actions that fence a node, or interrupt services that the command line does not name.
-    fn unnamed_interruptions<'p>(&self, preview: &'p Preview, configs: [&Option<Config>; 2]) -> Vec<&'p PlannedAction> {
-        let mut named = self.named_resources(configs);
-        // A roll-out moves dependents to spare them a longer outage.
-        let moved = preview.interruptions.iter().map(|it| &it.resource).filter(|_| preview.roll_out_ms.is_some());
-        named.extend(
-            moved.filter(|it| preview.outages.iter().all(|outage| outage.resource != **it)).map(|it| it.as_str()),
-        );
-        let is_other = |action: &&PlannedAction| {
-            action.fences.is_some()
-                || action.interrupts.as_ref().is_some_and(|resource| !named.contains(resource.base_name()))
-        };
-        preview.actions.iter().filter(is_other).collect()
-    }
-
     /// Returns the resources that the command line names, including members of groups and cloned resources.
     fn named_resources<'c>(&self, configs: [&'c Option<Config>; 2]) -> BTreeSet<&'c str> {
         let resources = configs.into_iter().flatten().flat_map(|config| &config.written.resources);
@@ -291,19 +279,6 @@ fn has_same_nodes(one: &ClusterFile, other: &ClusterFile) -> bool {
     configs.is_some_and(|(one, other)| {
         one.has_same_ring(other) && one.devices == other.devices && one.levels == other.levels
     })
-}
-
-/// Asks for confirmation before services are interrupted that the command line does not name.
-fn confirm_interruptions(others: Vec<&PlannedAction>) -> Result<(), Failure> {
-    if others.is_empty() {
-        return Ok(());
-    }
-    let mut danger = "This also interrupts services that you did not name:\n".to_owned();
-    for action in others {
-        danger.push_str(&wrap("  ", &action.what));
-        danger.push_str(&wrap("      because ", &action.why));
-    }
-    confirm(&danger, "nothing was changed")
 }
 
 /// Prints the effects of a command, and fails unless the user confirms them. `otherwise` describes the unchanged state.

@@ -103,7 +103,7 @@ fn run_and_wait(job: &JobId, context: &Context<'_>) -> Result<(), Failure> {
 }
 
 /// Waits for the end of the first selected run of a job. Returns `None` if there is no such run.
-pub(super) fn wait_for_run(
+fn wait_for_run(
     client: &mut Client,
     job: &JobId,
     is_selected: impl Fn(&JobRun) -> bool,

@@ -105,12 +105,29 @@ fn confirm_fencings(client: &mut Client, actions: &[PlannedAction]) -> Result<()
         };
         fencings.retain(|action| action.fences.as_ref().is_some_and(is_new));
     }
-    if fencings.is_empty() {
-        return Ok(());
+    confirm_actions("This switches off nodes", &fencings)
+}
+
+/// Fails unless the user confirms the interruptions that are not `accepted`, or has said `yes`. Returns `true` if there
+/// are any. A roll-out moves dependents to spare them a longer outage, so these moves need no confirmation.
+pub(super) fn confirm_others(preview: &Preview, accepted: impl Fn(&str) -> bool, yes: bool) -> Result<bool, Failure> {
+    let is_spared = |name: &str| {
+        preview.roll_out_ms.is_some()
+            && preview.interruptions.iter().any(|it| it.resource.as_str() == name)
+            && preview.outages.iter().all(|it| it.resource.as_str() != name)
+    };
+    let is_other = |it: &ResourceId| !accepted(it.base_name()) && !is_spared(it.base_name());
+    let others: Vec<_> = preview.actions.iter().filter(|it| it.interrupts.as_ref().is_some_and(is_other)).collect();
+    if !yes {
+        confirm_actions("This also interrupts services that you did not name", &others)?;
     }
-    let line = |action: &&PlannedAction| wrap("  ", &action.what) + &wrap("      because ", &action.why);
-    let danger = format!("This switches off nodes:\n{}", fencings.iter().map(line).collect::<String>());
-    super::edit::confirm(&danger, "nothing was changed")
+    Ok(!others.is_empty())
+}
+
+/// Fails unless the user confirms these actions, if there are any.
+fn confirm_actions(title: &str, actions: &[&PlannedAction]) -> Result<(), Failure> {
+    let lines: String = actions.iter().map(|it| wrap("  ", &it.what) + &wrap("      because ", &it.why)).collect();
+    if lines.is_empty() { Ok(()) } else { super::edit::confirm(&format!("{title}:\n{lines}"), "nothing was changed") }
 }
 
 /// Shows the effects that a command would have.
@@ -125,35 +142,6 @@ pub(super) fn show_preview(client: &mut Client, intent: PreviewCommand, context:
 /// Reports the lasting losses that a change causes.
 pub(super) fn report_outages(outages: &[Outage], context: &Context<'_>) {
     outages.iter().for_each(|outage| context.output.note(&outage.to_string()));
-}
-
-/// Refuses to disable a resource if other members of its group would stop. Other outages are only reported.
-pub(super) fn check_disable(
-    resource: &ResourceId,
-    outages: &[Outage],
-    config: &Config,
-    context: &Context<'_>,
-) -> Result<(), Failure> {
-    let group = config.group_of(resource);
-    let beside =
-        |outage: &&Outage| group.is_some_and(|group| group.parts().iter().any(|it| it.id == outage.resource.as_str()));
-    let others: Vec<&str> = outages.iter().filter(beside).map(|outage| outage.resource.as_str()).collect();
-    let Some(group) = group.filter(|_| !others.is_empty()) else {
-        report_outages(outages, context);
-        return Ok(());
-    };
-    let stop = if others.len() == 1 { "stops" } else { "stop" };
-    let message = format!(
-        "{resource} was not disabled: {} {stop} with it, because members of the group {} depend on those before them",
-        others.join(" and "),
-        group.id
-    );
-    let hint = format!(
-        "{}, apply the file, and then disable the resource; to stop all of them: paceline resource disable {resource} \
-         --force",
-        stop_alone_hint(resource.as_str(), group)
-    );
-    Err(Failure::refused(message).hint(hint))
 }
 
 /// Returns ways to disable members of groups without an outage of the other members.

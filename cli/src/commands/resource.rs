@@ -68,7 +68,7 @@ pub(crate) enum RunningCommand {
     Disable {
         #[command(flatten)]
         args: Args,
-        /// Disable the resource even if other members of its group stop with it
+        /// Same as --yes
         #[arg(long)]
         force: bool,
     },
@@ -155,11 +155,19 @@ impl RunOptions {
                 return outage::show_preview(client, intent, context);
             }
             let preview = outage::confirm_command(client, intent.clone(), self.yes, context)?;
-            // For a disabled resource, other outages were already reported or refused.
-            if !matches!(intent, PreviewCommand::Override(OverrideEdit::TargetRole { .. })) {
-                let named = requested_names(request, client);
-                outage::report_others(&preview, matches!(intent, PreviewCommand::Restart(_)), &named, context);
+            let named = requested_names(request, client);
+            // Few people expect that the later members of a group stop with a disabled one.
+            if let PreviewCommand::Override(OverrideEdit::TargetRole { resource, role: Some(TargetRole::Stopped) }) =
+                &intent
+                && let Some(group) = client.request_config()?.group_of(resource)
+            {
+                outage::confirm_others(
+                    &preview,
+                    |it| named.iter().any(|name| name == it) || group.chain(it).is_none(),
+                    self.yes,
+                )?;
             }
+            outage::report_others(&preview, matches!(intent, PreviewCommand::Restart(_)), &named, context);
         }
         context.request_change_with(client, request, done, self.wait.then_some(expected))
     }
@@ -231,18 +239,8 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             let expected = ExpectedResult::Runs(args.resource.clone());
             (role_request(args.resource, otherwise.then_some(TargetRole::Started)), done, args.how, expected)
         }
-        RunningCommand::Disable { args, force } => {
-            let edit = OverrideEdit::TargetRole { resource: args.resource.clone(), role: Some(TargetRole::Stopped) };
-            if args.how.dry_run {
-                return outage::show_preview(&mut client, PreviewCommand::Override(edit), context);
-            }
-            let outages =
-                outage::request_preview(&mut client, PreviewCommand::Override(edit)).unwrap_or_default().outages;
-            if force {
-                outage::report_outages(&outages, context);
-            } else {
-                outage::check_disable(&args.resource, &outages, &client.request_config()?, context)?;
-            }
+        RunningCommand::Disable { mut args, force } => {
+            args.how.yes |= force;
             let done = format!("{0} is stopped; undo with: paceline resource enable {0}", args.resource);
             let expected = ExpectedResult::Stopped(args.resource.clone());
             (role_request(args.resource, Some(TargetRole::Stopped)), done, args.how, expected)

@@ -262,6 +262,9 @@ pub enum ControlRequest {
     RestartDaemon {
         /// Name of the member.
         node: NodeId,
+        /// `true` to wait until the cluster is idle, and no job runs on the node. Closing the connection ends the wait.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        wait: bool,
     },
     /// Activates the newest protocol version, which the releases of all nodes must support. The response comes once a
     /// quorum of nodes has stored this.

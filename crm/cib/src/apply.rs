@@ -377,6 +377,10 @@ impl Cib {
                 }
                 Ok(None)
             }
+            CibChange::AwaitRestarts { node, targets } => {
+                self.status.nodes.get_mut(node).into_iter().for_each(|it| it.awaited_restarts.clone_from(targets));
+                Ok(None)
+            }
             CibChange::Checked { check, wall_ms } => {
                 self.fencing_mut().record_device_check(check, *wall_ms);
                 Ok(None)

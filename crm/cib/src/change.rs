@@ -223,6 +223,13 @@ pub enum CibChange {
         /// New states.
         after: crate::RollOuts,
     },
+    /// Reports the daemons that the clients of a member wait to restart.
+    AwaitRestarts {
+        /// Member that reports.
+        node: NodeId,
+        /// Nodes of these daemons.
+        targets: BTreeSet<NodeId>,
+    },
 }
 
 /// News of a fence device, other than checks and attempts to fence a node.
@@ -324,6 +331,7 @@ impl CibChange {
             | CibChange::RollOuts { .. }
             | CibChange::Armed { .. }
             | CibChange::Risks { .. }
+            | CibChange::AwaitRestarts { .. }
             | CibChange::Checked { .. }
             | CibChange::Remote { .. } => None,
         }

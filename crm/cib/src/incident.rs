@@ -166,6 +166,7 @@ impl Cib {
                 | CibChange::RollOuts { .. }
                 | CibChange::Armed { .. }
                 | CibChange::Risks { .. }
+                | CibChange::AwaitRestarts { .. }
                 | CibChange::Checked { .. }
                 | CibChange::Remote { .. },
                 _,

@@ -147,27 +147,6 @@ impl<'c> Cluster<'c> {
         })
     }
 
-    /// Returns `true` if a resource runs on a node and no order ends this. A promotable clone must be promoted there.
-    /// `is_up` decides which states count as running.
-    fn serves(self, resource: &ResourceId, node: &NodeId, is_up: impl Fn(Activity) -> bool) -> bool {
-        let Some(status) = self.nodes.get(node) else { return false };
-        self.definitions.primitives(resource).iter().all(|primitive| {
-            let is_promotable = self.definitions.promotable_clone(primitive).is_some();
-            status.resources.iter().any(|(id, history)| {
-                id.base_name() == primitive.as_str()
-                    && is_up(history.activity())
-                    && (history.is_promoted() || !is_promotable)
-                    && !history.pending.values().any(|order| ends_jobs(order.key.name))
-            })
-        })
-    }
-
-    /// Returns `true` if a job that runs on this node can continue: its resource has not stopped there.
-    pub fn can_continue_job(self, job: &JobId, node: &NodeId) -> bool {
-        let job = self.config.jobs.get(job);
-        job.is_some_and(|job| self.serves(&job.with, node, |activity| activity != Activity::Inactive))
-    }
-
     /// Returns `true` unless the daemon that runs the command has ended. The command of a lost or unseen node may run
     /// until the node is fenced.
     fn may_still_run(self, run: &JobRun) -> bool {
@@ -184,6 +163,33 @@ impl<'c> Cluster<'c> {
 }
 
 impl<'c> Jobs<'c> {
+    /// Returns `true` if a resource runs on a node and no order ends this. A promotable clone must be promoted there.
+    /// `is_up` decides which states count as running.
+    fn serves(self, resource: &ResourceId, node: &NodeId, is_up: impl Fn(Activity) -> bool) -> bool {
+        let Some(status) = self.cluster.nodes.get(node) else { return false };
+        let is_needed = |it: &&ResourceId| *it == resource || !self.roll_outs.values().any(|of| of.adds(it.as_str()));
+        self.cluster.definitions.primitives(resource).iter().filter(is_needed).all(|primitive| {
+            let is_promotable = self.cluster.definitions.promotable_clone(primitive).is_some();
+            status.resources.iter().any(|(id, history)| {
+                id.base_name() == primitive.as_str()
+                    && is_up(history.activity())
+                    && (history.is_promoted() || !is_promotable)
+                    && !history.pending.values().any(|order| ends_jobs(order.key.name))
+            })
+        })
+    }
+
+    /// Returns `true` if a resource runs on a node without a failure, in the role that its jobs need.
+    pub fn runs_well(self, resource: &ResourceId, node: &NodeId) -> bool {
+        self.serves(resource, node, |activity| activity == Activity::Active)
+    }
+
+    /// Returns `true` if a job that runs on this node can continue: its resource has not stopped there.
+    pub fn can_continue_job(self, job: &JobId, node: &NodeId) -> bool {
+        let job = self.cluster.config.jobs.get(job);
+        job.is_some_and(|job| self.serves(&job.with, node, |activity| activity != Activity::Inactive))
+    }
+
     /// Returns the run of a job that has not ended.
     pub fn current_run(self, job: &JobId) -> Option<&'c JobRun> {
         self.jobs.get(job)?.current_run()
@@ -255,6 +261,8 @@ impl<'c> Jobs<'c> {
             Some(self.reboots.to_string())
         } else if let Some((clone, it)) = self.roll_outs.iter().find(|(_, it)| it.jobs.contains(&job.name)) {
             Some(it.describe(clone))
+        } else if self.cluster.nodes.awaited_restarts().contains(node) {
+            Some(format!("the daemon of {node} restarts next"))
         } else {
             self.cluster.nodes.get(node)?.leaving.then(|| format!("{node} is leaving"))
         }
@@ -264,7 +272,7 @@ impl<'c> Jobs<'c> {
     fn new_run(self, job: &Job, started_ms: u64, unmanaged: &BTreeSet<ResourceId>) -> Result<JobRun, String> {
         let number = self.jobs.get(&job.name).map_or(1, JobState::next_number);
         let nodes = self.cluster.config.nodes.keys().filter(|node| self.votes.takes_orders(node));
-        let nodes = nodes.filter(|node| self.cluster.serves(&job.with, node, |activity| activity == Activity::Active));
+        let nodes = nodes.filter(|node| self.runs_well(&job.with, node));
         let runs = nodes.cloned().filter_map(|node| {
             let (incarnation, obstacle) =
                 (self.cluster.nodes.online_incarnation(&node)?, self.obstacle(job, &node, started_ms, unmanaged));
@@ -361,7 +369,7 @@ impl Cib {
                 let is_next = state.current_run().is_none() && run.number == state.next_number();
                 let is_here = self.online_incarnation(&run.node) == Some(run.incarnation)
                     && self.jobs().obstacle(job, &run.node, run.started_ms, &BTreeSet::new()).is_none()
-                    && self.cluster().serves(&job.with, &run.node, |activity| activity == Activity::Active);
+                    && self.jobs().runs_well(&job.with, &run.node);
                 if !is_due || !is_next || !is_here {
                     if run.author.is_none() {
                         return Ok(None);

@@ -45,7 +45,9 @@ pub use reboot::{RebootStep, RemoteReboot, describe_reboots, new_turn, problem_a
 pub use replication::generation::Generation;
 pub use replication::last_known::{Evidence, LastKnown};
 pub use replication::lineage::{ChangeId, ChangeLog, Lineage};
-pub use roll_out::{RollOut, RollOutObstacle, RollOutStage, RollOuts, resume_roll_outs, roll_out_of};
+pub use roll_out::{
+    RollOut, RollOutObstacle, RollOutStage, RollOuts, is_joining, is_withheld, resume_roll_outs, roll_out_of,
+};
 pub use status::{
     Activity, ChangeCounter, Definition, FailureCount, FencingStatus, History, NodeState, NodeStatus, OperationKey,
     OperationRecord, PendingOrder, RecordSlot, Status,

@@ -18,8 +18,15 @@ use api::risk::{Risk, RiskKind};
 use api::{RebootStage, RebootTurn, Reboots, RefusedChange};
 use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 impl Nodes {
+    /// Returns the nodes whose daemons `paceline cluster restart` restarts now or next.
+    pub fn awaited_restarts(&self) -> BTreeSet<&NodeId> {
+        let online = self.iter().filter(|(node, _)| self.online_incarnation(node).is_some());
+        online.flat_map(|(_, status)| &status.awaited_restarts).collect()
+    }
+
     /// Returns `true` if all members reach the arbiter, or if there is none.
     pub fn reaches_arbiter(&self) -> bool {
         let online = self.iter().filter(|(node, _)| self.online_incarnation(node).is_some());
@@ -28,7 +35,8 @@ impl Nodes {
 }
 
 impl Votes<'_> {
-    /// Checks that the cluster keeps its quorum while a node reboots, and may move its services.
+    /// Checks that the cluster keeps its quorum while a node reboots, and may move its services. The disruption is
+    /// computed once for a turn. This is the condition for storing each stage, because a node can fail in between.
     pub fn may_reboot(self, node: &NodeId) -> Result<(), RefusedChange> {
         self.cluster.check_node(node)?;
         let refuse = |why: String, hint: String| {

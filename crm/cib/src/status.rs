@@ -106,6 +106,9 @@ pub struct NodeStatus {
     /// Risks of the node's host, as reported by the node.
     #[serde(default)]
     pub risks: Vec<Risk>,
+    /// Nodes whose daemons a client of this node waits to restart. No job begins there.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub awaited_restarts: BTreeSet<NodeId>,
     /// Members that this remote node is connected to; empty for all other nodes.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub connected_to: BTreeSet<NodeId>,

@@ -187,6 +187,11 @@ impl Facts<'_> {
         self.roll_out(resource, node).filter(|(it, id)| !it.updated.contains(id))?.0.old.as_ref()
     }
 
+    /// Returns `true` for a new member of a cloned group that a roll-out has not brought to `node`.
+    pub(crate) fn is_withheld(&self, resource: ResourceIx, node: NodeIx) -> bool {
+        !self.situation.roll_outs.is_empty() && self.situation.is_withheld(&self[resource].base, &self[node].name)
+    }
+
     /// Returns `true` if a node can be fenced. If it is offline, this requires quorum or `no-quorum-policy = "ignore"`.
     pub(crate) fn can_fence(&self, node: NodeIx) -> bool {
         let has_quorum = self.options.quorate || self.options.no_quorum_policy == NoQuorumPolicy::Ignore;

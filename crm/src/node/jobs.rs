@@ -123,7 +123,7 @@ impl Jobs {
         self.own.extend(back);
         self.own.retain(|name, own| {
             let is_current = cib.jobs().current_run(name).is_some_and(|run| is_own(run) && run.number == own.number);
-            let can_continue = is_current && cib.cluster().can_continue_job(name, &member.me);
+            let can_continue = is_current && cib.jobs().can_continue_job(name, &member.me);
             let (job, is_terminated) = (cib.config.jobs.get(name), cib.jobs().is_terminated(name));
             match &mut own.progress {
                 RunProgress::Recorded(_) if !is_current => return false,

@@ -115,6 +115,11 @@ impl Member {
         self.cib().durable.revision
     }
 
+    /// Returns `true` if the cluster has quorum and nothing to do, and has received all changes of this node.
+    pub(crate) fn is_cluster_idle(&self) -> bool {
+        self.work_left() == WorkLeft::Nothing && self.is_quorate() && self.controller.is_outbox_empty()
+    }
+
     /// Returns the work that is left to do, as reported by the DC.
     pub(crate) fn work_left(&self) -> WorkLeft {
         self.controller.synced().map_or(WorkLeft::Unknown, SyncedView::work_left)

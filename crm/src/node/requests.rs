@@ -86,7 +86,10 @@ impl Node {
             ControlRequest::WaitIdle { timeout_ms } => clients::wait_idle(member, now, client, timeout_ms),
             ControlRequest::Events(query) => member.journal.add_follower(client, query, &mut member.effects),
             ControlRequest::Leave { nodes } => changes::request_leave(member, now, client, nodes),
-            ControlRequest::RestartDaemon { node } => self.restarts.request(member, now, client, node, &self.remote),
+            ControlRequest::RestartDaemon { node, wait: true } => self.restarts.enqueue(member, client, node),
+            ControlRequest::RestartDaemon { node, wait: false } => {
+                self.restarts.request(member, now, client, node, &self.remote)
+            }
             ControlRequest::Upgrade { dry_run } => changes::upgrade(member, now, client, dry_run),
             ControlRequest::Reboot { action } => {
                 self.reboots.request(member, now, client, self.remote.node_of(client), action)

@@ -168,6 +168,21 @@ fn resource_history(
         let fatal = operations.iter_mut().filter(|it| it.exit_code == Outcome::NotConfigured.code());
         fatal.for_each(|it| it.exit_code = Outcome::InvalidParameter.code());
     }
+    // An instance does not need a member that it must not run. Its agent may be missing.
+    if cib::is_withheld(situation.cib, id, node) && history.activity() == cib::Activity::Inactive {
+        operations.retain(|it| !it.is_last_failure);
+        let (exit_code, status) = (Outcome::NotRunning.code(), OperationStatus::Done);
+        let (name, expected_exit_code) = (OperationName::Monitor, exit_code);
+        let last = operations.drain(..).max_by_key(|it| it.call);
+        operations.extend(last.map(|it| OperationHistory {
+            name,
+            interval_ms: 0,
+            exit_code,
+            expected_exit_code,
+            status,
+            ..it
+        }));
+    }
     operations.extend(history.pending.values().map(pending_operation));
     sort_operations(&mut operations);
     ResourceHistory {

@@ -113,6 +113,7 @@ pub(crate) fn summarize(
         procedures: cib::describe_reboots(cib)
             .into_iter()
             .chain(roll_outs.map(|(clone, it)| it.describe(clone)))
+            .chain(cib.status.nodes.awaited_restarts().into_iter().map(|node| describe_restart(cib, node, context)))
             .collect(),
         activity: cluster_activity(cib, context),
         nodes: cib.config.nodes.keys().map(|name| summarize_node(cib, now, name, schedule)).collect(),
@@ -123,6 +124,18 @@ pub(crate) fn summarize(
         failures: failures(cib),
         risks,
     }
+}
+
+/// Describes the restart of a node's daemon, with what it waits for.
+fn describe_restart(cib: &Cib, node: &NodeId, context: &SummaryContext<'_>) -> String {
+    let reason = match cib.jobs().running().find(|(_, run)| run.node == *node) {
+        Some((job, _)) => format!("job {} is running", job.name),
+        None if cib.online_incarnation(node).is_some() && cluster_activity(cib, context) != ClusterActivity::Idle => {
+            "the cluster is not idle".to_owned()
+        }
+        None => return format!("the daemon of {node} restarts"),
+    };
+    format!("the daemon of {node} restarts next, but waits: {reason}")
 }
 
 fn summarize_job(cib: &Cib, job: &Job) -> JobSummary {
@@ -377,6 +390,7 @@ fn summarize_resource(
             Some(blocked) => Some(cib::describe_blocked(blocked)),
             None => left_running_note(cib, &active)
                 .or_else(|| not_recovered_note(cib, name, &places))
+                .or_else(|| withheld_note(cib, name))
                 .or_else(|| placement_note(name, &places, &active, &promoted, schedule, quorate))
                 .or_else(|| status_remark(cib, now, &places)),
         },
@@ -410,6 +424,12 @@ fn state_since(cib: &Cib, state: ResourceCondition, known: &[InstanceHistory<'_>
         }
         ResourceCondition::Starting | ResourceCondition::Stopping | ResourceCondition::Unknown => None,
     }
+}
+
+/// Explains why a new member of a cloned group does not run in all instances.
+fn withheld_note(cib: &Cib, name: &ResourceId) -> Option<String> {
+    let (clone, it) = cib::roll_out_of(cib, name).filter(|_| cib::is_joining(cib, name))?;
+    Some(format!("is new, and {}", it.describe(clone)))
 }
 
 /// Explains that a resource was left running on a node that left cleanly, and what to do if that node is off.

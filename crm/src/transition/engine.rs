@@ -371,6 +371,7 @@ impl Engine {
             | CibChange::RollOuts { .. }
             | CibChange::Armed { .. }
             | CibChange::Risks { .. }
+            | CibChange::AwaitRestarts { .. }
             | CibChange::Checked { .. }
             | CibChange::Remote { .. } => return,
         };

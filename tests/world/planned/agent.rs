@@ -1,6 +1,6 @@
 //! Services and the job of a world with planned work, as they really run.
 
-use super::file::{DATA, Release, SERVICES, address_of, host_name};
+use super::file::{DATA, Release, SERVICES, SIDECARS, address_of, host_name};
 use crate::clock::SECOND;
 use crate::operators::RequestKind;
 use crate::services::{CallResult, FailureRates, ServiceAction, draw_service_result};
@@ -10,7 +10,7 @@ use api::control::ControlRequest;
 use api::{Attribute, AttributeTarget};
 use cluster_files::Action;
 use resource_agents::{Exit, Invocation};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Instance of a service on a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,6 +25,8 @@ pub(crate) struct Place {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum PlannedCall {
     Agent(Action, Place, u32),
+    /// The service of the place is an index into [`SIDECARS`].
+    Sidecar(Action, Place),
     Job,
 }
 
@@ -43,6 +45,7 @@ pub(super) struct Instance {
 #[derive(Debug, Default)]
 pub(super) struct Services {
     pub(super) running: BTreeMap<Place, Instance>,
+    pub(super) sidecars: BTreeSet<Place>,
     /// `Some` while the job runs, with `true` after its SIGTERM.
     pub(super) job: Option<bool>,
     /// `true` if a promotion score of the cluster is out of date.
@@ -65,10 +68,13 @@ fn read_call(host: usize, invocation: &Invocation) -> Option<PlannedCall> {
         return Some(PlannedCall::Job);
     }
     let instance = config::ResourceId::try_from(invocation.env.get("OCF_RESOURCE_INSTANCE")?.clone()).ok()?;
+    let (action, number) = (Action::parse(invocation.args.last()?)?, instance.instance_number());
+    if let Some(service) = SIDECARS.iter().position(|name| *name == instance.base_name()) {
+        return Some(PlannedCall::Sidecar(action, Place { service, host, number }));
+    }
     let service = SERVICES.iter().position(|name| *name == instance.base_name())?;
     let release = invocation.env.iter().find(|(name, _)| name.ends_with("release")).and_then(|(_, it)| it.parse().ok());
-    let place = Place { service, host, number: instance.instance_number() };
-    Some(PlannedCall::Agent(Action::parse(invocation.args.last()?)?, place, release.unwrap_or(0)))
+    Some(PlannedCall::Agent(action, Place { service, host, number }, release.unwrap_or(0)))
 }
 
 impl World {
@@ -79,6 +85,13 @@ impl World {
         invocation: &Invocation,
     ) -> Option<(PlannedCall, CallResult)> {
         let (work, call) = (self.planned.as_mut()?, read_call(host, invocation)?);
+        if let PlannedCall::Sidecar(action, place) = call {
+            let ends = work.rng.u64(1..SECOND / 2);
+            if action != Action::Monitor {
+                note!(self, None, "CALL {action:?} {} on {}", SIDECARS[place.service], host_name(host));
+            }
+            return Some((call, CallResult { acts: None, ends, exit: Exit::Code(0) }));
+        }
         let PlannedCall::Agent(action, place, release) = call else {
             let ends = work.rng.u64(15 * SECOND..50 * SECOND);
             work.services.job = Some(false);
@@ -118,6 +131,16 @@ impl World {
             self.publish_scores();
         }
         let (now, Some(work)) = (self.clock.now(), &mut self.planned) else { return exit };
+        if let PlannedCall::Sidecar(action, place) = call {
+            match action {
+                _ if exit == Exit::Cancelled => {}
+                Action::Start => _ = work.services.sidecars.insert(place),
+                Action::Stop => _ = work.services.sidecars.remove(&place),
+                _ if !work.services.sidecars.contains(&place) => return Exit::Code(7),
+                _ => {}
+            }
+            return exit;
+        }
         let PlannedCall::Agent(action, place, release) = call else {
             work.rests = 0;
             let is_terminated = work.services.job.take() == Some(true);

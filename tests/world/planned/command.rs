@@ -1,7 +1,7 @@
 //! Random commands, each with the previews that the command line shows for it.
 
 use super::PlannedWork;
-use super::file::{PlannedFile, SERVICES, host_name};
+use super::file::{APP, PlannedFile, SERVICES, host_name};
 use crate::cluster::MACHINES;
 use api::OverrideEdit;
 use api::control::{ControlRequest, PreviewCommand, RebootAction};
@@ -52,6 +52,9 @@ impl PlannedWork {
                 return Command::new([], ControlRequest::RunJob { job: JobId::new("backup").expect("a valid name") });
             }
             2..=5 => {
+                if service % 2 == APP && file.add_sidecar(rng) && !file.releases[APP].is_bad() && rng.bool() {
+                    return Command::apply(file);
+                }
                 let is_bad = is_at_rest && !self.announced.has_fault(service) && rng.bool();
                 file.releases[service % 2] = file.releases[service % 2].next(is_bad, rng);
                 return Command::apply(file);

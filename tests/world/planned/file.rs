@@ -10,6 +10,9 @@ pub(super) const SERVICES: [&str; 4] = ["data", "app", "data-ip", "app-ip"];
 pub(super) const DATA: usize = 0;
 pub(super) const APP: usize = 1;
 
+/// Names of the members that operators add to the group of the application.
+pub(super) const SIDECARS: [&str; 2] = ["proxy", "exporter"];
+
 /// Returns the address of a cloned service.
 pub(super) fn address_of(service: usize) -> usize {
     service + 2
@@ -47,6 +50,8 @@ pub(super) struct PlannedFile {
     pub(super) releases: [Release; 2],
     /// Number of instances of the application.
     pub(super) replicas: usize,
+    /// Members of the cloned group of the application; empty if it has no group.
+    pub(super) members: Vec<&'static str>,
     pub(super) is_in_maintenance: bool,
     /// Service of the job.
     pub(super) job: usize,
@@ -59,7 +64,21 @@ impl PlannedFile {
         let hosts: Vec<usize> = (0..members).chain(has_remote.then_some(MACHINES.len())).collect();
         let replicas = if rng.bool() { hosts.len() } else { rng.usize(2..=hosts.len()) };
         let (job, style) = (rng.usize(..SERVICES.len()), rng.u64(..));
-        PlannedFile { hosts, releases: Default::default(), replicas, is_in_maintenance: false, job, style }
+        let members = Vec::from_iter(style.is_multiple_of(3).then_some(SERVICES[APP]));
+        PlannedFile { hosts, releases: Default::default(), replicas, members, is_in_maintenance: false, job, style }
+    }
+
+    /// Perhaps adds a member to the group of the application. Returns `true` if it did.
+    pub(super) fn add_sidecar(&mut self, rng: &mut Rng) -> bool {
+        let next = self.members.len().checked_sub(1).and_then(|at| SIDECARS.get(at)).filter(|_| rng.bool());
+        next.inspect(|name| self.members.insert(rng.usize(..=self.members.len()), name)).is_some()
+    }
+
+    /// Returns the name of the resource that `apps` clones, and the tables of the group.
+    fn group(&self) -> (&str, String) {
+        let Some(count) = self.members.len().checked_sub(1) else { return (SERVICES[APP], String::new()) };
+        let tables = SIDECARS[..count].iter().map(|it| format!("[resources.{it}]\nagent = \"ocf:planned:Service\"\n"));
+        ("pod", format!("{}[groups.pod]\nmembers = {:?}\n", tables.collect::<String>(), self.members))
     }
 
     pub(super) fn text(&self) -> String {
@@ -83,6 +102,7 @@ impl PlannedFile {
         let promoted =
             format!("[[location]]\nresource = \"datas\"\nrole = \"promoted\"\nnode = \"{other}\"\nscore = -5");
         let (promoted, job) = (perhaps(&[&promoted]), SERVICES[self.job]);
+        let (cloned, group) = self.group();
         format!(
             r#"[cluster]
 name = "world"
@@ -109,8 +129,8 @@ min-healthy-time = "4s"
 agent = "ocf:planned:Service"
 params.app-release = {app}
 monitor = "3s"
-[clones.apps]
-resource = "app"
+{group}[clones.apps]
+resource = "{cloned}"
 min-healthy-time = "4s"
 {of_app}[resources.data-ip]
 agent = "ocf:planned:Service"

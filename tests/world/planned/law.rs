@@ -203,9 +203,11 @@ pub(super) fn planned_work_is_completed(file: &PlannedFile, services: &Services,
         let release = file.releases.get(service).copied().unwrap_or_default();
         services.instances(service).filter(|(_, it)| it.release == release).count()
     };
-    let counts: Vec<usize> = (0..SERVICES.len()).map(count).collect();
+    let counts: Vec<usize> = (0..SERVICES.len()).map(count).chain([services.sidecars.len()]).collect();
+    let sidecars = file.replicas * file.members.len().saturating_sub(1);
     let risk = status.risks.iter().find(|it| it.kind == RiskKind::RollOut);
-    match counts == [file.hosts.len(), file.replicas, 1, 1] && status.procedures.is_empty() && risk.is_none() {
+    match counts == [file.hosts.len(), file.replicas, 1, 1, sidecars] && status.procedures.is_empty() && risk.is_none()
+    {
         true => Ok(()),
         false => Err(Violation::new(
             "planned_work_is_completed",

@@ -2,7 +2,6 @@
 
 use super::machine::connect_after_start;
 use crate::client::{Client, REPLY_TIMEOUT};
-use crate::commands::job::wait_for_run;
 use crate::commands::settle::request_status_once_joined;
 use crate::commands::{Context, WAIT_TIMEOUT};
 use crate::failure::Failure;
@@ -12,8 +11,11 @@ use api::summary::Summary;
 use config::NodeId;
 use std::time::{Duration, Instant};
 
-/// Timeout for the restart of a daemon. The node that restarts it reports a failure earlier.
+/// Timeout for the connected daemon to return.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Interval between checks of what a restart waits for.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Pause before the next connection to a daemon that restarts.
 const RECONNECT_PAUSE: Duration = Duration::from_millis(50);
@@ -50,7 +52,6 @@ pub(super) fn restart(args: Restart, context: &Context<'_>) -> Result<(), Failur
     let mut left = if args.nodes.is_empty() { members.collect() } else { args.nodes };
     left.sort_by_key(|node| *node == summary.node);
     while let Some(node) = left.first() {
-        wait_for_jobs(&mut client, node, context)?;
         let began = Instant::now();
         let restarted = restart_daemon(&mut client, node, &summary, context).map_err(|failure| {
             let names: Vec<&str> = left.iter().map(NodeId::as_str).collect();
@@ -69,17 +70,26 @@ pub(super) fn restart(args: Restart, context: &Context<'_>) -> Result<(), Failur
     Ok(())
 }
 
-/// Waits until no job runs on a node. Its command would end with the daemon.
-fn wait_for_jobs(client: &mut Client, node: &NodeId, context: &Context<'_>) -> Result<(), Failure> {
+/// Returns the reply to a restart, and shows what it waits for. The time in which a job runs on the node is unlimited.
+fn wait_for_reply(client: &mut Client, node: &NodeId, context: &Context<'_>) -> Result<ControlResponse, Failure> {
+    let (mut since, mut shown) = (Instant::now(), String::new());
     let is_running = |run: &JobRun| run.node == *node && run.end.is_none();
-    while let Some(job) = client.request_status()?.jobs.into_iter().find(|job| job.runs.iter().any(is_running)) {
-        let name = &job.name;
-        context
-            .output
-            .note(&format!("waiting for job {name} on {node}; to skip further runs: paceline job suspend {name}"));
-        wait_for_run(client, name, is_running, context)?;
+    while since.elapsed() < WAIT_TIMEOUT {
+        if let Some(reply) = client.receive(PROGRESS_INTERVAL)? {
+            return Ok(reply);
+        }
+        // The connected daemon may be the one that restarts.
+        let Ok(summary) = context.connect().and_then(|mut it| it.request_status()) else { continue };
+        if summary.jobs.iter().flat_map(|job| &job.runs).any(is_running) {
+            since = Instant::now();
+        }
+        let progress = summary.procedures.join("; ");
+        if progress != shown && !progress.is_empty() {
+            context.output.note(&progress);
+            shown = progress;
+        }
     }
-    Ok(())
+    Err(Failure::refused(format!("the daemon of {node} was not restarted in time")).because(shown))
 }
 
 /// Restarts one daemon, and returns the status of the cluster after its return.
@@ -89,9 +99,8 @@ fn restart_daemon(
     before: &Summary,
     context: &Context<'_>,
 ) -> Result<Summary, Failure> {
-    // An operation that is running would be interrupted.
-    client.wait_idle(WAIT_TIMEOUT)?;
-    match client.request(&ControlRequest::RestartDaemon { node: node.clone() }, RESTART_TIMEOUT)? {
+    client.send(&ControlRequest::RestartDaemon { node: node.clone(), wait: true })?;
+    match wait_for_reply(client, node, context)? {
         ControlResponse::Done { .. } => {}
         other => return Err(Failure::unexpected(&other)),
     }

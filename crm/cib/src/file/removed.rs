@@ -3,9 +3,9 @@
 
 use crate::{Activity, Cib, Cluster, Definitions, Durable, History, NodeState, ViewContext};
 use config::written::Resource;
-use config::{Config, NodeId, Renames, ResourceId};
+use config::{Config, NodeId, Renames, ResourceId, TargetRole};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// Removed resources that may still run, and the cluster file that defined them.
@@ -15,6 +15,9 @@ pub struct RemovedResources {
     pub text: String,
     /// Names of the primitives.
     pub names: BTreeSet<ResourceId>,
+    /// `true` if nothing has to stop for them, because they had not reached all instances of their cloned group.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_detached: bool,
 }
 
 impl Cluster<'_> {
@@ -65,6 +68,17 @@ impl Cluster<'_> {
     }
 }
 
+/// Disables the parts of disabled groups and clones that the `next` file dissolves.
+fn keep_disabled(roles: &mut BTreeMap<ResourceId, TargetRole>, now: &Config, next: &Config) {
+    for whole in now.written.resources.iter().flat_map(Resource::with_contents) {
+        if roles.get(whole.id.as_str()) == Some(&TargetRole::Stopped) && next.written.chain(&whole.id).is_none() {
+            for part in whole.parts().into_iter().filter_map(|it| ResourceId::new(&it.id).ok()) {
+                roles.entry(part).or_insert(TargetRole::Stopped);
+            }
+        }
+    }
+}
+
 impl Cib {
     /// Returns `true` if the resource left the cluster file and may still run.
     #[must_use]
@@ -83,6 +97,7 @@ impl Cib {
         let renames = self.renamed_by(&config);
         self.durable.removed = self.removed_by(&config, &renames);
         self.rename_resources(&renames, &config);
+        keep_disabled(&mut self.durable.overrides.target_roles, &self.config, &config);
         self.durable.roll_outs = crate::roll_out::roll_outs_for(self, &config, &renames);
         self.durable.text = text;
         self.config = config;
@@ -110,7 +125,8 @@ impl Cib {
         }
         let mut names = goes(&self.config);
         names.retain(|name| !renames.contains_key(name) && kept.iter().all(|old| !old.names.contains(name)));
-        kept.push(RemovedResources { text: self.durable.text.clone(), names });
+        let is_detached = names.iter().all(|name| crate::is_joining(self, name));
+        kept.push(RemovedResources { text: self.durable.text.clone(), names, is_detached });
         kept.retain(|old| !old.names.is_empty());
         kept
     }
@@ -127,6 +143,7 @@ impl Cib {
             if !names.is_empty()
                 && let Some(config) = config::parse_stored(&old.text).config
             {
+                let config = if old.is_detached { config.detached(&names) } else { config };
                 self.definitions = Definitions::new(Arc::new(self.definitions.with_removed(&config, &names)));
             }
         }

@@ -56,7 +56,16 @@ impl Draft<'_> {
             || one_facts.instance.cmp(&other_facts.instance).then_with(|| one_facts.id.cmp(&other_facts.id));
         let by_state =
             self.placed.is_usable(there).cmp(&self.placed.is_usable(here)).then(one.failed.cmp(&other.failed));
-        by_state.then_with(|| self.compare_by_colocation(one.instance, here, there)).then_with(by_number)
+        // A group that has begun to stop remains the one that yields.
+        let facts = self.facts;
+        let is_partial = |group: ResourceIx, node| {
+            facts[group].children.iter().any(|&it| facts[it].on.is_empty() && !facts.is_withheld(it, node))
+        };
+        let by_members = || is_partial(one.instance, here).cmp(&is_partial(other.instance, there));
+        by_state
+            .then_with(|| self.compare_by_colocation(one.instance, here, there))
+            .then_with(by_members)
+            .then_with(by_number)
     }
 
     /// Compares two nodes by the scores of the resources that are colocated with the clone of `instance`.

@@ -83,7 +83,7 @@ pub(crate) fn reply_to_waiters(member: &mut Member, now: Moment) {
         return;
     }
     let left = member.work_left();
-    let idle = left == WorkLeft::Nothing && member.is_quorate() && member.controller.is_outbox_empty();
+    let idle = member.is_cluster_idle();
     if !idle && member.clients.deadline().is_none_or(|deadline| now.at < deadline) {
         return;
     }

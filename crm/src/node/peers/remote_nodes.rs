@@ -79,7 +79,7 @@ impl RemoteLink {
                 .jobs()
                 .current_run(&job.name)
                 .filter(|run| run.node == *node && run.incarnation == self.session.incarnation)?;
-            let can_continue = cib.cluster().can_continue_job(&job.name, node);
+            let can_continue = cib.jobs().can_continue_job(&job.name, node);
             let is_stored = member.controller.is_secured(cib.durable.generation);
             Some(RemoteRun {
                 job: job.clone(),

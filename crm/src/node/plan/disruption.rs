@@ -28,7 +28,7 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
     // A renamed resource has its new name in the schedule.
     let mut jobs = BTreeMap::from_iter([now.cib, after.cib].into_iter().flat_map(|cib| ended_jobs(cib, schedule)));
     let running = now.cib.jobs().running().map(|(job, run)| (job.name.clone(), run.node.clone()));
-    jobs.extend(running.filter(|(job, node)| gone.contains(node) || !after.cib.cluster().can_continue_job(job, node)));
+    jobs.extend(running.filter(|(job, node)| gone.contains(node) || !after.cib.jobs().can_continue_job(job, node)));
     Preview {
         outages: outages(now.cib, after, schedule, &leaving),
         interruptions: interruptions(now.cib, schedule),
@@ -181,7 +181,7 @@ fn unproven_instances(cib: &Cib, name: &ResourceId, stops: &[&NodeId]) -> usize 
         it.activity() == Activity::Active || it.setbacks.count > 0 && it.failures.iter().all(|it| !it.fatal)
     });
     let (old, new): (Vec<_>, Vec<_>) =
-        own.partition(|(node, id, _)| roll_out.keeps_old(&InstanceId::new(id.as_str(), node.as_str())));
+        own.partition(|(node, id, _)| roll_out.keeps_old(id.base_name(), &InstanceId::new(id.as_str(), node.as_str())));
     if old.iter().any(|(node, ..)| stops.contains(node)) {
         new.iter().filter(|(node, ..)| !stops.contains(node)).count()
     } else {

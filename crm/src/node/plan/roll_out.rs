@@ -2,7 +2,7 @@
 
 use super::disruption::{affected_jobs, ended_jobs, loses_places, operations};
 use crate::planning::{self, CloneState, Instance, Situation, UnsafePlan};
-use crate::schedule::Schedule;
+use crate::schedule::{ActionKind, Schedule};
 use cib::{Cib, CibChange, RollOut, RollOutObstacle as Obstacle, RollOutStage as Stage};
 use config::{NodeId, OperationName, ResourceId};
 use scheduler::facts::digest::ParameterChange;
@@ -155,6 +155,12 @@ impl Step<'_> {
         let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
         online.flat_map(|(_, it)| &it.resources).all(|(id, it)| it.pending.is_empty() || !is_related(id))
             && !operations(self.schedule).any(|it| is_related(&it.resource))
+            && !self
+                .schedule
+                .graph
+                .actions
+                .iter()
+                .any(|it| matches!(&it.kind, ActionKind::ClearFailures { resource, .. } if is_related(resource)))
             && self.schedule.graph.fenced_nodes().next().is_none()
     }
 
@@ -190,7 +196,7 @@ impl Step<'_> {
         let is_spare = |id: &&InstanceId| !running.contains_key(id) && failures.iter().all(|it| it.0 != **id);
         let spare = starts.difference(&now.updated).find(is_spare)?;
         let turn: BTreeSet<InstanceId> = now.turn.iter().filter(|id| *id != gone).chain([spare]).cloned().collect();
-        Some(RollOut { updated: &now.updated | &turn, turn, ..now.clone() })
+        Some(RollOut { turn, ..now.clone() }.with_turn_updated())
     }
 
     fn begin(&self, now: &RollOut) -> RollOut {
@@ -275,13 +281,12 @@ impl Step<'_> {
         let is_requested =
             histories.any(|(id, it)| primitives.contains(id.base_name()) && status.is_restart_due(id, it));
         RollOut {
-            updated: now.updated.union(&now.turn).cloned().collect(),
             instances: if now.stage == Stage::New { 0 } else { self.clone.running.len() },
             known_failures: self.failure_times(),
             // A promotion score may outlast the stop, until a monitor corrects it.
             is_proven: cib.definitions.promotable_clone(self.name).is_none()
                 && (now.rolled_back.is_some() || is_requested && now.old.is_empty()),
-            ..now.with_stage(Stage::Restarting)
+            ..now.with_stage(Stage::Restarting).with_turn_updated()
         }
     }
 

@@ -20,8 +20,10 @@ use crate::remote::ToRemote;
 use crate::shell::{ClientId, Moment, StopKind};
 use api::RefusedChange;
 use api::control::{ControlResponse, Refusal};
+use cib::CibChange;
 use config::NodeId;
 use membership::Incarnation;
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 /// Time for the check of the installed program.
@@ -41,6 +43,8 @@ struct RestartWaiter {
 #[derive(Debug, Default)]
 pub(crate) struct DaemonRestarts {
     waiters: Vec<RestartWaiter>,
+    /// Restarts that wait for jobs, or for an idle cluster.
+    queue: Vec<(ClientId, NodeId)>,
 }
 
 impl DaemonRestarts {
@@ -50,6 +54,36 @@ impl DaemonRestarts {
 
     pub(crate) fn remove_client(&mut self, client: ClientId) {
         self.waiters.retain(|waiter| waiter.client != client);
+        self.queue.retain(|(waiting, _)| *waiting != client);
+    }
+
+    /// Like [`DaemonRestarts::request`], once this interrupts no job and no operation.
+    pub(crate) fn enqueue(&mut self, member: &Member, client: ClientId, node: NodeId) -> Answer {
+        member.cib().cluster().check_node(&node)?;
+        if member.is_synced() {
+            member.check_quorate_change(&format!("the daemon of {node} was not restarted"))?;
+        }
+        self.queue.push((client, node));
+        Ok(None)
+    }
+
+    /// Tells all members which daemons restart next, so that no job begins there. Then requests a restart that is due.
+    pub(crate) fn proceed(&mut self, member: &mut Member, now: Moment, remote: &RemoteNodes) {
+        let Some(own) = member.cib().status.nodes.get(&member.me).filter(|_| member.is_synced()) else { return };
+        let begun = self.waiters.iter().map(|it| &it.node).filter(|node| own.awaited_restarts.contains(*node));
+        let targets: BTreeSet<NodeId> = self.queue.iter().map(|(_, node)| node).chain(begun).cloned().collect();
+        let is_free = |node: &NodeId| member.cib().jobs().running().all(|(_, run)| run.node != *node);
+        if targets != own.awaited_restarts {
+            if member.controller.is_outbox_empty() {
+                member.controller.submit_change(CibChange::AwaitRestarts { node: member.me.clone(), targets });
+            }
+        } else if let Some(at) = self.queue.iter().position(|(_, node)| member.is_cluster_idle() && is_free(node)) {
+            let (client, node) = self.queue.remove(at);
+            if let Err(RefusedChange { kind, message, hint }) = self.request(member, now, client, node, remote) {
+                member.reply(client, ControlResponse::Refused { kind, message, hint });
+                self.proceed(member, now, remote);
+            }
+        }
     }
 
     /// Requests the restart of a node's daemon. The client gets its reply when the node has returned.

@@ -485,3 +485,35 @@ fn a_removed_job_gets_sigterm() {
     cluster.run();
     assert!(cluster.running.is_empty(), "{}", cluster.last_events(30));
 }
+
+#[test]
+fn a_failed_resource_does_not_stay_for_its_job() {
+    let mut cluster = Cluster::started(THREE, &backup("12:00"));
+    cluster.hanging.insert("run backup".to_owned());
+    cluster.ask("beta", run_now());
+    cluster.change_file("beta", &(backup("12:00") + "[[location]]\nresource = \"db\"\nnode = \"beta\"\nscore = 500\n"));
+    cluster.events.clear();
+    cluster.running.remove(&(node("alpha"), "db".to_owned()));
+    cluster.pass(MINUTE);
+    assert_eq!((cluster.place("db").as_deref(), cluster.ordered("beta", "start db")), (Some("beta"), 1));
+}
+
+#[test]
+fn the_restart_of_a_daemon_waits_for_one_run_and_all_nodes_show_it() {
+    for is_cancelled in [false, true] {
+        let mut cluster = Cluster::started(THREE, &backup("* * * * *"));
+        cluster.hanging.insert("run backup".to_owned());
+        cluster.pass(MINUTE);
+        cluster.request("beta", ControlRequest::RestartDaemon { node: node("alpha"), wait: true });
+        cluster.pass(2 * MINUTE);
+        let shown = cluster.summary("gamma").procedures;
+        assert_eq!(shown, ["the daemon of alpha restarts next, but waits: job backup is running"]);
+        if is_cancelled {
+            cluster.lose("beta");
+        }
+        cluster.hanging.clear();
+        cluster.pass(Duration::from_secs(5));
+        assert_eq!(cluster.stops.contains_key(&node("alpha")), !is_cancelled);
+        assert_eq!(cluster.job_runs.len(), if is_cancelled { 2 } else { 1 });
+    }
+}

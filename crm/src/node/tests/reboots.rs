@@ -250,7 +250,7 @@ fn nothing_disturbs_the_command_before_a_reboot() {
     cluster.run();
     assert!(!cluster.change("beta", request(RebootAction::Continue)));
     assert!(
-        refusal(cluster.ask("beta", ControlRequest::RestartDaemon { node: node("alpha") }))
+        refusal(cluster.ask("beta", ControlRequest::RestartDaemon { node: node("alpha"), wait: false }))
             .contains("alpha reboots next: it runs")
     );
 }

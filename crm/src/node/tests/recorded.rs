@@ -224,7 +224,7 @@ fn record() -> String {
     cluster.pass(Duration::from_secs(5));
     cluster.rejoin("gamma");
     cluster.pass(Duration::from_secs(12));
-    cluster.request("beta", ControlRequest::RestartDaemon { node: node("gamma") });
+    cluster.request("beta", ControlRequest::RestartDaemon { node: node("gamma"), wait: false });
     cluster.settle();
     cluster.join(&[&["alpha", "beta"]]);
     cluster.settle();
@@ -273,6 +273,7 @@ fn record() -> String {
             base: cib::Generation::default(),
             after: [(resource("all"), cib::RollOut::default())].into(),
         },
+        CibChange::AwaitRestarts { node: gamma.clone(), targets: [].into() },
         CibChange::Leaving { node: gamma.clone() },
         CibChange::Reboots {
             before: Box::default(),

@@ -98,7 +98,7 @@ fn a_daemon_restarts_while_its_services_run() {
         let place = cluster.place("web").unwrap();
         let other = if place == "alpha" { "beta" } else { "alpha" };
         let rest: Vec<&str> = names.iter().copied().filter(|name| *name != place).collect();
-        cluster.request(other, ControlRequest::RestartDaemon { node: node(&place) });
+        cluster.request(other, ControlRequest::RestartDaemon { node: node(&place), wait: false });
         cluster.settle();
         assert_eq!(cluster.stops[&node(&place)], "an operator has requested a restart");
         cluster.join(&[&rest]);
@@ -106,7 +106,7 @@ fn a_daemon_restarts_while_its_services_run() {
         cluster.pass(Duration::from_secs(10));
         assert!(cluster.replies.is_empty() && cluster.fenced.is_empty(), "{:?}", cluster.replies);
         assert!(cluster.logged(rest[0], EventKind::Lost).is_empty(), "a planned restart is not a failure");
-        let busy = ControlRequest::RestartDaemon { node: node(other) };
+        let busy = ControlRequest::RestartDaemon { node: node(other), wait: false };
         assert!(refusal(cluster.ask(other, busy)).contains(&format!("the daemon of {place} is restarting")));
         cluster.boot(&place);
         cluster.join(&[names]);
@@ -120,7 +120,7 @@ fn a_daemon_restarts_while_its_services_run() {
 #[test]
 fn a_daemon_that_does_not_return_is_fenced_and_reported() {
     let mut cluster = Cluster::idle(THREE, &service("web"));
-    cluster.request("alpha", ControlRequest::RestartDaemon { node: node("gamma") });
+    cluster.request("alpha", ControlRequest::RestartDaemon { node: node("gamma"), wait: false });
     cluster.settle();
     cluster.join(&[&["alpha", "beta"]]);
     cluster.pass(Duration::from_secs(60));

@@ -433,7 +433,7 @@ fn a_remote_node_that_has_left_is_never_fenced() {
 #[test]
 fn a_remote_node_may_take_longer_than_the_token_timeout_to_restart_its_daemon_on_request() {
     let mut cluster = with_far();
-    cluster.request("beta", ControlRequest::RestartDaemon { node: node("far") });
+    cluster.request("beta", ControlRequest::RestartDaemon { node: node("far"), wait: false });
     cluster.pass(Duration::from_secs(10));
     assert!(!cluster.remote.is_on(&node("far")) && cluster.replies.is_empty());
     cluster.boot_remote("far");
@@ -441,7 +441,7 @@ fn a_remote_node_may_take_longer_than_the_token_timeout_to_restart_its_daemon_on
     assert!(matches!(cluster.answer(), ControlResponse::Done { .. }));
     assert!(cluster.fenced.is_empty() && !cluster.calls.contains_key("stop web"), "{}", cluster.last_events(40));
 
-    cluster.request("beta", ControlRequest::RestartDaemon { node: node("far") });
+    cluster.request("beta", ControlRequest::RestartDaemon { node: node("far"), wait: false });
     cluster.pass(Duration::from_secs(30));
     assert!(matches!(cluster.answer(), ControlResponse::Refused { .. }));
     assert_eq!(cluster.fenced, [node("far")], "its daemon has not returned");
@@ -720,7 +720,7 @@ fn a_remote_node_disproves_a_device_that_calls_it_off() {
 #[test]
 fn a_wrong_plug_is_switched_on_when_the_daemon_of_its_remote_node_restarts() {
     let mut cluster = with_far();
-    cluster.request("beta", ControlRequest::RestartDaemon { node: node("far") });
+    cluster.request("beta", ControlRequest::RestartDaemon { node: node("far"), wait: false });
     cluster.settle();
     cluster.foreign_plugs.insert("far".to_owned());
     cluster.request("alpha", ControlRequest::Fence { node: node("far"), purpose: fencing::FencingPurpose::SwitchOff });

@@ -49,6 +49,7 @@ pub(crate) struct Client {
     peer: ReplySource,
     /// Path of the socket or report.
     socket: PathBuf,
+    _tunnel: Option<clusters::Tunnel>,
 }
 
 /// Source of the replies to requests: a daemon or a report.
@@ -71,7 +72,7 @@ impl Client {
                 _ => otherwise,
             })
         })?;
-        Ok(Client { peer: ReplySource::Daemon(Box::new(connection)), socket: path.to_owned() })
+        Ok(Client { peer: ReplySource::Daemon(Box::new(connection)), socket: path.to_owned(), _tunnel: None })
     }
 
     /// Connects to the first host of a cluster whose daemon replies.
@@ -80,8 +81,12 @@ impl Client {
     /// Fails with exit status 3 and a hint.
     pub(crate) fn connect_remotely(cluster: &str) -> Result<Client, Failure> {
         for host in clusters::hosts(cluster)? {
-            let Ok(connection) = clusters::connect(&host).and_then(Connection::new) else { continue };
-            let mut client = Client { peer: ReplySource::Daemon(Box::new(connection)), socket: PathBuf::from(cluster) };
+            let Ok((connection, tunnel)) = clusters::connect(&host) else { continue };
+            let mut client = Client {
+                peer: ReplySource::Daemon(Box::new(connection)),
+                socket: PathBuf::from(cluster),
+                _tunnel: Some(tunnel),
+            };
             // Only a reply shows that the host can be reached, and runs a daemon.
             if client.request(&ControlRequest::Nodes, REMOTE_TIMEOUT).is_ok() {
                 return Ok(client);
@@ -97,7 +102,7 @@ impl Client {
     /// Fails if the file cannot be read or is not a report.
     pub(crate) fn read_report(path: &Path) -> Result<Client, Failure> {
         let report = Report::read(path)?;
-        Ok(Client { peer: ReplySource::Report(report, VecDeque::new()), socket: path.to_owned() })
+        Ok(Client { peer: ReplySource::Report(report, VecDeque::new()), socket: path.to_owned(), _tunnel: None })
     }
 
     /// Returns `true` for a daemon, which can send more events later, and `false` for a report.

@@ -34,6 +34,7 @@ mod report;
 mod resource;
 mod ring;
 mod sandbox;
+mod scope;
 mod settle;
 mod simulate;
 mod source;
@@ -49,7 +50,7 @@ use crate::client::{Client, DaemonOptions};
 use crate::failure::{EXIT_CODES, Failure};
 use crate::output::Output;
 use ::api::control::ControlRequest;
-use clap::Parser;
+use clap::{CommandFactory, FromArgMatches};
 use settle::ExpectedResult;
 use std::time::Duration;
 
@@ -67,9 +68,12 @@ pub(crate) struct CommandLine {
 }
 
 impl CommandLine {
-    /// Parses the command line. Ends the program if it is invalid.
-    pub(crate) fn read() -> CommandLine {
-        CommandLine::parse_from(std::env::args_os().map(constraint::escape_infinity))
+    /// Parses the command line. Ends the program if its syntax is wrong, and fails if an option would have no effect.
+    pub(crate) fn read() -> Result<CommandLine, Failure> {
+        let matches = CommandLine::command().get_matches_from(std::env::args_os().map(constraint::escape_infinity));
+        let line = CommandLine::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
+        scope::check_options(&matches, &line.place)?;
+        Ok(line)
     }
 }
 
@@ -100,7 +104,7 @@ enum Command {
     /// each node
     ///
     /// Without FILE, offline nodes stay offline, and failures, moves and bans count. With FILE, all nodes are online,
-    /// and no daemon is needed.
+    /// and no daemon is needed. Exit status 1: a resource cannot run, or a loss would stop it.
     Check(check::Args),
     /// Show what a cluster file would change, and which actions that would cause
     ///
@@ -235,7 +239,7 @@ pub(crate) fn run(line: CommandLine, output: &Output) -> Result<u8, Failure> {
         Command::Console(args) => console::run(&args, &context),
         Command::Metrics(args) => metrics::run(&args, &context),
         Command::Validate(args) => validate::run(&args, &context),
-        Command::Check(args) => check::run(&args, &context),
+        Command::Check(args) => return check::run(&args, &context),
         Command::Plan(args) => plan::run(&args, &context),
         Command::Apply(args) => apply::run(&args, &context),
         Command::Simulate(args) => simulate::run(&args, &context),

@@ -2,6 +2,7 @@
 
 use crate::failure::Failure;
 use api::HostReport;
+use api::control::PlannedAction;
 use config::{Config, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +12,7 @@ pub(crate) fn check_reports(
     config: &Config,
     reports: &BTreeMap<NodeId, HostReport>,
     silent: &BTreeSet<NodeId>,
-    interrupts: bool,
+    actions: &[PlannedAction],
 ) -> Result<Vec<String>, Failure> {
     let devices: Vec<&String> = reports.values().flat_map(|report| &report.devices).collect();
     if !devices.is_empty() {
@@ -21,12 +22,15 @@ pub(crate) fn check_reports(
     let hosts = || reports.iter().filter(|(node, _)| is_host(node));
     let resources = group_nodes(hosts().flat_map(|(node, it)| it.resources.iter().map(move |found| (found, node))));
     let alerts = group_nodes(reports.iter().flat_map(|(node, it)| it.alerts.iter().map(move |found| (found, node))));
-    // Silent members and remote nodes may have what the others lack.
+    // Silent members may have what the others lack. So may a remote node, but that helps only if it is chosen.
     let members = reports.keys().chain(silent).filter(|node| is_host(node)).count();
-    let usable = members + config.nodes.values().filter(|node| node.is_remote()).count();
-    let nowhere = resources.iter().filter(|(_, nodes)| nodes.len() == usable);
+    let starts = actions.iter().flat_map(|it| &it.call).filter(|it| it.operation.brings_up());
+    let remote: BTreeSet<&str> =
+        starts.filter(|it| config.is_remote(&it.node)).map(|it| it.resource.base_name()).collect();
+    let nowhere =
+        resources.iter().filter(|((name, _), nodes)| nodes.len() == members && !remote.contains(name.as_str()));
     let nowhere: Vec<String> = nowhere.map(|((resource, why), _)| format!("{resource}: {why}")).collect();
-    if interrupts && !nowhere.is_empty() {
+    if actions.iter().any(|it| it.interrupts.is_some()) && !nowhere.is_empty() {
         return Err(refusal("services would stop, and no node can run what replaces them", nowhere));
     }
     let resources = resources.iter().map(|((name, why), on)| format!("{name} cannot run on {}: {why}", on.join(", ")));
@@ -45,4 +49,25 @@ fn group_nodes<'n, P: Ord>(found: impl Iterator<Item = (P, &'n NodeId)>) -> BTre
 fn refusal(what: &str, causes: Vec<impl std::fmt::Display>) -> Failure {
     let failure = Failure::refused(format!("nothing was changed: {what}"));
     causes.into_iter().fold(failure, |failure, cause| failure.because(cause)).hint("to skip this check, add --force")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::{from_value, json};
+
+    #[test]
+    fn a_remote_node_excuses_missing_software_only_if_the_resource_starts_there() {
+        let file = "cluster.name = 't'\nnodes.a.addresses = ['a']\nnodes.far = { addresses = ['f'], role = 'remote' }";
+        let config = config::parse(file).config.unwrap();
+        let resources = [(config::ResourceId::new("web").unwrap(), "no image".to_owned())].into();
+        let reports = [(NodeId::new("a").unwrap(), HostReport { resources, ..HostReport::default() })].into();
+        for node in ["a", "far"] {
+            let start =
+                json!({ "what": "", "why": "", "call": { "operation": "Start", "resource": "web", "node": node } });
+            let actions =
+                [json!({ "what": "", "why": "", "interrupts": "web" }), start].map(|it| from_value(it).unwrap());
+            assert_eq!(check_reports(&config, &reports, &BTreeSet::new(), &actions).is_ok(), node == "far");
+        }
+    }
 }

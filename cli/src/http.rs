@@ -6,7 +6,7 @@ use hyper::body::{Bytes, Incoming};
 use hyper::header::CONTENT_TYPE;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
-use hyper::{Method, Request, Response, StatusCode};
+use hyper::{Request, Response, StatusCode, Uri};
 use hyper_util::rt::TokioIo;
 use std::collections::VecDeque;
 use std::convert::Infallible;
@@ -26,13 +26,12 @@ const CONNECTION_TIMEOUT: Duration = Duration::from_secs(20);
 /// Pause after a connection could not be accepted, for example because there are too many open files.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(100);
 
-/// Request for the page. The page is sent through this channel.
-pub(crate) type PageRequest = oneshot::Sender<String>;
+/// Request for a page. Its HTTP status and its text are sent through the channel.
+pub(crate) type PageRequest = (Uri, oneshot::Sender<(StatusCode, String)>);
 
-/// Serves one page at `path` until the process ends, on the calling thread. `pages` receives each request for it.
-pub(crate) fn serve_page(
+/// Serves pages until the process ends, on the calling thread. `pages` receives each request that only reads.
+pub(crate) fn serve_pages(
     listener: TcpListener,
-    path: &'static str,
     content_type: &'static str,
     pages: &Sender<PageRequest>,
 ) -> io::Result<()> {
@@ -48,13 +47,11 @@ pub(crate) fn serve_page(
             };
             let pages = pages.clone();
             let reply = service_fn(move |request: Request<Incoming>| {
-                let is_page = request.method() == Method::GET && request.uri().path() == path;
                 let (sender, page) = oneshot::channel();
-                let is_sent = is_page && pages.send(sender).is_ok();
+                let is_sent = request.method().is_safe() && pages.send((request.uri().clone(), sender)).is_ok();
                 async move {
                     let page = if is_sent { page.await.ok() } else { None };
-                    let status = if page.is_some() { StatusCode::OK } else { StatusCode::NOT_FOUND };
-                    let text = page.unwrap_or_else(|| format!("the page is at {path}\n"));
+                    let (status, text) = page.unwrap_or((StatusCode::METHOD_NOT_ALLOWED, String::new()));
                     let reply = Response::builder().status(status).header(CONTENT_TYPE, content_type);
                     Ok::<_, Infallible>(reply.body(Full::new(Bytes::from(text))).expect("the header is valid"))
                 }
@@ -85,8 +82,10 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap();
         let (sender, pages) = channel::<PageRequest>();
-        std::thread::spawn(move || serve_page(listener, "/metrics", "text/plain", &sender));
-        std::thread::spawn(move || pages.iter().for_each(|page| drop(page.send("x".repeat(1 << 20)))));
+        std::thread::spawn(move || serve_pages(listener, "text/plain", &sender));
+        std::thread::spawn(move || {
+            pages.iter().for_each(|(_, page)| drop(page.send((StatusCode::OK, "x".repeat(1 << 20)))))
+        });
         let request = |path: &str| format!("GET {path} HTTP/1.1\r\nHost: a\r\n\r\n");
         let connect = |count: usize| {
             let mut stream = TcpStream::connect(address).unwrap();
@@ -101,9 +100,9 @@ mod tests {
         assert!(reply.starts_with("HTTP/1.1 200") && reply.len() > 1 << 20, "{}", reply.len());
         drop(silent);
         let mut stream = TcpStream::connect(address).unwrap();
-        stream.write_all(request("/other").as_bytes()).unwrap();
+        stream.write_all(request("/metrics").replace("GET", "POST").as_bytes()).unwrap();
         let mut reply = String::new();
         stream.read_to_string(&mut reply).unwrap();
-        assert!(reply.starts_with("HTTP/1.1 404") && reply.ends_with("/metrics\n"), "{reply}");
+        assert!(reply.starts_with("HTTP/1.1 405"), "{reply}");
     }
 }

@@ -55,7 +55,7 @@ fn main() -> ExitCode {
     }
     let line = commands::CommandLine::read();
     let output = output::Output::new();
-    match commands::run(line, &output) {
+    match line.and_then(|line| commands::run(line, &output)) {
         Ok(status) => ExitCode::from(status),
         Err(failure) => {
             failure.print_error(output.error_paint.0);

@@ -18,7 +18,8 @@ fn paceline(home: &Path, arguments: &[&str]) -> Output {
 }
 
 fn text(output: &Output) -> String {
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let has_problem = String::from_utf8_lossy(&output.stdout).contains("! ");
+    assert_eq!(output.status.code(), Some(i32::from(has_problem)), "{}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 

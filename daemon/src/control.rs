@@ -5,7 +5,7 @@
 use crate::access::{Caller, MAX_PREVIEW};
 use crate::places::Places;
 use anyhow::{Context, Result, bail};
-use api::control::{ControlRequest, ControlResponse, INTERFACE_VERSION, MAX_REQUEST, Refusal};
+use api::control::{ControlRequest, ControlResponse, MAX_REQUEST, Refusal};
 use bytes::Bytes;
 use config::Access;
 use crm::shell::ClientId;
@@ -313,7 +313,11 @@ async fn read_request(request: Request<Incoming>, limit: usize) -> Result<Contro
     let (is_small, uri) = (body.len() <= MAX_SMALL_REQUEST, head.uri.clone());
     let parse = move || ControlRequest::from_http(uri.path(), uri.query().unwrap_or_default(), &body);
     let request = if is_small { parse() } else { spawn_blocking(parse).await.expect("a panic ends the daemon") };
-    let mut request = request.map_err(|error| invalid_request(&error.to_string()))?;
+    let mut request = request.map_err(|api::RefusedChange { kind, message, hint }| ControlResponse::Refused {
+        kind,
+        message,
+        hint,
+    })?;
     if let (ControlRequest::Events(query), Some(id)) = (&mut request, head.headers.get("last-event-id")) {
         query.since = id.to_str().ok().and_then(|id| id.parse().ok());
     }
@@ -325,12 +329,5 @@ async fn read_request(request: Request<Incoming>, limit: usize) -> Result<Contro
 }
 
 fn invalid_request(why: &str) -> ControlResponse {
-    ControlResponse::Refused {
-        kind: Refusal::Invalid,
-        message: format!("invalid request: {why}"),
-        hint: Some(format!(
-            "this daemon uses version {INTERFACE_VERSION} of the control interface; use the `paceline` command of the same \
-             release"
-        )),
-    }
+    ControlResponse::Refused { kind: Refusal::Invalid, message: format!("invalid request: {why}"), hint: None }
 }

@@ -80,14 +80,18 @@ pub(crate) fn stopped_codes(agent: &AgentRef) -> ExitCodes {
 #[must_use]
 pub fn verdict(operation: &Operation, finished: &InvocationResult) -> (Outcome, Option<String>) {
     let outcome = outcome(operation, &finished.exit);
-    if outcome == Outcome::Ok {
-        return (outcome, None);
+    // Some agents return their state, or do not implement notifications.
+    let is_notified =
+        operation.name == OperationName::Notify && (outcome.is_running() || outcome == Outcome::Unimplemented);
+    if outcome == Outcome::Ok || is_notified {
+        return (Outcome::Ok, None);
     }
     let reason = failure_reason(operation, finished, outcome);
     (reported_outcome(operation.name, outcome), reason)
 }
 
-/// Returns the outcome to report to the cluster. A notification always succeeds.
+/// Returns the outcome to report to the cluster. A notification always succeeds, so that no plan changes. Only its
+/// reason shows a failure.
 pub(crate) fn reported_outcome(name: OperationName, outcome: Outcome) -> Outcome {
     if name == OperationName::Notify { Outcome::Ok } else { outcome }
 }

@@ -75,6 +75,12 @@ pub struct ActionReport {
 }
 
 impl ActionReport {
+    /// Returns the reason if this is the result of a notification that has failed. Its outcome does not show this.
+    #[must_use]
+    pub fn notification_error(&self) -> Option<&str> {
+        self.reason.as_deref().filter(|_| self.name == OperationName::Notify)
+    }
+
     /// Returns `true` if this is the result of a probe.
     #[must_use]
     pub fn is_probe(&self) -> bool {

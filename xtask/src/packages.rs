@@ -6,7 +6,8 @@ use std::process::{Command, Stdio};
 /// Package, possible paths of a file that it contains, and the subject of the tests that need it.
 type Package = (&'static str, &'static str, &'static str);
 
-const NEEDED: [Package; 31] = [
+const NEEDED: [Package; 32] = [
+    ("openssh-server", "/usr/sbin/sshd", "`--cluster`, and a virtual machine"),
     ("iproute2", "/usr/sbin/ip /sbin/ip /bin/ip", "network namespaces"),
     ("nftables", "/usr/sbin/nft", "partitions"),
     ("iputils-arping", "/usr/bin/arping", "address takeover"),
@@ -41,7 +42,7 @@ const NEEDED: [Package; 31] = [
 ];
 
 /// Packages for tests that only run with `--all`.
-const NEEDED_FOR_ALL: [Package; 23] = [
+const NEEDED_FOR_ALL: [Package; 22] = [
     ("python3-boto3", "/usr/lib/python3/dist-packages/boto3", "fencing in AWS"),
     ("rpm", "/usr/bin/rpmbuild", "the RPM"),
     ("gnupg", "/usr/bin/gpg", "the apt repository"),
@@ -51,7 +52,6 @@ const NEEDED_FOR_ALL: [Package; 23] = [
     ("mariadb-server", "/usr/sbin/mariadbd", "a Galera cluster"),
     ("rsync", "/usr/bin/rsync", "a Galera cluster"),
     ("libvirt-daemon-system", "/usr/sbin/libvirtd", "a virtual machine"),
-    ("openssh-server", "/usr/sbin/sshd", "a virtual machine"),
     ("binutils", "/usr/bin/as", "a virtual machine"),
     ("qemu-system-x86", "/usr/bin/qemu-system-x86_64", "virtual and emulated machines"),
     ("qemu-utils", "/usr/bin/qemu-img", "emulated machines"),

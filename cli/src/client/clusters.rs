@@ -1,5 +1,6 @@
 //! Clusters of which this host is no member. A file of the user names their hosts, and ssh connects to one of them.
 
+use super::connection::Connection;
 use crate::failure::Failure;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -7,7 +8,7 @@ use std::io;
 use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
 use std::path::PathBuf;
-use std::process::Command;
+use std::process::{Child, Command};
 
 /// Example for messages.
 const EXAMPLE: &str = "for example: shop = [\"alpha.example.com\", \"root@beta.example.com\"]";
@@ -41,13 +42,21 @@ pub(super) fn hosts(name: &str) -> Result<Vec<String>, Failure> {
     })
 }
 
+/// Process of `ssh`, which is killed when this is dropped. It would not notice that if its host hangs.
+pub(super) struct Tunnel(Child);
+
+impl Drop for Tunnel {
+    fn drop(&mut self) {
+        // Its exit status adds nothing to what it printed.
+        let _ = self.0.kill().and_then(|()| self.0.wait());
+    }
+}
+
 /// Connects to the daemon of a host, as the user with whom ssh logs in there.
-pub(super) fn connect(host: &str) -> io::Result<UnixStream> {
+pub(super) fn connect(host: &str) -> io::Result<(Connection, Tunnel)> {
     let (stream, remote) = UnixStream::pair()?;
     let mut command = Command::new("ssh");
-    command.args(["-o", "ConnectTimeout=5", "--", host, "paceline", "api"]);
-    let mut ssh = command.stdin(OwnedFd::from(remote.try_clone()?)).stdout(OwnedFd::from(remote)).spawn()?;
-    // It ends with the connection. Its exit status adds nothing to what it printed.
-    std::thread::spawn(move || ssh.wait());
-    Ok(stream)
+    command.args(["-o", "ConnectTimeout=5", "-o", "ServerAliveInterval=5", "-T", "--", host, "paceline", "api"]);
+    let tunnel = Tunnel(command.stdin(OwnedFd::from(remote.try_clone()?)).stdout(OwnedFd::from(remote)).spawn()?);
+    Ok((Connection::new(stream)?, tunnel))
 }

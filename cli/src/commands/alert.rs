@@ -67,10 +67,6 @@ pub(crate) fn run(command: AlertCommand, context: &Context<'_>) -> Result<(), Fa
 
 /// Runs the program once for each recipient, and prints the results.
 fn test_alert(name: &str, context: &Context<'_>) -> Result<(), Failure> {
-    if !context.place.is_this_host() {
-        let why = "cannot test an alert of a report or another host: this would run a program that they name";
-        return Err(Failure::usage(why).hint("run this command on a node, without --from and --cluster"));
-    }
     let mut client = context.connect()?;
     let config = client.request_config()?;
     let Some(alert) = config.alerts.values().find(|alert| alert.name.as_str() == name) else {

@@ -3,7 +3,7 @@
 use super::Context;
 use crate::failure::Failure;
 use std::fs::File;
-use std::io::{self, stdin, stdout};
+use std::io::{self, Read, Write, stdin, stdout};
 use std::net::Shutdown;
 use std::os::fd::AsFd;
 use std::os::unix::net::UnixStream;
@@ -12,15 +12,26 @@ use std::os::unix::net::UnixStream;
 pub(crate) fn run(context: &Context<'_>) -> Result<(), Failure> {
     let client = context.connect()?;
     let copy = || {
-        let mut replies = UnixStream::connect(client.socket())?;
+        let replies = UnixStream::connect(client.socket())?;
         let mut requests = replies.try_clone()?;
         std::thread::spawn(move || {
             // An error means that the daemon closed the connection.
-            let _ = io::copy(&mut stdin(), &mut requests);
+            let _ = relay(stdin(), &mut requests);
             requests.shutdown(Shutdown::Both)
         });
         // Without the buffer of standard output, which ends with lines.
-        io::copy(&mut replies, &mut File::from(stdout().as_fd().try_clone_to_owned()?))
+        relay(replies, File::from(stdout().as_fd().try_clone_to_owned()?))
     };
-    copy().map(drop).map_err(|error| Failure::no_reply("lost the connection to the daemon").because(error))
+    copy().map_err(|error| Failure::no_reply("lost the connection to the daemon").because(error))
+}
+
+/// Copies bytes until the end. `io::copy` would use `splice`, which locks a pipe while it waits, and so blocks `sshd`.
+fn relay(mut from: impl Read, mut to: impl Write) -> io::Result<()> {
+    let mut buffer = [0; 16 * 1024];
+    loop {
+        match from.read(&mut buffer)? {
+            0 => return Ok(()),
+            length => to.write_all(&buffer[..length])?,
+        }
+    }
 }

@@ -110,6 +110,9 @@ pub(super) fn apply_file(
         let failure = outages.iter().fold(failure, |failure, outage| failure.because(outage));
         return Err(failure.hint(format!("{}; to stop all of them: paceline apply --force", ways.join("; "))));
     }
+    if !how.yes {
+        confirm_removals(&client.request_config()?, config)?;
+    }
     outage::report_outages(outages, context);
     outage::confirm_preview(&mut client, &plan.preview, how.yes, context)?;
     let done = client.request_change(&ControlRequest::apply(text.clone(), Some(base)))?;
@@ -126,6 +129,21 @@ pub(super) fn apply_file(
         context.output.line(&format!("nothing changed: {} is already active", file.shown));
     }
     before.map_or(Ok(()), |before| wait_and_check(&mut client, context, &ExpectedResult::Well, &before))
+}
+
+/// Asks before a file removes most resources. It may be truncated, or belong to another cluster.
+fn confirm_removals(now: &Config, next: &Config) -> Result<(), Failure> {
+    let renames = now.renamed_in(next);
+    let removed = now.resources.keys().filter(|it| !next.resources.contains_key(*it) && !renames.contains_key(*it));
+    let (count, all) = (removed.clone().count(), now.resources.len());
+    if 2 * count <= all || count == 1 && !next.resources.is_empty() {
+        return Ok(());
+    }
+    let (all, names) = (api::format_count(all, "resource"), wrap("  ", &api::join_names(removed)));
+    super::edit::confirm(
+        &format!("This removes {count} of {all} from the cluster {}:\n{names}", now.cluster.name),
+        "nothing was changed",
+    )
 }
 
 /// Effects of a new cluster file. See [`ControlResponse::Plan`].
@@ -179,8 +197,7 @@ pub(super) fn check_environment(
         Some(other) => return Err(Failure::unexpected(&other)),
         None => return Err(Failure::no_reply("nothing was changed: the daemon did not finish its checks")),
     };
-    let interrupts = plan.preview.actions.iter().any(|action| action.interrupts.is_some());
-    for warning in check_reports(config, &reports, &silent, interrupts)? {
+    for warning in check_reports(config, &reports, &silent, &plan.preview.actions)? {
         context.output.note(&format!("warning: {warning}"));
     }
     Ok(())

@@ -42,7 +42,8 @@ struct CheckedCluster {
     missing: Vec<Finding>,
 }
 
-pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
+/// Returns the exit status: 1 if the output marks a problem.
+pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
     let CheckedCluster { config, rest, title, missing } = match &args.file {
         Some(file) => cluster_of_file(file, context)?,
         None => running_cluster(context)?,
@@ -77,7 +78,8 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         text.push_str(&format_verdict(missing.len() + found.len(), &lost));
         context.output.print(&text);
     }
-    Ok(())
+    let stops = lost.iter().flat_map(|loss| &loss.effects).any(|effect| effect.kind.is_severe());
+    Ok(u8::from(stops || !missing.is_empty() || !found.is_empty()))
 }
 
 /// Returns the cluster that a file describes, with all nodes online.

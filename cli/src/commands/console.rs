@@ -4,7 +4,10 @@ use super::Context;
 use crate::client::DaemonOptions;
 use crate::console::{Console, ShownCluster};
 use crate::failure::Failure;
+use nix::errno::Errno;
+use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use std::net::{Ipv4Addr, TcpListener};
+use std::os::fd::AsFd;
 
 /// Name of the cluster in the paths of its pages, if the user named none.
 const UNNAMED: &str = "cluster";
@@ -48,5 +51,13 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     context.output.note(&format!(
         "open this link in a browser; it works in no other one. From another computer, first run: ssh -L {port}:127.0.0.1:{port} HOST"
     ));
+    std::thread::spawn(end_with_input);
     console.serve(listener).map_err(failed)
+}
+
+/// Ends the program when the other end of its standard input is closed. Without a terminal, `sshd` sends no signal.
+fn end_with_input() {
+    let input = std::io::stdin();
+    while poll(&mut [PollFd::new(input.as_fd(), PollFlags::empty())], PollTimeout::NONE) == Err(Errno::EINTR) {}
+    std::process::exit(0);
 }

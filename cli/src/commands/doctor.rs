@@ -86,6 +86,7 @@ fn check_host(state: &Path) -> Vec<Check> {
 
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     let mut checks = match check_cluster(context) {
+        checks if !context.place.is_this_host() => checks?,
         Ok(checks) => check_host(&args.state).into_iter().chain(checks).collect(),
         // The daemon uses the port, but does not reply to this user.
         Err(failure) if context.place.has_socket() && check_port(args.port).problem.is_some() => {

@@ -12,7 +12,7 @@ use crate::failure::Failure;
 use crate::output::{NO_TERMINAL, prompt};
 use crate::render;
 use api::Readiness;
-use api::control::{ControlRequest, ControlResponse, EventQuery, PreviewCommand};
+use api::control::{ControlRequest, ControlResponse, EventQuery};
 use api::event::EventKind;
 use config::NodeId;
 use fencing::{FencingPurpose, FencingRequest as Open, HistoryEntry};
@@ -128,7 +128,7 @@ pub(crate) fn run(command: FencingCommand, context: &Context<'_>) -> Result<(), 
         FencingCommand::Disk(command) => disk::run(command, context),
         FencingCommand::Confirm { target, dry_run: true, .. } => {
             context.output.line(&describe_danger(&target));
-            outage::show_preview(&mut context.connect()?, PreviewCommand::ConfirmFenced(target), context)
+            outage::show_preview(&mut context.connect()?, &ControlRequest::ConfirmFenced { node: target }, context)
         }
         FencingCommand::Confirm { target, yes, .. } => {
             if !yes {
@@ -173,7 +173,7 @@ fn fence_node(
     context: &Context<'_>,
 ) -> Result<(), Failure> {
     if *dry_run {
-        return outage::show_preview(client, PreviewCommand::Fence { node: target.clone(), purpose }, context);
+        return outage::show_preview(client, &ControlRequest::Fence { node: target.clone(), purpose }, context);
     }
     if !yes {
         let danger = format!(

@@ -1,6 +1,8 @@
 //! `paceline job`: shows the jobs and their last runs, runs one now, suspends or resets it.
 
 use super::Context;
+use super::resource::RunOptions;
+use super::settle::ExpectedResult;
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
 use crate::render::job::{format_job, format_jobs};
@@ -21,22 +23,26 @@ pub(crate) enum JobCommand {
         json: bool,
     },
     /// Run a job now, on the node where its resource runs; its schedule does not change
+    #[command(mut_arg("wait", |it| it.help("Wait for the end of the run, show its output, and fail if it has failed")))]
     Run {
         /// Name of the job
         job: JobId,
-        /// Wait for the end of the run, show its output, and fail if it has failed
-        #[arg(long)]
-        wait: bool,
+        #[command(flatten)]
+        how: RunOptions,
     },
     /// Skip the scheduled times of a job until `resume`; a run that has begun continues
     Suspend {
         /// Name of the job
         job: JobId,
+        #[command(flatten)]
+        how: RunOptions,
     },
     /// Run a suspended job at its scheduled times again
     Resume {
         /// Name of the job
         job: JobId,
+        #[command(flatten)]
+        how: RunOptions,
     },
     /// Schedule a job from the present time, after it ran while the clocks were ahead
     ///
@@ -44,27 +50,32 @@ pub(crate) enum JobCommand {
     Reset {
         /// Name of the job
         job: JobId,
+        #[command(flatten)]
+        how: RunOptions,
     },
 }
 
 pub(crate) fn run(command: JobCommand, context: &Context<'_>) -> Result<(), Failure> {
+    let request = |how: RunOptions, request, done: String| {
+        how.request_or_preview(&mut context.connect()?, &request, &done, ExpectedResult::Less, context)
+    };
     match command {
-        JobCommand::Suspend { job } => {
+        JobCommand::Suspend { job, how } => {
             let done = format!("{job} is suspended; undo with: paceline job resume {job}");
-            context.request_change(&ControlRequest::SuspendJob { job, suspended: true }, &done, None)
+            request(how, ControlRequest::SuspendJob { job, suspended: true }, done)
         }
-        JobCommand::Resume { job } => {
+        JobCommand::Resume { job, how } => {
             let done = format!("{job} runs at its scheduled times");
-            context.request_change(&ControlRequest::SuspendJob { job, suspended: false }, &done, None)
+            request(how, ControlRequest::SuspendJob { job, suspended: false }, done)
         }
-        JobCommand::Run { job, wait: true } => run_and_wait(&job, context),
-        JobCommand::Run { job, wait: false } => {
+        JobCommand::Run { job, how } if how.wait => run_and_wait(&job, context),
+        JobCommand::Run { job, how } => {
             let done = format!("{job} is running; to see its result: paceline job status {job}");
-            context.request_change(&ControlRequest::RunJob { job }, &done, None)
+            request(how, ControlRequest::RunJob { job }, done)
         }
-        JobCommand::Reset { job } => {
+        JobCommand::Reset { job, how } => {
             let done = format!("{job} is scheduled from the present time; to see its next run: paceline job status");
-            context.request_change(&ControlRequest::ResetJob { job }, &done, None)
+            request(how, ControlRequest::ResetJob { job }, done)
         }
         JobCommand::Status { job: Some(job), json } => match show_job(job.as_str(), json, context)? {
             true => Ok(()),

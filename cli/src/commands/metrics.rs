@@ -2,13 +2,14 @@
 
 use super::Context;
 use super::fencing::FencingState;
-use crate::client::Client;
+use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
-use crate::http::{PageRequest, serve_page};
+use crate::http::{PageRequest, serve_pages};
 use crate::outages::Outages;
 use crate::render::metrics::{Reading, format_metrics};
 use crate::render::time::wall_ms;
-use api::control::EventQuery;
+use api::control::{ControlRequest, ControlResponse, EventQuery};
+use hyper::{StatusCode, Uri};
 use std::net::{SocketAddr, TcpListener};
 use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -51,7 +52,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     })?;
     context.output.note(&format!("metrics are served at http://{address}/metrics"));
     let (sender, pages) = channel();
-    std::thread::spawn(move || serve_page(listener, "/metrics", CONTENT_TYPE, &sender));
+    std::thread::spawn(move || serve_pages(listener, CONTENT_TYPE, &sender));
     serve_metrics(&pages, context);
     Err(Failure::refused("the metrics server has stopped"))
 }
@@ -68,7 +69,11 @@ fn serve_metrics(pages: &Receiver<PageRequest>, context: &Context<'_>) {
     let mut follower = Follower::new();
     let mut last: Option<Reading> = None;
     let mut page: Option<(Instant, String)> = None;
-    for request in pages {
+    for (uri, request) in pages.iter().filter(|(_, request)| !request.is_closed()) {
+        if uri.path() != "/metrics" {
+            let _ = request.send(other_page(&uri, context));
+            continue;
+        }
         if page.as_ref().is_none_or(|(created, _)| created.elapsed() >= PAGE_LIFETIME) {
             let fresh = context.connect().and_then(|mut client| request_reading(&mut client)).ok();
             let is_up = fresh.is_some();
@@ -79,8 +84,25 @@ fn serve_metrics(pages: &Receiver<PageRequest>, context: &Context<'_>) {
             page = Some((Instant::now(), format_metrics(last.as_ref(), &follower.outages(), is_up)));
         }
         // The client may have disconnected.
-        let _ = request.send(page.as_ref().map(|(_, text)| text.clone()).unwrap_or_default());
+        let _ = request.send((StatusCode::OK, page.as_ref().map(|(_, text)| text.clone()).unwrap_or_default()));
     }
+}
+
+/// Passes `/health` on to the daemon. Strangers must not reach any other request.
+fn other_page(uri: &Uri, context: &Context<'_>) -> (StatusCode, String) {
+    if uri.path() != "/health" {
+        return (StatusCode::NOT_FOUND, "the pages are at /metrics and /health\n".to_owned());
+    }
+    let Ok(request @ ControlRequest::Health { .. }) =
+        ControlRequest::from_http(uri.path(), uri.query().unwrap_or_default(), b"")
+    else {
+        return (StatusCode::BAD_REQUEST, "expected /health or /health?resource=NAME\n".to_owned());
+    };
+    let Ok(response) = context.connect().and_then(|mut client| client.request(&request, REPLY_TIMEOUT)) else {
+        return (StatusCode::SERVICE_UNAVAILABLE, "the daemon does not reply\n".to_owned());
+    };
+    let status = StatusCode::from_u16(response.http_status()).unwrap_or(StatusCode::SERVICE_UNAVAILABLE);
+    (status, if let ControlResponse::Refused { message, .. } = response { message + "\n" } else { "ok\n".to_owned() })
 }
 
 /// Receives the daemon's events on a separate thread, because an outage can begin and end between two requests.

@@ -114,7 +114,7 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
     let edit = OverrideEdit::Node { node, mode };
     let mut client = context.connect()?;
     if args.dry_run {
-        return outage::show_preview(&mut client, PreviewCommand::Override(edit), context);
+        return outage::show_preview(&mut client, &ControlRequest::Override { edit }, context);
     }
     let intent = PreviewCommand::Override(edit.clone());
     let preview = outage::confirm_command(&mut client, intent, args.yes, context)?;

@@ -130,9 +130,16 @@ fn confirm_actions(title: &str, actions: &[&PlannedAction]) -> Result<(), Failur
     if lines.is_empty() { Ok(()) } else { super::edit::confirm(&format!("{title}:\n{lines}"), "nothing was changed") }
 }
 
-/// Shows the effects that a command would have.
-pub(super) fn show_preview(client: &mut Client, intent: PreviewCommand, context: &Context<'_>) -> Result<(), Failure> {
-    let mut preview = request_preview(client, intent)?;
+/// Shows the effects that a request would have. Fails if the cluster would refuse it.
+pub(super) fn show_preview(
+    client: &mut Client,
+    request: &ControlRequest,
+    context: &Context<'_>,
+) -> Result<(), Failure> {
+    let mut preview = match client.request(&request.clone().into_dry_run(), REPLY_TIMEOUT)? {
+        ControlResponse::Preview(preview) => preview,
+        other => return Err(Failure::unexpected(&other)),
+    };
     context.output.print(&render::plan::format_preview(&preview, context.output.paint));
     preview.outages.retain(|it| it.kind == OutageKind::Stops);
     report_outages(&preview.outages, context);

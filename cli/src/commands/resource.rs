@@ -125,7 +125,7 @@ pub(crate) struct RunOptions {
     dry_run: bool,
     /// Wait until the cluster is idle
     #[arg(long)]
-    wait: bool,
+    pub(super) wait: bool,
     /// Do not ask for confirmation
     #[arg(long)]
     pub(super) yes: bool,
@@ -145,15 +145,15 @@ impl RunOptions {
         expected: ExpectedResult,
         context: &Context<'_>,
     ) -> Result<(), Failure> {
+        if self.dry_run {
+            return outage::show_preview(client, request, context);
+        }
         let intent = match request {
             ControlRequest::Override { edit } => Some(PreviewCommand::Override(edit.clone())),
             ControlRequest::Restart { resource } => Some(PreviewCommand::Restart(resource.clone())),
             _ => None,
         };
         if let Some(intent) = intent {
-            if self.dry_run {
-                return outage::show_preview(client, intent, context);
-            }
             let preview = outage::confirm_command(client, intent.clone(), self.yes, context)?;
             let named = requested_names(request, client);
             // Few people expect that the later members of a group stop with a disabled one.
@@ -246,15 +246,11 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             (role_request(args.resource, Some(TargetRole::Stopped)), done, args.how, expected)
         }
         RunningCommand::Cleanup { resource, on: node, how } => {
-            if how.dry_run {
-                return outage::show_preview(&mut client, PreviewCommand::Cleanup { resource, node }, context);
-            }
             let what = resource.as_ref().map_or("all resources".to_owned(), ToString::to_string);
             let place = node.as_ref().map_or(String::new(), |node| format!(" on {node}"));
             let done = format!("the failures of {what}{place} are deleted, and the state is checked again");
             let expected = resource.clone().map_or(ExpectedResult::Well, ExpectedResult::Runs);
-            let request = ControlRequest::Cleanup { resource, node };
-            return context.request_change_with(&mut client, &request, &done, how.wait.then_some(expected));
+            (ControlRequest::Cleanup { resource, node }, done, how, expected)
         }
     };
     how.request_or_preview(&mut client, &request, &done, expected, context)

@@ -130,6 +130,7 @@ impl Args {
         let nodes = summary.nodes.iter().map(|node| node.name.to_string());
         let shown: Vec<String> = nodes.chain(summary.resources.iter().map(|it| it.name.to_string())).collect();
         let is_shown = |name: &str| shown.iter().any(|it| it == name);
+        summary.jobs.retain(|job| summary.resources.iter().any(|it| it.has_name(&job.with)));
         summary.fencing.retain(|fencing| is_shown(fencing.node.as_str()));
         summary.failures.retain(|it| is_shown(it.resource.base_name()) || is_shown(it.node.as_str()));
         summary.risks.retain(|risk| is_shown(&risk.subject));

@@ -3,7 +3,7 @@
 use crate::render::text::clean;
 use api::format_count;
 use api::risk::RiskKind;
-use api::summary::{NodeCondition, ResourceCondition, Summary, quorum_warning};
+use api::summary::{NodeCondition, ResourceCondition, ResourceSummary, Summary, quorum_warning};
 
 /// State of the cluster, as exit status of a check plugin (Nagios, Icinga, Checkmk, Sensu).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -76,6 +76,20 @@ fn is_present(state: NodeCondition) -> bool {
     state.is_member() && state != NodeCondition::Leaving
 }
 
+/// Returns `true` if a resource has failed, or should run or be promoted but cannot.
+pub(crate) fn is_down(resource: &ResourceSummary) -> bool {
+    match resource.state {
+        ResourceCondition::Stopped | ResourceCondition::Failed
+            if (resource.disabled || resource.intended) && resource.nodes.is_empty() =>
+        {
+            false
+        }
+        ResourceCondition::Failed | ResourceCondition::Blocked => true,
+        ResourceCondition::Stopped if resource.note.is_some() => true,
+        _ => resource.lacks_promoted,
+    }
+}
+
 fn find_problems(summary: &Summary) -> Vec<Problem> {
     let mut findings = Vec::new();
     let mut add =
@@ -98,22 +112,11 @@ fn find_problems(summary: &Summary) -> Vec<Problem> {
     for resource in &summary.resources {
         let (name, state) = (&resource.name, resource.state);
         let why = resource.note.as_ref().map(|note| format!(" ({note})")).unwrap_or_default();
-        match state {
-            ResourceCondition::Stopped | ResourceCondition::Failed
-                if (resource.disabled || resource.intended) && resource.nodes.is_empty() => {}
-            ResourceCondition::Failed | ResourceCondition::Blocked => {
-                add(Health::Critical, name, format!("{name} is {state}{why}"))
-            }
-            ResourceCondition::Stopped if resource.note.is_some() => {
-                add(Health::Critical, name, format!("{name} is down{why}"))
-            }
-            _ if resource.lacks_promoted => add(Health::Critical, name, format!("{name} is down{why}")),
-            ResourceCondition::Degraded => add(Health::Warning, name, format!("{name} is degraded{why}")),
-            ResourceCondition::Started
-            | ResourceCondition::Stopped
-            | ResourceCondition::Starting
-            | ResourceCondition::Stopping
-            | ResourceCondition::Unknown => {}
+        if is_down(resource) {
+            let has_failed = matches!(state, ResourceCondition::Failed | ResourceCondition::Blocked);
+            add(Health::Critical, name, format!("{name} is {}{why}", if has_failed { state.as_str() } else { "down" }));
+        } else if state == ResourceCondition::Degraded {
+            add(Health::Warning, name, format!("{name} is degraded{why}"));
         }
     }
     let down = |name| summary.resources.iter().any(|resource| resource.name == name && !resource.state.is_up());

@@ -1,6 +1,7 @@
 //! `paceline status`: problems that need an operator first, then nodes and resources.
 
 use crate::output::{Paint, Style};
+use crate::render::health::is_down;
 use crate::render::job::format_jobs;
 use crate::render::text::{cell, clean, max_width, wrap};
 use crate::render::time::Clock;
@@ -114,7 +115,7 @@ pub(crate) fn describe_quorum(quorum: &Quorum) -> String {
     }
 }
 
-/// Formats pending fencing, then the risks.
+/// Formats pending fencing, the services that are down, and the risks.
 fn format_risks(summary: &Summary, paint: Paint) -> String {
     let mut out = String::new();
     for fencing in &summary.fencing {
@@ -136,6 +137,11 @@ fn format_risks(summary: &Summary, paint: Paint) -> String {
             text.push_str(&wrap("   ", &format!("If you know that the node is off: paceline fencing confirm {node}")));
         }
         out.push_str(&paint_lines(paint, style, &text));
+    }
+    let down: Vec<_> = summary.resources.iter().filter(|it| is_down(it)).map(|it| &it.name).collect();
+    if let Some(first) = down.first() {
+        let text = format!("failed or down: {}. To see why: paceline explain {first}", join_names(&down));
+        out.push_str(&paint_lines(paint, Style::Bad, &wrap("!  ", &text)));
     }
     for risk in &summary.risks {
         out.push_str(&paint_lines(paint, Style::Warn, &wrap("!  ", &risk.text)));

@@ -294,6 +294,7 @@ fn plans() {
         what: what.to_owned(),
         why: why.to_owned(),
         after,
+        call: None,
         interrupts: None,
         fences: None,
     };

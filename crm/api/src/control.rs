@@ -27,7 +27,7 @@ use resource_agents::Outcome;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Version of this interface, sent in [`ControlResponse::Refused`] if a request is invalid.
+/// Version of this interface in its description.
 pub const INTERFACE_VERSION: u32 = 1;
 
 /// Exit status of a daemon that must be started again, because `paceline cluster restart` was used.
@@ -270,6 +270,7 @@ pub enum ControlRequest {
     /// quorum of nodes has stored this.
     Upgrade {
         /// `true` to change nothing: the response shows if there is a newer version.
+        #[serde(default)]
         dry_run: bool,
     },
     /// Reboots hosts one after the other. Same response as [`ControlRequest::Apply`]; the reboots follow.
@@ -304,6 +305,18 @@ pub enum ControlRequest {
     /// Leaves the cluster cleanly: resources move away, then the daemon exits. The response comes after the node has
     /// left.
     Shutdown,
+    /// Succeeds if this node has quorum, for load balancers. Otherwise the HTTP status is 503.
+    #[schemars(extend("get" = "done"))]
+    Health {
+        /// Resource that must also run on this node; if it is promotable, in the promoted role.
+        resource: Option<ResourceId>,
+    },
+    /// Returns the effects of a change, or its refusal. Clients write it as `"dry_run": true` in that request.
+    #[schemars(skip)]
+    DryRun {
+        /// Request for the change.
+        of: Box<ControlRequest>,
+    },
 }
 
 /// Action on the reboots of hosts.
@@ -779,6 +792,9 @@ pub struct PlannedAction {
     pub what: String,
     /// Reason, such as "beta is the only node left".
     pub why: String,
+    /// Call of an agent, if the action is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub call: Option<PlannedCall>,
     /// Resource that the action stops or demotes, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interrupts: Option<ResourceId>,
@@ -789,6 +805,17 @@ pub struct PlannedAction {
     /// unknown.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub after: Option<Vec<u32>>,
+}
+
+/// Call of an agent in a [`PlannedAction`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct PlannedCall {
+    /// Name of the operation.
+    pub operation: OperationName,
+    /// Name of the resource, with the instance number for unique clones.
+    pub resource: ResourceId,
+    /// Node that runs the agent.
+    pub node: NodeId,
 }
 
 /// Certificate to revoke.

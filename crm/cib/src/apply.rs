@@ -13,11 +13,12 @@ use config::{AgentRef, Config, JobId, NodeId, Renames, ResourceId, TargetRole, T
 use fencing::{FencingAttempt, FencingRequest, HistoryEntry, OffReport, OnAttempt, OnPurpose, UnfencingMode};
 use membership::Incarnation;
 use resource_agents::ActionReport;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// Sender and sequence number of a change.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeOrigin {
     /// Node that sent the change.
     pub node: NodeId,

@@ -152,6 +152,9 @@ pub struct History {
     /// Last failure since failures were cleared, even if a later operation succeeded.
     #[serde(default)]
     pub last_failure: Option<OperationRecord>,
+    /// Reason why the last notification of the running service failed, if it did.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notification_error: Option<String>,
     /// Orders that were delivered and have no result yet.
     pub pending: BTreeMap<OrderId, PendingOrder>,
     /// Failures that count against `migration-threshold`, by operation.

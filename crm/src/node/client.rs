@@ -1,6 +1,7 @@
 //! Requests of clients.
 
 pub(super) mod changes;
+pub(crate) mod dry_run;
 pub(super) mod host_check;
 pub(super) mod manual_operation;
 pub(super) mod missed_incidents;

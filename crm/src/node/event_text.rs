@@ -100,6 +100,14 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
             };
             (EventKind::Attribute, about, format!("{attribute} (from {origin})"))
         }
+        ChangeNews::Recorded { node, report } if let Some(reason) = report.notification_error() => {
+            let resource = &report.resource;
+            (
+                EventKind::Result,
+                Some(resource.to_string()),
+                format!("notify {resource} on {node}: failed ({reason}), {}", format_elapsed(report.elapsed)),
+            )
+        }
         ChangeNews::Recorded { node, report } => {
             let what = match (report.name, report.interval) {
                 (OperationName::Monitor, None) => "probe",

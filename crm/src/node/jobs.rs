@@ -1,11 +1,10 @@
 //! Part of this node in the runs of jobs. The DC decides when and where a job runs, and the node runs the command.
 
 use super::clocks::Clocks;
-use super::member::Answer;
 use super::{Effect, InvocationKey, Member};
 use crate::job_command::{GRACE_PERIOD, Signal, job_end, job_invocation, not_started};
 use crate::planning::unmanaged_at;
-use crate::shell::{ClientId, Moment};
+use crate::shell::Moment;
 use api::{JobEnd, JobRun};
 use cib::{CibChange, Generation, JobChange, JobStep};
 use config::JobId;
@@ -185,29 +184,4 @@ impl Jobs {
         let end = job_end(member.cib().config.jobs.get(job), finished, sent, now.wall_ms);
         own.progress = RunProgress::Ended(end, None);
     }
-}
-
-/// Handles the request of a client to run a job now.
-pub(crate) fn request_run(member: &mut Member, now: Moment, client: ClientId, job: JobId) -> Answer {
-    member.check_quorate_change(&format!("{job} was not started"))?;
-    let run = member.cib().jobs().requested_run(
-        &job,
-        member.author(now, client),
-        &unmanaged_at(member.cib(), now.wall_ms),
-    )?;
-    let change = JobChange::Begin { run: Box::new(run), next: None };
-    member.submit(now, client, CibChange::Job { job, change })
-}
-
-/// Handles the request of a client to reset, suspend or resume a job.
-pub(crate) fn request_change(
-    member: &mut Member,
-    now: Moment,
-    client: ClientId,
-    job: JobId,
-    change: JobChange,
-) -> Answer {
-    member.check_quorate_change(&format!("{job} was not changed"))?;
-    member.cib().cluster().find_job(&job)?;
-    member.submit(now, client, CibChange::Job { job, change })
 }

@@ -1,11 +1,12 @@
 //! Passes each request of a client to the part that handles it. Only the summary needs several parts.
 
-use super::client::{changes, host_check, queries};
+use super::Node;
+use super::client::{changes, dry_run, host_check, queries};
 use super::member::clients;
 use super::plan::scheduler_request::{PlanNumber, RequestSubject};
 use super::plan::what_if::refusal_response;
 use super::plan_cache::request_reasons;
-use super::{Node, jobs};
+use super::shutdown::reboot;
 use crate::host_check::CheckedFile;
 use crate::schedule::Schedule;
 use crate::shell::{ClientId, Moment};
@@ -13,7 +14,6 @@ use crate::summary::{cluster_risks, summarize};
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::summary::Summary;
 use api::{Attribute, AttributeTarget, RefusedChange};
-use cib::JobChange;
 
 impl Node {
     pub(crate) fn handle_request(&mut self, now: Moment, client: ClientId, request: ControlRequest) {
@@ -35,8 +35,22 @@ impl Node {
                 "the daemon handles this request, not the node within it".to_owned(),
                 Some("send the request to the daemon's socket"),
             )),
-            ControlRequest::ForceQuorum { given_up, fence } => {
-                changes::force_quorum(member, now, client, given_up, fence)
+            ControlRequest::ForceQuorum { .. }
+            | ControlRequest::Cleanup { .. }
+            | ControlRequest::Restart { .. }
+            | ControlRequest::Fence { .. }
+            | ControlRequest::SwitchOn { .. }
+            | ControlRequest::ConfirmFenced { .. }
+            | ControlRequest::RunJob { .. }
+            | ControlRequest::ResetJob { .. }
+            | ControlRequest::SuspendJob { .. }
+            | ControlRequest::Revoke(_) => {
+                changes::checked_change(member, now, client, request).and_then(|it| member.submit(now, client, it))
+            }
+            ControlRequest::DryRun { of } => dry_run::request(member, now, client, *of),
+            ControlRequest::Health { resource } => {
+                queries::health_response(member, self.remote.node_of(client).unwrap_or(&member.me), resource.as_ref())
+                    .map(Some)
             }
             ControlRequest::MissedIncidents => self.incidents.request(member, now.at, client),
             ControlRequest::Fencing => Ok(Some(queries::fencing_response(member))),
@@ -68,7 +82,6 @@ impl Node {
                 let attribute = Attribute { subject: AttributeTarget::Transient { node }, name, value };
                 changes::set_attribute(member, now, client, attribute, true)
             }
-            ControlRequest::Revoke(revocation) => changes::revoke(member, now, client, revocation),
             ControlRequest::Revocations => queries::revocations_response(member).map(Some),
             ControlRequest::Attributes => Ok(Some(queries::attributes_response(member))),
             ControlRequest::Nodes => queries::nodes_response(member).map(Some),
@@ -78,11 +91,6 @@ impl Node {
             ControlRequest::RunAgent { resource, operation } => {
                 self.calls.call_agent(member, now, client, &resource, operation)
             }
-            ControlRequest::Cleanup { resource, node } => changes::cleanup(member, now, client, resource, node),
-            ControlRequest::Restart { resource } => changes::restart(member, now, client, resource),
-            ControlRequest::Fence { node, purpose } => changes::fence(member, now, client, node, purpose),
-            ControlRequest::SwitchOn { node } => changes::switch_on(member, now, client, node),
-            ControlRequest::ConfirmFenced { node } => changes::confirm_fenced(member, now, client, node),
             ControlRequest::WaitIdle { timeout_ms } => clients::wait_idle(member, now, client, timeout_ms),
             ControlRequest::Events(query) => member.journal.add_follower(client, query, &mut member.effects),
             ControlRequest::Leave { nodes } => changes::request_leave(member, now, client, nodes),
@@ -92,12 +100,7 @@ impl Node {
             }
             ControlRequest::Upgrade { dry_run } => changes::upgrade(member, now, client, dry_run),
             ControlRequest::Reboot { action } => {
-                self.reboots.request(member, now, client, self.remote.node_of(client), action)
-            }
-            ControlRequest::RunJob { job } => jobs::request_run(member, now, client, job),
-            ControlRequest::ResetJob { job } => jobs::request_change(member, now, client, job, JobChange::Reset),
-            ControlRequest::SuspendJob { job, suspended } => {
-                jobs::request_change(member, now, client, job, JobChange::Suspend(suspended))
+                reboot::request(member, now, client, self.remote.node_of(client), action)
             }
             ControlRequest::Shutdown => {
                 self.leave.begin(member, now);

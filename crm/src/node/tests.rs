@@ -3,6 +3,7 @@
 mod advice;
 mod alerts;
 mod answer;
+mod answers;
 mod chaos;
 mod clones;
 mod cluster;

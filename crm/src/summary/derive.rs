@@ -87,7 +87,7 @@ pub(crate) fn summarize(
     let quorate = context.quorum.is_some_and(|quorum| quorum.quorate);
     let nobody = || Quorum { expected: nobody.expected, needed: nobody.needed, ..Quorum::default() };
     let blocked = cib.fencing().blocked_by_limit();
-    let resources = cib.config.resource_order.iter().filter(|name| cib.config.resources.contains_key(*name));
+    let resources = shown_primitives(&cib.config);
     let (known, clones) = (instance_histories(cib), cib.definitions.clones());
     let settings = settings_at(cib, context.wall_ms);
     let now = &facts::read(&settings);
@@ -124,6 +124,15 @@ pub(crate) fn summarize(
         failures: failures(cib),
         risks,
     }
+}
+
+/// Returns the primitives in the order of the file, but the members of each group in their start order.
+fn shown_primitives(config: &config::Config) -> impl Iterator<Item = &ResourceId> {
+    let primitives = config.resource_order.iter().filter(|name| config.resources.contains_key(*name));
+    let lines: BTreeMap<&str, usize> = primitives.map(ResourceId::as_str).zip(0..).collect();
+    let mut tops = Vec::from_iter(config.written.resources.iter().map(|top| top.with_contents()));
+    tops.sort_by_cached_key(|parts| parts.iter().filter_map(|it| lines.get(it.id.as_str()).copied()).min());
+    tops.into_iter().flatten().filter_map(|it| Some(config.resources.get_key_value(it.id.as_str())?.0))
 }
 
 /// Describes the restart of a node's daemon, with what it waits for.

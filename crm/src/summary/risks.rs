@@ -62,6 +62,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     risks.extend(cib.fencing().unstable_risks());
     add_fencing_risks(cib, &mut risks);
     add_agent_risks(cib, &mut risks);
+    add_notification_risks(cib, &mut risks);
     for (disk, node) in cib.durable.attributes.outdated_copies() {
         let text = format!(
             "the DRBD resource {disk} is outdated on {node}, so it cannot be promoted there. This ends when DRBD has copied \
@@ -82,6 +83,20 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     risks.extend(cib.durable.roll_outs.iter().filter_map(|(clone, it)| it.risk(clone)));
     add_reminders(cib, wall_ms, &mut risks);
     risks
+}
+
+/// Adds failed notifications. Agents of databases point their replicas to a new primary in these calls.
+fn add_notification_risks(cib: &Cib, risks: &mut Vec<Risk>) {
+    for (node, status) in cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some()) {
+        for (id, reason) in status.resources.iter().filter_map(|(id, it)| Some((id, it.notification_error.as_ref()?))) {
+            let text = format!(
+                "the last notification of {id} failed on {node} ({reason}), so this instance may not work with the \
+                 others. After a repair: paceline resource cleanup {}",
+                id.base_name()
+            );
+            risks.push(Risk::new(RiskKind::Resource, format!("notification of {id} on {node}"), text));
+        }
+    }
 }
 
 /// Adds what an operator may have forgotten: old overrides, and tests of fence devices.

@@ -1,8 +1,6 @@
 //! The HTTP interface of the daemon, used by other programs than `paceline`, and through ssh.
 
-use crate::harness::sandbox::{Sandbox, service, with};
-use std::fs;
-use std::os::unix::fs::PermissionsExt;
+use crate::harness::sandbox::{Sandbox, poll_until, service, with};
 
 const CURL: &str = "/usr/bin/curl";
 const PYTHON: &str = "/usr/bin/python3";
@@ -10,20 +8,39 @@ const PYTHON: &str = "/usr/bin/python3";
 pub const FILES: &[&str] = &[CURL];
 pub const GENERATOR: &[&str] = &[PYTHON];
 
-/// Replaces ssh: runs the command here, unless the host is called "off".
-pub const SSH: &str = "#!/bin/sh
-while [ \"$1\" != -- ]; do shift; done
-[ \"$2\" != off ] || exit 255
-shift 2
-exec \"$@\"
-";
+pub const OPENSSH: &[&str] = &["/usr/bin/ssh", "/usr/sbin/sshd"];
+
+/// Creates keys, and a program `ssh` that logs in to an `sshd` of its own. The host `off` cannot be reached.
+pub const SET_UP_SSH: &str = r#"set -e
+mkdir -p /run/sshd config/paceline
+printf '[clusters]\nshop = ["off", "alpha"]\nbank = ["off"]\n' >config/paceline/clusters.toml
+ssh-keygen -q -t ed25519 -N '' -f key
+cat >sshd_config <<END
+HostKey $PWD/key
+AuthorizedKeysFile $PWD/key.pub
+StrictModes no
+SetEnv PATH=$PATH PACELINE_SOCKET=$PACELINE_SOCKET
+END
+cat >ssh_config <<END
+Host off
+ProxyCommand false
+Host *
+ProxyCommand /usr/sbin/sshd -i -f $PWD/sshd_config
+IdentityFile $PWD/key
+StrictHostKeyChecking no
+UserKnownHostsFile /dev/null
+LogLevel ERROR
+END
+printf '#!/bin/sh\nexec /usr/bin/ssh -F %s/ssh_config "$@"\n' $PWD >ssh
+chmod +x ssh
+"#;
 
 /// Runs a shell command, and fails unless it prints these texts.
 fn run(cluster: &Sandbox, line: &str, expected: &[&str]) -> Result<(), String> {
     cluster.shell("alpha", line)?.expect_output(0, expected)
 }
 
-/// Test: requests of curl, events without a gap, conditions, and a cluster that ssh connects to.
+/// Test: requests of curl, events without a gap, and conditions.
 pub fn other_programs() -> Result<(), String> {
     with(&service("db", "prefer = { beta = 100 }"), |cluster| {
         let curl = "curl -sN --unix-socket $PACELINE_SOCKET http://localhost";
@@ -43,16 +60,19 @@ pub fn other_programs() -> Result<(), String> {
         let gap = format!("{curl}/events?since=7 --max-time 1 | head -n 1");
         run(cluster, &gap, &["\"missed\":true"])?;
 
-        let ssh = cluster.write("ssh", SSH)?;
-        fs::set_permissions(ssh, fs::Permissions::from_mode(0o755)).map_err(|error| error.to_string())?;
-        fs::create_dir_all(cluster.base.join("paceline")).map_err(|error| error.to_string())?;
-        cluster.write("paceline/clusters.toml", "[clusters]\nshop = [\"off\", \"alpha\"]\nbank = [\"off\"]\n")?;
-        let remote = "env PATH=$PWD:$PATH XDG_CONFIG_HOME=$PWD paceline --cluster";
-        run(cluster, &format!("{remote} shop status"), &["db", "started"])?;
-        run(cluster, &format!("{remote} shop resource restart db --wait"), &["db"])?;
-        run(cluster, &format!("{remote} shop wait db started"), &["db started"])?;
-        cluster.shell("alpha", &format!("{remote} bank status"))?.expect_output(3, &["cannot reach any host"])?;
-        cluster.shell("alpha", &format!("{remote} none status"))?.expect_output(1, &["bank, shop"])?;
+        let code = |request: &str| format!("{curl}/{request} -w ' %{{http_code}}'");
+        run(cluster, &code("cleanup -d '{\"resouce\":\"db\"}'"), &["unknown field `resouce`", " 400"])?;
+        run(cluster, &code("explode"), &[" 404"])?;
+        run(cluster, &code("restart -d '{\"resource\":\"db\",\"dry_run\":true}'"), &["stop db on beta", " 200"])?;
+        let address = format!("127.9.9.9:{}", 20_000 + std::process::id() % 10_000);
+        let balancer = format!(
+            "paceline metrics --listen {address} & trap 'kill $!' EXIT
+             curl -s --retry 9 --retry-connrefused -w '%{{http_code}} ' {address}/health
+             curl -s -w '%{{http_code}} ' {address}/health?resource=db {address}/status"
+        );
+        run(cluster, &balancer, &["ok\n200 db is not running on alpha\n503 ", "404"])?;
+        let truncated = "paceline config show | sed '/^.resources.db/,$d' | paceline apply -";
+        cluster.shell("alpha", truncated)?.expect_output(2, &["removes 1 of 1 resource from the cluster e2e"])?;
         cluster
             .shell("alpha", "paceline wait db stopped --timeout 1s")?
             .expect_output(1, &["db is started on beta"])?;
@@ -64,6 +84,25 @@ pub fn other_programs() -> Result<(), String> {
         run(cluster, watch, &["\"state\":\"started\"", "\"state\":\"stopped\""])?;
         cluster.shell("alpha", "paceline status db")?.expect_output(5, &["db", "stopped"])?;
         cluster.shell("alpha", "paceline status none")?.expect_output(1, &["there is no node or resource none"])
+    })
+}
+
+/// Test: `--cluster` and the console with OpenSSH. No process outlasts its connection.
+pub fn through_ssh() -> Result<(), String> {
+    with(&service("db", ""), |cluster| {
+        run(cluster, SET_UP_SSH, &[])?;
+        let remote = "env PATH=$PWD:$PATH XDG_CONFIG_HOME=$PWD/config PACELINE_SOCKET=none paceline --cluster";
+        run(cluster, &format!("{remote} shop wait db started"), &["db started"])?;
+        (0..5).try_for_each(|_| run(cluster, &format!("{remote} shop status 2>&1 | cat"), &["db", "started"]))?;
+        run(cluster, &format!("{remote} shop resource restart db --wait"), &["db"])?;
+        cluster.shell("alpha", &format!("{remote} bank status"))?.expect_output(3, &["cannot reach any host"])?;
+        cluster.shell("alpha", &format!("{remote} none status"))?.expect_output(1, &["bank, shop"])?;
+        let console =
+            "mkfifo input link; ./ssh alpha paceline --socket $PACELINE_SOCKET console --port 0 <>input >link &
+                       head -n 1 link; kill $!";
+        run(cluster, console, &["http://127.0.0.1:"])?;
+        let left = || cluster.shell("alpha", "pgrep -af \"$PWD/.*(_config|console)\"").map(|it| it.out);
+        poll_until(|| Ok(left()?.is_empty()), || format!("processes are left: {:?}", left()))
     })
 }
 

@@ -51,7 +51,12 @@ fn prepare(cluster: &Sandbox) -> Result<(), String> {
 /// Starts a console for the cluster of this host, or for the named ones. Returns it with its link.
 fn start(cluster: &Sandbox, user: u32, clusters: &[&str]) -> Result<(KilledOnDrop, String), String> {
     let mut command = command_as(cluster, user, "paceline");
-    command.args(["console", "--port", "0"]).args(clusters).stdout(Stdio::piped()).stderr(Stdio::null());
+    command
+        .args(["console", "--port", "0"])
+        .args(clusters)
+        .stdin(Stdio::null())
+        .stdout(Stdio::piped())
+        .stderr(Stdio::null());
     let mut console = KilledOnDrop(command.spawn().map_err(|error| error.to_string())?);
     let mut link = String::new();
     let output = console.0.stdout.take().ok_or("no output")?;
@@ -70,9 +75,7 @@ pub fn in_browser() -> Result<(), String> {
         let run = format!("#!/bin/sh\nPACELINE_SANDBOX={} exec paceline \"$@\"\n", cluster.dir.display());
         let paceline = cluster.write("run", &run)?;
         fs::set_permissions(&paceline, fs::Permissions::from_mode(0o755)).map_err(|error| error.to_string())?;
-        cluster.write("ssh", api::SSH)?;
-        cluster.write("clusters.toml", "[clusters]\nshop = [\"alpha\"]\nbank = [\"off\"]\n")?;
-        cluster.shell("alpha", "chmod +x ssh && mkdir -p config/paceline && mv clusters.toml config/paceline")?;
+        cluster.shell("alpha", api::SET_UP_SSH)?.expect_output(0, &[])?;
         let (console, link) = start(cluster, 0, &[])?;
         let (_viewer, viewer) = start(cluster, NOBODY, &[])?;
         let (_several, several) = start(cluster, 0, &["shop", "bank"])?;

@@ -30,7 +30,7 @@ pub fn of_the_running_cluster() -> Result<(), String> {
                 "web moves from alpha to ",
             ],
         )?;
-        let losses: Value = serde_json::from_str(&sandbox.paceline("gamma", &["check", "--losses", "2", "--json"])?)
+        let losses: Value = serde_json::from_str(&sandbox.run_on("gamma", &["check", "--losses", "2", "--json"])?.out)
             .map_err(|error| error.to_string())?;
         if losses["losses"].as_array().map(Vec::len) != Some(6) {
             return Err(format!("expected six simulated losses of one or two nodes out of three: {losses:#}"));

@@ -177,7 +177,7 @@ pub fn control_socket() -> Result<(), String> {
             ("\u{1}\u{2}\u{fffd}\r\n\r\n".to_owned(), "HTTP/1.1 400"),
             (request("/status", "{"), "invalid request"),
             (request("/status", "[]"), "invalid request"),
-            (request("/explode", ""), "invalid request"),
+            (request("/explode", ""), "HTTP/1.1 404"),
             (request("/apply", "{\"text\":7}"), "invalid request"),
             (request("/shutdown", "").replace("POST", "GET"), "does not allow the method GET"),
         ] {

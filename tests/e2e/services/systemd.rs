@@ -285,6 +285,7 @@ pub fn managed() -> Result<(), String> {
         })?;
     }
 
+    host.until("the reset of a failed unit", || host.property("lost", "ActiveState").is_ok_and(|it| it == "inactive"))?;
     if host.property("web", "Restart")? != "no" {
         return Err("systemd would restart the unit without the cluster".to_owned());
     }

@@ -85,7 +85,7 @@ pub(crate) enum KeyCommand {
         out: PathBuf,
         /// Cluster name to show in the certificate
         #[arg(long, value_name = "NAME", default_value = "paceline")]
-        cluster: String,
+        name: String,
     },
     /// Complete the replacement: only the new authority is trusted
     Finish {
@@ -105,7 +105,7 @@ pub(crate) fn run(command: KeyCommand, context: &Context<'_>) -> Result<(), Fail
         }
         KeyCommand::Renew { ca, keys } => renew_keys(&ca, &keys, context),
         KeyCommand::Revoke { node, certificate, force } => revoke_certificate(node, certificate, force, context),
-        KeyCommand::Roll { ca, out, cluster } => create_successor(&ca, &out, &cluster, context),
+        KeyCommand::Roll { ca, out, name } => create_successor(&ca, &out, &name, context),
         KeyCommand::Finish { ca } => finish_roll(&ca, context),
     }
 }

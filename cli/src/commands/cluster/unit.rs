@@ -112,7 +112,7 @@ pub(super) fn stop_nodes(args: Stop, context: &Context<'_>) -> Result<(), Failur
         return Err(Failure::refused(format!("{away} is not a member of the cluster now")).hint("see: paceline status"));
     }
     if args.dry_run {
-        return outage::show_preview(&mut client, PreviewCommand::Leave(nodes), context);
+        return outage::show_preview(&mut client, &ControlRequest::Leave { nodes }, context);
     }
     // A node must be able to leave in any state of the cluster.
     let preview = outage::request_preview(&mut client, PreviewCommand::Leave(nodes.clone())).unwrap_or_default();
@@ -149,8 +149,11 @@ pub(super) fn destroy_node(args: &Destroy, context: &Context<'_>) -> Result<(), 
     }
     let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_owned();
     if !args.yes {
+        let file = std::fs::read_to_string(args.directory.join("cluster.toml")).unwrap_or_default();
+        let cluster = config::parse_stored(&file).config.map(|it| format!(" {}", it.cluster.name)).unwrap_or_default();
         let danger = format!(
-            "This host leaves its cluster permanently: its services stop or move, and {} and {STATE} are deleted,\n\
+            "This host, {host}, leaves the cluster{cluster} permanently.\n\
+             Its services stop or move, and {} and {STATE} are deleted,\n\
              with the key of the certificate authority, if present. Afterwards, remove the node from the cluster file:\n\
              paceline node remove NAME\n",
             args.directory.display()

@@ -28,9 +28,6 @@ pub(crate) enum WatchdogCommand {
 }
 
 pub(super) fn run(command: WatchdogCommand, context: &Context<'_>) -> Result<(), Failure> {
-    if !context.place.is_this_host() {
-        return Err(Failure::usage("this command works only on the local host").hint("run it on the node itself"));
-    }
     match command {
         WatchdogCommand::List => list(context),
         WatchdogCommand::Test { device, timeout, yes } => {

@@ -4,6 +4,7 @@ use super::{ControlRequest, ControlResponse, INTERFACE_VERSION, http};
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, SchemaGenerator};
 use serde_json::{Map, Value, json};
+use std::sync::LazyLock;
 
 /// Path of the shared schemas in the description.
 const SCHEMAS: &str = "/components/schemas";
@@ -15,6 +16,17 @@ file can use it. Requests with the method GET can also be sent with POST and a J
 
 /// Response to requests whose attributes name no other.
 const USUAL_RESPONSE: &str = "done";
+
+/// Requests with that response which do not change the state of the cluster, and have no dry run.
+const WITHOUT_DRY_RUN: [&str; 4] = ["apply-offline", "end-agent", "reload-keys", "set-private-attribute"];
+
+/// Returns `true` if a request has this name.
+pub(super) fn is_request(name: &str) -> bool {
+    static NAMES: LazyLock<Vec<String>> = LazyLock::new(|| {
+        variants::<ControlRequest>(&mut SchemaGenerator::default(), http::NAME).into_iter().map(|it| it.0).collect()
+    });
+    NAMES.iter().any(|it| it == name)
+}
 
 /// Returns the description.
 ///
@@ -94,6 +106,9 @@ fn describe_request(name: &str, mut schema: Map<String, Value>) -> Value {
     let is_required = |field: &str| required.as_array().is_some_and(|fields| fields.iter().any(|it| it == field));
     let fields = schema.get_mut("properties").and_then(Value::as_object_mut).expect("a request has a name");
     fields.remove(http::NAME);
+    let has_dry_run = (method, response.as_str()) == ("post", USUAL_RESPONSE)
+        && !WITHOUT_DRY_RUN.contains(&name)
+        && !fields.contains_key(http::DRY_RUN);
     if method == "get" {
         let parameters = fields.iter().map(
             |(field, schema)| json!({ "name": field, "in": "query", "required": is_required(field), "schema": schema }),
@@ -113,6 +128,13 @@ fn describe_request(name: &str, mut schema: Map<String, Value>) -> Value {
         "422": { "description": "The cluster file is invalid.", "content": { "application/json": content("invalid") } },
         "default": { "description": "The request failed.", "content": { "application/json": content("refused") } },
     });
+    if has_dry_run {
+        let schema = json!({ "type": "boolean", "description": "`true` to change nothing, and return the effects." });
+        operation["parameters"] = json!([{ "name": http::DRY_RUN, "in": "query", "schema": schema }]);
+        let both =
+            [USUAL_RESPONSE, if name == "apply" { "plan" } else { "preview" }].map(|it| content(it)["schema"].take());
+        operation["responses"]["200"]["content"][media_type]["schema"] = json!({ "oneOf": both });
+    }
     json!({ method: operation })
 }
 

@@ -86,7 +86,13 @@ impl ControlRequest {
     #[must_use]
     pub fn required_right(&self) -> Right {
         match self {
+            ControlRequest::DryRun { of } => match of.required_right() {
+                Right::Manage | Right::Tickets | Right::Fence | Right::Leave => Right::Read,
+                // These could test guesses of secrets, or send large files.
+                right => right,
+            },
             ControlRequest::Status
+            | ControlRequest::Health { .. }
             | ControlRequest::Quorum
             | ControlRequest::Ring
             | ControlRequest::Fencing
@@ -145,6 +151,7 @@ impl ControlRequest {
         };
         match self {
             ControlRequest::Status
+            | ControlRequest::Health { .. }
             | ControlRequest::Quorum
             | ControlRequest::Fencing
             | ControlRequest::Attributes

@@ -375,6 +375,9 @@ impl History {
     /// Results of notifications and successful reloads are not kept. The last failure is kept separately.
     pub fn keep_record(&mut self, record: OperationRecord) {
         let key = record.key();
+        if matches!(key.name, OperationName::Notify | OperationName::Start | OperationName::Stop) {
+            self.notification_error = record.report.notification_error().map(str::to_owned);
+        }
         if key.name == OperationName::Notify {
             return;
         }
@@ -430,7 +433,7 @@ impl History {
     /// counts as running until then. While an order is changing the state of the service, its results are kept: nothing
     /// better is known.
     fn clear_results(&mut self, resource: &ResourceId) -> bool {
-        self.setbacks = FailureSeries::default();
+        (self.setbacks, self.notification_error) = (FailureSeries::default(), None);
         let known = self.clear_failures() || !self.records.is_empty();
         if !self.pending.values().any(|pending| pending.key.name.ends_monitors()) {
             self.records = self.last_known_record(resource).into_iter().collect();

@@ -128,7 +128,16 @@ impl Draft<'_> {
             }
             Role::Unpromoted | Role::Stopped => {
                 self.priority[instance.at()] = NEVER;
-                self.note_promotion(instance, node, (0, NEVER), ScoreCause::TargetRole);
+                let parts = self.facts.primitives(instance);
+                let failure = parts
+                    .iter()
+                    .find_map(|&it| self.facts[it].blocked.as_deref().or(self.facts[it].recover.as_deref()));
+                let cause = match failure {
+                    Some(reason) => ScoreCause::Ban(reason.clone()),
+                    None if !self.is_managed(instance) => ScoreCause::Unmanaged,
+                    None => ScoreCause::TargetRole,
+                };
+                self.note_promotion(instance, node, (0, NEVER), cause);
             }
             Role::Promoted => {}
         }

@@ -24,18 +24,24 @@ pub fn with_promotion_offered(situation: &Situation) -> (Situation, Vec<String>)
     let clones = situation.configuration.resources.iter().filter(|resource| is_promotable(resource));
     let primitives = clones.flat_map(Resource::with_contents).filter(|part| part.parts().is_empty());
     let mut offered: Vec<String> = primitives.map(|part| part.id.clone()).collect();
-    offered.retain(|name| !known_names.contains(&format!("master-{name}")));
+    offered.retain(|name| {
+        !known_names.iter().any(|it| it.split(':').next().and_then(|it| it.strip_prefix("master-")) == Some(name))
+    });
     if offered.is_empty() {
         return (situation.clone(), offered);
     }
     let facts = facts::read(situation);
     let runs = |name: &String| {
         let mut all = facts.all_resources().filter(|&it| facts[it].is_primitive());
-        all.any(|it| facts[it].base == *name && !facts[it].on.is_empty())
+        all.any(|it| facts[it].base.split(':').next() == Some(name) && !facts[it].on.is_empty())
     };
     offered.retain(|name| !runs(name));
     let value = |name: &String| Value { name: format!("master-{name}"), value: Some("1".to_owned()) };
-    let values: Vec<Value> = offered.iter().map(value).collect();
+    // Each instance of a globally unique clone has an attribute of its own.
+    let instances = facts.resources.iter().map(|it| &it.base);
+    let instances =
+        instances.filter(|it| it.split_once(':').is_some_and(|(name, _)| offered.iter().any(|it| it == name)));
+    let values: Vec<Value> = offered.iter().chain(instances).map(value).collect();
     let mut situation = situation.clone();
     for node in &mut situation.status {
         let set = AttributeSet { id: "offered".to_owned(), values: values.clone(), ..AttributeSet::default() };

@@ -4,13 +4,53 @@ use crate::node::Member;
 use crate::node::member::Answer;
 use crate::node::plan::scheduler_request::RequestSubject;
 use crate::node::plan::what_if::unsynced_refusal;
+use crate::planning::unmanaged_at;
 use crate::shell::{ClientId, Moment};
-use api::control::{ControlResponse, Refusal, Revocation};
+use api::control::{ControlRequest, ControlResponse, Refusal, Revocation};
 use api::{Attribute, AttributeTarget, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange};
-use cib::{CibChange, DeviceChange};
-use config::{NodeId, ResourceId};
+use cib::{CibChange, DeviceChange, JobChange};
+use config::{JobId, NodeId, ResourceId};
 use fencing::FencingPurpose;
 use std::collections::BTreeSet;
+
+/// Change that has passed the checks of this node, or its refusal.
+type Checked = Result<CibChange, RefusedChange>;
+
+/// Checks a request that is a single change of the CIB, and returns this change.
+pub(crate) fn checked_change(member: &Member, now: Moment, client: ClientId, request: ControlRequest) -> Checked {
+    match request {
+        ControlRequest::ForceQuorum { given_up, fence } => force_quorum(member, now, given_up, fence),
+        ControlRequest::Override { edit } => check_override(member, &edit).map(|()| CibChange::Override(edit)),
+        ControlRequest::SetAttribute { attribute } => note_attribute(member, attribute),
+        ControlRequest::Revoke(revocation) => revoke(member, revocation),
+        ControlRequest::Cleanup { resource, node } => cleanup(member, resource, node),
+        ControlRequest::Restart { resource } => restart(member, resource),
+        ControlRequest::Fence { node, purpose } => fence(member, now, node, purpose),
+        ControlRequest::SwitchOn { node } => switch_on(member, node),
+        ControlRequest::ConfirmFenced { node } => confirm_fenced(member, now, node),
+        ControlRequest::RunJob { job } => run_job(member, now, client, job),
+        ControlRequest::ResetJob { job } => change_job(member, job, JobChange::Reset),
+        ControlRequest::SuspendJob { job, suspended } => change_job(member, job, JobChange::Suspend(suspended)),
+        _ => Err(RefusedChange::new(
+            Refusal::Invalid,
+            "this request does not change the state of the cluster, and has no dry run",
+            None,
+        )),
+    }
+}
+
+fn run_job(member: &Member, now: Moment, client: ClientId, job: JobId) -> Checked {
+    member.check_quorate_change(&format!("{job} was not started"))?;
+    let (cib, author) = (member.cib(), member.author(now, client));
+    let run = cib.jobs().requested_run(&job, author, &unmanaged_at(cib, now.wall_ms))?;
+    Ok(CibChange::Job { job, change: JobChange::Begin { run: Box::new(run), next: None } })
+}
+
+fn change_job(member: &Member, job: JobId, change: JobChange) -> Checked {
+    member.check_quorate_change(&format!("{job} was not changed"))?;
+    member.cib().cluster().find_job(&job)?;
+    Ok(CibChange::Job { job, change })
+}
 
 /// Makes nodes leave, all at the same time.
 pub(crate) fn request_leave(member: &mut Member, now: Moment, client: ClientId, nodes: BTreeSet<NodeId>) -> Answer {
@@ -29,13 +69,7 @@ pub(crate) fn request_leave(member: &mut Member, now: Moment, client: ClientId, 
     member.submit(now, client, last)
 }
 
-pub(crate) fn force_quorum(
-    member: &mut Member,
-    now: Moment,
-    client: ClientId,
-    given_up: BTreeSet<NodeId>,
-    fence: bool,
-) -> Answer {
+fn force_quorum(member: &Member, now: Moment, given_up: BTreeSet<NodeId>, fence: bool) -> Checked {
     member.check_change_allowed()?;
     if member.controller.is_dismissed() {
         let why = format!("quorum was not forced: {} was removed from the cluster, which may still run", member.me);
@@ -55,7 +89,26 @@ pub(crate) fn force_quorum(
         wall_ms: now.wall_ms,
     };
     member.cib().cluster().check_forced_quorum(&forced, context)?;
-    member.submit(now, client, CibChange::ForceQuorum(forced))
+    Ok(CibChange::ForceQuorum(forced))
+}
+
+/// Checks that a file may replace the active one, whatever its content. Returns the node that must be fenced first.
+pub(crate) fn check_apply(
+    member: &Member,
+    text: &str,
+    base: Option<ConfigBase>,
+) -> Result<Option<NodeId>, RefusedChange> {
+    let opponent = member.quorum().and_then(|quorum| quorum.opponent.clone());
+    member.check_fencing_change(opponent.as_ref(), "the cluster file was not changed")?;
+    if config::is_masked(text) {
+        return Err(RefusedChange::new(
+            Refusal::Invalid,
+            "the cluster file was not changed: its passwords are masked",
+            Some("do not use a file from a report; get the cluster file as an admin"),
+        ));
+    }
+    member.cib().durable.check_base(base)?;
+    Ok(opponent)
 }
 
 pub(crate) fn apply(
@@ -65,20 +118,11 @@ pub(crate) fn apply(
     text: String,
     base: Option<ConfigBase>,
 ) -> Answer {
-    let opponent = member.quorum().and_then(|quorum| quorum.opponent.clone());
-    member.check_fencing_change(opponent.as_ref(), "the cluster file was not changed")?;
+    let opponent = check_apply(member, &text, base)?;
     let config = match member.controller.parse_file(&text) {
         Ok(config) => config,
         Err(problems) => return Ok(Some(ControlResponse::Invalid { problems })),
     };
-    if config::is_masked(&text) {
-        return Err(RefusedChange::new(
-            Refusal::Invalid,
-            "the cluster file was not changed: its passwords are masked",
-            Some("do not use a file from a report; get the cluster file as an admin"),
-        ));
-    }
-    member.cib().durable.check_base(base)?;
     member.cib().check_new_config(&config)?;
     cib::check_takeovers(member.cib(), &config, now.wall_ms)?;
     let author = member.author(now, client);
@@ -91,9 +135,13 @@ pub(crate) fn apply(
     Ok(None)
 }
 
-pub(crate) fn apply_override(member: &mut Member, now: Moment, client: ClientId, edit: OverrideEdit) -> Answer {
+fn check_override(member: &Member, edit: &OverrideEdit) -> Result<(), RefusedChange> {
     member.check_quorate_change("nothing was changed")?;
-    member.cib().check_override(&edit)?;
+    member.cib().check_override(edit)
+}
+
+pub(crate) fn apply_override(member: &mut Member, now: Moment, client: ClientId, edit: OverrideEdit) -> Answer {
+    check_override(member, &edit)?;
     let changes = edit.apply_to(&mut member.cib().durable.overrides.clone());
     if changes && edit.destination().is_some() {
         return member.request_for_client(now, client, RequestSubject::Move(edit));
@@ -111,10 +159,22 @@ pub(crate) fn upgrade(member: &mut Member, now: Moment, client: ClientId, dry_ru
     member.submit(now, client, CibChange::Upgrade { version })
 }
 
-pub(crate) fn revoke(member: &mut Member, now: Moment, client: ClientId, revocation: Revocation) -> Answer {
+fn revoke(member: &Member, revocation: Revocation) -> Checked {
     member.check_quorate_change("the certificate was not revoked")?;
     member.cib().durable.may_revoke(&revocation)?;
-    member.submit(now, client, CibChange::Revoke(revocation))
+    Ok(CibChange::Revoke(revocation))
+}
+
+fn note_attribute(member: &Member, attribute: Attribute) -> Checked {
+    if attribute.is_durable() {
+        member.check_quorate_change("the attribute was not set")?;
+    } else if !member.is_synced() || member.controller.is_overloaded() {
+        // Temporary attributes can be set on a leaving node too: its agents set them while they stop.
+        return Err(unsynced_refusal(&member.controller.awaited_members()));
+    }
+    member.cib().cluster().check_attribute(&attribute)?;
+    let incarnation = member.cib().status.nodes.attribute_incarnation(&attribute.subject);
+    Ok(CibChange::Note { attribute, incarnation })
 }
 
 pub(crate) fn set_attribute(
@@ -124,13 +184,7 @@ pub(crate) fn set_attribute(
     attribute: Attribute,
     private: bool,
 ) -> Answer {
-    if attribute.is_durable() {
-        member.check_quorate_change("the attribute was not set")?;
-    } else if !member.is_synced() || member.controller.is_overloaded() {
-        // Temporary attributes can be set on a leaving node too: its agents set them while they stop.
-        return Err(unsynced_refusal(&member.controller.awaited_members()));
-    }
-    member.cib().cluster().check_attribute(&attribute)?;
+    let change = note_attribute(member, attribute.clone())?;
     if let AttributeTarget::Transient { node } = &attribute.subject
         && stays_private(member, &attribute.name, private)
     {
@@ -138,17 +192,10 @@ pub(crate) fn set_attribute(
         member.controller.set_private_attribute(node.clone(), attribute.name, value)?;
         return Ok(Some(ControlResponse::done(member.revision(), true)));
     }
-    let incarnation = member.cib().status.nodes.attribute_incarnation(&attribute.subject);
-    member.submit(now, client, CibChange::Note { attribute, incarnation })
+    member.submit(now, client, change)
 }
 
-pub(crate) fn cleanup(
-    member: &mut Member,
-    now: Moment,
-    client: ClientId,
-    resource: Option<ResourceId>,
-    node: Option<NodeId>,
-) -> Answer {
+fn cleanup(member: &Member, resource: Option<ResourceId>, node: Option<NodeId>) -> Checked {
     member.check_change_allowed()?;
     if let Some(resource) = &resource {
         member.cib().cluster().check_cleanup(resource)?;
@@ -156,10 +203,10 @@ pub(crate) fn cleanup(
     if let Some(node) = &node {
         member.cib().cluster().check_node(node)?;
     }
-    member.submit(now, client, CibChange::Cleanup { resource, node })
+    Ok(CibChange::Cleanup { resource, node })
 }
 
-pub(crate) fn restart(member: &mut Member, now: Moment, client: ClientId, resource: ResourceId) -> Answer {
+fn restart(member: &Member, resource: ResourceId) -> Checked {
     member.check_quorate_change(&format!("{resource} was not restarted"))?;
     member.cib().cluster().check_resource(&resource)?;
     let running = member
@@ -188,16 +235,10 @@ pub(crate) fn restart(member: &mut Member, now: Moment, client: ClientId, resour
         );
         return Err(RefusedChange::new(Refusal::Invalid, message, Some(&hint)));
     }
-    member.submit(now, client, CibChange::Restart(resource))
+    Ok(CibChange::Restart(resource))
 }
 
-pub(crate) fn fence(
-    member: &mut Member,
-    now: Moment,
-    client: ClientId,
-    target: NodeId,
-    purpose: FencingPurpose,
-) -> Answer {
+fn fence(member: &Member, now: Moment, target: NodeId, purpose: FencingPurpose) -> Checked {
     member.check_fencing_change(Some(&target), &format!("{target} was not fenced"))?;
     let incarnation = member.cib().fencing().may_fence(&target, purpose)?;
     let Some(view) = member.controller.synced().map(|synced| synced.view.ring.number) else {
@@ -205,23 +246,19 @@ pub(crate) fn fence(
     };
     let reason = format!("requested by an operator on {}", member.me);
     let (failed, wall_ms) = (BTreeSet::new(), now.wall_ms);
-    member.submit(
-        now,
-        client,
-        CibChange::RequestFencing { view, target, incarnation, is_lost: false, purpose, failed, reason, wall_ms },
-    )
+    Ok(CibChange::RequestFencing { view, target, incarnation, is_lost: false, purpose, failed, reason, wall_ms })
 }
 
-pub(crate) fn switch_on(member: &mut Member, now: Moment, client: ClientId, node: NodeId) -> Answer {
+fn switch_on(member: &Member, node: NodeId) -> Checked {
     member.check_quorate_change(&format!("{node} was not switched on"))?;
-    member.submit(now, client, CibChange::Device(DeviceChange::SwitchOn(node)))
+    Ok(CibChange::Device(DeviceChange::SwitchOn(node)))
 }
 
-pub(crate) fn confirm_fenced(member: &mut Member, now: Moment, client: ClientId, node: NodeId) -> Answer {
+fn confirm_fenced(member: &Member, now: Moment, node: NodeId) -> Checked {
     member.check_fencing_change(Some(&node), &format!("{node} was not confirmed as off"))?;
     member.cib().may_confirm_off(&node)?;
     let view = member.view().map_or(0, |view| view.ring.number);
-    member.submit(now, client, CibChange::ConfirmFenced { view, target: node, wall_ms: now.wall_ms })
+    Ok(CibChange::ConfirmFenced { view, target: node, wall_ms: now.wall_ms })
 }
 
 /// Returns `true` if a temporary attribute is private. As in Pacemaker, its first setting decides for all nodes:

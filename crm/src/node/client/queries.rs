@@ -111,3 +111,20 @@ pub(crate) fn revocations_response(member: &Member) -> Result<ControlResponse, R
     let removed = member.cib().secured_removals().map(|(node, it)| (node.clone(), (it.term, it.index))).collect();
     Ok(ControlResponse::Revocations { revoked: durable.revoked.clone(), removed })
 }
+
+/// Checks that a node has quorum, and runs a resource. While the members change, a running resource is enough.
+pub(crate) fn health_response(
+    member: &Member,
+    node: &NodeId,
+    resource: Option<&ResourceId>,
+) -> Result<ControlResponse, RefusedChange> {
+    resource.iter().try_for_each(|it| member.cib().cluster().check_resource(it))?;
+    if !member.quorum().map_or(resource.is_some(), membership::Quorum::keeps_services) {
+        return Err(RefusedChange::new(Refusal::NotQuorate, format!("{node} has no quorum"), None));
+    }
+    let Some(resource) = resource.filter(|it| !member.cib().jobs().runs_well(it, node)) else {
+        return Ok(ControlResponse::done(member.revision(), false));
+    };
+    let state = if member.cib().definitions.promotable_clone(resource).is_some() { "promoted" } else { "running" };
+    Err(RefusedChange::new(Refusal::Unavailable, format!("{resource} is not {state} on {node}"), None))
+}

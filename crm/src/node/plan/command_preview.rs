@@ -2,11 +2,11 @@
 
 use super::disruption::affected_jobs;
 use super::forecast::preview_to_end;
-use super::what_if::run_scheduler;
+use super::what_if::{check_move, run_scheduler};
 use crate::planning::Situation;
 use api::control::{OutageKind, Preview, PreviewCommand, Refusal};
 use api::{RebootStage, Reboots, RefusedChange};
-use cib::{Activity, Cib};
+use cib::{Activity, Applied, ChangeOrigin, Cib, CibChange, ViewContext};
 use std::collections::BTreeSet;
 
 /// Returns the actions that a command would cause, and the services that would stop although it does not name them.
@@ -47,6 +47,39 @@ pub(crate) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
         }
     }
     let after = Situation { cib: &cib, looks_ahead: true, ..*situation };
+    Ok(preview_to_end(situation, &after, &run_scheduler(&after)?))
+}
+
+/// Returns the effects of a change that a client could request, or the reason for which the cluster would refuse it.
+pub(crate) fn preview_change(
+    situation: &Situation<'_>,
+    change: &CibChange,
+    origin: &ChangeOrigin,
+    view: u64,
+) -> Result<Preview, RefusedChange> {
+    let (mut cib, mut quorum) = (situation.cib.clone(), situation.quorum.clone());
+    match change {
+        CibChange::Override(edit) if edit.destination().is_some() => check_move(situation, edit)?,
+        CibChange::ForceQuorum(_) => quorum.quorate = true,
+        CibChange::Reboots { before, after }
+            if let Some(turn) = after.turn.as_ref().filter(|_| before.is_complete()) =>
+        {
+            check_reboot(situation, Reboots::clone(after))?;
+            let mut preview = preview_intent(situation, &PreviewCommand::Leave([turn.node.clone()].into()))?;
+            preview.awaited_jobs.append(&mut preview.jobs);
+            return Ok(preview);
+        }
+        _ => {}
+    }
+    if let Applied::Refused(refused) =
+        cib.apply(origin, change, ViewContext { view, quorate: situation.quorum.quorate })
+    {
+        return Err(refused);
+    }
+    if matches!(change, CibChange::Cleanup { .. }) {
+        restore_known_state(&mut cib, situation.cib);
+    }
+    let after = Situation { cib: &cib, quorum: &quorum, looks_ahead: true, ..*situation };
     Ok(preview_to_end(situation, &after, &run_scheduler(&after)?))
 }
 

@@ -6,7 +6,7 @@ use crate::node::event_text;
 use crate::planning::{self, Situation};
 use crate::schedule::{ActionKind, Schedule, performed};
 use crate::summary::{is_disabled, is_managed};
-use api::control::{Outage, OutageKind, PlannedAction, Preview};
+use api::control::{Outage, OutageKind, PlannedAction, PlannedCall, Preview};
 use cib::{Activity, Cib};
 use config::written::possible_values;
 use config::{JobId, NodeId, OperationName, ResourceId, Role};
@@ -52,6 +52,11 @@ pub(super) fn ordered_actions(schedule: &Schedule) -> Vec<PlannedAction> {
         what: event_text::describe_action(&action.kind),
         why: action.cause.to_string(),
         after,
+        call: performed(&action.kind).map(|it| PlannedCall {
+            operation: it.name,
+            resource: it.resource.clone(),
+            node: it.node.clone(),
+        }),
         interrupts: interrupted_resource(&action.kind),
         fences: if let ActionKind::Fence { node, .. } = &action.kind { Some(node.clone()) } else { None },
     });

@@ -2,7 +2,7 @@
 //! so that another thread can process it while the node continues. The result comes back as an input, and the node then
 //! decides whether it is still valid.
 
-use super::command_preview::{check_reboot, preview_intent};
+use super::command_preview::{check_reboot, preview_change, preview_intent};
 use super::roll_out::{Pace, plan_with_steps};
 use super::what_if::{
     add_reasons, check_move, completed_move, plan_for, refusal_response, schedule_with_reasons, unsafe_refusal,
@@ -12,7 +12,7 @@ use crate::schedule::Schedule;
 use crate::shell::ClientId;
 use api::control::{ControlResponse, PreviewCommand, Refusal};
 use api::{OverrideEdit, Reboots, RefusedChange};
-use cib::{Cib, CibChange, ProposedFile};
+use cib::{ChangeOrigin, Cib, CibChange, ProposedFile};
 use config::{NodeId, ResourceId};
 use membership::Quorum;
 use resource_agents::OrderId;
@@ -97,6 +97,8 @@ pub(crate) enum RequestSubject {
     File(String),
     /// Consequences of this command.
     Intent(PreviewCommand),
+    /// Consequences of this change in the view with this ring number, or its refusal.
+    Change { change: Box<CibChange>, origin: ChangeOrigin, view: u64 },
     /// Search for a temporary move that is complete (`paceline resource move` without `--keep`).
     EndedMove,
     /// Check of a move. If it is possible, it is submitted.
@@ -237,6 +239,10 @@ impl SchedulerRequest {
             }),
             RequestSubject::Intent(intent) => {
                 let preview = preview_intent(&situation, &intent).map(ControlResponse::Preview);
+                ResultContent::Response(preview.unwrap_or_else(refusal_response))
+            }
+            RequestSubject::Change { change, origin, view } => {
+                let preview = preview_change(&situation, &change, &origin, view).map(ControlResponse::Preview);
                 ResultContent::Response(preview.unwrap_or_else(refusal_response))
             }
             RequestSubject::EndedMove => ResultContent::Ended(completed_move(&situation)),

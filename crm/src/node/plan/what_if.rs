@@ -78,6 +78,7 @@ pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Contro
     let stopped = stopped.map(|name| PlannedAction {
         what: format!("{name} runs nowhere"),
         why: format_reasons(&schedule, name),
+        call: None,
         interrupts: None,
         fences: None,
         after: None,

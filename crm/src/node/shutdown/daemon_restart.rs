@@ -95,22 +95,7 @@ impl DaemonRestarts {
         node: NodeId,
         remote: &RemoteNodes,
     ) -> Answer {
-        member.cib().cluster().check_node(&node)?;
-        member.check_change_allowed()?;
-        let Some(incarnation) = member.cib().online_incarnation(&node) else {
-            let why = format!("the daemon of {node} was not restarted: {node} is offline");
-            return Err(RefusedChange::new(Refusal::Unavailable, why, Some("see: paceline status")));
-        };
-        let reboots = &member.cib().durable.reboots;
-        // The command before its reboot would end with the daemon.
-        if reboots.takes_down(&node) && reboots.empties(&node) {
-            let why = format!("the daemon of {node} was not restarted: {reboots}");
-            return Err(RefusedChange::new(
-                Refusal::Unavailable,
-                why,
-                Some("to follow this: paceline cluster reboot --continue"),
-            ));
-        }
+        let incarnation = check_request(member, &node)?;
         if !member.cib().config.is_remote(&node) {
             member.controller.send_restart(node.clone(), RestartStep::Requested);
         } else if remote.is_connected(&node) {
@@ -217,6 +202,27 @@ impl DaemonRestarts {
             }
         }
     }
+}
+
+/// Checks that the daemon of a node may restart. Returns the incarnation to end.
+pub(crate) fn check_request(member: &Member, node: &NodeId) -> Result<Incarnation, RefusedChange> {
+    member.cib().cluster().check_node(node)?;
+    member.check_change_allowed()?;
+    let Some(incarnation) = member.cib().online_incarnation(node) else {
+        let why = format!("the daemon of {node} was not restarted: {node} is offline");
+        return Err(RefusedChange::new(Refusal::Unavailable, why, Some("see: paceline status")));
+    };
+    let reboots = &member.cib().durable.reboots;
+    // The command before its reboot would end with the daemon.
+    if reboots.takes_down(node) && reboots.empties(node) {
+        let why = format!("the daemon of {node} was not restarted: {reboots}");
+        return Err(RefusedChange::new(
+            Refusal::Unavailable,
+            why,
+            Some("to follow this: paceline cluster reboot --continue"),
+        ));
+    }
+    Ok(incarnation)
 }
 
 /// Returns the reason why this daemon must not be restarted now: services could stop.

@@ -43,44 +43,6 @@ impl RebootProgress {
         self.watched.as_ref()?.1
     }
 
-    /// Handles the request of a client, which may be on a `remote` node.
-    pub(crate) fn request(
-        &mut self,
-        member: &mut Member,
-        now: Moment,
-        client: ClientId,
-        remote: Option<&NodeId>,
-        action: RebootAction,
-    ) -> Answer {
-        member.check_quorate_change("no node was rebooted")?;
-        let cib = member.cib();
-        let before = cib.durable.reboots.clone();
-        let (command, first, waiting) = match action {
-            RebootAction::Continue => return submit_reboots(member, now, client, before.resumed(now.wall_ms), before),
-            RebootAction::Cancel => return submit_reboots(member, now, client, before.cancelled(), before),
-            RebootAction::Permit => {
-                let node = remote.unwrap_or(&member.me);
-                let boot = cib.status.nodes.get(node).map(|status| status.boot.clone()).unwrap_or_default();
-                (None, new_turn(cib, node, RebootStage::Permitted { boot }, now.wall_ms), Vec::new())
-            }
-            RebootAction::Start { nodes, command } => {
-                let Some((first, waiting)) = nodes.split_first() else {
-                    return Err(RefusedChange::new(Refusal::Invalid, "no node to reboot was given", None));
-                };
-                nodes.iter().try_for_each(|node| cib.cluster().check_node(node))?;
-                (command, new_turn(cib, first, RebootStage::Emptying, now.wall_ms), waiting.to_vec())
-            }
-        };
-        if !before.is_complete() {
-            let why = format!("only one node can reboot at a time, and {before}");
-            let hint = "see: paceline status; to end this: paceline cluster reboot --cancel";
-            return Err(RefusedChange::new(Refusal::Unavailable, why, Some(hint)));
-        }
-        let author = Some(member.author(now, client));
-        let after = Reboots { author, turn: Some(first), waiting, command, problem: None };
-        member.request_for_client(now, client, RequestSubject::Reboot(Box::new(before), Box::new(after)))
-    }
-
     /// Continues the reboots, as far as this node is responsible. The DC of an idle cluster passes the number of its
     /// last plan.
     pub(crate) fn proceed(&mut self, member: &mut Member, now: Moment, idle_plan: Option<u64>) {
@@ -224,8 +186,58 @@ fn stage_timeout(stage: &RebootStage) -> Option<Duration> {
     }
 }
 
-fn submit_reboots(member: &mut Member, now: Moment, client: ClientId, after: Reboots, before: Reboots) -> Answer {
-    member.submit(now, client, CibChange::Reboots { before: Box::new(before), after: Box::new(after) })
+/// Handles the request of a client, which may be on a `remote` node.
+pub(crate) fn request(
+    member: &mut Member,
+    now: Moment,
+    client: ClientId,
+    remote: Option<&NodeId>,
+    action: RebootAction,
+) -> Answer {
+    let begins = matches!(action, RebootAction::Start { .. } | RebootAction::Permit);
+    let after = Box::new(requested_state(member, now, client, remote, action)?);
+    let before = Box::new(member.cib().durable.reboots.clone());
+    if begins {
+        member.request_for_client(now, client, RequestSubject::Reboot(before, after))
+    } else {
+        member.submit(now, client, CibChange::Reboots { before, after })
+    }
+}
+
+/// Checks such a request, and returns the state that it asks for.
+pub(crate) fn requested_state(
+    member: &Member,
+    now: Moment,
+    client: ClientId,
+    remote: Option<&NodeId>,
+    action: RebootAction,
+) -> Result<Reboots, RefusedChange> {
+    member.check_quorate_change("no node was rebooted")?;
+    let cib = member.cib();
+    let before = &cib.durable.reboots;
+    let (command, first, waiting) = match action {
+        RebootAction::Continue => return Ok(before.resumed(now.wall_ms)),
+        RebootAction::Cancel => return Ok(before.cancelled()),
+        RebootAction::Permit => {
+            let node = remote.unwrap_or(&member.me);
+            let boot = cib.status.nodes.get(node).map(|status| status.boot.clone()).unwrap_or_default();
+            (None, new_turn(cib, node, RebootStage::Permitted { boot }, now.wall_ms), Vec::new())
+        }
+        RebootAction::Start { nodes, command } => {
+            let Some((first, waiting)) = nodes.split_first() else {
+                return Err(RefusedChange::new(Refusal::Invalid, "no node to reboot was given", None));
+            };
+            nodes.iter().try_for_each(|node| cib.cluster().check_node(node))?;
+            (command, new_turn(cib, first, RebootStage::Emptying, now.wall_ms), waiting.to_vec())
+        }
+    };
+    if !before.is_complete() {
+        let why = format!("only one node can reboot at a time, and {before}");
+        let hint = "see: paceline status; to end this: paceline cluster reboot --cancel";
+        return Err(RefusedChange::new(Refusal::Unavailable, why, Some(hint)));
+    }
+    let author = Some(member.author(now, client));
+    Ok(Reboots { author, turn: Some(first), waiting, command, problem: None })
 }
 
 /// Returns `true` if the cluster reboots this host now.

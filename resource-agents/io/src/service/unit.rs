@@ -241,9 +241,7 @@ impl Units {
         // Otherwise systemd unloads a unit that failed to start, and forgets the reason.
         link.call_unit(&path, "Ref").await?;
         // Otherwise systemd refuses more than five starts in ten seconds, even of a healthy service.
-        if let Err(error) = link.call_manager::<_, ()>("ResetFailedUnit", &state.id).await {
-            tracing::debug!(%error, "cannot reset the failures of {}", state.id);
-        }
+        link.reset_failures(&state.id).await;
         let _job: OwnedObjectPath = link.call_manager("StartUnit", &(&state.id, "replace")).await?;
         let mut settled = false;
         let verdict = loop {
@@ -284,6 +282,8 @@ impl Units {
             return Ok((Outcome::Error, format!("cannot kill {left} processes of {}", state.id)));
         }
         self.unwatch_unit(&path);
+        // Otherwise each later probe would report the same failure again.
+        link.reset_failures(&state.id).await;
         Ok(ok())
     }
 
@@ -415,6 +415,13 @@ async fn forward_signals(
 }
 
 impl SystemdConnection {
+    /// Ends the state `failed` of a unit. systemd refuses this for a unit that it has unloaded, which is harmless.
+    async fn reset_failures(&self, unit: &str) {
+        if let Err(error) = self.call_manager::<_, ()>("ResetFailedUnit", &unit).await {
+            tracing::debug!(%error, "cannot reset the failures of {unit}");
+        }
+    }
+
     async fn call<B, R>(&self, path: &str, interface: &str, method: &str, body: &B) -> zbus::Result<R>
     where
         B: Serialize + DynamicType,

@@ -1,0 +1,52 @@
+//! Dry runs: a change passes the checks of the real request, and is then applied to a copy of the CIB. The node is only
+//! read until the scheduler gets the request, so nothing can change by mistake.
+
+use super::changes;
+use crate::node::Member;
+use crate::node::member::Answer;
+use crate::node::plan::scheduler_request::RequestSubject;
+use crate::node::plan::what_if::unsynced_refusal;
+use crate::node::shutdown::{daemon_restart, reboot};
+use crate::shell::{ClientId, Moment};
+use api::RefusedChange;
+use api::control::{ControlRequest, ControlResponse, Preview, PreviewCommand, RebootAction};
+use cib::{ChangeOrigin, CibChange};
+
+/// Replies with the effects that a request would have, or with its refusal.
+pub(crate) fn request(member: &mut Member, now: Moment, client: ClientId, request: ControlRequest) -> Answer {
+    if let ControlRequest::RestartDaemon { node, wait } = &request {
+        daemon_restart::check_request(member, node)?;
+        let runs = member.cib().jobs().running().filter(|(_, run)| run.node == *node);
+        let (awaited_jobs, jobs) = runs.map(|(job, _)| (job.name.clone(), node.clone())).partition(|_| *wait);
+        return Ok(Some(ControlResponse::Preview(Preview { awaited_jobs, jobs, ..Preview::default() })));
+    }
+    let subject = find_subject(member, now, client, request)?;
+    member.request_for_client(now, client, subject)
+}
+
+fn find_subject(
+    member: &Member,
+    now: Moment,
+    client: ClientId,
+    request: ControlRequest,
+) -> Result<RequestSubject, RefusedChange> {
+    let intent = |command| Ok(RequestSubject::Intent(command));
+    let change = match request {
+        ControlRequest::Apply { text, base, .. } => {
+            changes::check_apply(member, &text, base)?;
+            return Ok(RequestSubject::File(text));
+        }
+        ControlRequest::Leave { nodes } => return intent(PreviewCommand::Leave(nodes)),
+        ControlRequest::Shutdown => return intent(PreviewCommand::Leave([member.me.clone()].into())),
+        ControlRequest::Reboot { action: RebootAction::Cancel } => return intent(PreviewCommand::CancelReboots),
+        ControlRequest::Reboot { action } => {
+            let after = Box::new(reboot::requested_state(member, now, client, None, action)?);
+            CibChange::Reboots { before: Box::new(member.cib().durable.reboots.clone()), after }
+        }
+        request => changes::checked_change(member, now, client, request)?,
+    };
+    let view = member.view().ok_or_else(|| unsynced_refusal(&member.controller.awaited_members()))?.ring.number;
+    let origin =
+        ChangeOrigin { node: member.me.clone(), incarnation: member.controller.incarnation(), counter: u64::MAX };
+    Ok(RequestSubject::Change { change: Box::new(change), origin, view })
+}

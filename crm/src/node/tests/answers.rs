@@ -1,0 +1,94 @@
+//! Tests that answers are true: dry runs, health checks, and errors that no plan considers.
+
+use super::THREE;
+use super::cluster::{Cluster, file, node, node_mode, refusal, resource, service};
+use api::control::{ControlRequest, ControlResponse};
+use api::event::EventKind;
+use config::NodeMode;
+use serde_json::json;
+
+#[test]
+fn a_dry_run_changes_nothing_and_is_refused_like_its_request() {
+    let rest = service("web") + "[jobs.backup]\nrun = \"save\"\nschedule = \"12:00\"\nwith = \"web\"\n";
+    // Each request, and whether it interrupts the service; `None` if it is refused.
+    for (path, body, interrupts) in [
+        ("restart", json!({ "resource": "web" }), Some(true)),
+        ("restart", json!({ "resource": "none" }), None),
+        ("apply", json!({ "text": file(THREE, "") }), Some(true)),
+        ("apply", json!({ "text": file(THREE, ""), "base": 77 }), None),
+        ("cleanup", json!({}), Some(false)),
+        ("confirm-fenced", json!({ "node": "beta" }), None),
+        ("fence", json!({ "node": "beta" }), Some(false)),
+        ("force-quorum", json!({ "given_up": ["beta"], "fence": false }), None),
+        ("leave", json!({ "nodes": ["alpha"] }), Some(true)),
+        ("reboot", json!({ "action": { "start": { "nodes": ["alpha"] } } }), Some(true)),
+        ("restart-daemon", json!({ "node": "alpha" }), Some(false)),
+        ("run-job", json!({ "job": "backup" }), Some(false)),
+        ("shutdown", json!({}), Some(true)),
+        ("suspend-job", json!({ "job": "backup", "suspended": true }), Some(false)),
+        ("suspend-job", json!({ "job": "none", "suspended": true }), None),
+    ] {
+        let mut cluster = Cluster::idle(THREE, &rest);
+        let read = |query| ControlRequest::from_http(path, query, body.to_string().as_bytes()).unwrap();
+        let disks = cluster.disks.clone();
+        cluster.events.clear();
+        let response = cluster.ask("alpha", read("dry_run=true"));
+        cluster.run();
+        assert!(cluster.events.is_empty() && cluster.disks == disks, "{path}: {}", cluster.last_events(9));
+        match response {
+            ControlResponse::Preview(preview) | ControlResponse::Plan { preview, .. } => {
+                assert_eq!(Some(preview.actions.iter().any(|it| it.interrupts.is_some())), interrupts, "{path}");
+            }
+            refused => assert_eq!((refused, None), (cluster.ask("alpha", read("")), interrupts), "{path}"),
+        }
+    }
+    let mut cluster = Cluster::idle(THREE, &rest);
+    cluster.change("beta", node_mode("alpha", Some(NodeMode::Maintenance)));
+    let restart = ControlRequest::Restart { resource: resource("web") }.into_dry_run();
+    assert!(refusal(cluster.ask("beta", restart)).contains("maintenance mode"));
+}
+
+#[test]
+fn a_node_is_healthy_for_a_resource_only_while_it_runs_there() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    let statuses = |cluster: &mut Cluster, name: Option<&str>| {
+        ["alpha", "beta"]
+            .map(|on| cluster.ask(on, ControlRequest::Health { resource: name.map(resource) }).http_status())
+    };
+    assert_eq!(
+        [None, Some("web"), Some("none")].map(|it| statuses(&mut cluster, it)),
+        [[200, 200], [200, 503], [404, 404]]
+    );
+    cluster.hanging.insert("stop web".to_owned());
+    cluster.ask("beta", node_mode("alpha", Some(NodeMode::Standby)));
+    assert_eq!(statuses(&mut cluster, Some("web")), [503, 503]);
+    cluster.join(&[&["alpha"], &["beta"], &["gamma"]]);
+    cluster.settle();
+    assert_eq!(statuses(&mut cluster, None), [503, 503]);
+}
+
+#[test]
+fn a_failed_notification_is_a_risk_until_another_one_succeeds() {
+    let clone = "[resources.many]\nagent = \"ocf:test:Dummy\"\n[clones.all]\nresource = \"many\"\nnotify = true\n";
+    let mut cluster = Cluster::idle(THREE, clone);
+    cluster.failing.insert("notify many on beta".to_owned());
+    for (mode, risks) in [(Some(NodeMode::Standby), 1), (None, 0)] {
+        cluster.change("beta", node_mode("alpha", mode));
+        cluster.run();
+        let summary = cluster.summary("gamma");
+        assert_eq!(
+            summary.risks.iter().filter(|it| it.text.contains("notification of many failed on beta")).count(),
+            risks
+        );
+        assert!(summary.failures.is_empty() && summary.resources[0].nodes.contains(&node("beta")));
+        cluster.failing.clear();
+    }
+    assert!(cluster.logged("gamma", EventKind::Result).iter().any(|it| it.contains("notify many on beta: failed")));
+}
+
+#[test]
+fn the_status_lists_the_members_of_a_group_in_their_order() {
+    let rest = ["second", "other", "first"].map(service).concat() + "[groups.g]\nmembers = [\"first\", \"second\"]\n";
+    let summary = Cluster::idle(THREE, &rest).summary("beta");
+    assert!(summary.resources.iter().map(|it| it.name.as_str()).eq(["first", "second", "other"]));
+}

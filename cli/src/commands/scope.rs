@@ -4,10 +4,10 @@ use crate::client::DaemonOptions;
 use crate::failure::Failure;
 use clap::ArgMatches;
 
-/// What a command works on, apart from the daemon that it connects to.
+/// Place where a command works, apart from the daemon that it connects to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Scope {
-    /// Nothing: it works with every daemon.
+    /// The command works with every daemon.
     Daemon,
     /// Files or programs on the host of the daemon.
     DaemonHost,

@@ -680,6 +680,8 @@ pub enum PreviewCommand {
         #[serde(default)]
         purpose: FencingPurpose,
     },
+    /// Reboot of a node, with the services that the cluster is about to start there.
+    Reboot(NodeId),
     /// End of the reboots; see [`RebootAction::Cancel`].
     CancelReboots,
     /// Confirmation that a node is off; see [`ControlRequest::ConfirmFenced`].

@@ -30,6 +30,7 @@ pub use file::definitions::Definitions;
 pub use file::proposed_file::ProposedFile;
 pub use file::removed::RemovedResources;
 pub use file::service_name::ServiceNames;
+pub use file::settings::promotion_offer;
 pub use file::takeover::check_takeovers;
 pub use history::manual_operation::{is_manual_order, manual_order_id};
 pub use history::restart_backoff::FailureSeries;

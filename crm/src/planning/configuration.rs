@@ -71,7 +71,8 @@ fn with_overrides(cib: &Cib) -> Configuration {
         // For a promotable clone the promoted role moves, and only to a node where the agent offers promotion: an
         // instance whose data is out of date must not be promoted because of an earlier move.
         let promotable = cib.definitions.promotable_clone(name);
-        if promotable.is_some() && !cib.offers_promotion(name, node) {
+        let is_early = |clone| cib.durable.overrides.passing_moves.contains(name) && awaits_first_score(cib, clone);
+        if promotable.is_some_and(|clone| !cib.offers_promotion(name, node) || is_early(clone)) {
             continue;
         }
         let subject = promotable.map_or_else(|| name.to_string(), |clone| clone.id.clone());
@@ -87,6 +88,23 @@ fn with_overrides(cib: &Cib) -> Configuration {
         locations.extend(mirrors.map(ban));
     }
     configuration
+}
+
+/// Returns `true` if only promotion scores can promote a clone, and there are none yet, as after its start.
+fn awaits_first_score(cib: &Cib, clone: &Resource) -> bool {
+    let constraints = &cib.definitions.written.constraints;
+    let promotes = |it: &Location| {
+        it.role == Some(Role::Promoted)
+            && !matches!(&it.subject, LocationSubject::Resource(name) if cib.definitions.written.chain(name).is_some() && *name != clone.id)
+            && !matches!(&it.preference, LocationPreference::Node(on) if on.score <= Score::ZERO)
+    };
+    !constraints.locations.iter().any(promotes)
+        && !constraints
+            .colocations
+            .iter()
+            .any(|it| it.dependent == clone.id && it.dependent_role == Some(Role::Promoted))
+        && ResourceId::new(&clone.id)
+            .is_ok_and(|name| cib.config.nodes.keys().all(|node| cib::promotion_offer(cib, &name, node).is_none()))
 }
 
 /// Bans resources from nodes that are unstable, or whose watchdog is not armed. Those that run there may stay. So

@@ -69,7 +69,7 @@ impl PlannedWork {
             9..=11 => {
                 rng.shuffle(&mut file.hosts);
                 let nodes: Vec<NodeId> = file.hosts[rng.usize(..2)..].iter().map(|host| node_id(*host)).collect();
-                let previews: Vec<_> = nodes.iter().map(|node| PreviewCommand::Leave([node.clone()].into())).collect();
+                let previews: Vec<_> = nodes.iter().map(|node| PreviewCommand::Reboot(node.clone())).collect();
                 return Command::new(
                     previews,
                     ControlRequest::Reboot { action: RebootAction::Start { nodes, command: None } },
@@ -83,6 +83,9 @@ impl PlannedWork {
             }
             13..=15 if let Some(undo) = self.undo.pop_front() => return undo,
             16 => {
+                // The address follows the whole group. It would rightly stay with the members before a disabled one.
+                let is_group = service == APP && !file.members.is_empty();
+                let resource = if is_group { ResourceId::new("pod").expect("a valid name") } else { resource };
                 let set = |role| OverrideEdit::TargetRole { resource: resource.clone(), role };
                 (set(Some(TargetRole::Stopped)), set(None))
             }

@@ -41,7 +41,7 @@ fn broken(text: String) -> Verdict {
 }
 
 fn service_number(id: &config::ResourceId) -> Option<usize> {
-    SERVICES.iter().position(|name| *name == id.base_name())
+    SERVICES.iter().position(|name| *name == id.base_name()).or((id.as_str() == "pod").then_some(APP))
 }
 
 impl Announced {
@@ -98,6 +98,7 @@ impl Announced {
                 self.bad[clone] = BadRelease {
                     release,
                     is_undisturbed: services.instances(clone).next().is_some(),
+                    reached: std::mem::take(&mut self.bad[clone].reached),
                     ..BadRelease::default()
                 };
             }
@@ -132,7 +133,7 @@ impl Announced {
         let Place { service, host, .. } = place;
         let what = format!("{} of {} on {}", action.as_str(), SERVICES[service], host_name(host));
         if action == Action::Start && release.is_bad() {
-            return self.bad[service].a_bad_release_reaches_one_instance(place, what);
+            return self.bad[service].a_bad_release_reaches_one_instance(place, release, what);
         }
         if self.job.is_none() || self.has_fault(service) {
             return Ok(());
@@ -175,6 +176,8 @@ struct BadRelease {
     release: Release,
     /// Numbers or hosts of the instances that were started with it.
     instances: BTreeSet<usize>,
+    /// All bad releases so far, with each instance that they have reached.
+    reached: BTreeSet<(u32, usize)>,
     /// `true` once the status has shown its failure.
     is_noticed: bool,
     /// `true` if it is rolled out to running instances, and no other command has followed.
@@ -183,8 +186,9 @@ struct BadRelease {
 
 impl BadRelease {
     /// Checks a start. Another instance may get the release only if a command has stopped the first before its failure.
-    fn a_bad_release_reaches_one_instance(&mut self, place: Place, what: String) -> Verdict {
-        let is_new = self.instances.insert(place.number.map_or(place.host, |it| it as usize));
+    fn a_bad_release_reaches_one_instance(&mut self, place: Place, release: Release, what: String) -> Verdict {
+        let instance = place.number.map_or(place.host, |it| it as usize);
+        let is_new = self.reached.insert((release.0, instance)) && self.instances.insert(instance);
         match is_new && self.instances.len() > 1 && (self.is_undisturbed || self.is_noticed) {
             true => Err(Violation::new("a_bad_release_reaches_one_instance", what)),
             false => Ok(()),

@@ -116,7 +116,7 @@ fn expect_return(client: &mut Client, nodes: &[NodeId]) -> Result<(), Failure> {
 fn describe_effects(client: &mut Client, nodes: &[NodeId]) -> Result<String, Failure> {
     let mut out = "These nodes reboot one after the other. Their services first move to other nodes:\n".to_owned();
     for node in nodes {
-        let preview = request_preview(client, PreviewCommand::Leave([node.clone()].into()))?;
+        let preview = request_preview(client, PreviewCommand::Reboot(node.clone()))?;
         let moved = preview.interruptions.iter().map(|it| format!("{} ({})", it.resource, format_downtime(it)));
         let lost = preview.outages.iter().map(|it| match it.kind {
             OutageKind::NoSuccessor => it.resource.to_string(),

@@ -94,25 +94,29 @@ impl Cib {
     /// it: then constraints alone decide.
     #[must_use]
     pub fn offers_promotion(&self, resource: &ResourceId, node: &NodeId) -> bool {
-        let names: Vec<String> = self
-            .definitions
-            .primitives(resource)
-            .iter()
-            .map(|name| format!("master-{}", self.durable.service_names.service_of(name)))
-            .collect();
-        let offers = |node: &NodeId| {
-            let noted = self.status.nodes.get(node).map(|status| &status.attributes);
-            let lasting = self.durable.attributes.nodes.get(node);
-            let written = self.config.nodes.get(node).map(|node| &node.attributes);
-            let all = noted.into_iter().chain(lasting).chain(written).flatten();
-            let mut scores = all.filter(|(name, _)| {
-                let name = name.split_once(':').map_or(name.as_str(), |(name, _)| name);
-                names.iter().any(|known| known == name)
-            });
-            scores.next().map(|(_, score)| parse_score(score).is_some_and(|score| score >= Score::ZERO))
-        };
+        let offers = |node| promotion_offer(self, resource, node);
         offers(node).unwrap_or_else(|| self.config.nodes.keys().all(|node| offers(node).is_none()))
     }
+}
+
+/// Returns whether the promotion score of a resource on a node allows a promotion; `None` if it has no score.
+#[must_use]
+pub fn promotion_offer(cib: &Cib, resource: &ResourceId, node: &NodeId) -> Option<bool> {
+    let names: Vec<String> = cib
+        .definitions
+        .primitives(resource)
+        .iter()
+        .map(|name| format!("master-{}", cib.durable.service_names.service_of(name)))
+        .collect();
+    let noted = cib.status.nodes.get(node).map(|status| &status.attributes);
+    let lasting = cib.durable.attributes.nodes.get(node);
+    let written = cib.config.nodes.get(node).map(|node| &node.attributes);
+    let all = noted.into_iter().chain(lasting).chain(written).flatten();
+    let mut scores = all.filter(|(name, _)| {
+        let name = name.split_once(':').map_or(name.as_str(), |(name, _)| name);
+        names.iter().any(|known| known == name)
+    });
+    scores.next().map(|(_, score)| parse_score(score).is_some_and(|score| score >= Score::ZERO))
 }
 
 #[cfg(test)]

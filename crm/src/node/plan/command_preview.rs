@@ -1,7 +1,7 @@
 //! Preview of what an operator's command would do.
 
 use super::disruption::affected_jobs;
-use super::forecast::preview_to_end;
+use super::forecast::{assume_done, preview_to_end};
 use super::what_if::{check_move, run_scheduler};
 use crate::planning::Situation;
 use api::control::{OutageKind, Preview, PreviewCommand, Refusal};
@@ -27,6 +27,14 @@ pub(crate) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
                 cib.cluster().check_node(node)?;
                 cib.status.nodes.mark_leaving(node);
             }
+        }
+        PreviewCommand::Reboot(node) => {
+            let plan = run_scheduler(&Situation { looks_ahead: true, ..*situation })?;
+            assume_done(&mut cib, &plan.graph, situation.wall_ms);
+            return preview_intent(
+                &Situation { cib: &cib, ..*situation },
+                &PreviewCommand::Leave([node.clone()].into()),
+            );
         }
         PreviewCommand::CancelReboots => cib.durable.reboots = cib.durable.reboots.cancelled(),
         PreviewCommand::ConfirmFenced(node) => {

@@ -70,7 +70,7 @@ fn forecast(start: &Situation<'_>, first: &Schedule) -> Forecast {
     {
         return all;
     }
-    cib.status.nodes.values_mut().flat_map(|node| node.resources.values_mut()).for_each(|it| it.pending.clear());
+    drop_pending(&mut cib);
     for _ in 0..MAX_TRANSITIONS {
         if let Some(CibChange::RollOuts { after, .. }) = next.steps.take() {
             cib.durable.roll_outs = after;
@@ -161,8 +161,13 @@ fn outages_of_turn(
     outages
 }
 
-/// Records the expected results of all actions.
-fn assume_done(cib: &mut Cib, graph: &Graph, wall_ms: u64) {
+fn drop_pending(cib: &mut Cib) {
+    cib.status.nodes.values_mut().flat_map(|node| node.resources.values_mut()).for_each(|it| it.pending.clear());
+}
+
+/// Records the expected results of all actions. A plan that looks ahead includes the pending ones.
+pub(super) fn assume_done(cib: &mut Cib, graph: &Graph, wall_ms: u64) {
+    drop_pending(cib);
     for at in scheduler::steps::sort_actions(&action_dependencies(&graph.actions)) {
         cib.status.calls += 1;
         let call = cib.status.calls;

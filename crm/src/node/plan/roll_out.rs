@@ -128,7 +128,7 @@ impl Step<'_> {
             Stage::New => self.begin(now).with_stage(Stage::Waiting),
             Stage::Waiting => self.next_turn(now)?,
             // After a wait, another instance or other bans may be right.
-            Stage::Emptying if now.obstacle.is_some() => {
+            Stage::Emptying if now.obstacle.is_some() || self.has_lost_successor(now) => {
                 RollOut { turn: BTreeSet::new(), ..now.with_stage(Stage::Waiting) }
             }
             Stage::Emptying => self.after_jobs(now, self.restart(now)),
@@ -184,7 +184,8 @@ impl Step<'_> {
         let running = &self.clone.running;
         let id = now.turn.iter().find(|id| !running.contains_key(id) && now.updated.contains(id))?;
         let is_short = running.len() < now.instances.min(self.clone.clone_max);
-        let is_proven = running.iter().any(|(id, it)| now.updated.contains(id) && !it.change.is_changed());
+        let is_proven =
+            running.iter().any(|(id, it)| (now.is_proven || now.updated.contains(id)) && !it.change.is_changed());
         (is_short && !is_proven && self.outdated().next().is_some()).then(|| Obstacle::Missing(id.clone()))
     }
 
@@ -223,13 +224,12 @@ impl Step<'_> {
             return Some(waiting(now, obstacle));
         }
         // The least useful instances come first. So a dependent moves once, to an instance that has had its turn.
-        let offers = |it: &Instance| it.is_promoted || cib.offers_promotion(self.name, &it.node);
         let served = |it: &Instance| dependents.iter().filter(|name| is_on(cib, name, &it.node)).count();
         next.sort_by_cached_key(|(_, it)| {
-            (it.is_promoted, offers(it), served(it), cib.jobs().running().any(|(_, run)| run.node == it.node))
+            (it.is_promoted, self.offers(it), served(it), cib.jobs().running().any(|(_, run)| run.node == it.node))
         });
         next.truncate(max_unavailable - down.len());
-        if let Some(state) = self.wait_for_scores(now).filter(|_| next.iter().any(|(_, it)| offers(it))) {
+        if let Some(state) = self.wait_for_scores(now).filter(|_| next.iter().any(|(_, it)| self.offers(it))) {
             return Some(state);
         }
         let nodes = next.iter().filter(|(_, it)| it.change == ParameterChange::Restart).map(|(_, it)| &it.node);
@@ -348,9 +348,12 @@ impl Step<'_> {
         if self.clone.rolls_back && now.rolled_back.is_none() && !now.old.is_empty() {
             RollOut { rolled_back: Some(failure), updated: BTreeSet::new(), is_proven: true, ..next }
         } else {
-            // An instance that is absent now returns with the old definition.
+            // An instance that is absent now, or has had its turn only for an earlier change, returns with the old
+            // definition.
             let is_present = |id: &&InstanceId| {
-                running.contains_key(id) || failures.iter().any(|it| it.0 == **id) || now.turn.contains(id)
+                running.get(id).is_some_and(|it| it.change != ParameterChange::Restart)
+                    || failures.iter().any(|it| it.0 == **id)
+                    || now.turn.contains(id)
             };
             let updated = now.updated.iter().filter(is_present).cloned().collect();
             RollOut { paused: Some(failure), updated, obstacle: now.obstacle.clone(), ..next }
@@ -382,6 +385,16 @@ impl Step<'_> {
 
     fn promotion_timeout_ms(&self, now: &RollOut) -> u64 {
         self.observation_ms(now).saturating_add(PROMOTION_TIMEOUT_MS)
+    }
+
+    fn offers(&self, instance: &Instance) -> bool {
+        instance.is_promoted || self.situation.cib.offers_promotion(self.name, &instance.node)
+    }
+
+    /// Returns `true` if a replica has fallen behind while services left the nodes of the turn.
+    fn has_lost_successor(&self, now: &RollOut) -> bool {
+        self.unpromotable().count() > now.unpromotable
+            && self.clone.running.iter().any(|(id, it)| now.turn.contains(id) && self.offers(it))
     }
 
     fn unpromotable(&self) -> impl Iterator<Item = &InstanceId> {

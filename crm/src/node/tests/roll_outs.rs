@@ -382,3 +382,27 @@ fn a_disabled_clone_stays_stopped_as_a_single_resource() {
     change(&mut cluster, clone(1, "").split("[clones").next().unwrap());
     expect(&mut cluster, 30, "---");
 }
+
+#[test]
+fn a_pause_also_protects_an_instance_whose_turn_was_for_an_earlier_change() {
+    let (mut cluster, _) = rolling(2, "");
+    expect(&mut cluster, 12, "221");
+    change(&mut cluster, &clone(0, ""));
+    expect(&mut cluster, 60, "-21");
+    crash(&mut cluster, "beta");
+    expect(&mut cluster, 60, "-11");
+}
+
+#[test]
+fn the_primary_stays_if_its_successors_fall_behind_during_the_move() {
+    let mut cluster = Cluster::idle(THREE, &clone(1, "promotable = true\n"));
+    THREE.iter().for_each(|name| cluster.set_attribute(name, "master-many", Some("5")));
+    cluster.hanging.insert("demote many".to_owned());
+    cluster.change("beta", ControlRequest::Restart { resource: resource("all") });
+    cluster.pass(Duration::from_secs(22));
+    assert_eq!(cluster.ordered("beta", "demote many on alpha"), 1);
+    THREE[1..].iter().for_each(|name| cluster.set_attribute(name, "master-many", None));
+    cluster.hanging.clear();
+    cluster.pass(Duration::from_secs(30));
+    assert_eq!(cluster.ordered("beta", "stop many on alpha"), 0, "{}", cluster.last_events(40));
+}

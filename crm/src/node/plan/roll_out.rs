@@ -114,7 +114,7 @@ impl Step<'_> {
             Stage::Ended if needs_turn => now.with_stage(Stage::New),
             Stage::Ended if now.rolled_back.is_some() => now.clone(),
             Stage::Ended => self.wait_for(now, LATE_FAILURE_MS)?,
-            Stage::New if !starting.is_empty() => self.restart(&RollOut { turn: starting, ..self.begin(now) }),
+            Stage::New if let Some(turn) = self.free_turn() => self.restart(&RollOut { turn, ..self.begin(now) }),
             Stage::Restarting if let Some(next) = self.with_replacement(now) => next,
             Stage::Observing if !starting.is_disjoint(&now.updated) => now.with_stage(Stage::Restarting),
             _ if self.pace == Pace::Reactions || !self.is_settled() => now.clone(),
@@ -147,6 +147,14 @@ impl Step<'_> {
         let own = operations(self.schedule)
             .filter(|it| names.contains(&it.name) && primitives.contains(it.resource.base_name()));
         own.map(|it| InstanceId::new(it.resource.as_str(), it.node.as_str())).collect()
+    }
+
+    /// Returns the instances that stop or start anyway, if any. A group whose first members run would have to restart.
+    fn free_turn(&self) -> Option<BTreeSet<InstanceId>> {
+        let mut turn = self.instances_with(&[OperationName::Start]);
+        turn.retain(|id| self.clone.running.get(id).is_none_or(|it| it.change != ParameterChange::Restart));
+        turn.extend(self.instances_with(&[OperationName::Stop]));
+        (!turn.is_empty()).then_some(turn)
     }
 
     /// Returns `true` if no operation of the clone or its dependents is planned or in progress, and no fencing.

@@ -16,8 +16,8 @@ pub(super) const MUTANTS: &[Mutant] = &[
     mutant(
         "a roll-out does not wait for replicas",
         ROLL_OUT,
-        "self.unpromotable().count() > now.unpromotable",
-        "false",
+        "let is_short = self.unpromotable().count() > now.unpromotable",
+        "let is_short = false",
     ),
     mutant("a roll-out does not wait for jobs", ROLL_OUT, "match jobs.first().cloned()", "match None"),
     mutant("a roll-out does not move dependents", "planning/instances.rs", "it.is_local &&", "false &&"),

@@ -16,8 +16,8 @@ pub(super) const MUTANTS: &[Mutant] = &[
     mutant(
         "a roll-out does not wait for replicas",
         ROLL_OUT,
-        "let is_short = self.unpromotable().count() > now.unpromotable",
-        "let is_short = false",
+        "!self.situation.cib.offers_promotion(self.name, &it.node)",
+        "it.is_promoted && false",
     ),
     mutant("a roll-out does not wait for jobs", ROLL_OUT, "match jobs.first().cloned()", "match None"),
     mutant("a roll-out does not move dependents", "planning/instances.rs", "it.is_local &&", "false &&"),

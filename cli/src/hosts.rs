@@ -3,6 +3,7 @@
 use crate::failure::Failure;
 use api::HostReport;
 use api::control::PlannedAction;
+use api::image::describe_difference;
 use config::{Config, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,7 +37,11 @@ pub(crate) fn check_reports(
     let resources = resources.iter().map(|((name, why), on)| format!("{name} cannot run on {}: {why}", on.join(", ")));
     let alerts = alerts.iter().map(|((name, why), on)| format!("the alert {name} fails on {}: {why}", on.join(", ")));
     let unchecked = silent.iter().map(|node| format!("{node} did not check the file in time"));
-    Ok(resources.chain(alerts).chain(unchecked).collect())
+    let images = config
+        .resources
+        .values()
+        .filter_map(|agent| describe_difference(agent, hosts().map(|(node, it)| (node, &it.images))));
+    Ok(resources.chain(BTreeSet::from_iter(images)).chain(alerts).chain(unchecked).collect())
 }
 
 /// Returns the nodes that have reported each problem.

@@ -405,6 +405,7 @@ impl Node {
                 self.member.moved = true;
             }
             Input::RingRisks(risks) => self.risks.on_ring_risks(&mut self.member, risks),
+            Input::Images(images) => self.risks.on_images(&mut self.member, images),
             Input::HostProblems(problems) => self.risks.on_host_problems(&mut self.member, problems),
             Input::Addresses { local, missing } => {
                 (self.executor.local_addresses, self.risks.missing_addresses) = (local, missing);

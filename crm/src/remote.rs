@@ -30,6 +30,7 @@ pub use services::ServiceDefinitions;
 
 use crate::host_check::CheckId;
 use api::control::{ControlRequest, ControlResponse};
+use api::image::{FoundImages, ImageNames};
 use cib::RemoteReboot;
 use config::{Job, NodeId, ResourceId};
 use fencing::watchdog::Watchdog;
@@ -116,6 +117,12 @@ pub struct ViewNotice {
     /// `true` if the CIB of the member shows a problem with the keys of the remote node.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_key_problem: bool,
+    /// Container images whose ids the remote node must report.
+    #[serde(default, skip_serializing_if = "ImageNames::is_empty")]
+    pub image_names: ImageNames,
+    /// Images of the remote node in the CIB of the member.
+    #[serde(default, skip_serializing_if = "FoundImages::is_empty")]
+    pub images: FoundImages,
     /// `true` if the remote node must list its services.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub needs_inventory: bool,

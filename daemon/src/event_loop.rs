@@ -505,6 +505,7 @@ impl EventLoop {
     /// Regularly requests the status of the ring thread, to find links that are down and certificates that expire soon.
     /// Checks the host, too.
     fn check_ring(&mut self) {
+        self.host_checks.apply_config(&self.node.cib().config);
         if Instant::now() < self.next_check {
             return;
         }

@@ -7,11 +7,13 @@
 //! The same checks run for a cluster file that is not applied yet, together with those of its fence devices.
 
 use crate::device_checks::check_devices;
+use crate::image_checks::{ImageChecks, find_images};
 use crate::installed_program::is_in_sandbox;
 use crate::local::LocalConfig;
 use crate::power;
 use anyhow::{Context, Result};
 use api::HostReport;
+use api::image::image_names;
 use api::risk::{HostProblem, ProblemKind};
 use config::{AgentRef, Config, Container, Engine, ResourceId, Service};
 use crm::host_check::HostNeeds;
@@ -33,7 +35,7 @@ const UNIT_DIRECTORIES: [&str; 4] =
     ["/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"];
 
 /// Parents of the directories in which podman and docker list their images.
-const IMAGE_DIRECTORIES: [&str; 2] = ["/var/lib/containers/storage", "/var/lib/docker/image"];
+pub const IMAGE_DIRECTORIES: [&str; 2] = ["/var/lib/containers/storage", "/var/lib/docker/image"];
 
 /// Directories whose programs belong to packages. Others can be on a disk that the cluster mounts.
 const PROGRAM_DIRECTORIES: [&str; 3] = ["/usr/", "/bin/", "/sbin/"];
@@ -48,11 +50,14 @@ const SYSTEMD: &str = "/run/systemd/system";
 const MESSAGE_BUS: &str = "/run/dbus/system_bus_socket";
 
 /// Timeout for `systemctl` and container engines. A busy host replies late.
-const PROGRAM_TIMEOUT: Duration = Duration::from_secs(20);
+pub const PROGRAM_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Thread that checks this host.
 pub struct HostChecks {
     requests: Sender<Arc<Config>>,
+    images: ImageChecks,
+    /// Cluster file whose images are checked.
+    config: Option<Arc<Config>>,
     ocf_root: PathBuf,
     fence_directories: Vec<PathBuf>,
 }
@@ -62,14 +67,26 @@ impl HostChecks {
     pub fn start(local: &LocalConfig, problems: UnboundedSender<Input>) -> Result<HostChecks> {
         let ocf_root = local.ocf_root.clone();
         let (sender, requests) = channel();
+        let inputs = problems.clone();
+        let images =
+            ImageChecks::start(local.container_prefix.clone(), move |it| drop(inputs.send(Input::Images(it))))?;
         let programs = Programs::new(resource_agents_io::program_directories(), PROGRAM_TIMEOUT)?;
         let run = move || check_requests(&ocf_root, &programs, &requests, &problems);
         std::thread::Builder::new().name("host-checks".into()).spawn(run).context("cannot start a thread")?;
         Ok(HostChecks {
             requests: sender,
+            images,
+            config: None,
             ocf_root: local.ocf_root.clone(),
             fence_directories: local.all_fence_directories(),
         })
+    }
+
+    /// Checks the images of this cluster file from now on.
+    pub fn apply_config(&mut self, config: &Arc<Config>) {
+        if self.config.replace(Arc::clone(config)).is_none_or(|old| !Arc::ptr_eq(&old, config)) {
+            self.images.set_names(&image_names(config.resources.values()));
+        }
     }
 
     /// Requests a check for this cluster file.
@@ -86,12 +103,16 @@ impl HostChecks {
                 return;
             };
             let problems = find_problems(&needs.agents, &ocf_root, &programs).into_iter();
+            // A second timeout would delay the report too much.
+            let hangs = problems.clone().any(|it| matches!(it.kind, ProblemKind::Hangs(_)));
+            let images = if hangs { None } else { find_images(&image_names(needs.agents.values()), &programs) };
             let devices = check_devices(&needs, &directories);
             let alerts = needs.alerts.into_iter().filter(|(_, path)| !Path::new(path).exists());
             report(HostReport {
                 resources: problems.filter_map(|it| Some((it.resource, it.kind.describe_missing()?))).collect(),
                 alerts: alerts.map(|(alert, path)| (alert, format!("{path} is not installed"))).collect(),
                 devices,
+                images: images.unwrap_or_default(),
                 is_disabled: !is_in_sandbox()
                     && power::is_disabled(programs.run("systemctl", power::IS_ENABLED).stdout.as_bytes()),
             });
@@ -158,24 +179,27 @@ fn active_units(config: &Config, directory: &Path) -> impl Iterator<Item = HostP
 /// Returns the times of all directories whose content matters for these resources.
 fn read_times(config: &Config, ocf_root: &Path) -> Vec<Option<SystemTime>> {
     let mut directories: Vec<PathBuf> = Vec::new();
-    let mut add_with_content = |parents: &[&str]| {
-        for parent in parents {
-            directories.push(PathBuf::from(parent));
-            let inside = fs::read_dir(parent).into_iter().flatten().flatten();
-            directories.extend(inside.filter(|it| it.file_type().is_ok_and(|kind| kind.is_dir())).map(|it| it.path()));
-        }
-    };
     let agents = || config.resources.values();
     if units(&config.resources).next().is_some() {
-        add_with_content(&UNIT_DIRECTORIES);
+        directories.extend(with_subdirectories(&UNIT_DIRECTORIES));
     }
     if agents().any(|agent| matches!(agent, AgentRef::Service(Service::Container(_)))) {
-        add_with_content(&IMAGE_DIRECTORIES);
+        directories.extend(with_subdirectories(&IMAGE_DIRECTORIES));
     }
     directories
         .extend(agents().flat_map(|agent| files(agent, ocf_root)).filter_map(|it| Some(it.parent()?.to_owned())));
     directories.sort();
     directories.dedup();
+    modification_times(&directories)
+}
+
+pub fn with_subdirectories(parents: &[&str]) -> Vec<PathBuf> {
+    let inside = parents.iter().flat_map(|parent| fs::read_dir(parent).into_iter().flatten().flatten());
+    let inside = inside.filter(|it| it.file_type().is_ok_and(|kind| kind.is_dir())).map(|it| it.path());
+    parents.iter().map(PathBuf::from).chain(inside).collect()
+}
+
+pub fn modification_times(directories: &[PathBuf]) -> Vec<Option<SystemTime>> {
     directories.iter().map(|directory| fs::metadata(directory).and_then(|it| it.modified()).ok()).collect()
 }
 
@@ -251,19 +275,19 @@ fn unit_problems(units: &BTreeMap<&str, &ResourceId>, shown: &str) -> Vec<HostPr
 }
 
 /// Starts the programs that describe this host. Each of them may hang.
-struct Programs {
+pub struct Programs {
     runtime: Runtime,
     search: Vec<PathBuf>,
     timeout: Duration,
 }
 
 impl Programs {
-    fn new(search: Vec<PathBuf>, timeout: Duration) -> Result<Programs> {
+    pub fn new(search: Vec<PathBuf>, timeout: Duration) -> Result<Programs> {
         let runtime = Builder::new_current_thread().enable_all().build().context("cannot start the host checks")?;
         Ok(Programs { runtime, search, timeout })
     }
 
-    fn run<'a>(&self, program: &str, args: impl IntoIterator<Item = &'a str>) -> InvocationResult {
+    pub fn run<'a>(&self, program: &str, args: impl IntoIterator<Item = &'a str>) -> InvocationResult {
         let args = args.into_iter().map(str::to_owned).collect();
         let invocation = Invocation { search: self.search.clone(), ..Invocation::new(program, args, self.timeout) };
         self.runtime.block_on(resource_agents_io::run(invocation, &RunnerOptions::default()))

@@ -20,6 +20,7 @@ mod events;
 mod guest_credential;
 mod host;
 mod host_checks;
+mod image_checks;
 mod inbox;
 mod incidents;
 mod installed_program;

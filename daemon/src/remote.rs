@@ -15,6 +15,7 @@ use crate::control::ClientEvent;
 use crate::device_checks::check_watchdog;
 use crate::disk::StateDirectory;
 use crate::host::{Host, RunEnd, current_moment};
+use crate::image_checks::ImageChecks;
 use crate::installed_program::check_installed_program;
 use crate::last_known::LastKnownFile;
 use crate::local::LocalConfig;
@@ -74,6 +75,9 @@ pub async fn run(
     let (strained_sender, mut strained) = mpsc::unbounded_channel();
     let (member_sender, mut member_events) = mpsc::unbounded_channel();
     watch_pressure(&strained_sender);
+    let inputs = host.inputs.clone();
+    let mut images =
+        ImageChecks::start(local.container_prefix.clone(), move |it| drop(inputs.send(RemoteInput::Images(it))))?;
     let session = RemoteSession { incarnation, boot: boot_id(), release: Release::current() };
     let mut daemon = RemoteDaemon {
         last_known: LastKnownFile::new(&local.control_socket),
@@ -96,6 +100,7 @@ pub async fn run(
     key_checks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     let (reason, kind) = loop {
         addresses.apply_config(&daemon.config);
+        images.set_names(daemon.node.image_names());
         daemon.host.manager.report_status(daemon.node.status_line());
         if daemon.node.is_leaving() {
             daemon.host.prepare_shutdown();

@@ -1,5 +1,6 @@
 //! Result of the check of a host for a new cluster file.
 
+use crate::image::FoundImages;
 use config::{AlertId, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -20,4 +21,7 @@ pub struct HostReport {
     /// `true` if the daemon would not start at boot.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_disabled: bool,
+    /// Container images of new resources.
+    #[serde(default, skip_serializing_if = "FoundImages::is_empty")]
+    pub images: FoundImages,
 }

@@ -10,6 +10,7 @@ pub mod event;
 mod forced_quorum;
 mod founding;
 mod host_report;
+pub mod image;
 pub mod incident;
 mod job;
 mod outdated_copy;

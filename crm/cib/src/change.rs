@@ -2,6 +2,7 @@
 
 use crate::{ArbiterReply, JobChange, RemoteChange};
 use api::control::Revocation;
+use api::image::FoundImages;
 use api::risk::Risk;
 use api::{Attribute, AttributeTarget, Author, ConfigBase, ForcedQuorum, OverrideEdit, Reboots};
 use config::{AgentRef, JobId, NodeId, ResourceId};
@@ -178,6 +179,9 @@ pub enum CibChange {
         incarnation: Incarnation,
         /// Present risks.
         risks: Vec<Risk>,
+        /// Container images of the host.
+        #[serde(default, skip_serializing_if = "FoundImages::is_empty")]
+        images: FoundImages,
         /// Wall clock of the node, milliseconds since 1970.
         wall_ms: u64,
     },

@@ -5,6 +5,7 @@ use crate::{
     PowerOn,
 };
 use api::DeviceAnswer;
+use api::image::FoundImages;
 use api::risk::Risk;
 use config::{AgentRef, NodeId, OperationName, ResourceId};
 use fencing::{DeviceCheck, FencingRequest, OffReport, RequestId, Unfencing, UnfencingMode};
@@ -106,6 +107,9 @@ pub struct NodeStatus {
     /// Risks of the node's host, as reported by the node.
     #[serde(default)]
     pub risks: Vec<Risk>,
+    /// Container images of the host, as reported by the node.
+    #[serde(default, skip_serializing_if = "FoundImages::is_empty")]
+    pub images: FoundImages,
     /// Nodes whose daemons a client of this node waits to restart. No job begins there.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub awaited_restarts: BTreeSet<NodeId>,

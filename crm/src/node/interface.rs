@@ -7,6 +7,7 @@ use crate::shell::{ClientId, StopKind};
 use api::HostReport;
 use api::control::{ControlRequest, ControlResponse};
 use api::event::Event;
+use api::image::FoundImages;
 use api::incident::missed::{AddressedMessage, IncidentRequest};
 use api::risk::{HostProblem, Risk};
 use bytes::Bytes;
@@ -102,6 +103,8 @@ pub enum Input {
     RingRisks(Vec<Risk>),
     /// Present problems of this host that concern resources. Sent regularly.
     HostProblems(Vec<HostProblem>),
+    /// The container images of this host have changed.
+    Images(FoundImages),
     /// The connection to the arbiter was established (with its address) or failed (with the reason).
     ArbiterConnection(Result<String, String>),
     /// The addresses of this node were compared with those of its host. Sent on every change; initially none is

@@ -4,6 +4,7 @@ use super::{FromRemote, ServiceDefinitions, ToRemote};
 use crate::host_check::CheckId;
 use crate::shell::{ClientId, StopKind};
 use api::control::{ControlRequest, ControlResponse};
+use api::image::FoundImages;
 use config::{NodeId, ResourceId};
 use fencing::watchdog::Watchdog;
 use resource_agents::{Invocation, InvocationId, InvocationResult, ServiceTask};
@@ -32,6 +33,8 @@ pub enum RemoteInput {
     Watchdog(Option<Watchdog>),
     /// The members would refuse the keys on the disk for this reason; `None` if they are right.
     KeyProblem(Option<String>),
+    /// The container images of this host have changed.
+    Images(FoundImages),
     /// A local client sent a request.
     Request(ClientId, ControlRequest),
     /// A local client disconnected.

@@ -10,6 +10,7 @@ use super::{
 use crate::shell::{ClientId, Moment, StopKind};
 use api::Revision;
 use api::control::{ControlRequest, ControlResponse, Refusal};
+use api::image::{FoundImages, ImageNames};
 use config::NodeId;
 use fencing::watchdog::Watchdog;
 use membership::Term;
@@ -61,6 +62,8 @@ pub struct RemoteNode {
     /// Watchdog that is armed. It stays so for a while after the members no longer require it.
     armed: Option<Watchdog>,
     key_problem: Option<String>,
+    image_names: ImageNames,
+    images: FoundImages,
     lease: Lease,
     jobs: RemoteJobs,
     reboot: OwnReboot,
@@ -86,6 +89,8 @@ impl RemoteNode {
             watchdog: None,
             armed: None,
             key_problem: None,
+            image_names: ImageNames::new(),
+            images: FoundImages::new(),
             lease: Lease::default(),
             jobs: RemoteJobs::default(),
             reboot: OwnReboot::default(),
@@ -116,6 +121,7 @@ impl RemoteNode {
             RemoteInput::Addresses(own) => self.executor.protect_addresses(own),
             RemoteInput::Watchdog(armed) => self.armed = armed,
             RemoteInput::KeyProblem(problem) => self.key_problem = problem,
+            RemoteInput::Images(images) => self.images = images,
             RemoteInput::Request(client, request) => self.forward_request(now, client, request),
             RemoteInput::ClientGone(client) => {
                 self.waiting.retain(|waiting| *waiting != client);
@@ -155,6 +161,12 @@ impl RemoteNode {
     #[must_use]
     pub fn watchdog(&self) -> Option<&Watchdog> {
         self.watchdog.as_ref()
+    }
+
+    /// Returns the images for [`RemoteInput::Images`].
+    #[must_use]
+    pub fn image_names(&self) -> &ImageNames {
+        &self.image_names
     }
 
     /// Returns `true` if the watchdog may get a heartbeat now.
@@ -205,6 +217,8 @@ impl RemoteNode {
         if notice.has_key_problem != self.key_problem.is_some() {
             missing.push(RemoteReport::KeyProblem(self.key_problem.clone()));
         }
+        self.image_names.clone_from(&notice.image_names);
+        missing.extend((notice.images != self.images).then(|| RemoteReport::Images(self.images.clone())));
         if notice.needs_inventory {
             missing.extend(self.services.inventory(notice.term));
         }

@@ -2,6 +2,7 @@
 
 use super::derive::describe_override;
 use super::duplicated_resources;
+use api::image::describe_difference;
 use api::join_names;
 use api::risk::{Risk, RiskKind};
 use api::summary::{OverrideSummary, quorum_warning};
@@ -63,6 +64,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     add_fencing_risks(cib, &mut risks);
     add_agent_risks(cib, &mut risks);
     add_notification_risks(cib, &mut risks);
+    add_image_risks(cib, &mut risks);
     for (disk, node) in cib.durable.attributes.outdated_copies() {
         let text = format!(
             "the DRBD resource {disk} is outdated on {node}, so it cannot be promoted there. This ends when DRBD has copied \
@@ -83,6 +85,25 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     risks.extend(cib.durable.roll_outs.iter().filter_map(|(clone, it)| it.risk(clone)));
     add_reminders(cib, wall_ms, &mut risks);
     risks
+}
+
+/// Adds the resources whose version depends on the node, or would change with the next start.
+fn add_image_risks(cib: &Cib, risks: &mut Vec<Risk>) {
+    for (resource, agent) in &cib.config.resources {
+        let may_run = |node: &NodeId| {
+            cib.online_incarnation(node).is_some()
+                && !cib.cluster().is_vote_only(node)
+                && !cib.cluster().is_banned(resource, node)
+        };
+        let nodes = cib.status.nodes.iter().filter(|(node, status)| !status.images.is_empty() && may_run(node));
+        if let Some(difference) = describe_difference(agent, nodes.map(|(node, status)| (node, &status.images))) {
+            let text = format!(
+                "{resource} can run in different versions, because {difference}. Get the same image on all nodes; if \
+                 another one still runs: paceline resource restart {resource}"
+            );
+            risks.push(Risk::new(RiskKind::Resource, resource, text));
+        }
+    }
 }
 
 /// Adds failed notifications. Agents of databases point their replicas to a new primary in these calls.

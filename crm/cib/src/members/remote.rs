@@ -20,6 +20,7 @@ use crate::{
     OperationRecord, Status, ViewContext, Votes,
 };
 use api::JobEnd;
+use api::image::{FoundImages, limit_images};
 use api::risk::Risk;
 use config::{JobId, NodeId, OperationName, ResourceId};
 use membership::{Incarnation, Release, Term};
@@ -137,6 +138,8 @@ pub enum RemoteReport {
     },
     /// Reason why the members would refuse the keys on the node's disk; `None` if they are right again.
     KeyProblem(Option<String>),
+    /// Container images of the host.
+    Images(FoundImages),
     /// Entry of the inventory: a service that may run, and the definition that started it unless that is too large.
     Service(ResourceId, Option<Box<Definition>>),
     /// End of the inventory for this term. The members of a later one may have lost its first entries.
@@ -160,6 +163,7 @@ impl RemoteReport {
                 end.output = end.output.chars().take(MAX_JOB_OUTPUT).collect();
                 end.wall_ms = MAX_WALL_MS.min(end.wall_ms);
             }
+            RemoteReport::Images(images) => limit_images(images),
             RemoteReport::Reboot { result: Err(problem), .. } | RemoteReport::KeyProblem(Some(problem)) => {
                 *problem = single_line(problem)
             }
@@ -184,6 +188,7 @@ impl RemoteReport {
             | RemoteReport::Running(_)
             | RemoteReport::JobEnded { .. }
             | RemoteReport::KeyProblem(_)
+            | RemoteReport::Images(_)
             | RemoteReport::Service(..)
             | RemoteReport::Listed(_)
             | RemoteReport::Reboot { .. } => false,
@@ -391,6 +396,10 @@ impl Cib {
             }
             RemoteReport::Leaving => self.status.nodes.mark_leaving(node),
             RemoteReport::Running(number) => self.disprove_report(node, *number, context),
+            RemoteReport::Images(images) => {
+                self.status.nodes.get_mut(node)?.images.clone_from(images);
+                Some(news)
+            }
             RemoteReport::KeyProblem(problem) => {
                 self.status.nodes.get_mut(node)?.risks = problem.iter().map(|it| Risk::of_keys(node, it)).collect();
                 Some(news)

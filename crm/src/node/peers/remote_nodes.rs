@@ -10,6 +10,7 @@ use crate::planning::unmanaged_at;
 use crate::remote::{FromRemote, RemoteCommand, RemoteRun, ToRemote, ViewNotice, silence_limit};
 use crate::shell::{ClientId, Moment};
 use api::control::{ControlRequest, ControlResponse, Refusal};
+use api::image::{ImageNames, image_names};
 use api::{Attribute, AttributeTarget, HostReport};
 use cib::{ChangeNews, CibChange, RemoteChange, RemoteSession};
 use config::{Config, Job, NodeId};
@@ -36,6 +37,8 @@ pub(crate) struct RemoteNodes {
     last_client: u64,
     /// Active cluster file, and the part of it that remote nodes need.
     file: Option<(Arc<Config>, String)>,
+    /// Container images in that file.
+    image_names: ImageNames,
 }
 
 /// Connection to a remote node.
@@ -300,6 +303,7 @@ impl RemoteNodes {
         let (me, mut changes, mut messages) = (&member.me, Vec::new(), Vec::new());
         if self.file.as_ref().is_none_or(|(config, _)| !Arc::ptr_eq(config, &cib.config)) {
             self.file = Some((Arc::clone(&cib.config), config::file_for_remote_nodes(&cib.durable.text)));
+            self.image_names = image_names(cib.config.resources.values());
         }
         self.links.retain(|node, link| {
             let incarnation = link.session.incarnation;
@@ -341,6 +345,8 @@ impl RemoteNodes {
             let has_key_problem = status.is_some_and(|status| !status.risks.is_empty());
             let mut notice =
                 ViewNotice { watchdog, armed, called_off, has_key_problem, jobs, reboot, ..counting.clone() };
+            notice.image_names.clone_from(&self.image_names);
+            notice.images = status.map(|status| status.images.clone()).unwrap_or_default();
             notice.needs_inventory =
                 cib.durable.inventory_due.contains(node) && cib.cluster().unknown_services(node).next().is_none();
             if has_left {

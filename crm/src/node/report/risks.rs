@@ -8,6 +8,7 @@ use crate::node::dc::DcState;
 use crate::shell::Moment;
 use crate::summary::cluster_risks;
 use api::event::EventKind;
+use api::image::FoundImages;
 use api::risk::{HostProblem, ProblemKind, Risk, RiskKind};
 use cib::{Activity, CibChange, Generation};
 use config::{NodeId, ResourceId, format_duration};
@@ -30,6 +31,8 @@ pub(crate) struct Risks {
     ring: Vec<Risk>,
     /// Problems that the daemon found on this host.
     host: Vec<HostProblem>,
+    /// Container images of this host.
+    images: FoundImages,
     /// Reason why the arbiter cannot be reached.
     arbiter: Option<String>,
     /// Version that could not be written to the disk, and the cause.
@@ -102,6 +105,12 @@ impl Risks {
         let is_active_unit = |problem: &HostProblem| matches!(problem.kind, ProblemKind::ActiveUnit(_));
         problems.retain(|problem| !is_active_unit(problem) || runs_only_elsewhere(member, &problem.resource));
         self.host = problems;
+        member.moved = true;
+    }
+
+    /// Handles a change of the images, which are part of the next report.
+    pub(crate) fn on_images(&mut self, member: &mut Member, images: FoundImages) {
+        (self.images, self.reported) = (images, None);
         member.moved = true;
     }
 
@@ -199,7 +208,8 @@ impl Risks {
         self.reported = Some((view, adjustment));
         self.sent = Some((view, own.clone()));
         let (node, incarnation) = (member.me.clone(), member.controller.incarnation());
-        member.controller.submit_change(CibChange::Risks { node, incarnation, risks: own, wall_ms: now.wall_ms });
+        let (images, wall_ms) = (self.images.clone(), now.wall_ms);
+        member.controller.submit_change(CibChange::Risks { node, incarnation, risks: own, images, wall_ms });
     }
 
     /// Records an event for each risk that appeared or ended, and notifies alert programs if this node is the DC.

@@ -1,0 +1,91 @@
+//! Container images of the nodes. Each node pulls its own, so one name can have different contents.
+
+use crate::join_names;
+use config::{AgentRef, Engine, NodeId, Service};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Names of images, with the engines that store them.
+pub type ImageNames = BTreeMap<String, Engine>;
+
+/// Images of one host.
+pub type FoundImages = BTreeSet<FoundImage>;
+
+/// Maximum number of images in the report of a host.
+const MAX_IMAGES: usize = 1000;
+
+/// Maximum length of a text in such a report, in bytes.
+const MAX_TEXT: usize = 512;
+
+/// Content of an image on a host.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct FoundImage {
+    /// Name in the cluster file.
+    pub name: String,
+    /// Short id, as the engine lists it.
+    pub id: String,
+    /// Processor architecture of the host. One release of an image has another id for each architecture.
+    pub architecture: String,
+    /// `true` if a container still runs this content, although the name has got another one.
+    pub is_replaced: bool,
+}
+
+/// Returns the images that these agents need.
+pub fn image_names<'a>(agents: impl IntoIterator<Item = &'a AgentRef>) -> ImageNames {
+    let name = |agent: &AgentRef| match agent {
+        AgentRef::Service(Service::Container(container)) => Some((container.image.clone(), container.engine)),
+        _ => None,
+    };
+    agents.into_iter().filter_map(name).collect()
+}
+
+/// Removes the entries that a report must not contain.
+pub fn limit_images(images: &mut FoundImages) {
+    let is_plain = |text: &String| text.len() <= MAX_TEXT && text.chars().all(|it| it.is_ascii_graphic());
+    let is_valid = |it: &FoundImage| [&it.name, &it.id, &it.architecture].into_iter().all(is_plain);
+    *images = std::mem::take(images).into_iter().filter(is_valid).take(MAX_IMAGES).collect();
+}
+
+/// Describes the ids of an agent's image, if they differ on these nodes.
+pub fn describe_difference<'a>(
+    agent: &AgentRef,
+    nodes: impl Iterator<Item = (&'a NodeId, &'a FoundImages)>,
+) -> Option<String> {
+    let (name, _) = image_names([agent]).pop_first()?;
+    let mut places: BTreeMap<&FoundImage, Vec<&NodeId>> = BTreeMap::new();
+    for (node, images) in nodes {
+        images.iter().filter(|it| it.name == name).for_each(|it| places.entry(it).or_default().push(node));
+    }
+    let differs = |one: &FoundImage| places.keys().any(|it| it.architecture == one.architecture && it.id != one.id);
+    let parts = places.iter().filter(|(image, _)| differs(image)).map(|(image, nodes)| {
+        format!(
+            "{} {}on {}",
+            image.id,
+            if image.is_replaced { "still runs " } else { "" },
+            join_names(nodes.iter().copied())
+        )
+    });
+    let parts: Vec<String> = parts.collect();
+    (!parts.is_empty()).then(|| format!("the image {name} has different ids: {}", parts.join("; ")))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_hosts_with_the_same_architecture_are_compared() {
+        let file = "cluster.name = 't'\nnodes.a.addresses = ['a']\nresources.shop.image = 'shop'";
+        let (_, agent) = config::parse(file).config.unwrap().resources.pop_first().unwrap();
+        let compare = |other: &str| {
+            let hosts = [("a", "1", "x86_64"), ("b", "2", other), ("c", "1", "x86_64")].map(|(node, id, kind)| {
+                let image =
+                    FoundImage { name: "shop".into(), id: id.into(), architecture: kind.into(), is_replaced: false };
+                (NodeId::new(node).unwrap(), FoundImages::from([image]))
+            });
+            describe_difference(&agent, BTreeMap::from(hosts).iter())
+        };
+        assert_eq!(compare("x86_64").unwrap(), "the image shop has different ids: 1 on a, c; 2 on b");
+        assert_eq!(compare("aarch64"), None);
+    }
+}

@@ -4,8 +4,8 @@
 use crate::duration::{format_duration, parse_duration};
 use crate::nearest::nearest_name;
 use crate::option::{
-    ALERT, CLONE, COLOCATION, DEFAULTS_OPERATION, FENCING, LOCATION, META_ONLY, OPERATION, ORDER, Opt, PROPERTIES,
-    RESOURCE_SET, Section, TICKET, ValueKind,
+    ALERT, CLONE, CLUSTER, COLOCATION, DEFAULTS_OPERATION, FENCING, LOCATION, META_ONLY, OPERATION, ORDER, Opt,
+    PROPERTIES, QUORUM, RESOURCE_SET, Section, TICKET, ValueKind,
 };
 use crate::reference::describe_kind;
 use crate::write::format_value;
@@ -108,7 +108,12 @@ impl OptionTable {
         found.ok_or_else(|| {
             let names: Vec<&str> = all().map(|option| option.name).collect();
             let peers = all().filter_map(|option| option.peer);
+            let mut others = [&CLUSTER, &QUORUM].into_iter().filter(|_| matches!(self, OptionTable::Properties));
+            let header = others.find(|it| it.all().any(|option| option.name == name)).map_or("", |it| it.header);
             let hint = match nearest_name(name, names.iter().copied().chain(peers)) {
+                _ if !header.is_empty() => format!(
+                    "set it in {header} of the cluster file: paceline config draft FILE; then: paceline apply FILE"
+                ),
                 Some(meant) => format!("did you mean {meant}?"),
                 None => format!("valid names: {}", names.join(", ")),
             };

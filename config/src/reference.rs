@@ -178,6 +178,21 @@ fn push_unsupported(text: &mut String) {
             push_paragraph(text, "- ", &format!("in {of}: {}", names.join(", ")));
         }
     }
+    text.push('\n');
+    push_paragraph(
+        text,
+        "",
+        "Only `paceline simulate` and `paceline check` accept these options. A cluster rejects them.",
+    );
+    text.push('\n');
+    for section in SECTIONS {
+        let options = section.options.iter().filter(|option| is_only_simulated(section, option.name));
+        let names: Vec<String> = options.map(|option| format!("`{}`", option.name)).collect();
+        if !names.is_empty() {
+            push_paragraph(text, "- ", &format!("in `{}`: {}", section.header, names.join(", ")));
+        }
+    }
+    push_paragraph(text, "- ", "the values `\"ignore\"` and `\"fence\"` of `no-quorum-policy`");
 }
 
 /// Appends wrapped text. The first line begins with `mark`, and the others are indented by its width.

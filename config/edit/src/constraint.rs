@@ -61,6 +61,12 @@ enum ConstraintPlace {
 }
 
 impl Constraint {
+    /// Returns the kind of the constraint, such as `location`, and its options as TOML.
+    #[must_use]
+    pub fn to_toml(&self) -> (&'static str, String) {
+        (self.list, toml_edit::DocumentMut::from(self.row.clone()).to_string())
+    }
+
     fn new(list: &'static str, row: Table, place: ConstraintPlace) -> Constraint {
         let names = constraint_names(list, &row);
         let ticket = row.get("ticket").map(plain_text);

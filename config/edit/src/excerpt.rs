@@ -3,6 +3,7 @@
 use crate::document::Editor;
 use crate::error::Result;
 use crate::name::RESOURCE_SECTIONS;
+use config::OptionTable;
 use toml_edit::{Item, TableLike};
 
 /// Part of the cluster file that can be shown.
@@ -59,11 +60,17 @@ impl Editor {
         let sections = part.sections();
         let mut wanted: Vec<String> = Vec::new();
         for name in names {
+            if part == FilePart::Properties {
+                wanted.push(OptionTable::Properties.option_name(name)?.to_owned());
+                continue;
+            }
             if !sections.iter().any(|section| self.names(section).contains(name)) {
                 let what = match part {
                     FilePart::Fencing => "fence device",
                     FilePart::Alerts => "alert",
-                    FilePart::Resources | FilePart::Properties | FilePart::Defaults | FilePart::Tags => "resource",
+                    FilePart::Tags => "tag",
+                    FilePart::Properties | FilePart::Defaults => "option",
+                    FilePart::Resources => "resource",
                 };
                 return Err(self.unknown_name(what, name, sections));
             }
@@ -84,6 +91,7 @@ impl Editor {
                 others.iter().for_each(|name| drop(TableLike::remove(tables, name)));
             }
         }
+        root.retain(|_, item| item.as_table_like().is_none_or(|table| !table.is_empty()));
         excerpt.clear_trailing();
         let mut shown = excerpt.to_string().trim().to_owned();
         if part == FilePart::Fencing && names.is_empty() {

@@ -87,7 +87,8 @@ impl Editor {
         if section != "resources" {
             let message = format!("cannot add {member} to a group: it is defined in {section}, not in resources");
             return Err(EditError::new(message)
-                .hint("to keep it with the group: paceline constraint colocation add, and constraint order"));
+                .hint("to keep it with the group: paceline constraint colocation add RESOURCE with GROUP; paceline constraint \
+                     order GROUP then RESOURCE"));
         }
         match self.clone_of(member) {
             Some(clone) => Err(EditError::new(format!("cannot add {member} to a group: it is cloned by {clone}"))

@@ -3,7 +3,7 @@
 use crate::document::Editor;
 use crate::error::{EditError, Result};
 use crate::operation;
-use crate::table::{parse_value, set_pairs, set_value, table_of};
+use crate::table::{free_value, parse_value, set_pairs, set_value, table_of};
 use crate::words::{CommandWords, Pair, ResourceArgs};
 use config::OptionTable;
 use toml_edit::{TableLike, Value};
@@ -11,11 +11,25 @@ use toml_edit::{TableLike, Value};
 /// Options that define a resource without an agent.
 const AGENTLESS_OPTIONS: [&str; 8] = ["run", "start", "stop", "check", "user", "image", "engine", "monitor"];
 
+/// Options of a container with replicas.
+const REPLICA_OPTIONS: [&str; 7] =
+    ["replicas", "replicas-per-node", "promoted-max", "max-unavailable", "min-healthy-time", "on-failure", "address"];
+
 const CREATE_USAGE: &str = "resource create NAME AGENT [NAME=VALUE ...] [op OPERATION NAME=VALUE ...] [meta NAME=VALUE ...] \
                       [clone|promotable [NAME=VALUE ...]] [group NAME]";
 const UPDATE_USAGE: &str = "resource update NAME [NAME=VALUE ...] [op OPERATION NAME=VALUE ...] [meta NAME=VALUE ...]";
 const META_USAGE: &str = "resource meta NAME NAME=VALUE ...";
 const UTILIZATION_USAGE: &str = "resource utilization NAME NAME=VALUE ...";
+
+/// Returns `true` if an option of a resource without an agent belongs to its own table, and not to `params`.
+fn is_own_option(option: &str, has_image: bool) -> bool {
+    AGENTLESS_OPTIONS.contains(&option) || has_image && REPLICA_OPTIONS.contains(&option)
+}
+
+/// Returns the value of such an option. A command stays a text, even if it is `true`.
+fn own_value(option: &str, text: &str) -> Value {
+    if REPLICA_OPTIONS.contains(&option) { free_value(text) } else { Value::from(text) }
+}
 
 /// Sets meta attributes. An empty value deletes an attribute.
 pub(crate) fn set_meta(table: &mut dyn TableLike, of: OptionTable, pairs: &[Pair<'_>]) -> Result {
@@ -48,13 +62,14 @@ impl Editor {
         if let Some((name, _)) = read.params.iter().find(|(_, text)| text.is_empty()) {
             return Err(EditError::new(format!("parameter {name} has no value")));
         }
+        let has_image = read.params.iter().any(|(option, _)| *option == "image");
         let mut table = table_of(agent.map(|agent| ("agent", Value::from(agent))));
         if agent.is_some() {
             set_pairs(&mut table, "params", read.params.iter().copied());
-        } else if let Some((option, _)) = read.params.iter().find(|(option, _)| !AGENTLESS_OPTIONS.contains(option)) {
+        } else if let Some((option, _)) = read.params.iter().find(|(option, _)| !is_own_option(option, has_image)) {
             return Err(words.usage_error(format!("unknown option {option}: {name} has no agent")));
         } else {
-            table = table_of(read.params.iter().map(|(option, text)| (*option, Value::from(*text))));
+            table = table_of(read.params.iter().map(|(option, text)| (*option, own_value(option, text))));
         }
         for (operation, pairs) in &read.operations {
             operation::add(&mut table, operation, pairs)?;
@@ -90,16 +105,17 @@ impl Editor {
             let message = format!("cannot set parameters or operations: {name} has no agent");
             return Err(EditError::new(message).hint("update its resources instead"));
         }
-        // Without an agent, some options belong to the resource's own table and not to `params`.
-        let is_own = |(option, _): &&(&str, &str)| AGENTLESS_OPTIONS.contains(option);
-        let (own, params): (Vec<_>, Vec<_>) = match table.contains_key("agent") {
-            true => (Vec::new(), read.params.iter().collect()),
-            false => read.params.iter().partition(is_own),
-        };
+        let has_image = table.contains_key("image");
+        let (own, params): (Vec<&Pair<'_>>, Vec<_>) =
+            read.params.iter().partition(|(option, _)| match table.contains_key("agent") {
+                // Other names may be parameters of the agent in the image.
+                true => has_image && matches!(*option, "image" | "replicas"),
+                false => is_own_option(option, has_image),
+            });
         for (option, text) in own {
             match *text {
                 "" => drop(table.remove(option)),
-                text => drop(table.insert(option, toml_edit::value(text))),
+                text => drop(table.insert(option, toml_edit::value(own_value(option, text)))),
             }
         }
         set_pairs(table, "params", params.into_iter().copied());

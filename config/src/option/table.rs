@@ -445,8 +445,8 @@ pub(crate) static FENCING: Section = Section {
             "call-limit",
             ValueKind::Integer { min: 1, max: MAX_CALLS as i64 },
             OptionDefault::Integer(1),
-            "Maximum number of simultaneous agent calls, on all nodes together. Many devices accept only one session \
-             at a time.",
+            "Maximum number of simultaneous agent calls for fencing, on all nodes together. Many devices accept only \
+             one session at a time. Regular checks by different nodes can overlap.",
         )
         .peer("pcmk_action_limit"),
         Opt::new(

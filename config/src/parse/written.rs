@@ -37,6 +37,7 @@ pub(super) fn read(file: &Fields<'_>, spots: &mut Positions, report: &mut Report
     let peer_defaults = configuration.properties.iter().any(|set| set.values.peer_defaults == Some(true));
     configuration.apply_templates(peer_defaults);
     configuration.resources.iter_mut().for_each(resource::add_default_monitor);
+    resource::report_alike_instances(file, &configuration.resources, report);
     configuration
 }
 

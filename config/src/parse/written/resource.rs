@@ -87,6 +87,19 @@ pub(super) fn read(
     (assemble(drafts, file, report), templates)
 }
 
+/// Warns about clones that need numbered instances, although their agents cannot distinguish them.
+pub(super) fn report_alike_instances(file: &Fields<'_>, resources: &[Resource], report: &mut Report<'_>) {
+    let has_several = |it: &&Resource| it.meta.iter().any(|set| set.values.clone_node_max.is_some_and(|most| most > 1));
+    for clone in resources.iter().filter(has_several).filter(|it| !it.knows_instances()) {
+        let Some((name, _)) = file.named_tables("clones").iter().find(|(name, _)| name.value == clone.id) else {
+            continue;
+        };
+        let message = format!("`clone-node-max` has no effect: `{}` runs only once on each node", clone.id);
+        let hint = "only OCF agents, and containers with `replicas`, can run several instances on one node";
+        report.warning(name.span.clone(), message, Some(hint.to_owned()));
+    }
+}
+
 fn add_draft(
     drafts: &mut BTreeMap<String, ResourceDraft>,
     name: &Located<&str>,

@@ -14,6 +14,9 @@ use std::io::{Read, Write};
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt, fchown};
 use std::path::{Path, PathBuf};
 
+/// Name of the file `-` in messages.
+pub(crate) const STANDARD_INPUT: &str = "standard input";
+
 /// Cluster file with its parsed configuration.
 pub(crate) struct ClusterFile {
     /// `None` for standard input and for text that did not come from a file.
@@ -29,7 +32,7 @@ pub(crate) struct ClusterFile {
 impl ClusterFile {
     /// Reads a file; `-` is standard input.
     pub(crate) fn read(path: &Path) -> Result<ClusterFile, Failure> {
-        let shown = if path == Path::new("-") { "standard input".to_owned() } else { path.display().to_string() };
+        let shown = if path == Path::new("-") { STANDARD_INPUT.to_owned() } else { path.display().to_string() };
         let limit = MAX_FILE as u64 + 1;
         let mut bytes = Vec::new();
         let read = if path == Path::new("-") {

@@ -20,19 +20,25 @@ mod fencing;
 mod generate;
 mod graph;
 mod health;
+#[cfg(test)]
+mod hints;
 mod incident;
 mod job;
 mod link;
 mod metrics;
 mod monitor;
+mod new_file;
 mod node;
 mod outage;
 mod plan;
+mod pointer;
 mod property;
+mod question;
 mod quorum;
 mod report;
 mod resource;
 mod ring;
+mod run_options;
 mod sandbox;
 mod scope;
 mod settle;
@@ -50,6 +56,7 @@ use crate::client::{Client, DaemonOptions};
 use crate::failure::{EXIT_CODES, Failure};
 use crate::output::Output;
 use ::api::control::ControlRequest;
+use clap::error::{ContextKind, ErrorKind};
 use clap::{CommandFactory, FromArgMatches};
 use settle::ExpectedResult;
 use std::time::Duration;
@@ -70,7 +77,14 @@ pub(crate) struct CommandLine {
 impl CommandLine {
     /// Parses the command line. Ends the program if its syntax is wrong, and fails if an option would have no effect.
     pub(crate) fn read() -> Result<CommandLine, Failure> {
-        let matches = CommandLine::command().get_matches_from(std::env::args_os().map(constraint::escape_infinity));
+        let words = std::env::args_os().map(constraint::escape_infinity);
+        let matches = CommandLine::command().try_get_matches_from(words).map_err(|error| {
+            let is_word = error.get(ContextKind::InvalidArg).is_none_or(|it| !it.to_string().starts_with('-'));
+            let is_unknown =
+                is_word && matches!(error.kind(), ErrorKind::InvalidSubcommand | ErrorKind::UnknownArgument);
+            let words: Vec<String> = std::env::args_os().map(|word| word.to_string_lossy().into_owned()).collect();
+            pointer::find_pointer(&words).filter(|_| is_unknown).unwrap_or_else(|| error.exit())
+        })?;
         let line = CommandLine::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
         scope::check_options(&matches, &line.place)?;
         Ok(line)
@@ -89,7 +103,11 @@ enum Command {
     Console(console::Args),
     /// Print the state of the cluster in one line for monitoring systems: exit status 0 ok, 1 warning, 2 critical, 3
     /// unknown
-    Health,
+    Health {
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
+    },
     /// Check this host before it joins a cluster, and later the whole cluster
     ///
     /// Prints a line for each check. Exit status 0: all checks passed.
@@ -201,6 +219,12 @@ impl Context<'_> {
         self.place.connect(self.output)
     }
 
+    /// Reports the action that a dry run omits, such as "write the file".
+    fn end_dry_run(&self, action: &str) -> Result<(), Failure> {
+        self.output.line(&format!("This would {action}. Nothing was changed."));
+        Ok(())
+    }
+
     /// Requests a change and reports it. If an expected result is given, waits until the cluster is idle, and fails if
     /// the result differs.
     fn request_change(
@@ -232,7 +256,7 @@ impl Context<'_> {
 pub(crate) fn run(line: CommandLine, output: &Output) -> Result<u8, Failure> {
     let context = Context { place: line.place, output };
     let done = match line.command {
-        Command::Health => return Ok(health::run(&context)),
+        Command::Health { json } => return Ok(health::run(json, &context)),
         Command::Status(args) => return status::run(&args, &context),
         Command::Doctor(args) => doctor::run(&args, &context),
         Command::Monitor(args) => monitor::run(&args, &context),

@@ -221,15 +221,16 @@ impl Console {
             (&Method::GET, "file") => {
                 let (succeeded, draft) = run(split("config draft -"), String::new()).await;
                 if succeeded {
-                    return Ok(page::file(name, &draft, self.read_only));
+                    return Ok(page::file(name, &draft, self.read_only, ""));
                 }
                 // Without the role admin, passwords are masked.
-                Ok(page::file(name, &run(split("config show"), String::new()).await.1, true))
+                Ok(page::file(name, &run(split("config show"), String::new()).await.1, true, ""))
             }
             (&Method::POST, "plan") => Ok(page::text(&run(split("plan -"), field("text")).await.1)),
-            (&Method::POST, "apply") if !self.read_only => {
-                Ok(page::text_page(Some(name), "paceline apply", &run(split("apply -"), field("text")).await.1))
-            }
+            (&Method::POST, "apply") if !self.read_only => Ok(match run(split("apply -"), field("text")).await {
+                (true, result) => page::text_page(Some(name), "Cluster file", &result),
+                (false, error) => page::file(name, &field("text"), false, &error),
+            }),
             _ => Err((StatusCode::NOT_FOUND, "There is no such page.".to_owned())),
         }
     }

@@ -100,8 +100,8 @@ fn check_resources(
     found
 }
 
-/// Warns about agents and systemd units that are not installed on this host, if a similar name is. Other nodes may have
-/// them.
+/// Warns about agents and systemd units that are not installed on this host, if a similar name or the provider is.
+/// Other nodes may have them.
 fn unknown_agents(ocf_root: &Path, text: &str, resources: &[&CheckedResource<'_>]) -> Vec<Problem> {
     let mut installed = scan::ocf_agents(ocf_root).unwrap_or_default();
     installed.extend(scan::systemd_units());
@@ -114,9 +114,15 @@ fn unknown_agents(ocf_root: &Path, text: &str, resources: &[&CheckedResource<'_>
         if alike().any(|it| it == agent || Some(it) == file.as_ref()) {
             return None;
         }
-        let near = nearest_name(name, alike().map(|it| it.provider_and_name().1))?;
+        let hint = match nearest_name(name, alike().map(|it| it.provider_and_name().1)) {
+            Some(near) => format!("did you mean {near:?}?"),
+            None if matches!(agent, AgentRef::Ocf { .. }) && alike().next().is_some() => {
+                "see: paceline agent list".to_owned()
+            }
+            None => return None,
+        };
         let message = format!("`{}`: {agent} is not installed on this host", resource.name);
-        Some(new_warning(text, resource.span(), message, &format!("did you mean {near:?}?")))
+        Some(new_warning(text, resource.span(), message, &hint))
     };
     let exists: BTreeSet<&AgentRef> = installed.iter().collect();
     let named = resources.iter().filter(|it| !it.agent.is_inline() && !exists.contains(it.agent));
@@ -232,6 +238,11 @@ END
             found.iter().map(|it| format!("{}:{} {}", it.line, it.column, it.message)).collect::<Vec<_>>()
         };
         let site = "[resources.site]\nagent = \"ocf:test:web\"\n";
+        assert_eq!(
+            found("resources.x.agent = 'ocf:test:NoSuchAgent'"),
+            ["4:21 `x`: ocf:test:NoSuchAgent is not installed on this host"]
+        );
+        assert_eq!(found("resources.x.agent = 'ocf:other:NoSuchAgent'"), [""; 0]);
         let unknown = "web has no parameter \"prt\"; did you mean \"port\"?";
         let missing = "parameter \"port\" is required by web";
         assert_eq!(

@@ -3,9 +3,6 @@
 use std::borrow::Cow;
 use std::io::{self, IsTerminal, Write};
 
-/// Error message if [`prompt`] returns `None`.
-pub(crate) const NO_TERMINAL: &str = "cannot ask for confirmation: stdin is not a terminal";
-
 /// Clears the terminal.
 const CLEAR: &str = "\x1b[H\x1b[2J";
 
@@ -19,6 +16,8 @@ pub(crate) struct Output {
     pub(crate) paint: Paint,
     /// Colour setting of standard error.
     pub(crate) error_paint: Paint,
+    /// `true` if results are printed to standard error.
+    is_diverted: bool,
 }
 
 /// `true` if text is coloured. Colour never adds information to the text.
@@ -76,11 +75,20 @@ impl Output {
         Output {
             paint: Paint(wanted && io::stdout().is_terminal()),
             error_paint: Paint(wanted && io::stderr().is_terminal()),
+            is_diverted: false,
         }
+    }
+
+    /// Returns the output for texts. With `json`, it keeps standard output free for the JSON value.
+    pub(crate) fn for_texts(&self, json: bool) -> Output {
+        Output { is_diverted: json, ..*self }
     }
 
     /// Prints a result. If its reader has closed the pipe (`| head`), the program ends silently.
     pub(crate) fn print(&self, text: &str) {
+        if self.is_diverted {
+            return print_error_text(text);
+        }
         let mut out = io::stdout().lock();
         let text = if out.is_terminal() { without_control(text) } else { text.into() };
         if out.write_all(text.as_bytes()).and_then(|()| out.flush()).is_err() {
@@ -119,15 +127,6 @@ impl Output {
 /// Prints a text on standard error.
 pub(crate) fn print_error_text(text: &str) {
     let _ = io::stderr().write_all(without_control(text).as_bytes());
-}
-
-/// Prints a prompt and returns the line that the user types, which is empty after a read error. Returns `None` if
-/// standard input is not a terminal.
-pub(crate) fn prompt(text: &str) -> Option<String> {
-    io::stdin().is_terminal().then(|| {
-        let _ = io::stderr().write_all(text.as_bytes());
-        io::stdin().lines().next().and_then(Result::ok).unwrap_or_default().trim().to_owned()
-    })
 }
 
 /// Removes control characters, except line breaks, tabs and colours. Otherwise, a text of an agent, another host or the

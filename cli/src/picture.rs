@@ -12,6 +12,7 @@ use scheduler::graph::Task;
 use scheduler::index::{NodeIx, ResourceIx};
 use scheduler::role::Role;
 use scheduler::situation::{OrderKind, Situation};
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use unicode_width::UnicodeWidthStr;
 
@@ -39,6 +40,8 @@ struct ResourceBox {
     /// Text: the name, the nodes on which the resource runs, and the members of a group or clone.
     lines: Vec<String>,
     style: Style,
+    /// Primitives and instances in the box, with their nodes.
+    parts: Vec<(String, Vec<String>)>,
 }
 
 /// Constraints between the resources of two boxes.
@@ -96,11 +99,25 @@ impl Picture {
         self.links.entry(ends).or_default()
     }
 
+    /// Returns the boxes and links.
+    pub(crate) fn to_json(&self) -> Value {
+        let resources = self.boxes.iter().map(|it| {
+            let parts = it.parts.iter().map(|(name, nodes)| json!({ "name": name, "nodes": nodes }));
+            json!({ "name": it.name, "parts": Value::from_iter(parts) })
+        });
+        let links = self.links.iter().map(|((from, to), link)| {
+            let [order, colocation] = [&link.order, &link.place].map(|text| Some(text).filter(|it| !it.is_empty()));
+            let [from, to] = [from, to].map(|at| &self.boxes[*at].name);
+            json!({ "from": from, "to": to, "order": order, "colocation": colocation })
+        });
+        json!({ "resources": Value::from_iter(resources), "links": Value::from_iter(links) })
+    }
+
     /// Returns the picture for Graphviz.
     pub(crate) fn to_dot(&self) -> String {
         let mut text = "digraph cluster {\n  node [shape=box, style=rounded, fontname=\"sans-serif\"]\n".to_owned();
         text += "  edge [fontname=\"sans-serif\", fontsize=10]\n";
-        for ResourceBox { name, lines, style } in &self.boxes {
+        for ResourceBox { name, lines, style, .. } in &self.boxes {
             text += &format!("  {name:?} [label={:?}, color={:?}]\n", lines.join("\n"), colour(*style));
         }
         for ((from, to), link) in &self.links {
@@ -182,7 +199,9 @@ impl ResourceBox {
         } else {
             lines.extend(members.iter().map(|(member, places)| format!("{member}: {}", format_places(places))));
         }
-        ResourceBox { name, lines: lines.iter().map(|line| clean(line)).collect(), style }
+        let nodes = |part: ResourceIx| facts[part].on.iter().map(|on| facts[*on].name.to_string()).collect();
+        let parts = facts.primitives(at).into_iter().map(|part| (facts[part].id.clone(), nodes(part))).collect();
+        ResourceBox { name, parts, lines: lines.iter().map(|line| clean(line)).collect(), style }
     }
 }
 

@@ -97,3 +97,9 @@ fn every_alert_rule_is_explained() {
         }
     }
 }
+
+#[test]
+fn the_stacks_do_not_use_the_address_of_the_first_service() {
+    let (_, rest) = include_str!("../../docs/install.md").split_once("address ip=").unwrap();
+    assert!(!include_str!("../../docs/stacks.md").contains(rest.split(' ').next().unwrap()));
+}

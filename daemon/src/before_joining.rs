@@ -7,7 +7,7 @@ use crate::crash_backoff::FailureRecord;
 use crate::disk::StateDirectory;
 use crate::manager::ServiceManager;
 use api::RefusedChange;
-use api::control::{ControlRequest, ControlResponse, Refusal};
+use api::control::{ControlRequest, ControlResponse, Preview, Refusal};
 use cib::Cib;
 use config::NodeId;
 use crm::shell::ClientId;
@@ -82,42 +82,50 @@ impl StartupPhase<'_> {
             let beat = manager.deadline().unwrap_or_else(|| Instant::now() + Duration::from_secs(3600));
             let wake = if paused { beat.min(until) } else { beat };
             tokio::select! {
-                () = addresses.wait_for_check() => {}
-                Some(event) = clients.recv() => match event {
-                    ClientEvent::Connected(client, its) => drop(waiting.insert(client, its)),
-                    ClientEvent::Gone(client) => drop(waiting.remove(&client)),
-                    ClientEvent::Request(client, request) => {
-                        let is_lost = addresses.all_missing() == Some(true);
-                        let response = match request {
-                            ControlRequest::Config => config_response(cib),
-                            ControlRequest::ApplyOffline { text } if is_lost => set_addresses(cib, state, text),
-                            _ => refuse(&reason, is_lost),
-                        };
-                        let is_readdressed = matches!(response, ControlResponse::Done { changed: true, .. });
-                        if let Some(Client { answers, .. }) = waiting.get(&client) {
-                            // The reply is dropped if the client's queue is full.
-                            let _ = answers.try_send(response.into());
+                            () = addresses.wait_for_check() => {}
+                            Some(event) = clients.recv() => match event {
+                                ClientEvent::Connected(client, its) => drop(waiting.insert(client, its)),
+                                ClientEvent::Gone(client) => drop(waiting.remove(&client)),
+                                ClientEvent::Request(client, request) => {
+                                    let is_lost = addresses.all_missing() == Some(true);
+                                    let response = match request {
+                                        ControlRequest::Config => config_response(cib),
+                                        ControlRequest::ApplyOffline { text } if is_lost => set_addresses(cib, state, text),
+                                        ControlRequest::DryRun { of } if is_lost => match *of { ControlRequest::ApplyOffline { text } => preview_addresses(cib, text), _ => refuse(&reason, is_lost), },
+            _ => refuse(&reason, is_lost),
+                                    };
+                                    let is_readdressed = matches!(response, ControlResponse::Done { changed: true, .. });
+                                    if let Some(Client { answers, .. }) = waiting.get(&client) {
+                                        // The reply is dropped if the client's queue is full.
+                                        let _ = answers.try_send(response.into());
+                                    }
+                                    if is_readdressed {
+                                        disconnect(waiting, clients).await;
+                                        return StartupEnd::Readdressed;
+                                    }
+                                }
+                            },
+                            _ = terminate.recv() => return StartupEnd::Stopped,
+                            _ = interrupt.recv() => return StartupEnd::Stopped,
+                            () = tokio::time::sleep_until(wake.into()) => {
+                                if manager.is_heartbeat_due() {
+                                    manager.send_heartbeat();
+                                }
+                            }
                         }
-                        if is_readdressed {
-                            disconnect(waiting, clients).await;
-                            return StartupEnd::Readdressed;
-                        }
-                    }
-                },
-                _ = terminate.recv() => return StartupEnd::Stopped,
-                _ = interrupt.recv() => return StartupEnd::Stopped,
-                () = tokio::time::sleep_until(wake.into()) => {
-                    if manager.is_heartbeat_due() {
-                        manager.send_heartbeat();
-                    }
-                }
-            }
         }
     }
 }
 
 fn config_response(cib: &Cib) -> ControlResponse {
     ControlResponse::config(cib.durable.text.clone(), cib.durable.revision)
+}
+
+fn preview_addresses(cib: &Cib, text: String) -> ControlResponse {
+    match cib.durable.relocate(&cib.config, text) {
+        Ok(_) => ControlResponse::Preview(Preview::default()),
+        Err(RefusedChange { kind, message, hint }) => ControlResponse::Refused { kind, message, hint },
+    }
 }
 
 /// Stores the node addresses of a cluster file on this node.

@@ -398,6 +398,10 @@ impl EventLoop {
                 }
                 None
             }
+            ClientEvent::Request(client, ControlRequest::DryRun { of }) if *of == ControlRequest::ReloadKeys => {
+                self.host.reply(client, self.keys.preview_reload(&self.node.cib().durable));
+                None
+            }
             ClientEvent::Request(client, ControlRequest::ReloadKeys) => {
                 self.reload_keys(Some(client));
                 None

@@ -2,6 +2,7 @@
 
 use crate::Misconfigured;
 use anyhow::{Context, Result, anyhow, ensure};
+use api::control::{ControlResponse, Preview, Refusal};
 use api::risk::{Risk, RiskKind};
 use cib::Durable;
 use config::NodeId;
@@ -68,6 +69,14 @@ impl StoredKeys {
     /// Returns the reason why the members would refuse the next daemon of this node.
     pub fn problem(&self, durable: &Durable) -> Option<String> {
         self.load(durable).err().map(|error| format!("{error:#}"))
+    }
+
+    /// Returns the response to the dry run of a reload.
+    pub fn preview_reload(&self, durable: &Durable) -> ControlResponse {
+        match self.problem(durable) {
+            Some(message) => ControlResponse::Refused { kind: Refusal::Invalid, message, hint: None },
+            None => ControlResponse::Preview(Preview::default()),
+        }
     }
 
     /// Returns [`StoredKeys::problem`] as a risk.

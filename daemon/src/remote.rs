@@ -233,6 +233,10 @@ impl RemoteDaemon {
                 self.host.end_agent(client, &invocation, &reason);
                 None
             }
+            ClientEvent::Request(client, ControlRequest::DryRun { of }) if *of == ControlRequest::ReloadKeys => {
+                self.host.reply(client, self.keys.preview_reload(&self.durable));
+                None
+            }
             ClientEvent::Request(client, ControlRequest::ReloadKeys) => {
                 let response = match self.reload_keys() {
                     Ok(()) => ControlResponse::done(self.durable.revision, true),

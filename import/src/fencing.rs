@@ -162,7 +162,8 @@ fn convert_device(
     let mut device = crate::device::create_device(name, &agent, params, (nodes, hints), left_out);
     // If this device were used to fence another node, it would switch off the wrong host and report success.
     if device.plugs.is_empty() {
-        return Err("the CIB does not show which node of this file it fences; create it with: paceline fencing create"
+        return Err("the CIB does not show which node of this file it fences; create it with: paceline \
+                    fencing create NAME AGENT nodes=NODE"
             .to_owned());
     }
     device.enabled = !resource.meta.iter().any(|set| set.values.target_role == Some(config::Role::Stopped));

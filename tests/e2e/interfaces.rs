@@ -6,6 +6,7 @@ pub mod api;
 pub mod command;
 pub mod command_errors;
 pub mod console;
+pub mod conventions;
 pub mod edit;
 pub mod explain;
 pub mod incident;

@@ -23,8 +23,8 @@ use guides::{documents, operations, package, pcs, quickstart, stacks, takeover};
 use harness::runner::{self, Needs, Test};
 use harness::{boards, echo, fence, init, page};
 use interfaces::{
-    access, alerts, api, command, command_errors, console, edit, explain, incident, input, monitoring, operator, risks,
-    secrets, security, terminal,
+    access, alerts, api, command, command_errors, console, conventions, edit, explain, incident, input, monitoring,
+    operator, risks, secrets, security, terminal,
 };
 use nodes::{
     addresses, arbiter, blackout, change, daemon_restart, disk, failover, joining, pause, reboot, recovery, releases,
@@ -139,6 +139,7 @@ fn untimed_tests() -> Vec<Test> {
         ("remote nodes: a lease and a watchdog", Needs::Long(remote_hosts::FILES), remote_hosts::lease),
         ("remote nodes: a guest", Needs::Long(remote_hosts::FILES), remote_hosts::guest),
         ("replicas: a new image, and a broken one", Needs::Long(replicas::FILES), replicas::roll_out),
+        ("replicas: one name for two images", Needs::Long(replicas::FILES), replicas::same_name),
         ("replicas: an agent in the image", Needs::Long(replicas::FILES), replicas::agent),
         ("jobs: follow their resource", Needs::Nothing, jobs::follow_their_resource),
         ("disk: full on one node, then on two", Needs::Root(&[]), disk::full),
@@ -172,12 +173,18 @@ fn untimed_tests() -> Vec<Test> {
         ("pause: a member until it is fenced", Needs::Nothing, pause::frozen_member),
         ("pause: with a broken fence device", Needs::Nothing, pause::sleepwalker),
         ("api: other programs", Needs::Files(api::FILES), api::other_programs),
+        ("api: the examples", Needs::Files(&["/usr/bin/curl", "/usr/bin/jq"]), conventions::api_examples),
         ("api: a cluster through ssh", Needs::Root(api::OPENSSH), api::through_ssh),
         ("api: a generated client", Needs::Long(api::GENERATOR), api::generated_client),
         ("console: a browser", Needs::Long(console::FILES), console::in_browser),
         ("console: in Cockpit", Needs::Long(console::COCKPIT), console::in_cockpit),
         ("command: without a daemon, without quorum", Needs::Nothing, command::nobody),
         ("monitor: a failure and a restart on a terminal", Needs::Files(&[terminal::TMUX]), terminal::monitor),
+        ("conventions: dry runs", Needs::Nothing, conventions::dry_runs),
+        ("conventions: waiting", Needs::Nothing, conventions::waiting),
+        ("conventions: JSON", Needs::Nothing, conventions::json),
+        ("conventions: questions and hints", Needs::Nothing, conventions::questions),
+        ("conventions: on a host", Needs::Long(page::FILES), conventions::on_host),
         ("operator: every command", Needs::Nothing, operator::commands),
         ("ring: status, recording and replay", Needs::Nothing, ring::seen_and_replayed),
         ("access: every role, every command", Needs::Root(&[]), access::every_role),

@@ -3,6 +3,7 @@
 mod trial;
 
 use super::Context;
+use super::run_options::{RunOptions, always_waits, never_asks};
 use crate::failure::Failure;
 use crate::installed::{fence_directories, installed_agents, ocf_root};
 use crate::output::Style;
@@ -12,25 +13,36 @@ use fencing::agent::BUILTIN_AGENTS;
 use resource_agents::Metadata;
 use resource_agents::metadata::{AgentParameter, ParameterKind};
 use resource_agents_io::scan;
+use serde_json::{Value, json};
 
 #[derive(clap::Subcommand, Debug)]
 pub(crate) enum AgentCommand {
     /// List the agents on this host, for resources and for fence devices
-    List,
+    List {
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
+    },
     /// Show the parameters and recommended timeouts of an agent
     Describe {
         /// Name as in a cluster file: ocf:heartbeat:IPaddr2, fence_ipmilan
         agent: String,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
     /// Start, monitor and stop a service with its agent, and check that the agent works as a cluster requires
     ///
     /// No cluster is needed. A service that already runs is not changed.
+    #[command(mut_args(never_asks), mut_args(always_waits))]
     Test {
         /// Name as in a cluster file: ocf:heartbeat:IPaddr2
         agent: String,
         /// Parameters of the agent
         #[arg(value_parser = parameter, value_name = "NAME=VALUE")]
         params: Vec<(String, String)>,
+        #[command(flatten)]
+        how: RunOptions,
     },
 }
 
@@ -41,26 +53,33 @@ fn parameter(text: &str) -> Result<(String, String), String> {
 
 pub(crate) fn run(command: &AgentCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
-        AgentCommand::List => {
-            for (class, agents) in installed_agents().map_err(|error| Failure::refused(error.to_string()))? {
+        AgentCommand::List { json } => {
+            let all = installed_agents().map_err(|error| Failure::refused(error.to_string()))?;
+            if *json {
+                context.output.json(&json!({ "resources": all["resources"], "fencing": all["fence devices"] }));
+                return Ok(());
+            }
+            for (class, agents) in all {
                 context.output.line(&context.output.paint.text(Style::Head, &format!("For {class}")));
                 agents.iter().for_each(|agent| context.output.line(&format!("  {agent}")));
             }
             Ok(())
         }
-        AgentCommand::Describe { agent } => {
+        AgentCommand::Describe { agent, json } => {
             let metadata = read_metadata(agent)?;
-            context.output.print(&format_metadata(agent, &metadata, context));
+            context.output.json_or_text(*json, &metadata_to_json(agent, &metadata), || {
+                format_metadata(agent, &metadata, context)
+            });
             Ok(())
         }
-        AgentCommand::Test { agent, params } => {
+        AgentCommand::Test { agent, params, how } => {
             let metadata = read_metadata(agent)?;
             let ["ocf", provider, kind] = agent.split(':').collect::<Vec<_>>()[..] else {
                 let message = format!("cannot test {agent}: it is a fence agent");
                 return Err(Failure::refused(message).hint("see: paceline fencing test --help"));
             };
             let agent = AgentRef::Ocf { provider: provider.to_owned(), kind: kind.to_owned() };
-            trial::run(&agent, &metadata, params.iter().cloned().collect(), context)
+            trial::run(&agent, &metadata, params.iter().cloned().collect(), how.dry_run, context)
         }
     }
 }
@@ -79,6 +98,33 @@ fn read_metadata(agent: &str) -> Result<Metadata, Failure> {
     };
     scan::read_metadata_blocking(invocation)
         .map_err(|error| Failure::refused(error.to_string()).hint("see: paceline agent list"))
+}
+
+fn metadata_to_json(agent: &str, metadata: &Metadata) -> Value {
+    let parameters = metadata.parameters.iter().map(|it| {
+        let (kind, choices) = match &it.kind {
+            ParameterKind::Text => ("text", None),
+            ParameterKind::Integer => ("integer", None),
+            ParameterKind::Boolean => ("boolean", None),
+            ParameterKind::Time => ("duration", None),
+            ParameterKind::Choice(choices) => ("choice", Some(choices)),
+        };
+        json!({
+            "name": it.name,
+            "type": kind,
+            "choices": choices,
+            "required": it.required,
+            "default": it.default,
+            "deprecated": it.deprecated.is_some(),
+            "description": if it.long.is_empty() { &it.short } else { &it.long },
+        })
+    });
+    let actions = metadata.actions.iter().map(|it| {
+        let [timeout_ms, interval_ms] = [it.timeout, it.interval].map(|time| time.map(config::to_millis));
+        json!({ "name": it.name, "role": it.role, "timeout_ms": timeout_ms, "interval_ms": interval_ms })
+    });
+    let (parameters, actions) = (Value::from_iter(parameters), Value::from_iter(actions));
+    json!({ "name": agent, "description": metadata.long, "parameters": parameters, "actions": actions })
 }
 
 fn format_metadata(agent: &str, metadata: &Metadata, context: &Context<'_>) -> String {

@@ -2,6 +2,7 @@
 
 use super::Context;
 use super::edit::{EditOptions, ShowOptions, edit_config};
+use super::run_options::{RunOptions, always_waits, never_asks};
 use crate::failure::Failure;
 use crate::installed::fence_directories;
 use api::alert::{PACEMAKER_VERSION, Variables};
@@ -46,9 +47,12 @@ pub(crate) enum AlertCommand {
         how: EditOptions,
     },
     /// Run an alert on this host with a test event
+    #[command(mut_args(never_asks), mut_args(always_waits))]
     Test {
         /// Name of the alert
         name: String,
+        #[command(flatten)]
+        how: RunOptions,
     },
     /// Show the alerts
     Config(ShowOptions),
@@ -60,28 +64,32 @@ pub(crate) fn run(command: AlertCommand, context: &Context<'_>) -> Result<(), Fa
         AlertCommand::Update { words, how } => edit_config(FileChange::UpdateAlert, words, &how, context),
         AlertCommand::Recipient { words, how } => edit_config(FileChange::ChangeRecipient, words, &how, context),
         AlertCommand::Delete { names, how } => edit_config(FileChange::DeleteAlerts, names, &how, context),
-        AlertCommand::Test { name } => test_alert(&name, context),
+        AlertCommand::Test { name, how } => test_alert(&name, how, context),
         AlertCommand::Config(look) => look.show(FilePart::Alerts, context),
     }
 }
 
 /// Runs the program once for each recipient, and prints the results.
-fn test_alert(name: &str, context: &Context<'_>) -> Result<(), Failure> {
+fn test_alert(name: &str, how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
     let mut client = context.connect()?;
     let config = client.request_config()?;
     let Some(alert) = config.alerts.values().find(|alert| alert.name.as_str() == name) else {
         let names: Vec<&str> = config.alerts.values().map(|alert| alert.name.as_str()).collect();
         let hint = match &names[..] {
-            [] => "there are no alerts; to create one: paceline alert create".to_owned(),
+            [] => "there are no alerts; to create one: paceline alert create path=PROGRAM".to_owned(),
             names => format!("the alerts are {}", names.join(", ")),
         };
         return Err(Failure::refused(format!("there is no alert {name}")).hint(hint));
     };
-    let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_owned();
+    let host = super::question::host_name();
     let variables = [("kind", "node"), ("node", &host), ("desc", "this is a test"), ("version", PACEMAKER_VERSION)];
     let variables: Variables = variables.map(|(name, value)| (name, value.to_owned())).into();
     let nobody = [String::new()];
     let recipients = if alert.recipients.is_empty() { &nobody[..] } else { &alert.recipients[..] };
+    if how.dry_run {
+        return context
+            .end_dry_run(&format!("send {} to the alert {name}", api::format_count(recipients.len(), "test event")));
+    }
     let mut failed = Vec::new();
     for recipient in recipients {
         let call = api::alert::alert_invocation(alert, recipient, &variables, &fence_directories());

@@ -1,19 +1,23 @@
 //! `paceline apply FILE`
 
 use super::config::expect_unchanged;
+use super::question::Subject;
+use super::run_options::{RunOptions, wait_for_node};
 use super::settle::{ExpectedResult, request_status_once_joined, wait_and_check};
-use super::{Context, outage, plan};
+use super::{Context, outage};
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::cluster_file::ClusterFile;
 use crate::draft::{self, DraftBase};
 use crate::failure::Failure;
 use crate::hosts::check_reports;
 use crate::installed::AgentCheck;
+use crate::render::plan::format_plan;
 use crate::render::text::wrap;
 use crate::reserved;
-use api::control::{ControlRequest, ControlResponse, PlannedAction, Preview};
+use api::control::{ControlRequest, ControlResponse, PlannedAction, Preview, Refusal};
 use api::{ConfigBase, REPORT_TIMEOUT, Revision};
 use config::Config;
+use serde_json::json;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -30,7 +34,7 @@ pub(crate) struct Args {
     base: Option<Revision>,
     /// Set the node addresses of the file on this node only. For a node that cannot join, because its host has other
     /// addresses now; anything else in the file must be unchanged
-    #[arg(long, conflicts_with_all = ["base", "dry_run", "wait", "force"])]
+    #[arg(long, conflicts_with_all = ["base", "force", "json"])]
     offline: bool,
     #[command(flatten)]
     how: ApplyOptions,
@@ -39,40 +43,45 @@ pub(crate) struct Args {
 /// Options for applying a cluster file.
 #[derive(clap::Args, Debug)]
 pub(super) struct ApplyOptions {
-    /// Only show what would be done, like `paceline plan`
-    #[arg(long, conflicts_with_all = ["wait", "force"])]
-    dry_run: bool,
-    /// Wait until the cluster is idle
-    #[arg(long)]
-    wait: bool,
+    #[command(flatten)]
+    run: RunOptions,
     /// Skip the checks of agents, installed software and new fence devices; disable members of groups even if other
     /// members stop with them
     #[arg(long)]
     force: bool,
-    /// Do not ask for confirmation
+    /// Print the differences, the actions and the new revision as JSON
     #[arg(long)]
-    yes: bool,
+    json: bool,
 }
 
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     let file = ClusterFile::read(&args.file)?;
     if args.offline {
-        return set_addresses(&file, context);
+        return set_addresses(&file, args.how.run, context);
     }
     let base = args.base.map(DraftBase::from_revision).or_else(|| draft::read_base(&file.text));
     apply_file(file, base, &args.how, context)
 }
 
 /// Sets the node addresses on a node that waits for an address.
-fn set_addresses(file: &ClusterFile, context: &Context<'_>) -> Result<(), Failure> {
+fn set_addresses(file: &ClusterFile, how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
     let mut client = context.connect()?;
     let text = file.text_for_daemon(&client, context.output)?;
-    let done = client.request_change(&ControlRequest::ApplyOffline { text })?;
+    let request = ControlRequest::ApplyOffline { text };
+    if how.dry_run {
+        outage::request_dry_run(&mut client, &request)?;
+        return context.end_dry_run("set the addresses of the file on this node");
+    }
+    let done = client.request_change(&request)?;
     context.output.line(if done.changed {
         "this node uses the new addresses and joins its cluster; repeat this on each node that cannot join"
     } else {
         "nothing changed: the node already has these addresses"
     });
+    if how.wait {
+        super::cluster::reconnect(&mut client, context)?;
+        wait_for_node(&mut client, None, context)?;
+    }
     Ok(())
 }
 
@@ -83,39 +92,62 @@ pub(super) fn apply_file(
     how: &ApplyOptions,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
-    if how.dry_run {
-        return plan::show_plan(&file, expected.as_ref(), false, context);
-    }
+    let (RunOptions { dry_run, wait, yes }, results) = (how.run, context.output);
+    let context = &Context { place: context.place.clone(), output: &results.for_texts(how.json) };
     if !how.force {
-        let may_run = context.place.is_this_host();
+        let may_run = context.place.is_this_host() && !dry_run;
         file.check_with_agents(None, if may_run { AgentCheck::Parameters } else { AgentCheck::Descriptions });
     }
+    file.valid_config(context.output)?;
     let mut client = context.connect()?;
     let text = file.text_for_daemon(&client, context.output)?;
-    let before = if how.wait { Some(request_status_once_joined(&mut client)?) } else { None };
+    let before = if wait && !dry_run { Some(request_status_once_joined(&mut client)?) } else { None };
     // The plan returns the revision that it is based on. The request below names it, so that a change made in between
     // is not overwritten.
     let plan = FilePlan::request(&mut client, text.clone())?;
     let (base, outages) = (plan.base, &plan.preview.outages);
     let config = file.valid_config(context.output)?;
+    let print_json = |revision: Revision, changed: bool, only_copy: bool| {
+        if how.json {
+            results.json(&json!({
+                "dry_run": dry_run,
+                "changed": changed,
+                "revision": revision,
+                "only_copy": only_copy,
+                "differences": plan.differences,
+                "preview": plan.preview,
+                "stopped": plan.stopped,
+            }));
+        }
+    };
+    if dry_run && !how.json {
+        context.output.print(&format_plan(&plan.differences, &plan.preview, &plan.stopped, context.output.paint));
+    }
     if let Some(expected) = expected {
         expect_unchanged(&mut client, &expected, base.revision(), &file.shown)?;
     }
-    if !how.force {
+    if dry_run {
+        check_dry_run(&mut client, (&text, config), &plan, how.force, context)?;
+    } else if !how.force {
         check_environment(&mut client, (&text, config), &plan, context)?;
     }
     let ways = outage::avoidance_hints(outages, config);
     if !how.force && !ways.is_empty() {
         let failure = Failure::refused("nothing was changed: disabling a member of a group would stop other members");
         let failure = outages.iter().fold(failure, |failure, outage| failure.because(outage));
-        return Err(failure.hint(format!("{}; to stop all of them: paceline apply --force", ways.join("; "))));
+        return Err(failure.hint(format!("{}; to stop all of them, add --force", ways.join("; "))));
     }
-    if !how.yes {
-        confirm_removals(&client.request_config()?, config)?;
+    if dry_run {
+        print_json(base.revision(), false, false);
+        return Ok(());
+    }
+    if !yes {
+        confirm_removals(&mut client, config)?;
     }
     outage::report_outages(outages, context);
-    outage::confirm_preview(&mut client, &plan.preview, how.yes, context)?;
+    outage::confirm_preview(&mut client, &plan.preview, yes, context)?;
     let done = client.request_change(&ControlRequest::apply(text.clone(), Some(base)))?;
+    print_json(done.revision, done.changed, done.only_copy);
     file.renew_draft(done.revision, &text, context.output);
     if done.changed {
         plan.differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));
@@ -132,7 +164,8 @@ pub(super) fn apply_file(
 }
 
 /// Asks before a file removes most resources. It may be truncated, or belong to another cluster.
-fn confirm_removals(now: &Config, next: &Config) -> Result<(), Failure> {
+fn confirm_removals(client: &mut Client, next: &Config) -> Result<(), Failure> {
+    let now = client.request_config()?;
     let renames = now.renamed_in(next);
     let removed = now.resources.keys().filter(|it| !next.resources.contains_key(*it) && !renames.contains_key(*it));
     let (count, all) = (removed.clone().count(), now.resources.len());
@@ -140,7 +173,7 @@ fn confirm_removals(now: &Config, next: &Config) -> Result<(), Failure> {
         return Ok(());
     }
     let (all, names) = (api::format_count(all, "resource"), wrap("  ", &api::join_names(removed)));
-    super::edit::confirm(
+    Subject::of_daemon(client)?.confirm(
         &format!("This removes {count} of {all} from the cluster {}:\n{names}", now.cluster.name),
         "nothing was changed",
     )
@@ -164,6 +197,33 @@ impl FilePlan {
             other => Err(Failure::unexpected(&other)),
         }
     }
+}
+
+/// Fails if a file would be refused. No fence agent runs, because the parameters in an untrusted file can name
+/// programs, and a wrong password can lock a board.
+pub(super) fn check_dry_run(
+    client: &mut Client,
+    (text, config): (&str, &Config),
+    plan: &FilePlan,
+    force: bool,
+    context: &Context<'_>,
+) -> Result<(), Failure> {
+    let is_allowed =
+        match client.request(&ControlRequest::apply(text.to_owned(), None).into_dry_run(), REPLY_TIMEOUT)? {
+            ControlResponse::Plan { .. } => true,
+            ControlResponse::Refused { kind: Refusal::Forbidden, .. } => false,
+            other => return Err(Failure::unexpected(&other)),
+        };
+    let known = client.request_config()?.devices;
+    let has_known_devices = |new: Config| new.devices.iter().all(|(name, device)| known.get(name) == Some(device));
+    if !is_allowed {
+        context.output.note("only an admin can make this change, and check the hosts for it");
+    } else if !force && config::parse_stored(text).config.is_some_and(has_known_devices) {
+        check_environment(client, (text, config), plan, context)?;
+    } else if !force {
+        context.output.note("hosts and new fence devices were not checked: a dry run calls no fence agent");
+    }
+    Ok(())
 }
 
 /// Checks that new service addresses are not reserved, that the members have the software of new resources, and that

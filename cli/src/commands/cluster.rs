@@ -10,10 +10,13 @@ mod reboot;
 mod restart;
 mod unit;
 
+pub(super) use restart::reconnect;
 pub(super) use unit::{active_pacemaker, enabled_replacements};
 
 use super::Context;
 use super::doctor::DEFAULT_PORT;
+use super::new_file::expect_writable;
+use super::run_options::{RunOptions, always_waits, never_asks, wait_for_node};
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use api::FoundingMark;
@@ -28,40 +31,55 @@ use std::path::{Path, PathBuf};
 #[derive(clap::Subcommand, Debug)]
 pub(crate) enum ClusterCommand {
     /// Create a cluster on this host, or the files for all nodes of a cluster file
+    #[command(mut_args(never_asks))]
+    #[command(mut_arg("wait", |it| it.help("Wait until this node is online and the cluster is idle")))]
     Init {
         /// Name of the new cluster; with --out or --replace-pacemaker, a cluster file
         #[arg(value_name = "NAME|FILE")]
         what: String,
         /// Create a directory for each node of the cluster file in DIR, to be copied to the hosts by hand; DIR must be
         /// empty or not exist
-        #[arg(long, value_name = "DIR", conflicts_with_all = ["node_name", "address", "no_start"])]
+        #[arg(long, value_name = "DIR", conflicts_with_all = ["node_name", "address", "no_start", "directory"])]
         out: Option<PathBuf>,
         #[command(flatten)]
         machine: HostOptions,
     },
     /// Invite hosts to this cluster, and wait until they join
+    #[command(mut_args(never_asks), mut_args(always_waits))]
     Invite(join::Invite),
     /// Join a cluster that has invited this host
+    #[command(mut_args(never_asks), mut_args(always_waits))]
     Join(join::Join),
     /// Start the daemon on this host
-    Start,
+    #[command(mut_args(never_asks))]
+    #[command(mut_arg("wait", |it| it.help("Wait until this node is online and the cluster is idle")))]
+    Start(RunOptions),
     /// Restart the daemons one after the other, for example after an upgrade: services continue to run
+    #[command(mut_args(never_asks), mut_args(always_waits))]
     Restart(restart::Restart),
     /// Reboot the hosts one after the other, for example to upgrade them: their services first move to other nodes
+    #[command(mut_arg("wait", |it| it.help("Wait until the cluster is idle; reboots are always awaited")))]
     Reboot(reboot::Reboot),
     /// Use all features of a new release, once all nodes run it: then they cannot return to an earlier one
+    #[command(mut_args(never_asks))]
     Upgrade(restart::Upgrade),
     /// Stop nodes: their services move to other nodes, or stop with the last node
+    #[command(mut_arg("wait", |it| it.help("Wait until the nodes have left, or the connected node has")))]
     Stop(unit::Stop),
     /// Start the daemon at boot
-    Enable,
+    #[command(mut_args(never_asks), mut_args(always_waits))]
+    Enable(RunOptions),
     /// Do not start the daemon at boot
-    Disable,
+    #[command(mut_args(never_asks), mut_args(always_waits))]
+    Disable(RunOptions),
     /// Remove this host from its cluster permanently, and delete its files
+    #[command(mut_args(always_waits))]
     Destroy(unit::Destroy),
     /// Back up the cluster file, the certificate authority and the revocations to one file
+    #[command(mut_args(always_waits))]
     Backup(backup::Backup),
     /// Set up this host as an existing node of the cluster, from a backup
+    #[command(mut_arg("wait", |it| it.help("Wait until this node is online and the cluster is idle")))]
     Restore(backup::Restore),
     /// Manage the certificates of nodes, and the authority that signs them
     #[command(subcommand)]
@@ -76,24 +94,30 @@ you need it again only to add a node or to renew a certificate.
 
 pub(crate) fn run(command: ClusterCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
-        ClusterCommand::Init { what, out: Some(out), .. } => make_bundle(Path::new(&what), out, context),
+        ClusterCommand::Init { what, out: Some(out), machine } => {
+            make_bundle(Path::new(&what), out, machine.how, context)
+        }
         ClusterCommand::Init { what, out: None, machine } => create_cluster(&what, &machine, context),
         ClusterCommand::Invite(args) => join::invite(&args, context),
         ClusterCommand::Join(args) => join::join(&args, context),
-        ClusterCommand::Start => {
+        ClusterCommand::Start(how) => {
             unit::expect_no_pacemaker(context)?;
-            unit::systemctl(&["start"])?;
-            machine::connect_after_start(context).map(drop)
+            unit::control_daemon("start", how, context)?;
+            if how.dry_run {
+                return Ok(());
+            }
+            let mut client = machine::connect_after_start(context)?;
+            if how.wait { wait_for_node(&mut client, None, context) } else { Ok(()) }
         }
         ClusterCommand::Restart(args) => restart::restart(args, context),
         ClusterCommand::Reboot(args) => reboot::run(args, context),
         ClusterCommand::Upgrade(args) => restart::upgrade(&args, context),
         ClusterCommand::Stop(args) => unit::stop_nodes(args, context),
-        ClusterCommand::Enable => {
+        ClusterCommand::Enable(how) => {
             unit::expect_no_pacemaker(context)?;
-            unit::systemctl(&["enable"])
+            unit::control_daemon("enable", how, context)
         }
-        ClusterCommand::Disable => unit::systemctl(&["disable"]),
+        ClusterCommand::Disable(how) => unit::control_daemon("disable", how, context),
         ClusterCommand::Destroy(args) => unit::destroy_node(&args, context),
         ClusterCommand::Backup(args) => backup::backup(&args, context),
         ClusterCommand::Restore(args) => backup::restore(&args, context),
@@ -129,6 +153,9 @@ fn create_cluster(what: &str, machine: &HostOptions, context: &Context<'_>) -> R
         return Err(Failure::refused(format!("no cluster was created: {what} has no node {node}"))
             .hint("specify the node of this host with --name"));
     };
+    if machine.how.dry_run {
+        return machine.end_dry_run(&format!("create the cluster {cluster} with the node {node} ({address})"), context);
+    }
     let keys = |error| Failure::refused("cannot create the keys").because(error);
     let authority = Authority::create(&cluster).map_err(keys)?;
     let issued = authority.issue(&node).map_err(keys)?;
@@ -141,6 +168,7 @@ fn create_cluster(what: &str, machine: &HostOptions, context: &Context<'_>) -> R
             machine::connect_after_start(context)?.wait_idle(START_TIMEOUT)?;
         }
         context.output.line(&format!("{node} ({address}) is the first node of the cluster {cluster}"));
+        machine.wait(context)?;
     }
     context.output.print(&format!(
         "\nNext:\n  paceline cluster invite    on this host, to add another one\n  {}/ca has the key of the certificate \
@@ -157,11 +185,15 @@ fn check_support(config: &Config) -> Result<(), Failure> {
     Err(Failure::refused(message).hint("remove everything that the warnings above name from the file"))
 }
 
-fn make_bundle(file: &Path, out: PathBuf, context: &Context<'_>) -> Result<(), Failure> {
+fn make_bundle(file: &Path, out: PathBuf, how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
     let file = ClusterFile::read(file)?;
     let config = file.check(context.output)?;
     check_support(config)?;
-    create_empty_dir(&out)?;
+    expect_empty_dir(&out)?;
+    if how.dry_run {
+        return context.end_dry_run(&format!("create the keys and files of all nodes in {}", out.display()));
+    }
+
     let keys = |error| Failure::refused("cannot create the keys").because(error);
     let authority = Authority::create(&config.cluster.name).map_err(keys)?;
     let home = out.join("ca");
@@ -205,12 +237,14 @@ fn local_file(node: &str) -> String {
     )
 }
 
-fn create_empty_dir(out: &Path) -> Result<(), Failure> {
+/// Fails unless keys can be written to this directory.
+fn expect_empty_dir(out: &Path) -> Result<(), Failure> {
     let shown = out.display();
-    create_private_dir(out)?;
-    let first =
-        fs::read_dir(out).map_err(|error| Failure::refused(format!("cannot read {shown}")).because(error))?.next();
-    match first {
+    expect_writable(out)?;
+    if !out.exists() {
+        return Ok(());
+    }
+    match fs::read_dir(out).map_err(|error| Failure::cannot("read", out, error))?.next() {
         Some(_) => Err(Failure::refused(format!("{shown} is not empty, and keys are never overwritten"))
             .hint("name a new directory with --out")),
         None => Ok(()),

@@ -5,6 +5,8 @@ mod history;
 pub(super) use history::expect_unchanged;
 
 use super::Context;
+use super::new_file::{confirm_path, write_atomically};
+use super::run_options::{RunOptions, always_waits};
 use super::source::{cib_failure, read_text};
 use crate::client::REPLY_TIMEOUT;
 use crate::draft;
@@ -27,13 +29,16 @@ pub(crate) enum ConfigCommand {
         #[arg(long)]
         json: bool,
     },
-    /// Write the active configuration to a new file, to be edited and applied
+    /// Write the active configuration to a file, to be edited and applied
     ///
     /// The file contains its revision: `paceline apply` refuses it if the cluster file was changed in the meantime, and
     /// lists the changes.
+    #[command(mut_args(always_waits))]
     Draft {
-        /// File to write, which must not exist; `-` for standard output
+        /// File to write; `-` for standard output. Replacing a file needs a confirmation
         file: PathBuf,
+        #[command(flatten)]
+        how: RunOptions,
     },
     /// List present and earlier cluster files, with their time, author and changes
     Log(history::Log),
@@ -60,7 +65,7 @@ pub(crate) enum ConfigCommand {
 pub(crate) fn run(command: &ConfigCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
         ConfigCommand::Show { json, revision } => show_config(*revision, *json, context),
-        ConfigCommand::Draft { file } => write_draft(file, context),
+        ConfigCommand::Draft { file, how } => write_draft(file, *how, context),
         ConfigCommand::Log(args) => history::show_log(args, context),
         ConfigCommand::Diff(args) => history::show_diff(args, context),
         ConfigCommand::Restore(args) => history::restore_version(args, context),
@@ -76,8 +81,9 @@ fn show_config(revision: Option<Revision>, json: bool, context: &Context<'_>) ->
     Ok(())
 }
 
-fn write_draft(path: &Path, context: &Context<'_>) -> Result<(), Failure> {
-    let (text, base) = context.connect()?.request_config_text()?;
+fn write_draft(path: &Path, how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
+    let mut client = context.connect()?;
+    let (text, base) = client.request_config_text()?;
     let revision = base.revision();
     if ::config::is_masked(&text) {
         return Err(Failure::refused("no draft was written: its passwords would be masked")
@@ -88,7 +94,11 @@ fn write_draft(path: &Path, context: &Context<'_>) -> Result<(), Failure> {
         context.output.print(&text);
         return Ok(());
     }
-    create_file(path, &text)?;
+    confirm_path(path, how, &mut client)?;
+    if how.dry_run {
+        return context.end_dry_run(&format!("write configuration {revision} to {}", path.display()));
+    }
+    write_atomically(path, |new| create_file(new, &text))?;
     context.output.line(&format!(
         "wrote {0} from configuration {revision}; edit it, by hand or with --file {0}; then: paceline plan {0}, \
          paceline apply {0}",
@@ -98,11 +108,10 @@ fn write_draft(path: &Path, context: &Context<'_>) -> Result<(), Failure> {
 }
 
 /// Creates a cluster file, which can contain passwords of fence devices. Fails if the file exists.
-fn create_file(path: &Path, text: &str) -> Result<(), Failure> {
+fn create_file(path: &Path, text: &str) -> std::io::Result<()> {
     let mut options = std::fs::OpenOptions::new();
     let file = options.write(true).create_new(true).mode(0o600).open(path);
     file.and_then(|mut file| file.write_all(text.as_bytes()))
-        .map_err(|error| Failure::cannot("write the cluster file", path, error))
 }
 
 fn import_cib(cib: &Path, name: &str, out: Option<&Path>, context: &Context<'_>) -> Result<(), Failure> {
@@ -114,7 +123,7 @@ fn import_cib(cib: &Path, name: &str, out: Option<&Path>, context: &Context<'_>)
     match out {
         None => context.output.print(&written.text),
         Some(path) => {
-            create_file(path, &written.text)?;
+            create_file(path, &written.text).map_err(|error| Failure::cannot("write the cluster file", path, error))?;
             context.output.line(&format!("wrote {}; next: paceline check {0}", path.display()));
         }
     }

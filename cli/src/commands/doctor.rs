@@ -26,6 +26,9 @@ pub(super) const DEFAULT_PORT: u16 = 5405;
 /// Maximum size of the ring's packets, in bytes of UDP payload: what fits in an Ethernet frame with IPv6.
 const FULL_PACKET: u16 = 1452;
 
+/// Start of the ids of the checks for risks.
+const RISK_PREFIX: &str = "risk-";
+
 /// Number of writes that measure the disk.
 const WRITES: u32 = 20;
 
@@ -51,6 +54,8 @@ pub(crate) struct Args {
 /// Result of one check.
 #[derive(Debug, serde::Serialize)]
 pub(super) struct Check {
+    /// Stable name of the check, for scripts.
+    id: String,
     /// Checked condition, as it should be.
     check: String,
     /// Problem and its remedy; absent if there is none.
@@ -62,12 +67,12 @@ pub(super) struct Check {
 }
 
 impl Check {
-    fn new(check: &str, problem: Option<String>) -> Check {
-        Check { check: check.to_owned(), problem, is_required: false }
+    fn new(id: &str, check: &str, problem: Option<String>) -> Check {
+        Check { id: id.to_owned(), check: check.to_owned(), problem, is_required: false }
     }
 
-    fn required(check: &str, problem: Option<String>) -> Check {
-        Check { is_required: true, ..Check::new(check, problem) }
+    fn required(id: &str, check: &str, problem: Option<String>) -> Check {
+        Check { is_required: true, ..Check::new(id, check, problem) }
     }
 }
 
@@ -91,7 +96,11 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         // The daemon uses the port, but does not reply to this user.
         Err(failure) if context.place.has_socket() && check_port(args.port).problem.is_some() => {
             let mut checks = check_host(&args.state);
-            checks.push(Check::new("the daemon of this host replies", Some(format!("{failure}. Run this as root"))));
+            checks.push(Check::new(
+                "daemon",
+                "the daemon of this host replies",
+                Some(format!("{failure}. Run this as root")),
+            ));
             checks
         }
         // Without a daemon, this host does not belong to a running cluster yet.
@@ -101,6 +110,12 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     if args.json {
         context.output.json(&checks);
     } else {
+        let is_risk = |check: &Check| check.id.starts_with(RISK_PREFIX);
+        let has_cluster = checks.iter().any(is_risk);
+        checks.retain(|check| !is_risk(check) || check.problem.is_some());
+        if has_cluster && !checks.iter().any(is_risk) {
+            checks.push(Check::new("risks", "the cluster has no risks", None));
+        }
         let paint = context.output.paint;
         for check in &checks {
             match &check.problem {
@@ -139,7 +154,11 @@ fn check_cluster(context: &Context<'_>) -> Result<Vec<Check>, Failure> {
         let risks = summary.risks.iter().filter(|risk| risk.kind == kind);
         let texts: Vec<&str> = risks.map(|risk| risk.text.as_str()).collect();
         let problem = (!texts.is_empty()).then(|| texts.join("; "));
-        Check::new(&format!("the cluster has no risk of the kind {}", kind.as_str()), problem)
+        Check::new(
+            &format!("{RISK_PREFIX}{}", kind.as_str()),
+            &format!("the cluster has no risk of the kind {}", kind.as_str()),
+            problem,
+        )
     }));
     Ok(checks)
 }
@@ -154,7 +173,7 @@ fn check_names(config: &Config) -> Check {
     let problem = (!unknown.is_empty()).then(|| {
         format!("this host cannot resolve {}. Add the names to /etc/hosts, which works without DNS", unknown.join(", "))
     });
-    Check::new("this host resolves the names of all nodes", problem)
+    Check::new("names", "this host resolves the names of all nodes", problem)
 }
 
 /// Compares the packets that arrive with those that the network interface sends.
@@ -172,7 +191,7 @@ fn check_packet_sizes(ring: &RingReport) -> Check {
             )
         })
     });
-    Check::new("packets of full size reach the other nodes", problem)
+    Check::new("packet-size", "packets of full size reach the other nodes", problem)
 }
 
 /// Returns the network interface that sends to this address, and its MTU.
@@ -205,7 +224,7 @@ fn check_path(node: SocketAddr) -> Check {
     } else {
         None
     };
-    Check::new(&format!("packets reach {}", node.ip()), problem)
+    Check::new(&format!("path-{}", node.ip()), &format!("packets reach {}", node.ip()), problem)
 }
 
 fn check_other_managers() -> Vec<Check> {
@@ -218,8 +237,8 @@ fn check_other_managers() -> Vec<Check> {
         )
     });
     vec![
-        Check::required("Pacemaker does not run on this host", active),
-        Check::new("no other cluster manager is started at boot", enabled),
+        Check::required("pacemaker", "Pacemaker does not run on this host", active),
+        Check::new("boot-units", "no other cluster manager is started at boot", enabled),
     ]
 }
 
@@ -235,7 +254,7 @@ fn check_watchdog(devices: &Path) -> Check {
             Path::new("/dev").join(device.file_name().unwrap_or_default()).display()
         )
     });
-    Check::new("no other program uses the watchdog", problem)
+    Check::new("watchdog", "no other program uses the watchdog", problem)
 }
 
 fn check_clock() -> Check {
@@ -245,7 +264,7 @@ fn check_clock() -> Check {
          service, for example: apt install chrony"
             .to_owned()
     });
-    Check::new("the clock of this host is synchronised", problem)
+    Check::new("clock", "the clock of this host is synchronised", problem)
 }
 
 /// Writes to the disk of the daemon's state as the daemon does.
@@ -276,7 +295,7 @@ fn check_disk(state: &Path) -> Check {
         )),
         Err(error) => Some(format!("cannot write to {}: {error}. Run this command as root", existing.display())),
     };
-    Check { is_required, ..Check::new("the disk stores changes in time", problem) }
+    Check { is_required, ..Check::new("disk", "the disk stores changes in time", problem) }
 }
 
 fn check_port(port: u16) -> Check {
@@ -285,7 +304,7 @@ fn check_port(port: u16) -> Check {
     let problem = free.err().map(|error| {
         format!("port {port} cannot be used: {error}. Show who uses it: ss --udp --tcp --listening --processes 'sport = :{port}'")
     });
-    Check::required(&format!("port {port} is free"), problem)
+    Check::required("port", &format!("port {port} is free"), problem)
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ const END: &str = "<!-- end of commands -->";
 const BEGIN_RIGHTS: &str = "<!-- rights: generated, UPDATE=1 -->\n";
 const END_RIGHTS: &str = "<!-- end of rights -->";
 
-fn root() -> PathBuf {
+pub(super) fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
 }
 
@@ -79,7 +79,7 @@ fn the_commands_in_cli_md_are_those_of_help() {
 }
 
 /// Splits a command line at spaces, except within quotes. Ends at a pipe, a redirection or a comment.
-fn words(line: &str) -> Vec<String> {
+pub(super) fn words(line: &str) -> Vec<String> {
     let (mut words, mut word, mut quote) = (Vec::new(), String::new(), None);
     let mut characters = line.chars().peekable();
     while let Some(c) = characters.next() {

@@ -5,20 +5,20 @@
 //! was fetched. Otherwise, the change is repeated in the new one.
 
 use super::Context;
-use super::apply::{FilePlan, check_environment};
+use super::apply::{FilePlan, check_dry_run, check_environment};
+use super::run_options::RunOptions;
 use super::settle::{ExpectedResult, request_status_once_joined, wait_and_check};
 use crate::client::{CHANGE_TIMEOUT, ChangeResult};
 use crate::cluster_file::{ClusterFile, replace_file};
 use crate::failure::Failure;
 use crate::installed::AgentCheck;
-use crate::output::{NO_TERMINAL, prompt};
 use crate::render;
 use crate::render::text::wrap;
 use api::control::{ControlRequest, ControlResponse, Interruption, OutageKind, Refusal};
 use config::{Config, Severity};
 use config_edit::{EditError, Editor, FileChange};
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use std::io::Write;
 use std::path::{Path, PathBuf};
 
 /// Maximum attempts if the active configuration is changed by others in the meantime.
@@ -32,32 +32,24 @@ const ACTIVE_CONFIG: &str = "the active configuration";
 #[command(next_help_heading = "Change options")]
 pub(crate) struct EditOptions {
     /// Change only this cluster file; `-` reads standard input and writes standard output
-    #[arg(short, long, value_name = "FILE", conflicts_with_all = ["wait", "yes"])]
+    #[arg(short, long, value_name = "FILE", conflicts_with = "wait")]
     file: Option<PathBuf>,
-    /// Only show the changes, the resulting actions, and the resources that could not run
-    #[arg(long)]
-    dry_run: bool,
-    /// Wait until the cluster is idle
-    #[arg(long)]
-    wait: bool,
-    /// Do not ask for confirmation before other services are interrupted
-    #[arg(long)]
-    yes: bool,
+    #[command(flatten)]
+    pub(super) run: RunOptions,
     /// Skip the checks with agents on this host and with new fence devices
     #[arg(long)]
     force: bool,
 }
 
 impl EditOptions {
-    /// Returns `true` if any option is set.
-    pub(super) fn is_given(&self) -> bool {
-        let EditOptions { file, dry_run, wait, yes, force } = self;
-        file.is_some() || *dry_run || *wait || *yes || *force
+    /// Returns `true` if an option is set that needs a cluster file.
+    pub(super) fn is_about_file(&self) -> bool {
+        self.file.is_some() || self.force
     }
 
     /// Returns `true` if the running cluster is changed.
     pub(super) fn is_cluster_change(&self) -> bool {
-        self.file.is_none() && !self.dry_run
+        self.file.is_none() && !self.run.dry_run
     }
 
     /// Returns `true` if `--force` is set.
@@ -66,8 +58,8 @@ impl EditOptions {
     }
 
     /// Returns the options that show the file to be changed.
-    pub(super) fn show_options(&self) -> ShowOptions {
-        ShowOptions { names: Vec::new(), file: self.file.clone() }
+    pub(super) fn show_options(&self, json: bool) -> ShowOptions {
+        ShowOptions { names: Vec::new(), file: self.file.clone(), json }
     }
 }
 
@@ -79,12 +71,28 @@ pub(crate) struct ShowOptions {
     /// Show this cluster file instead of the active configuration; `-` for standard input
     #[arg(short, long, value_name = "FILE")]
     file: Option<PathBuf>,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
 }
 
 impl ShowOptions {
     /// Prints a part of the file.
     pub(super) fn show(&self, part: config_edit::FilePart, context: &Context<'_>) -> Result<(), Failure> {
-        let shown = self.editor(context)?.show(part, &self.names).map_err(edit_failure)?;
+        let editor = self.editor(context)?;
+        let shown = editor.show(part, &self.names).map_err(edit_failure)?;
+        if self.json {
+            let mut tables = toml_to_json(&shown)?;
+            if part == config_edit::FilePart::Fencing && self.names.is_empty() {
+                let levels =
+                    config::parse_stored(&editor.to_string()).config.into_iter().flat_map(|config| config.levels);
+                tables["levels"] = levels
+                    .map(|(node, all)| (node.to_string(), Value::from_iter(all.iter().map(|it| json!(it.devices)))))
+                    .collect();
+            }
+            context.output.json(&tables);
+            return Ok(());
+        }
         context.output.line(if shown.is_empty() { "nothing is configured" } else { &shown });
         Ok(())
     }
@@ -92,6 +100,14 @@ impl ShowOptions {
     /// Prints all constraints, or those for the given resources and nodes.
     pub(super) fn show_constraints(&self, context: &Context<'_>) -> Result<(), Failure> {
         let constraints = self.editor(context)?.constraints_of(&self.names).map_err(edit_failure)?;
+        if self.json {
+            let values = constraints.iter().map(|it| {
+                let (kind, options) = it.to_toml();
+                Ok(json!({ "id": it.id, "kind": kind, "options": toml_to_json(&options)?, "text": it.sentence }))
+            });
+            context.output.json(&values.collect::<Result<Value, Failure>>()?);
+            return Ok(());
+        }
         if constraints.is_empty() {
             context.output.line("there are no constraints");
         }
@@ -179,7 +195,7 @@ impl EditRequest<'_> {
         let is_stream = path == Path::new("-");
         let new = self.edit_text(&old.text, context)?;
         let file = self.check_result(&old, new, &old.shown, context)?;
-        if is_stream && !self.how.dry_run {
+        if is_stream && !self.how.run.dry_run {
             context.output.print(&file.text);
             return Ok(());
         }
@@ -191,7 +207,7 @@ impl EditRequest<'_> {
             let differences = config::diff(before, after);
             differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));
         }
-        if self.how.dry_run {
+        if self.how.run.dry_run {
             context.output.line(&format!("{} would change", old.shown));
             return Ok(());
         }
@@ -203,14 +219,19 @@ impl EditRequest<'_> {
 
     fn change_cluster(&self, context: &Context<'_>) -> Result<(), Failure> {
         let mut client = context.connect()?;
-        let before = if self.how.wait { Some(request_status_once_joined(&mut client)?) } else { None };
+        let before = if self.how.run.wait && !self.how.run.dry_run {
+            Some(request_status_once_joined(&mut client)?)
+        } else {
+            None
+        };
         for _ in 0..TRIES {
             let (text, base) = client.request_config_text()?;
             let old = ClusterFile::from_text(ACTIVE_CONFIG, text);
             let new = self.edit_text(&old.text, context)?;
             if new == old.text {
                 context.output.line("nothing changed: already up to date");
-                return Ok(());
+                return before
+                    .map_or(Ok(()), |before| wait_and_check(&mut client, context, &ExpectedResult::Well, &before));
             }
             let file = self.check_result(&old, new, ACTIVE_CONFIG, context)?;
             // In a sandbox, the text must be adapted again only if nodes, addresses or fence devices changed.
@@ -222,11 +243,17 @@ impl EditRequest<'_> {
             };
             let plan = FilePlan::request(&mut client, text.clone())?;
             let FilePlan { differences, preview, stopped, .. } = &plan;
-            if self.how.dry_run {
+            if self.how.run.dry_run {
                 context.output.print(&render::plan::format_plan(differences, preview, stopped, context.output.paint));
-                return Ok(());
+                return check_dry_run(
+                    &mut client,
+                    (&text, file.valid_config(context.output)?),
+                    &plan,
+                    self.how.force,
+                    context,
+                );
             }
-            super::outage::confirm_preview(&mut client, preview, self.how.yes, context)?;
+            super::outage::confirm_preview(&mut client, preview, self.how.run.yes, context)?;
             if preview.roll_out_ms.is_some() {
                 let describe = |it: &Interruption| {
                     format!("{} is interrupted ({})", it.resource, render::plan::format_downtime(it))
@@ -240,8 +267,12 @@ impl EditRequest<'_> {
                 matches!(self.change, FileChange::CreateResource(_))
                     && preview.outages.iter().any(|it| it.kind == OutageKind::Stops && it.resource.as_str() == name)
             };
-            let has_others =
-                super::outage::confirm_others(preview, |it| named.contains(it) && !is_lost(it), self.how.yes)?;
+            let has_others = super::outage::confirm_others(
+                &mut client,
+                preview,
+                |it| named.contains(it) && !is_lost(it),
+                self.how.run.yes,
+            )?;
             if !self.how.force {
                 check_environment(&mut client, (&text, file.valid_config(context.output)?), &plan, context)?;
             }
@@ -281,15 +312,8 @@ fn has_same_nodes(one: &ClusterFile, other: &ClusterFile) -> bool {
     })
 }
 
-/// Prints the effects of a command, and fails unless the user confirms them. `otherwise` describes the unchanged state.
-pub(super) fn confirm(effects: &str, otherwise: &str) -> Result<(), Failure> {
-    let _ = std::io::stderr().write_all(effects.as_bytes());
-    match prompt("Continue? [y/N] ") {
-        Some(answer) if matches!(answer.to_ascii_lowercase().as_str(), "y" | "yes") => Ok(()),
-        Some(_) => Err(Failure::refused(otherwise)),
-        None => Err(Failure::usage(format!("{otherwise}: {NO_TERMINAL}"))
-            .hint("to confirm, add --yes; to see all actions, add --dry-run")),
-    }
+pub(super) fn toml_to_json(text: &str) -> Result<Value, Failure> {
+    toml::from_str(text).map_err(|error| Failure::refused("the cluster file is not valid TOML").because(error))
 }
 
 fn edit_failure(error: EditError) -> Failure {

@@ -6,17 +6,18 @@ mod change;
 mod disk;
 mod watchdog;
 
+use super::question::Subject;
+use super::run_options::{RunOptions, never_asks, wait_for_node};
+use super::settle::{ExpectedResult, wait_and_check};
 use super::{Context, outage};
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
-use crate::output::{NO_TERMINAL, prompt};
 use crate::render;
 use api::Readiness;
 use api::control::{ControlRequest, ControlResponse, EventQuery};
 use api::event::EventKind;
 use config::NodeId;
 use fencing::{FencingPurpose, FencingRequest as Open, HistoryEntry};
-use std::io::Write;
 use std::time::{Duration, Instant};
 
 /// Maximum time that the command waits for fencing. The cluster continues to try afterwards.
@@ -44,10 +45,14 @@ pub(crate) enum FencingCommand {
     /// Fence a node, and leave it off
     Off(FenceArgs),
     /// Switch a node on with its fence devices
+    #[command(mut_args(never_asks))]
+    #[command(mut_arg("wait", |it| it.help("Wait until the node is online and the cluster is idle")))]
     On {
         /// Node to switch on
         #[arg(value_name = "NODE")]
         target: NodeId,
+        #[command(flatten)]
+        how: RunOptions,
     },
     /// Show past and pending fencing
     History {
@@ -69,12 +74,8 @@ pub(crate) enum FencingCommand {
         /// Node that is off
         #[arg(value_name = "NODE")]
         target: NodeId,
-        /// Only show what would be done
-        #[arg(long)]
-        dry_run: bool,
-        /// Do not ask for confirmation
-        #[arg(long)]
-        yes: bool,
+        #[command(flatten)]
+        how: RunOptions,
     },
 }
 
@@ -83,12 +84,8 @@ pub(crate) struct FenceArgs {
     /// Node to fence
     #[arg(value_name = "NODE")]
     target: NodeId,
-    /// Only show what would be done
-    #[arg(long)]
-    dry_run: bool,
-    /// Do not ask for confirmation
-    #[arg(long)]
-    yes: bool,
+    #[command(flatten)]
+    how: RunOptions,
 }
 
 pub(crate) fn run(command: FencingCommand, context: &Context<'_>) -> Result<(), Failure> {
@@ -109,7 +106,15 @@ pub(crate) fn run(command: FencingCommand, context: &Context<'_>) -> Result<(), 
         }
         FencingCommand::Fence(args) => fence_node(&mut context.connect()?, &args, FencingPurpose::Fence, context),
         FencingCommand::Off(args) => fence_node(&mut context.connect()?, &args, FencingPurpose::SwitchOff, context),
-        FencingCommand::On { target } => switch_on(&mut context.connect()?, &target, context),
+        FencingCommand::On { target, how } => {
+            let mut client = context.connect()?;
+            if how.dry_run {
+                outage::request_dry_run(&mut client, &ControlRequest::SwitchOn { node: target.clone() })?;
+                return context.end_dry_run(&format!("switch {target} on; services may move there when it has joined"));
+            }
+            switch_on(&mut client, &target, context)?;
+            if how.wait { wait_for_node(&mut client, Some(&target), context) } else { Ok(()) }
+        }
         FencingCommand::History { json } => {
             let state = FencingState::request(&mut context.connect()?)?;
             if json {
@@ -126,21 +131,15 @@ pub(crate) fn run(command: FencingCommand, context: &Context<'_>) -> Result<(), 
             Ok(())
         }
         FencingCommand::Disk(command) => disk::run(command, context),
-        FencingCommand::Confirm { target, dry_run: true, .. } => {
-            context.output.line(&describe_danger(&target));
-            outage::show_preview(&mut context.connect()?, &ControlRequest::ConfirmFenced { node: target }, context)
-        }
-        FencingCommand::Confirm { target, yes, .. } => {
-            if !yes {
-                confirm_by_name(
-                    &describe_danger(&target),
-                    "node",
-                    target.as_str(),
-                    &format!("{target} is still unclean"),
-                )?;
+        FencingCommand::Confirm { target, how } => {
+            let (mut client, danger) = (context.connect()?, describe_danger(&target));
+            if how.dry_run {
+                context.output.line(&danger);
+            } else if !how.yes {
+                confirm_node(&mut client, &danger, &target, "is still unclean")?;
             }
             let done = format!("{target} is now treated as off, as you confirmed");
-            context.request_change(&ControlRequest::ConfirmFenced { node: target }, &done, None)
+            how.request_recovery(&mut client, &ControlRequest::ConfirmFenced { node: target }, &done, context)
         }
     }
 }
@@ -168,20 +167,21 @@ impl FencingState {
 /// Fences a node and waits for the result.
 fn fence_node(
     client: &mut Client,
-    FenceArgs { target, dry_run, yes }: &FenceArgs,
+    FenceArgs { target, how }: &FenceArgs,
     purpose: FencingPurpose,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
-    if *dry_run {
+    if how.dry_run {
         return outage::show_preview(client, &ControlRequest::Fence { node: target.clone(), purpose }, context);
     }
-    if !yes {
+    if !how.yes {
         let danger = format!(
             "{target} will lose its power. Its services are interrupted and fail over.\n\
              To move them away first: paceline node standby {target}\n"
         );
-        confirm_by_name(&danger, "node", target.as_str(), &format!("{target} was not fenced"))?;
+        confirm_node(client, &danger, target, "was not fenced")?;
     }
+    let before = how.status_before_recovery(client)?;
     // Subscribe before the request, so that no event is missed.
     let mut events = context.connect()?;
     events.subscribe(EventQuery::default())?;
@@ -214,7 +214,7 @@ fn fence_node(
         }
         if event.kind == EventKind::Fenced {
             context.output.line(&event.text);
-            return Ok(());
+            return before.map_or(Ok(()), |before| wait_and_check(client, context, &ExpectedResult::Well, &before));
         }
     }
     let message =
@@ -256,12 +256,11 @@ fn describe_danger(node: &NodeId) -> String {
     )
 }
 
-/// Prints a warning and fails unless the user types `name`. `otherwise` describes the unchanged state, for the error.
-pub(super) fn confirm_by_name(danger: &str, what: &str, name: &str, otherwise: &str) -> Result<(), Failure> {
-    let _ = std::io::stderr().write_all(danger.as_bytes());
-    match prompt(&format!("Type the name of the {what} to confirm: ")) {
-        Some(answer) if answer == name => Ok(()),
-        Some(_) => Err(Failure::refused(format!("not confirmed: {otherwise}"))),
-        None => Err(Failure::usage(NO_TERMINAL).hint("if you are certain, add --yes")),
-    }
+fn confirm_node(client: &mut Client, danger: &str, node: &NodeId, otherwise: &str) -> Result<(), Failure> {
+    Subject::of_daemon(client)?.confirm_by_text(
+        danger,
+        "the name of the node",
+        node.as_str(),
+        &format!("{node} {otherwise}"),
+    )
 }

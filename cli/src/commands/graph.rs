@@ -10,6 +10,9 @@ pub(crate) struct Args {
     /// Format of the picture
     #[arg(long, value_enum, default_value_t)]
     format: PictureFormat,
+    /// Print JSON
+    #[arg(long, conflicts_with = "format")]
+    json: bool,
     #[command(flatten)]
     source: SituationSource,
 }
@@ -25,7 +28,7 @@ enum PictureFormat {
 
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     let picture = Picture::new(&args.source.situation(context)?);
-    context.output.print(&match args.format {
+    context.output.json_or_text(args.json, &picture.to_json(), || match args.format {
         PictureFormat::Svg => picture.to_svg(),
         PictureFormat::Dot => picture.to_dot(),
     });

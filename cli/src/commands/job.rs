@@ -1,7 +1,7 @@
 //! `paceline job`: shows the jobs and their last runs, runs one now, suspends or resets it.
 
 use super::Context;
-use super::resource::RunOptions;
+use super::run_options::{RunOptions, never_asks};
 use super::settle::ExpectedResult;
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
@@ -24,6 +24,7 @@ pub(crate) enum JobCommand {
     },
     /// Run a job now, on the node where its resource runs; its schedule does not change
     #[command(mut_arg("wait", |it| it.help("Wait for the end of the run, show its output, and fail if it has failed")))]
+    #[command(mut_args(never_asks))]
     Run {
         /// Name of the job
         job: JobId,
@@ -31,6 +32,7 @@ pub(crate) enum JobCommand {
         how: RunOptions,
     },
     /// Skip the scheduled times of a job until `resume`; a run that has begun continues
+    #[command(mut_args(never_asks))]
     Suspend {
         /// Name of the job
         job: JobId,
@@ -38,6 +40,7 @@ pub(crate) enum JobCommand {
         how: RunOptions,
     },
     /// Run a suspended job at its scheduled times again
+    #[command(mut_args(never_asks))]
     Resume {
         /// Name of the job
         job: JobId,
@@ -47,6 +50,7 @@ pub(crate) enum JobCommand {
     /// Schedule a job from the present time, after it ran while the clocks were ahead
     ///
     /// A job never gets a time at or before that of its last run. After a reset, such times can have a second run.
+    #[command(mut_args(never_asks))]
     Reset {
         /// Name of the job
         job: JobId,
@@ -68,7 +72,7 @@ pub(crate) fn run(command: JobCommand, context: &Context<'_>) -> Result<(), Fail
             let done = format!("{job} runs at its scheduled times");
             request(how, ControlRequest::SuspendJob { job, suspended: false }, done)
         }
-        JobCommand::Run { job, how } if how.wait => run_and_wait(&job, context),
+        JobCommand::Run { job, how } if how.wait && !how.dry_run => run_and_wait(&job, context),
         JobCommand::Run { job, how } => {
             let done = format!("{job} is running; to see its result: paceline job status {job}");
             request(how, ControlRequest::RunJob { job }, done)

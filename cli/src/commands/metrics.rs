@@ -10,6 +10,7 @@ use crate::render::metrics::{Reading, format_metrics};
 use crate::render::time::wall_ms;
 use api::control::{ControlRequest, ControlResponse, EventQuery};
 use hyper::{StatusCode, Uri};
+use serde_json::{Value, json};
 use std::net::{SocketAddr, TcpListener};
 use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -30,6 +31,9 @@ pub(crate) struct Args {
     /// Serve the metrics over HTTP at this address, such as 127.0.0.1:9664, until interrupted
     #[arg(long, value_name = "ADDRESS:PORT")]
     listen: Option<SocketAddr>,
+    /// Print JSON
+    #[arg(long, conflicts_with = "listen")]
+    json: bool,
 }
 
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
@@ -42,7 +46,8 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         if let Err(failure) = &reading {
             context.output.note(&failure.to_string());
         }
-        context.output.print(&format_metrics(reading.as_ref().ok(), &outages, reading.is_ok()));
+        let page = format_metrics(reading.as_ref().ok(), &outages, reading.is_ok());
+        context.output.json_or_text(args.json, &Value::from_iter(page.lines().filter_map(parse_sample)), || page);
         return Ok(());
     };
     let listener = TcpListener::bind(address).map_err(|error| {
@@ -141,4 +146,12 @@ impl Follower {
             }
         }));
     }
+}
+
+/// Converts a line of metrics to JSON; `None` for a comment.
+fn parse_sample(line: &str) -> Option<Value> {
+    let (series, value) = line.rsplit_once(' ').filter(|_| !line.starts_with('#'))?;
+    let (name, labels) = series.trim_end_matches("\"}").split_once('{').unwrap_or((series, ""));
+    let labels: Value = labels.split("\",").filter_map(|label| label.split_once("=\"")).collect();
+    Some(json!({ "name": name, "labels": labels, "value": value.parse::<f64>().ok() }))
 }

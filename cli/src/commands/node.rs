@@ -2,6 +2,7 @@
 
 use super::cluster::keys;
 use super::edit::{EditOptions, edit_config};
+use super::run_options::RunOptions;
 use super::settle::ExpectedResult;
 use super::{Context, attribute, outage};
 use crate::failure::Failure;
@@ -61,15 +62,8 @@ pub(crate) struct Args {
     /// Name of the node
     #[arg(value_name = "NODE")]
     target: NodeId,
-    /// Only show what would be done
-    #[arg(long, conflicts_with = "wait")]
-    dry_run: bool,
-    /// Wait until the cluster is idle
-    #[arg(long)]
-    wait: bool,
-    /// Do not ask for confirmation
-    #[arg(long)]
-    yes: bool,
+    #[command(flatten)]
+    how: RunOptions,
 }
 
 pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Failure> {
@@ -113,13 +107,18 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
     let done = format!("node {node} {done}");
     let edit = OverrideEdit::Node { node, mode };
     let mut client = context.connect()?;
-    if args.dry_run {
+    if args.how.dry_run {
         return outage::show_preview(&mut client, &ControlRequest::Override { edit }, context);
     }
     let intent = PreviewCommand::Override(edit.clone());
-    let preview = outage::confirm_command(&mut client, intent, args.yes, context)?;
+    let preview = outage::confirm_command(&mut client, intent, args.how.yes, context)?;
     if mode == Some(NodeMode::Standby) {
         outage::report_outages(&preview.outages, context);
     }
-    context.request_change_with(&mut client, &ControlRequest::Override { edit }, &done, args.wait.then_some(expected))
+    context.request_change_with(
+        &mut client,
+        &ControlRequest::Override { edit },
+        &done,
+        args.how.wait.then_some(expected),
+    )
 }

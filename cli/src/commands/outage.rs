@@ -1,6 +1,7 @@
 //! Reports, before a change, what else it would interrupt, and asks for confirmation.
 
 use super::Context;
+use super::question::Subject;
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
 use crate::render;
@@ -69,12 +70,17 @@ pub(super) fn confirm_preview(
     yes: bool,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
-    confirm_harm(preview, yes, context)?;
+    confirm_harm(client, preview, yes, context)?;
     if yes { Ok(()) } else { confirm_fencings(client, &preview.actions) }
 }
 
 /// Fails unless the user accepts the harm that waiting would avoid. With `yes`, it is only reported.
-pub(super) fn confirm_harm(preview: &Preview, yes: bool, context: &Context<'_>) -> Result<(), Failure> {
+pub(super) fn confirm_harm(
+    client: &mut Client,
+    preview: &Preview,
+    yes: bool,
+    context: &Context<'_>,
+) -> Result<(), Failure> {
     render::plan::describe_waits(preview).for_each(|text| context.output.note(&text));
     let harm = preview.avoidable_harm();
     if yes || harm.is_empty() {
@@ -82,7 +88,7 @@ pub(super) fn confirm_harm(preview: &Preview, yes: bool, context: &Context<'_>) 
         return Ok(());
     }
     let lines: String = harm.iter().map(|harm| wrap("  ", harm)).collect();
-    super::edit::confirm(
+    Subject::of_daemon(client)?.confirm(
         &format!("This ends running jobs, or leaves no promoted instance. Waiting would avoid it:\n{lines}"),
         "nothing was changed",
     )
@@ -105,12 +111,17 @@ fn confirm_fencings(client: &mut Client, actions: &[PlannedAction]) -> Result<()
         };
         fencings.retain(|action| action.fences.as_ref().is_some_and(is_new));
     }
-    confirm_actions("This switches off nodes", &fencings)
+    confirm_actions(client, "This switches off nodes", &fencings)
 }
 
 /// Fails unless the user confirms the interruptions that are not `accepted`, or has said `yes`. Returns `true` if there
 /// are any. A roll-out moves dependents to spare them a longer outage, so these moves need no confirmation.
-pub(super) fn confirm_others(preview: &Preview, accepted: impl Fn(&str) -> bool, yes: bool) -> Result<bool, Failure> {
+pub(super) fn confirm_others(
+    client: &mut Client,
+    preview: &Preview,
+    accepted: impl Fn(&str) -> bool,
+    yes: bool,
+) -> Result<bool, Failure> {
     let is_spared = |name: &str| {
         preview.roll_out_ms.is_some()
             && preview.interruptions.iter().any(|it| it.resource.as_str() == name)
@@ -119,15 +130,27 @@ pub(super) fn confirm_others(preview: &Preview, accepted: impl Fn(&str) -> bool,
     let is_other = |it: &ResourceId| !accepted(it.base_name()) && !is_spared(it.base_name());
     let others: Vec<_> = preview.actions.iter().filter(|it| it.interrupts.as_ref().is_some_and(is_other)).collect();
     if !yes {
-        confirm_actions("This also interrupts services that you did not name", &others)?;
+        confirm_actions(client, "This also interrupts services that you did not name", &others)?;
     }
     Ok(!others.is_empty())
 }
 
 /// Fails unless the user confirms these actions, if there are any.
-fn confirm_actions(title: &str, actions: &[&PlannedAction]) -> Result<(), Failure> {
+fn confirm_actions(client: &mut Client, title: &str, actions: &[&PlannedAction]) -> Result<(), Failure> {
     let lines: String = actions.iter().map(|it| wrap("  ", &it.what) + &wrap("      because ", &it.why)).collect();
-    if lines.is_empty() { Ok(()) } else { super::edit::confirm(&format!("{title}:\n{lines}"), "nothing was changed") }
+    if lines.is_empty() {
+        Ok(())
+    } else {
+        Subject::of_daemon(client)?.confirm(&format!("{title}:\n{lines}"), "nothing was changed")
+    }
+}
+
+/// Returns the effects that a request would have. Fails if the cluster would refuse it.
+pub(super) fn request_dry_run(client: &mut Client, request: &ControlRequest) -> Result<Preview, Failure> {
+    match client.request(&request.clone().into_dry_run(), REPLY_TIMEOUT)? {
+        ControlResponse::Preview(preview) => Ok(preview),
+        other => Err(Failure::unexpected(&other)),
+    }
 }
 
 /// Shows the effects that a request would have. Fails if the cluster would refuse it.
@@ -136,10 +159,7 @@ pub(super) fn show_preview(
     request: &ControlRequest,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
-    let mut preview = match client.request(&request.clone().into_dry_run(), REPLY_TIMEOUT)? {
-        ControlResponse::Preview(preview) => preview,
-        other => return Err(Failure::unexpected(&other)),
-    };
+    let mut preview = request_dry_run(client, request)?;
     context.output.print(&render::plan::format_preview(&preview, context.output.paint));
     preview.outages.retain(|it| it.kind == OutageKind::Stops);
     report_outages(&preview.outages, context);

@@ -4,7 +4,7 @@ use super::config::expect_unchanged;
 use super::{Context, outage};
 use crate::client::REPLY_TIMEOUT;
 use crate::cluster_file::ClusterFile;
-use crate::draft::{self, DraftBase};
+use crate::draft;
 use crate::failure::Failure;
 use crate::render;
 use crate::render::text::wrap;
@@ -22,17 +22,6 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     let file = ClusterFile::read(&args.file)?;
-    let base = draft::read_base(&file.text);
-    show_plan(&file, base.as_ref(), args.json, context)
-}
-
-/// Shows what a cluster file would change. `expected` is the configuration that the file is based on.
-pub(super) fn show_plan(
-    file: &ClusterFile,
-    expected: Option<&DraftBase>,
-    json: bool,
-    context: &Context<'_>,
-) -> Result<(), Failure> {
     if file.parsed.config.is_none() {
         file.check(context.output)?;
     }
@@ -42,12 +31,12 @@ pub(super) fn show_plan(
     let ControlResponse::Plan { base, differences, preview, stopped, .. } = &response else {
         return Err(Failure::unexpected(&response));
     };
-    if let Some(expected) = expected
+    if let Some(expected) = &draft::read_base(&file.text)
         && let Err(stale) = expect_unchanged(&mut client, expected, base.revision(), &file.shown)
     {
         context.output.note(&format!("`paceline apply` would refuse this file: {stale}"));
     }
-    if json {
+    if args.json {
         context.output.json(&response);
     } else {
         // Warnings were already shown, with their lines in the original file.

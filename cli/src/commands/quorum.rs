@@ -1,16 +1,17 @@
 //! `paceline quorum status` and `force`
 
 use super::Context;
+use super::question::Subject;
+use super::run_options::RunOptions;
 use crate::client::REPLY_TIMEOUT;
 use crate::failure::Failure;
-use crate::output::{NO_TERMINAL, prompt};
+use crate::output::print_error_text;
 use crate::render::quorum::{self, QuorumState};
 use crate::render::time::Clock;
 use api::control::{ControlRequest, ControlResponse};
 use api::join_names;
 use config::NodeId;
 use std::collections::BTreeSet;
-use std::io::Write;
 
 /// Text that the user must type to confirm.
 const OATH: &str = "the others are off";
@@ -30,6 +31,7 @@ pub(crate) enum QuorumCommand {
     /// data and destroy it, and the changes of the other partition are dropped. The cluster records who forced quorum
     /// and when, and ends this state when a majority of all nodes is online again. Switch the lost nodes on only when
     /// they have a network to this partition: they do not know of the command, and may have quorum on their own.
+    #[command(mut_arg("yes", |it| it.help("Same as --yes-the-others-are-off, unless --fence-the-others is given")))]
     Force {
         /// Confirm without being asked that all offline nodes are off
         #[arg(long, conflicts_with = "fence_the_others")]
@@ -37,14 +39,16 @@ pub(crate) enum QuorumCommand {
         /// Do not confirm: the cluster switches off all offline nodes before it starts any service, and leaves them off
         #[arg(long)]
         fence_the_others: bool,
+        #[command(flatten)]
+        how: RunOptions,
     },
 }
 
 pub(crate) fn run(command: &QuorumCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
         QuorumCommand::Status { json } => show_quorum(*json, context),
-        QuorumCommand::Force { yes_the_others_are_off, fence_the_others } => {
-            force_quorum(*yes_the_others_are_off, *fence_the_others, context)
+        QuorumCommand::Force { yes_the_others_are_off, fence_the_others, how } => {
+            force_quorum(RunOptions { yes: how.yes || *yes_the_others_are_off, ..*how }, *fence_the_others, context)
         }
     }
 }
@@ -67,7 +71,7 @@ fn show_quorum(json: bool, context: &Context<'_>) -> Result<(), Failure> {
     }
 }
 
-fn force_quorum(sworn: bool, fence: bool, context: &Context<'_>) -> Result<(), Failure> {
+fn force_quorum(how: RunOptions, fence: bool, context: &Context<'_>) -> Result<(), Failure> {
     let mut client = context.connect()?;
     let response = client.request(&ControlRequest::Quorum, REPLY_TIMEOUT)?;
     let ControlResponse::Quorum { quorum, members, setting, .. } = &response else {
@@ -102,19 +106,17 @@ fn force_quorum(sworn: bool, fence: bool, context: &Context<'_>) -> Result<(), F
         meaning.push_str("Nodes that were added without this partition are unknown here: switch them off by hand.\n");
         meaning.push_str("This is recorded, and ends when a majority of all nodes is online again.\n");
     }
-    let _ = std::io::stderr().write_all(meaning.as_bytes());
-    if !sworn && !fence {
-        confirm_others_off()?;
+    if how.yes || how.dry_run || fence {
+        print_error_text(&meaning);
+    } else {
+        let confirmed = Subject::of_daemon(&mut client)?.confirm_by_text(
+            &meaning,
+            &format!("{OATH:?}"),
+            OATH,
+            "quorum was not forced",
+        );
+        confirmed.map_err(|it| it.hint("if you are certain, add --yes-the-others-are-off; or --fence-the-others"))?;
     }
     let done = format!("{here} continues{without}");
-    context.request_change_with(&mut client, &ControlRequest::ForceQuorum { given_up, fence }, &done, None)
-}
-
-fn confirm_others_off() -> Result<(), Failure> {
-    let hint = "if you are certain, add --yes-the-others-are-off; or --fence-the-others";
-    match prompt(&format!("Type \"{OATH}\" to confirm: ")) {
-        Some(answer) if answer == OATH => Ok(()),
-        Some(_) => Err(Failure::refused("not confirmed: quorum was not forced")),
-        None => Err(Failure::usage(NO_TERMINAL).hint(hint)),
-    }
+    how.request_recovery(&mut client, &ControlRequest::ForceQuorum { given_up, fence }, &done, context)
 }

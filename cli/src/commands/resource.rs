@@ -3,6 +3,7 @@
 
 mod change;
 
+use super::run_options::{RunOptions, always_waits, never_asks};
 use super::settle::ExpectedResult;
 use super::{Context, outage};
 use crate::client::Client;
@@ -76,20 +77,26 @@ pub(crate) enum RunningCommand {
     Failures {
         /// Name of the resource; all resources if omitted
         resource: Option<ResourceId>,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
     /// Run the agent of a resource on this node, and show its output
     ///
     /// A monitor can run at any time. Start and stop require maintenance mode (`paceline node maintenance NODE`),
     /// because the cluster would otherwise revert them.
+    #[command(mut_args(never_asks), mut_args(always_waits))]
     Debug {
         /// Operation to run
         #[arg(value_enum)]
         operation: DebugOperation,
         /// Name of the resource
         resource: ResourceId,
+        #[command(flatten)]
+        how: RunOptions,
     },
     /// Delete the failure history and check the state of resources again
-    #[command(visible_alias = "refresh")]
+    #[command(visible_alias = "refresh", mut_args(never_asks))]
     Cleanup {
         /// Name of the resource; all resources if omitted
         resource: Option<ResourceId>,
@@ -117,25 +124,7 @@ pub(crate) struct Args {
     how: RunOptions,
 }
 
-/// Options for commands that change the running cluster.
-#[derive(clap::Args, Clone, Copy, Debug)]
-pub(crate) struct RunOptions {
-    /// Only show what would be done
-    #[arg(long, conflicts_with = "wait")]
-    dry_run: bool,
-    /// Wait until the cluster is idle
-    #[arg(long)]
-    pub(super) wait: bool,
-    /// Do not ask for confirmation
-    #[arg(long)]
-    pub(super) yes: bool,
-}
-
 impl RunOptions {
-    pub(super) fn is_dry_run(&self) -> bool {
-        self.dry_run
-    }
-
     /// Sends the request, or shows its effects with `--dry-run`.
     pub(super) fn request_or_preview(
         self,
@@ -162,6 +151,7 @@ impl RunOptions {
                 && let Some(group) = client.request_config()?.group_of(resource)
             {
                 outage::confirm_others(
+                    client,
                     &preview,
                     |it| named.iter().any(|name| name == it) || group.chain(it).is_none(),
                     self.yes,
@@ -196,10 +186,12 @@ pub(crate) fn run(command: ResourceCommand, context: &Context<'_>) -> Result<(),
 fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), Failure> {
     let mut client = context.connect()?;
     let (request, done, how, expected) = match command {
-        RunningCommand::Failures { resource } => {
-            return show_failures(&client.request_status()?, resource.as_ref(), context);
+        RunningCommand::Failures { resource, json } => {
+            return show_failures(&client.request_status()?, resource.as_ref(), json, context);
         }
-        RunningCommand::Debug { operation, resource } => return run_agent(&mut client, operation, resource, context),
+        RunningCommand::Debug { operation, resource, how } => {
+            return run_agent(&mut client, operation, resource, how, context);
+        }
         RunningCommand::Move { resource, to, keep, how } => {
             let moves = describe_move(&client.request_status()?, &resource, &to);
             let expected = ExpectedResult::RunsOn(resource.clone(), to.clone());
@@ -256,7 +248,12 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
     how.request_or_preview(&mut client, &request, &done, expected, context)
 }
 
-fn show_failures(now: &Summary, resource: Option<&ResourceId>, context: &Context<'_>) -> Result<(), Failure> {
+fn show_failures(
+    now: &Summary,
+    resource: Option<&ResourceId>,
+    json: bool,
+    context: &Context<'_>,
+) -> Result<(), Failure> {
     let of_it = |name: &ResourceId| resource.is_none_or(|wanted| wanted == name || wanted.as_str() == name.base_name());
     let mut shown = now.clone();
     shown.failures.retain(|failure| of_it(&failure.resource));
@@ -266,7 +263,9 @@ fn show_failures(now: &Summary, resource: Option<&ResourceId>, context: &Context
         return Err(Failure::refused(format!("there is no resource {resource}"))
             .hint("`paceline status` lists nodes and resources"));
     }
-    if shown.failures.is_empty() {
+    if json {
+        context.output.json(&shown.failures);
+    } else if shown.failures.is_empty() {
         context.output.line(&format!("no failures{}", resource.map_or(String::new(), |it| format!(" of {it}"))));
     } else {
         context
@@ -281,6 +280,7 @@ fn run_agent(
     client: &mut Client,
     operation: DebugOperation,
     resource: ResourceId,
+    how: RunOptions,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
     let operation = match operation {
@@ -288,7 +288,12 @@ fn run_agent(
         DebugOperation::Start => OperationName::Start,
         DebugOperation::Stop => OperationName::Stop,
     };
-    let report = match client.request(&ControlRequest::RunAgent { resource, operation }, CALL_TIMEOUT)? {
+    let request = ControlRequest::RunAgent { resource: resource.clone(), operation };
+    if how.dry_run {
+        outage::request_dry_run(client, &request)?;
+        return context.end_dry_run(&format!("{} {resource} on {}", operation.as_str(), client.request_node_name()?));
+    }
+    let report = match client.request(&request, CALL_TIMEOUT)? {
         ControlResponse::Called(report) => report,
         other => return Err(Failure::unexpected(&other)),
     };

@@ -8,6 +8,7 @@ use crate::render::time::Clock;
 use crate::render::{record, ring};
 use api::control::{ControlRequest, ControlResponse};
 use membership::{RecordError, Recording, Replay, Timeline, TimelineDetail};
+use serde_json::json;
 use std::fs::File;
 use std::io::Read;
 use std::path::{Path, PathBuf};
@@ -41,6 +42,9 @@ pub(crate) enum RingCommand {
         /// Show every step, with its frames
         #[arg(long)]
         steps: bool,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
 }
 
@@ -57,13 +61,13 @@ pub(crate) fn run(command: &RingCommand, context: &Context<'_>) -> Result<(), Fa
             context.output.json_or_text(*json, &response, || clean(file) + "\n");
             Ok(())
         }
-        RingCommand::Replay { file, steps } => {
-            replay(file, if *steps { TimelineDetail::Steps } else { TimelineDetail::Events }, context)
+        RingCommand::Replay { file, steps, json } => {
+            replay(file, if *steps { TimelineDetail::Steps } else { TimelineDetail::Events }, *json, context)
         }
     }
 }
 
-fn replay(file: &Path, detail: TimelineDetail, context: &Context<'_>) -> Result<(), Failure> {
+fn replay(file: &Path, detail: TimelineDetail, json: bool, context: &Context<'_>) -> Result<(), Failure> {
     let shown = file.display();
     let mut bytes = Vec::new();
     File::open(file)
@@ -72,14 +76,20 @@ fn replay(file: &Path, detail: TimelineDetail, context: &Context<'_>) -> Result<
     let broken = |error: RecordError| Failure::refused(format!("cannot replay {shown}")).because(error);
     let recording = Recording::decode(&bytes).map_err(broken)?;
     let text = |error| broken(error).hint(record::replay_hint(&recording));
-    context.output.print(&record::head(&recording, &Clock::system()));
+    let (texts, mut events) = (context.output.for_texts(json), Vec::new());
+    texts.print(&record::head(&recording, &Clock::system()));
     let mut replay = Replay::new(&recording).map_err(text)?;
     let mut timeline = Timeline::new(&recording, detail);
     let (mut count, mut end) = (0, recording.began);
     while let Some(step) = replay.next() {
         let step = step.map_err(text)?;
         for line in timeline.describe_step(&step, &replay.status()) {
-            context.output.line(&clean(&line));
+            if json {
+                let at_ms = config::to_millis(step.at - recording.began);
+                events.push(json!({ "step": step.number, "at_ms": at_ms, "text": line.trim() }));
+            } else {
+                texts.line(&clean(&line));
+            }
         }
         if !step.same {
             return Err(Failure::refused(format!(
@@ -92,9 +102,13 @@ fn replay(file: &Path, detail: TimelineDetail, context: &Context<'_>) -> Result<
         (count, end) = (step.number, step.at);
     }
     if let Some(line) = timeline.final_summary() {
-        context.output.line(&clean(&line));
+        texts.line(&clean(&line));
     }
     let time = (end - recording.began).as_secs_f64();
-    context.output.line(&format!("replayed {count} steps of {time:.1} s without a difference"));
+    texts.line(&format!("replayed {count} steps of {time:.1} s without a difference"));
+    if json {
+        let about = &recording.about;
+        context.output.json(&json!({ "node": about.node, "reason": about.reason, "steps": count, "events": events }));
+    }
     Ok(())
 }

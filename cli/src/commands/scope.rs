@@ -135,13 +135,61 @@ mod tests {
     use super::*;
     use clap::{CommandFactory, FromArgMatches};
 
+    const CHANGES: &[&str] = &["yes", "dry-run", "wait"];
+    const READS: &[&str] = &["json"];
+
+    /// Options that commands must have, by their last words. The first match counts.
+    const CONVENTIONS: [(&[&str], &str); 6] = [
+        // Screens and servers. The only result of `wait` is its exit status.
+        (&[], "monitor, console, api, sandbox machine, sandbox switch, wait"),
+        // The result is a new file in a format of its own.
+        (&[], "generate completions, generate openapi, generate man, config import, report"),
+        (&["yes", "dry-run", "wait", "json"], "apply, config restore, node attribute, defaults"),
+        (
+            READS,
+            "status, show, list, config, health, doctor, metrics, validate, check, plan, simulate, explain, graph, \
+             describe, failures, relations, history, events, incident, log, diff, ring record, ring replay",
+        ),
+        (
+            CHANGES,
+            "create, update, delete, add, remove, rename, set, unset, clear, enable, disable, utilization, meta, \
+             manage, unmanage, ungroup, clone, promotable, unclone, location, colocation, order, ticket, recipient",
+        ),
+        (
+            CHANGES,
+            "standby, online, maintenance, move, ban, restart, debug, cleanup, test, run, suspend, resume, reset, \
+             grant, revoke, activate, fence, off, on, confirm, force, draft, init, invite, join, start, stop, reboot, \
+             upgrade, destroy, backup, restore, reload, issue, renew, roll, finish, up, down, kill, cut, heal, loss",
+        ),
+    ];
+
     #[test]
-    fn every_command_has_a_scope() {
+    fn every_command_has_a_scope_and_follows_its_convention() {
         let root = CommandLine::command();
+        root.clone().debug_assert();
         let mut open = vec![(Vec::new(), &root)];
         while let Some((words, command)) = open.pop() {
-            assert!(command.has_subcommands() || find_scope(&words).is_some(), "{words:?}");
             open.extend(command.get_subcommands().map(|it| ([&words[..], &[it.get_name()]].concat(), it)));
+            if command.has_subcommands() {
+                continue;
+            }
+            assert!(find_scope(&words).is_some(), "{words:?} is not in SCOPES");
+            let is_match = |end: &str| words.ends_with(&Vec::from_iter(end.split(' ')));
+            let convention = CONVENTIONS.iter().find(|(_, ends)| ends.split(", ").any(is_match));
+            let (required, _) = convention.unwrap_or_else(|| panic!("{words:?} is not in CONVENTIONS"));
+            let find = |name: &str| command.get_arguments().find(|it| it.get_long() == Some(name));
+            for name in CHANGES.iter().chain(READS) {
+                assert_eq!(find(name).is_some(), required.contains(name), "--{name} of {words:?}");
+            }
+            let mut built = command.clone();
+            built.build();
+            let conflicts = built
+                .get_arguments()
+                .flat_map(|one| built.get_arg_conflicts_with(one).into_iter().flat_map(move |it| [one, it]));
+            assert!(
+                conflicts.filter_map(|it| it.get_long()).all(|it| it != "dry-run" && it != "yes"),
+                "{words:?} has a conflict"
+            );
         }
     }
 

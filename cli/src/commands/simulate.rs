@@ -18,6 +18,9 @@ pub(crate) struct Args {
     /// Output format; `dot` is for Graphviz
     #[arg(long, value_enum, default_value_t = Format::Text)]
     format: Format,
+    /// Print JSON
+    #[arg(long, conflicts_with = "format")]
+    json: bool,
     /// Save the situation to a file for --state, with all injected changes
     #[arg(long, value_name = "FILE")]
     save: Option<PathBuf>,
@@ -39,7 +42,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         save_situation(path, &situation)?;
     }
     let simulation = simulate(&situation);
-    let shown = match args.format {
+    let shown = match if args.json { Format::Json } else { args.format } {
         Format::Text => text::write(&simulation).lines().map(wrap_hanging).collect(),
         Format::Json => json::write(&simulation, situation.now_ms),
         Format::Dot => dot::write(&simulation.schedule),

@@ -1,8 +1,8 @@
 //! `paceline ticket list|grant|revoke|standby|activate`: manages tickets, which decide at which site resources run.
 
 use super::Context;
-use super::fencing::confirm_by_name;
-use super::resource::RunOptions;
+use super::question::Subject;
+use super::run_options::RunOptions;
 use super::settle::ExpectedResult;
 use super::source::running_situation;
 use crate::failure::Failure;
@@ -49,8 +49,8 @@ pub(crate) fn run(command: TicketCommand, context: &Context<'_>) -> Result<(), F
     let (TicketArgs { ticket, how }, edit, done) = match command {
         TicketCommand::List { json } => return list(json, context),
         TicketCommand::Grant(ticket) => {
-            if !ticket.how.yes && !ticket.how.is_dry_run() {
-                confirm_grant(&ticket.ticket)?;
+            if !ticket.how.yes && !ticket.how.dry_run {
+                confirm_grant(&ticket.ticket, context)?;
             }
             let done =
                 format!("ticket {0} is granted to this site; undo with: paceline ticket revoke {0}", ticket.ticket);
@@ -99,13 +99,18 @@ pub(super) fn remaining_users(situation: &Situation, ticket: &str) -> Vec<String
 }
 
 /// Explains the danger and asks the user to type the name of the ticket.
-fn confirm_grant(ticket: &str) -> Result<(), Failure> {
+fn confirm_grant(ticket: &str, context: &Context<'_>) -> Result<(), Failure> {
     let danger = format!(
         "You are about to confirm that no other site holds ticket {0}. Resources that depend on it will run here.\n\
          If another site holds it too, both write to the same data and destroy it.\n",
         clean(ticket)
     );
-    confirm_by_name(&danger, "ticket", ticket, "the ticket was not granted")
+    Subject::of_daemon(&mut context.connect()?)?.confirm_by_text(
+        &danger,
+        "the name of the ticket",
+        ticket,
+        "the ticket was not granted",
+    )
 }
 
 /// Ticket in the output of `list`.

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// State to wait for, as in `paceline status`: `db started`, `db started on beta`, `beta online` [default: the
+    /// State to wait for, as in `paceline status`: `db started`, `db promoted on beta`, `beta online` [default: the
     /// cluster is idle]
     #[arg(value_name = "CONDITION")]
     condition: Vec<String>,
@@ -67,6 +67,9 @@ pub(super) fn find_parts<'a>(summary: &'a Summary, name: &str) -> Result<Vec<&'a
     Ok(parts)
 }
 
+/// State of a clone that has a promoted instance.
+const PROMOTED: &str = "promoted";
+
 /// Hint for an invalid condition.
 const EXAMPLES: &str = "for example: paceline wait db started on beta; the states are those of `paceline status`";
 
@@ -89,7 +92,7 @@ impl Condition {
             _ => return Err(Failure::usage(format!("\"{text}\" is not a condition")).hint(EXAMPLES)),
         };
         let state = if state == "runs" { "started" } else { state }.to_owned();
-        if !is_state(&state) {
+        if !is_state(&state) && state != PROMOTED {
             return Err(Failure::usage(format!("unknown state \"{state}\"")).hint(EXAMPLES));
         }
         Ok(Condition { text: text.to_owned(), name: name.to_owned(), state, node })
@@ -102,6 +105,13 @@ impl Condition {
             return Ok((state != self.state).then(|| format!("{} is {state}", self.name)));
         }
         let mut parts = find_parts(summary, &self.name)?.into_iter();
+        if self.state == PROMOTED {
+            let is_wanted = |node: &NodeId| self.node.as_ref().is_none_or(|wanted| wanted == node);
+            return Ok(parts.find(|part| !part.promoted.iter().any(is_wanted)).map(|part| match &part.promoted[..] {
+                [] => format!("{} is not promoted", part.name),
+                nodes => format!("{} is promoted on {}", part.name, api::join_names(nodes)),
+            }));
+        }
         let is_there = |part: &ResourceSummary| self.node.as_ref().is_none_or(|node| part.nodes.contains(node));
         let differs = |part: &&ResourceSummary| part.state.as_str() != self.state || !is_there(part);
         Ok(parts.find(differs).map(|part| {
@@ -109,5 +119,19 @@ impl Condition {
             let place = if nodes.is_empty() { String::new() } else { format!(" on {}", nodes.join(", ")) };
             format!("{} is {}{place}", part.name, part.state)
         }))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_promoted_instance_counts_as_promoted() {
+        let summary: Summary =
+            serde_json::from_str(include_str!("../../../crm/api/src/summary/examples/failover.json")).unwrap();
+        let is_met = |text: &str| Condition::parse(text).unwrap().check(&summary).unwrap().is_none();
+        assert!(is_met("dbs promoted") && !is_met("web promoted"));
+        assert_ne!(is_met("db promoted on alpha"), is_met("db promoted on beta"));
     }
 }

@@ -93,6 +93,8 @@ struct FilePart<'a> {
     cluster: &'a str,
     text: &'a str,
     read_only: bool,
+    /// Reason why the text was not applied; empty before an attempt.
+    error: &'a str,
 }
 
 fn render(template: &impl Template) -> String {
@@ -158,8 +160,8 @@ pub(super) fn output(cluster: &str, command: &Command, is_preview: bool, text: &
 }
 
 /// Returns the page with the editor for the cluster file.
-pub(super) fn file(cluster: &str, text: &str, read_only: bool) -> String {
-    render(&Page::new("Cluster file", Some(cluster), None, &render(&FilePart { cluster, text, read_only })))
+pub(super) fn file(cluster: &str, text: &str, read_only: bool, error: &str) -> String {
+    render(&Page::new("Cluster file", Some(cluster), None, &render(&FilePart { cluster, text, read_only, error })))
 }
 
 /// Drawing, with a text below.
@@ -328,7 +330,7 @@ mod tests {
             super::overview("shop", &overview, &Clock::fixed(NOW)),
             text_page(Some("shop"), hostile, hostile),
             about("shop", hostile, &[], hostile),
-            file("shop", &format!("</textarea>{hostile}"), false),
+            file("shop", &format!("</textarea>{hostile}"), false, ""),
             text(hostile),
             error(hostile),
         ];

@@ -35,7 +35,9 @@ pub(super) fn check_devices(
 ) -> Vec<Problem> {
     let installed = scan::fence_agents(&fence_directories()).unwrap_or_default();
     let is_known = |device: &Device| before.and_then(|old| old.devices.get(&device.name)) == Some(device);
-    let is_asked = |device: &&Device| device.agent != WATCHDOG && !is_known(device);
+    let is_asked = |device: &&Device| {
+        ![WATCHDOG, crate::sandbox::fence::AGENT_NAME].contains(&device.agent.as_str()) && !is_known(device)
+    };
     let devices: Vec<&Device> = config.devices.values().filter(is_asked).collect();
     let mut found = Vec::new();
     for some in devices.chunks(MAX_PARALLEL) {
@@ -83,7 +85,7 @@ fn find_faults(device: &Device, installed: &[String], depth: AgentCheck) -> Vec<
     let Ok(metadata) = scan::read_metadata_blocking(agent::metadata_invocation(name, &directories)) else {
         return Vec::new();
     };
-    let hint = format!("see: paceline agent describe {name}; to skip this check: paceline apply --force");
+    let hint = format!("see: paceline agent describe {name}; to skip this check when you apply it, add --force");
     let fault = |severity, message: String| DeviceFault { parameter: None, severity, message, hint: hint.clone() };
     let mut faults = invalid_parameters(device, &metadata, &hint);
     let description = Description::from_metadata(&metadata);

@@ -53,7 +53,8 @@ impl<'c> CheckedResource<'c> {
     }
 
     fn error(&self, text: &str, span: &Range<usize>, message: &str) -> Problem {
-        let hint = format!("see: paceline agent describe {}; to skip this check: paceline apply --force", self.agent);
+        let hint =
+            format!("see: paceline agent describe {}; to skip this check when you apply it, add --force", self.agent);
         let problem = new_warning(text, span.clone(), format!("`{}`: {message}", self.name), &hint);
         Problem { severity: Severity::Error, ..problem }
     }
@@ -137,8 +138,10 @@ pub(super) fn shared_parameters(
             if is_checked && owner != resource.name {
                 let names: Vec<&str> = names.iter().copied().collect();
                 let message = format!("`{}` and `{owner}` have the same {}", resource.name, names.join(" and "));
-                let hint =
-                    format!("{} must be unique; to skip this check: paceline apply --force", names.join(" with "));
+                let hint = format!(
+                    "{} must be unique; to skip this check when you apply it, add --force",
+                    names.join(" with ")
+                );
                 found.push(Problem {
                     severity: Severity::Error,
                     ..new_warning(text, first.key.clone(), message, &hint)

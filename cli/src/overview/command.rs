@@ -124,7 +124,9 @@ pub(super) fn resource_commands(name: &ResourceId, parts: &[&ResourceSummary], s
         commands.push(change(format!("resource enable {name}")));
         return commands;
     }
-    commands.push(change(format!("resource restart {name}")));
+    if parts.iter().any(|part| part.state.is_up() && part.managed) {
+        commands.push(change(format!("resource restart {name}")));
+    }
     let places = |part: &ResourceSummary| if part.clone.is_some() { part.promoted.clone() } else { part.nodes.clone() };
     let current: Vec<NodeId> = parts.iter().flat_map(|part| places(part)).collect();
     if !current.is_empty() {
@@ -135,4 +137,20 @@ pub(super) fn resource_commands(name: &ResourceId, parts: &[&ResourceSummary], s
     commands.push(change(format!("resource cleanup {name}")));
     commands.push(change(format!("resource disable {name}")));
     commands
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_running_resource_can_restart() {
+        let summary: Summary =
+            serde_json::from_str(include_str!("../../../crm/api/src/summary/examples/failover.json")).unwrap();
+        for (name, expected) in [("db", true), ("broken", false)] {
+            let part = summary.resources.iter().find(|it| it.name.as_str() == name).unwrap();
+            let commands = resource_commands(&part.name, &[part], &summary);
+            assert_eq!(commands.iter().any(|it| it.line().contains("restart")), expected, "{name}");
+        }
+    }
 }

@@ -309,7 +309,10 @@ pub(crate) fn format_failures(summary: &Summary, clock: &Clock, paint: Paint) ->
         let times = format_count(failure.count as usize, "time");
         let text = format!("{} on {} failed {times}, last {when}: {}", failure.resource, failure.node, failure.last);
         out.push_str(&wrap("  ", &text));
-        out.push_str(&wrap("    clean up with: ", &format!("paceline resource cleanup {}", failure.resource)));
+        out.push_str(&wrap(
+            "    clean up with: ",
+            &format!("paceline resource cleanup {}", failure.resource.base_name()),
+        ));
     }
     out
 }

@@ -40,6 +40,8 @@ pub(crate) struct StartOptions {
     pub(crate) guarded: bool,
     /// Set to wait until the nodes have formed a cluster.
     pub(crate) wait: bool,
+    /// Set to only check that the sandbox can start.
+    pub(crate) dry_run: bool,
 }
 
 /// Sandbox that has been started.
@@ -64,7 +66,9 @@ pub(crate) fn up(
             return Err(Failure::refused(format!("a sandbox is already up in {}", layout.dir().display()))
                 .hint("to show it: paceline sandbox status; to stop it: paceline sandbox down"));
         }
-        down(layout)?;
+        if !start_options.dry_run {
+            down(layout)?;
+        }
     }
     let names = start_options.text.nodes()?;
     layout.check_path_lengths(&names)?;
@@ -78,6 +82,9 @@ pub(crate) fn up(
     };
     let (text, notes) = start_options.text.adapt_to(layout, &description.seats)?;
     check(&text)?;
+    if start_options.dry_run {
+        return Ok(StartedSandbox { description, notes, summary: None });
+    }
     layout.create_dir()?;
     write_files(layout, &description, &text)?;
     let started = start_all(layout, &description, start_options.guarded).and_then(|()| {

@@ -111,7 +111,7 @@ impl Attribute {
             return Err(RefusedChange::new(
                 Refusal::Invalid,
                 message,
-                Some("run: paceline node standby|maintenance NODE"),
+                Some("run: paceline node standby NODE, or paceline node maintenance NODE"),
             ));
         }
         if value.len() > MAX_ATTRIBUTE_VALUE || value.contains(char::is_control) {
@@ -140,7 +140,7 @@ impl Attribute {
                 Err(RefusedChange::new(
                     Refusal::Invalid,
                     message,
-                    Some("to delete some: paceline node attribute --delete"),
+                    Some("to delete some: paceline node attribute NODE NAME --delete"),
                 ))
             }
             Some(value) => Ok(notes.insert(self.name.clone(), value.clone()).as_ref() != Some(value)),

@@ -191,7 +191,7 @@ pub fn quorum_warning(quorum: &Quorum) -> Option<String> {
         let names = join_names(&quorum.blank);
         format!(
             "no quorum: the state of the cluster is missing on {names}. A new cluster waits for all its nodes. \
-             Otherwise start a node that has the state. If none has: paceline cluster restore; or, to continue with \
+             Otherwise start a node that has the state. If none has: paceline cluster restore FILE; or, to continue with \
              the file of `paceline config show`: paceline quorum force"
         )
     } else if quorum.awaited.is_empty() {

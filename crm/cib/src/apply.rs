@@ -410,7 +410,7 @@ impl Cib {
             return Err(RefusedChange::new(
                 Refusal::Invalid,
                 "the cluster file is not valid",
-                Some("run: paceline validate"),
+                Some("run: paceline validate FILE"),
             ));
         };
         self.check_new_config(&config)?;
@@ -464,7 +464,7 @@ impl Cib {
             let more = config.beyond.len() - 1;
             let more = if more > 0 { format!(" and {more} more") } else { String::new() };
             let what = format!("unsupported in this version: {first}{more}");
-            return refuse(what, "run: paceline validate FILE; to see its effect: paceline simulate");
+            return refuse(what, "run: paceline validate FILE; to see its effect: paceline simulate --config FILE");
         }
         if config.cluster.name != now.cluster.name {
             return refuse("this version cannot rename a running cluster".to_owned(), stopped);

@@ -47,7 +47,13 @@ impl Node {
             | ControlRequest::Revoke(_) => {
                 changes::checked_change(member, now, client, request).and_then(|it| member.submit(now, client, it))
             }
-            ControlRequest::DryRun { of } => dry_run::request(member, now, client, *of),
+            ControlRequest::DryRun { of } => match *of {
+                ControlRequest::RunAgent { resource, operation } => {
+                    self.calls.call_agent(member, now, None, &resource, operation)
+                }
+                ControlRequest::ApplyOffline { .. } => Err(offline_refusal()),
+                request => dry_run::request(member, now, client, request),
+            },
             ControlRequest::Health { resource } => {
                 queries::health_response(member, self.remote.node_of(client).unwrap_or(&member.me), resource.as_ref())
                     .map(Some)
@@ -68,11 +74,7 @@ impl Node {
                 host_check::request(member, &mut self.host_checks, &self.remote, now, client, &text, Some(file))
             }
             ControlRequest::Apply { text, base, force: true } => changes::apply(member, now, client, text, base),
-            ControlRequest::ApplyOffline { .. } => Err(RefusedChange::new(
-                Refusal::Unavailable,
-                "nothing was changed: this node is not waiting for an address",
-                Some("to change the addresses of a running cluster: paceline apply FILE"),
-            )),
+            ControlRequest::ApplyOffline { .. } => Err(offline_refusal()),
             ControlRequest::Preview { command } => {
                 member.request_for_client(now, client, RequestSubject::Intent(command))
             }
@@ -89,7 +91,7 @@ impl Node {
                 queries::operations_response(member, node.as_ref(), resource.as_ref()).map(Some)
             }
             ControlRequest::RunAgent { resource, operation } => {
-                self.calls.call_agent(member, now, client, &resource, operation)
+                self.calls.call_agent(member, now, Some(client), &resource, operation)
             }
             ControlRequest::WaitIdle { timeout_ms } => clients::wait_idle(member, now, client, timeout_ms),
             ControlRequest::Events(query) => member.journal.add_follower(client, query, &mut member.effects),
@@ -154,4 +156,12 @@ impl Node {
         let context = super::member::summary_context(&self.member, now, self.member.work_left());
         summarize(self.cib(), schedule, risks, &context)
     }
+}
+
+fn offline_refusal() -> RefusedChange {
+    RefusedChange::new(
+        Refusal::Unavailable,
+        "nothing was changed: this node is not waiting for an address",
+        Some("to change the addresses of a running cluster: paceline apply FILE"),
+    )
 }

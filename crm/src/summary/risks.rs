@@ -75,8 +75,9 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     for (name, nodes) in duplicated_resources(cib) {
         let text = format!(
             "{name} runs on {}, but may only run once. If the cluster does not stop it, stop it on all nodes except \
-             one; then: paceline resource cleanup {name}",
-            join_names(nodes)
+             one; then: paceline resource cleanup {}",
+            join_names(nodes),
+            name.base_name()
         );
         risks.push(Risk::new(RiskKind::RunsTwice, name, text));
     }
@@ -161,7 +162,9 @@ fn next_failure_risk(cib: &Cib, arbiter: bool) -> Option<Risk> {
         return None;
     }
     let remedy = match (offline.is_empty(), arbiter, voters.len()) {
-        (false, ..) => format!("Start {}", join_names(offline)),
+        (false, ..) => {
+            format!("Start {}: switch the host on, or run there: paceline cluster start", join_names(offline))
+        }
         (true, false, _) => "Restore the connection to the arbiter".to_owned(),
         (true, true, 2) if cib.config.quorum.two_node => "Check that both nodes can write their state".to_owned(),
         (true, true, 2) => "Set `two-node = true` in [quorum], or add an arbiter (docs/arbiter.md)".to_owned(),
@@ -279,8 +282,10 @@ fn add_agent_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         let unable = status.resources.iter().filter_map(|(id, history)| Some((id, super::agent_error(history)?)));
         // If the resource runs nowhere, its own line has the reason.
         for (id, why) in unable.filter(|(id, _)| runs(id) && !cib.cluster().is_banned(id, node)) {
-            let text =
-                format!("{id} cannot fail over to {node}: {why}. When this is fixed: paceline resource cleanup {id}");
+            let text = format!(
+                "{id} cannot fail over to {node}: {why}. When this is fixed: paceline resource cleanup {}",
+                id.base_name()
+            );
             let risk = Risk::new(RiskKind::Resource, format!("{id} on {node}"), text);
             if !risks.iter().any(|known| known.is_same(&risk)) {
                 risks.push(risk);

@@ -61,7 +61,7 @@ pub struct DiskHeader {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LayoutError {
     /// The disk was never prepared, or its header was overwritten.
-    #[error("no message slots found; to create them: paceline fencing disk create")]
+    #[error("no message slots found; to create them: paceline fencing disk create DISK")]
     NoSlots,
     /// The version of the format is not supported.
     #[error("the message slots have version {0}, but only version 2 is supported")]

@@ -102,7 +102,7 @@ fn write_recordings(directory: &Path, mailbox: &Mailbox, orders: &Receiver<Recor
         match (stored, answer) {
             (stored, Some(answer)) => answer(stored),
             (Ok(path), None) => tracing::info!(
-                "{}: the ring's history was saved to {}; to view it: paceline ring replay",
+                "{}: the ring's history was saved to {}; to view it: paceline ring replay FILE",
                 recording.about.reason,
                 path.display()
             ),

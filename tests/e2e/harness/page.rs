@@ -2,7 +2,7 @@
 //! `alpha# paceline status`. The comment `<!-- new host: alpha, with shop.backup -->` replaces a host. The new host
 //! gets this file from `/var/backups` of the old one.
 
-use super::hosts::{Hosts, NODES, WriteFiles};
+use super::hosts::{Hosts, NODES, SERVICE, WriteFiles};
 use super::programs::run;
 use super::systemd_host::{self, SystemdHost};
 use crate::guides::documents::{Step, before_key, normalize};
@@ -22,6 +22,9 @@ pub const HOME: &str = "/srv/page";
 
 /// Network in the pages, and network of the test hosts.
 pub const NETWORKS: (&str, &str) = ("10.0.0.", "10.77.0.");
+
+/// Address of the service in `docs/install.md`. Pages that build on this cluster need another one.
+const FIRST_SERVICE: &str = "10.0.0.40";
 
 const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -150,7 +153,7 @@ impl PageHosts {
         for (shown, real) in &self.keys {
             command = command.replace(shown, real);
         }
-        command = command.replace(NETWORKS.0, NETWORKS.1);
+        command = command.replace(FIRST_SERVICE, SERVICE).replace(NETWORKS.0, NETWORKS.1);
         match command.strip_prefix("apt install ") {
             // The hosts have no package repositories.
             Some(package) => format!(

@@ -65,6 +65,12 @@ async function main() {
   await page.locator("textarea").fill(file + "\n[resources.site2]\nagnet = 1\n");
   await page.locator("#plan").getByText("agnet").waitFor();
 
+  // A refused text stays in the editor.
+  await page.locator("textarea").fill(file.replace(/\(\w{8}\)\s*$/, "(00000000)\n# my edit\n"));
+  await page.getByRole("button", { name: "Apply" }).click();
+  await page.locator("#plan").getByText("error: nothing was changed").waitFor();
+  if (!(await page.locator("textarea").inputValue()).includes("# my edit")) throw new Error("the edit was lost");
+
   // Another site, and another name for this host.
   const origin = new URL(link).origin;
   const request = (headers) => page.request.post(`${link}cluster/run`, { headers, form: { line: "paceline status" } });

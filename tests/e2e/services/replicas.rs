@@ -3,6 +3,7 @@
 use crate::benchmarks::speed::apply;
 use crate::harness::hosts::{Hosts, NODES};
 use crate::harness::programs::run;
+use crate::harness::sandbox::poll_until;
 use crate::harness::systemd_host;
 use std::time::{Duration, Instant};
 
@@ -131,4 +132,45 @@ engine-options = ["--network=none"]
         [_] => Ok(()),
         other => Err(format!("promoted replicas after the loss of {first}: {other:?}\n{}", hosts.logs())),
     }
+}
+
+/// Replaces the image of a container that runs on the remote node of a sandbox.
+const REMOTE_IMAGE: &str = r#"paceline sandbox up - --wait <<END
+cluster.name = "inner"
+nodes.near.addresses = ["near"]
+nodes.far = { addresses = ["far"], role = "remote" }
+resources.one = { image = "localhost/shop:3", engine-options = ["--network=host"], prefer.far = "mandatory" }
+END
+podman tag localhost/shop:2 localhost/shop:3
+timeout 30 sh -c 'until paceline health | grep "still runs on far"; do sleep 1; done'"#;
+
+/// Gives one name to another image on beta. The risk ends when no node has that image under this name, or runs it.
+pub fn same_name() -> Result<(), String> {
+    let hosts = start_hosts("same-name")?;
+    let shell = |node: &str, line: &str| {
+        let socket = hosts.directory.join("bundle").join(node).join("control.sock");
+        hosts.run(node, &["env", &format!("PACELINE_SOCKET={}", socket.display()), "sh", "-c", line])
+    };
+    let wait_for_health = |words: &str| {
+        let health = || shell("gamma", "paceline health; true");
+        poll_until(|| Ok(health()?.contains(words)), || format!("no {words:?} in {:?}", health()))
+    };
+    // Each host has built its own images.
+    let archive = hosts.directory.join("image.tar").display().to_string();
+    let load = format!("podman load -i {archive}");
+    shell("alpha", &format!("podman save -o {archive} localhost/shop:1"))?;
+    shell("gamma", &load)?;
+    let id = shell("beta", "podman tag localhost/shop:2 localhost/shop:1 && podman images -q localhost/shop:2")?;
+    let id = id.lines().next().unwrap_or_default();
+    let applied =
+        shell("alpha", &format!("(paceline config show; echo '{}') | paceline apply - --wait 2>&1", shop(1)))?;
+    if !applied.contains(&format!("{id} on beta")) {
+        return Err(format!("apply does not warn of {id}:\n{applied}"));
+    }
+    wait_for_health(&format!("{id} on beta"))?;
+    shell("beta", &load)?;
+    wait_for_health(&format!("{id} still runs on beta"))?;
+    shell("beta", "paceline resource restart shop --wait")?;
+    wait_for_health("OK ")?;
+    hosts.run("alpha", &["sh", "-ec", REMOTE_IMAGE]).map(drop)
 }

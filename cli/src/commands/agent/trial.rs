@@ -31,6 +31,7 @@ pub(super) fn run(
     agent: &AgentRef,
     metadata: &Metadata,
     params: BTreeMap<String, String>,
+    dry_run: bool,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
     let faults: Vec<String> = metadata.validate(&params).into_iter().map(|fault| fault.message).collect();
@@ -44,6 +45,10 @@ pub(super) fn run(
         let (style, word) = if is_good { (Style::Good, "ok    ") } else { (Style::Bad, "failed") };
         let time = format_duration(Duration::from_millis(config::to_millis(elapsed)));
         context.output.line(&format!("{}  {:8} {why} ({time})", context.output.paint.text(style, word), name.as_str()));
+        // The first step only monitors.
+        if is_good && dry_run {
+            return context.end_dry_run(&format!("start and stop the service of {agent}"));
+        }
         if is_good {
             continue;
         }

@@ -6,14 +6,15 @@ use super::{create_private_dir, write_private_file};
 use crate::archive::{Writer, unpack};
 use crate::client::REPLY_TIMEOUT;
 use crate::commands::Context;
-use crate::commands::fencing::confirm_by_name;
+use crate::commands::new_file::{confirm_path, write_atomically};
+use crate::commands::question::{Subject, host_name};
+use crate::commands::run_options::RunOptions;
 use crate::failure::Failure;
 use api::control::{ControlRequest, ControlResponse};
 use api::{Founding, FoundingMark};
 use membership_io::{Authority, CertificateRole};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
-use std::io;
 use std::path::{Path, PathBuf};
 
 const CLUSTER_FILE: &str = "cluster.toml";
@@ -23,11 +24,13 @@ const AUTHORITY_FILES: [&str; 2] = ["ca.pem", "ca.key"];
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Backup {
-    /// File to write; it must not exist
+    /// File to write; replacing one needs a confirmation
     file: PathBuf,
     /// Directory of the cluster's certificate authority
     #[arg(long, value_name = "DIR", default_value = "/etc/paceline/ca")]
     ca: PathBuf,
+    #[command(flatten)]
+    how: RunOptions,
 }
 
 #[derive(clap::Args, Debug)]
@@ -37,9 +40,6 @@ pub(crate) struct Restore {
     /// Keep the key of the certificate authority on this host; one host of the cluster needs it to invite others
     #[arg(long)]
     with_authority: bool,
-    /// Do not ask whether the previous host of this node is off
-    #[arg(long)]
-    yes: bool,
     #[command(flatten)]
     machine: HostOptions,
 }
@@ -58,22 +58,19 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
         }
         other => return Err(Failure::unexpected(&other)),
     };
-    let written = (|| {
-        let mut archive = Writer::create(&args.file, "paceline-backup")?;
+    let shown = args.file.display();
+    confirm_path(&args.file, args.how, &mut client)?;
+    if args.how.dry_run {
+        return context.end_dry_run(&format!("write a backup to {shown}"));
+    }
+    write_atomically(&args.file, |path| {
+        let mut archive = Writer::create(path, "paceline-backup")?;
         archive.add(CLUSTER_FILE, text.as_bytes())?;
         archive.add(FoundingMark::FILE, mark.to_json().as_bytes())?;
         for name in AUTHORITY_FILES {
             archive.add(name, &fs::read(args.ca.join(name))?)?;
         }
         archive.finish()
-    })();
-    let shown = args.file.display();
-    written.map_err(|error| {
-        if error.kind() != io::ErrorKind::AlreadyExists {
-            // An incomplete backup is useless, and would block the next one.
-            let _ = fs::remove_file(&args.file);
-        }
-        Failure::refused(format!("cannot write {shown}")).because(error)
     })?;
     context.output.print(&format!(
         "{shown} contains the cluster file and the key of the certificate authority. Anyone who has it can join the \
@@ -84,7 +81,7 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
 }
 
 pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failure> {
-    let Restore { file, with_authority, yes, machine } = args;
+    let Restore { file, with_authority, machine } = args;
     machine.expect_fresh()?;
     let files = read_backup(file)?;
     let text = &files[CLUSTER_FILE];
@@ -105,13 +102,17 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
         return Err(Failure::usage(format!("cannot change the address of {node}: the cluster file has {addresses}"))
             .hint("configure one of them on this host, or first change the cluster file in the running cluster"));
     }
-    if !yes {
+    if machine.how.dry_run {
+        return machine.end_dry_run(&format!("make this host {node} of the cluster {}", config.cluster.name), context);
+    }
+    if !machine.how.yes {
         let danger = format!(
             "This host becomes {node}. The cluster then treats {node} as restarted, and starts its services.\n\
              If the previous host of {node} still runs, two copies of a service will write to the same data and destroy \
              it.\nMake sure that it is off, and stays off, before you continue.\n"
         );
-        confirm_by_name(&danger, "node", node.as_str(), "this host was not changed")?;
+        let subject = Subject { host: host_name(), cluster: Some(config.cluster.name.clone()) };
+        subject.confirm_by_text(&danger, "the name of the node", node.as_str(), "this host was not changed")?;
     }
     create_private_dir(&machine.directory)?;
     let directory = machine.directory.join("ca");
@@ -132,6 +133,7 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     }
     if machine.start_daemon(context)? {
         context.output.line(&format!("{node} is a node of the cluster {} again", config.cluster.name));
+        machine.wait(context)?;
     }
     Ok(())
 }

@@ -5,6 +5,7 @@ use super::machine::{self, HostOptions};
 use super::path;
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::commands::Context;
+use crate::commands::run_options::RunOptions;
 use crate::failure::Failure;
 use api::ConfigBase;
 use api::control::{ControlRequest, ControlResponse};
@@ -40,6 +41,8 @@ pub(crate) struct Invite {
     /// Directory of the cluster's certificate authority
     #[arg(long, value_name = "DIR", default_value = "/etc/paceline/ca")]
     ca: PathBuf,
+    #[command(flatten)]
+    how: RunOptions,
 }
 
 #[derive(clap::Args, Debug)]
@@ -81,6 +84,10 @@ pub(super) fn invite(args: &Invite, context: &Context<'_>) -> Result<(), Failure
     })?;
     let invitation =
         Invitation::open(address).map_err(|error| Failure::refused("cannot create an invitation").because(error))?;
+    if args.how.dry_run {
+        return context
+            .end_dry_run(&format!("wait at {address} for {}", api::format_count(args.nodes as usize, "host")));
+    }
     context.output.print(&format!(
         "Run this on {}:\n\n    paceline cluster join {}\n\nWaiting for it. Anyone who has this command can join, so \
          keep it secret.\n",
@@ -294,6 +301,10 @@ pub(super) fn join(args: &Join, context: &Context<'_>) -> Result<(), Failure> {
             .because(error)
             .hint("to list the addresses of this host: ip -brief address; to specify one: --address")
     })?;
+    if machine.how.dry_run {
+        context.output.note("the inviting host was not contacted, because that would use up the invitation");
+        return machine.end_dry_run(&format!("join as {node} with the address {address}"), context);
+    }
     context.output.note(&format!("joining as {node} with the address {address}"));
     let question = serde_json::to_vec(&JoinRequest { node: node.clone(), address, has_corosync })
         .expect("requests can be written as JSON");

@@ -3,8 +3,12 @@
 //! The authority's directory is not on the nodes. New keys are copied to them by hand or with a deployment tool. A
 //! daemon loads them on request, without a view change.
 
-use super::{create_empty_dir, create_private_dir};
+use super::{create_private_dir, expect_empty_dir};
 use crate::commands::Context;
+use crate::commands::new_file::expect_writable;
+use crate::commands::outage::request_dry_run;
+use crate::commands::run_options::{RunOptions, always_waits, never_asks};
+use crate::commands::settle::ExpectedResult;
 use crate::failure::Failure;
 use crate::render::text::{cell, clean, wrap};
 use api::control::{CertificateReport, ControlRequest, Revocation, RingReport};
@@ -36,8 +40,10 @@ pub(crate) enum KeyCommand {
     /// Make the daemon of this node load the keys in its key directory
     ///
     /// The signal SIGHUP has the same effect.
-    Reload,
+    #[command(mut_args(never_asks), mut_args(always_waits))]
+    Reload(RunOptions),
     /// Create a key and a certificate for a new node, or replacements for an existing one
+    #[command(mut_args(never_asks), mut_args(always_waits))]
     Issue {
         /// Name of the node
         node: NodeId,
@@ -53,9 +59,12 @@ pub(crate) enum KeyCommand {
         /// Role of the node (default: its role in the active configuration)
         #[arg(long, value_enum)]
         role: Option<Role>,
+        #[command(flatten)]
+        how: RunOptions,
     },
     /// Create a new key and certificate for this node and use them immediately; requires the certificate authority on
     /// this host
+    #[command(mut_args(never_asks), mut_args(always_waits))]
     Renew {
         /// Directory of the cluster's certificate authority
         #[arg(long, value_name = "DIR", default_value = AUTHORITY)]
@@ -63,8 +72,11 @@ pub(crate) enum KeyCommand {
         /// Key directory of this node
         #[arg(long, value_name = "DIR", default_value = "/etc/paceline/keys")]
         keys: PathBuf,
+        #[command(flatten)]
+        how: RunOptions,
     },
     /// Revoke the certificate of a node whose key was compromised: no member accepts it any more
+    #[command(mut_args(never_asks))]
     Revoke {
         /// Name of the node
         node: NodeId,
@@ -74,8 +86,11 @@ pub(crate) enum KeyCommand {
         /// Revoke the certificate even if the node is online with it, and is a remote node or needed for quorum
         #[arg(long)]
         force: bool,
+        #[command(flatten)]
+        how: RunOptions,
     },
     /// Create a new certificate authority to replace the present one; both are trusted until `finish`
+    #[command(mut_args(never_asks), mut_args(always_waits))]
     Roll {
         /// Directory of the present certificate authority
         #[arg(long, value_name = "DIR", default_value = AUTHORITY)]
@@ -86,27 +101,34 @@ pub(crate) enum KeyCommand {
         /// Cluster name to show in the certificate
         #[arg(long, value_name = "NAME", default_value = "paceline")]
         name: String,
+        #[command(flatten)]
+        how: RunOptions,
     },
     /// Complete the replacement: only the new authority is trusted
+    #[command(mut_args(never_asks), mut_args(always_waits))]
     Finish {
         /// Directory of the new authority
         #[arg(long, value_name = "DIR")]
         ca: PathBuf,
+        #[command(flatten)]
+        how: RunOptions,
     },
 }
 
 pub(crate) fn run(command: KeyCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
         KeyCommand::Show { json } => show_certificates(json, context),
-        KeyCommand::Reload => reload_keys(context),
-        KeyCommand::Issue { node, ca, out, days, role } => {
+        KeyCommand::Reload(how) => reload_keys(how, context),
+        KeyCommand::Issue { node, ca, out, days, role, how } => {
             let out = out.unwrap_or_else(|| format!("{node}-keys").into());
-            issue_keys(&node, role, &ca, &out, days, context)
+            issue_keys(&node, role, &ca, &out, days, how, context)
         }
-        KeyCommand::Renew { ca, keys } => renew_keys(&ca, &keys, context),
-        KeyCommand::Revoke { node, certificate, force } => revoke_certificate(node, certificate, force, context),
-        KeyCommand::Roll { ca, out, name } => create_successor(&ca, &out, &name, context),
-        KeyCommand::Finish { ca } => finish_roll(&ca, context),
+        KeyCommand::Renew { ca, keys, how } => renew_keys(&ca, &keys, how, context),
+        KeyCommand::Revoke { node, certificate, force, how } => {
+            revoke_certificate(node, certificate, force, how, context)
+        }
+        KeyCommand::Roll { ca, out, name, how } => create_successor(&ca, &out, &name, how, context),
+        KeyCommand::Finish { ca, how } => finish_roll(&ca, how, context),
     }
 }
 
@@ -144,7 +166,11 @@ fn format_certificates(report: &RingReport) -> String {
     out + &wrap("", &format!("Cluster id: {}", clean(id.unwrap_or("none"))))
 }
 
-fn reload_keys(context: &Context<'_>) -> Result<(), Failure> {
+fn reload_keys(how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
+    if how.dry_run {
+        request_dry_run(&mut context.connect()?, &ControlRequest::ReloadKeys)?;
+        return context.end_dry_run("load the keys in the key directory");
+    }
     context.connect()?.request_change(&ControlRequest::ReloadKeys)?;
     context.output.line("the keys were reloaded; connections are renewed without a view change");
     Ok(())
@@ -154,6 +180,7 @@ fn revoke_certificate(
     node: NodeId,
     certificate: Option<String>,
     force: bool,
+    how: RunOptions,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
     let seen = seen_certificate(node.as_str(), context)?;
@@ -178,7 +205,13 @@ fn revoke_certificate(
         }
     }
     let done = format!("no member accepts {certificate} any more; {node} needs a new certificate to rejoin");
-    context.request_change_with(&mut client, &ControlRequest::Revoke(Revocation { node, certificate }), &done, None)
+    let action = format!("revoke {certificate}; if {node} uses it, the cluster loses this node");
+    let request = ControlRequest::Revoke(Revocation { node, certificate });
+    if how.dry_run {
+        request_dry_run(&mut client, &request)?;
+        return context.end_dry_run(&action);
+    }
+    context.request_change_with(&mut client, &request, &done, how.wait.then_some(ExpectedResult::Well))
 }
 
 /// Returns the fingerprint of the certificate that this node last received from a node, if any.
@@ -218,6 +251,7 @@ fn issue_keys(
     ca: &Path,
     out: &Path,
     days: Option<u32>,
+    how: RunOptions,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
     let keys = |error| Failure::refused("cannot create the keys").because(error);
@@ -230,7 +264,11 @@ fn issue_keys(
                 .hint("add --role member, or --role remote")
         })?,
     };
-    create_empty_dir(out)?;
+    expect_empty_dir(out)?;
+    if how.dry_run {
+        return context.end_dry_run(&format!("create the keys of {node} in {}", out.display()));
+    }
+    create_private_dir(out)?;
     let issued = match days {
         Some(days) => authority.issue_valid_for(node, role, DAY * days),
         None => authority.issue_as(node, role),
@@ -254,7 +292,7 @@ fn issue_keys(
     Ok(())
 }
 
-fn renew_keys(ca: &Path, keys: &Path, context: &Context<'_>) -> Result<(), Failure> {
+fn renew_keys(ca: &Path, keys: &Path, how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
     let failed = |error| Failure::refused("cannot create the keys").because(error);
     let authority = Authority::load(ca).map_err(|error| {
         failed(error).hint("if the authority is on another host, run there: paceline cluster keys issue NODE")
@@ -271,6 +309,10 @@ fn renew_keys(ca: &Path, keys: &Path, context: &Context<'_>) -> Result<(), Failu
     }
     let mut client = context.connect()?;
     let node = client.request_node_name()?;
+    expect_writable(keys)?;
+    if how.dry_run {
+        return context.end_dry_run(&format!("replace the keys of {node} in {}", keys.display()));
+    }
     // Remote nodes do not reply to the request for the cluster file.
     let role = find_role(&node, context).unwrap_or(CertificateRole::Remote);
     authority.issue_as(&node, role).and_then(|issued| issued.save(keys)).map_err(failed)?;
@@ -279,7 +321,13 @@ fn renew_keys(ca: &Path, keys: &Path, context: &Context<'_>) -> Result<(), Failu
     Ok(())
 }
 
-fn create_successor(ca: &Path, out: &Path, cluster: &str, context: &Context<'_>) -> Result<(), Failure> {
+fn create_successor(
+    ca: &Path,
+    out: &Path,
+    cluster: &str,
+    how: RunOptions,
+    context: &Context<'_>,
+) -> Result<(), Failure> {
     let keys = |error| Failure::refused("cannot create a new authority").because(error);
     let before = Authority::load(ca).map_err(keys)?;
     if before.trusted_count() > 1 {
@@ -287,9 +335,13 @@ fn create_successor(ca: &Path, out: &Path, cluster: &str, context: &Context<'_>)
             "the authority in {} has not finished replacing another one",
             ca.display()
         ))
-        .hint("finish that first: paceline cluster keys finish"));
+        .hint(format!("finish that first: paceline cluster keys finish --ca {}", ca.display())));
     }
-    create_empty_dir(out)?;
+    expect_empty_dir(out)?;
+    if how.dry_run {
+        return context.end_dry_run(&format!("create a new authority in {}", out.display()));
+    }
+
     create_private_dir(out)?;
     before.create_successor(cluster).and_then(|next| next.save(out)).map_err(keys)?;
     let (out, old) = (out.display(), ca.display());
@@ -306,12 +358,16 @@ fn create_successor(ca: &Path, out: &Path, cluster: &str, context: &Context<'_>)
     Ok(())
 }
 
-fn finish_roll(ca: &Path, context: &Context<'_>) -> Result<(), Failure> {
+fn finish_roll(ca: &Path, how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
     let keys = |error| Failure::refused("cannot change the authority").because(error);
     let authority = Authority::load(ca).map_err(keys)?;
     if authority.trusted_count() == 1 {
         context.output.line("nothing changed: only this authority is trusted already");
         return Ok(());
+    }
+    expect_writable(ca)?;
+    if how.dry_run {
+        return context.end_dry_run(&format!("remove the previous authority from {}/ca.pem", ca.display()));
     }
     authority.without_predecessors().save(ca).map_err(keys)?;
     context.output.line(&format!(

@@ -1,8 +1,11 @@
 //! Sets up the host on which `cluster init NAME`, `cluster join` or `cluster restore` runs.
 
 use crate::client::Client;
-use crate::commands::cluster::unit::{STATE, systemctl};
+use crate::commands::cluster::unit::{STATE, expect_unit, systemctl};
 use crate::commands::cluster::{create_private_dir, local_file, pacemaker, write_private_file};
+use crate::commands::new_file::expect_writable;
+use crate::commands::question::host_name;
+use crate::commands::run_options::{RunOptions, wait_for_node};
 use crate::commands::{Context, doctor};
 use crate::failure::Failure;
 use api::FoundingMark;
@@ -34,17 +37,18 @@ pub(crate) struct HostOptions {
     #[arg(long, value_name = "DIR", default_value = "/etc/paceline")]
     pub(super) directory: PathBuf,
     /// Only write the files; do not enable and start pacelined
-    #[arg(long)]
+    #[arg(long, conflicts_with = "wait")]
     no_start: bool,
     /// Stop and disable Pacemaker on this host, while its services keep running
     #[arg(long, conflicts_with = "no_start")]
     pub(super) replace_pacemaker: bool,
+    #[command(flatten)]
+    pub(super) how: RunOptions,
 }
 
 impl HostOptions {
     pub(super) fn name(&self) -> Result<NodeId, Failure> {
-        let host = || std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
-        let short = || host().trim().split('.').next().unwrap_or_default().to_owned();
+        let short = || host_name().split('.').next().unwrap_or_default().to_owned();
         let name = self.node_name.clone().unwrap_or_else(short);
         NodeId::new(&name).map_err(|error| {
             Failure::refused(format!("{name:?} is not a valid node name: {error}")).hint("specify one with --name")
@@ -81,6 +85,9 @@ impl HostOptions {
     /// Runs the checks of `paceline doctor` for this host, and prints the problems. Refuses a host on which the daemon
     /// could not run, unless the operator starts it later.
     pub(super) fn check_host(&self, port: u16, context: &Context<'_>) -> Result<(), Failure> {
+        if self.how.wait && !self.starts_daemon() {
+            return Err(Failure::usage("cannot use --wait: without systemd, you must start pacelined yourself"));
+        }
         // The checks would report the Pacemaker that will be stopped.
         if self.replace_pacemaker {
             return Ok(());
@@ -120,9 +127,27 @@ impl HostOptions {
         write_private_file(&self.directory.join("local.toml"), &local_file(node.as_str()))
     }
 
+    fn starts_daemon(&self) -> bool {
+        !self.no_start && Path::new("/run/systemd/system").exists()
+    }
+
+    /// Checks that the files could be written and the daemon started, and reports the action.
+    pub(super) fn end_dry_run(&self, action: &str, context: &Context<'_>) -> Result<(), Failure> {
+        expect_writable(&self.directory)?;
+        let start = match (self.starts_daemon(), self.replace_pacemaker) {
+            (false, _) => "",
+            (true, false) => ", start pacelined",
+            (true, true) => ", replace Pacemaker",
+        };
+        if self.starts_daemon() {
+            expect_unit()?;
+        }
+        context.end_dry_run(&format!("write the files in {}{start}, and {action}", self.directory.display()))
+    }
+
     /// Starts the daemon and waits until it accepts connections. Returns `false` if the operator has to start it.
     pub(super) fn start_daemon(&self, context: &Context<'_>) -> Result<bool, Failure> {
-        if self.no_start || !Path::new("/run/systemd/system").exists() {
+        if !self.starts_daemon() {
             context.output.note("pacelined was not started; to start it: systemctl enable --now pacelined");
             return Ok(false);
         }
@@ -131,6 +156,11 @@ impl HostOptions {
         }
         systemctl(&["enable", "--now"])?;
         connect_after_start(context).map(|_| true)
+    }
+
+    /// Waits for the started node, if `--wait` is set.
+    pub(super) fn wait(&self, context: &Context<'_>) -> Result<(), Failure> {
+        if self.how.wait { wait_for_node(&mut context.connect()?, None, context) } else { Ok(()) }
     }
 }
 

@@ -3,10 +3,11 @@
 use super::restart::reconnect;
 use super::unit::expect_start_at_boot;
 use crate::client::Client;
-use crate::commands::Context;
-use crate::commands::edit::confirm;
-use crate::commands::outage::{confirm_command, request_preview};
+use crate::commands::outage::{confirm_command, request_dry_run, request_preview, show_preview};
+use crate::commands::question::Subject;
+use crate::commands::run_options::RunOptions;
 use crate::commands::settle::request_status_once_joined;
+use crate::commands::{Context, WAIT_TIMEOUT};
 use crate::failure::Failure;
 use crate::render::plan::format_downtime;
 use crate::render::text::wrap;
@@ -36,20 +37,25 @@ pub(crate) struct Reboot {
     /// Only request the permission to reboot this host; it ends when the host has rebooted and its node is healthy
     #[arg(long)]
     permission: bool,
-    /// Only show which services would move
-    #[arg(long, conflicts_with_all = ["resume", "cancel", "permission"])]
-    dry_run: bool,
-    /// Do not ask for confirmation
-    #[arg(long)]
-    yes: bool,
+    #[command(flatten)]
+    how: RunOptions,
 }
 
 pub(super) fn run(args: Reboot, context: &Context<'_>) -> Result<(), Failure> {
+    let how = args.how;
+    request_reboots(args, context)?;
+    if how.wait && !how.dry_run { context.connect()?.wait_idle(WAIT_TIMEOUT) } else { Ok(()) }
+}
+
+fn request_reboots(args: Reboot, context: &Context<'_>) -> Result<(), Failure> {
     let mut client = context.connect()?;
     let summary = request_status_once_joined(&mut client)?;
     if args.cancel {
-        confirm_command(&mut client, PreviewCommand::CancelReboots, args.yes, context)?;
         let request = ControlRequest::Reboot { action: RebootAction::Cancel };
+        if args.how.dry_run {
+            return show_preview(&mut client, &request, context);
+        }
+        confirm_command(&mut client, PreviewCommand::CancelReboots, args.how.yes, context)?;
         client.request_change(&request)?;
         context.output.line(&client.request_status()?.reboots.to_string());
         return Ok(());
@@ -60,27 +66,34 @@ pub(super) fn run(args: Reboot, context: &Context<'_>) -> Result<(), Failure> {
     }
     if args.permission {
         let request = ControlRequest::Reboot { action: RebootAction::Permit };
+        if args.how.dry_run {
+            request_dry_run(&mut client, &request)?;
+            return context.end_dry_run(&format!("permit {} to reboot", summary.node));
+        }
         let done = format!("{} may reboot now; this permission ends when it is healthy again", summary.node);
         return context.request_change_with(&mut client, &request, &done, None);
     }
     let action = if args.resume {
+        if args.how.dry_run {
+            return show_preview(&mut client, &ControlRequest::Reboot { action: RebootAction::Continue }, context);
+        }
         RebootAction::Continue
     } else {
         let nodes = choose_nodes(args.nodes, &summary, context);
         expect_return(&mut client, &nodes)?;
         let effects = describe_effects(&mut client, &nodes)?;
-        if args.dry_run {
-            context.output.print(&effects);
-            return Ok(());
-        }
-        if args.yes {
+        if args.how.yes || args.how.dry_run {
             context.output.print(&effects);
         } else {
-            confirm(&effects, "no node was rebooted")?;
+            Subject::of_daemon(&mut client)?.confirm(&effects, "no node was rebooted")?;
         }
         RebootAction::Start { nodes, command: args.command }
     };
-    client.request_change(&ControlRequest::Reboot { action })?;
+    let request = ControlRequest::Reboot { action };
+    if args.how.dry_run {
+        return request_dry_run(&mut client, &request).map(drop);
+    }
+    client.request_change(&request)?;
     follow(client, context)
 }
 

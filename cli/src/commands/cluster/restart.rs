@@ -2,8 +2,9 @@
 
 use super::machine::connect_after_start;
 use crate::client::{Client, REPLY_TIMEOUT};
+use crate::commands::run_options::RunOptions;
 use crate::commands::settle::request_status_once_joined;
-use crate::commands::{Context, WAIT_TIMEOUT};
+use crate::commands::{Context, WAIT_TIMEOUT, outage};
 use crate::failure::Failure;
 use api::JobRun;
 use api::control::{ControlRequest, ControlResponse};
@@ -25,13 +26,14 @@ pub(crate) struct Restart {
     /// Nodes whose daemons to restart (default: all that are online)
     #[arg(value_name = "NODE")]
     nodes: Vec<NodeId>,
+    #[command(flatten)]
+    how: RunOptions,
 }
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Upgrade {
-    /// Only show if there is something to upgrade
-    #[arg(long)]
-    dry_run: bool,
+    #[command(flatten)]
+    how: RunOptions,
 }
 
 /// Restarts the daemons one after the other, that of the connected node last.
@@ -51,6 +53,21 @@ pub(super) fn restart(args: Restart, context: &Context<'_>) -> Result<(), Failur
     let members = members.into_iter().map(|node| node.name.clone());
     let mut left = if args.nodes.is_empty() { members.collect() } else { args.nodes };
     left.sort_by_key(|node| *node == summary.node);
+    if args.how.dry_run {
+        for node in &left {
+            let preview = outage::request_dry_run(
+                &mut client,
+                &ControlRequest::RestartDaemon { node: node.clone(), wait: true },
+            )?;
+            preview
+                .awaited_jobs
+                .keys()
+                .for_each(|job| context.output.note(&format!("{node} would wait for the job {job}")));
+        }
+        context.output.note("each node checks its installed program only before its restart");
+        return context
+            .end_dry_run(&format!("restart the daemons of {}, while their services run", api::join_names(&left)));
+    }
     while let Some(node) = left.first() {
         let began = Instant::now();
         let restarted = restart_daemon(&mut client, node, &summary, context).map_err(|failure| {
@@ -108,7 +125,7 @@ fn restart_daemon(
 }
 
 /// Connects to a daemon that is starting again, and returns the status once it has joined the cluster.
-pub(super) fn reconnect(client: &mut Client, context: &Context<'_>) -> Result<Summary, Failure> {
+pub(in crate::commands) fn reconnect(client: &mut Client, context: &Context<'_>) -> Result<Summary, Failure> {
     let began = Instant::now();
     loop {
         let status = connect_after_start(context).and_then(|new| {
@@ -126,14 +143,14 @@ pub(super) fn reconnect(client: &mut Client, context: &Context<'_>) -> Result<Su
 /// Activates the newest protocol version that all nodes support.
 pub(super) fn upgrade(args: &Upgrade, context: &Context<'_>) -> Result<(), Failure> {
     let mut client = context.connect()?;
-    let text = match client.request(&ControlRequest::Upgrade { dry_run: args.dry_run }, REPLY_TIMEOUT)? {
+    let text = match client.request(&ControlRequest::Upgrade { dry_run: args.how.dry_run }, REPLY_TIMEOUT)? {
         ControlResponse::Done { changed: false, .. } => "nothing to upgrade: all features of the releases are active",
-        ControlResponse::Done { .. } if args.dry_run => {
+        ControlResponse::Done { .. } if args.how.dry_run => {
             "all nodes support the features of the new release; once they are active, no node can return to an earlier one"
         }
         ControlResponse::Done { .. } => "all features of the new release are active",
         other => return Err(Failure::unexpected(&other)),
     };
     context.output.line(text);
-    Ok(())
+    if args.how.wait && !args.how.dry_run { client.wait_idle(WAIT_TIMEOUT) } else { Ok(()) }
 }

@@ -1,12 +1,15 @@
 //! `paceline cluster start`, `stop`, `enable`, `disable` and `destroy`: control the daemons of nodes.
 
 use crate::client::Client;
-use crate::commands::fencing::confirm_by_name;
+use crate::commands::question::{NODE_DIRECTORY, Subject, host_name};
+use crate::commands::run_options::{RunOptions, poll};
+use crate::commands::settle::{ExpectedResult, wait_and_check};
 use crate::commands::{Context, outage};
 use crate::failure::Failure;
 use crate::render::plan::NO_QUORUM;
 use api::control::{ControlRequest, PreviewCommand};
 use api::join_names;
+use api::summary::{NodeCondition, Summary};
 use config::NodeId;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -29,12 +32,8 @@ pub(crate) struct Stop {
     /// Stop all nodes at the same time, without moving services first
     #[arg(long)]
     all: bool,
-    /// Only show what would be done
-    #[arg(long)]
-    dry_run: bool,
-    /// Do not ask for confirmation
-    #[arg(long)]
-    yes: bool,
+    #[command(flatten)]
+    how: RunOptions,
 }
 
 #[derive(clap::Args, Debug)]
@@ -42,9 +41,8 @@ pub(crate) struct Destroy {
     /// Directory of the node's files
     #[arg(long, value_name = "DIR", default_value = "/etc/paceline")]
     directory: PathBuf,
-    /// Do not ask for confirmation
-    #[arg(long)]
-    yes: bool,
+    #[command(flatten)]
+    how: RunOptions,
 }
 
 /// Runs `systemctl` for the daemon's unit.
@@ -58,6 +56,32 @@ pub(super) fn systemctl(words: &[&str]) -> Result<(), Failure> {
     Err(Failure::refused(format!("systemctl {} {UNIT} failed", words.join(" ")))
         .because(why)
         .hint(format!("see: journalctl --unit {UNIT}")))
+}
+
+/// Fails if `systemctl` could not change the daemon's unit.
+pub(super) fn expect_unit() -> Result<(), Failure> {
+    if ask_systemctl(&["show", "--value", "--property=LoadState", UNIT]) != "loaded" {
+        return Err(
+            Failure::refused(format!("systemd has not loaded {UNIT}")).hint(format!("see: systemctl status {UNIT}"))
+        );
+    }
+    if nix::unistd::geteuid().is_root() {
+        Ok(())
+    } else {
+        Err(Failure::refused(format!("only root can control {UNIT}")))
+    }
+}
+
+/// Starts, enables or disables the daemon's unit.
+pub(super) fn control_daemon(verb: &str, how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
+    if !how.dry_run {
+        return systemctl(&[verb]);
+    }
+    expect_unit()?;
+    if verb == "start" {
+        expect_node(Path::new(NODE_DIRECTORY))?;
+    }
+    context.end_dry_run(&format!("{verb} {UNIT} on {}", host_name()))
 }
 
 /// Returns what `systemctl` prints, or nothing if it cannot run.
@@ -111,7 +135,7 @@ pub(super) fn stop_nodes(args: Stop, context: &Context<'_>) -> Result<(), Failur
     if let Some(away) = nodes.difference(&members).next() {
         return Err(Failure::refused(format!("{away} is not a member of the cluster now")).hint("see: paceline status"));
     }
-    if args.dry_run {
+    if args.how.dry_run {
         return outage::show_preview(&mut client, &ControlRequest::Leave { nodes }, context);
     }
     // A node must be able to leave in any state of the cluster.
@@ -122,14 +146,50 @@ pub(super) fn stop_nodes(args: Stop, context: &Context<'_>) -> Result<(), Failur
             context.output.note(NO_QUORUM);
         }
     }
-    outage::confirm_harm(&preview, args.yes || nodes == members, context)?;
-    if nodes == members && !args.yes {
+    outage::confirm_harm(&mut client, &preview, args.how.yes || nodes == members, context)?;
+    if nodes == members && !args.how.yes {
         let danger = "This stops all nodes and every service of the cluster.\n\
                       To start it again: `paceline cluster start` on each host\n";
-        confirm_by_name(danger, "cluster", &client.request_config()?.cluster.name, "no node was stopped")?;
+        let name = client.request_config()?.cluster.name;
+        Subject::of_daemon(&mut client)?.confirm_by_text(
+            danger,
+            "the name of the cluster",
+            &name,
+            "no node was stopped",
+        )?;
     }
     let done = format!("leaving the cluster once their services have moved or stopped: {}", join_names(&nodes));
-    context.request_change_with(&mut client, &ControlRequest::Leave { nodes }, &done, None)
+    let before = args.how.wait.then(|| client.request_status()).transpose()?;
+    context.request_change_with(&mut client, &ControlRequest::Leave { nodes: nodes.clone() }, &done, None)?;
+    before.map_or(Ok(()), |before| wait_until_left(client, &nodes, &before, context))
+}
+
+/// Waits until these nodes are offline and the others are idle, or until the connected daemon has ended.
+fn wait_until_left(
+    mut client: Client,
+    nodes: &BTreeSet<NodeId>,
+    before: &Summary,
+    context: &Context<'_>,
+) -> Result<(), Failure> {
+    let place = context.place.settle(&client);
+    let have_left = |now: &Summary| {
+        !nodes.contains(&now.node)
+            && now.nodes.iter().all(|it| !nodes.contains(&it.name) || it.state == NodeCondition::Offline)
+    };
+    let after = poll("the nodes have left", || match client.request_status() {
+        Ok(now) => Ok(have_left(&now).then_some(Some(now))),
+        Err(_) if nodes.contains(&before.node) => {
+            let has_ended = place.connect(context.output).map(|new| client = new).is_err();
+            Ok(has_ended.then_some(None))
+        }
+        Err(failure) => Err(failure),
+    })?;
+    let Some(after) = after else {
+        context.output.line(&format!("the daemon of {} has ended; other nodes may still be busy", before.node));
+        return Ok(());
+    };
+    context.output.line(&format!("left the cluster: {}", join_names(nodes)));
+    if after.quorum.quorate { wait_and_check(&mut client, context, &ExpectedResult::Well, before) } else { Ok(()) }
 }
 
 /// Returns the name of the connected node, and all members, including vote-only nodes.
@@ -139,18 +199,28 @@ fn members(client: &mut Client) -> Result<(NodeId, BTreeSet<NodeId>), Failure> {
     Ok((summary.node, members.map(|node| node.name).collect()))
 }
 
-pub(super) fn destroy_node(args: &Destroy, context: &Context<'_>) -> Result<(), Failure> {
-    let local = args.directory.join("local.toml");
+fn expect_node(directory: &Path) -> Result<(), Failure> {
+    let local = directory.join("local.toml");
     if !local.exists() {
         return Err(Failure::refused(format!(
             "this host does not belong to a cluster: {} does not exist",
             local.display()
         )));
     }
-    let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_owned();
-    if !args.yes {
-        let file = std::fs::read_to_string(args.directory.join("cluster.toml")).unwrap_or_default();
-        let cluster = config::parse_stored(&file).config.map(|it| format!(" {}", it.cluster.name)).unwrap_or_default();
+    Ok(())
+}
+
+pub(super) fn destroy_node(args: &Destroy, context: &Context<'_>) -> Result<(), Failure> {
+    expect_node(&args.directory)?;
+    let subject = Subject::of_host(&args.directory);
+    let (host, cluster) = (&subject.host, subject.cluster.as_ref().map(|name| format!(" {name}")).unwrap_or_default());
+    if args.how.dry_run {
+        expect_unit()?;
+        let directory = args.directory.display();
+        return context
+            .end_dry_run(&format!("remove {host} from the cluster{cluster}, and delete {directory} and {STATE}"));
+    }
+    if !args.how.yes {
         let danger = format!(
             "This host, {host}, leaves the cluster{cluster} permanently.\n\
              Its services stop or move, and {} and {STATE} are deleted,\n\
@@ -158,7 +228,7 @@ pub(super) fn destroy_node(args: &Destroy, context: &Context<'_>) -> Result<(), 
              paceline node remove NAME\n",
             args.directory.display()
         );
-        confirm_by_name(&danger, "host", &host, "this host stays in its cluster")?;
+        subject.confirm_by_text(&danger, "the name of the host", host, "this host stays in its cluster")?;
     }
     systemctl(&["disable", "--now"])?;
     for directory in [args.directory.as_path(), Path::new(STATE)] {

@@ -1,15 +1,18 @@
 //! `paceline config log`, `diff` and `restore`: revisions of the cluster file that the connected node stores.
 
 use crate::client::{Client, REPLY_TIMEOUT};
-use crate::cluster_file::ClusterFile;
+use crate::cluster_file::{ClusterFile, STANDARD_INPUT};
 use crate::commands::Context;
 use crate::commands::apply::{self, apply_file};
-use crate::draft::DraftBase;
+use crate::commands::edit::toml_to_json;
+use crate::draft::{DraftBase, add_base};
 use crate::failure::Failure;
 use crate::render::text::{cell, clean, wrap};
 use crate::render::time::Clock;
 use api::Revision;
 use api::control::{ControlRequest, ControlResponse, VersionReport};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Log {
@@ -27,6 +30,9 @@ pub(crate) struct Diff {
     from: Option<Revision>,
     /// Second revision (default: the active one)
     to: Option<Revision>,
+    /// Print JSON
+    #[arg(long)]
+    json: bool,
 }
 
 #[derive(clap::Args, Debug)]
@@ -85,11 +91,34 @@ pub(super) fn show_diff(args: &Diff, context: &Context<'_>) -> Result<(), Failur
     })?;
     let (before, after) = (request_version(&mut client, from)?, request_version(&mut client, to)?);
     let differences = differences(&before, &after);
+    if args.json {
+        let keys = changed_keys(&[], &toml_to_json(&before.text)?, &toml_to_json(&after.text)?);
+        context.output.json(&json!({ "from": from, "to": to, "keys": keys, "differences": differences }));
+        return Ok(());
+    }
     if differences.is_empty() {
         context.output.line(&format!("{from} and {to} are equivalent"));
     }
     differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));
     Ok(())
+}
+
+/// Lists the keys below `path` that differ, without their values, which can be passwords.
+fn changed_keys(path: &[&str], old: &Value, new: &Value) -> Vec<Value> {
+    let change = match (old, new) {
+        _ if old == new => return Vec::new(),
+        (Value::Object(one), Value::Object(other)) => {
+            let keys: BTreeSet<&str> = one.keys().chain(other.keys()).map(String::as_str).collect();
+            return keys
+                .into_iter()
+                .flat_map(|key| changed_keys(&[path, &[key]].concat(), &old[key], &new[key]))
+                .collect();
+        }
+        (Value::Null, _) => "added",
+        (_, Value::Null) => "removed",
+        _ => "changed",
+    };
+    vec![json!({ "path": path, "change": change })]
 }
 
 pub(super) fn restore_version(args: &Restore, context: &Context<'_>) -> Result<(), Failure> {
@@ -141,9 +170,16 @@ pub(in crate::commands) fn expect_unchanged(
     let Some(before) = before else {
         return Err(failure.hint("this cluster does not have that configuration: create a new draft"));
     };
+    let hint = match shown {
+        STANDARD_INPUT => format!(
+            "make these changes in your text, and replace its line `# draft of ...` with: {}",
+            add_base("", now, &text).trim()
+        ),
+        _ => format!("make these changes in {shown}, then: paceline apply {shown} --base {now}"),
+    };
     let changes = differences(&before, &ClusterFile::from_text("", text)).into_iter();
     let failure = changes.fold(failure, |failure, change| failure.because(format!("changed since: {change}")));
-    Err(failure.hint(format!("make these changes in {shown}, then: paceline apply {shown} --base {now}")))
+    Err(failure.hint(hint))
 }
 
 fn differences(before: &ClusterFile, after: &ClusterFile) -> Vec<String> {

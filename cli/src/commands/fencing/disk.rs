@@ -1,10 +1,14 @@
 //! `paceline fencing disk`: shared disks for SBD fencing messages.
 
-use super::{Context, confirm_by_name};
+use super::Context;
+use crate::commands::question::{NODE_DIRECTORY, Subject};
+use crate::commands::run_options::{RunOptions, always_waits};
 use crate::failure::Failure;
 use crate::fence_agent::sbd::device::{Content, Device, prepare_disk, read_content};
 use config::{format_duration, parse_duration};
 use fencing::sbd::DiskTimeouts;
+use nix::unistd::{AccessFlags, access};
+use serde_json::{Value, json};
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -12,6 +16,7 @@ use std::time::Duration;
 #[derive(clap::Subcommand, Debug)]
 pub(crate) enum DiskCommand {
     /// Prepare disks for messages, as `sbd create` does; their content is lost
+    #[command(mut_args(always_waits))]
     Create {
         /// One to three disks that all nodes share
         #[arg(value_name = "DISK", required = true, num_args = 1..=3)]
@@ -22,29 +27,43 @@ pub(crate) enum DiskCommand {
         /// Time after which a fencing message counts as executed (default: twice the watchdog timeout)
         #[arg(long, value_parser = parse_duration, value_name = "TIME")]
         msgwait: Option<Duration>,
-        /// Do not ask for confirmation
-        #[arg(long)]
-        yes: bool,
+        #[command(flatten)]
+        how: RunOptions,
     },
     /// Show the nodes that have a slot, and their messages
     Show {
         /// Disks to show
         #[arg(value_name = "DISK", required = true)]
         disks: Vec<PathBuf>,
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
     },
 }
 
 pub(super) fn run(command: DiskCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
-        DiskCommand::Create { disks, watchdog, msgwait, yes } => {
+        DiskCommand::Create { disks, watchdog, msgwait, how } => {
             let timeouts = timeouts(watchdog, msgwait)?;
             // Ask all questions before any disk is changed.
             for disk in &disks {
                 let danger = data_loss_warning(disk, read_content(disk).map_err(|why| disk_failure(disk, &why))?);
-                if let Some(danger) = danger.filter(|_| !yes) {
+                if how.dry_run {
+                    access(disk, AccessFlags::W_OK).map_err(|error| Failure::cannot("write", disk, error))?;
+                    context.output.print(&danger.unwrap_or_default());
+                } else if let Some(danger) = danger.filter(|_| !how.yes) {
                     let path = disk.display().to_string();
-                    confirm_by_name(&danger, "disk", &path, &format!("{path} was not changed"))?;
+                    Subject::of_host(NODE_DIRECTORY).confirm_by_text(
+                        &danger,
+                        "the name of the disk",
+                        &path,
+                        &format!("{path} was not changed"),
+                    )?;
                 }
+            }
+            if how.dry_run {
+                return context
+                    .end_dry_run(&format!("prepare {} for messages", api::format_count(disks.len(), "disk")));
             }
             for disk in &disks {
                 prepare_disk(disk, timeouts).map_err(|why| disk_failure(disk, &why))?;
@@ -52,9 +71,14 @@ pub(super) fn run(command: DiskCommand, context: &Context<'_>) -> Result<(), Fai
             }
             Ok(())
         }
-        DiskCommand::Show { disks } => {
+        DiskCommand::Show { disks, json } => {
+            let mut values = Vec::new();
             for disk in &disks {
-                context.output.print(&format_disk(disk).map_err(|why| disk_failure(disk, &why))?);
+                let (text, value) = format_disk(disk).map_err(|why| disk_failure(disk, &why))?;
+                if json { values.push(value) } else { context.output.print(&text) }
+            }
+            if json {
+                context.output.json(&values);
             }
             Ok(())
         }
@@ -93,21 +117,26 @@ fn data_loss_warning(disk: &Path, content: Content) -> Option<String> {
     }
 }
 
-/// Formats the timeouts and slots of a disk.
-fn format_disk(disk: &Path) -> Result<String, String> {
+/// Formats the timeouts and slots of a disk, as text and as JSON.
+fn format_disk(disk: &Path) -> Result<(String, Value), String> {
     let device = Device::open(disk)?;
     let DiskTimeouts { watchdog, message, .. } = device.header.timeouts;
+    let (watchdog_ms, msgwait_ms, mut slots) = (config::to_millis(watchdog), config::to_millis(message), Vec::new());
     let (watchdog, message) = (format_duration(watchdog), format_duration(message));
     let mut text = format!("{}: watchdog {watchdog}, msgwait {message}\n", disk.display());
     for (slot, name) in device.slots()? {
-        let detail = match device.message(slot, &name)? {
+        let message = device.message(slot, &name)?;
+        let (kind, from) = message.as_ref().map(|it| (it.kind.to_string(), &it.from)).unzip();
+        slots.push(json!({ "node": name, "message": kind, "from": from }));
+        let detail = match message {
             Some(message) if message.from.is_empty() => message.kind.to_string(),
             Some(message) => format!("{} from {}", message.kind, message.from),
             None => "an unknown message".to_owned(),
         };
         writeln!(text, "  {name}  {detail}").expect("a String takes all text");
     }
-    Ok(text)
+    let disk = disk.display().to_string();
+    Ok((text, json!({ "disk": disk, "watchdog_ms": watchdog_ms, "msgwait_ms": msgwait_ms, "slots": slots })))
 }
 
 #[cfg(test)]

@@ -1,19 +1,28 @@
 //! `paceline fencing watchdog`: lists and tests the watchdogs of this host.
 
-use super::{Context, confirm_by_name};
+use super::Context;
+use crate::commands::question::{NODE_DIRECTORY, Subject};
+use crate::commands::run_options::{RunOptions, always_waits};
 use crate::failure::Failure;
 use fencing::watchdog::time_until_off;
+use nix::unistd::{AccessFlags, access};
 use resource_agents_io::watchdog::{self, Description, Device};
+use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 #[derive(clap::Subcommand, Debug)]
 pub(crate) enum WatchdogCommand {
     /// List the watchdogs of this host
-    List,
+    List {
+        /// Print JSON
+        #[arg(long)]
+        json: bool,
+    },
     /// Let a watchdog reset this host, to show that it works
     ///
     /// For a watchdog that the cluster uses already, run `paceline fencing test NODE`.
+    #[command(mut_args(always_waits))]
     Test {
         /// Watchdog to test
         #[arg(default_value = "/dev/watchdog")]
@@ -21,23 +30,27 @@ pub(crate) enum WatchdogCommand {
         /// Timeout of the watchdog, in seconds
         #[arg(long, default_value_t = 5, value_name = "SECONDS", value_parser = clap::value_parser!(u16).range(1..))]
         timeout: u16,
-        /// Do not ask for confirmation
-        #[arg(long)]
-        yes: bool,
+        #[command(flatten)]
+        how: RunOptions,
     },
 }
 
 pub(super) fn run(command: WatchdogCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
-        WatchdogCommand::List => list(context),
-        WatchdogCommand::Test { device, timeout, yes } => {
-            test(&device, Duration::from_secs(timeout.into()), yes, context)
+        WatchdogCommand::List { json } => list(json, context),
+        WatchdogCommand::Test { device, timeout, how } => {
+            test(&device, Duration::from_secs(timeout.into()), how, context)
         }
     }
 }
 
-fn list(context: &Context<'_>) -> Result<(), Failure> {
+fn list(json: bool, context: &Context<'_>) -> Result<(), Failure> {
     let found = watchdog::list();
+    if json {
+        let value = |it: &Description| json!({ "path": it.path, "driver": it.identity, "armed": it.is_armed, "nowayout": it.has_nowayout });
+        context.output.json(&Value::from_iter(found.iter().map(value)));
+        return Ok(());
+    }
     if found.is_empty() {
         context.output.line("this host has no watchdog; load the module of its hardware, or run: modprobe softdog");
     }
@@ -51,15 +64,28 @@ fn list(context: &Context<'_>) -> Result<(), Failure> {
 }
 
 /// Arms a watchdog and sends no heartbeat. Returns only if the test has failed.
-fn test(path: &Path, timeout: Duration, yes: bool, context: &Context<'_>) -> Result<(), Failure> {
+fn test(path: &Path, timeout: Duration, how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
     let name = path.display().to_string();
     // A heartbeat would overwrite the first byte of a file.
     if path.metadata().is_ok_and(|file| file.len() > 0) {
         return Err(Failure::refused(format!("{name} is no watchdog")).hint("see: paceline fencing watchdog list"));
     }
-    if !yes {
+    if how.dry_run {
+        // Opening a watchdog would arm it.
+        access(path, AccessFlags::W_OK).map_err(|error| Failure::cannot("arm", path, error))?;
+        if watchdog::list().iter().any(|it| it.path == path && it.is_armed) {
+            return Err(Failure::cannot("arm", path, "it is armed already"));
+        }
+        return context.end_dry_run(&format!("let {name} reset this host after {} s", timeout.as_secs()));
+    }
+    if !how.yes {
         let danger = format!("{name} will reset this host without a shutdown. All its services are interrupted.\n");
-        confirm_by_name(&danger, "watchdog", &name, &format!("{name} was not tested"))?;
+        Subject::of_host(NODE_DIRECTORY).confirm_by_text(
+            &danger,
+            "the name of the watchdog",
+            &name,
+            &format!("{name} was not tested"),
+        )?;
     }
     nix::unistd::sync();
     let device = Device::arm(path, timeout).map_err(|why| {

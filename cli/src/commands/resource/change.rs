@@ -102,6 +102,9 @@ pub(crate) enum ResourceEditCommand {
         /// `update NAME=VALUE ...`, `set create meta NAME=VALUE ... rule RULE`, `set delete NUMBER`; the defaults are
         /// shown if omitted
         words: Vec<String>,
+        /// Show the defaults as JSON
+        #[arg(long)]
+        json: bool,
         #[command(flatten)]
         how: EditOptions,
     },
@@ -170,6 +173,9 @@ pub(crate) enum OperationCommand {
         /// `update NAME=VALUE ...`, `set create meta NAME=VALUE ... rule RULE`, `set delete NUMBER`; the defaults are
         /// shown if omitted
         words: Vec<String>,
+        /// Show the defaults as JSON
+        #[arg(long)]
+        json: bool,
         #[command(flatten)]
         how: EditOptions,
     },
@@ -240,10 +246,12 @@ pub(crate) fn run(command: ResourceEditCommand, context: &Context<'_>) -> Result
         ResourceEditCommand::Op(OperationCommand::Delete { words, how }) => {
             edit_config(FileChange::DeleteOperation, words, &how, context)
         }
-        ResourceEditCommand::Op(OperationCommand::Defaults { words, how }) => {
-            change_defaults(DefaultsKind::Operations, words, &how, context)
+        ResourceEditCommand::Op(OperationCommand::Defaults { words, json, how }) => {
+            change_defaults(DefaultsKind::Operations, words, json, &how, context)
         }
-        ResourceEditCommand::Defaults { words, how } => change_defaults(DefaultsKind::Resources, words, &how, context),
+        ResourceEditCommand::Defaults { words, json, how } => {
+            change_defaults(DefaultsKind::Resources, words, json, &how, context)
+        }
         ResourceEditCommand::Group(GroupCommand::Add { mut words, before, after, how }) => {
             words.extend(position_words(before, after));
             edit_config(FileChange::AddToGroup, words, &how, context)
@@ -264,6 +272,7 @@ pub(crate) fn run(command: ResourceEditCommand, context: &Context<'_>) -> Result
 fn change_defaults(
     of: DefaultsKind,
     mut words: Vec<String>,
+    json: bool,
     how: &EditOptions,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
@@ -272,7 +281,10 @@ fn change_defaults(
         DefaultsKind::Operations => FileChange::SetOperationDefaults,
     };
     match words.first().map(String::as_str) {
-        None | Some("config") => return how.show_options().show(FilePart::Defaults, context),
+        None | Some("config") => return how.show_options(json).show(FilePart::Defaults, context),
+        Some(_) if json => {
+            return Err(Failure::usage("--json only shows the defaults, and cannot be used for a change"));
+        }
         Some("set") => {
             words.remove(0);
             return edit_config(|words| FileChange::ChangeDefaultSet(of, words), words, how, context);

@@ -32,6 +32,11 @@ impl Explanation {
     }
 }
 
+/// Returns the name of an instance's resource. Commands take no single instances.
+fn without_number(instance: &str) -> &str {
+    instance.split_once(':').map_or(instance, |(name, _)| name)
+}
+
 impl Remedy {
     pub(super) fn new(command: String, effect: impl Into<String>) -> Remedy {
         Remedy { command, effect: effect.into() }
@@ -39,7 +44,7 @@ impl Remedy {
 
     /// Returns the command that deletes the recorded failures of a resource.
     pub(super) fn cleanup(resource: &str) -> Remedy {
-        let command = format!("paceline resource cleanup {resource}");
+        let command = format!("paceline resource cleanup {}", without_number(resource));
         Remedy::new(command, "deletes its failures and probes it again; fix their cause first")
     }
 }
@@ -49,7 +54,7 @@ impl Explainer<'_, '_> {
     pub(super) fn enable_resource(&self, resource: ResourceIx) -> Remedy {
         let around = self.facts.ancestors(resource);
         let marked = around.filter(|&it| self.facts[it].meta.target_role == Some(Role::Stopped)).last();
-        let name = &self.facts[marked.unwrap_or(resource)].base;
+        let name = without_number(&self.facts[marked.unwrap_or(resource)].base);
         Remedy::new(format!("paceline resource enable {name}"), "lets it run again")
     }
 
@@ -74,7 +79,7 @@ impl Explainer<'_, '_> {
                     _ => node,
                 };
                 let effect = format!("deletes its failures on {node}, so that it can run there again");
-                Some(Remedy::new(format!("paceline resource cleanup {resource} --on {node}"), effect))
+                Some(Remedy::new(format!("paceline resource cleanup {} --on {node}", without_number(resource)), effect))
             }
             ScoreCause::TargetRole => Some(self.enable_resource(entry.resource)),
             ScoreCause::Location(at)
@@ -127,7 +132,16 @@ impl Explainer<'_, '_> {
                 Some(Remedy::new(format!("paceline ticket {verb} {ticket}"), effect))
             }
             ScoreCause::NoRoom | ScoreCause::EnoughInstances => {
-                Some(self.edit_cluster_file("`clone-max` or `clone-node-max` is higher"))
+                let parts = self.facts.primitives(self.facts.top_level(entry.resource));
+                let may_share = parts
+                    .into_iter()
+                    .filter_map(|it| self.facts[it].agent.as_deref())
+                    .all(config::AgentRef::knows_instances);
+                Some(self.edit_cluster_file(if may_share {
+                    "`clone-max` or `clone-node-max` is higher"
+                } else {
+                    "`clone-max` and the number of nodes suffice: each node runs one instance"
+                }))
             }
             _ => None,
         }

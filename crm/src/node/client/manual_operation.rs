@@ -9,7 +9,7 @@ use crate::node::{Effect, InvocationKey, Member, event_text};
 use crate::planning;
 use crate::shell::{ClientId, Moment};
 use api::RefusedChange;
-use api::control::{CallReport, ControlResponse, Refusal};
+use api::control::{CallReport, ControlResponse, Preview, Refusal};
 use cib::manual_order_id;
 use config::{OperationName, ResourceId};
 use resource_agents::call::{InvocationOrTask, prepare_operation, verdict};
@@ -43,12 +43,12 @@ impl DebugCalls {
         DebugCalls { ocf_root, asked: BTreeMap::new(), ordered: BTreeMap::new(), last: 0 }
     }
 
-    /// Calls an agent on this node for a client.
+    /// Calls an agent on this node for a client. Without a client, this is a dry run.
     pub(crate) fn call_agent(
         &mut self,
         member: &mut Member,
         now: Moment,
-        client: ClientId,
+        client: Option<ClientId>,
         resource: &ResourceId,
         name: OperationName,
     ) -> Answer {
@@ -64,7 +64,7 @@ impl DebugCalls {
         let (operation, fingerprint) = call.map_err(|why| invalid(why, None))?;
         self.last += 1;
         let number = self.last;
-        let call = DebugCall { client, operation: operation.clone(), invocation_result: None };
+        let call = client.map(|client| DebugCall { client, operation: operation.clone(), invocation_result: None });
         match name {
             OperationName::Monitor => {
                 let id = InvocationId(u64::from(number));
@@ -75,6 +75,7 @@ impl DebugCalls {
                 };
                 let work = prepare_operation(&self.ocf_root, &operation)
                     .map_err(|no_invocation| invalid(no_invocation.why, None))?;
+                let Some(call) = call else { return Ok(Some(ControlResponse::Preview(Preview::default()))) };
                 self.asked.insert(id, call);
                 member.effects.push(match work {
                     InvocationOrTask::Run(invocation) => Effect::Start { key, invocation },
@@ -85,15 +86,17 @@ impl DebugCalls {
                 let what = event_text::describe_operation(&operation);
                 member.check_quorate_change(&format!("{what}: not done"))?;
                 if let Err(why) = member.cib().cluster().check_manual_action(&operation) {
+                    let verb = if name == OperationName::Start { "enable" } else { "disable" };
                     let hint = member.cib().cluster().is_managed(&member.me, &operation.resource).then(|| {
                         format!(
-                            "to have the cluster do it: paceline resource enable|disable|restart {resource}; to call the \
+                            "to have the cluster do it: paceline resource {verb} {resource}; to call the \
                              agent by hand, first: paceline node maintenance {}",
                             member.me
                         )
                     });
                     return Err(invalid(format!("{what}: not done, {why}"), hint.as_deref()));
                 }
+                let Some(call) = call else { return Ok(Some(ControlResponse::Preview(Preview::default()))) };
                 let order = manual_order_id(member.view().map_or(0, |view| view.ring.number), number);
                 self.ordered.insert(order, call);
                 member.controller.send_order(order, operation, fingerprint);

@@ -8,6 +8,7 @@ use crate::remote::{FromRemote, RemoteEffect, RemoteInput, RemoteNode, RemoteOpt
 use crate::shell::{ClientId, StopKind};
 use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
+use api::image::{FoundImage, FoundImages};
 use api::summary::NodeCondition;
 use api::{Attribute, AttributeTarget, OverrideEdit};
 use bytes::Bytes;
@@ -742,4 +743,30 @@ fn a_remote_node_ends_with_the_whole_cluster() {
         cluster.last_events(40)
     );
     assert!(cluster.running.is_empty());
+}
+
+#[test]
+fn another_image_on_a_remote_node_is_a_risk_until_it_is_replaced() {
+    let mut cluster = with_far();
+    // These tests cannot probe containers.
+    let no_probes = ["alpha", "beta", "gamma", "far"]
+        .map(|name| format!("[[location]]\nresource = 'shop'\nnode = '{name}'\nscore = 1\ndiscovery = 'never'\n"));
+    let shop = "[resources.shop]\nimage = 'shop'\ntarget-role = 'stopped'\n";
+    cluster.change_file("alpha", &(far() + shop + &no_probes.concat()));
+    assert!(cluster.remote.hosts[&node("far")].machine.image_names().contains_key("shop"));
+    let images = |id: &str| {
+        FoundImages::from([FoundImage {
+            name: "shop".into(),
+            id: id.into(),
+            architecture: "x86_64".into(),
+            is_replaced: false,
+        }])
+    };
+    cluster.step(&node("alpha"), Input::Images(images("1")));
+    for (id, expected) in [("2", Some("1 on alpha; 2 on far")), ("1", None)] {
+        cluster.step_remote(&node("far"), RemoteInput::Images(images(id)));
+        cluster.pass(Duration::from_secs(1));
+        let risks = cluster.summary("beta").risks;
+        assert_eq!(risks.iter().find_map(|it| it.text.split_once("different ids: ")?.1.split('.').next()), expected);
+    }
 }

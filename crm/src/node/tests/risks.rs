@@ -58,7 +58,7 @@ fn a_cluster_that_would_not_survive_the_next_failure_says_so() {
     cluster.join(&[&two]);
     cluster.settle();
     let [risk] = &next(&mut cluster)[..] else { panic!("two of three nodes are at risk") };
-    assert!(risk.ends_with("Start gamma"), "{risk}");
+    assert!(risk.ends_with("Start gamma: switch the host on, or run there: paceline cluster start"), "{risk}");
 }
 
 #[test]

@@ -1,0 +1,30 @@
+//! Hints for commands that users know from other programs.
+
+use crate::failure::Failure;
+
+/// Words that are no command, and the hint for them. `NAME` stands for the next word.
+const POINTERS: [(&[&str], &str); 10] = [
+    (&["resource stop"], "use: paceline resource disable NAME"),
+    (&["resource start"], "use: paceline resource enable NAME"),
+    (&["resource list", "resource status", "resource show"], "use: paceline status; for agents: paceline agent list"),
+    (&["resource failcount reset"], "use: paceline resource cleanup NAME"),
+    (&["resource failcount show", "resource failcount"], "use: paceline resource failures NAME"),
+    (&["node list", "node status", "cluster status"], "use: paceline status"),
+    (&["node unstandby", "node unmaintenance"], "use: paceline node online NAME"),
+    (&["config edit"], "use: paceline config draft FILE; edit it; then: paceline apply FILE"),
+    (&["job create"], "use: paceline config draft FILE; add [jobs.NAME] to it; then: paceline apply FILE"),
+    (&["cluster start"], "run on NAME: paceline cluster start; if its host is off: paceline fencing on NAME"),
+];
+
+/// Returns the error for a command line that was not understood, if there is a hint for it.
+pub(super) fn find_pointer(words: &[String]) -> Option<Failure> {
+    let line = format!("{} ", words.join(" "));
+    let mut all = POINTERS.iter().flat_map(|(wrong, hint)| wrong.iter().map(move |wrong| (wrong, hint)));
+    all.find_map(|(wrong, hint)| {
+        let name =
+            line.split_once(&format!(" {wrong} "))?.1.split_whitespace().next().filter(|it| !it.starts_with('-'));
+        let message =
+            format!("there is no command `{}`", [*wrong].into_iter().chain(name).collect::<Vec<_>>().join(" "));
+        Some(Failure::usage(message).hint(hint.replace("NAME", name.unwrap_or("NAME"))))
+    })
+}

@@ -57,8 +57,30 @@ const FAILED_FILE_SEEDS: [u64; 17] = [
     970_162_700_125,
 ];
 /// Seeds that once failed with planned work.
-const FAILED_PLANNED_SEEDS: [u64; 17] =
-    [753_000_965, 753_001_259, 755_004_139, 88, 128, 149, 208, 222, 333, 388, 458, 460, 511, 987, 1457, 2394, 2873];
+const FAILED_PLANNED_SEEDS: [u64; 22] = [
+    813_002_386,
+    811_000_643,
+    811_001_114,
+    811_001_331,
+    812_000_367,
+    753_000_965,
+    753_001_259,
+    755_004_139,
+    88,
+    128,
+    149,
+    208,
+    222,
+    333,
+    388,
+    458,
+    460,
+    511,
+    987,
+    1457,
+    2394,
+    2873,
+];
 /// Maximum number of seeds until an injected bug must be detected.
 const MAX_MUTATION_SEEDS: u64 = 200;
 /// Number of failed seeds after which a run stops.

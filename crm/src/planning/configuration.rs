@@ -2,7 +2,7 @@
 //! attributes, moves and bans become location constraints.
 
 use super::Situation;
-use cib::{Activity, Cib, Durable};
+use cib::{Activity, Cib, Durable, RollOutStage};
 use config::written::possible_values;
 use config::{MetaAttributes, NodeId, NodeMode, PropertyOptions, ResourceId, Role, Score, TargetRole};
 use fencing::HistoryEntry;
@@ -10,7 +10,7 @@ use scheduler::reason::{
     BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, ROLL_OUT_CONSTRAINT, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT,
 };
 use scheduler::situation::{
-    AdvisedTimeouts, AttributeSet, Configuration, Discovery, Location, LocationPreference, LocationScore,
+    AdvisedTimeouts, AttributeSet, Configuration, Discovery, InstanceId, Location, LocationPreference, LocationScore,
     LocationSubject, LossPolicy, NodeKind, OrderKind, Resource, ResourceKind, Value,
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,6 +30,7 @@ pub(super) fn active_configuration(situation: &Situation<'_>) -> Configuration {
     // Without quorum, a ban that stops a resource could not be lifted.
     if situation.quorum.quorate {
         avoid_restarting_instances(&mut configuration, situation.cib);
+        keep_places_of_turns(&mut configuration, situation.cib);
     }
     keep_for_jobs(&mut configuration, situation.cib);
     set_properties(&mut configuration, situation);
@@ -198,6 +199,22 @@ fn avoid_restarting_instances(configuration: &mut Configuration, cib: &Cib) {
             if is_part(&it.primary) || it.sets.iter().flat_map(|set| &set.members).any(is_part) {
                 it.influence = Some(false);
             }
+        }
+    }
+}
+
+/// Lets an instance that has stopped in its turn start on the same node, not on an equal spare one. The nodes of the
+/// other instances get the same score, so that none of these moves.
+fn keep_places_of_turns(configuration: &mut Configuration, cib: &Cib) {
+    for (clone, it) in cib.durable.roll_outs.iter().filter(|(_, it)| it.stage == RollOutStage::Restarting) {
+        let primitives = cib.definitions.primitives(clone);
+        let used: BTreeSet<NodeId> = primitives.iter().flat_map(|it| cib.status.nodes.active_nodes(it)).collect();
+        let is_kept = |node: &&NodeId| used.contains(*node) || it.turn.contains(&InstanceId::Node(node.to_string()));
+        let kept: Vec<&NodeId> = cib.config.nodes.keys().filter(is_kept).collect();
+        // In an asymmetric cluster, a score would allow the node.
+        if cib.config.properties.symmetric_cluster && used.len() < kept.len() && kept.len() < cib.config.nodes.len() {
+            let keep = |node| place(ROLL_OUT_CONSTRAINT, clone.to_string(), None, node, Score::new(1));
+            configuration.constraints.locations.extend(kept.into_iter().map(keep));
         }
     }
 }

@@ -406,3 +406,18 @@ fn the_primary_stays_if_its_successors_fall_behind_during_the_move() {
     cluster.pass(Duration::from_secs(30));
     assert_eq!(cluster.ordered("beta", "stop many on alpha"), 0, "{}", cluster.last_events(40));
 }
+
+#[test]
+fn an_instance_restarts_on_its_node_although_the_transition_is_dropped() {
+    let mut cluster = Cluster::idle(THREE, &clone(1, "clone-max = 2\n"));
+    for mode in [Some(NodeMode::Standby), None] {
+        cluster.change("gamma", node_mode("alpha", mode));
+        expect(&mut cluster, 5, "-11");
+    }
+    cluster.hanging.insert("stop many".to_owned());
+    change(&mut cluster, &clone(2, "clone-max = 2\n"));
+    cluster.set_attribute("gamma", "master-many", Some("1"));
+    cluster.change("gamma", super::cluster::target_role("all", config::TargetRole::Started));
+    cluster.hanging.clear();
+    expect(&mut cluster, 60, "-22");
+}

@@ -25,7 +25,10 @@ pub(crate) fn check_reports(
     let alerts = group_nodes(reports.iter().flat_map(|(node, it)| it.alerts.iter().map(move |found| (found, node))));
     // Silent members may have what the others lack. So may a remote node, but that helps only if it is chosen.
     let members = reports.keys().chain(silent).filter(|node| is_host(node)).count();
-    let starts = actions.iter().flat_map(|it| &it.call).filter(|it| it.operation.brings_up());
+    let starts = actions
+        .iter()
+        .flat_map(|it| &it.call)
+        .filter(|it| config::OperationName::named(&it.operation).is_some_and(config::OperationName::brings_up));
     let remote: BTreeSet<&str> =
         starts.filter(|it| config.is_remote(&it.node)).map(|it| it.resource.base_name()).collect();
     let nowhere =
@@ -69,7 +72,7 @@ mod tests {
         let reports = [(NodeId::new("a").unwrap(), HostReport { resources, ..HostReport::default() })].into();
         for node in ["a", "far"] {
             let start =
-                json!({ "what": "", "why": "", "call": { "operation": "Start", "resource": "web", "node": node } });
+                json!({ "what": "", "why": "", "call": { "operation": "start", "resource": "web", "node": node } });
             let actions =
                 [json!({ "what": "", "why": "", "interrupts": "web" }), start].map(|it| from_value(it).unwrap());
             assert_eq!(check_reports(&config, &reports, &BTreeSet::new(), &actions).is_ok(), node == "far");

@@ -15,7 +15,6 @@ mod hosts;
 mod http;
 mod installed;
 mod monitor;
-mod outages;
 mod output;
 mod overview;
 mod picture;

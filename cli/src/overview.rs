@@ -8,7 +8,6 @@ pub(crate) use command::{Command, Consent, general_commands};
 pub(crate) use rows::{NODES, Row, Subject};
 
 use crate::client::{DaemonOptions, News};
-use crate::outages::Outages;
 use crate::render::time::Clock;
 use api::event::{Event, EventKind};
 use api::summary::Summary;
@@ -33,7 +32,6 @@ pub(crate) struct Overview {
     pub(crate) events: VecDeque<Event>,
     /// Time of the last event before missed ones, in milliseconds since 1970.
     gap_ms: Option<u64>,
-    outages: Outages,
 }
 
 impl Overview {
@@ -44,7 +42,6 @@ impl Overview {
                 self.summary = Some(summary);
             }
             News::Event(event) => {
-                self.outages.add_event(&event);
                 if is_routine(&event) {
                     return;
                 }
@@ -57,7 +54,6 @@ impl Overview {
                 }
             }
             News::Missed => {
-                self.outages.forget_down();
                 self.gap_ms = self.events.back().map(|event| event.wall_ms);
             }
             News::Silent(reason) => self.silent = Some(reason),
@@ -82,7 +78,7 @@ impl Overview {
 
     /// Returns `true` if a visible duration grows, so that the overview changes without news.
     pub(crate) fn is_counting(&self) -> bool {
-        self.silent.is_some() || self.outages.down().next().is_some()
+        self.silent.is_some() || self.summary.iter().flat_map(|it| &it.resources).any(|it| it.outage.is_some())
     }
 
     /// Returns the commands for the node, resource, group or clone with this name.

@@ -221,6 +221,8 @@ fn collect_facts(config: &Config) -> Facts {
         // `written` has the same information as the next two.
         properties: _,
         resource_order: _,
+        // These have no effect.
+        resource_lines: _,
         devices,
         levels,
         alerts,

@@ -43,6 +43,9 @@ pub struct Config {
     pub properties: Properties,
     /// Names of resources and groups in file order, which breaks ties in placement and sorts the status output.
     pub resource_order: Vec<ResourceId>,
+    /// Line that defines each of them, counted from 1.
+    #[serde(default)]
+    pub resource_lines: BTreeMap<ResourceId, u32>,
     /// Nodes, resources and constraints in the form that the scheduler reads.
     #[serde(default)]
     pub written: Configuration,

@@ -106,7 +106,7 @@ impl ConfigDraft {
         let alerts = alert::read(&file, report);
         let jobs = job::read(&file, report);
         let access = access::read(&file, report);
-        let resource_order = resource::read_names(&file, &mut spots, report);
+        let lines = resource::read_names(&file, &mut spots, report);
         names::collect_references(&FILE, root, &mut spots.used);
         spots.parameters = parameter::collect_parameters(root);
         spots.defined = names::resource_names(&file);
@@ -127,7 +127,8 @@ impl ConfigDraft {
             jobs,
             access,
             properties: Properties::from_sets(&written.properties),
-            resource_order,
+            resource_order: lines.iter().map(|(name, _)| name.clone()).collect(),
+            resource_lines: lines.into_iter().collect(),
             written,
             beyond: Vec::new(),
         };

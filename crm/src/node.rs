@@ -424,6 +424,8 @@ impl Node {
             Input::Answered(answered) => self.on_scheduler_result(now, *answered),
             Input::Left => self.leave.on_left(&mut self.member),
             Input::Remote { node, event } => {
+                let is_silent = matches!(event, RemoteEvent::Disconnected { is_silent: true });
+                self.announcer.serving.record_remote_silence(self.member.cib(), now, &node, is_silent);
                 let mut outputs = Vec::new();
                 for input in self.remote.on_event(&mut self.member, now, node, event, &mut outputs) {
                     self.handle_input(now, input);
@@ -539,6 +541,8 @@ impl Node {
         if self.fencer.deadline().is_some_and(|deadline| deadline <= now.at) {
             self.fencer.step(&mut self.member, now, fencing::Input::Wake);
         }
+        let lost = self.returns.failed_restarts(&self.member, now);
+        self.alerts.on_member_changes(&mut self.member, now, &lost);
         self.member.moved |= self.returns.expire(now);
         self.restarts.expire(&mut self.member, now);
         self.introductions.send_due(&mut self.member, now);
@@ -604,7 +608,10 @@ impl Node {
                     Ok(()) => what,
                     Err(why) => format!("{what}: refused, {why}"),
                 };
-                self.member.record_event(now, EventKind::Ordered, Some(operation.resource.to_string()), text);
+                let mut event =
+                    self.member.new_event(now, EventKind::Ordered, Some(operation.resource.to_string()), text);
+                event.details = event_text::operation_details(&operation.node, operation.name);
+                self.member.add_event(event);
                 self.calls.on_own_order(&mut self.member, id, &operation, &taken);
                 if let Some(dc_state) = &mut self.dc_state {
                     dc_state.on_order(&mut self.member, now, id, &operation, &taken);
@@ -712,7 +719,8 @@ impl Node {
             self.member.first_quorate.get_or_insert(now.at);
         }
         self.announcer.announce_synced(&mut self.member, now, &self.returns, turns);
-        self.alerts.on_member_changes(&mut self.member, now, turns);
+        let unplanned = Vec::from_iter(turns.iter().filter(|it| !self.returns.is_planned(it)).cloned());
+        self.alerts.on_member_changes(&mut self.member, now, &unplanned);
         self.returns.await_network_after_view(&mut self.member, now);
         self.last_known.remember_status(&mut self.member);
         self.restarts.on_synced(&mut self.member);
@@ -760,6 +768,12 @@ impl Node {
         self.stall.report(member, now, &self.leave, &self.plans, self.dc_state.as_ref());
         clients::reply_to_waiters(member, now);
         self.restarts.proceed(member, now, &self.remote);
+        if member.is_cluster_idle() {
+            let down = self.announcer.serving.on_idle(member.cib(), now);
+            if member.is_dc() && !down.is_empty() {
+                member.controller.submit_change(CibChange::Outage(down));
+            }
+        }
         self.announcer.announce_doubled(member, now);
         self.announcer.announce_blocked(member, now);
         let own = self.own_risks();

@@ -27,8 +27,8 @@ mod unprobed;
 
 pub(crate) use call::build_single_call;
 pub(crate) use configuration::{settings_at, unmanaged_at};
-pub(crate) use dependency::depends_on;
-pub(crate) use instances::{CloneState, Instance, read_clones};
+pub(crate) use dependency::{depends_on, unwanted_services};
+pub(crate) use instances::{CloneState, Instance, outdated_unmanaged, read_clones};
 pub(crate) use later::append_graph;
 
 use crate::schedule::{Schedule, TargetPlace, configured_name};
@@ -150,6 +150,7 @@ fn complete_schedule(
         blocked_starts: blocked_starts(&answer),
         standby: standby_nodes(facts),
         staying: BTreeMap::new(),
+        outdated: BTreeSet::new(),
         unpromoted: BTreeMap::new(),
         refused,
         warnings: answer.warnings.iter().filter(|warning| !facts.warnings.contains(warning)).cloned().collect(),

@@ -1,5 +1,6 @@
 //! Target state of the cluster as computed by the DC: placements, ordered actions, and reasons.
 
+pub use api::summary::TargetPlace;
 use config::{JobId, NodeId, ResourceId};
 use membership::Incarnation;
 use resource_agents::Operation;
@@ -42,6 +43,8 @@ pub struct Schedule {
     pub staying: BTreeMap<ResourceId, MisplacedResource>,
     /// Reasons why no instance of a promotable clone is promoted. Filled only if reasons were requested.
     pub unpromoted: BTreeMap<ResourceId, String>,
+    /// Unmanaged instances that run with an old definition, with their nodes. Filled only if reasons were requested.
+    pub outdated: BTreeSet<(NodeId, ResourceId)>,
     /// Resources that failed several times in a row and are started again only after a pause.
     pub pauses: Vec<RestartPause>,
     /// Rules that the plan violated (a bug in the scheduler). The actions concerned and their dependents are left out.
@@ -84,15 +87,6 @@ impl RestartPause {
     pub(crate) fn is_short(&self) -> bool {
         self.length <= Duration::from_secs(4)
     }
-}
-
-/// Target node of one instance.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct TargetPlace {
-    /// Target node.
-    pub node: NodeId,
-    /// `true` for the promoted role.
-    pub promoted: bool,
 }
 
 /// Actions with their dependencies.

@@ -3,6 +3,7 @@
 mod derive;
 mod misplaced;
 mod risks;
+mod wanted;
 
 use derive::agent_error;
 pub(crate) use derive::{
@@ -10,3 +11,4 @@ pub(crate) use derive::{
 };
 pub(crate) use misplaced::{leave_obstacles, misplaced_resources};
 pub(crate) use risks::cluster_risks;
+pub(crate) use wanted::fixed_clone_max;

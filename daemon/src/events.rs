@@ -245,6 +245,7 @@ mod tests {
 
     fn event(number: u64, text: &str) -> Event {
         Event {
+            details: Default::default(),
             number: 0,
             wall_ms: number,
             steady_ms: number,

@@ -88,6 +88,7 @@ mod tests {
     #[test]
     fn an_event_is_fields_of_one_line_each() {
         let event = Event {
+            details: Default::default(),
             number: 0,
             wall_ms: 0,
             steady_ms: 0,

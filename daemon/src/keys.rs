@@ -114,16 +114,16 @@ impl KnownCertificates {
             let when = format_expiry(soon(certificate)?);
             let text = format!(
                 "the certificate of {node} {when}. Other nodes refuse an expired certificate. To replace it, run on \
-                 the host with the cluster's certificate authority: paceline cluster keys issue {node}"
+                 the host with the cluster's certificate authority"
             );
-            Some(Risk::new(RiskKind::Certificate, node, text))
+            Some(
+                Risk::new(RiskKind::Certificate, node, text).with_remedy(format!("paceline cluster keys issue {node}")),
+            )
         };
         let authority = self.authority.as_ref().and_then(soon).map(|days| {
             let when = format_expiry(days);
-            let text = format!(
-                "the cluster's certificate authority {when}. To replace it: paceline cluster keys roll --out DIR"
-            );
-            Risk::new(RiskKind::Certificate, "authority", text)
+            let text = format!("the cluster's certificate authority {when}. To replace it");
+            Risk::new(RiskKind::Certificate, "authority", text).with_remedy("paceline cluster keys roll --out DIR")
         });
         self.nodes.iter().filter_map(node).chain(authority).collect()
     }

@@ -44,8 +44,8 @@ fn link_risks(me: &NodeId, peers: &BTreeMap<NodeId, PeerStatus>, is_member: impl
         risks.extend(down.map(|(at, _)| {
             let (one, other) = if me < peer { (me, peer) } else { (peer, me) };
             let name = format!("link {} between {one} and {other}", at + 1);
-            let text = format!("{name} is down: the loss of the other one separates them. See: paceline link status");
-            Risk::new(RiskKind::Link, name, text)
+            let text = format!("{name} is down: the loss of the other one separates them. See");
+            Risk::new(RiskKind::Link, name, text).with_remedy("paceline link status")
         }));
     }
     risks

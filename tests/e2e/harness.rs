@@ -1,5 +1,6 @@
 //! Test harness: sandboxes, hosts, boards and clients.
 
+pub mod answers;
 pub mod boards;
 pub mod client;
 pub mod echo;

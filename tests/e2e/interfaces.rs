@@ -13,6 +13,7 @@ pub mod incident;
 pub mod input;
 pub mod monitoring;
 pub mod operator;
+pub mod outages;
 pub mod risks;
 pub mod secrets;
 pub mod security;

@@ -24,7 +24,7 @@ use harness::runner::{self, Needs, Test};
 use harness::{boards, echo, fence, init, page};
 use interfaces::{
     access, alerts, api, command, command_errors, console, conventions, edit, explain, incident, input, monitoring,
-    operator, risks, secrets, security, terminal,
+    operator, outages, risks, secrets, security, terminal,
 };
 use nodes::{
     addresses, arbiter, blackout, change, daemon_restart, disk, failover, joining, pause, reboot, recovery, releases,
@@ -232,6 +232,7 @@ fn timed_tests() -> Vec<Test> {
             incident::reported_after_restart,
         ),
         ("systemd: services of a whole site on three hosts", Needs::Root(site::FILES), site::everything),
+        ("hosts: outages as a client sees them", Needs::Root(outages::FILES), outages::as_a_client_sees_them),
         ("hosts: IPMI management boards", Needs::Root(boards::FILES), boards::everything),
         ("hosts: Redfish management boards", Needs::Root(redfish::HOSTS), redfish::hosts),
         (

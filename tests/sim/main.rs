@@ -9,6 +9,7 @@
 //!     [--duel]                  two nodes that lose contact
 //!     [--files]                 random cluster files that change while services run
 //!     [--planned]               planned work and bad releases, compared with the previews
+//!     [--answers]               commands and faults, with a judge for health, `--wait`, previews and outages
 //!     [--releases]              two releases in one cluster, which is upgraded
 //!     [--remote]                a remote node in every cluster that can have one
 //!     [--rare]                  a ticket, revocations and rare faults in every cluster, forced quorum in most
@@ -56,8 +57,13 @@ const FAILED_FILE_SEEDS: [u64; 17] = [
     766_499_002_866,
     970_162_700_125,
 ];
+/// Seeds in which the judge of answers once found a fault.
+const FAILED_ANSWER_SEEDS: &[u64] = &[25, 33, 36, 39, 72, 86, 165, 198, 1469, 2057, 2068, 2237];
 /// Seeds that once failed with planned work.
-const FAILED_PLANNED_SEEDS: [u64; 22] = [
+const FAILED_PLANNED_SEEDS: [u64; 25] = [
+    821_000_272,
+    821_000_489,
+    820_001_240,
     813_002_386,
     811_000_643,
     811_001_114,
@@ -110,6 +116,8 @@ struct Arguments {
     #[arg(long)]
     planned: bool,
     #[arg(long)]
+    answers: bool,
+    #[arg(long)]
     releases: bool,
     #[arg(long)]
     remote: bool,
@@ -126,8 +134,18 @@ impl Arguments {
     }
 
     fn options(&self) -> WorldOptions {
-        let Arguments { mutation, duel, files, planned, releases, remote, rare, .. } = *self;
-        WorldOptions { mutation, duel, files, planned, releases, remote, rare, ..WorldOptions::default() }
+        let Arguments { mutation, duel, files, planned, answers, releases, remote, rare, .. } = *self;
+        WorldOptions {
+            mutation,
+            duel,
+            files,
+            planned: planned || answers,
+            answers,
+            releases,
+            remote,
+            rare,
+            ..WorldOptions::default()
+        }
     }
 }
 
@@ -203,6 +221,8 @@ fn run_tests() -> ExitCode {
             println!("sim: {fixed} seeds from 0, and {new} from {first}");
             let once_failed = if options.files {
                 &FAILED_FILE_SEEDS[..]
+            } else if options.answers {
+                FAILED_ANSWER_SEEDS
             } else if options.planned {
                 &FAILED_PLANNED_SEEDS[..]
             } else {
@@ -219,6 +239,7 @@ fn run_tests() -> ExitCode {
         test("the right one of two nodes survives", (DUEL_SEEDS[all], 0), WorldOptions { duel: true, ..usual }),
         test("laws of cluster files", FILE_SEEDS[all], WorldOptions { files: true, ..usual }),
         test("planned work", PLANNED_SEEDS[all], WorldOptions { planned: true, ..usual }),
+        test("answers", PLANNED_SEEDS[all], WorldOptions { planned: true, answers: true, ..usual }),
     ];
     let of_files = Mutation::OF_FILES.into_iter().map(|bug| (bug, true));
     let bugs = Mutation::ALL.into_iter().map(|bug| (bug, false)).chain(of_files);
@@ -330,6 +351,8 @@ fn run_until(seeds: Vec<u64>, options: WorldOptions, max_failures: usize) -> boo
                 " --releases"
             } else if options.rare {
                 " --rare"
+            } else if options.answers {
+                " --answers"
             } else if options.planned {
                 " --planned"
             } else if options.files {

@@ -481,7 +481,11 @@ impl World {
 
     fn handle_node_event(&mut self, at: usize, event: &api::event::Event) {
         note!(self, Some(at), "event {:?} {}", event.kind, event.text);
+        for change in &event.services {
+            note!(self, Some(at), "{change:?} in {:?}", event.incident);
+        }
         self.trigger_fault(at, event.kind);
+        self.record_event_for_judge(at, event);
         if event.kind != EventKind::Plan {
             return;
         }

@@ -68,6 +68,8 @@ pub(crate) enum RequestKind {
     RevokeTicket { grants: u64 },
     /// Command of [planned work](crate::planned), or its preview.
     Planned,
+    /// Request of `--wait`, which takes as long as the planned work.
+    Wait,
     /// Force quorum.
     Force,
     /// A request without a durable change.
@@ -106,7 +108,7 @@ impl Operators {
     /// Checks that every request gets a reply within [`REPLY_TIMEOUT`].
     fn every_request_is_answered(&self, now: u64, machines: &[Machine]) -> Verdict {
         let late = self.waiting.iter().find(|(_, waiting)| {
-            waiting.request_kind != RequestKind::Leave
+            !matches!(waiting.request_kind, RequestKind::Leave | RequestKind::Wait)
                 && now > waiting.since + REPLY_TIMEOUT
                 && machines[waiting.at].paused.is_none()
         });
@@ -266,7 +268,8 @@ impl World {
         match request_kind {
             RequestKind::File(marker) => self.handle_apply_reply(marker, &response, generation),
             RequestKind::Look | RequestKind::Leave => {}
-            RequestKind::Planned => self.handle_planned_reply(&response),
+            RequestKind::Planned => self.handle_planned_reply(at, &response),
+            RequestKind::Wait => self.judge_wait(at, &response),
             _ => self.handle_scenario_reply(&response),
         }
         match (request_kind, response) {
@@ -289,6 +292,7 @@ impl World {
                 self.record_acknowledged(at, client, generation, None);
             }
             (RequestKind::Look, ControlResponse::Summary(mut summary)) => {
+                self.judge_health(&summary);
                 if self.mutation == Some(Mutation::ClaimsDc) && at == 1 {
                     summary.dc = Some(node_id(at));
                 }

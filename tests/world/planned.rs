@@ -2,11 +2,14 @@
 //! The only faults are bad releases. In the end, the operator undoes everything, and all services must be well.
 
 mod agent;
+mod answers;
 mod command;
+mod fault;
 mod file;
 mod law;
 
 pub(crate) use agent::PlannedCall;
+pub(crate) use fault::TOKEN;
 
 use crate::checks::Violation;
 use crate::clock::SECOND;
@@ -15,7 +18,7 @@ use crate::trace::note;
 use crate::world::World;
 use agent::Services;
 use api::control::{ControlRequest, ControlResponse, Preview};
-use api::summary::{ClusterActivity, Summary};
+use api::summary::{ClusterActivity, NodeCondition, Summary};
 use command::Command;
 use crm::shell::ClientId;
 use fastrand::Rng;
@@ -36,6 +39,8 @@ pub(crate) struct PlannedWork {
     file: PlannedFile,
     services: Services,
     announced: Announced,
+    /// Record for the judge, in worlds that check [`answers`] instead of the announcements.
+    truth: Option<answers::Truth>,
     commands_left: u32,
     /// Commands that undo the random ones.
     undo: VecDeque<Command>,
@@ -53,9 +58,10 @@ pub(crate) struct PlannedWork {
 
 impl PlannedWork {
     /// Draws a cluster with this number of members.
-    pub(crate) fn new(members: usize, has_remote: bool, mut rng: Rng) -> PlannedWork {
+    pub(crate) fn new(members: usize, has_remote: bool, is_judged: bool, mut rng: Rng) -> PlannedWork {
         PlannedWork {
-            file: PlannedFile::draw(members, has_remote, &mut rng),
+            file: PlannedFile { is_judged, ..PlannedFile::draw(members, has_remote, &mut rng) },
+            truth: is_judged.then(Default::default),
             rng,
             services: Services::default(),
             announced: Announced::default(),
@@ -88,9 +94,10 @@ impl World {
     /// Lets replicas catch up, and begins the next command when it is due.
     pub(crate) fn continue_planned_work(&mut self) {
         self.publish_scores();
+        self.end_judged_fault();
         let (now, status) = (self.clock.now(), self.planned_status().map(|(_, it)| it.clone()));
         let Some(work) = &mut self.planned else { return };
-        if self.fenced > 0 {
+        if self.fenced > 0 && work.truth.is_none() {
             return self.record_violation(Err(Violation::new(law::NAME, "a node was fenced".to_owned())));
         }
         if now > work.last + REST_TIMEOUT {
@@ -102,13 +109,20 @@ impl World {
         };
         // The status may be from before the last command.
         let is_complete = now > work.last + SECOND
-            && status.nodes.iter().all(|it| it.state.is_member() && it.state != api::summary::NodeCondition::Leaving);
+            && status.nodes.iter().all(|it| it.state.is_member() && it.state != NodeCondition::Leaving);
         let is_quiet = status.activity == ClusterActivity::Idle && is_complete && !work.services.is_changing(now);
         // A reboot may wait for a replica that only the operator can bring back.
         let is_stuck = status.reboots.problem.is_some() || now > work.last + REST_TIMEOUT / 2;
         work.rests = if is_quiet && status.reboots.is_complete() { work.rests + 1 } else { 0 };
         let is_at_rest = work.rests >= 3;
-        if is_at_rest {
+        // In maintenance mode, no monitor runs.
+        let is_monitored =
+            !work.file.is_in_maintenance && status.nodes.iter().all(|it| it.state != NodeCondition::Maintenance);
+        if is_at_rest && (!self.judge_round(&status) || self.cause_judged_fault(is_monitored)) {
+            return;
+        }
+        let Some(work) = &mut self.planned else { return };
+        if is_at_rest && work.truth.is_none() {
             work.announced.rest(&work.file, &status);
         }
         let command = if is_stuck && !status.reboots.is_complete() && is_quiet {
@@ -122,11 +136,11 @@ impl World {
             command
         } else {
             let verdict = law::planned_work_is_completed(&work.file, &work.services, &status);
-            self.done = true;
-            return self.record_violation(verdict);
+            self.done = self.judge_recovery(&status);
+            return self.record_violation(if self.done { verdict } else { Ok(()) });
         };
         (work.command, work.last, work.rests) = (Some((command, Vec::new())), now, 0);
-        work.next = work.rng.bool().then(|| now + work.rng.u64(0..12 * SECOND));
+        work.next = (work.truth.is_none() && work.rng.bool()).then(|| now + work.rng.u64(0..12 * SECOND));
         self.continue_command();
     }
 
@@ -141,7 +155,9 @@ impl World {
                 return;
             }
             None => {
-                work.announced.add(command, previews, &work.services);
+                if work.truth.is_none() {
+                    work.announced.add(command, previews, &work.services);
+                }
                 let is_stop = command.request == ControlRequest::Shutdown;
                 let kind = if is_stop { RequestKind::Leave } else { RequestKind::Planned };
                 (command.host.unwrap_or(through), kind, command.request.clone())
@@ -154,7 +170,7 @@ impl World {
     }
 
     /// Handles the reply to a preview or a command. After a refusal, the operator does something else.
-    pub(crate) fn handle_planned_reply(&mut self, response: &ControlResponse) {
+    pub(crate) fn handle_planned_reply(&mut self, at: usize, response: &ControlResponse) {
         let Some(PlannedWork { command: Some((command, previews)), file, .. }) = &mut self.planned else { return };
         match response {
             ControlResponse::Preview(preview) | ControlResponse::Plan { preview, .. } => {
@@ -168,6 +184,7 @@ impl World {
                 command.file.take().into_iter().for_each(|new| *file = new);
                 let line = format!("{file:?}");
                 note!(self, None, "FILE {line}");
+                self.wait_for_result(at);
             }
             ControlResponse::Invalid { problems } => {
                 self.record_violation(Err(Violation::new("world", format!("{problems:?}"))))

@@ -69,6 +69,7 @@ impl World {
             self.ticket.record_all_off();
         }
         self.lose_drawn_services(at);
+        self.lose_planned_services(at);
         self.lose_remote_service(at);
         self.moved = true;
     }

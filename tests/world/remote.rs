@@ -371,13 +371,14 @@ impl World {
 
     /// Breaks the connections to one member, or all of them.
     pub(crate) fn break_remote_connections(&mut self, only: Option<usize>, is_silent: bool) {
+        let silence = if self.planned.is_some() { crate::planned::TOKEN } else { SILENCE };
         let Some(host) = &mut self.remote else { return };
         let broken = host.connections.iter().filter(|(_, it)| only.is_none_or(|only| only == it.member));
         let broken: Vec<(u64, usize)> = broken.map(|(id, it)| (*id, it.member)).collect();
         for (connection, member) in broken {
             let Some(host) = &mut self.remote else { return };
             host.connections.remove(&connection);
-            let mut delay = || if is_silent { SILENCE + host.rng.u64(0..300 * MS) } else { host.rng.u64(MS..30 * MS) };
+            let mut delay = || if is_silent { silence + host.rng.u64(0..300 * MS) } else { host.rng.u64(MS..30 * MS) };
             let (theirs, ours) = (delay(), delay());
             self.schedule_remote(theirs, RemoteWorldEvent::MemberNotices { connection, member, is_silent });
             self.schedule_remote(ours, RemoteWorldEvent::RemoteNotices { connection, member });
@@ -564,7 +565,8 @@ impl World {
         })
     }
 
-    fn power_off_remote_node(&mut self) {
+    pub(crate) fn power_off_remote_node(&mut self) {
+        self.lose_planned_services(HOST);
         self.end_remote_daemon(true);
         if let Some(host) = &mut self.remote {
             (host.power, host.watchdog, host.machine) = (false, None, None);
@@ -575,7 +577,7 @@ impl World {
     }
 
     /// Switches the remote node on within this time, unless it is a guest that no member runs.
-    fn power_on_remote_node(&mut self, within: u64) {
+    pub(crate) fn power_on_remote_node(&mut self, within: u64) {
         let Some(host) = self.remote.as_mut().filter(|it| it.fencing != RemoteFencing::Guest || it.machine.is_some())
         else {
             return;

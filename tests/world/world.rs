@@ -46,6 +46,8 @@ pub struct WorldOptions {
     pub files: bool,
     /// `true` to simulate planned work, without faults other than bad releases.
     pub planned: bool,
+    /// `true` to mix that work with faults, and check the answers of the cluster. Requires `planned`.
+    pub answers: bool,
     /// `true` to simulate two releases in one cluster.
     pub releases: bool,
     /// `true` to simulate a remote node in every cluster.
@@ -165,7 +167,7 @@ impl World {
         let methods = [RemoteFencing::Power, RemoteFencing::Guest, RemoteFencing::Watchdog];
         let methods = &methods[..if options.planned { 1 } else { first.min(methods.len()) }];
         let remote = RemoteHost::new(seed, methods, may_be_remote || options.planned, options.remote && may_be_remote);
-        let planned = options.planned.then(|| PlannedWork::new(first, remote.is_some(), rng.fork()));
+        let planned = options.planned.then(|| PlannedWork::new(first, remote.is_some(), options.answers, rng.fork()));
         file.remote = remote.as_ref().map(|host| host.fencing);
         let wants = |what| options.mutation == Some(what);
         let mut rare_rng = Rng::with_seed(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ 0x7261_7265);
@@ -218,7 +220,7 @@ impl World {
                 guest: false,
                 release: None,
                 watchdog: None,
-                wall_ms: FIRST_WALL_MS + rng.u64(0..20_000),
+                wall_ms: FIRST_WALL_MS + if options.answers { 0 } else { rng.u64(0..20_000) },
                 daemon: None,
                 paused: None,
                 file: (at < first).then(|| text.clone()),
@@ -301,6 +303,7 @@ impl World {
             instant = if instant.0 == self.clock.now() { (instant.0, instant.1 + 1) } else { (self.clock.now(), 0) };
             self.handle_event(event);
             self.check_services();
+            self.observe_services();
             if self.steps > MAX_STEPS || instant.1 > MAX_AT_ONCE {
                 self.record_violation(Err(Violation::new(
                     "world",

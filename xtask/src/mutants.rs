@@ -1,6 +1,7 @@
 //! `cargo xtask mutants`: plants bugs in a copy of the project, one at a time, and checks that a simulation detects
 //! them. This shows that the simulation is effective, without test code in the product.
 
+mod answers;
 mod files;
 pub mod later_release;
 mod planned;
@@ -28,8 +29,11 @@ pub struct MutantsOptions {
     /// Plant bugs for the simulation of planned work
     #[arg(long, conflicts_with = "files")]
     planned: bool,
+    /// Plant bugs for the judge of answers
+    #[arg(long, conflicts_with_all = ["files", "planned"])]
+    answers: bool,
     /// Switch off each rule of replication, for the model checker
-    #[arg(long, conflicts_with_all = ["files", "planned", "seeds"])]
+    #[arg(long, conflicts_with_all = ["files", "planned", "answers", "seeds"])]
     replication: bool,
 }
 
@@ -97,6 +101,13 @@ const PLANNED: Simulation = Simulation {
     seeds: 400,
 };
 
+const ANSWERS: Simulation = Simulation {
+    mutants: answers::MUTANTS,
+    sources: "crm",
+    arguments: &["--package", "tests", "--test", "sim", "--", "--answers"],
+    ..PLANNED
+};
+
 /// Runs the mutants. Returns `true` if each of them was detected.
 pub fn run(options: &MutantsOptions) -> Result<bool> {
     if options.replication {
@@ -104,6 +115,8 @@ pub fn run(options: &MutantsOptions) -> Result<bool> {
     }
     let simulation = if options.files {
         FILES
+    } else if options.answers {
+        ANSWERS
     } else if options.planned {
         PLANNED
     } else {

@@ -160,7 +160,13 @@ pub(super) fn apply_file(
     } else {
         context.output.line(&format!("nothing changed: {} is already active", file.shown));
     }
-    before.map_or(Ok(()), |before| wait_and_check(&mut client, context, &ExpectedResult::Well, &before))
+    let Some(before) = before else { return Ok(()) };
+    wait_and_check(&mut client, context, &ExpectedResult::All, &before)?;
+    match client.request_status()?.revision {
+        now if now == done.revision => Ok(()),
+        now => Err(Failure::refused(format!("configuration {now} has replaced {} meanwhile", file.shown))
+            .hint("see: paceline config log")),
+    }
 }
 
 /// Asks before a file removes most resources. It may be truncated, or belong to another cluster.

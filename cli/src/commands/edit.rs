@@ -230,8 +230,9 @@ impl EditRequest<'_> {
             let new = self.edit_text(&old.text, context)?;
             if new == old.text {
                 context.output.line("nothing changed: already up to date");
-                return before
-                    .map_or(Ok(()), |before| wait_and_check(&mut client, context, &ExpectedResult::Well, &before));
+                let names = self.named_resources([&old.parsed.config, &None]).into_iter().map(str::to_owned).collect();
+                let expected = ExpectedResult::Changed { names, stops_others: false };
+                return before.map_or(Ok(()), |before| wait_and_check(&mut client, context, &expected, &before));
             }
             let file = self.check_result(&old, new, ACTIVE_CONFIG, context)?;
             // In a sandbox, the text must be adapted again only if nodes, addresses or fence devices changed.
@@ -276,7 +277,10 @@ impl EditRequest<'_> {
             if !self.how.force {
                 check_environment(&mut client, (&text, file.valid_config(context.output)?), &plan, context)?;
             }
-            let expected = if has_others { ExpectedResult::Less } else { ExpectedResult::Well };
+            let expected = ExpectedResult::Changed {
+                names: named.into_iter().map(str::to_owned).collect(),
+                stops_others: has_others,
+            };
             match client.request(&ControlRequest::apply(text, Some(base)), CHANGE_TIMEOUT)? {
                 ControlResponse::Done { revision, changed, only_copy } => {
                     differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));

@@ -1,7 +1,8 @@
 //! `paceline health`
 
 use super::Context;
-use crate::render::health::{Health, check_health, sorted_problems};
+use crate::render::health::check_health;
+use api::health::{Health, sorted_problems};
 use serde_json::json;
 
 /// Exit status of a check plugin for an unknown state.

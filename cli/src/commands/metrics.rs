@@ -5,8 +5,7 @@ use super::fencing::FencingState;
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
 use crate::http::{PageRequest, serve_pages};
-use crate::outages::Outages;
-use crate::render::metrics::{Reading, format_metrics};
+use crate::render::metrics::{EventFigures, Reading, format_metrics};
 use crate::render::time::wall_ms;
 use api::control::{ControlRequest, ControlResponse, EventQuery};
 use hyper::{StatusCode, Uri};
@@ -38,15 +37,15 @@ pub(crate) struct Args {
 
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     let Some(address) = args.listen else {
-        let mut outages = Outages::default();
+        let mut figures = EventFigures::counted_since(0);
         let reading = context.connect().and_then(|mut client| {
-            client.stored_events()?.iter().for_each(|event| outages.add_event(event));
+            client.stored_events()?.iter().for_each(|event| figures.add_event(event));
             request_reading(&mut client)
         });
         if let Err(failure) = &reading {
             context.output.note(&failure.to_string());
         }
-        let page = format_metrics(reading.as_ref().ok(), &outages, reading.is_ok());
+        let page = format_metrics(reading.as_ref().ok(), &figures, reading.is_ok());
         context.output.json_or_text(args.json, &Value::from_iter(page.lines().filter_map(parse_sample)), || page);
         return Ok(());
     };
@@ -86,7 +85,7 @@ fn serve_metrics(pages: &Receiver<PageRequest>, context: &Context<'_>) {
             if is_up {
                 follower.follow(context);
             }
-            page = Some((Instant::now(), format_metrics(last.as_ref(), &follower.outages(), is_up)));
+            page = Some((Instant::now(), format_metrics(last.as_ref(), &follower.figures(), is_up)));
         }
         // The client may have disconnected.
         let _ = request.send((StatusCode::OK, page.as_ref().map(|(_, text)| text.clone()).unwrap_or_default()));
@@ -112,18 +111,18 @@ fn other_page(uri: &Uri, context: &Context<'_>) -> (StatusCode, String) {
 
 /// Receives the daemon's events on a separate thread, because an outage can begin and end between two requests.
 struct Follower {
-    outages: Arc<Mutex<Outages>>,
+    figures: Arc<Mutex<EventFigures>>,
     thread: Option<JoinHandle<()>>,
 }
 
 impl Follower {
     fn new() -> Follower {
-        let outages = Outages::counted_since(wall_ms());
-        Follower { outages: Arc::new(Mutex::new(outages)), thread: None }
+        let figures = EventFigures::counted_since(wall_ms());
+        Follower { figures: Arc::new(Mutex::new(figures)), thread: None }
     }
 
-    fn outages(&self) -> MutexGuard<'_, Outages> {
-        self.outages.lock().unwrap_or_else(PoisonError::into_inner)
+    fn figures(&self) -> MutexGuard<'_, EventFigures> {
+        self.figures.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Starts to receive events, including earlier ones, unless the thread still runs. The thread ends with the
@@ -134,14 +133,14 @@ impl Follower {
         }
         // Without a connection, the next request tries again.
         let Ok(mut client) = context.connect() else { return };
-        let outages = Arc::clone(&self.outages);
+        let figures = Arc::clone(&self.figures);
         self.thread = Some(std::thread::spawn(move || {
             let begin = client.subscribe(EventQuery::with_history());
             let mut next = begin.and_then(|_| client.next_event(EVENT_TIMEOUT));
             while let Ok(event) = next {
-                let mut outages = outages.lock().unwrap_or_else(PoisonError::into_inner);
-                event.iter().for_each(|event| outages.add_event(event));
-                drop(outages);
+                let mut figures = figures.lock().unwrap_or_else(PoisonError::into_inner);
+                event.iter().for_each(|event| figures.add_event(event));
+                drop(figures);
                 next = client.next_event(EVENT_TIMEOUT);
             }
         }));

@@ -4,11 +4,12 @@ use super::ShownCluster;
 use crate::output::Paint;
 use crate::overview::{Command, NODES, Overview, Row, Subject, general_commands};
 use crate::render::events::kind_label;
-use crate::render::health::{Health, check_health};
+use crate::render::health::check_health;
 use crate::render::incident::{format_incident, outage_duration};
 use crate::render::status::describe_quorum;
 use crate::render::time::Clock;
 use crate::render::timeline::draw_timeline;
+use api::health::Health;
 use api::incident::{Incident, IncidentOutage};
 use askama::Template;
 use std::cmp::Reverse;
@@ -304,6 +305,7 @@ mod tests {
         let mut overview = failover();
         let hostile = "<img src=x onerror=alert(1)>\" 'x";
         overview.update(News::Event(Event {
+            details: Default::default(),
             number: 1,
             wall_ms: NOW,
             steady_ms: NOW,
@@ -321,6 +323,8 @@ mod tests {
             took_ms: 0,
             outages: Vec::new(),
             steps: vec![IncidentStep { after_ms: 0, event: overview.events[0].clone() }],
+            shortages: Vec::new(),
+            is_open: false,
             more_steps: 0,
             reported_by: None,
         };

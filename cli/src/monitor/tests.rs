@@ -21,7 +21,10 @@ fn monitor(read_only: bool) -> Monitor {
     for (resource, age_ms) in summary.resources.iter_mut().zip([3 * 86_400_000, 3_600_000, 2750]) {
         resource.since_ms = Some(NOW - age_ms);
     }
+    let backup = summary.resources.iter_mut().find(|it| it.name.as_str() == "backup").unwrap();
+    backup.outage = Some(api::summary::OpenOutage { down_since_ms: NOW - 2750, incident: "1026".parse().unwrap() });
     let event = |before_ms, kind, text: &str, services| Event {
+        details: Default::default(),
         number: 0,
         wall_ms: NOW - before_ms,
         steady_ms: NOW - before_ms,

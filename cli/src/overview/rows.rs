@@ -3,11 +3,11 @@
 use super::Overview;
 use super::command::{Command, node_commands, quorum_commands, resource_commands};
 use crate::output::Style;
-use crate::render::health::{self, Health, Problem};
 use crate::render::status::{format_place, group_members, node_style, resource_style, state_label};
 use crate::render::text::{cell, max_width};
 use crate::render::time::{Clock, format_span};
 use api::format_count;
+use api::health::{self, Health, Problem};
 use api::summary::{
     FailureSummary, NodeCondition, NodeSummary, OverrideSummary, ResourceCondition, ResourceSummary, Summary,
 };
@@ -114,21 +114,22 @@ fn problem_rows(summary: &Summary, known: &Overview, clock: &Clock) -> Vec<Row> 
         let text = describe_problem(&problem, summary, known, clock);
         row(Subject::Problem { about: problem.about, text: problem.text }, style, text)
     };
-    let outage_row = |(service, since_ms): (&ResourceId, u64)| {
-        let resource = summary.resources.iter().find(|resource| resource.has_name(service))?;
+    let outage_row = |resource: &ResourceSummary| {
+        let (service, since_ms) = (&resource.name, resource.outage.as_ref()?.down_since_ms);
         let (span, why) = (format_span(clock.since(since_ms)), explain_resource(resource, summary, clock));
         let state = if summary.quorum.quorate { "is down" } else { "has not run in this partition" };
         Some(row(Subject::Outage(service.clone()), Style::Bad, format!("{service} {state} for {span}{why}")))
     };
     let is_fenced = |problem: &Problem| summary.fencing.iter().any(|it| it.node.as_str() == problem.about);
-    let is_down = |problem: &Problem| known.outages.down().any(|(service, _)| service.as_str() == problem.about);
+    let is_down =
+        |problem: &Problem| summary.resources.iter().any(|it| it.outage.is_some() && it.name.as_str() == problem.about);
     let mut problems = health::sorted_problems(summary);
     problems.retain(|problem| problem.health != Health::Critical || !is_down(problem));
     // The first problem of a node that must be fenced is about its fencing. The others only repeat it.
     let mut fenced = BTreeSet::new();
     problems.retain(|problem| !is_fenced(problem) || fenced.insert(problem.about.clone()));
     let (causes, others): (Vec<_>, Vec<_>) = problems.into_iter().partition(|it| is_quorum_lost(it) || is_fenced(it));
-    let outages = known.outages.down().filter_map(outage_row);
+    let outages = summary.resources.iter().filter_map(outage_row);
     causes.into_iter().map(problem_row).chain(outages).chain(others.into_iter().map(problem_row)).collect()
 }
 

@@ -5,7 +5,7 @@ use crate::render::events::kind_label;
 use crate::render::text::{cell, max_width, wrap};
 use crate::render::time::Clock;
 use api::event::ServiceChange;
-use api::incident::{Incident, IncidentOutage, IncidentStep};
+use api::incident::{Incident, IncidentOutage, IncidentStep, Shortage};
 use api::join_names;
 
 /// Maximum width of a name, in columns.
@@ -52,6 +52,10 @@ pub(crate) fn format_incident(incident: &Incident, clock: &Clock, paint: Paint) 
             text += &wrap(&line, &describe_nodes(outage));
         }
     }
+    for Shortage { service, usual, lowest, took_ms, .. } in incident.shortages.iter().filter(|it| it.lowest > 0) {
+        let time = took_ms.map_or_else(|| "since then".to_owned(), |it| format!("for {}", format_time(it)));
+        text += &wrap("", &format!("{service} ran with {lowest} of {usual} instances {time}."));
+    }
     text += "\n";
     text += &paint.text(Style::Head, "Events, in seconds since the first sign of the failure");
     text += "\n";
@@ -79,6 +83,9 @@ pub(super) fn format_time(ms: u64) -> String {
 
 fn describe_nodes(outage: &IncidentOutage) -> String {
     let mut text = match &outage.to[..] {
+        [] if outage.down_ms.is_some() => "until it was disabled or removed".to_owned(),
+        [] if outage.from.is_empty() => "could not start".to_owned(),
+        to if outage.from.is_empty() => format!("could not start, runs on {}", join_names(to)),
         [] => format!("ran on {}", join_names(&outage.from)),
         to if *to == outage.from => format!("runs on {} again", join_names(to)),
         to => format!("ran on {}, runs on {}", join_names(&outage.from), join_names(to)),
@@ -128,6 +135,7 @@ mod tests {
         let event = |after_ms, kind, text: &str, services| IncidentStep {
             after_ms,
             event: Event {
+                details: Default::default(),
                 number: 0,
                 wall_ms: 0,
                 steady_ms: 0,
@@ -156,6 +164,8 @@ mod tests {
                 event(1_003, EventKind::Lost, "beta is lost", vec![change(false, "beta")]),
                 event(1_432, EventKind::Result, "start web on alpha: ok, 12 ms", vec![change(true, "alpha")]),
             ],
+            shortages: Vec::new(),
+            is_open: false,
             more_steps: 0,
             reported_by: None,
         };

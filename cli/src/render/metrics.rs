@@ -1,14 +1,16 @@
 //! Metrics of the cluster in the text format of Prometheus.
 
+mod durations;
 mod fencing;
 mod links;
 mod page;
 
-use crate::outages::{OutageRecord, Outages};
 use ::fencing::HistoryEntry;
 use api::Readiness;
 use api::control::RingReport;
+use api::outages::{OutageRecord, Outages};
 use api::summary::{ClusterActivity, NodeCondition, ResourceSummary, Summary};
+use durations::Durations;
 use page::{MetricKind, Page};
 
 /// State of the cluster and its ring, as reported by a daemon.
@@ -22,8 +24,27 @@ pub(crate) struct Reading {
     pub(crate) readiness: Vec<Readiness>,
 }
 
+/// Figures that follow from the events of a node.
+#[derive(Debug)]
+pub(crate) struct EventFigures {
+    outages: Outages,
+    durations: Durations,
+}
+
+impl EventFigures {
+    /// Creates figures whose counters begin at this time, in milliseconds since 1970.
+    pub(crate) fn counted_since(wall_ms: u64) -> EventFigures {
+        EventFigures { outages: Outages::counted_since(wall_ms), durations: Durations::counted_since(wall_ms) }
+    }
+
+    pub(crate) fn add_event(&mut self, event: &api::event::Event) {
+        self.outages.add_event(event);
+        self.durations.add_event(event);
+    }
+}
+
 /// Formats all metrics. If the daemon does not reply, `is_up` is `false` and `reading` is its last reply.
-pub(crate) fn format_metrics(reading: Option<&Reading>, outages: &Outages, is_up: bool) -> String {
+pub(crate) fn format_metrics(reading: Option<&Reading>, figures: &EventFigures, is_up: bool) -> String {
     let mut page = Page::new(is_up);
     page.start_metric("paceline_up", MetricKind::State, "1 if the daemon of this node replies.");
     page.add_value("paceline_up", &[], 1);
@@ -52,7 +73,8 @@ pub(crate) fn format_metrics(reading: Option<&Reading>, outages: &Outages, is_up
     add_node_metrics(&mut page, summary);
     fencing::add_fencing_metrics(&mut page, reading);
     add_resource_metrics(&mut page, summary);
-    add_outage_metrics(&mut page, summary, outages);
+    add_outage_metrics(&mut page, summary, &figures.outages);
+    figures.durations.add_metrics(&mut page);
     links::add_link_metrics(&mut page, &summary.node, &reading.ring);
     links::add_certificate_metrics(&mut page, &summary.node, &reading.ring);
     page.text
@@ -85,12 +107,22 @@ fn add_node_metrics(page: &mut Page, summary: &Summary) {
 
 fn add_resource_metrics(page: &mut Page, summary: &Summary) {
     type Count = fn(&ResourceSummary, &Summary) -> u64;
-    let counts: [(&str, &str, Count); 5] = [
-        ("paceline_resource_instances", "Nodes on which the resource runs.", |resource, _| {
-            if resource.state.is_up() { resource.nodes.len() as u64 } else { 0 }
+    let counts: [(&str, &str, Count); 7] = [
+        (
+            "paceline_resource_missing_instances",
+            "Wanted instances and promoted roles that do not run.",
+            |resource, _| resource.missing() as u64,
+        ),
+        (
+            "paceline_resource_down_timestamp_seconds",
+            "Start of the present outage; 0 if there is none.",
+            |resource, _| resource.outage.as_ref().map_or(0, |it| whole_seconds(it.down_since_ms)),
+        ),
+        ("paceline_resource_instances", "Instances that are known to run.", |resource, _| {
+            resource.running().instances as u64
         }),
-        ("paceline_resource_promoted", "Nodes on which the resource is promoted.", |resource, _| {
-            resource.promoted.len() as u64
+        ("paceline_resource_promoted", "Instances that are known to be promoted.", |resource, _| {
+            resource.running().promoted as u64
         }),
         ("paceline_resource_managed", "1 if the resource is managed by the cluster.", |resource, _| {
             u64::from(resource.managed)

@@ -49,13 +49,24 @@ pub(crate) fn format_preview(preview: &Preview, paint: Paint) -> String {
     if !losses.is_empty() {
         losses = format!("\n{}\n{losses}", paint.text(Style::Bad, "Other effects"));
     }
+    let scores = preview.unscored.first().map(|_| {
+        format!(
+            "the agents' next promotion scores may change this plan for {}, and the choice among equal nodes",
+            api::join_names(&preview.unscored)
+        )
+    });
+    let unknown =
+        preview.unknown.first().map(|_| format!("other actions may follow, because {}", preview.unknown.join("; ")));
+    let doubts: String = scores.iter().chain(&unknown).map(|text| format!("\n{}", wrap("Note: ", text))).collect();
     if actions.is_empty() {
-        return format!("Nothing would be started, stopped or moved.\n{losses}");
+        let when = if doubts.is_empty() { "" } else { " at once" };
+        return format!("Nothing would be started, stopped or moved{when}.\n{doubts}{losses}");
     }
     let mut out = paint.text(Style::Head, "Actions, each started as soon as those that it waits for are done") + "\n";
     for (number, action) in actions.iter().enumerate() {
         let when = action.after.as_ref().map(|after| format!(", {}", describe_start(after))).unwrap_or_default();
-        out.push_str(&wrap(&format!("  {:>2}. ", number + 1), &format!("{}{when}", action.what)));
+        let anyway = if action.anyway { " (also without this change)" } else { "" };
+        out.push_str(&wrap(&format!("  {:>2}. ", number + 1), &format!("{}{when}{anyway}", action.what)));
         out.push_str(&wrap("      because ", &action.why));
     }
     if let Some(time) = roll_out_ms.map(Duration::from_millis) {
@@ -63,6 +74,7 @@ pub(crate) fn format_preview(preview: &Preview, paint: Paint) -> String {
         out.push_str(&format!("\nThe roll-out takes about {time}, if each step takes as long as the last time.\n"));
     }
     out.extend(describe_waits(preview).map(|text| format!("\n{}", wrap("Note: ", &text))));
+    out.push_str(&doubts);
     if !interruptions.is_empty() {
         let head = "Expected outages, if each step takes as long as the last time";
         out.push_str(&format!("\n{}\n", paint.text(Style::Head, head)));

@@ -1,10 +1,10 @@
 //! `paceline status`: problems that need an operator first, then nodes and resources.
 
 use crate::output::{Paint, Style};
-use crate::render::health::is_down;
 use crate::render::job::format_jobs;
 use crate::render::text::{cell, clean, max_width, wrap};
 use crate::render::time::Clock;
+use api::health::{describe_shortage, is_down};
 use api::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
 use api::{format_count, join_names};
 use config::NodeId;
@@ -142,6 +142,12 @@ fn format_risks(summary: &Summary, paint: Paint) -> String {
     if let Some(first) = down.first() {
         let text = format!("failed or down: {}. To see why: paceline explain {first}", join_names(&down));
         out.push_str(&paint_lines(paint, Style::Bad, &wrap("!  ", &text)));
+    }
+    for resource in summary.resources.iter().filter(|it| it.is_serving() && it.planned.len() < it.wanted.instances) {
+        let name = &resource.name;
+        let text =
+            describe_shortage(resource).map(|text| format!("{name} {text}. To see why: paceline explain {name}"));
+        out.extend(text.map(|text| paint_lines(paint, Style::Warn, &wrap("!  ", &text))));
     }
     for risk in &summary.risks {
         out.push_str(&paint_lines(paint, Style::Warn, &wrap("!  ", &risk.text)));

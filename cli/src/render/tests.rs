@@ -1,8 +1,7 @@
 //! Golden files with the output of commands, at most 80 columns wide. `UPDATE=1` writes them again.
 
-use crate::outages::Outages;
 use crate::output::Paint;
-use crate::render::health::{self, Health};
+use crate::render::health;
 use crate::render::metrics::{self, Reading};
 use crate::render::status::{self, StatusSection};
 use crate::render::time::Clock;
@@ -12,6 +11,7 @@ use api::control::{
     CertificateReport, Interruption, LinkReport, PeerLinks, PlannedAction, Preview, QuorumSetting, RingReport,
 };
 use api::event::{Event, EventKind, ServiceChange};
+use api::health::Health;
 use api::risk::{Risk, RiskKind};
 use api::summary::*;
 use api::{Author, ForcedQuorum, JobEnd, JobRun, Revision};
@@ -64,6 +64,25 @@ fn resource(name: &str, group: Option<&str>, state: ResourceCondition, nodes: &[
         intended: false,
         note: None,
         service: None,
+        instances: nodes
+            .iter()
+            .map(|name| InstanceSummary {
+                node: node(name),
+                number: None,
+                state,
+                promoted: false,
+                since_ms: None,
+                image: None,
+                outdated: false,
+            })
+            .collect(),
+        wanted: Default::default(),
+        planned: Vec::new(),
+        outage: None,
+        address: None,
+        unit: None,
+        with: Vec::new(),
+        line: None,
     }
 }
 
@@ -84,6 +103,7 @@ fn healthy() -> Summary {
     };
     Summary {
         procedures: Vec::new(),
+        roll_outs: Vec::new(),
         cluster: "web".to_owned(),
         node: node("alpha"),
         view: "12/alpha".to_owned(),
@@ -127,6 +147,8 @@ fn a_cluster_in_trouble_says_so_first_and_what_to_do() {
         node: node("gamma"),
         reason: "it dropped out of the cluster without leaving".to_owned(),
         failed_attempts: 3,
+        devices: Vec::new(),
+        next_attempt_ms: None,
         last_failure: Some(
             "fence_ipmilan: Connection timed out\n\x1b[31mUnable to connect/login to fencing device at 10.9.0.3"
                 .to_owned(),
@@ -146,6 +168,7 @@ fn a_cluster_in_trouble_says_so_first_and_what_to_do() {
         count: 3,
         last: "monitor timed out: no answer from the network interface eth0 after 20 s".to_owned(),
         wall_ms: NOW - 63_000,
+        is_over: false,
     }];
     summary.overrides = vec![OverrideSummary {
         what: "node beta is in standby".to_owned(),
@@ -186,9 +209,10 @@ fn metrics_stay_when_the_daemon_is_down() {
     let site = ResourceId::new("site").unwrap();
     let change =
         |runs| ServiceChange { service: site.clone(), runs, nodes: vec![node("beta")], before_ms: 0, unnoticed_ms: 0 };
-    let mut outages = Outages::default();
+    let mut outages = metrics::EventFigures::counted_since(0);
     for (at_ms, runs) in [(1_000, false), (2_250, true)] {
         outages.add_event(&Event {
+            details: Default::default(),
             number: 0,
             wall_ms: NOW + at_ms,
             steady_ms: at_ms,
@@ -295,6 +319,7 @@ fn plans() {
         why: why.to_owned(),
         after,
         call: None,
+        anyway: false,
         interrupts: None,
         fences: None,
     };
@@ -342,6 +367,7 @@ fn fencing_history() {
 #[test]
 fn an_event_is_a_line() {
     let event = Event {
+        details: Default::default(),
         number: 0,
         wall_ms: NOW + 42,
         kind: EventKind::FencingRequested,

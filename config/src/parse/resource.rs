@@ -6,8 +6,8 @@ use crate::option::GROUP;
 use crate::position::{ConfigPart, Positions};
 use crate::report::Report;
 
-/// Returns the names of all resources and groups in the order of the file. Records the members of groups.
-pub(super) fn read_names(file: &Fields<'_>, spots: &mut Positions, report: &mut Report<'_>) -> Vec<ResourceId> {
+/// Returns the names and lines of all resources and groups in the order of the file. Records the members of groups.
+pub(super) fn read_names(file: &Fields<'_>, spots: &mut Positions, report: &mut Report<'_>) -> Vec<(ResourceId, u32)> {
     let mut names = Vec::new();
     for (name, _) in file.named_tables("resources") {
         let Some(id) = super::parse_name(name, "resource", ResourceId::new, report) else { continue };
@@ -34,5 +34,5 @@ pub(super) fn read_names(file: &Fields<'_>, spots: &mut Positions, report: &mut 
         names.push(id);
     }
     names.sort_by_key(|name| name.span.start);
-    names.into_iter().map(|name| name.value).collect()
+    names.into_iter().map(|name| (name.value, report.line(name.span.start))).collect()
 }

@@ -722,6 +722,16 @@ pub struct Preview {
     /// Resources that are assumed to be stopped, because they were not probed yet. Stops of others depend on this.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub unprobed: BTreeSet<ResourceId>,
+    /// Resources whose roles and places depend on promotion scores that agents have not set yet. If there are any,
+    /// other resources may get another one of several equal nodes.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub unscored: BTreeSet<ResourceId>,
+    /// Reasons why other actions than those in the list may follow, such as work in progress.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unknown: Vec<String>,
+    /// Services that do not run, or have no promoted instance, and would afterwards.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub restored: BTreeSet<ResourceId>,
 }
 
 /// Service that stops, or loses its promoted role, and comes back.
@@ -800,6 +810,9 @@ pub struct PlannedAction {
     /// Resource that the action stops or demotes, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interrupts: Option<ResourceId>,
+    /// `true` if the cluster does this even without the change.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub anyway: bool,
     /// Node that the action fences, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fences: Option<NodeId>,
@@ -812,8 +825,8 @@ pub struct PlannedAction {
 /// Call of an agent in a [`PlannedAction`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct PlannedCall {
-    /// Name of the operation.
-    pub operation: OperationName,
+    /// Name of the operation, such as `start`.
+    pub operation: String,
     /// Name of the resource, with the instance number for unique clones.
     pub resource: ResourceId,
     /// Node that runs the agent.

@@ -1,7 +1,9 @@
 //! Events, one line each, for `paceline events`, the log and the demo's timeline.
 
 use config::{NodeId, ResourceId};
+use resource_agents::Outcome;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 
@@ -30,6 +32,54 @@ pub struct Event {
     /// Resources that stopped or started again with this event.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub services: Vec<ServiceChange>,
+    /// Further facts, which depend on the kind.
+    #[serde(flatten)]
+    pub details: EventDetails,
+}
+
+/// Facts that only some events have.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct EventDetails {
+    /// Node that runs the operation, or calls the fence devices.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<NodeId>,
+    /// Operation that was ordered or has ended, such as `start`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub operation: Option<String>,
+    /// Result of the operation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub result: Option<Outcome>,
+    /// Duration in milliseconds: of the operation, of the fencing attempt, or of all transitions before `idle`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub duration_ms: Option<u64>,
+    /// Services whose outage ends without a start, because the operator no longer wants them to run.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unwanted: Vec<ResourceId>,
+    /// New names of resources, by their old ones.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub renamed: BTreeMap<ResourceId, ResourceId>,
+    /// Clones whose number of running instances changes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub instances: Vec<InstanceChange>,
+}
+
+/// Change of the number of running instances of a clone.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct InstanceChange {
+    /// Name of the primitive.
+    pub service: ResourceId,
+    /// Number before the change.
+    pub from: usize,
+    /// Number after the change.
+    pub to: usize,
+    /// Time from the change to the event, in milliseconds.
+    pub before_ms: u64,
+}
+
+/// Moves the entries of renamed resources to their new names.
+pub fn rename_keys<T>(all: &mut BTreeMap<ResourceId, T>, renames: &config::Renames) {
+    let moved = Vec::from_iter(renames.iter().filter_map(|(old, new)| Some((new.clone(), all.remove(old)?))));
+    all.extend(moved);
 }
 
 fn is_unknown(number: &u64) -> bool {
@@ -47,16 +97,23 @@ pub struct ServiceChange {
     /// Nodes where the resource runs, or last ran.
     pub nodes: Vec<NodeId>,
     /// For a stop: time from the moment at which the resource was last known to run to the event, in milliseconds. For
-    /// a lost node, that moment is when it was last heard.
+    /// a lost node, that moment is when it was last heard. For a start that this node has missed: time since then.
     #[serde(default)]
     pub before_ms: u64,
-    /// For a stop: maximum time for which it may have been undetected, in milliseconds. This is the interval and
-    /// duration of the monitor that detected it.
+    /// For a stop: maximum time for which it may have been undetected, in milliseconds. This is the interval of
+    /// the monitor that detected it.
     #[serde(default)]
     pub unnoticed_ms: u64,
 }
 
 impl Event {
+    /// Returns the services whose outage ends, with the time as in [`Event::steady_ms`], and their nodes.
+    pub fn ends_of_outages(&self) -> impl Iterator<Item = (&ResourceId, u64, &[NodeId])> {
+        let started = self.services.iter().filter(|it| it.runs);
+        let started = started.map(|it| (&it.service, self.steady_ms.saturating_sub(it.before_ms), &it.nodes[..]));
+        started.chain(self.details.unwanted.iter().map(|it| (it, self.steady_ms, &[][..])))
+    }
+
     /// Returns `true` if the event is about this node or resource, or mentions it. `web` also matches its instance
     /// `web:1`.
     #[must_use]
@@ -148,6 +205,7 @@ mod tests {
     fn names_whole_words_only() {
         let text = "start web:1 on node-2: ok, 5 ms.".to_owned();
         let event = Event {
+            details: Default::default(),
             number: 0,
             wall_ms: 0,
             steady_ms: 0,

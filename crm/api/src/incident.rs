@@ -6,7 +6,7 @@
 
 pub mod missed;
 
-use crate::event::{Event, EventKind, IncidentId, ServiceChange};
+use crate::event::{Event, EventKind, IncidentId, ServiceChange, rename_keys};
 use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
@@ -26,10 +26,16 @@ pub struct Incident {
     pub wall_ms: u64,
     /// Short description of the failure.
     pub cause: String,
-    /// Time from the first sign to the last step, in milliseconds.
+    /// Time from the first sign to the last step or the end of the last outage, in milliseconds.
     pub took_ms: u64,
     /// Services that were down, in the order in which they stopped.
     pub outages: Vec<IncidentOutage>,
+    /// Periods in which a clone had fewer instances.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub shortages: Vec<Shortage>,
+    /// `true` while a service is still down, or a node must still be fenced.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_open: bool,
     /// Events of the incident, in the order in which the node recorded them.
     pub steps: Vec<IncidentStep>,
     /// Number of further steps that only the reporting node has, because the message would have been too long.
@@ -61,7 +67,7 @@ pub struct IncidentOutage {
     pub service: ResourceId,
     /// Nodes where the service ran before.
     pub from: Vec<NodeId>,
-    /// Nodes where the service runs again; empty while it is down.
+    /// Nodes where the service runs again; empty while it is down, or if an operator has disabled or removed it.
     pub to: Vec<NodeId>,
     /// Time at which the service was last known to run, in milliseconds after the first sign of the incident.
     pub after_ms: u64,
@@ -69,6 +75,21 @@ pub struct IncidentOutage {
     pub down_ms: Option<u64>,
     /// Maximum additional downtime before a monitor detected the failure, in milliseconds.
     pub unnoticed_ms: u64,
+}
+
+/// Period in which a clone had fewer instances than before.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct Shortage {
+    /// Name of the primitive.
+    pub service: ResourceId,
+    /// Number of instances before.
+    pub usual: usize,
+    /// Lowest number of instances.
+    pub lowest: usize,
+    /// Start of the period, in milliseconds after the first sign of the incident.
+    pub after_ms: u64,
+    /// Length of the period in milliseconds; `None` while it lasts.
+    pub took_ms: Option<u64>,
 }
 
 /// Event of an incident.
@@ -82,12 +103,14 @@ pub struct IncidentStep {
 }
 
 /// Incident whose events are still being read.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 struct IncidentDraft {
     /// Events shortly before the incident, which are its first signs if it is a loss.
     signs: Vec<Event>,
     events: Vec<Event>,
     outages: Vec<OutageDraft>,
+    /// Shortages, with times as in [`Event::steady_ms`].
+    shortages: Vec<Shortage>,
 }
 
 /// Outage of a service, with times as in [`Event::steady_ms`].
@@ -106,12 +129,21 @@ pub fn incidents(events: impl IntoIterator<Item = Event>) -> Vec<Incident> {
     let mut drafts: BTreeMap<IncidentId, IncidentDraft> = BTreeMap::new();
     // For each service that is down: its incident, and the index of the outage there.
     let mut down: BTreeMap<ResourceId, (IncidentId, usize)> = BTreeMap::new();
+    let mut short: BTreeMap<ResourceId, (IncidentId, usize)> = BTreeMap::new();
     for event in events {
-        for change in event.services.iter().filter(|change| change.runs) {
-            let ended = down.remove(&change.service);
-            let outage = ended.and_then(|(id, at)| drafts.get_mut(&id)?.outages.get_mut(at));
-            if let Some(outage) = outage {
-                outage.up = Some((event.steady_ms, change.nodes.clone()));
+        rename_keys(&mut down, &event.details.renamed);
+        rename_keys(&mut short, &event.details.renamed);
+        for (service, until_ms, nodes) in event.ends_of_outages() {
+            let outage = down.remove(service).and_then(|(id, at)| drafts.get_mut(&id)?.outages.get_mut(at));
+            outage.into_iter().for_each(|it| it.up = Some((until_ms, nodes.to_vec())));
+        }
+        for change in &event.details.instances {
+            let open = short.get(&change.service).and_then(|(id, at)| drafts.get_mut(id)?.shortages.get_mut(*at));
+            let Some(open) = open else { continue };
+            open.lowest = open.lowest.min(change.to);
+            if change.to >= open.usual {
+                open.took_ms = Some(event.steady_ms.saturating_sub(open.after_ms));
+                short.remove(&change.service);
             }
         }
         let Some(id) = event.incident else {
@@ -122,13 +154,20 @@ pub fn incidents(events: impl IntoIterator<Item = Event>) -> Vec<Incident> {
             order.push(id);
             let is_near = |sign: &Event| event.steady_ms.saturating_sub(sign.steady_ms) <= FIRST_SIGNS_MS;
             let signs = std::mem::take(&mut signs).into_iter();
-            IncidentDraft { signs: signs.filter(is_near).collect(), events: Vec::new(), outages: Vec::new() }
+            IncidentDraft { signs: signs.filter(is_near).collect(), ..IncidentDraft::default() }
         });
         for change in event.services.iter().filter(|change| !change.runs) {
             down.entry(change.service.clone()).or_insert_with(|| {
                 let since_ms = event.steady_ms.saturating_sub(change.before_ms);
                 draft.outages.push(OutageDraft { change: change.clone(), since_ms, up: None });
                 (id, draft.outages.len() - 1)
+            });
+        }
+        for it in event.details.instances.iter().filter(|it| it.to < it.from) {
+            short.entry(it.service.clone()).or_insert_with(|| {
+                let (service, after_ms) = (it.service.clone(), event.steady_ms.saturating_sub(it.before_ms));
+                draft.shortages.push(Shortage { service, usual: it.from, lowest: it.to, after_ms, took_ms: None });
+                (id, draft.shortages.len() - 1)
             });
         }
         draft.events.push(event);
@@ -153,14 +192,17 @@ fn record_sign(signs: &mut VecDeque<Event>, event: Event) {
 
 impl IncidentDraft {
     fn into_incident(self, id: IncidentId) -> Incident {
-        let IncidentDraft { signs, mut events, outages } = self;
+        let IncidentDraft { signs, mut events, mut outages, mut shortages } = self;
+        // These ran all the time, on nodes that this one could not reach.
+        outages.retain(|it| it.up.as_ref().is_none_or(|(up_ms, _)| *up_ms >= it.since_ms));
         let is_loss = begins_with_loss(&events);
         // Only a loss has signs before the members agree on it.
         if is_loss {
             events.splice(..0, signs);
         }
-        let first = events.iter().map(|event| event.steady_ms).chain(outages.iter().map(|down| down.since_ms)).min();
-        let first = first.unwrap_or(0);
+        let first = events.iter().map(|event| event.steady_ms).chain(outages.iter().map(|down| down.since_ms));
+        let first = first.chain(shortages.iter().map(|it| it.after_ms)).min().unwrap_or(0);
+        shortages.iter_mut().for_each(|it| it.after_ms -= first);
         let last = events.last().map_or(first, |event| event.steady_ms);
         let wall_ms = events.first().map_or(0, |event| event.wall_ms.saturating_sub(event.steady_ms - first));
         let cause = describe_cause(is_loss, &events);
@@ -174,9 +216,14 @@ impl IncidentDraft {
         });
         let mut outages: Vec<IncidentOutage> = outages.collect();
         outages.sort_by_key(|outage| outage.after_ms);
+        let fencing = events.iter().filter(|it| matches!(it.kind, EventKind::FencingRequested | EventKind::Fenced));
+        let fencing = BTreeMap::from_iter(fencing.map(|it| (&it.subject, it.kind)));
+        let is_open =
+            outages.iter().any(|it| it.down_ms.is_none()) || fencing.values().any(|it| *it != EventKind::Fenced);
         let steps = events.into_iter().map(|event| IncidentStep { after_ms: event.steady_ms - first, event }).collect();
-        let took_ms = last.saturating_sub(first);
-        Incident { id, wall_ms, cause, took_ms, outages, steps, more_steps: 0, reported_by: None }
+        let took_ms =
+            outages.iter().filter_map(|it| Some(it.after_ms + it.down_ms?)).fold(last.saturating_sub(first), u64::max);
+        Incident { id, wall_ms, cause, took_ms, outages, shortages, is_open, steps, more_steps: 0, reported_by: None }
     }
 }
 
@@ -205,6 +252,7 @@ mod tests {
 
     pub(super) fn event(steady_ms: u64, kind: EventKind, subject: &str, incident: Option<&str>) -> Event {
         Event {
+            details: Default::default(),
             number: 0,
             // The wall clock was set back by an hour.
             wall_ms: steady_ms + 7_200_000 - 3_600_000 * u64::from(steady_ms > 5_000),

@@ -188,14 +188,16 @@ impl Reboots {
     /// Returns the risk that reboots have stopped, or that one takes long.
     pub fn risk(&self, wall_ms: u64) -> Option<Risk> {
         let remedy = match &self.problem {
-            Some(_) => "To continue: paceline cluster reboot --continue; to end this: paceline cluster reboot --cancel",
+            Some(_) => "To continue: paceline cluster reboot --continue; to end this",
             None if self.turn.as_ref().is_some_and(|turn| turn.is_long(wall_ms)) => {
-                "This takes more than an hour, and no other node can reboot meanwhile. To end this: paceline cluster \
-                 reboot --cancel"
+                "This takes more than an hour, and no other node can reboot meanwhile. To end this"
             }
             None => return None,
         };
-        Some(Risk::new(RiskKind::Reboot, "", format!("{self}. {remedy}")))
+        Some(
+            Risk::new(RiskKind::Reboot, "", format!("{self}. {remedy}"))
+                .with_remedy("paceline cluster reboot --cancel"),
+        )
     }
 }
 

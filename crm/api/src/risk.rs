@@ -16,12 +16,21 @@ pub struct Risk {
     pub subject: String,
     /// Cause and effect of the risk, and its remedy.
     pub text: String,
+    /// Command with which the text ends, if one helps. The text says what must be true first, and where it runs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub remedy: Option<String>,
 }
 
 impl Risk {
     /// Creates a risk.
     pub fn new(kind: RiskKind, subject: impl fmt::Display, text: impl Into<String>) -> Risk {
-        Risk { kind, subject: subject.to_string(), text: text.into() }
+        Risk { kind, subject: subject.to_string(), text: text.into(), remedy: None }
+    }
+
+    /// Adds the command that helps, also to the text after a colon.
+    #[must_use]
+    pub fn with_remedy(self, command: impl fmt::Display) -> Risk {
+        Risk { text: format!("{}: {command}", self.text), remedy: Some(command.to_string()), ..self }
     }
 
     /// Creates the risk of a node that has wrong keys on its disk.
@@ -100,16 +109,18 @@ impl HostProblem {
             ProblemKind::ActiveUnit(unit) => {
                 let text = format!(
                     "{unit} was started on {node}, but the cluster runs {resource} on another node. Both together can \
-                     damage its data. Run on {node}: systemctl stop {unit}"
+                     damage its data. Run on {node}"
                 );
-                return Risk::new(RiskKind::RunsTwice, format!("{resource} on {node}"), text);
+                return Risk::new(RiskKind::RunsTwice, format!("{resource} on {node}"), text)
+                    .with_remedy(format!("systemctl stop {unit}"));
             }
             ProblemKind::EnabledUnit(unit) => {
                 let text = format!(
                     "systemd starts {unit} on {node} at boot in addition to the cluster, so {resource} can run twice. \
-                     Run on {node}: systemctl disable {unit}"
+                     Run on {node}"
                 );
-                return Risk::new(RiskKind::BootUnit, format!("{unit} on {node}"), text);
+                return Risk::new(RiskKind::BootUnit, format!("{unit} on {node}"), text)
+                    .with_remedy(format!("systemctl disable {unit}"));
             }
             ProblemKind::MissingFile(_) | ProblemKind::MissingUnit(_) => (missing, "install it".to_owned()),
             ProblemKind::MaskedUnit(unit) => (missing, format!("systemctl unmask {unit}")),
@@ -121,11 +132,9 @@ impl HostProblem {
                 ("the message bus does not respond".to_owned(), "systemctl start dbus.socket".to_owned())
             }
         };
-        let text = format!(
-            "{resource} cannot run on {node}: {problem}. To fix this on {node}: {remedy}; then: paceline resource cleanup \
-             {resource}"
-        );
+        let text = format!("{resource} cannot run on {node}: {problem}. To fix this on {node}: {remedy}; then");
         Risk::new(RiskKind::Resource, format!("{resource} on {node}"), text)
+            .with_remedy(format!("paceline resource cleanup {resource}"))
     }
 }
 

@@ -1,12 +1,15 @@
 //! Status of the cluster for operators, derived from the CIB and the view.
 
 mod condition;
+mod instance;
 
 pub use condition::{ClusterActivity, NodeCondition, ResourceCondition};
+pub use instance::{InstanceCount, InstanceSummary, TargetPlace};
 
+use crate::event::IncidentId;
 use crate::risk::Risk;
 use crate::{JobRun, Reboots, Revision, join_names};
-use config::{JobId, NodeId, ResourceId, Schedule};
+use config::{DeviceId, JobId, NodeId, ResourceId, Schedule};
 use membership::Quorum;
 use serde::{Deserialize, Serialize};
 
@@ -34,6 +37,9 @@ pub struct Summary {
     /// Planned work that continues without an operator, as sentences that say what it waits for.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub procedures: Vec<String>,
+    /// Roll-outs that are in progress, paused or rolled back.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub roll_outs: Vec<RollOutSummary>,
     /// Remaining work of the cluster.
     pub activity: ClusterActivity,
     /// All configured nodes.
@@ -133,9 +139,83 @@ pub struct ResourceSummary {
     /// Name under which agents know the primitive, if it was renamed while it ran.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub service: Option<ResourceId>,
+    /// Instances that run, may run, or are being started.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub instances: Vec<InstanceSummary>,
+    /// Numbers of instances that the cluster file and the overrides ask for; absent if there should be none.
+    #[serde(default, skip_serializing_if = "is_none_wanted")]
+    pub wanted: InstanceCount,
+    /// Places of the instances at the end of the present plan.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub planned: Vec<TargetPlace>,
+    /// Outage that has not ended, as this node has measured it since the start of its daemon.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outage: Option<OpenOutage>,
+    /// IP address, if the primitive is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address: Option<String>,
+    /// Name of the systemd unit, if the primitive is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unit: Option<String>,
+    /// Primaries of the mandatory colocations of the primitive, its group or its clone.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub with: Vec<ResourceId>,
+    /// Line of the cluster file that defines the primitive, from 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub line: Option<u32>,
+}
+
+fn is_none_wanted(count: &InstanceCount) -> bool {
+    count.instances == 0
+}
+
+/// Outage that has not ended.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct OpenOutage {
+    /// Time at which the service was last known to run, milliseconds since 1970.
+    pub down_since_ms: u64,
+    /// Incident of the outage.
+    pub incident: IncidentId,
+}
+
+/// Progress of a roll-out.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct RollOutSummary {
+    /// Name of the clone.
+    pub clone: ResourceId,
+    /// Number of running instances that have had their turn; after a roll-back, in that.
+    pub done: usize,
+    /// Number of wanted instances.
+    pub total: usize,
+    /// `true` if `on-failure` is "roll-back", `false` for "pause".
+    pub rolls_back: bool,
+    /// Reason why the next step does not begin.
+    pub waits_for: Option<String>,
+    /// Failure that has paused the roll-out, or rolled it back.
+    pub failure: Option<String>,
 }
 
 impl ResourceSummary {
+    /// Returns the numbers of instances that are known to run.
+    #[must_use]
+    pub fn running(&self) -> InstanceCount {
+        let up = self.instances.iter().filter(|it| it.state.is_up());
+        InstanceCount { instances: up.clone().count(), promoted: up.filter(|it| it.promoted).count() }
+    }
+
+    /// Returns `true` if an instance runs, and is promoted if one should be.
+    #[must_use]
+    pub fn is_serving(&self) -> bool {
+        self.instances.iter().any(|it| it.state.is_up() && (it.promoted || self.wanted.promoted == 0))
+    }
+
+    /// Returns the number of starts and promotions that lead to the wanted instances.
+    #[must_use]
+    pub fn missing(&self) -> usize {
+        let running = self.running();
+        self.wanted.instances.saturating_sub(running.instances) + self.wanted.promoted.saturating_sub(running.promoted)
+    }
+
     /// Returns `true` if `name` is that of the primitive, its group or its clone.
     #[must_use]
     pub fn has_name(&self, name: &ResourceId) -> bool {
@@ -154,6 +234,12 @@ pub struct FencingSummary {
     pub failed_attempts: u32,
     /// Error message of the last failed attempt.
     pub last_failure: Option<String>,
+    /// Devices of the present or next attempt.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub devices: Vec<DeviceId>,
+    /// Earliest start of that attempt, milliseconds since 1970; `None` if no node can make it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next_attempt_ms: Option<u64>,
 }
 
 /// Active override.
@@ -178,6 +264,15 @@ pub struct FailureSummary {
     pub last: String,
     /// Wall clock of the last failure, milliseconds since 1970.
     pub wall_ms: u64,
+    /// `true` if the failures have no more effect: the last one is a minute old, and the resource may run on the node.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_over: bool,
+}
+
+impl std::fmt::Display for FailureSummary {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{} failed on {}: {}", self.resource, self.node, self.last)
+    }
 }
 
 /// Returns a warning if there is no quorum.

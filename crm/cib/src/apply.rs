@@ -90,6 +90,8 @@ pub enum ChangeNews {
     DeviceWrong(OffReport),
     /// The wait of an unstable node has ended.
     Stable(NodeId),
+    /// These services are down, although no operation has failed.
+    Outage(BTreeSet<ResourceId>),
     /// A call to give a node power has ended.
     SwitchedOn(OnAttempt),
     /// A node was fenced, or an operator confirmed that it is off.
@@ -254,6 +256,9 @@ impl Cib {
         {
             status.has_said_goodbye = true;
         }
+        if matches!(change, CibChange::Configure { .. } | CibChange::Cleanup { .. }) {
+            crate::members::handover::mark_emptied(self);
+        }
         match self.apply_change(change, context, proposed) {
             Ok(Some(news)) => {
                 if is_logged(&news) {
@@ -387,6 +392,7 @@ impl Cib {
                 self.fencing_mut().record_device_check(check, *wall_ms);
                 Ok(None)
             }
+            CibChange::Outage(services) => Ok(Some(ChangeNews::Outage(services.clone()))),
             CibChange::Stable { node, losses } => Ok(self.status.mark_stable(node, *losses)),
             CibChange::Remote { node, change } => Ok(self.change_remote_node(node, change, context)),
         }

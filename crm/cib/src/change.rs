@@ -234,6 +234,8 @@ pub enum CibChange {
         /// Nodes of these daemons.
         targets: BTreeSet<NodeId>,
     },
+    /// Begins an incident: these services are down after an attribute has changed, although no operation has failed.
+    Outage(BTreeSet<ResourceId>),
 }
 
 /// News of a fence device, other than checks and attempts to fence a node.
@@ -332,6 +334,7 @@ impl CibChange {
             | CibChange::Unfence { .. }
             | CibChange::Device(_)
             | CibChange::Stable { .. }
+            | CibChange::Outage(_)
             | CibChange::RollOuts { .. }
             | CibChange::Armed { .. }
             | CibChange::Risks { .. }

@@ -137,6 +137,7 @@ impl Cib {
                 let resources = nodes.services_on(&lost);
                 (lost, resources)
             }
+            (CibChange::Outage(services), _) => (BTreeSet::new(), services.clone()),
             // All variants are listed on purpose: a new one may be a failure.
             (
                 CibChange::Configure { .. }

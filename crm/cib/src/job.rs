@@ -318,10 +318,10 @@ impl<'c> Jobs<'c> {
             if let Some(due) = state.last_due_ms.filter(|due| *due > wall_ms.saturating_add(MAX_CLOCK_ERROR_MS)) {
                 let text = format!(
                     "job {name} does not run until after {}, because its last run was scheduled for that time. Check \
-                     the clocks of all nodes. If they are right now: paceline job reset {name}",
+                     the clocks of all nodes. If they are right now",
                     format_minute(due)
                 );
-                return Some(Risk::new(RiskKind::Job, name, text));
+                return Some(Risk::new(RiskKind::Job, name, text).with_remedy(format!("paceline job reset {name}")));
             }
             let last = state.runs.last();
             let late = self.next_job_time(job).filter(|due| due + LATE_MS <= wall_ms);
@@ -334,11 +334,10 @@ impl<'c> Jobs<'c> {
             let run = last?;
             let failure = run.end.as_ref()?.failure.as_ref()?;
             let text = format!(
-                "job {name} failed on {}: {failure}. To see its output: paceline job status {name}; to run it again: \
-                 paceline job run {name}",
+                "job {name} failed on {}: {failure}. To see its output: paceline job status {name}; to run it again",
                 run.node
             );
-            Some(Risk::new(RiskKind::Job, name, text))
+            Some(Risk::new(RiskKind::Job, name, text).with_remedy(format!("paceline job run {name}")))
         };
         self.cluster.config.jobs.values().filter_map(describe).collect()
     }

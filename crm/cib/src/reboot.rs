@@ -81,6 +81,41 @@ fn promotable(cib: &Cib) -> impl Iterator<Item = &ResourceId> {
     cib.config.resources.keys().filter(|name| cib.definitions.promotable_clone(name).is_some())
 }
 
+/// Returns a resource that is about to be promoted on this node, which has the first score. The check of the disruption
+/// has seen no promoted role that could be lost.
+fn first_promotion<'c>(cib: &'c Cib, node: &NodeId) -> Option<&'c ResourceId> {
+    promotable(cib).find(|name| {
+        let nodes = cib.status.nodes.active_nodes(name);
+        nodes.len() > 1
+            && nodes.contains(node)
+            && nodes.iter().all(|it| {
+                cib.offers_promotion(name, it) == (it == node)
+                    && cib.history(it, name).is_none_or(|it| !it.is_promoted())
+            })
+    })
+}
+
+/// Returns a service that has left its node for this turn, and is down because it has failed on the others since.
+pub fn failed_move<'c>(cib: &'c Cib, turn: &RebootTurn) -> Option<&'c ResourceId> {
+    /// Allowed difference of clocks.
+    const SKEW_MS: u64 = 60_000;
+    let has_failed = |(id, own): &(&ResourceId, &crate::History)| {
+        let stops = own.records.iter().filter(|it| it.report.name == config::OperationName::Stop);
+        let all = cib.status.nodes.values().flat_map(|it| &it.resources);
+        let mut all = all.filter(|(it, _)| it.base_name() == id.base_name()).map(|(_, it)| it);
+        let serves = |it: &crate::History| {
+            it.activity() == crate::Activity::Active
+                && (it.is_promoted() || cib.definitions.promotable_clone(id).is_none())
+        };
+        let is_new = |it: &crate::OperationRecord| it.wall_ms + SKEW_MS >= turn.wall_ms;
+        let stop = stops.filter(|it| is_new(it)).map(|it| it.call).max();
+        stop.is_some_and(|stop| {
+            !all.clone().any(serves) && all.any(|it| it.last_failure.as_ref().is_some_and(|it| it.call > stop))
+        })
+    };
+    cib.status.nodes.get(&turn.node)?.resources.iter().find(has_failed).map(|(id, _)| id)
+}
+
 /// Returns the reason why a node that has rebooted cannot take over, if there is one.
 pub fn problem_after_reboot(cib: &Cib, turn: &RebootTurn) -> Option<String> {
     let node = &turn.node;
@@ -148,7 +183,16 @@ impl Cib {
                 return Err(RefusedChange::new(Refusal::Conflict, why, Some("try again")));
             }
         }
-        self.durable.reboots = after.clone();
+        let turn = after.turn.as_ref().filter(|it| it.stage == RebootStage::Emptying && !before.empties(&it.node));
+        self.durable.reboots = match turn.and_then(|it| first_promotion(self, &it.node)) {
+            Some(name) => after.clone().with_stage(RebootStage::Waiting {
+                reason: format!("no other instance of {name} can be promoted yet"),
+            }),
+            None => after.clone(),
+        };
+        if self.durable.reboots == *before {
+            return Ok(None);
+        }
         self.create_version(context);
         Ok(Some(ChangeNews::Reboots))
     }

@@ -146,6 +146,13 @@ impl RollOut {
             || self.missed.iter().any(|(name, it)| name.as_str() == primitive && it == id)
     }
 
+    /// Returns `true` if the instance with this name on a node has another definition than that of the cluster file.
+    #[must_use]
+    pub fn is_outdated(&self, id: &ResourceId, node: &NodeId) -> bool {
+        self.old.contains_key(id.base_name())
+            && self.keeps_old(id.base_name(), &InstanceId::new(id.as_str(), node.as_str()))
+    }
+
     /// Returns the state in which the instances of the turn have the new definition.
     #[must_use]
     pub fn with_turn_updated(mut self) -> RollOut {
@@ -215,8 +222,8 @@ impl RollOut {
             ),
             (paused, _) => paused.as_ref().map(|_| self.describe(clone))?,
         };
-        let text = format!("{state}. Correct the cluster file, or try it again: paceline resource cleanup {clone}");
-        Some(Risk::new(RiskKind::RollOut, clone, text))
+        let text = format!("{state}. Correct the cluster file, or try it again");
+        Some(Risk::new(RiskKind::RollOut, clone, text).with_remedy(format!("paceline resource cleanup {clone}")))
     }
 }
 
@@ -313,6 +320,35 @@ pub(crate) fn check_restart(cib: &Cib, resource: &ResourceId) -> Result<(), Refu
         format!("{resource} was not restarted: {}", it.describe(clone)),
         Some(&hint),
     ))
+}
+
+/// Returns those of the `unmanaged` instances that a cleanup declares to run as the cluster file says. If one still
+/// waits for its turn, the operator must mean it: the cleanup names its node, or the whole clone is unmanaged.
+pub(crate) fn adoptable_instances(
+    cib: &Cib,
+    unmanaged: BTreeSet<(NodeId, ResourceId)>,
+    resource: Option<&ResourceId>,
+    on: Option<&NodeId>,
+) -> Result<BTreeSet<(NodeId, ResourceId)>, RefusedChange> {
+    let mut adoptable = BTreeSet::new();
+    for (node, id) in unmanaged.into_iter().filter(|(node, _)| on.is_none_or(|on| on == node)) {
+        let name = id.base_name();
+        let is_old = roll_out_of(cib, &id).is_some_and(|(_, it)| it.is_outdated(&id, &node));
+        let is_meant =
+            || on.is_some() || cib.status.nodes.active_nodes(&id).iter().all(|it| !cib.cluster().is_managed(it, &id));
+        if is_old && resource.is_none() && is_meant() {
+            let text =
+                format!("nothing was cleaned up: {name} is unmanaged on {node}, and may still have its old definition");
+            let hint = format!(
+                "name a resource. If you have restarted {name} by hand as the cluster file says: paceline resource cleanup {name}"
+            );
+            return Err(RefusedChange::new(Refusal::Invalid, text, Some(&hint)));
+        }
+        if !is_old || is_meant() {
+            adoptable.insert((node, id));
+        }
+    }
+    Ok(adoptable)
 }
 
 /// Tries failed roll-outs again after a cleanup. One of all resources ends no roll-back. Returns `true` for a change.

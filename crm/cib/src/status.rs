@@ -95,6 +95,9 @@ pub struct NodeStatus {
     /// Set once the member itself has announced that it leaves. A request of another one may not have reached it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_said_goodbye: bool,
+    /// Incarnation that could already leave when a change made new probes due. It may leave without their results.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub emptied: Option<Incarnation>,
     /// Temporary attributes.
     #[serde(default)]
     pub attributes: BTreeMap<String, String>,
@@ -169,6 +172,9 @@ pub struct History {
     /// Call number since which the resource runs, or may run although its results were deleted; 0 otherwise.
     #[serde(default)]
     pub runs_since: u64,
+    /// Value of [`History::changed_ms`] at the last cleanup, while the service keeps running.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kept_since_ms: Option<u64>,
     /// `true` since the resource is managed again, until its next result: people may have stopped it in the meantime.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
@@ -213,6 +219,13 @@ impl History {
     #[must_use]
     pub fn activity(&self) -> Activity {
         self.last_record().map_or(Activity::Unknown, OperationRecord::activity)
+    }
+
+    /// Returns the end of the last operation that has changed the service, in milliseconds since 1970.
+    #[must_use]
+    pub fn changed_ms(&self) -> Option<u64> {
+        let changes = self.records.iter().filter(|record| record.report.name != OperationName::Monitor);
+        changes.map(|record| record.wall_ms).max().or(self.kept_since_ms)
     }
 
     pub(crate) fn last_record(&self) -> Option<&OperationRecord> {

@@ -166,6 +166,10 @@ pub struct PromotionEvaluation {
 pub struct ScoreReason {
     /// Change of the score; `never` forbids the node.
     pub score: Score,
+    /// Kind of the reason, such as `location` or `stickiness`.
+    pub kind: String,
+    /// Line of the constraint in the cluster file, if the reason is one.
+    pub line: Option<u32>,
     /// Description of the reason.
     pub words: String,
     /// Command that removes the reason, if known.
@@ -385,7 +389,30 @@ impl Explainer<'_, '_> {
         if said_already || (score == 0 && entry.cause == ScoreCause::Listed) {
             return None;
         }
-        Some(ScoreReason { score: to_score(score), words: self.describe_entry(entry), remedy: self.remedy_for(entry) })
+        Some(ScoreReason {
+            remedy: self.remedy_for(entry),
+            ..self.new_reason(&entry.cause, score, self.describe_entry(entry))
+        })
+    }
+
+    fn new_reason(&self, cause: &ScoreCause, score: i32, words: String) -> ScoreReason {
+        let (kind, constraint): (&str, &str) = match *cause {
+            ScoreCause::Location(at) => ("location", &self.constraints.locations[at].id),
+            ScoreCause::Follows(at, _) | ScoreCause::Influence(at) => {
+                ("colocation", self.constraints.colocations.get(at as usize).map_or("", |it| &it.id))
+            }
+            ScoreCause::Ticket(at) => ("ticket", &self.constraints.tickets[at].id),
+            ScoreCause::Listed | ScoreCause::Health | ScoreCause::NotOpened | ScoreCause::Lock(_) => ("node", ""),
+            ScoreCause::Stickiness => ("stickiness", ""),
+            ScoreCause::Unmanaged => ("unmanaged", ""),
+            ScoreCause::Failures(..) | ScoreCause::Ban(_) => ("failure", ""),
+            ScoreCause::TargetRole | ScoreCause::Removed => ("target-role", ""),
+            ScoreCause::PromotionScore | ScoreCause::NotOffered => ("promotion-score", ""),
+            ScoreCause::Claim(..) | ScoreCause::Capacity(..) => ("capacity", ""),
+            ScoreCause::EnoughPromoted | ScoreCause::NoRoom | ScoreCause::EnoughInstances => ("instances", ""),
+        };
+        let line = config::written::Origin::parse(constraint).map(|it| it.line);
+        ScoreReason { score: to_score(score), kind: kind.to_owned(), line, words, remedy: None }
     }
 
     fn node_name(&self, node: NodeIx) -> String {

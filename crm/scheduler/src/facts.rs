@@ -165,7 +165,7 @@ impl Facts<'_> {
     }
 
     /// Returns a resource and all that contain it, from the innermost to the outermost.
-    pub(crate) fn ancestors(&self, resource: ResourceIx) -> impl Iterator<Item = ResourceIx> {
+    pub fn ancestors(&self, resource: ResourceIx) -> impl Iterator<Item = ResourceIx> {
         std::iter::successors(Some(resource), |&inner| self[inner].parent)
     }
 

@@ -58,6 +58,8 @@ pub(crate) struct DcState {
     repeated: usize,
     /// Set while the cluster is idle, which was reported as an event.
     idle: bool,
+    /// Start of the first transition since then.
+    busy_since: Option<Instant>,
     /// Time at which the plan may change without an event: a failure expires, or the wait for nodes never seen ends.
     recheck: Option<Instant>,
     /// End of the wait of a new cluster, as of the last request for a plan. It may have passed when the plan arrives.
@@ -90,6 +92,7 @@ impl DcState {
             plans: 0,
             repeated: 0,
             idle: false,
+            busy_since: None,
             recheck: None,
             wait_end: None,
             counting: ElectorateProposals::new(now),
@@ -415,7 +418,9 @@ impl DcState {
             if quiet && !was_idle {
                 let quorate = member.quorum().is_some_and(|quorum| quorum.quorate);
                 let text = if quorate { "nothing left to do" } else { "no quorum: no actions are possible" };
-                member.record_event(now, EventKind::Idle, None, text.to_owned());
+                let mut event = member.new_event(now, EventKind::Idle, None, text.to_owned());
+                event.details.duration_ms = self.busy_since.take().map(|since| config::to_millis(now.at - since));
+                member.add_event(event);
             }
             return;
         }
@@ -434,6 +439,7 @@ impl DcState {
         let text = format!("{} planned ({why})", format_count(graph.len(), "action"));
         self.spent = None;
         self.begun_at = applied;
+        self.busy_since.get_or_insert(now.at);
         self.engine.begin_graph(graph);
         member.record_event(now, EventKind::Plan, None, text);
     }

@@ -1,13 +1,13 @@
 //! Texts for actions, events and notices.
 
 use crate::schedule::ActionKind;
-use api::event::EventKind;
+use api::event::{EventDetails, EventKind};
 use api::{AttributeTarget, describe_forced_quorum, join_names};
 use cib::{ChangeNews, Cib, JobChange, format_minute};
 use config::{JobId, NodeId, OperationName, ResourceId, format_duration};
 use fencing::{OnAttempt, OnCall};
 use membership::{Notice, Quorum};
-use resource_agents::Operation;
+use resource_agents::{Operation, Outcome};
 use std::time::Duration;
 
 /// Describes an operation: "start web on beta".
@@ -77,6 +77,27 @@ fn format_elapsed(time: Duration) -> String {
     } else {
         format!("{:.1} s", time.as_secs_f64())
     }
+}
+
+/// Returns the facts of an operation, as fields of its event.
+pub(crate) fn operation_details(node: &NodeId, name: OperationName) -> EventDetails {
+    EventDetails { node: Some(node.clone()), operation: Some(name.as_str().to_owned()), ..EventDetails::default() }
+}
+
+/// Returns the facts of a change of the CIB, as fields of its event.
+pub(crate) fn news_details(news: &ChangeNews) -> EventDetails {
+    let by = |node: &NodeId| EventDetails { node: Some(node.clone()), ..EventDetails::default() };
+    let (details, elapsed) = match news {
+        ChangeNews::Recorded { node, report } => {
+            let result = Some(report.notification_error().map_or(report.outcome, |_| Outcome::Error));
+            (EventDetails { result, ..operation_details(node, report.name) }, report.elapsed)
+        }
+        ChangeNews::FencingFailed { attempt, .. } => (by(&attempt.by), attempt.elapsed),
+        ChangeNews::Fenced { entry, .. } if let Some(node) = &entry.by => (by(node), entry.elapsed),
+        ChangeNews::Configured(renames) => return EventDetails { renamed: renames.clone(), ..EventDetails::default() },
+        _ => return EventDetails::default(),
+    };
+    EventDetails { duration_ms: Some(config::to_millis(elapsed)), ..details }
 }
 
 /// Returns the event for a change of the CIB: kind, subject and text.
@@ -188,6 +209,11 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
                 }
             }
         }
+        ChangeNews::Outage(services) => (
+            EventKind::Alert,
+            None,
+            format!("down after a change of attributes or promotion scores: {}", join_names(services)),
+        ),
         ChangeNews::Stable(node) => {
             (EventKind::Configuration, Some(node.to_string()), format!("{node} counts as stable again"))
         }

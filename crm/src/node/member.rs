@@ -12,7 +12,7 @@ use crate::planning::Situation;
 use crate::shell::{ClientId, Moment, StopKind};
 use crate::summary::SummaryContext;
 use api::control::{ControlResponse, Refusal};
-use api::event::{Event, EventKind, ServiceChange};
+use api::event::{Event, EventKind};
 use api::{Author, RefusedChange, Revision};
 use cib::{Cib, CibChange, NodeState};
 use clients::Clients;
@@ -228,7 +228,12 @@ impl Member {
 
     /// Records an event and sends it to the log and to followers.
     pub(crate) fn record_event(&mut self, now: Moment, kind: EventKind, subject: Option<String>, text: String) {
-        self.record_service_event(now, kind, subject, text, Vec::new());
+        self.add_event(self.new_event(now, kind, subject, text));
+    }
+
+    /// Records the event that [`Member::new_event`] has just returned.
+    pub(crate) fn add_event(&mut self, event: Event) {
+        self.journal.add_event(event, &mut self.effects);
     }
 
     /// Records an event about this node that needs attention.
@@ -236,22 +241,15 @@ impl Member {
         self.record_event(now, EventKind::Alert, Some(self.me.to_string()), text);
     }
 
-    /// Records an event, and the services that stopped or started again with it.
-    pub(crate) fn record_service_event(
-        &mut self,
-        now: Moment,
-        kind: EventKind,
-        subject: Option<String>,
-        text: String,
-        services: Vec<ServiceChange>,
-    ) {
+    /// Returns the next event, to which the caller adds facts.
+    pub(crate) fn new_event(&self, now: Moment, kind: EventKind, subject: Option<String>, text: String) -> Event {
         // An incident ends when the cluster is idle, although the CIB removes it only with the next message.
         let is_idle = self.work_left() == WorkLeft::Nothing;
         let belongs = belongs_to_incident(kind) && !is_idle;
         let incident = if belongs { self.cib().status.incidents.of(subject.as_deref()) } else { None };
         let (number, steady_ms) = (self.journal.next_number(now), self.journal.steady_ms(now));
-        let event = Event { number, wall_ms: now.wall_ms, steady_ms, kind, subject, text, incident, services };
-        self.journal.add_event(event, &mut self.effects);
+        let (services, details) = Default::default();
+        Event { number, wall_ms: now.wall_ms, steady_ms, kind, subject, text, incident, services, details }
     }
 
     /// Creates a request about the present situation. Fails while no view is synchronised.

@@ -154,7 +154,9 @@ impl Node {
         let schedule = self.plans.schedule().filter(|_| self.is_synced());
         let risks = cluster_risks(self.cib(), self.quorum(), self.own_risks(), now.wall_ms);
         let context = super::member::summary_context(&self.member, now, self.member.work_left());
-        summarize(self.cib(), schedule, risks, &context)
+        let mut summary = summarize(self.cib(), schedule, risks, &context);
+        summary.resources.iter_mut().for_each(|it| it.outage = self.announcer.serving.open_outage(now, &it.name));
+        summary
     }
 }
 

@@ -4,7 +4,7 @@
 use super::Situation;
 use cib::{Activity, Cib, Durable, RollOutStage};
 use config::written::possible_values;
-use config::{MetaAttributes, NodeId, NodeMode, PropertyOptions, ResourceId, Role, Score, TargetRole};
+use config::{MetaAttributes, NodeId, NodeMode, OperationName, PropertyOptions, ResourceId, Role, Score, TargetRole};
 use fencing::HistoryEntry;
 use scheduler::reason::{
     BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, ROLL_OUT_CONSTRAINT, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT,
@@ -206,13 +206,28 @@ fn avoid_restarting_instances(configuration: &mut Configuration, cib: &Cib) {
 /// Lets an instance that has stopped in its turn start on the same node, not on an equal spare one. The nodes of the
 /// other instances get the same score, so that none of these moves.
 fn keep_places_of_turns(configuration: &mut Configuration, cib: &Cib) {
+    // A score would allow the node.
+    if !cib.config.properties.symmetric_cluster {
+        return;
+    }
     for (clone, it) in cib.durable.roll_outs.iter().filter(|(_, it)| it.stage == RollOutStage::Restarting) {
         let primitives = cib.definitions.primitives(clone);
+        let numbers =
+            it.turn.iter().filter_map(|it| if let InstanceId::Number(number) = it { Some(number) } else { None });
+        for id in numbers.filter_map(|number| Some(format!("{}:{number}", primitives.first()?))) {
+            let histories =
+                cib.status.nodes.iter().filter_map(|(node, it)| Some((node, it.resources.get(id.as_str())?)));
+            let records = histories.flat_map(|(node, it)| it.records.iter().map(move |it| (node, it)));
+            let stop = records.max_by_key(|(_, it)| it.call).filter(|(_, it)| it.report.name == OperationName::Stop);
+            configuration
+                .constraints
+                .locations
+                .extend(stop.map(|(node, _)| place(ROLL_OUT_CONSTRAINT, id, None, node, Score::new(1))));
+        }
         let used: BTreeSet<NodeId> = primitives.iter().flat_map(|it| cib.status.nodes.active_nodes(it)).collect();
         let is_kept = |node: &&NodeId| used.contains(*node) || it.turn.contains(&InstanceId::Node(node.to_string()));
         let kept: Vec<&NodeId> = cib.config.nodes.keys().filter(is_kept).collect();
-        // In an asymmetric cluster, a score would allow the node.
-        if cib.config.properties.symmetric_cluster && used.len() < kept.len() && kept.len() < cib.config.nodes.len() {
+        if used.len() < kept.len() && kept.len() < cib.config.nodes.len() {
             let keep = |node| place(ROLL_OUT_CONSTRAINT, clone.to_string(), None, node, Score::new(1));
             configuration.constraints.locations.extend(kept.into_iter().map(keep));
         }

@@ -1,6 +1,8 @@
 //! Dependencies between top-level resources.
 
-use config::{OrderKind, Role};
+use crate::schedule::configured_name;
+use cib::Cib;
+use config::{OrderKind, ResourceId, Role};
 use scheduler::constraint::{Constraints, OrderSymmetry};
 use scheduler::facts::Facts;
 use scheduler::graph::Task;
@@ -57,4 +59,35 @@ pub(super) fn reachable(
         next.extend(dependents.filter(|it| found.insert(*it)));
     }
     found
+}
+
+/// Returns the primitives that the operator keeps from serving: they are disabled, lack their ticket, or need such a
+/// resource. Unlike [`Schedule::intended`](crate::schedule::Schedule::intended), this needs no plan.
+pub(crate) fn unwanted_services(cib: &Cib, wall_ms: u64) -> BTreeSet<ResourceId> {
+    let settings = super::settings_at(cib, wall_ms);
+    let facts = &scheduler::facts::read(&settings);
+    let constraints = scheduler::constraint::resolve(facts);
+    let is_held = |it: &ResourceIx| {
+        facts.options.stop_all_resources
+            || matches!(facts[*it].meta.target_role, Some(Role::Stopped | Role::Unpromoted))
+    };
+    let tickets = constraints.tickets.iter().filter(|it| cib.has_ticket(&it.ticket).is_none_or(|it| it.standby));
+    let mut next = Vec::from_iter(facts.all_resources().filter(|it| facts[*it].is_primitive()).filter(is_held));
+    next.extend(tickets.flat_map(|it| facts.primitives(it.resource)));
+    let colocations =
+        constraints.colocations.iter().filter(|it| it.score.is_mandatory()).map(|it| (it.primary, it.dependent));
+    let orders = constraints
+        .orders
+        .iter()
+        .filter(|it| (it.kind, it.symmetry) == (OrderKind::Mandatory, OrderSymmetry::Symmetric));
+    let groups = facts.all_resources().filter(|&it| !facts[it].is_clone());
+    let members = groups.flat_map(|it| facts[it].children.windows(2)).map(|it| (it[0], it[1]));
+    let needs: Vec<_> = colocations.chain(orders.map(|it| (it.first, it.then))).chain(members).collect();
+    let mut found = BTreeSet::new();
+    while let Some(part) = next.pop() {
+        for primary in facts.ancestors(part).filter(|it| found.insert(*it)) {
+            next.extend(needs.iter().filter(|it| it.0 == primary).flat_map(|it| facts.primitives(it.1)));
+        }
+    }
+    found.into_iter().filter_map(|it| configured_name(&facts[it].id)).collect()
 }

@@ -90,6 +90,22 @@ pub(crate) fn read_clones(situation: &Situation<'_>) -> BTreeMap<ResourceId, Clo
     facts.tops.iter().filter(|&&top| facts[top].is_clone()).filter_map(read).collect()
 }
 
+/// Returns the unmanaged instances that run with another definition than that of the cluster file, with their nodes.
+pub(crate) fn outdated_unmanaged(situation: &Situation<'_>) -> BTreeSet<(NodeId, ResourceId)> {
+    let cib = situation.cib;
+    if cib.cluster().unmanaged_services(|it| it.activity() == cib::Activity::Active).is_empty() {
+        return BTreeSet::new();
+    }
+    let input = situation.for_scheduler();
+    let facts = &scheduler::facts::read(&input);
+    let all = facts.all_resources().filter(|&it| facts[it].is_primitive() && !facts[it].managed);
+    let all = all.flat_map(|it| facts[it].on.iter().map(move |&node| (it, node)));
+    let changed = all.filter(|&(it, node)| scheduler::required_change(facts, it, node).is_changed());
+    changed
+        .filter_map(|(it, node)| Some((NodeId::new(&facts[node].name).ok()?, facts[it].base.clone().try_into().ok()?)))
+        .collect()
+}
+
 fn read_instances(state: &mut CloneState, cib: &Cib, facts: &Facts<'_>, clone: ResourceIx) {
     let mut by_name: BTreeMap<&str, Vec<ResourceIx>> = BTreeMap::new();
     facts.primitives(clone).into_iter().for_each(|part| by_name.entry(&facts[part].base).or_default().push(part));

@@ -55,10 +55,13 @@ fn needs_other_instance(cib: &Cib, start: &Operation, other: &Operation) -> bool
         OperationName::Promote => other.resource.base_name() == name,
         other_name => other_name.brings_up() && !clones.contains_key(other.resource.base_name()),
     };
+    // The primary has just failed for the first time, and starts again at once.
+    let is_recovered = other.name == OperationName::Promote
+        && cib.history(&other.node, &other.resource).is_some_and(|it| it.setbacks.count == 1);
     serves
         && start.name == OperationName::Start
         && other.node != start.node
-        && cib.status.nodes.active_nodes(&start.resource).contains(&other.node)
+        && (is_recovered || cib.status.nodes.active_nodes(&start.resource).contains(&other.node))
 }
 
 fn brings_up(operation: &Operation) -> bool {

@@ -1,19 +1,24 @@
 //! Derives a [`Summary`] from the CIB, the view and the last schedule.
 
+use super::wanted::wanted_instances;
 use crate::controller::WorkLeft;
 use crate::planning::settings_at;
 use crate::schedule::Schedule;
 use api::join_names;
 use api::risk::Risk;
 use api::summary::{
-    ClusterActivity, FailureSummary, FencingSummary, JobSummary, NodeCondition, NodeSummary, OverrideSummary,
-    ResourceCondition, ResourceSummary, Summary,
+    ClusterActivity, FailureSummary, FencingSummary, InstanceSummary, JobSummary, NodeCondition, NodeSummary,
+    OverrideSummary, ResourceCondition, ResourceSummary, RollOutSummary, Summary,
 };
-use cib::{ActiveOverride, Activity, BlockedResource, Cib, History, NodeState};
-use config::{Job, NodeId, NodeMode, OnFail, OperationName, ResourceId, Role, TargetRole, Ticket};
+use cib::{ActiveOverride, Activity, BlockedResource, Cib, History, NodeState, RECOVERY_TIME, RollOut, RollOutStage};
+use config::{
+    AgentRef, Job, NodeId, NodeMode, OnFail, OperationName, ResourceId, Role, RollOutFailure, Service, TargetRole,
+    Ticket,
+};
 use membership::{Quorum, View};
 use resource_agents::{ActionReport, Outcome};
 use scheduler::facts::{self, Facts};
+use scheduler::situation::InstanceId;
 use std::collections::BTreeMap;
 
 /// Data for a summary that the CIB does not contain.
@@ -90,18 +95,24 @@ pub(crate) fn summarize(
     let resources = shown_primitives(&cib.config);
     let (known, clones) = (instance_histories(cib), cib.definitions.clones());
     let settings = settings_at(cib, context.wall_ms);
-    let now = &facts::read(&settings);
+    let (now, primaries) = (&facts::read(&settings), colocation_primaries(cib));
     let resources: Vec<ResourceSummary> = resources
         .filter_map(|name| {
             let clone = clones.get(name.as_str()).and_then(|clone| ResourceId::new(&clone.id).ok());
             let known = known.get(name.as_str()).map(Vec::as_slice).unwrap_or_default();
             let mut resource = summarize_resource(cib, now, name, clone, known, &blocked, schedule, quorate)?;
             resource.since_ms = state_since(cib, resource.state, known);
+            let names = [Some(name), resource.group.as_ref(), resource.clone.as_ref()];
+            resource.with =
+                names.iter().flatten().filter_map(|it| primaries.get(it.as_str())).flatten().cloned().collect();
             Some(resource)
         })
         .collect();
     let roll_outs = cib.durable.roll_outs.iter().filter(|(_, it)| it.is_running());
+    let shown =
+        cib.durable.roll_outs.iter().filter(|(_, it)| it.stage != RollOutStage::Ended || it.rolled_back.is_some());
     Summary {
+        roll_outs: shown.map(|(clone, it)| summarize_roll_out(now, &resources, clone, it)).collect(),
         cluster: cib.config.cluster.name.clone(),
         node: context.me.clone(),
         view: context.view.map_or_else(|| "none".to_owned(), |view| view.ring.to_string()),
@@ -119,9 +130,9 @@ pub(crate) fn summarize(
         nodes: cib.config.nodes.keys().map(|name| summarize_node(cib, now, name, schedule)).collect(),
         resources,
         jobs: cib.config.jobs.values().map(|job| summarize_job(cib, job)).collect(),
-        fencing: open_fencing(cib),
+        fencing: open_fencing(cib, context),
         overrides: cib.cluster().active_overrides().iter().map(|active| describe_override(cib, active)).collect(),
-        failures: failures(cib),
+        failures: failures(cib, now, schedule, context.wall_ms),
         risks,
     }
 }
@@ -318,7 +329,7 @@ fn resource_state(places: &[KnownInstance<'_>]) -> ResourceCondition {
         ResourceCondition::Starting
     } else if pending(OperationName::Stop) {
         ResourceCondition::Stopping
-    } else if here().any(|place| place.degraded_report().is_some()) {
+    } else if here().any(|place| place.degraded_report().or(place.ignored).is_some()) {
         ResourceCondition::Degraded
     } else if is(Activity::Active) {
         ResourceCondition::Started
@@ -335,28 +346,73 @@ fn resource_state(places: &[KnownInstance<'_>]) -> ResourceCondition {
     }
 }
 
-/// Node, its state, and the history of a primitive or one of its instances there.
-type InstanceHistory<'a> = (&'a NodeId, NodeState, &'a History);
+/// Node, its state, and the history and name of a primitive or one of its instances there.
+type InstanceHistory<'a> = (&'a NodeId, NodeState, &'a History, &'a ResourceId);
 
 /// Returns the histories of all primitives, by name.
 fn instance_histories(cib: &Cib) -> BTreeMap<&str, Vec<InstanceHistory<'_>>> {
     let mut known: BTreeMap<&str, Vec<InstanceHistory<'_>>> = BTreeMap::new();
     for (node, status) in &cib.status.nodes {
         for (id, history) in &status.resources {
-            known.entry(id.base_name()).or_default().push((node, status.state, history));
+            known.entry(id.base_name()).or_default().push((node, status.state, history, id));
         }
     }
     known
 }
 
-/// Returns `true` unless an option or a missing ticket may keep all instances of a promotable clone unpromoted.
-fn needs_promotion(cib: &Cib, now: &Facts<'_>, name: &ResourceId) -> bool {
-    let Some(at) = now.resource_named(name.as_str()) else { return false };
-    let rules = scheduler::constraint::resolve(now).tickets;
-    let mut tickets = rules.iter().filter(|it| crate::planning::depends_on(now, at, it.resource));
-    !matches!(now[at].meta.target_role, Some(Role::Stopped | Role::Unpromoted))
-        && now.clone_of(at).is_some_and(|clone| now[clone].meta.promoted_max > 0)
-        && tickets.all(|it| cib.has_ticket(&it.ticket).is_some_and(|ticket| !ticket.standby))
+fn summarize_instance(
+    cib: &Cib,
+    schedule: Option<&Schedule>,
+    known: &InstanceHistory<'_>,
+    place: &KnownInstance<'_>,
+) -> Option<InstanceSummary> {
+    let &(node, _, history, id) = Some(known).filter(|_| place.is_active() || place.history.is_starting())?;
+    let state = resource_state(std::slice::from_ref(place));
+    Some(InstanceSummary {
+        node: node.clone(),
+        number: id.instance_number(),
+        state,
+        promoted: history.is_promoted() && history.pending.values().all(|it| it.key.name != OperationName::Demote),
+        since_ms: state_since(cib, state, std::slice::from_ref(known)),
+        image: match history.running_definition().map(|it| &it.agent) {
+            Some(AgentRef::Service(Service::Container(it))) => Some(it.image.clone()),
+            _ => None,
+        },
+        outdated: cib.durable.roll_outs.values().any(|it| it.is_outdated(id, node))
+            || cib.status.is_restart_due(id, history)
+            || schedule.is_some_and(|it| it.outdated.contains(&(node.clone(), id.clone()))),
+    })
+}
+
+fn summarize_roll_out(
+    now: &Facts<'_>,
+    resources: &[ResourceSummary],
+    clone: &ResourceId,
+    it: &RollOut,
+) -> RollOutSummary {
+    let parts = resources.iter().filter(|it| it.has_name(clone));
+    let is_done = |one: &&InstanceSummary| {
+        let id = one.number.map_or_else(|| InstanceId::Node(one.node.to_string()), InstanceId::Number);
+        it.stage == RollOutStage::Ended || one.state.is_up() && it.updated.contains(&id)
+    };
+    let options = now.resource_named(clone.as_str()).map(|at| &now[at].meta_attributes);
+    RollOutSummary {
+        clone: clone.clone(),
+        done: parts.clone().map(|it| it.instances.iter().filter(is_done).count()).min().unwrap_or(0),
+        total: parts.map(|it| it.wanted.instances).max().unwrap_or(0),
+        rolls_back: options.is_some_and(|it| it.on_failure == Some(RollOutFailure::RollBack)),
+        waits_for: it.obstacle.as_ref().map(ToString::to_string),
+        failure: it.paused.clone().or_else(|| it.rolled_back.clone()),
+    }
+}
+
+/// Returns the primaries of mandatory colocations, by the name of the dependent.
+fn colocation_primaries(cib: &Cib) -> BTreeMap<&str, Vec<ResourceId>> {
+    let mut all: BTreeMap<&str, Vec<ResourceId>> = BTreeMap::new();
+    for it in cib.config.written.constraints.colocations.iter().filter(|it| it.score.is_mandatory()) {
+        all.entry(&it.dependent).or_default().extend(ResourceId::new(&it.primary));
+    }
+    all
 }
 
 fn summarize_resource(
@@ -371,7 +427,7 @@ fn summarize_resource(
 ) -> Option<ResourceSummary> {
     let agent = cib.config.resources.get(name)?;
     let places: Vec<KnownInstance<'_>> =
-        known.iter().map(|(node, state, history)| KnownInstance::new(cib, name, node, *state, history)).collect();
+        known.iter().map(|(node, state, history, _)| KnownInstance::new(cib, name, node, *state, history)).collect();
     let mut active: Vec<NodeId> =
         places.iter().filter(|place| place.is_active()).map(|place| place.node.clone()).collect();
     active.dedup();
@@ -379,10 +435,23 @@ fn summarize_resource(
     let mut promoted: Vec<NodeId> = places.iter().filter(is_promoted).map(|place| place.node.clone()).collect();
     promoted.dedup();
     let blocked = blocked.iter().find(|blocked| blocked.resource.base_name() == name.as_str());
+    let wanted = wanted_instances(cib, now, name, schedule);
     Some(ResourceSummary {
         lacks_promoted: promoted.is_empty()
             && schedule.is_some_and(|it| it.unpromoted.contains_key(name))
-            && needs_promotion(cib, now, name),
+            && wanted.promoted > 0,
+        instances: known
+            .iter()
+            .zip(&places)
+            .filter_map(|(known, place)| summarize_instance(cib, schedule, known, place))
+            .collect(),
+        wanted,
+        planned: schedule.and_then(|it| it.placement.get(name)).cloned().unwrap_or_default(),
+        outage: None,
+        address: if let AgentRef::Service(Service::Address(it)) = agent { Some(it.to_string()) } else { None },
+        unit: if let AgentRef::Service(Service::Unit(it)) = agent { Some(it.clone()) } else { None },
+        with: Vec::new(),
+        line: cib.config.resource_lines.get(name).copied(),
         name: name.clone(),
         group: cib.config.group_of(name).and_then(|group| ResourceId::new(&group.id).ok()),
         clone,
@@ -410,23 +479,18 @@ fn summarize_resource(
 }
 
 /// Returns the time since which a resource has this state, in milliseconds since 1970. `None` if the CIB does not have
-/// it: after a cleanup or a restart of the daemon, a probe has replaced the result of the start.
+/// it: after a restart of the daemon, a probe has replaced the result of the start.
 fn state_since(cib: &Cib, state: ResourceCondition, known: &[InstanceHistory<'_>]) -> Option<u64> {
-    let online = known.iter().filter(|(_, node, _)| matches!(node, NodeState::Online { .. }));
-    let histories = online.map(|(_, _, history)| *history);
-    // Results of operations that change the state.
-    let times = |history: &History| {
-        let results = history.records.iter().filter(|record| record.report.name != OperationName::Monitor);
-        results.map(|record| record.wall_ms).max()
-    };
+    let online = known.iter().filter(|(_, node, ..)| matches!(node, NodeState::Online { .. }));
+    let histories = online.map(|(_, _, history, _)| *history);
     match state {
         ResourceCondition::Started | ResourceCondition::Degraded => {
-            histories.filter(|history| history.activity() == Activity::Active).filter_map(times).max()
+            histories.filter(|history| history.activity() == Activity::Active).filter_map(History::changed_ms).max()
         }
-        ResourceCondition::Stopped => histories.filter_map(times).max(),
+        ResourceCondition::Stopped => histories.filter_map(History::changed_ms).max(),
         ResourceCondition::Failed => histories.filter_map(|it| Some(it.last_failure.as_ref()?.wall_ms)).max(),
         ResourceCondition::Blocked => {
-            let lost = known.iter().filter(|(_, node, _)| matches!(node, NodeState::Lost { .. }));
+            let lost = known.iter().filter(|(_, node, ..)| matches!(node, NodeState::Lost { .. }));
             let lost: Vec<&NodeId> = lost.map(|(node, ..)| *node).collect();
             let requests = cib.status.fencing.open.values().filter(|request| lost.contains(&&request.target));
             requests.map(|request| request.wall_ms).max()
@@ -575,9 +639,16 @@ pub(super) fn agent_error(history: &History) -> Option<String> {
     report.outcome.is_agent_error().then(|| format!("{}{reason}", report.outcome))
 }
 
-fn open_fencing(cib: &Cib) -> Vec<FencingSummary> {
-    let open = cib.status.fencing.open.values();
-    let summary = open.map(|request| FencingSummary {
+fn open_fencing(cib: &Cib, context: &SummaryContext<'_>) -> Vec<FencingSummary> {
+    let view = context.view.filter(|_| context.quorum.is_some_and(Quorum::keeps_services));
+    let members: Vec<NodeId> = view.iter().flat_map(|it| it.members.keys()).cloned().collect();
+    let open = cib.status.fencing.open.values().map(|it| (it, fencing::next_attempt(&cib.config, &members, it)));
+    let summary = open.map(|(request, next)| FencingSummary {
+        devices: next.iter().flat_map(|it| it.level).flat_map(|it| &it.devices).cloned().collect(),
+        next_attempt_ms: next.map(|next| match request.failed_attempts {
+            0 => request.wall_ms + config::to_millis(request.head_start),
+            _ => request.failed_ms + config::to_millis(next.pause),
+        }),
         node: request.target.clone(),
         reason: request.reason.clone(),
         failed_attempts: request.failed_attempts,
@@ -641,7 +712,22 @@ pub(super) fn describe_override(cib: &Cib, active: &ActiveOverride) -> OverrideS
     OverrideSummary { what, undo }
 }
 
-fn failures(cib: &Cib) -> Vec<FailureSummary> {
+/// Returns `true` if failures still keep a resource from running on their node.
+fn has_lasting_effect(cib: &Cib, now: &Facts<'_>, resource: &ResourceId, history: &History) -> bool {
+    let threshold = now.resource_named(resource.base_name()).and_then(|at| now[at].meta.migration_threshold);
+    let is_hard = |report: &ActionReport| {
+        report.outcome.is_agent_error()
+            || cib.cluster().reported_options(resource, report).on_fail == Some(OnFail::Stop)
+    };
+    threshold.is_some_and(|it| it > 0 && i64::from(history.failure_count()) >= it)
+        || history.failures.iter().any(|it| it.fatal)
+        || history.last_failure.as_ref().is_some_and(|it| is_hard(&it.report))
+        || history.records.iter().max_by_key(|it| it.call).is_some_and(|it| {
+            it.is_failure() && (it.report.interval.is_none() || cib.cluster().ignores_failure(resource, &it.report))
+        })
+}
+
+fn failures(cib: &Cib, now: &Facts<'_>, schedule: Option<&Schedule>, now_ms: u64) -> Vec<FailureSummary> {
     let mut failures = Vec::new();
     for (node, status) in &cib.status.nodes {
         for (resource, history) in status.resources.iter().filter(|(_, history)| history.failure_count() > 0) {
@@ -650,15 +736,22 @@ fn failures(cib: &Cib) -> Vec<FailureSummary> {
                 |record| {
                     let report = &record.report;
                     let reason = report.reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();
-                    format!("{} {}{reason}", report.name.as_str(), report.outcome)
+                    match report.outcome.is_running() && report.name == OperationName::Monitor {
+                        true => format!("monitor found it running in an unexpected role{reason}"),
+                        false => format!("{} {}{reason}", report.name.as_str(), report.outcome),
+                    }
                 },
             );
+            let wall_ms = history.failures.iter().map(|failure| failure.last_wall_ms).max().unwrap_or(0);
             failures.push(FailureSummary {
                 resource: resource.clone(),
                 node: node.clone(),
                 count: history.failure_count(),
                 last,
-                wall_ms: history.failures.iter().map(|failure| failure.last_wall_ms).max().unwrap_or(0),
+                wall_ms,
+                is_over: now_ms.saturating_sub(wall_ms) >= config::to_millis(RECOVERY_TIME)
+                    && !has_lasting_effect(cib, now, resource, history)
+                    && schedule.is_some_and(|it| !it.standby.contains(node)),
             });
         }
     }

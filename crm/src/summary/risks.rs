@@ -24,9 +24,12 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     for node in cib.votes().voters_to_switch_off().filter(|node| !cib.cluster().can_switch_off(node)) {
         let text = format!(
             "nothing is started: quorum was forced without {node}, and the cluster cannot switch it off. Switch {node} \
-             off, then run: paceline fencing confirm {node}"
+             off, then run"
         );
-        risks.push(Risk::new(RiskKind::Quorum, format!("given up {node}"), text));
+        risks.push(
+            Risk::new(RiskKind::Quorum, format!("given up {node}"), text)
+                .with_remedy(format!("paceline fencing confirm {node}")),
+        );
     }
     for node in cib.durable.inventory_due.iter().filter(|node| cib.cluster().awaits_inventory(node)) {
         let text = match cib.cluster().unknown_services(node).next() {
@@ -43,9 +46,12 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     for node in &cib.status.strays {
         let text = format!(
             "nothing is started: {node} is not in the cluster file, but was in a version that the cluster dropped. \
-             It may still run services. Switch {node} off, then run: paceline fencing confirm {node}"
+             It may still run services. Switch {node} off, then run"
         );
-        risks.push(Risk::new(RiskKind::Quorum, format!("stray {node}"), text));
+        risks.push(
+            Risk::new(RiskKind::Quorum, format!("stray {node}"), text)
+                .with_remedy(format!("paceline fencing confirm {node}")),
+        );
     }
     let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
     let reported: Vec<Risk> = online.flat_map(|(_, status)| &status.risks).cloned().collect();
@@ -68,18 +74,23 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
     for (disk, node) in cib.durable.attributes.outdated_copies() {
         let text = format!(
             "the DRBD resource {disk} is outdated on {node}, so it cannot be promoted there. This ends when DRBD has copied \
-             the changes. To see the progress, run on {node}: drbdadm status {disk}"
+             the changes. To see the progress, run on {node}"
         );
-        risks.push(Risk::new(RiskKind::Resource, format!("{disk} on {node}"), text));
+        risks.push(
+            Risk::new(RiskKind::Resource, format!("{disk} on {node}"), text)
+                .with_remedy(format!("drbdadm status {disk}")),
+        );
     }
     for (name, nodes) in duplicated_resources(cib) {
         let text = format!(
             "{name} runs on {}, but may only run once. If the cluster does not stop it, stop it on all nodes except \
-             one; then: paceline resource cleanup {}",
-            join_names(nodes),
-            name.base_name()
+             one; then",
+            join_names(nodes)
         );
-        risks.push(Risk::new(RiskKind::RunsTwice, name, text));
+        risks.push(
+            Risk::new(RiskKind::RunsTwice, &name, text)
+                .with_remedy(format!("paceline resource cleanup {}", name.base_name())),
+        );
     }
     risks.extend(cib.durable.reboots.risk(wall_ms));
     risks.extend(cib.jobs().job_risks(wall_ms, || crate::planning::unmanaged_at(cib, wall_ms)));
@@ -100,9 +111,12 @@ fn add_image_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         if let Some(difference) = describe_difference(agent, nodes.map(|(node, status)| (node, &status.images))) {
             let text = format!(
                 "{resource} can run in different versions, because {difference}. Get the same image on all nodes; if \
-                 another one still runs: paceline resource restart {resource}"
+                 another one still runs"
             );
-            risks.push(Risk::new(RiskKind::Resource, resource, text));
+            risks.push(
+                Risk::new(RiskKind::Resource, resource, text)
+                    .with_remedy(format!("paceline resource restart {resource}")),
+            );
         }
     }
 }
@@ -113,10 +127,12 @@ fn add_notification_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         for (id, reason) in status.resources.iter().filter_map(|(id, it)| Some((id, it.notification_error.as_ref()?))) {
             let text = format!(
                 "the last notification of {id} failed on {node} ({reason}), so this instance may not work with the \
-                 others. After a repair: paceline resource cleanup {}",
-                id.base_name()
+                 others. After a repair"
             );
-            risks.push(Risk::new(RiskKind::Resource, format!("notification of {id} on {node}"), text));
+            risks.push(
+                Risk::new(RiskKind::Resource, format!("notification of {id} on {node}"), text)
+                    .with_remedy(format!("paceline resource cleanup {}", id.base_name())),
+            );
         }
     }
 }
@@ -128,8 +144,8 @@ fn add_reminders(cib: &Cib, wall_ms: u64, risks: &mut Vec<Risk>) {
     for OverrideSummary { what, undo } in
         cib.forgotten_overrides(wall_ms).into_iter().map(|it| describe_override(cib, it))
     {
-        let text = format!("{what}. This was set more than {limit} ago. If it is no longer needed: {undo}");
-        risks.push(Risk::new(RiskKind::Override, what, text));
+        let text = format!("{what}. This was set more than {limit} ago. If it is no longer needed");
+        risks.push(Risk::new(RiskKind::Override, what, text).with_remedy(undo));
     }
     let interval = config::to_millis(properties.fencing_test_interval);
     if interval == 0 || !properties.fencing_enabled {
@@ -139,10 +155,13 @@ fn add_reminders(cib: &Cib, wall_ms: u64, risks: &mut Vec<Risk>) {
         if cib.fencing().last_fencing(node).is_none_or(|entry| wall_ms.saturating_sub(entry.wall_ms) > interval) {
             let text = format!(
                 "{node} was not fenced successfully for {}, so its fence devices may not work. To test them, which \
-                 interrupts its services: paceline fencing test {node}",
+                 interrupts its services",
                 format_duration(properties.fencing_test_interval)
             );
-            risks.push(Risk::new(RiskKind::Fencing, format!("test of {node}"), text));
+            risks.push(
+                Risk::new(RiskKind::Fencing, format!("test of {node}"), text)
+                    .with_remedy(format!("paceline fencing test {node}")),
+            );
         }
     }
 }
@@ -189,14 +208,15 @@ fn add_node_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         if matches!(status.state, NodeState::Lost { .. })
             && !status.leaving
             && left
+            && cib.status.fencing.open.values().all(|it| it.target != *node)
             && cib.cluster().is_in_maintenance(node)
         {
             let way_out = super::derive::end_maintenance(cib, node);
             let text = format!(
                 "{node} was lost in maintenance mode: it is not fenced, and its resources are not started elsewhere; \
-                 to recover them: {way_out}"
+                 to recover them"
             );
-            risks.push(Risk::new(RiskKind::Maintenance, node, text));
+            risks.push(Risk::new(RiskKind::Maintenance, node, text).with_remedy(way_out));
         }
         let removed = status.resources.iter().filter(|(id, _)| !cib.config.resources.contains_key(id.base_name()));
         let is_stopping = |id: &ResourceId, history: &History| {
@@ -222,8 +242,8 @@ fn add_node_risks(cib: &Cib, risks: &mut Vec<Risk>) {
 fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
     if !cib.config.properties.fencing_enabled {
         let text = "fencing is disabled: resources of a lost node are started elsewhere at once, and may run twice. When \
-                    there are fence devices: paceline property set fencing-enabled=true";
-        risks.push(Risk::new(RiskKind::Fencing, "", text));
+                    there are fence devices";
+        risks.push(Risk::new(RiskKind::Fencing, "", text).with_remedy("paceline property set fencing-enabled=true"));
         return;
     }
     let runs = cib.config.nodes.values().filter(|node| node.needs_fence_device()).map(|node| &node.name);
@@ -241,23 +261,28 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
     for report in cib.fencing().wrong_reports() {
         let (devices, node) = (report.device_names(), &report.target);
         let text = format!(
-            "{}. {node} is not fenced with {devices} until you correct the device, or this test succeeds: paceline \
-             fencing test {node}",
+            "{}. {node} is not fenced with {devices} until you correct the device, or this test succeeds",
             report.describe_error()
         );
-        risks.push(Risk::new(RiskKind::Fencing, format!("{devices} for {node}"), text));
+        risks.push(
+            Risk::new(RiskKind::Fencing, format!("{devices} for {node}"), text)
+                .with_remedy(format!("paceline fencing test {node}")),
+        );
     }
     for (node, why) in
         cib.status.fencing.power_on.iter().filter_map(|(node, it)| Some((node, it.last_failure.as_ref()?)))
     {
         let what = if cib.online_incarnation(node).is_some() { "a power supply of" } else { "the host of" };
-        let text = format!("{what} {node} may still be off: {why}; to try again: paceline fencing on {node}");
-        risks.push(Risk::new(RiskKind::Fencing, format!("power of {node}"), text));
+        let text = format!("{what} {node} may still be off: {why}; to try again");
+        risks.push(
+            Risk::new(RiskKind::Fencing, format!("power of {node}"), text)
+                .with_remedy(format!("paceline fencing on {node}")),
+        );
     }
     for node in cib.config.levels.keys().filter(|node| cib.online_incarnation(node).is_some()) {
         if let Some(missing) = cib.fencing().missing_to_fence(node) {
-            let text = format!("{node} cannot be fenced now: {missing}; see: paceline fencing status");
-            risks.push(Risk::new(RiskKind::Fencing, node, text));
+            let text = format!("{node} cannot be fenced now: {missing}; see");
+            risks.push(Risk::new(RiskKind::Fencing, node, text).with_remedy("paceline fencing status"));
             continue;
         }
         for device in cib.status.fencing.failed_calls.iter().filter(|it| it.target == *node).map(|it| &it.device) {
@@ -282,11 +307,9 @@ fn add_agent_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         let unable = status.resources.iter().filter_map(|(id, history)| Some((id, super::agent_error(history)?)));
         // If the resource runs nowhere, its own line has the reason.
         for (id, why) in unable.filter(|(id, _)| runs(id) && !cib.cluster().is_banned(id, node)) {
-            let text = format!(
-                "{id} cannot fail over to {node}: {why}. When this is fixed: paceline resource cleanup {}",
-                id.base_name()
-            );
-            let risk = Risk::new(RiskKind::Resource, format!("{id} on {node}"), text);
+            let text = format!("{id} cannot fail over to {node}: {why}. When this is fixed");
+            let risk = Risk::new(RiskKind::Resource, format!("{id} on {node}"), text)
+                .with_remedy(format!("paceline resource cleanup {}", id.base_name()));
             if !risks.iter().any(|known| known.is_same(&risk)) {
                 risks.push(risk);
             }

@@ -465,6 +465,8 @@ impl Sandbox {
             for node in nodes {
                 let mut status = self.status(node)?;
                 status["node"].take();
+                // Each node measures outages by itself.
+                status["resources"].as_array_mut().into_iter().flatten().for_each(|it| _ = it["outage"].take());
                 minds.push(status);
             }
             let online = minds[0]["nodes"].as_array().map_or(0, |all| {

@@ -34,6 +34,10 @@ arriving() { [ -e "$1/vm.arrives" ] && kill -0 "$(cat "$1/vm.arrives")" 2>/dev/n
 kind=once
 case $name in host | device) kind=everywhere ;; esac
 
+echo "$1 $name $node" >>"$OCF_RESKEY_run/calls"
+[ "$1" != stop ] || echo $$ >"$here/$name.ends"
+[ "$1" != demote ] || echo $$ >"$here/$name-promoted.ends"
+
 case $1 in
 start)
     case $name in
@@ -66,6 +70,7 @@ migrate_to)
     target=$OCF_RESKEY_run/$OCF_RESKEY_CRM_meta_migrate_target/run
     take_time
     alive "$target/host.pid" || exit 1
+    echo $$ >"$here/vm.leaves"
     end vm once
     rm -f "$here/vm.arrives"
     cp "$target/host.pid" "$target/vm.arrives"

@@ -6,8 +6,10 @@
 //! ```
 //!
 //! Each round injects a few faults within seconds, then repairs everything. The cluster must recover within [`REST`].
+//! Then follow one command and one fault, for which the [answers](super::answers) are checked.
 //! With `--files`, runs [random cluster files](super::drawn) instead.
 
+use super::answers::JudgedRound;
 use super::drawn;
 use crate::harness::sandbox::{NODES, Sandbox, with_nodes};
 use crate::harness::{programs, watch};
@@ -38,12 +40,12 @@ addresses = ["127.0.0.10"]
 role      = "remote"
 guest-of  = "box"
 [resources.box]
-start = """cd @DIRECTORY@; rm -rf inner/run; mkdir -p inner/run
+start = """cd @DIRECTORY@; echo start box $PACELINE_NODE >>calls; rm -rf inner/run; mkdir -p inner/run
 setsid unshare --map-root-user --mount sh -ec 'mount -t tmpfs none /run; mount --bind @OCF@ /usr/lib/ocf
 readlink /proc/self/ns/mnt >$PACELINE_NODE/run/box; echo $$ >inner/pid
 exec @DAEMON@ --credential $PACELINE_NODE/guests/inner' </dev/null >>inner/log 2>&1 &
 until [ -s $PACELINE_NODE/run/box ]; do sleep 0.01; done"""
-stop = """cd @DIRECTORY@/$PACELINE_NODE/run; [ -e box ] || exit 0
+stop = """echo stop box $PACELINE_NODE >>@DIRECTORY@/calls; cd @DIRECTORY@/$PACELINE_NODE/run; [ -e box ] || exit 0
 while pids=$(find /proc/[0-9]*/ns/mnt -lname "mnt:?$(tr -cd 0-9 <box)?" 2>/dev/null | cut -d / -f 3); [ -n "$pids" ]
 do kill -KILL $pids; done 2>/dev/null; rm box"""
 check = "cd @DIRECTORY@; test -e $PACELINE_NODE/run/box && kill -0 $(cat inner/pid)"
@@ -159,6 +161,7 @@ fn run_rounds(options: ChaosOptions) -> Result<String, String> {
         let mut game = ChaosRun { sandbox, nodes, rng: Rng::with_seed(options.seed), reported: Vec::new() };
         let end = Instant::now() + Duration::from_secs(options.minutes * 60);
         let (mut rounds, mut faults, mut slowest) = (0, 0, Duration::ZERO);
+        let (judged, mut outages) = (JudgedRound { sandbox, nodes: &[nodes, &[GUEST][..]].concat() }, 0);
         while Instant::now() < end {
             game.reported.clear();
             let count = game.rng.usize(1..6);
@@ -172,10 +175,18 @@ fn run_rounds(options: ChaosOptions) -> Result<String, String> {
                 format!("{error}\nround {rounds} of seed {}:\n{}", options.seed, game.reported.join("\n"))
             })?;
             (rounds, faults, slowest) = (rounds + 1, faults + count, slowest.max(began.elapsed()));
+            judged.await_health()?;
+            judged.command(&mut game.rng)?;
+            wait_for_recovery(sandbox, nodes)?;
+            outages += judged.fault(&mut game.rng)?;
+            game.repair_nodes()?;
+            judged.follow_health()?;
+            wait_for_recovery(sandbox, nodes)?;
         }
         let slowest = slowest.as_secs_f64();
         println!("{rounds} rounds, {faults} faults, recovery within {slowest:.1} s of the last one");
-        Ok(())
+        println!("judged: {rounds} commands, and {rounds} more faults with {outages} outages");
+        judged.await_health()
     })?;
     Ok("no service ran twice or started before its dependencies".to_owned())
 }
@@ -271,8 +282,8 @@ impl ChaosRun<'_> {
         format!("paceline --node {through} {} ({code})", words.join(" "))
     }
 
-    /// Repairs all faults and reverts all changes by operators.
-    fn repair_all(&mut self) -> Result<(), String> {
+    /// Lets all nodes join again.
+    fn repair_nodes(&mut self) -> Result<(), String> {
         for node in self.nodes {
             let _ = self.sandbox.sandbox("heal", node);
             if let Ok(pid) = self.sandbox.daemon_pid(node) {
@@ -286,13 +297,19 @@ impl ChaosRun<'_> {
             off.for_each(|node| drop(self.sandbox.sandbox("start", node)));
             let status = self.nodes.iter().find_map(|node| self.sandbox.status(node).ok());
             if status.is_some_and(|status| self.nodes.iter().all(|node| watch::is_member(&status, node))) {
-                break;
+                return Ok(());
             }
             if Instant::now() > deadline {
                 return Err(format!("the nodes do not form one cluster:\n{}", self.reported.join("\n")));
             }
             std::thread::sleep(Duration::from_millis(200));
         }
+    }
+
+    /// Repairs all faults and reverts all changes by operators.
+    fn repair_all(&mut self) -> Result<(), String> {
+        let deadline = Instant::now() + REST;
+        self.repair_nodes()?;
         for node in self.nodes {
             self.retry_command(&["node", "online", node], deadline)?;
         }

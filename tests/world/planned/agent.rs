@@ -36,8 +36,9 @@ pub(super) struct Instance {
     pub(super) is_promoted: bool,
     /// Time from which a replica can take over.
     pub(super) caught_up: u64,
+    pub(super) started: u64,
     /// Time at which a bad release ends.
-    ends: u64,
+    pub(super) ends: u64,
     /// `true` for an address whose application has stopped on its host.
     pub(super) is_alone: bool,
 }
@@ -85,6 +86,11 @@ impl World {
         invocation: &Invocation,
     ) -> Option<(PlannedCall, CallResult)> {
         let (work, call) = (self.planned.as_mut()?, read_call(host, invocation)?);
+        if let (Some(truth), Some(instance)) = (&mut work.truth, invocation.env.get("OCF_RESOURCE_INSTANCE")) {
+            truth
+                .calls
+                .push([invocation.args.last()?, instance.split(':').next()?, host_name(host)].map(str::to_owned));
+        }
         if let PlannedCall::Sidecar(action, place) = call {
             let ends = work.rng.u64(1..SECOND / 2);
             if action != Action::Monitor {
@@ -126,6 +132,7 @@ impl World {
 
     /// Ends a call, and returns its exit status.
     pub(crate) fn finish_planned_call(&mut self, call: PlannedCall, exit: Exit) -> Exit {
+        self.observe_services();
         // An agent deletes its score before its stop ends.
         if matches!(call, PlannedCall::Agent(Action::Stop, ..)) {
             self.publish_scores();
@@ -153,10 +160,19 @@ impl World {
         running.retain(|_, it| it.ends > now);
         let code = match (action, running.get_mut(&place)) {
             _ if exit == Exit::Cancelled => return exit,
+            (Action::Start, None)
+                if let Some(truth) = work.truth.as_mut().filter(|it| it.failing_start == Some(place.service)) =>
+            {
+                (truth.failing_start, truth.needs_cleanup) = (None, true);
+                1
+            }
             (Action::Start, None) if release.start_code() == 0 => {
                 let ends = if release.is_bad() { now + work.rng.u64(..2 * SECOND) } else { u64::MAX };
                 let caught_up = now + work.rng.u64(2 * SECOND..12 * SECOND);
-                running.insert(place, Instance { release, is_promoted: false, caught_up, ends, is_alone: false });
+                running.insert(
+                    place,
+                    Instance { release, is_promoted: false, caught_up, started: now, ends, is_alone: false },
+                );
                 self.started += 1;
                 0
             }
@@ -167,8 +183,15 @@ impl World {
             }
             (Action::Monitor, Some(it)) if it.is_promoted => 8,
             (Action::Monitor | Action::Promote, None) => 7,
+            (Action::Demote, None) if work.truth.as_ref().is_some_and(|it| it.undetected.contains(&place)) => 7,
             _ => 0,
         };
+        if let Some(truth) = &mut work.truth {
+            let has_ended = action != Action::Notify && truth.undetected.remove(&place);
+            if code != 0 && (action != Action::Monitor || has_ended) {
+                truth.record_failure(now, Some(place.service));
+            }
+        }
         Exit::Code(code)
     }
 
@@ -198,6 +221,9 @@ impl World {
         let (Some(work), Some((at, _))) = (&self.planned, self.planned_status()) else { return };
         let Some(cib) = self.machines[at].daemon.as_ref().map(|daemon| daemon.node.cib()) else { return };
         let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
+        // An agent sets a score only when it is called.
+        let ended = work.truth.iter().flat_map(|it| &it.undetected).filter(|it| it.service == DATA);
+        let online = online.filter(|(node, _)| ended.clone().all(|it| host_name(it.host) != node.as_str()));
         let changes = online.filter_map(|(node, status)| {
             let own = work.services.instances(DATA).find(|(place, _)| host_name(place.host) == node.as_str());
             let score =

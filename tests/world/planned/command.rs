@@ -32,6 +32,14 @@ impl Command {
         Command { previews, request: ControlRequest::apply(file.text(), None), host: None, file: Some(file) }
     }
 
+    fn cleanup(name: Option<&str>) -> Command {
+        let resource = name.map(|it| ResourceId::new(it).expect("a valid name"));
+        Command::new(
+            [PreviewCommand::Cleanup { resource: resource.clone(), node: None }],
+            ControlRequest::Cleanup { resource, node: None },
+        )
+    }
+
     pub(super) fn cancel_reboots() -> Command {
         Command::new([PreviewCommand::CancelReboots], ControlRequest::Reboot { action: RebootAction::Cancel })
     }
@@ -48,6 +56,7 @@ impl PlannedWork {
         let (host, service) = (file.hosts[rng.usize(..file.hosts.len())], rng.usize(..SERVICES.len()));
         let (node, resource) = (node_id(host), ResourceId::new(SERVICES[service]).expect("a valid name"));
         let (edit, undo) = match rng.u32(..if is_complete { 22 } else { 7 }) {
+            0..=1 if self.truth.is_some() => return Command::cleanup(None),
             0..=1 => {
                 return Command::new([], ControlRequest::RunJob { job: JobId::new("backup").expect("a valid name") });
             }
@@ -106,6 +115,12 @@ impl PlannedWork {
     pub(super) fn draw_repair(&mut self) -> Option<Command> {
         let releases = self.file.releases.map(|it| if it.is_bad() { it.next(false, &mut self.rng) } else { it });
         let is_needed = self.file.is_in_maintenance || releases != self.file.releases;
+        if let Some(truth) = self.truth.as_mut().filter(|_| !is_needed) {
+            truth.failing_start = None;
+            if std::mem::take(&mut truth.needs_cleanup) {
+                self.undo.extend([None, Some("datas"), Some("apps")].map(Command::cleanup));
+            }
+        }
         is_needed.then(|| Command::apply(PlannedFile { releases, is_in_maintenance: false, ..self.file.clone() }))
     }
 }

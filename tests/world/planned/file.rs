@@ -53,6 +53,8 @@ pub(super) struct PlannedFile {
     /// Members of the cloned group of the application; empty if it has no group.
     pub(super) members: Vec<&'static str>,
     pub(super) is_in_maintenance: bool,
+    /// `true` in worlds that check answers. They monitor the addresses, and the job has no run.
+    pub(super) is_judged: bool,
     /// Service of the job.
     pub(super) job: usize,
     /// Seed of all other options.
@@ -65,7 +67,16 @@ impl PlannedFile {
         let replicas = if rng.bool() { hosts.len() } else { rng.usize(2..=hosts.len()) };
         let (job, style) = (rng.usize(..SERVICES.len()), rng.u64(..));
         let members = Vec::from_iter(style.is_multiple_of(3).then_some(SERVICES[APP]));
-        PlannedFile { hosts, releases: Default::default(), replicas, members, is_in_maintenance: false, job, style }
+        PlannedFile {
+            hosts,
+            releases: Default::default(),
+            replicas,
+            members,
+            is_in_maintenance: false,
+            is_judged: false,
+            job,
+            style,
+        }
     }
 
     /// Perhaps adds a member to the group of the application. Returns `true` if it did.
@@ -102,6 +113,10 @@ impl PlannedFile {
         let promoted =
             format!("[[location]]\nresource = \"datas\"\nrole = \"promoted\"\nnode = \"{other}\"\nscore = -5");
         let (promoted, job) = (perhaps(&[&promoted]), SERVICES[self.job]);
+        let (monitor, delay, schedule) = match self.is_judged {
+            true => ("monitor = \"3s\"\n", "unstable-node-delay = \"0s\"\n", "0 0 1 1 *"),
+            false => ("", "", "* * * * *"),
+        };
         let (cloned, group) = self.group();
         format!(
             r#"[cluster]
@@ -111,7 +126,7 @@ token = "3s"
 two-node = {two_node}
 [properties]
 maintenance-mode = {is_in_maintenance}
-{nodes}[fencing.power]
+{delay}{nodes}[fencing.power]
 agent = "fence_world"
 nodes = {names:?}
 [resources.data]
@@ -134,7 +149,7 @@ resource = "{cloned}"
 min-healthy-time = "4s"
 {of_app}[resources.data-ip]
 agent = "ocf:planned:Service"
-[[colocation]]
+{monitor}[[colocation]]
 dependent = "data-ip"
 primary = "datas"
 primary-role = "promoted"
@@ -145,10 +160,10 @@ then = "data-ip"
 then-action = "start"
 [resources.app-ip]
 agent = "ocf:planned:Service"
-with = "apps"
+{monitor}with = "apps"
 {of_address}{promoted}[jobs.backup]
 run = "save"
-schedule = "* * * * *"
+schedule = "{schedule}"
 with = "{job}"
 "#
         )

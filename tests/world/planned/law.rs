@@ -40,7 +40,7 @@ fn broken(text: String) -> Verdict {
     Err(Violation::new(NAME, text))
 }
 
-fn service_number(id: &config::ResourceId) -> Option<usize> {
+pub(super) fn service_number(id: &config::ResourceId) -> Option<usize> {
     SERVICES.iter().position(|name| *name == id.base_name()).or((id.as_str() == "pod").then_some(APP))
 }
 

@@ -128,6 +128,8 @@ fn expect_return(client: &mut Client, nodes: &[NodeId]) -> Result<(), Failure> {
 /// Describes which services each node has to stop or demote now, and for how long they are interrupted.
 fn describe_effects(client: &mut Client, nodes: &[NodeId]) -> Result<String, Failure> {
     let mut out = "These nodes reboot one after the other. Their services first move to other nodes:\n".to_owned();
+    // Services that have moved in an earlier turn.
+    let mut arrived = Vec::new();
     for node in nodes {
         let preview = request_preview(client, PreviewCommand::Reboot(node.clone()))?;
         let moved = preview.interruptions.iter().map(|it| format!("{} ({})", it.resource, format_downtime(it)));
@@ -135,7 +137,9 @@ fn describe_effects(client: &mut Client, nodes: &[NodeId]) -> Result<String, Fai
             OutageKind::NoSuccessor => it.resource.to_string(),
             _ => format!("{} (CANNOT MOVE: {})", it.resource, it.because),
         });
-        let services: Vec<String> = moved.chain(lost).collect();
+        let again = arrived.first().map(|_| format!("again if moved there: {}", api::join_names(&arrived)));
+        let services: Vec<String> = moved.chain(lost).chain(again).collect();
+        arrived.extend(preview.interruptions.iter().map(|it| it.resource.clone()));
         let text = if services.is_empty() { "no service".to_owned() } else { services.join(", ") };
         out.push_str(&wrap(&format!("  {node}: "), &text));
         out.extend(preview.avoidable_harm().iter().map(|harm| wrap("    waits: ", harm)));

@@ -11,6 +11,8 @@ pub(super) enum MetricKind {
     Past,
     /// Counter. Keeps its value: Prometheus would take 0 for a reset, and count everything again.
     Counter,
+    /// Histogram, which consists of counters.
+    Histogram,
 }
 
 impl MetricKind {
@@ -18,6 +20,7 @@ impl MetricKind {
         match self {
             MetricKind::State | MetricKind::Past => "gauge",
             MetricKind::Counter => "counter",
+            MetricKind::Histogram => "histogram",
         }
     }
 }

@@ -46,7 +46,7 @@ pub enum NodeCondition {
 pub enum ResourceCondition {
     /// Running.
     Started,
-    /// Running, but its agent reports that it is degraded.
+    /// Running, but its agent reports that it is degraded; or its monitor fails, and this is ignored.
     Degraded,
     /// Not running.
     Stopped,

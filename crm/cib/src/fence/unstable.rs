@@ -57,10 +57,11 @@ impl<'c> Fencing<'c> {
             let effect = if self.is_avoided(node) { "gets no services" } else { "is the last choice for services" };
             let text = format!(
                 "{node} was lost {count} times in a row: check its host and its link{link}. It {effect} until it has \
-                 stayed online for {}; to end this now: paceline node online {node}",
+                 stayed online for {}; to end this now",
                 format_duration(time)
             );
             Risk::new(RiskKind::Link, format!("losses of {node}"), text)
+                .with_remedy(format!("paceline node online {node}"))
         })
     }
 }

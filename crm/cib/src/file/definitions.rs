@@ -68,7 +68,9 @@ impl Definitions {
         around
     }
 
-    pub(crate) fn enclosing_chain(&self, name: &str) -> Vec<&Resource> {
+    /// Returns the clone and the group around a resource, and then the resource; nothing for an unknown name.
+    #[must_use]
+    pub fn enclosing_chain(&self, name: &str) -> Vec<&Resource> {
         self.tops.get(name).and_then(|&at| self.written.resources[at].chain(name)).unwrap_or_default()
     }
 

@@ -329,9 +329,10 @@ impl Cib {
             }
             None => None,
         };
-        let mut cleaned = self.status.fenced_for.cleanup(wanted.as_deref(), node);
         let unmanaged =
             BTreeSet::from_iter(self.cluster().unmanaged_services(|history| history.activity() != Activity::Inactive));
+        let unmanaged = crate::roll_out::adoptable_instances(self, unmanaged, resource, node)?;
+        let mut cleaned = self.status.fenced_for.cleanup(wanted.as_deref(), node);
         let mut sent = Vec::new();
         for (name, status) in self.status.nodes.iter_mut() {
             if node.is_some_and(|node| node != name) {
@@ -406,7 +407,7 @@ impl History {
             }
             Activity::Active if key.name.brings_up() || self.runs_since == 0 => self.runs_since = self.last_call(),
             Activity::Active | Activity::Doubtful => {}
-            Activity::Inactive | Activity::Unknown => self.runs_since = 0,
+            Activity::Inactive | Activity::Unknown => (self.runs_since, self.kept_since_ms) = (0, None),
         }
     }
 
@@ -434,6 +435,7 @@ impl History {
     /// better is known.
     fn clear_results(&mut self, resource: &ResourceId) -> bool {
         (self.setbacks, self.notification_error) = (FailureSeries::default(), None);
+        self.kept_since_ms = self.changed_ms().filter(|_| self.activity() == Activity::Active);
         let known = self.clear_failures() || !self.records.is_empty();
         if !self.pending.values().any(|pending| pending.key.name.ends_monitors()) {
             self.records = self.last_known_record(resource).into_iter().collect();

@@ -16,7 +16,7 @@ impl Cluster<'_> {
     }
 
     /// Returns the services that are not managed, of those with the selected histories.
-    pub(crate) fn unmanaged_services(self, is_selected: fn(&History) -> bool) -> Vec<(NodeId, ResourceId)> {
+    pub fn unmanaged_services(self, is_selected: fn(&History) -> bool) -> Vec<(NodeId, ResourceId)> {
         let all = self.nodes.iter().flat_map(|(node, status)| status.resources.iter().map(move |it| (node, it)));
         let unmanaged = all.filter(|(node, (id, history))| is_selected(history) && self.is_unmanaged(node, id));
         unmanaged.map(|(node, (id, _))| (node.clone(), id.clone())).collect()

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
 /// Minimum uptime after which a service counts as recovered: its next failure is the first of a new series.
-const RECOVERY_TIME: Duration = Duration::from_secs(60);
+pub const RECOVERY_TIME: Duration = Duration::from_secs(60);
 
 /// Delay before the restart after the second failure in a series. It doubles with each further failure.
 const FIRST_DELAY: Duration = Duration::from_secs(1);

@@ -223,10 +223,12 @@ impl Cib {
         // applied at that time. If it did not, the scheduler has the node fenced.
         let status = &self.status.nodes[name];
         let knows = status.has_said_goodbye || status.leaving && self.config.is_remote(name);
-        let has_left = knows && self.cluster().runs_nothing_except(name, &self.definitions.possibly_unmanaged());
+        let is_empty = status.emptied == Some(incarnation) && !status.resources.values().any(History::may_run);
+        let has_left =
+            knows && (is_empty || self.cluster().runs_nothing_except(name, &self.definitions.possibly_unmanaged()));
         // Resources that were started before the node became vote-only may still run there.
         let left = self.cluster().possibly_running(name);
-        let idle = left.is_empty();
+        let idle = left.is_empty() || is_empty;
         let only_votes = self.cluster().is_vote_only(name) && idle;
         let node = self.status.nodes.get_mut(name).expect("taken from its keys");
         if only_votes && !knows {
@@ -256,6 +258,17 @@ impl Cib {
             self.status.fencing.open.values_mut().for_each(|request| request.lost_member = Some(name.clone()));
             turns.push(MemberChange::Lost(name.clone()));
         }
+    }
+}
+
+/// Records the leaving members that are known to run nothing. Their rings may be leaving already.
+pub(crate) fn mark_emptied(cib: &mut Cib) {
+    let leaving = cib.status.nodes.iter().filter(|(_, it)| it.has_said_goodbye).map(|(name, _)| name);
+    let empty = leaving.filter(|name| {
+        cib.cluster().possibly_running(name).is_empty() && cib.cluster().runs_nothing_except(name, &BTreeSet::new())
+    });
+    for (name, incarnation) in Vec::from_iter(empty.map(|name| (name.clone(), cib.online_incarnation(name)))) {
+        cib.status.nodes.get_mut(&name).into_iter().for_each(|it| it.emptied = incarnation);
     }
 }
 

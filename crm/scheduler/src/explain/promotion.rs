@@ -1,8 +1,8 @@
 //! Explains why an instance of a promotable clone, or all of them, are not promoted.
 
-use super::{Explainer, Obstacle, PromotionEvaluation, Remedy, ScoreReason};
+use super::{Explainer, Obstacle, PromotionEvaluation, Remedy};
 use crate::assign::ledger::{ScoreCause, ScoreChange};
-use crate::assign::score::{MANDATORY, NEVER, to_score};
+use crate::assign::score::{MANDATORY, NEVER};
 use crate::index::{NodeIx, ResourceIx};
 use crate::reason::{BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, describe_constraint};
 use crate::role::Role;
@@ -183,7 +183,7 @@ impl Explainer<'_, '_> {
                 after if after >= MANDATORY => MANDATORY,
                 after => after.saturating_sub(entry.before),
             };
-            ScoreReason { score: to_score(score), words: self.describe_promotion_entry(entry), remedy: None }
+            self.new_reason(&entry.cause, score, self.describe_promotion_entry(entry))
         };
         let spoke = self.promotion_entries(instance).map(point).collect();
         Some(PromotionEvaluation { score: self.promotion_score(resource)?, spoke })

@@ -11,7 +11,7 @@
 
 use crate::node::{EventKind, Member};
 use crate::shell::Moment;
-use cib::NodeState;
+use cib::{MemberChange, NodeState};
 use config::NodeId;
 use membership::View;
 use std::collections::{BTreeMap, BTreeSet};
@@ -54,6 +54,20 @@ impl ExpectedReturns {
     /// Returns `true` if the daemon of a node has ended, and may still return.
     pub(crate) fn is_restarting(&self, node: &NodeId) -> bool {
         self.returning.contains_key(node)
+    }
+
+    /// Returns `true` if a node is only missing because an operator restarts its daemon.
+    pub(crate) fn is_planned(&self, change: &MemberChange) -> bool {
+        matches!(change, MemberChange::Lost(node) if self.returning.get(node).is_some_and(|it| it.is_announced))
+    }
+
+    /// Returns the daemons that an operator has restarted, and that have not returned in time.
+    pub(crate) fn failed_restarts(&self, member: &Member, now: Moment) -> Vec<MemberChange> {
+        let late = self
+            .returning
+            .iter()
+            .filter(|(node, it)| it.is_announced && it.until <= now.at && lost_nodes(member).any(|it| it == *node));
+        late.map(|(node, _)| MemberChange::Lost(node.clone())).collect()
     }
 
     /// Returns any node whose daemon has ended, and may still return.

@@ -52,8 +52,8 @@ pub(crate) fn dismissal_risk(member: &Member) -> Option<Risk> {
         let text = format!(
             "{me} was removed from the cluster: do not restore a backup here. If quorum was forced \
              without {me}, the cluster may lack the last changes in `paceline config log`. Save what you need, then run \
-             on {me}: paceline cluster destroy"
+             on {me}"
         );
-        Risk::new(RiskKind::Quorum, format!("removed {me}"), text)
+        Risk::new(RiskKind::Quorum, format!("removed {me}"), text).with_remedy("paceline cluster destroy")
     })
 }

@@ -4,11 +4,10 @@
 use super::interruption::{action_dependencies, interruptions};
 use crate::node::event_text;
 use crate::planning::{self, Situation};
-use crate::schedule::{ActionKind, Schedule, performed};
-use crate::summary::{is_disabled, is_managed};
+use crate::schedule::{ActionKind, Schedule, configured_name, performed};
+use crate::summary::{fixed_clone_max, is_disabled, is_managed};
 use api::control::{Outage, OutageKind, PlannedAction, PlannedCall, Preview};
 use cib::{Activity, Cib};
-use config::written::possible_values;
 use config::{JobId, NodeId, OperationName, ResourceId, Role};
 use resource_agents::Operation;
 use scheduler::facts::Facts;
@@ -38,9 +37,39 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
             && !keeps_quorum
             && now.members.iter().any(|node| !gone.contains(node)),
         unprobed: schedule.unprobed.clone(),
+        unknown: schedule.held.iter().cloned().chain(work_in_progress(now.cib)).chain(delayed_restarts(now)).collect(),
+        restored: restored_services(now.cib, schedule),
         actions: ordered_actions(schedule),
         ..Preview::default()
     }
+}
+
+/// Describes the operations whose results the next plan needs.
+fn work_in_progress(cib: &Cib) -> Option<String> {
+    let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
+    let busy =
+        api::join_names(online.filter(|(_, it)| it.resources.values().any(|it| !it.pending.is_empty())).map(|it| it.0));
+    (!busy.is_empty()).then(|| format!("operations are in progress on {busy}"))
+}
+
+/// Describes the instances that start again only after a pause.
+fn delayed_restarts<'a>(&Situation { cib, wall_ms, .. }: &Situation<'a>) -> impl Iterator<Item = String> + use<'a> {
+    let all =
+        cib.status.nodes.iter().flat_map(|(node, it)| it.resources.iter().map(move |(id, it)| (node, id, it.setbacks)));
+    let delayed =
+        all.filter(move |(.., it)| it.count > 1 && wall_ms < it.last_wall_ms + config::to_millis(it.restart_delay()));
+    delayed.map(|(node, id, _)| format!("{id} keeps failing on {node}"))
+}
+
+fn restored_services(cib: &Cib, schedule: &Schedule) -> BTreeSet<ResourceId> {
+    let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
+    let active = online.flat_map(|(_, it)| &it.resources).filter(|(_, it)| it.activity() == Activity::Active);
+    let roles = BTreeSet::from_iter(active.map(|(id, it)| (id.base_name(), it.is_promoted())));
+    let restores = |it: &&Operation| {
+        let has = |is_promoted| roles.contains(&(it.resource.base_name(), is_promoted));
+        !has(true) && (it.name == OperationName::Promote || it.name == OperationName::Start && !has(false))
+    };
+    operations(schedule).filter(restores).filter_map(|it| configured_name(it.resource.as_str())).collect()
 }
 
 /// Returns the actions that do something, each after those that it waits for.
@@ -52,8 +81,9 @@ pub(super) fn ordered_actions(schedule: &Schedule) -> Vec<PlannedAction> {
         what: event_text::describe_action(&action.kind),
         why: action.cause.to_string(),
         after,
+        anyway: false,
         call: performed(&action.kind).map(|it| PlannedCall {
-            operation: it.name,
+            operation: it.name.as_str().to_owned(),
             resource: it.resource.clone(),
             node: it.node.clone(),
         }),
@@ -196,9 +226,7 @@ fn unproven_instances(cib: &Cib, name: &ResourceId, stops: &[&NodeId]) -> usize 
 
 /// Explains why `left` instances are too few, if they are. A clone that just runs on every node has no such limit.
 pub(super) fn too_few(cib: &Cib, facts: &Facts<'_>, name: &ResourceId, left: usize) -> Option<String> {
-    let clone = Some(&facts[facts.top_level(facts.resource_named(name.as_str())?)]).filter(|it| it.is_clone())?;
-    let written = &cib.config.written;
-    possible_values(written, &written.chain(&clone.id)?, |meta| meta.clone_max).into_iter().flatten().next()?;
-    let needed = usize::try_from(clone.meta.clone_max).ok()?.checked_sub(clone.meta.max_unavailable?)?;
+    let clone = &facts[facts.clone_of(facts.resource_named(name.as_str())?)?];
+    let needed = fixed_clone_max(cib, facts, name)?.checked_sub(clone.meta.max_unavailable?)?;
     (left < needed).then(|| format!("{left} would run, and `max-unavailable` requires {needed}"))
 }

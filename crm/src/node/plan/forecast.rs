@@ -1,15 +1,15 @@
 //! Previews that include later transitions: the turns of roll-outs, and moves after jobs have ended or replicas have
 //! caught up. The DC's own steps run on a copy of the CIB, where every action works.
 
-use super::disruption::{ended_jobs, ordered_actions, preview, too_few};
+use super::disruption::{ended_jobs, operations, ordered_actions, preview, too_few};
 use super::interruption::{action_dependencies, duration, interruptions};
 use super::roll_out::{Pace, is_on, plan_with_steps};
 use crate::planning::{self, CloneState, Situation, append_graph};
 use crate::schedule::{ActionKind, Graph, Schedule, TargetPlace};
 use api::control::{Outage, OutageKind, Preview};
-use cib::{Cib, CibChange, Definition, OperationRecord, RollOut, RollOutStage};
+use cib::{Cib, CibChange, Definition, NodeState, OperationKey, OperationRecord, PendingOrder, RollOut, RollOutStage};
 use config::{OperationName, ResourceId};
-use resource_agents::ActionReport;
+use resource_agents::{ActionReport, Outcome};
 use scheduler::facts::digest::ParameterChange;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -28,17 +28,18 @@ pub(super) fn preview_to_end(now: &Situation<'_>, after: &Situation<'_>, first: 
         all.roll_out_ms = observation_ms.map(|time| config::to_millis(duration(now.cib, &whole)).saturating_add(time));
     }
     // What the cluster does anyway is no effect of the command.
-    if all.actions.iter().any(|action| action.interrupts.is_some())
+    if !all.actions.is_empty()
         && let Ok(anyway) = plan_with_steps(now, Pace::Reactions).map(|plan| forecast(now, &plan))
     {
         let [own, at_once, whole] = [first, &anyway.at_once, &anyway.whole]
             .map(|it| BTreeSet::from_iter(ordered_actions(it).into_iter().map(|it| it.what)));
         // A roll-out would first wait.
         let is_due = |what: &String| if own.contains(what) { &at_once } else { &whole }.contains(what);
-        all.actions.iter_mut().filter(|it| is_due(&it.what)).for_each(|it| it.interrupts = None);
+        all.actions.iter_mut().filter(|it| is_due(&it.what)).for_each(|it| (it.interrupts, it.anyway) = (None, true));
         outages.retain(|it| !anyway.outages.contains(it));
         jobs.retain(|job, _| !ended_jobs(now.cib, &anyway.at_once).contains_key(job));
     }
+    all.unscored = unscored_resources(after, &whole);
     all.jobs.extend(jobs);
     for outage in outages {
         if all.outages.iter().all(|it| (&it.resource, it.kind) != (&outage.resource, outage.kind)) {
@@ -46,6 +47,16 @@ pub(super) fn preview_to_end(now: &Situation<'_>, after: &Situation<'_>, first: 
         }
     }
     all
+}
+
+/// Returns the promotable clones of which an instance starts, and their dependents.
+fn unscored_resources(situation: &Situation<'_>, plan: &Schedule) -> BTreeSet<ResourceId> {
+    let starts = operations(plan).filter(|it| it.name == OperationName::Start);
+    let clones = BTreeSet::from_iter(
+        starts.filter_map(|it| Some(situation.cib.definitions.promotable_clone(&it.resource)?.id.as_str())),
+    );
+    let all = clones.first().map(|_| planning::read_clones(situation)).into_iter().flatten();
+    all.filter(|(name, _)| clones.contains(name.as_str())).flat_map(|(_, it)| it.related).collect()
 }
 
 /// Transitions until the cluster is at rest.
@@ -66,6 +77,7 @@ fn forecast(start: &Situation<'_>, first: &Schedule) -> Forecast {
     if !has_jobs
         && cib.durable.roll_outs.is_empty()
         && !first.continues
+        && !first.graph.actions.iter().any(|it| matches!(it.kind, ActionKind::ClearFailures { .. }))
         && !assume_scores(&mut cib.clone(), &first.placement)
     {
         return all;
@@ -161,6 +173,27 @@ fn outages_of_turn(
     outages
 }
 
+/// Lets the starts that are in progress succeed. They have the present definition, whatever a new file says.
+pub(super) fn assume_started(cib: &mut Cib, wall_ms: u64) {
+    let online = cib.status.nodes.values_mut().filter(|it| matches!(it.state, NodeState::Online { .. }));
+    for (resource, history) in online.flat_map(|it| &mut it.resources) {
+        let start = history.pending.extract_if(.., |_, it| it.key.name == OperationName::Start).next();
+        let Some((_, PendingOrder { key, expect, fingerprint, .. })) = start else { continue };
+        cib.status.calls += 1;
+        let report = expected_report(resource, key, expect);
+        history.keep_record(OperationRecord { call: cib.status.calls, report, wall_ms, fingerprint, migration: None });
+    }
+}
+
+fn expected_report(
+    resource: &ResourceId,
+    OperationKey { name, interval }: OperationKey,
+    expect: Outcome,
+) -> ActionReport {
+    let (resource, elapsed) = (resource.clone(), Duration::ZERO);
+    ActionReport { order: None, resource, name, interval, outcome: expect, expect, reason: None, elapsed }
+}
+
 fn drop_pending(cib: &mut Cib) {
     cib.status.nodes.values_mut().flat_map(|node| node.resources.values_mut()).for_each(|it| it.pending.clear());
 }
@@ -175,21 +208,11 @@ pub(super) fn assume_done(cib: &mut Cib, graph: &Graph, wall_ms: u64) {
             ActionKind::Perform { node, operation, fingerprint } => {
                 let resource_agents::Operation { name, interval, expect, .. } = *operation;
                 let Some(status) = cib.status.nodes.get_mut(node) else { continue };
-                let (resource, elapsed) = (operation.resource.clone(), Duration::ZERO);
-                let history = status.resources.entry(resource.clone()).or_default();
+                let history = status.resources.entry(operation.resource.clone()).or_default();
                 if name.brings_up() || name == OperationName::Reload {
                     history.started = Some(Definition::of(operation));
                 }
-                let report = ActionReport {
-                    order: None,
-                    resource,
-                    name,
-                    interval,
-                    outcome: expect,
-                    expect,
-                    reason: None,
-                    elapsed,
-                };
+                let report = expected_report(&operation.resource, OperationKey { name, interval }, expect);
                 let (fingerprint, migration) = (Some(fingerprint.clone()), operation.migration_ends());
                 history.keep_record(OperationRecord { call, report, wall_ms, fingerprint, migration });
             }

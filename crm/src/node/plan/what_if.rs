@@ -1,6 +1,6 @@
 //! Previews: plans for a copy of the CIB. They change nothing, and any member can make them.
 
-use super::forecast::{assume_scores, preview_to_end};
+use super::forecast::{assume_scores, assume_started, preview_to_end};
 use super::roll_out::{Pace, plan_with_steps};
 use crate::host_check::HostNeeds;
 use crate::planning::{self, Situation, exclusion_reason, unmanaged_at};
@@ -32,6 +32,7 @@ pub(crate) fn add_reasons(situation: &Situation<'_>, mut schedule: Schedule) -> 
             schedule.reasons.insert(resource, vec![because]);
         }
     }
+    schedule.outdated = planning::outdated_unmanaged(situation);
     schedule.unpromoted = planning::explain_unpromoted(situation, &unpromoted_clones(situation.cib, &schedule));
     schedule
 }
@@ -60,7 +61,8 @@ pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Contro
         let difference = differences.iter_mut().find(|difference| is_running && **difference == text);
         difference.into_iter().for_each(|difference| difference.push_str("; it keeps running"));
     }
-    let cib = now.with_config(file.text.clone(), Arc::clone(config));
+    let mut cib = now.with_config(file.text.clone(), Arc::clone(config));
+    assume_started(&mut cib, situation.wall_ms);
     for name in unmanaged_at(&cib, situation.wall_ms).iter().filter(|name| cib.is_stopping(name)) {
         let nodes = cib.status.nodes.active_nodes(name);
         if !nodes.is_empty() {
@@ -79,6 +81,7 @@ pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Contro
         what: format!("{name} runs nowhere"),
         why: format_reasons(&schedule, name),
         call: None,
+        anyway: false,
         interrupts: None,
         fences: None,
         after: None,
@@ -120,8 +123,9 @@ pub(crate) fn check_move(situation: &Situation<'_>, edit: &OverrideEdit) -> Resu
             places.iter().any(|place| place.node == *node && (place.promoted || !promotable))
         };
         if schedule.placement.get(&primitive).is_some_and(|places| !there(places)) {
-            let why =
-                exclusion_reason(&moved, &primitive, node).unwrap_or_else(|| format_reasons(&schedule, &primitive));
+            let why = exclusion_reason(&moved, &primitive, node)
+                .or_else(|| Some(schedule.reasons.get(&primitive)?.join("; ")))
+                .unwrap_or_else(|| "a mandatory score keeps it on another node".to_owned());
             let what = if promotable { "promoted on" } else { "moved to" };
             let message = format!("{resource} cannot be {what} {node}: {why}");
             let hint = format!("see: paceline explain {resource} --node {node}");

@@ -122,6 +122,7 @@ impl Alerts {
             | ChangeNews::DeviceWrong(_)
             | ChangeNews::SwitchedOn(_)
             | ChangeNews::Stable(_)
+            | ChangeNews::Outage(_)
             | ChangeNews::Unfencing(_)
             | ChangeNews::Unfenced { .. }
             | ChangeNews::Armed { .. }
@@ -204,10 +205,9 @@ impl Alerts {
     pub(crate) fn risks(&self, member: &Member) -> Vec<Risk> {
         let me = &member.me;
         let describe = |(name, why): (&AlertId, &String)| {
-            let text = format!(
-                "alert {name} fails on {me}, so its recipients miss events: {why}. To test it there: paceline alert test {name}"
-            );
+            let text = format!("alert {name} fails on {me}, so its recipients miss events: {why}. To test it there");
             Risk::new(RiskKind::Alert, format!("{name} on {me}"), text)
+                .with_remedy(format!("paceline alert test {name}"))
         };
         self.failing.iter().filter(|(name, _)| member.cib().config.alerts.contains_key(*name)).map(describe).collect()
     }

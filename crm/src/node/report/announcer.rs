@@ -9,6 +9,7 @@ use api::event::EventKind;
 use api::{format_count, join_names};
 use cib::{BlockedResource, ChangeNews, ChangeOrigin, JobChange, MemberChange, describe_blocked};
 use config::{NodeId, ResourceId};
+use fencing::{FencingRequest, HistoryEntry};
 use membership::View;
 use std::collections::BTreeSet;
 
@@ -34,13 +35,15 @@ impl Announcer {
         turns: &[MemberChange],
     ) {
         self.suspect = true;
-        announce_member_changes(member, now, returns, turns);
+        announce_member_changes(member, now, returns, turns, None);
         let Some(synced) = member.controller.synced() else { return };
         let dc = synced.dc.clone();
         let text =
             format!("{} with configuration {}", format_count(synced.view.members.len(), "member"), member.revision());
-        let services = self.serving.compare_services(member.cib(), now, returns);
-        member.record_service_event(now, EventKind::Synced, None, text, services);
+        let mut event = member.new_event(now, EventKind::Synced, None, text);
+        self.serving.compare_services(member.cib(), now, returns, &mut event);
+        self.serving.forget_silence(member.cib());
+        member.add_event(event);
         self.announce_quorum(member, now);
         if self.dc.as_ref() != Some(&dc) {
             self.dc = Some(dc.clone());
@@ -67,10 +70,11 @@ impl Announcer {
         origin: &ChangeOrigin,
         news: &ChangeNews,
     ) {
+        self.serving.record_cause(news);
         if let ChangeNews::Remote { turns, .. } = news
             && !turns.is_empty()
         {
-            return announce_member_changes(member, now, returns, turns);
+            return announce_member_changes(member, now, returns, turns, Some(&mut self.serving));
         }
         if matches!(
             news,
@@ -81,16 +85,24 @@ impl Announcer {
             return;
         }
         let (kind, subject, text) = event_text::news_event(news, &origin.node, member.cib());
-        let services = match news {
-            ChangeNews::Recorded { report, .. } => {
-                self.serving.compare_service(member.cib(), returns, report).into_iter().collect()
+        let (mut event, cib) = (member.new_event(now, kind, subject, text), member.cib());
+        event.details = event_text::news_details(news);
+        match news {
+            ChangeNews::Recorded { report, .. } => self.serving.compare_service(cib, now, returns, report, &mut event),
+            // If only the daemon of the node had ended, its services counted as running until now.
+            ChangeNews::FencingRequested(FencingRequest { target, .. })
+            | ChangeNews::Fenced { entry: HistoryEntry { target, .. }, .. }
+                if self.serving.uses_node(target) =>
+            {
+                self.serving.compare_services(cib, now, returns, &mut event)
             }
-            // If only the daemon of the node had ended, its services counted as running until its fencing was
-            // requested.
-            ChangeNews::FencingRequested(_) => self.serving.compare_services(member.cib(), now, returns),
-            _ => Vec::new(),
-        };
-        member.record_service_event(now, kind, subject, text, services);
+            ChangeNews::Configured(_) | ChangeNews::Overridden(_) => {
+                self.serving.end_unwanted_outages(cib, now, &mut event)
+            }
+            ChangeNews::Outage(_) => self.serving.begin_outages(cib, now, &mut event),
+            _ => {}
+        }
+        member.add_event(event);
     }
 
     /// Schedules a check for resources that run on more than one node, if a change may affect them.
@@ -151,8 +163,14 @@ pub(crate) fn announce_view(member: &mut Member, now: Moment, view: &View) {
     member.record_event(now, EventKind::View, None, text);
 }
 
-/// Reports nodes that joined, left or were lost.
-fn announce_member_changes(member: &mut Member, now: Moment, returns: &ExpectedReturns, turns: &[MemberChange]) {
+/// Reports nodes that joined, left or were lost. With `serving`, the events have the services of lost nodes.
+fn announce_member_changes(
+    member: &mut Member,
+    now: Moment,
+    returns: &ExpectedReturns,
+    turns: &[MemberChange],
+    mut serving: Option<&mut RunningServices>,
+) {
     let unmanaged = unmanaged_at(member.cib(), now.wall_ms);
     for turn in turns {
         let (kind, node, text) = match turn {
@@ -191,6 +209,10 @@ fn announce_member_changes(member: &mut Member, now: Moment, returns: &ExpectedR
                 (EventKind::Alert, node, text)
             }
         };
-        member.record_event(now, kind, Some(node.to_string()), text);
+        let mut event = member.new_event(now, kind, Some(node.to_string()), text);
+        if let Some(serving) = serving.as_mut().filter(|_| !matches!(turn, MemberChange::Joined(_))) {
+            serving.compare_services(member.cib(), now, returns, &mut event);
+        }
+        member.add_event(event);
     }
 }

@@ -2,10 +2,15 @@
 //! again, and outages can be measured afterwards.
 
 use crate::node::fence::daemon_grace::ExpectedReturns;
+use crate::planning::unwanted_services;
+use crate::remote::silence_limit;
+use crate::schedule::configured_name;
 use crate::shell::Moment;
-use api::event::ServiceChange;
-use cib::{Activity, Cib, History, NodeState};
-use config::{AgentRef, NodeId, Renames, ResourceId};
+use api::event::{Event, IncidentId, InstanceChange, ServiceChange, rename_keys};
+use api::summary::OpenOutage;
+use cib::{Activity, ChangeNews, Cib, History, NodeState, OperationRecord};
+use config::written::ResourceKind;
+use config::{AgentRef, NodeId, OperationName, Renames, ResourceId, to_millis};
 use membership::Notice;
 use resource_agents::ActionReport;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,20 +22,88 @@ const MAX_SILENCE_AGE: Duration = Duration::from_secs(60);
 /// Running services as last reported in events, and silent peers.
 #[derive(Debug, Default)]
 pub(crate) struct RunningServices {
-    /// Resources that run, and their nodes.
-    running: BTreeMap<ResourceId, BTreeSet<NodeId>>,
+    /// Resources with running instances.
+    running: BTreeMap<ResourceId, Instances>,
+    /// Services that have stopped without an incident since the cluster was idle, with the time and their nodes. If the
+    /// planned work fails, their outages begin then.
+    interrupted: BTreeMap<ResourceId, (Instant, Vec<NodeId>)>,
+    /// Strongest reason for actions since the cluster was idle.
+    cause: Option<Cause>,
+    /// Start and incident of the outages that have not ended.
+    down: BTreeMap<ResourceId, (Instant, IncidentId)>,
+    /// Services that the operator keeps stopped; `None` until this is needed.
+    unwanted: Option<BTreeSet<ResourceId>>,
     /// Time at which silent peers were last heard.
     heard: BTreeMap<NodeId, Instant>,
+}
+
+/// Reason for actions other than a failure.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Cause {
+    /// For example, a rule with dates.
+    Other,
+    Attribute,
+    Operator,
+}
+
+/// Running instances of a resource.
+#[derive(Debug, Default)]
+struct Instances {
+    /// Node of each instance.
+    all: Vec<NodeId>,
+    /// Nodes that provide the service. For a promotable clone, this requires promotion.
+    serving: BTreeSet<NodeId>,
+    /// Wall clock of the first start or promotion among these, if the CIB has it.
+    started_ms: Option<u64>,
 }
 
 impl RunningServices {
     /// Uses the new names of resources, whose services continue.
     pub(crate) fn rename_resources(&mut self, renames: &Renames) {
-        for (old, new) in renames {
-            if let Some(nodes) = self.running.remove(old) {
-                self.running.insert(new.clone(), nodes);
-            }
-        }
+        rename_keys(&mut self.running, renames);
+        rename_keys(&mut self.down, renames);
+        rename_keys(&mut self.interrupted, renames);
+    }
+
+    /// Records a change for which services may stop.
+    pub(crate) fn record_cause(&mut self, news: &ChangeNews) {
+        self.cause = self.cause.max(match news {
+            ChangeNews::Noted(_) => Some(Cause::Attribute),
+            ChangeNews::Configured(_)
+            | ChangeNews::Overridden(_)
+            | ChangeNews::Restart(_)
+            | ChangeNews::Leaving(_)
+            | ChangeNews::Reboots
+            | ChangeNews::RollOuts(_) => Some(Cause::Operator),
+            ChangeNews::Recorded { report, .. } if report.order.is_some() => Some(Cause::Other),
+            _ => None,
+        });
+    }
+
+    /// Handles the idle cluster. Returns the services that stay down for an attribute, and so need an incident.
+    pub(crate) fn on_idle(&mut self, cib: &Cib, now: Moment) -> BTreeSet<ResourceId> {
+        self.unwanted = None;
+        let Some(cause) = self.cause.take() else { return BTreeSet::new() };
+        self.interrupted.retain(|it, _| cause == Cause::Attribute && is_wanted(&mut self.unwanted, cib, now, it));
+        self.interrupted.keys().cloned().collect()
+    }
+
+    /// Returns the outage of a service that has not ended, by the clock of this node.
+    pub(crate) fn open_outage(&self, now: Moment, service: &ResourceId) -> Option<OpenOutage> {
+        let &(since, incident) = self.down.get(service)?;
+        Some(OpenOutage { down_since_ms: now.wall_ms.saturating_sub(to_millis(now.at - since)), incident })
+    }
+
+    /// Records whether the connection to a remote node has ended in silence.
+    pub(crate) fn record_remote_silence(&mut self, cib: &Cib, now: Moment, node: &NodeId, is_silent: bool) {
+        self.heard.remove(node);
+        self.heard
+            .extend(is_silent.then(|| (node.clone(), subtract_time(now.at, silence_limit(cib.config.cluster.token)))));
+    }
+
+    /// Forgets the silence of members, because a new view has begun.
+    pub(crate) fn forget_silence(&mut self, cib: &Cib) {
+        self.heard.retain(|node, _| cib.config.is_remote(node));
     }
 
     /// Records silent peers from a notice of the ring.
@@ -58,85 +131,146 @@ impl RunningServices {
         self.heard.get(peer).copied().filter(|_| self.is_silent(now, peer)).unwrap_or(now.at)
     }
 
-    /// Records the nodes on which a resource runs. Returns the change if it stopped on its last node or started again.
-    fn record_service(&mut self, service: &ResourceId, nodes: BTreeSet<NodeId>) -> Option<ServiceChange> {
-        let (runs, node_list) = (!nodes.is_empty(), nodes.iter().cloned().collect());
-        let before = if runs { self.running.insert(service.clone(), nodes) } else { self.running.remove(service) };
-        let nodes = match (before, runs) {
-            (None, true) => node_list,
-            (Some(before), false) => before.into_iter().collect(),
-            _ => return None,
-        };
-        Some(ServiceChange { service: service.clone(), runs, nodes, before_ms: 0, unnoticed_ms: 0 })
-    }
-
-    /// Compares the resource of this report with its last reported state, and returns the change.
+    /// Adds the changes that follow from the result of an operation to its event.
     pub(crate) fn compare_service(
         &mut self,
         cib: &Cib,
+        now: Moment,
         returns: &ExpectedReturns,
         report: &ActionReport,
-    ) -> Option<ServiceChange> {
-        let service = ResourceId::new(report.resource.base_name()).ok()?;
-        let nodes = cib.status.nodes.iter().filter(|(node, status)| {
-            let mut instances =
-                status.resources.range(service.clone()..).take_while(|(id, _)| may_be_instance(id, &service));
-            is_alive(cib, returns, node)
-                && instances
-                    .any(|(id, history)| id.base_name() == service.as_str() && provides_service(cib, id, history))
-        });
-        let nodes = nodes.map(|(node, _)| node.clone()).collect();
-        let polled = report.interval.filter(|_| is_polled(cib, &service));
-        let mut change = self.record_service(&service, nodes)?;
-        if let Some(interval) = polled.filter(|_| !change.runs) {
-            change.unnoticed_ms = config::to_millis(interval + report.elapsed);
+        event: &mut Event,
+    ) {
+        let Some(service) = configured_name(report.resource.as_str()) else { return };
+        let instances = running_instances(cib, returns, &service);
+        let (began, is_down) = (subtract_time(now.at, report.elapsed), instances.serving.is_empty());
+        let is_start = report.name.brings_up() || report.name == OperationName::Promote;
+        self.record_instances(cib, now, &service, Instances { started_ms: None, ..instances }, began, event);
+        if (is_start || report.interval.is_some()) && is_down && !report.outcome.meets(report.expect) {
+            self.interrupted.entry(service.clone()).or_insert((began, Vec::new()));
         }
-        Some(change)
+        self.begin_outages(cib, now, event);
+        let polled = report.interval.filter(|_| is_polled(cib, &service));
+        let stop = event.services.iter_mut().find(|it| it.service == service && !it.runs);
+        stop.into_iter().for_each(|it| it.unnoticed_ms = polled.map_or(0, to_millis));
     }
 
-    /// Compares all resources with their last reported state, and returns the changes.
-    pub(crate) fn compare_services(&mut self, cib: &Cib, now: Moment, returns: &ExpectedReturns) -> Vec<ServiceChange> {
-        // Nodes on which each resource is active, and whether it is promoted there.
-        let mut active: BTreeMap<&str, Vec<(&NodeId, bool)>> = BTreeMap::new();
-        for (node, status) in cib.status.nodes.iter().filter(|(node, _)| is_alive(cib, returns, node)) {
-            for (id, history) in status.resources.iter().filter(|(_, it)| it.activity() == Activity::Active) {
-                active.entry(id.base_name()).or_default().push((node, history.is_promoted()));
-            }
-        }
-        let mut running: BTreeMap<ResourceId, BTreeSet<NodeId>> = BTreeMap::new();
-        for (name, nodes) in active {
-            let Ok(service) = ResourceId::new(name) else { continue };
-            // Determined once per resource, because it reads the cluster file.
-            let any = cib.definitions.promotable_clone(&service).is_none();
-            let nodes: BTreeSet<NodeId> =
-                nodes.into_iter().filter(|(_, promoted)| any || *promoted).map(|(node, _)| node.clone()).collect();
-            if !nodes.is_empty() {
-                running.insert(service, nodes);
-            }
-        }
-        let ended: Vec<ResourceId> =
-            self.running.keys().filter(|service| !running.contains_key(*service)).cloned().collect();
-        let all = ended.into_iter().map(|service| (service, BTreeSet::new())).chain(running);
-        let mut changes: Vec<ServiceChange> =
-            all.filter_map(|(service, nodes)| self.record_service(&service, nodes)).collect();
-        for change in changes.iter_mut().filter(|change| !change.runs) {
-            // The service ran until the last of its nodes was lost.
-            let heard = change.nodes.iter().map(|node| self.last_heard(now, node)).max();
-            change.before_ms = heard.map_or(0, |heard| config::to_millis(now.at.saturating_duration_since(heard)));
-        }
-        self.heard.clear();
-        changes
+    /// Returns `true` if an instance counts as running on this node.
+    pub(crate) fn uses_node(&self, node: &NodeId) -> bool {
+        self.running.values().any(|it| it.all.contains(node))
     }
+
+    /// Adds the changes of all resources to an event after which nodes are lost or back.
+    pub(crate) fn compare_services(&mut self, cib: &Cib, now: Moment, returns: &ExpectedReturns, event: &mut Event) {
+        for service in &BTreeSet::from_iter(cib.config.resources.keys().chain(self.running.keys()).cloned()) {
+            let instances = running_instances(cib, returns, service);
+            let lost =
+                self.running.get(service).into_iter().flat_map(|it| &it.all).filter(|it| !instances.all.contains(it));
+            // The service ran until the last of its nodes was lost.
+            let heard = lost.map(|node| self.last_heard(now, node)).max().unwrap_or(now.at);
+            self.record_instances(cib, now, service, instances, heard, event);
+        }
+        self.end_unwanted_outages(cib, now, event);
+        self.begin_outages(cib, now, event);
+    }
+
+    /// Ends the outages of services that a change has disabled or removed.
+    pub(crate) fn end_unwanted_outages(&mut self, cib: &Cib, now: Moment, event: &mut Event) {
+        self.unwanted = None;
+        let ended = self.down.extract_if(.., |service, _| !is_wanted(&mut self.unwanted, cib, now, service));
+        event.details.unwanted.extend(ended.map(|(service, _)| service));
+        self.interrupted.retain(|service, _| is_wanted(&mut self.unwanted, cib, now, service));
+    }
+
+    /// Records the instances of a resource. Those that are gone were last known to run at `ran`.
+    fn record_instances(
+        &mut self,
+        cib: &Cib,
+        now: Moment,
+        service: &ResourceId,
+        new: Instances,
+        ran: Instant,
+        event: &mut Event,
+    ) {
+        let old = self.running.remove(service).unwrap_or_default();
+        let (from, to) = (old.all.len(), new.all.len());
+        if from != to
+            && cib
+                .definitions
+                .enclosing_chain(service.as_str())
+                .first()
+                .is_some_and(|it| matches!(it.kind, ResourceKind::Clone(_)))
+        {
+            let before_ms = if to < from { to_millis(now.at - ran) } else { 0 };
+            event.details.instances.push(InstanceChange { service: service.clone(), from, to, before_ms });
+        }
+        let change = |runs, nodes: &BTreeSet<NodeId>, before_ms| ServiceChange {
+            service: service.clone(),
+            runs,
+            nodes: nodes.iter().cloned().collect(),
+            before_ms,
+            unnoticed_ms: 0,
+        };
+        if old.serving.is_empty() && !new.serving.is_empty() {
+            self.down.remove(service);
+            self.interrupted.remove(service);
+            event.services.push(change(
+                true,
+                &new.serving,
+                new.started_ms.map_or(0, |it| now.wall_ms.saturating_sub(it)),
+            ));
+        } else if new.serving.is_empty() && !old.serving.is_empty() {
+            event
+                .services
+                .extend(event.incident.is_none().then(|| change(false, &old.serving, to_millis(now.at - ran))));
+            self.interrupted.insert(service.clone(), (ran, old.serving.into_iter().collect()));
+        }
+        self.running.extend((to > 0).then(|| (service.clone(), new)));
+    }
+
+    /// Counts all interruptions of wanted services as outages, if the event belongs to an incident.
+    pub(crate) fn begin_outages(&mut self, cib: &Cib, now: Moment, event: &mut Event) {
+        let Some(incident) = event.incident else { return };
+        for (service, (since, nodes)) in std::mem::take(&mut self.interrupted) {
+            if !self.down.contains_key(&service) && is_wanted(&mut self.unwanted, cib, now, &service) {
+                self.down.insert(service.clone(), (since, incident));
+                let before_ms = to_millis(now.at - since);
+                event.services.push(ServiceChange { service, runs: false, nodes, before_ms, unnoticed_ms: 0 });
+            }
+        }
+    }
+}
+
+fn is_wanted(unwanted: &mut Option<BTreeSet<ResourceId>>, cib: &Cib, now: Moment, service: &ResourceId) -> bool {
+    cib.config.resources.contains_key(service)
+        && !unwanted.get_or_insert_with(|| unwanted_services(cib, now.wall_ms)).contains(service)
+}
+
+fn running_instances(cib: &Cib, returns: &ExpectedReturns, service: &ResourceId) -> Instances {
+    let (mut found, needs_promotion) = (Instances::default(), cib.definitions.promotable_clone(service).is_some());
+    for (node, status) in cib.status.nodes.iter().filter(|(node, _)| is_alive(cib, returns, node)) {
+        let similar = status.resources.range(service.clone()..).take_while(|(id, _)| may_be_instance(id, service));
+        for (_, history) in similar.filter(|(id, it)| id.base_name() == service.as_str() && is_running(cib, id, it)) {
+            found.all.push(node.clone());
+            if history.is_promoted() || !needs_promotion {
+                found.serving.insert(node.clone());
+                found.started_ms = found.started_ms.into_iter().chain(history.changed_ms()).min();
+            }
+        }
+    }
+    found
 }
 
 fn subtract_time(now: Instant, time: Duration) -> Instant {
     now.checked_sub(time).unwrap_or(now)
 }
 
-/// Returns `true` if a resource with this history provides its service. For promotable clones this requires promotion.
-fn provides_service(cib: &Cib, resource: &ResourceId, history: &History) -> bool {
-    history.activity() == Activity::Active
-        && (history.is_promoted() || cib.definitions.promotable_clone(resource).is_none())
+/// Returns `true` if an instance runs, or counts as running: it migrates, or the failure of its monitor is ignored.
+fn is_running(cib: &Cib, resource: &ResourceId, history: &History) -> bool {
+    let counts = |it: &OperationRecord| match it.is_failure() {
+        true => it.report.interval.is_some() && cib.cluster().ignores_failure(resource, &it.report),
+        false => it.report.name == OperationName::MigrateTo,
+    };
+    history.activity() == Activity::Active || history.records.iter().max_by_key(|it| it.call).is_some_and(counts)
 }
 
 /// Returns `true` if only a monitor detects that this resource has stopped. Otherwise the host reports it.

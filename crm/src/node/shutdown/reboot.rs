@@ -249,6 +249,14 @@ pub(crate) fn is_rebooting(member: &Member) -> bool {
 
 /// Returns the state that follows if the DC has finished its part of the present stage.
 fn next_reboot_state(member: &Member, reboots: &Reboots, turn: &RebootTurn, is_idle: bool) -> Option<Reboots> {
+    if is_idle
+        && turn.stage == RebootStage::Emptying
+        && let Some(name) = cib::failed_move(member.cib(), turn)
+    {
+        return Some(
+            reboots.with_problem(format!("{} was not rebooted: {name} has failed on the other nodes", turn.node)),
+        );
+    }
     let (cib, node) = (member.cib(), &turn.node);
     let online = cib.online_incarnation(node);
     match (&turn.stage, online) {

@@ -92,3 +92,52 @@ fn the_status_lists_the_members_of_a_group_in_their_order() {
     let summary = Cluster::idle(THREE, &rest).summary("beta");
     assert!(summary.resources.iter().map(|it| it.name.as_str()).eq(["first", "second", "other"]));
 }
+
+#[test]
+fn a_preview_while_a_node_joins_shows_the_moves_and_its_doubt() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    cluster.lose("gamma");
+    cluster.rest("beta");
+    cluster.hanging.insert("check web".to_owned());
+    cluster.rejoin("gamma");
+    cluster.settle();
+    let response = cluster.ask("beta", node_mode("alpha", Some(NodeMode::Standby)).into_dry_run());
+    let ControlResponse::Preview(preview) = response else { panic!("{response:?}") };
+    assert!(preview.actions.iter().any(|it| it.what == "stop web on alpha"), "{preview:?}");
+    assert_eq!(preview.unknown, ["operations are in progress on gamma"]);
+}
+
+#[test]
+fn the_status_has_instances_and_keeps_its_times_after_a_cleanup() {
+    let mut cluster = Cluster::idle(THREE, &(service("db") + &service("web") + "with = \"db\"\n"));
+    let web = cluster.summary("beta").resources.remove(1);
+    assert_eq!((web.running(), &web.with[..]), (web.wanted, &[resource("db")][..]));
+    assert!(web.planned[0].node == web.instances[0].node && web.since_ms.is_some());
+    assert_eq!(web.line.map(|it| it as usize), Some(file(THREE, &service("db")).lines().count() + 1));
+    cluster.change("beta", ControlRequest::Cleanup { resource: None, node: None });
+    cluster.run();
+    assert_eq!(cluster.summary("beta").resources[1].since_ms, web.since_ms);
+}
+
+#[test]
+fn a_clone_without_promotion_scores_has_an_outage() {
+    let mut cluster = Cluster::idle(
+        THREE,
+        "[resources.many]\nagent = \"ocf:test:Dummy\"\n[clones.all]\nresource = \"many\"\npromotable = true\n",
+    );
+    for (score, is_down) in [("5", false), ("-1", true), ("5", false)] {
+        cluster.set_attribute("alpha", "master-many", Some(score));
+        cluster.run();
+        assert_eq!(cluster.summary("beta").resources[0].outage.is_some(), is_down, "{}", cluster.last_events(30));
+    }
+}
+
+#[test]
+fn an_unmanaged_service_with_an_old_definition_is_not_as_requested() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    cluster.change("beta", node_mode("alpha", Some(NodeMode::Maintenance)));
+    let before = cluster.summary("beta");
+    assert!(api::ExpectedResult::All.differences(&before, &before).is_empty());
+    cluster.change_file("beta", &(service("web") + "params.ip = 2\n"));
+    assert!(api::ExpectedResult::All.differences(&before, &cluster.summary("beta"))[0].contains("old definition"));
+}

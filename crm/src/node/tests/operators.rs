@@ -273,7 +273,7 @@ fn a_failure_that_is_ignored_leaves_the_service_where_it_is() {
     cluster.answers.insert("check web".to_owned(), 7);
     cluster.pass(Duration::from_secs(30));
     let web = state(&mut cluster, "web");
-    assert_eq!((web.state, web.nodes), (ResourceCondition::Started, vec![node(&place)]));
+    assert_eq!((web.state, web.nodes), (ResourceCondition::Degraded, vec![node(&place)]));
     assert!(web.note.as_ref().is_some_and(|note| note.contains("`on-fail = \"ignore\"`")), "{:?}", web.note);
 }
 

@@ -254,3 +254,13 @@ fn nothing_disturbs_the_command_before_a_reboot() {
             .contains("alpha reboots next: it runs")
     );
 }
+
+#[test]
+fn a_node_does_not_reboot_after_its_service_has_failed_on_the_others() {
+    let mut cluster = started(THREE, "");
+    cluster.failing.extend(["beta", "gamma"].map(|name| format!("start web on {name}")));
+    cluster.change("beta", start(&["alpha"], None));
+    assert_eq!(next_reboot(&mut cluster, THREE), None);
+    assert!(reboots(&cluster).problem.is_some_and(|it| it.contains("web has failed")));
+    assert_eq!(cluster.place("web").as_deref(), Some("alpha"));
+}

@@ -269,6 +269,7 @@ fn record() -> String {
             wall_ms: 7,
         },
         CibChange::Stable { node: node("gamma"), losses: 3 },
+        CibChange::Outage(["web".parse().unwrap()].into()),
         CibChange::RollOuts {
             base: cib::Generation::default(),
             after: [(resource("all"), cib::RollOut::default())].into(),

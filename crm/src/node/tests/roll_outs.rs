@@ -416,8 +416,21 @@ fn an_instance_restarts_on_its_node_although_the_transition_is_dropped() {
     }
     cluster.hanging.insert("stop many".to_owned());
     change(&mut cluster, &clone(2, "clone-max = 2\n"));
-    cluster.set_attribute("gamma", "master-many", Some("1"));
     cluster.change("gamma", super::cluster::target_role("all", config::TargetRole::Started));
     cluster.hanging.clear();
     expect(&mut cluster, 60, "-22");
+}
+
+#[test]
+fn a_cleanup_does_not_skip_the_turn_of_a_node_in_maintenance_mode() {
+    let (mut cluster, _) = rolling(2, "");
+    cluster.change("beta", node_mode("gamma", Some(NodeMode::Maintenance)));
+    expect(&mut cluster, 60, "221");
+    let status = cluster.summary("beta");
+    assert_eq!(Vec::from_iter(status.resources[0].instances.iter().map(|it| it.outdated)), [false, false, true]);
+    assert_eq!((status.roll_outs[0].done, status.roll_outs[0].total), (2, 3));
+    assert!(api::ExpectedResult::All.differences(&status, &status)[0].starts_with("the roll-out of all waits"));
+    cluster.change("beta", ControlRequest::Cleanup { resource: Some(resource("all")), node: None });
+    cluster.change("beta", node_mode("gamma", None));
+    expect(&mut cluster, 60, "222");
 }

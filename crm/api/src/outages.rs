@@ -1,34 +1,32 @@
 //! Number and duration of the outages of each service, from the events of a node.
 
-use api::event::Event;
+use crate::event::{Event, rename_keys};
 use config::ResourceId;
 use std::collections::BTreeMap;
 
 /// Outages of all services that a node knows of. Stops that an operator requested do not count.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Outages {
+pub struct Outages {
     /// Time since which outages count: wall clock, milliseconds since 1970.
     counted_since_ms: u64,
     /// Services that are down, with the time at which they were last known to run (monotonic clock of the events).
     down: BTreeMap<ResourceId, u64>,
     /// Time of the last event, by the monotonic clock.
     last_ms: u64,
-    /// Wall-clock time of the last event, in milliseconds since 1970.
-    last_wall_ms: u64,
     services: BTreeMap<ResourceId, OutageRecord>,
 }
 
 /// Outages of one service.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct OutageRecord {
+pub struct OutageRecord {
     /// Number of outages of the service.
-    pub(crate) count: u64,
+    pub count: u64,
     /// Total duration of the outages in milliseconds.
-    pub(crate) total_ms: u64,
+    pub total_ms: u64,
     /// Start of the last outage in milliseconds since 1970; 0 if there was none.
-    pub(crate) last_began_ms: u64,
+    pub last_began_ms: u64,
     /// Duration of the last outage in milliseconds.
-    pub(crate) last_took_ms: u64,
+    pub last_took_ms: u64,
     /// Start of the last outage, by the monotonic clock.
     last_since_ms: u64,
 }
@@ -36,35 +34,31 @@ pub(crate) struct OutageRecord {
 impl Outages {
     /// Creates statistics of outages that end after `wall_ms`, in milliseconds since 1970. The last outage of each
     /// service is kept even if it is older.
-    pub(crate) fn counted_since(wall_ms: u64) -> Outages {
+    #[must_use]
+    pub fn counted_since(wall_ms: u64) -> Outages {
         Outages { counted_since_ms: wall_ms, ..Outages::default() }
     }
 
     /// Adds an event. Outages are counted once, even if a new connection repeats their events.
-    pub(crate) fn add_event(&mut self, event: &Event) {
+    pub fn add_event(&mut self, event: &Event) {
         if event.steady_ms < self.last_ms {
             // The stored events start again, and include the services that are down.
             self.down.clear();
         }
         self.last_ms = event.steady_ms;
-        self.last_wall_ms = event.wall_ms;
-        for change in &event.services {
-            if !change.runs {
-                if event.incident.is_some() {
-                    let since_ms = event.steady_ms.saturating_sub(change.before_ms);
-                    self.down.entry(change.service.clone()).or_insert(since_ms);
-                }
+        rename_keys(&mut self.down, &event.details.renamed);
+        for change in event.services.iter().filter(|it| !it.runs && event.incident.is_some()) {
+            self.down.entry(change.service.clone()).or_insert(event.steady_ms.saturating_sub(change.before_ms));
+        }
+        for (service, until_ms, _) in event.ends_of_outages() {
+            let Some(since_ms) = self.down.remove(service) else { continue };
+            let record = self.services.entry(service.clone()).or_default();
+            let Some(took_ms) = until_ms.checked_sub(since_ms).filter(|_| since_ms > record.last_since_ms) else {
                 continue;
-            }
-            let Some(since_ms) = self.down.remove(&change.service) else { continue };
-            let record = self.services.entry(change.service.clone()).or_default();
-            if since_ms <= record.last_since_ms {
-                continue;
-            }
-            let took_ms = event.steady_ms.saturating_sub(since_ms);
+            };
             record.last_since_ms = since_ms;
             record.last_took_ms = took_ms;
-            record.last_began_ms = event.wall_ms.saturating_sub(took_ms);
+            record.last_began_ms = event.wall_ms.saturating_sub(event.steady_ms - since_ms);
             if event.wall_ms >= self.counted_since_ms {
                 record.count += 1;
                 record.total_ms += took_ms;
@@ -72,19 +66,9 @@ impl Outages {
         }
     }
 
-    /// Forgets which services are down, because events were missed.
-    pub(crate) fn forget_down(&mut self) {
-        self.down.clear();
-    }
-
-    /// Returns the services that are down, with the time at which they were last known to run, in milliseconds since
-    /// 1970.
-    pub(crate) fn down(&self) -> impl Iterator<Item = (&ResourceId, u64)> {
-        self.down.iter().map(|(service, since_ms)| (service, self.last_wall_ms - (self.last_ms - since_ms)))
-    }
-
     /// Returns the outages of a service.
-    pub(crate) fn service_record(&self, service: &ResourceId) -> OutageRecord {
+    #[must_use]
+    pub fn service_record(&self, service: &ResourceId) -> OutageRecord {
         self.services.get(service).copied().unwrap_or_default()
     }
 }
@@ -92,7 +76,7 @@ impl Outages {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use api::event::{EventKind, ServiceChange};
+    use crate::event::{EventKind, ServiceChange};
     use config::NodeId;
 
     fn event(at_ms: u64, runs: bool, incident: Option<&str>) -> Event {
@@ -104,6 +88,7 @@ mod tests {
             unnoticed_ms: 0,
         };
         Event {
+            details: Default::default(),
             number: 0,
             wall_ms: 1_000_000 + at_ms,
             steady_ms: at_ms,

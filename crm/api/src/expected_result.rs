@@ -1,0 +1,178 @@
+//! State that a command requests. `--wait` compares it with the status of the idle cluster.
+
+use crate::health::describe_shortage;
+use crate::join_names;
+use crate::risk::RiskKind;
+use crate::summary::{FailureSummary, NodeCondition, ResourceSummary, Summary};
+use config::{NodeId, ResourceId};
+use std::collections::BTreeSet;
+
+/// Expected result of a change.
+#[derive(Clone, Debug)]
+pub enum ExpectedResult {
+    /// All resources run as the cluster file and the overrides say.
+    All,
+    /// The resources with these names run as the cluster file and the overrides say.
+    Changed {
+        /// Names of the primitives.
+        names: BTreeSet<String>,
+        /// `true` if the operator has accepted that others stop.
+        stops_others: bool,
+    },
+    /// No resource has fewer instances than before, unless they are no longer wanted.
+    Well,
+    /// The resource, group or clone runs.
+    Runs(ResourceId),
+    /// The resource has restarted, and runs on the same nodes as before.
+    Restarted(ResourceId),
+    /// The resource runs on this node, or is promoted there if it is promotable.
+    RunsOn(ResourceId, NodeId),
+    /// The resource does not run on this node. Otherwise like [`ExpectedResult::Well`].
+    Banned(ResourceId, NodeId),
+    /// The resource is stopped.
+    Stopped(ResourceId),
+    /// No resource runs on this node.
+    Empty(NodeId),
+    /// No resource has a role for which it needs this ticket. The status does not show this, so the caller checks it.
+    Unused(String),
+    /// Resources can stop, as requested, but none fails.
+    Less,
+}
+
+impl ExpectedResult {
+    /// Describes each difference of the status `after` the change from this result.
+    #[must_use]
+    pub fn differences(&self, before: &Summary, after: &Summary) -> Vec<String> {
+        let mut all = self.new_failures(before, after);
+        all.extend(self.unfinished_roll_outs(before, after));
+        // An unmanaged service is meant to outlast its resource.
+        let managed = before.resources.iter().filter(|it| it.managed);
+        let left = after.risks.iter().filter(|it| it.kind == RiskKind::Removed);
+        let left = left
+            .filter(|risk| managed.clone().any(|it| risk.subject.split([' ', ':']).next() == Some(it.name.as_str())));
+        all.extend(left.map(|it| it.text.clone()));
+        let has_all_nodes =
+            after.nodes.iter().all(|it| matches!(it.state, NodeCondition::Online | NodeCondition::Arbiter));
+        for resource in after.resources.iter().filter(|it| self.is_about(it)) {
+            let old = before.resources.iter().find(|old| old.name == resource.name);
+            let why = resource.note.as_ref().map(|note| format!(": {note}")).unwrap_or_default();
+            let wrong =
+                self.missing_instances(old, resource, has_all_nodes).or_else(|| self.wrong_place(old, resource));
+            all.extend(wrong.map(|text| format!("{} {text}{why}", resource.name)));
+        }
+        all
+    }
+
+    /// Returns the only resource, group or clone that matters, if there is one.
+    fn subject(&self) -> Option<&ResourceId> {
+        match self {
+            Self::Runs(name) | Self::Restarted(name) | Self::RunsOn(name, _) | Self::Stopped(name) => Some(name),
+            _ => None,
+        }
+    }
+
+    fn is_about(&self, resource: &ResourceSummary) -> bool {
+        self.subject().is_none_or(|name| resource.has_name(name))
+    }
+
+    /// Returns `true` if the resource must be well, even if it was not before.
+    fn requires(&self, resource: &ResourceSummary) -> bool {
+        match self {
+            Self::All => true,
+            Self::Changed { names, .. } => names.contains(resource.name.as_str()),
+            Self::Runs(name) | Self::Restarted(name) => resource.has_name(name),
+            _ => false,
+        }
+    }
+
+    fn new_failures(&self, before: &Summary, after: &Summary) -> Vec<String> {
+        let is_new = |failure: &&FailureSummary| {
+            let old = before.failures.iter().find(|old| old.resource == failure.resource && old.node == failure.node);
+            old.is_none_or(|old| failure.count > old.count || failure.wall_ms > old.wall_ms)
+        };
+        let about =
+            BTreeSet::from_iter(after.resources.iter().filter(|it| self.is_about(it)).map(|it| it.name.as_str()));
+        after
+            .failures
+            .iter()
+            .filter(is_new)
+            .filter(|it| about.contains(it.resource.base_name()))
+            .map(ToString::to_string)
+            .collect()
+    }
+
+    fn unfinished_roll_outs(&self, before: &Summary, after: &Summary) -> Vec<String> {
+        let is_required = |clone: &str| {
+            let mut parts =
+                after.resources.iter().filter(|it| it.clone.as_ref().is_some_and(|it| it.as_str() == clone));
+            parts.any(|it| self.requires(it) && !it.disabled && !it.intended)
+        };
+        let failed = after.risks.iter().filter(|it| it.kind == RiskKind::RollOut);
+        let failed =
+            failed.filter(|it| !before.risks.contains(it) || is_required(&it.subject)).map(|it| it.text.clone());
+        let waiting = after.roll_outs.iter().filter(|it| it.failure.is_none() && is_required(it.clone.as_str()));
+        failed
+            .chain(
+                waiting
+                    .filter_map(|it| Some(format!("the roll-out of {} waits: {}", it.clone, it.waits_for.as_ref()?))),
+            )
+            .collect()
+    }
+
+    fn missing_instances(
+        &self,
+        old: Option<&ResourceSummary>,
+        now: &ResourceSummary,
+        has_all_nodes: bool,
+    ) -> Option<String> {
+        let (may_stop, may_shrink) = match self {
+            Self::Stopped(_) | Self::Unused(_) | Self::Less => return None,
+            Self::Changed { stops_others, .. } => (*stops_others && !self.requires(now), false),
+            Self::Empty(_) | Self::Banned(..) => (false, true),
+            _ => (false, false),
+        };
+        // A member that is disabled on its own stays so when its group is enabled.
+        if self.subject().is_some_and(|name| *name == now.name || !now.disabled) && now.running().instances == 0 {
+            return Some("should run and does not".to_owned());
+        }
+        let text = describe_shortage(now).filter(|_| !may_stop)?;
+        let is_wrong = if now.is_serving() {
+            !may_shrink && old.is_none_or(|old| now.missing() > old.missing()) || self.requires(now) && has_all_nodes
+        } else {
+            self.requires(now) || old.is_none_or(|old| old.is_serving() || old.missing() == 0)
+        };
+        is_wrong.then_some(text)
+    }
+
+    fn wrong_place(&self, old: Option<&ResourceSummary>, now: &ResourceSummary) -> Option<String> {
+        let (nodes, names) = (&now.nodes, join_names(&now.nodes));
+        match self {
+            _ if nodes.is_empty() => None,
+            Self::Restarted(_)
+                if now.instances.iter().any(|it| {
+                    it.outdated
+                        && old.is_some_and(|old| {
+                            old.instances.iter().any(|old| (&old.node, old.since_ms) == (&it.node, it.since_ms))
+                        })
+                }) =>
+            {
+                Some("has not restarted".to_owned())
+            }
+            Self::Restarted(_) => {
+                let old = old.filter(|old| !old.nodes.is_empty() && old.nodes != *nodes)?;
+                Some(format!("ran on {} and is on {names} now", join_names(&old.nodes)))
+            }
+            Self::RunsOn(_, to) if now.wanted.promoted > 0 => {
+                (!now.promoted.contains(to)).then(|| format!("is not promoted on {to}"))
+            }
+            Self::RunsOn(_, to) => (!nodes.contains(to)).then(|| format!("is on {names}, not on {to}")),
+            Self::Stopped(_) => Some(format!("still runs on {names}")),
+            Self::Banned(name, _) if !now.has_name(name) => None,
+            Self::Empty(node) | Self::Banned(_, node) => nodes.contains(node).then(|| format!("still runs on {node}")),
+            _ if self.requires(now) && !now.managed && now.instances.iter().any(|it| it.outdated) => {
+                Some("is unmanaged, and still runs with its old definition".to_owned())
+            }
+            _ => (self.requires(now) && now.disabled && now.managed).then(|| format!("still runs on {names}")),
+        }
+    }
+}

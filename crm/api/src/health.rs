@@ -1,0 +1,126 @@
+//! Health of the cluster, and the problems that determine it.
+
+use crate::risk::RiskKind;
+use crate::summary::{NodeCondition, ResourceCondition, ResourceSummary, Summary, quorum_warning};
+
+/// State of the cluster, as exit status of a check plugin (Nagios, Icinga, Checkmk, Sensu).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Health {
+    /// The cluster has no problems.
+    Ok = 0,
+    /// A service or its redundancy is at risk.
+    Warning = 1,
+    /// A service is down, or the cluster cannot recover services.
+    Critical = 2,
+}
+
+impl Health {
+    /// Returns the word with which a check plugin begins its output.
+    #[must_use]
+    pub fn label(self) -> &'static str {
+        match self {
+            Health::Ok => "OK",
+            Health::Warning => "WARNING",
+            Health::Critical => "CRITICAL",
+        }
+    }
+}
+
+/// Problem that needs an operator.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Problem {
+    /// Severity of the problem.
+    pub health: Health,
+    /// Name of the node or resource that the problem is about; empty for the whole cluster.
+    pub about: String,
+    /// Description of the problem.
+    pub text: String,
+}
+
+/// Returns all problems, the most severe first.
+#[must_use]
+pub fn sorted_problems(summary: &Summary) -> Vec<Problem> {
+    let mut problems = find_problems(summary);
+    problems.sort_by_key(|problem| std::cmp::Reverse(problem.health));
+    problems
+}
+
+/// Returns `true` if a node is a member and is not leaving.
+#[must_use]
+pub fn is_present(state: NodeCondition) -> bool {
+    state.is_member() && state != NodeCondition::Leaving
+}
+
+/// Returns `true` if a resource has failed, or should run or be promoted but cannot.
+#[must_use]
+pub fn is_down(resource: &ResourceSummary) -> bool {
+    match resource.state {
+        ResourceCondition::Stopped | ResourceCondition::Failed
+            if (resource.disabled || resource.intended) && resource.nodes.is_empty() =>
+        {
+            false
+        }
+        ResourceCondition::Failed | ResourceCondition::Blocked => true,
+        ResourceCondition::Stopped if resource.note.is_some() => true,
+        _ => resource.lacks_promoted || resource.outage.is_some() && resource.missing() > 0,
+    }
+}
+
+/// Describes the instances that a resource lacks, as the rest of a sentence after its name.
+#[must_use]
+pub fn describe_shortage(resource: &ResourceSummary) -> Option<String> {
+    let (running, wanted) = (resource.running(), resource.wanted);
+    (resource.missing() > 0).then(|| match running.promoted {
+        _ if running.instances == 0 => "should run and does not".to_owned(),
+        0 if wanted.promoted > 0 => "should be promoted and is not".to_owned(),
+        promoted if promoted < wanted.promoted => format!("has {promoted} of {} promoted instances", wanted.promoted),
+        _ => format!("has {} of {} instances", running.instances, wanted.instances),
+    })
+}
+
+fn find_problems(summary: &Summary) -> Vec<Problem> {
+    let mut findings = Vec::new();
+    let mut add =
+        |health, about: &dyn ToString, text| findings.push(Problem { health, about: about.to_string(), text });
+    let quorum = quorum_warning(&summary.quorum);
+    quorum.iter().for_each(|text| add(Health::Critical, &"", text.clone()));
+    for fencing in &summary.fencing {
+        let node = &fencing.node;
+        if fencing.failed_attempts == 0 {
+            add(Health::Warning, node, format!("{node} is being fenced: {}", fencing.reason));
+        } else {
+            let why = fencing.last_failure.as_deref().unwrap_or("no reason given");
+            let remedy = format!("If you know that it is off: paceline fencing confirm {node}");
+            add(Health::Critical, node, format!("{node} cannot be fenced: {why}. {remedy}"));
+        }
+    }
+    for node in summary.nodes.iter().filter(|node| !is_present(node.state)) {
+        add(Health::Warning, &node.name, format!("node {} is {}", node.name, node.state));
+    }
+    for node in summary.nodes.iter().filter(|it| is_present(it.state) && summary.reboots.empties(&it.name)) {
+        add(Health::Warning, &node.name, format!("node {} is emptied for its reboot", node.name));
+    }
+    for resource in &summary.resources {
+        let (name, state) = (&resource.name, resource.state);
+        let why = resource.note.as_ref().map(|note| format!(" ({note})")).unwrap_or_default();
+        if is_down(resource) {
+            let has_failed = matches!(state, ResourceCondition::Failed | ResourceCondition::Blocked);
+            add(Health::Critical, name, format!("{name} is {}{why}", if has_failed { state.as_str() } else { "down" }));
+        } else if let Some(shortage) = describe_shortage(resource) {
+            let text = if resource.running().instances == 0 { format!("is {state}") } else { shortage };
+            add(Health::Warning, name, format!("{name} {text}{why}"));
+        } else if state == ResourceCondition::Degraded {
+            add(Health::Warning, name, format!("{name} is degraded{why}"));
+        }
+    }
+    let down = |name| summary.resources.iter().any(|resource| resource.name == name && !resource.state.is_up());
+    for failure in summary.failures.iter().filter(|it| !it.is_over && !down(it.resource.clone())) {
+        add(Health::Warning, &failure.resource, failure.to_string());
+    }
+    for risk in summary.risks.iter().filter(|risk| quorum.as_ref() != Some(&risk.text)) {
+        let health = if risk.kind == RiskKind::RunsTwice { Health::Critical } else { Health::Warning };
+        add(health, &risk.subject, risk.text.clone());
+    }
+    summary.procedures.iter().for_each(|text| add(Health::Ok, &"", text.clone()));
+    findings
+}

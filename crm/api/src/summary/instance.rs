@@ -1,0 +1,45 @@
+//! Instances of a primitive: those that exist, and those that are planned.
+
+use super::ResourceCondition;
+use config::NodeId;
+use serde::{Deserialize, Serialize};
+
+/// Instance that runs, may run, or is being started.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct InstanceSummary {
+    /// Node of the instance.
+    pub node: NodeId,
+    /// Number of a replica, or of an instance of a globally unique clone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub number: Option<u32>,
+    /// State of this instance alone.
+    pub state: ResourceCondition,
+    /// `true` for the promoted role. It ends when the demotion begins.
+    pub promoted: bool,
+    /// Time since which the instance has this state and role, milliseconds since 1970; `None` if unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since_ms: Option<u64>,
+    /// Image with which the container was started.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub image: Option<String>,
+    /// `true` if the instance does not have the definition of the cluster file, or a requested restart is still due.
+    pub outdated: bool,
+}
+
+/// Target node of one instance.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct TargetPlace {
+    /// Target node.
+    pub node: NodeId,
+    /// `true` for the promoted role.
+    pub promoted: bool,
+}
+
+/// Numbers of instances.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct InstanceCount {
+    /// Instances in any role.
+    pub instances: usize,
+    /// Promoted instances.
+    pub promoted: usize,
+}

@@ -1,0 +1,54 @@
+//! Numbers of instances that the operator wants.
+
+use super::{is_disabled, is_managed};
+use crate::schedule::Schedule;
+use api::summary::InstanceCount;
+use cib::Cib;
+use config::written::possible_values;
+use config::{ResourceId, Role};
+use scheduler::facts::Facts;
+
+/// Returns the `clone-max` of the clone of a primitive, unless it just runs on every node.
+pub(crate) fn fixed_clone_max(cib: &Cib, facts: &Facts<'_>, name: &ResourceId) -> Option<usize> {
+    let clone = &facts[facts.clone_of(facts.resource_named(name.as_str())?)?];
+    let written = &cib.config.written;
+    possible_values(written, &written.chain(&clone.id)?, |meta| meta.clone_max).into_iter().flatten().next()?;
+    usize::try_from(clone.meta.clone_max).ok()
+}
+
+/// Returns the wanted instances of a primitive. Without `clone-max`, a clone has one on each node where it may run, or
+/// could if it had not failed there. The plan may not consider a node yet that has just joined.
+pub(super) fn wanted_instances(
+    cib: &Cib,
+    now: &Facts<'_>,
+    name: &ResourceId,
+    schedule: Option<&Schedule>,
+) -> InstanceCount {
+    let is_wanted = !is_disabled(now, name) && schedule.is_none_or(|it| !it.intended.contains(name));
+    let Some(at) = now.resource_named(name.as_str()).filter(|_| is_wanted) else { return InstanceCount::default() };
+    let Some(clone) = now.clone_of(at) else { return InstanceCount { instances: 1, promoted: 0 } };
+    let instances = fixed_clone_max(cib, now, name).unwrap_or_else(|| {
+        let places = schedule.and_then(|it| it.placement.get(name)).map(Vec::as_slice).unwrap_or_default();
+        let unplaced = cib.status.nodes.iter().filter(|(node, status)| {
+            let own = status.resources.iter().filter(|(id, _)| id.base_name() == name.as_str());
+            let is_unknown = own.clone().all(|(_, it)| it.records.is_empty()) || !cib.fencing().is_unfenced(node);
+            let is_joining = is_unknown
+                && cib.online_incarnation(node).is_some()
+                && is_managed(now, node, name)
+                && cib.definitions.is_probed(name, node);
+            places.iter().all(|it| it.node != **node)
+                && (own.clone().any(|(_, it)| it.failure_count() > 0) || is_joining)
+                && now.node_named(node.as_str()).is_some_and(|it| !now[it].standby)
+                && !cib.cluster().is_banned(name, node)
+        });
+        (places.len() + unplaced.count()).max(1)
+    });
+    let has_tickets = || {
+        let rules = scheduler::constraint::resolve(now).tickets;
+        let mut tickets = rules.iter().filter(|it| crate::planning::depends_on(now, at, it.resource));
+        tickets.all(|it| cib.has_ticket(&it.ticket).is_some_and(|ticket| !ticket.standby))
+    };
+    let promotes = now[clone].is_promotable() && now[at].meta.target_role != Some(Role::Unpromoted) && has_tickets();
+    let promoted = usize::try_from(now[clone].meta.promoted_max).ok().filter(|_| promotes).unwrap_or(0);
+    InstanceCount { instances, promoted: promoted.min(instances) }
+}

@@ -1,0 +1,22 @@
+//! Mutants that the judge of answers must detect, one for each of its laws.
+
+use super::{Mutant, mutant};
+
+/// All mutants. Their files are relative to `crm`.
+pub(super) const MUTANTS: &[Mutant] = &[
+    mutant("health ignores missing instances", "api/src/health.rs", "= describe_shortage(resource)", "= None"),
+    mutant("health warns of a failure for ever", "api/src/health.rs", "!it.is_over", "true"),
+    mutant(
+        "--wait ignores roll-outs",
+        "api/src/expected_result.rs",
+        "self.unfinished_roll_outs(before, after)",
+        "Vec::new()",
+    ),
+    mutant("a preview omits later transitions", "src/node/plan/forecast.rs", "whole.graph != first.graph", "false"),
+    mutant(
+        "an outage begins when a remote node is declared lost",
+        "src/node.rs",
+        "matches!(event, RemoteEvent::Disconnected { is_silent: true })",
+        "false",
+    ),
+];

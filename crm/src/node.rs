@@ -424,8 +424,7 @@ impl Node {
             Input::Answered(answered) => self.on_scheduler_result(now, *answered),
             Input::Left => self.leave.on_left(&mut self.member),
             Input::Remote { node, event } => {
-                let is_silent = matches!(event, RemoteEvent::Disconnected { is_silent: true });
-                self.announcer.serving.record_remote_silence(self.member.cib(), now, &node, is_silent);
+                self.announcer.serving.record_remote_event(self.member.cib(), now, &node, &event);
                 let mut outputs = Vec::new();
                 for input in self.remote.on_event(&mut self.member, now, node, event, &mut outputs) {
                     self.handle_input(now, input);

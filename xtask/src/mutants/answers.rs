@@ -15,8 +15,8 @@ pub(super) const MUTANTS: &[Mutant] = &[
     mutant("a preview omits later transitions", "src/node/plan/forecast.rs", "whole.graph != first.graph", "false"),
     mutant(
         "an outage begins when a remote node is declared lost",
-        "src/node.rs",
-        "matches!(event, RemoteEvent::Disconnected { is_silent: true })",
+        "src/node/report/running_services.rs",
+        "*is_silent",
         "false",
     ),
 ];

@@ -1,6 +1,7 @@
 //! Services that run on any node, as known to this node. With this, events report that a service stopped or started
 //! again, and outages can be measured afterwards.
 
+use crate::node::RemoteEvent;
 use crate::node::fence::daemon_grace::ExpectedReturns;
 use crate::planning::unwanted_services;
 use crate::remote::silence_limit;
@@ -94,11 +95,13 @@ impl RunningServices {
         Some(OpenOutage { down_since_ms: now.wall_ms.saturating_sub(to_millis(now.at - since)), incident })
     }
 
-    /// Records whether the connection to a remote node has ended in silence.
-    pub(crate) fn record_remote_silence(&mut self, cib: &Cib, now: Moment, node: &NodeId, is_silent: bool) {
+    /// Records when a remote node was last heard, if its connection has ended.
+    pub(crate) fn record_remote_event(&mut self, cib: &Cib, now: Moment, node: &NodeId, event: &RemoteEvent) {
         self.heard.remove(node);
-        self.heard
-            .extend(is_silent.then(|| (node.clone(), subtract_time(now.at, silence_limit(cib.config.cluster.token)))));
+        if let RemoteEvent::Disconnected { is_silent } = event {
+            let silence = if *is_silent { silence_limit(cib.config.cluster.token) } else { Duration::ZERO };
+            self.heard.insert(node.clone(), subtract_time(now.at, silence));
+        }
     }
 
     /// Forgets the silence of members, because a new view has begun.

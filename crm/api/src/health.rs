@@ -111,6 +111,10 @@ fn find_problems(summary: &Summary) -> Vec<Problem> {
             add(Health::Warning, name, format!("{name} {text}{why}"));
         } else if state == ResourceCondition::Degraded {
             add(Health::Warning, name, format!("{name} is degraded{why}"));
+        } else if !resource.managed
+            && let Some(it) = resource.instances.iter().find(|it| it.outdated)
+        {
+            add(Health::Warning, name, format!("{name} still has its old definition on {}", it.node));
         }
     }
     let down = |name| summary.resources.iter().any(|resource| resource.name == name && !resource.state.is_up());

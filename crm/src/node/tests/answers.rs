@@ -140,4 +140,5 @@ fn an_unmanaged_service_with_an_old_definition_is_not_as_requested() {
     assert!(api::ExpectedResult::All.differences(&before, &before).is_empty());
     cluster.change_file("beta", &(service("web") + "params.ip = 2\n"));
     assert!(api::ExpectedResult::All.differences(&before, &cluster.summary("beta"))[0].contains("old definition"));
+    assert!(api::health::sorted_problems(&cluster.summary("beta"))[0].text.contains("old definition"));
 }

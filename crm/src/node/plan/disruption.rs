@@ -28,6 +28,10 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
     let mut jobs = BTreeMap::from_iter([now.cib, after.cib].into_iter().flat_map(|cib| ended_jobs(cib, schedule)));
     let running = now.cib.jobs().running().map(|(job, run)| (job.name.clone(), run.node.clone()));
     jobs.extend(running.filter(|(job, node)| gone.contains(node) || !after.cib.jobs().can_continue_job(job, node)));
+    let starts =
+        |name: &ResourceId| operations(schedule).any(|it| it.name == OperationName::Start && it.resource == *name);
+    let guests =
+        after.cib.config.guests().filter(|(_, it)| starts(it)).map(|(it, _)| format!("the guest {it} joins later"));
     Preview {
         outages: outages(now.cib, after, schedule, &leaving),
         interruptions: interruptions(now.cib, schedule),
@@ -37,7 +41,14 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
             && !keeps_quorum
             && now.members.iter().any(|node| !gone.contains(node)),
         unprobed: schedule.unprobed.clone(),
-        unknown: schedule.held.iter().cloned().chain(work_in_progress(now.cib)).chain(delayed_restarts(now)).collect(),
+        unknown: schedule
+            .held
+            .iter()
+            .cloned()
+            .chain(work_in_progress(now.cib))
+            .chain(delayed_restarts(now))
+            .chain(guests)
+            .collect(),
         restored: restored_services(now.cib, schedule),
         actions: ordered_actions(schedule),
         ..Preview::default()

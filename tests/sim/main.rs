@@ -60,7 +60,8 @@ const FAILED_FILE_SEEDS: [u64; 17] = [
 /// Seeds in which the judge of answers once found a fault.
 const FAILED_ANSWER_SEEDS: &[u64] = &[25, 33, 36, 39, 72, 86, 165, 198, 1469, 2057, 2068, 2237];
 /// Seeds that once failed with planned work.
-const FAILED_PLANNED_SEEDS: [u64; 25] = [
+const FAILED_PLANNED_SEEDS: [u64; 26] = [
+    820_002_792,
     821_000_272,
     821_000_489,
     820_001_240,

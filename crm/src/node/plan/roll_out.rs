@@ -117,6 +117,9 @@ impl Step<'_> {
             Stage::New if let Some(turn) = self.free_turn() => self.restart(&RollOut { turn, ..self.begin(now) }),
             Stage::Restarting if let Some(next) = self.with_replacement(now) => next,
             Stage::Observing if !starting.is_disjoint(&now.updated) => now.with_stage(Stage::Restarting),
+            Stage::Waiting | Stage::Emptying | Stage::Observing if let Some(next) = self.after_first_promotion(now) => {
+                next
+            }
             _ if self.pace == Pace::Reactions || !self.is_settled() => now.clone(),
             _ if let Some(obstacle) = self.obstacle_of_turn(now) => waiting(now, obstacle),
             Stage::New
@@ -206,6 +209,14 @@ impl Step<'_> {
         let spare = starts.difference(&now.updated).find(is_spare)?;
         let turn: BTreeSet<InstanceId> = now.turn.iter().filter(|id| *id != gone).chain([spare]).cloned().collect();
         Some(RollOut { turn, ..now.clone() }.with_turn_updated())
+    }
+
+    /// Returns the state that waits for a successor, if the roll-out began before any instance offered promotion.
+    fn after_first_promotion(&self, now: &RollOut) -> Option<RollOut> {
+        let running = &self.clone.running;
+        let unpromotable =
+            running.len().checked_sub(2).filter(|_| now.unpromotable >= running.len().max(now.instances))?;
+        running.values().any(|it| it.is_promoted).then(|| RollOut { unpromotable, ..now.clone() })
     }
 
     fn begin(&self, now: &RollOut) -> RollOut {

@@ -332,23 +332,28 @@ pub(crate) fn adoptable_instances(
 ) -> Result<BTreeSet<(NodeId, ResourceId)>, RefusedChange> {
     let mut adoptable = BTreeSet::new();
     for (node, id) in unmanaged.into_iter().filter(|(node, _)| on.is_none_or(|on| on == node)) {
-        let name = id.base_name();
         let is_old = roll_out_of(cib, &id).is_some_and(|(_, it)| it.is_outdated(&id, &node));
         let is_meant =
             || on.is_some() || cib.status.nodes.active_nodes(&id).iter().all(|it| !cib.cluster().is_managed(it, &id));
         if is_old && resource.is_none() && is_meant() {
-            let text =
-                format!("nothing was cleaned up: {name} is unmanaged on {node}, and may still have its old definition");
-            let hint = format!(
-                "name a resource. If you have restarted {name} by hand as the cluster file says: paceline resource cleanup {name}"
-            );
-            return Err(RefusedChange::new(Refusal::Invalid, text, Some(&hint)));
+            return Err(adoption_refusal(&id, &node));
         }
         if !is_old || is_meant() {
             adoptable.insert((node, id));
         }
     }
     Ok(adoptable)
+}
+
+/// Refuses a cleanup of all resources, which would declare that this instance has its new definition.
+#[must_use]
+pub fn adoption_refusal(id: &ResourceId, node: &NodeId) -> RefusedChange {
+    let name = id.base_name();
+    let text = format!("nothing was cleaned up: {name} is unmanaged on {node}, and may still have its old definition");
+    let hint = format!(
+        "name a resource. If you have restarted {name} by hand as the cluster file says: paceline resource cleanup {name}"
+    );
+    RefusedChange::new(Refusal::Invalid, text, Some(&hint))
 }
 
 /// Tries failed roll-outs again after a cleanup. One of all resources ends no roll-back. Returns `true` for a change.

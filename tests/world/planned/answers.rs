@@ -78,7 +78,9 @@ impl Truth {
             .filter(|it| it.end.is_none() && service.is_some_and(|at| SERVICES[at] == it.service));
         for it in open {
             it.is_outage = true;
-            it.begin = *it.begin.start()..=*it.begin.end().min(wall_range(now, (0, 0)).end());
+            if *it.begin.end() == u64::MAX {
+                it.begin = *it.begin.start()..=*wall_range(now, (0, 0)).end();
+            }
         }
     }
 }

@@ -32,6 +32,8 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
         |name: &ResourceId| operations(schedule).any(|it| it.name == OperationName::Start && it.resource == *name);
     let guests =
         after.cib.config.guests().filter(|(_, it)| starts(it)).map(|(it, _)| format!("the guest {it} joins later"));
+    let fenced = now.members.iter().filter(|it| now.cib.fencing().unfencing_error(it).is_some());
+    let fenced = fenced.map(|it| format!("{it} is not unfenced yet"));
     Preview {
         outages: outages(now.cib, after, schedule, &leaving),
         interruptions: interruptions(now.cib, schedule),
@@ -48,6 +50,7 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
             .chain(work_in_progress(now.cib))
             .chain(delayed_restarts(now))
             .chain(guests)
+            .chain(fenced)
             .collect(),
         restored: restored_services(now.cib, schedule),
         actions: ordered_actions(schedule),

@@ -176,3 +176,111 @@ impl ExpectedResult {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::ExpectedResult;
+    use crate::Revision;
+    use crate::summary::{ClusterActivity, FailureSummary, ResourceCondition, ResourceSummary, Summary};
+    use config::{NodeId, ResourceId};
+
+    fn node(name: &str) -> NodeId {
+        NodeId::new(name).unwrap_or_else(|error| panic!("{name}: {error}"))
+    }
+
+    fn id(name: &str) -> ResourceId {
+        ResourceId::new(name).unwrap_or_else(|error| panic!("{name}: {error}"))
+    }
+
+    /// Returns a cluster with `web`, in the group `shop`, on these nodes, with `failed` failures on alpha.
+    fn cluster(nodes: &[&str], failed: u32) -> Summary {
+        let web = ResourceSummary {
+            lacks_promoted: false,
+            name: id("web"),
+            group: Some(id("shop")),
+            clone: None,
+            agent: "command".to_owned(),
+            state: ResourceCondition::Started,
+            since_ms: None,
+            managed: true,
+            disabled: false,
+            intended: false,
+            nodes: nodes.iter().map(|name| node(name)).collect(),
+            promoted: Vec::new(),
+            note: None,
+            service: None,
+            instances: Vec::new(),
+            wanted: Default::default(),
+            planned: Vec::new(),
+            outage: None,
+            address: None,
+            unit: None,
+            with: Vec::new(),
+            line: None,
+        };
+        let failure = FailureSummary {
+            resource: id("web"),
+            node: node("alpha"),
+            count: failed,
+            last: "start failed: bad configuration".to_owned(),
+            wall_ms: u64::from(failed),
+            is_over: false,
+        };
+        Summary {
+            procedures: Vec::new(),
+            roll_outs: Vec::new(),
+            upgradable: false,
+            reboots: crate::Reboots::default(),
+            cluster: "test".to_owned(),
+            node: node("alpha"),
+            view: String::new(),
+            dc: None,
+            quorum: membership::Quorum::default(),
+            revision: Revision::default(),
+            activity: ClusterActivity::Idle,
+            nodes: Vec::new(),
+            resources: vec![web],
+            jobs: Vec::new(),
+            fencing: Vec::new(),
+            overrides: Vec::new(),
+            failures: if failed > 0 { vec![failure] } else { Vec::new() },
+            risks: Vec::new(),
+        }
+    }
+
+    fn misplaced_resources(expected: &ExpectedResult, before: &Summary, after: &Summary) -> Vec<String> {
+        Vec::from_iter(
+            expected.wrong_place(before.resources.first(), &after.resources[0]).map(|it| format!("web {it}")),
+        )
+    }
+
+    #[test]
+    fn a_restart_that_failed_and_moved_is_reported() {
+        let (before, after) = (cluster(&["alpha"], 1), cluster(&["beta"], 2));
+        for name in ["web", "shop"] {
+            let expected = ExpectedResult::Restarted(id(name));
+            assert_eq!(
+                expected.new_failures(&before, &after),
+                ["web failed on alpha: start failed: bad configuration"]
+            );
+            assert_eq!(misplaced_resources(&expected, &before, &after), ["web ran on alpha and is on beta now"]);
+            assert!(expected.new_failures(&after, &after).is_empty(), "an old failure is not reported again");
+            assert!(misplaced_resources(&expected, &after, &after).is_empty());
+        }
+        assert!(
+            ExpectedResult::Restarted(id("db")).new_failures(&before, &after).is_empty(),
+            "the expected result names another resource"
+        );
+    }
+
+    #[test]
+    fn each_expected_result_is_compared_with_the_placement() {
+        let (before, after) = (cluster(&["alpha"], 0), cluster(&["beta"], 0));
+        let shown = |expected: ExpectedResult| misplaced_resources(&expected, &before, &after);
+        assert_eq!(shown(ExpectedResult::RunsOn(id("web"), node("alpha"))), ["web is on beta, not on alpha"]);
+        assert_eq!(shown(ExpectedResult::RunsOn(id("web"), node("beta"))), Vec::<String>::new());
+        assert_eq!(shown(ExpectedResult::Stopped(id("shop"))), ["web still runs on beta"]);
+        assert_eq!(shown(ExpectedResult::Empty(node("beta"))), ["web still runs on beta"]);
+        assert_eq!(shown(ExpectedResult::Empty(node("alpha"))), Vec::<String>::new());
+    }
+}

@@ -237,7 +237,9 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             let what = resource.as_ref().map_or("all resources".to_owned(), ToString::to_string);
             let place = node.as_ref().map_or(String::new(), |node| format!(" on {node}"));
             let done = format!("the failures of {what}{place} are deleted, and the state is checked again");
-            warn_of_adoption(&mut client, resource.as_ref(), node.as_ref(), how, context)?;
+            if let Some(resource) = &resource {
+                warn_of_adoption(&client.request_status()?, resource, node.as_ref(), context);
+            }
             let expected = resource.clone().map_or(ExpectedResult::Well, ExpectedResult::Runs);
             (ControlRequest::Cleanup { resource, node }, done, how, expected)
         }
@@ -245,35 +247,16 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
     how.request_or_preview(&mut client, &request, &done, expected, context)
 }
 
-/// Names the unmanaged services that a cleanup declares to run as the cluster file says. Asks if it names none.
-fn warn_of_adoption(
-    client: &mut Client,
-    resource: Option<&ResourceId>,
-    node: Option<&NodeId>,
-    how: RunOptions,
-    context: &Context<'_>,
-) -> Result<(), Failure> {
-    let status = client.request_status()?;
-    let unmanaged = status
-        .resources
-        .iter()
-        .filter(|it| !it.managed && resource.map_or(it.clone.is_none(), |name| it.has_name(name)));
-    for it in
-        unmanaged.filter(|it| it.instances.iter().any(|it| it.outdated && node.is_none_or(|node| *node == it.node)))
-    {
+/// Names the unmanaged services that a cleanup declares to run as the cluster file says.
+fn warn_of_adoption(status: &Summary, resource: &ResourceId, node: Option<&NodeId>, context: &Context<'_>) {
+    let named = status.resources.iter().filter(|it| !it.managed && it.has_name(resource));
+    for it in named.filter(|it| it.instances.iter().any(|it| it.outdated && node.is_none_or(|node| *node == it.node))) {
         let name = &it.name;
-        let text = format!(
+        context.output.note(&format!(
             "{name} is unmanaged, and has an old definition. After this cleanup, it may count as restarted by hand \
              with the new one. If it was not, run this when it is managed again: paceline resource restart {name}"
-        );
-        if resource.is_some() || how.yes || how.dry_run {
-            context.output.note(&text);
-        } else {
-            super::question::Subject::of_daemon(client)?
-                .confirm(&render::text::wrap("", &text), "nothing was cleaned up")?;
-        }
+        ));
     }
-    Ok(())
 }
 
 fn show_failures(

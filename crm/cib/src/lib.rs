@@ -47,8 +47,7 @@ pub use replication::generation::Generation;
 pub use replication::last_known::{Evidence, LastKnown};
 pub use replication::lineage::{ChangeId, ChangeLog, Lineage};
 pub use roll_out::{
-    RollOut, RollOutObstacle, RollOutStage, RollOuts, adoption_refusal, is_joining, is_withheld, resume_roll_outs,
-    roll_out_of,
+    RollOut, RollOutObstacle, RollOutStage, RollOuts, is_joining, is_withheld, resume_roll_outs, roll_out_of,
 };
 pub use status::{
     Activity, ChangeCounter, Definition, FailureCount, FencingStatus, History, NodeState, NodeStatus, OperationKey,

@@ -322,40 +322,6 @@ pub(crate) fn check_restart(cib: &Cib, resource: &ResourceId) -> Result<(), Refu
     ))
 }
 
-/// Returns those of the `unmanaged` instances that a cleanup declares to run as the cluster file says. If one still
-/// waits for its turn, the operator must mean it: the cleanup names its node, or the whole clone is unmanaged.
-pub(crate) fn adoptable_instances(
-    cib: &Cib,
-    unmanaged: BTreeSet<(NodeId, ResourceId)>,
-    resource: Option<&ResourceId>,
-    on: Option<&NodeId>,
-) -> Result<BTreeSet<(NodeId, ResourceId)>, RefusedChange> {
-    let mut adoptable = BTreeSet::new();
-    for (node, id) in unmanaged.into_iter().filter(|(node, _)| on.is_none_or(|on| on == node)) {
-        let is_old = roll_out_of(cib, &id).is_some_and(|(_, it)| it.is_outdated(&id, &node));
-        let is_meant =
-            || on.is_some() || cib.status.nodes.active_nodes(&id).iter().all(|it| !cib.cluster().is_managed(it, &id));
-        if is_old && resource.is_none() && is_meant() {
-            return Err(adoption_refusal(&id, &node));
-        }
-        if !is_old || is_meant() {
-            adoptable.insert((node, id));
-        }
-    }
-    Ok(adoptable)
-}
-
-/// Refuses a cleanup of all resources, which would declare that this instance has its new definition.
-#[must_use]
-pub fn adoption_refusal(id: &ResourceId, node: &NodeId) -> RefusedChange {
-    let name = id.base_name();
-    let text = format!("nothing was cleaned up: {name} is unmanaged on {node}, and may still have its old definition");
-    let hint = format!(
-        "name a resource. If you have restarted {name} by hand as the cluster file says: paceline resource cleanup {name}"
-    );
-    RefusedChange::new(Refusal::Invalid, text, Some(&hint))
-}
-
 /// Tries failed roll-outs again after a cleanup. One of all resources ends no roll-back. Returns `true` for a change.
 pub fn resume_roll_outs(cib: &mut Cib, resource: Option<&ResourceId>) -> bool {
     let mut roll_outs = cib.durable.roll_outs.clone();

@@ -210,15 +210,9 @@ impl Scenario {
             let node = self.nodes[self.rng.usize(..self.nodes.len())].clone();
             let steps = [Step::Apply, Step::ApplyAgain, Step::Cleanup(None), Step::Crash(node)];
             let step = steps[self.rng.usize(..steps.len())].clone();
-            let step = match step {
-                // The cleanup would declare that the services run with the new parameters.
-                Step::Cleanup(_) if !self.period.deferred.is_empty() => Step::ApplyAgain,
-                Step::Apply if self.pause == Some(Pause::Cluster) => {
-                    self.period.deferred.extend(edit_any_parameter(&mut self.period.intent, &mut self.rng));
-                    step
-                }
-                step => step,
-            };
+            if matches!(step, Step::Apply) && self.pause == Some(Pause::Cluster) {
+                self.period.deferred.extend(edit_any_parameter(&mut self.period.intent, &mut self.rng));
+            }
             return (format!("{step:?} during {:?}", self.pause), step);
         }
         let unit = self.rng.choice(&self.period.intent.units).map(|unit| unit.name.clone());

@@ -329,9 +329,7 @@ impl Cib {
             }
             None => None,
         };
-        let unmanaged =
-            BTreeSet::from_iter(self.cluster().unmanaged_services(|history| history.activity() != Activity::Inactive));
-        let unmanaged = crate::roll_out::adoptable_instances(self, unmanaged, resource, node)?;
+        let unmanaged = resource.map(|_| self.cluster().adoptable_instances(node)).unwrap_or_default();
         let mut cleaned = self.status.fenced_for.cleanup(wanted.as_deref(), node);
         let mut sent = Vec::new();
         for (name, status) in self.status.nodes.iter_mut() {

@@ -5,6 +5,7 @@
 
 use crate::{Activity, Cib, CibChange, Cluster, History};
 use config::{NodeId, ResourceId};
+use std::collections::BTreeSet;
 
 impl Cluster<'_> {
     /// Returns the services that are not managed, if `change` can end this.
@@ -20,6 +21,16 @@ impl Cluster<'_> {
         let all = self.nodes.iter().flat_map(|(node, status)| status.resources.iter().map(move |it| (node, it)));
         let unmanaged = all.filter(|(node, (id, history))| is_selected(history) && self.is_unmanaged(node, id));
         unmanaged.map(|(node, (id, _))| (node.clone(), id.clone())).collect()
+    }
+
+    /// Returns the instances that a cleanup of their resource declares to run as the cluster file says. The cleanup
+    /// must name what is unmanaged: if that is only a node, then this node.
+    pub(crate) fn adoptable_instances(self, on: Option<&NodeId>) -> BTreeSet<(NodeId, ResourceId)> {
+        let is_named = |(node, id): &(NodeId, ResourceId)| match on {
+            Some(on) => on == node,
+            None => self.nodes.keys().all(|it| self.is_unmanaged(it, id)),
+        };
+        self.unmanaged_services(|it| it.activity() != Activity::Inactive).into_iter().filter(is_named).collect()
     }
 
     /// Returns `true` for a configured resource that the cluster does not manage on this node.

@@ -23,9 +23,6 @@ pub(crate) fn checked_change(member: &Member, now: Moment, client: ClientId, req
         ControlRequest::Override { edit } => check_override(member, &edit).map(|()| CibChange::Override(edit)),
         ControlRequest::SetAttribute { attribute } => note_attribute(member, attribute),
         ControlRequest::Revoke(revocation) => revoke(member, revocation),
-        ControlRequest::Cleanup { resource: None, .. } if let Some((node, id)) = outdated_instance(member, now) => {
-            Err(cib::adoption_refusal(&id, &node))
-        }
         ControlRequest::Cleanup { resource, node } => cleanup(member, resource, node),
         ControlRequest::Restart { resource } => restart(member, resource),
         ControlRequest::Fence { node, purpose } => fence(member, now, node, purpose),
@@ -269,14 +266,4 @@ fn confirm_fenced(member: &Member, now: Moment, node: NodeId) -> Checked {
 fn stays_private(member: &Member, name: &str, wanted: bool) -> bool {
     let is_public = || member.cib().status.nodes.values().any(|node| node.attributes.contains_key(name));
     member.controller.is_private_attribute(name) || wanted && !is_public()
-}
-
-/// Returns an unmanaged instance of a clone whose roll-out has ended without it, while its node was away.
-fn outdated_instance(member: &Member, now: Moment) -> Option<(NodeId, ResourceId)> {
-    let clones = member.cib().definitions.clones();
-    member
-        .with_situation(now, crate::planning::outdated_unmanaged)
-        .ok()?
-        .into_iter()
-        .find(|(_, id)| clones.contains_key(id.base_name()))
 }

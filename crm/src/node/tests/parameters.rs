@@ -99,11 +99,21 @@ fn old_failures_on_unused_nodes_do_not_stop_a_roll_out() {
 fn a_cleanup_adopts_an_unmanaged_service_with_the_new_parameters() {
     let mut cluster = started(&service("web", 1));
     apply(&mut cluster, &(service("web", 2) + MAINTENANCE));
-    change(&mut cluster, CLEANUP);
+    change(&mut cluster, ControlRequest::Cleanup { resource: Some(resource("web")), node: None });
     apply(&mut cluster, &service("web", 2));
     assert_eq!(cluster.ordered("beta", "stop"), 0, "{}", cluster.last_events(40));
     apply(&mut cluster, "");
     assert_eq!(last_ip(&cluster, "stop web"), "2");
+}
+
+#[test]
+fn a_cleanup_of_all_resources_adopts_nothing() {
+    let mut cluster = started(&service("web", 1));
+    apply(&mut cluster, &(service("web", 2) + MAINTENANCE));
+    change(&mut cluster, CLEANUP);
+    apply(&mut cluster, &service("web", 2));
+    assert_eq!(last_ip(&cluster, "stop web"), "1");
+    assert_eq!(last_ip(&cluster, "start web"), "2");
 }
 
 #[test]
@@ -112,7 +122,7 @@ fn a_cleanup_does_not_adopt_changed_command_lines() {
     let new = old.replace("\"up\"", "\"up -n\"");
     let mut cluster = started(&old);
     apply(&mut cluster, &format!("{new}{MAINTENANCE}"));
-    change(&mut cluster, CLEANUP);
+    change(&mut cluster, ControlRequest::Cleanup { resource: Some(resource("web")), node: None });
     apply(&mut cluster, &new);
     assert_eq!(cluster.ordered("beta", "start web"), 1, "{}", cluster.last_events(40));
 }

@@ -165,7 +165,7 @@ impl Manager {
     pub fn remove_all(self, hosts: &dyn Testbed, wait: impl Fn() -> Result<(), String>) -> Result<(), String> {
         if self == Manager::Paceline {
             let draft = "paceline config draft less.toml && sed -i '/^\\[resources/,$d' less.toml";
-            return hosts.shell("alpha", &format!("cd {HOME} && {draft} && paceline apply less.toml")).map(drop);
+            return hosts.shell("alpha", &format!("cd {HOME} && {draft} && paceline apply less.toml --yes")).map(drop);
         }
         edit_cib(hosts, &format!("pcs resource disable $({TOP_RESOURCES})"))?;
         wait()?;

@@ -136,6 +136,8 @@ pub(crate) struct SyncedView {
     pub(crate) quorum: Quorum,
     /// Set if a member was isolated before this view, so the network may still be returning.
     pub(crate) is_reunion: bool,
+    /// Latest term that the members have stored, if none of their daemons had quorum before this view.
+    pub(crate) cold_start: Option<Term>,
     /// Set if no member comes from a quorate view.
     pub(crate) regains_quorum: bool,
     /// First version of this view that contains the current electorate.

@@ -63,6 +63,7 @@ use plan::what_if::refusal_response;
 use plan_cache::PlanCache;
 use report::alerts::Alerts;
 use report::announcer::{self, Announcer};
+use report::blackout::PossibleBlackout;
 use report::risks::Risks;
 use report::status_line;
 use resource_agents::{Executor, InvocationResult};
@@ -96,6 +97,7 @@ pub struct Node {
     agents: AgentMetadata,
     alerts: Alerts,
     announcer: Announcer,
+    blackout: PossibleBlackout,
     calls: DebugCalls,
     host_checks: OpenChecks,
     incidents: MissedIncidents,
@@ -131,6 +133,7 @@ impl Node {
     /// # Errors
     /// The problems in the stored cluster file, if it is invalid.
     pub fn new(options: NodeOptions) -> Result<Node, Vec<config::Problem>> {
+        let blackout = PossibleBlackout::new(&options);
         let mut cib = Cib::new(options.durable)?;
         cib.restore_last_known(&options.me, options.last_known.clone());
         cib.status.nodes.entry(options.me.clone()).and_modify(|own| own.boot.clone_from(&options.boot));
@@ -149,6 +152,7 @@ impl Node {
             owed: OwedNotifications::default(),
             agents: AgentMetadata::new(agents_root.clone()),
             announcer: Announcer::default(),
+            blackout,
             calls: DebugCalls::new(agents_root),
             host_checks: OpenChecks::default(),
             incidents: MissedIncidents::default(),
@@ -747,6 +751,7 @@ impl Node {
     /// Runs everything that depends on the state as a whole.
     fn follow_up(&mut self, now: Moment) {
         self.ring.update(&mut self.member);
+        self.blackout.proceed(&mut self.member, &mut self.announcer.serving);
         self.introductions.update(&self.member, now);
         self.dismissals.update(&mut self.member);
         self.remote.update(&mut self.member, now);

@@ -3,6 +3,7 @@
 use crate::addresses::Addresses;
 use crate::arbiter::ArbiterClient;
 use crate::before_joining::{StartupEnd, StartupPhase};
+use crate::blackout::ServicesFile;
 use crate::config_history::ConfigHistory;
 use crate::control::{ClientEvent, ClientReply};
 use crate::crash_backoff::FailureRecord;
@@ -60,6 +61,7 @@ struct EventLoop {
     disk: std::sync::mpsc::Sender<Durable>,
     writes: WriteMonitor,
     last_known: LastKnownFile,
+    services: ServicesFile,
     events: EventStore,
     incidents: std::sync::mpsc::SyncSender<IncidentRequest>,
     journal: Journal,
@@ -173,6 +175,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         disk,
         writes: WriteMonitor::default(),
         last_known: LastKnownFile::new(&local.control_socket),
+        services: ServicesFile::start(&local.state_directory)?,
         events,
         incidents,
         journal: Journal::detect(),
@@ -195,6 +198,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
     let ended = daemon.run_loop(&mut inbox).await;
     daemon.end_invocations_and_clients(&mut inbox).await;
     if ended.is_ok() {
+        daemon.services.delete();
         failures.delete_record();
         // If services still run here, the watchdog stays armed and resets this host.
         if daemon.node.is_emptied() {
@@ -568,6 +572,7 @@ impl EventLoop {
                 }
             }
             Effect::Remember(known) => self.last_known.write(&known)?,
+            Effect::RecordServices(services) => self.services.replace(services),
             Effect::Reply { client, response } => self.reply(client, response),
             Effect::Event(event) => {
                 self.news |= !matches!(event.kind, EventKind::Ordered | EventKind::Result);

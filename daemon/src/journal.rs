@@ -51,9 +51,12 @@ fn is_stderr_journal() -> bool {
 
 fn event_level(kind: EventKind) -> Level {
     match kind {
-        EventKind::Alert | EventKind::FencingFailed | EventKind::Silence | EventKind::LinkFault | EventKind::Lost => {
-            Level::WARN
-        }
+        EventKind::Alert
+        | EventKind::FencingFailed
+        | EventKind::Silence
+        | EventKind::LinkFault
+        | EventKind::Lost
+        | EventKind::Blackout => Level::WARN,
         EventKind::Ordered | EventKind::Result => Level::DEBUG,
         _ => Level::INFO,
     }

@@ -8,6 +8,7 @@ mod access;
 mod addresses;
 mod arbiter;
 mod before_joining;
+mod blackout;
 mod boot;
 mod config_history;
 mod control;
@@ -236,6 +237,7 @@ fn create_node(
         durable,
         founding,
         last_known: last_known::LastKnownFile::new(&local.control_socket).read(),
+        blackout: blackout::read_blackout(&local.state_directory),
         executor: executor_options(local),
         fencer: fencing::FencerOptions { me: local.node.clone(), agent_directories: local.all_fence_directories() },
         seed: fastrand::u64(..),

@@ -445,6 +445,7 @@ impl World {
                     self.schedule_write(at);
                 }
             }
+            Effect::RecordServices(it) => (self.machines[at].services, self.machines[at].blackout) = (Some(it), None),
             Effect::Remember(known) => self.machines[at].last_known = *known,
             Effect::Reply { client, response } => self.handle_reply(at, client, response),
             Effect::Event(event) => self.handle_node_event(at, &event),
@@ -465,6 +466,7 @@ impl World {
             }
             Effect::Stop { reason, kind } => {
                 note!(self, Some(at), "stops: {reason}");
+                self.machines[at].services.take_if(|_| kind != StopKind::Failed);
                 if kind == StopKind::Left {
                     self.disarm_watchdog(at);
                 }

@@ -32,6 +32,10 @@ pub(crate) struct Machine {
     pub(crate) disk: Disk,
     /// Last [`Effect::Remember`](crm::node::Effect::Remember) since the boot.
     pub(crate) last_known: LastKnown,
+    /// Last [`Effect::RecordServices`](crm::node::Effect::RecordServices) of the running daemon.
+    pub(crate) services: Option<cib::ServicePlaces>,
+    /// What an earlier daemon has left of this.
+    pub(crate) blackout: Option<cib::Blackout>,
     pub(crate) running: [bool; RESOURCE_COUNT],
     /// Services that were started at boot and not stopped by an agent since. The cluster cannot know about them.
     pub(crate) by_boot: [bool; RESOURCE_COUNT],

@@ -168,6 +168,7 @@ impl World {
             durable,
             founding: self.machines[at].disk.may_found().then_some(api::Founding::Init),
             last_known: self.machines[at].last_known.clone(),
+            blackout: self.machines[at].blackout.clone(),
             executor: ExecutorOptions { ocf_root: PathBuf::from("/usr/lib/ocf"), parallel_invocations: 4 },
             fencer: FencerOptions { me, agent_directories: vec![PathBuf::from("/usr/sbin")] },
             seed: self.rng.u64(..),
@@ -208,6 +209,9 @@ impl World {
         let machine = &mut self.machines[at];
         machine.paused = None;
         machine.disk.abort_writes(reached);
+        if let Some(services) = machine.services.take() {
+            machine.blackout = Some(cib::Blackout { since_ms: machine.wall_ms + self.clock.now() / MS, services });
+        }
         if machine.daemon.take().is_none() {
             return;
         }

@@ -214,6 +214,8 @@ impl World {
                 boots: 1,
                 disk: if at < first { Disk::of_founder() } else { Disk::default() },
                 last_known: cib::LastKnown::default(),
+                services: None,
+                blackout: None,
                 running: Default::default(),
                 by_boot: Default::default(),
                 store: Replica::default(),

@@ -1,15 +1,15 @@
 //! `paceline incident`
 
 use super::Context;
-use crate::client::REPLY_TIMEOUT;
+use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
 use crate::render::incident;
 use crate::render::time::Clock;
 use crate::render::timeline::format_timeline;
 use api::control::{ControlRequest, ControlResponse};
-use api::event::{EventKind, IncidentId};
-use api::incident::incidents;
+use api::event::{Event, EventKind, IncidentId};
 use api::incident::missed::merge_incidents;
+use api::incident::{Incident, incidents};
 use std::str::FromStr;
 
 #[derive(clap::Args, Debug)]
@@ -38,18 +38,24 @@ impl FromStr for IncidentSelector {
     }
 }
 
-pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
-    let mut client = context.connect()?;
-    let events = client.stored_events()?;
+/// Returns the incidents in the `events` of a node, and those that it has missed. If other nodes may know more, also
+/// returns the start of its daemon, in milliseconds since 1970.
+pub(super) fn all_incidents(client: &mut Client, events: Vec<Event>) -> (Vec<Incident>, Option<u64>) {
     let start = events.iter().rfind(|event| event.kind == EventKind::DaemonStarted).map(|event| event.wall_ms);
     let own = incidents(events);
-    let (all, start) = match start.map(|_| client.request(&ControlRequest::MissedIncidents, REPLY_TIMEOUT)) {
+    match start.map(|_| client.request(&ControlRequest::MissedIncidents, REPLY_TIMEOUT)) {
         Some(Ok(ControlResponse::MissedIncidents { incidents, silent })) => {
             (merge_incidents(own, incidents.to_vec()), start.filter(|_| !silent.is_empty()))
         }
-        // Old daemons, reports and nodes without a connection cannot reply to this. Other nodes may know more.
+        // Old daemons, reports and nodes without a connection cannot reply to this.
         _ => (own, start),
-    };
+    }
+}
+
+pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
+    let mut client = context.connect()?;
+    let events = client.stored_events()?;
+    let (all, start) = all_incidents(&mut client, events);
     let (output, clock) = (context.output, Clock::system());
     let selected = match args.id {
         None if args.timeline => all.last(),

@@ -2,15 +2,18 @@
 
 use super::Context;
 use super::fencing::FencingState;
+use super::incident::all_incidents;
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::failure::Failure;
 use crate::http::{PageRequest, serve_pages};
 use crate::render::metrics::{EventFigures, Reading, format_metrics};
 use crate::render::time::wall_ms;
 use api::control::{ControlRequest, ControlResponse, EventQuery};
+use api::event::EventKind;
 use hyper::{StatusCode, Uri};
 use serde_json::{Value, json};
 use std::net::{SocketAddr, TcpListener};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, channel};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
@@ -39,8 +42,10 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     let Some(address) = args.listen else {
         let mut figures = EventFigures::counted_since(0);
         let reading = context.connect().and_then(|mut client| {
-            client.stored_events()?.iter().for_each(|event| figures.add_event(event));
-            request_reading(&mut client)
+            let (reading, events) = (request_reading(&mut client)?, client.stored_events()?);
+            events.iter().for_each(|event| figures.add_event(event));
+            all_incidents(&mut client, events).0.iter().for_each(|it| figures.outages.add_incident(it));
+            Ok(reading)
         });
         if let Err(failure) = &reading {
             context.output.note(&failure.to_string());
@@ -84,6 +89,7 @@ fn serve_metrics(pages: &Receiver<PageRequest>, context: &Context<'_>) {
             last = fresh.or(last);
             if is_up {
                 follower.follow(context);
+                follower.update_outages(context);
             }
             page = Some((Instant::now(), format_metrics(last.as_ref(), &follower.figures(), is_up)));
         }
@@ -109,20 +115,32 @@ fn other_page(uri: &Uri, context: &Context<'_>) -> (StatusCode, String) {
     (status, if let ControlResponse::Refused { message, .. } = response { message + "\n" } else { "ok\n".to_owned() })
 }
 
-/// Receives the daemon's events on a separate thread, because an outage can begin and end between two requests.
+/// Receives the daemon's events on a separate thread, so that none is missed between two requests.
 struct Follower {
     figures: Arc<Mutex<EventFigures>>,
+    /// Set when the incidents may have further outages. Reading them for each page would take too long.
+    has_news: Arc<AtomicBool>,
     thread: Option<JoinHandle<()>>,
 }
 
 impl Follower {
     fn new() -> Follower {
         let figures = EventFigures::counted_since(wall_ms());
-        Follower { figures: Arc::new(Mutex::new(figures)), thread: None }
+        Follower { figures: Arc::new(Mutex::new(figures)), has_news: Arc::default(), thread: None }
     }
 
     fn figures(&self) -> MutexGuard<'_, EventFigures> {
         self.figures.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn update_outages(&self, context: &Context<'_>) {
+        if !self.has_news.swap(false, Ordering::Relaxed) {
+            return;
+        }
+        match context.connect().and_then(|mut it| it.stored_events().map(|events| all_incidents(&mut it, events))) {
+            Ok((all, _)) => all.iter().for_each(|it| self.figures().outages.add_incident(it)),
+            Err(_) => self.has_news.store(true, Ordering::Relaxed),
+        }
     }
 
     /// Starts to receive events, including earlier ones, unless the thread still runs. The thread ends with the
@@ -133,7 +151,8 @@ impl Follower {
         }
         // Without a connection, the next request tries again.
         let Ok(mut client) = context.connect() else { return };
-        let figures = Arc::clone(&self.figures);
+        let (figures, has_news) = (Arc::clone(&self.figures), Arc::clone(&self.has_news));
+        has_news.store(true, Ordering::Relaxed);
         self.thread = Some(std::thread::spawn(move || {
             let begin = client.subscribe(EventQuery::with_history());
             let mut next = begin.and_then(|_| client.next_event(EVENT_TIMEOUT));
@@ -141,6 +160,9 @@ impl Follower {
                 let mut figures = figures.lock().unwrap_or_else(PoisonError::into_inner);
                 event.iter().for_each(|event| figures.add_event(event));
                 drop(figures);
+                let is_news =
+                    event.is_some_and(|it| it.kind == EventKind::Synced || it.ends_of_outages().next().is_some());
+                has_news.fetch_or(is_news, Ordering::Relaxed);
                 next = client.next_event(EVENT_TIMEOUT);
             }
         }));

@@ -9,7 +9,7 @@ use api::event::{Event, EventKind};
 pub(crate) fn kind_label(kind: EventKind) -> (String, Style) {
     let word = serde_json::to_value(kind).ok().and_then(|value| value.as_str().map(str::to_owned)).unwrap_or_default();
     let style = match kind {
-        EventKind::Alert | EventKind::FencingFailed | EventKind::Lost => Style::Bad,
+        EventKind::Alert | EventKind::FencingFailed | EventKind::Lost | EventKind::Blackout => Style::Bad,
         EventKind::Silence | EventKind::LinkFault | EventKind::FencingRequested | EventKind::Aborted => Style::Warn,
         EventKind::Fenced | EventKind::Idle => Style::Good,
         _ => Style::Dim,

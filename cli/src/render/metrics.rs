@@ -27,7 +27,7 @@ pub(crate) struct Reading {
 /// Figures that follow from the events of a node.
 #[derive(Debug)]
 pub(crate) struct EventFigures {
-    outages: Outages,
+    pub(crate) outages: Outages,
     durations: Durations,
 }
 
@@ -38,7 +38,6 @@ impl EventFigures {
     }
 
     pub(crate) fn add_event(&mut self, event: &api::event::Event) {
-        self.outages.add_event(event);
         self.durations.add_event(event);
     }
 }

@@ -210,19 +210,18 @@ fn metrics_stay_when_the_daemon_is_down() {
     let change =
         |runs| ServiceChange { service: site.clone(), runs, nodes: vec![node("beta")], before_ms: 0, unnoticed_ms: 0 };
     let mut outages = metrics::EventFigures::counted_since(0);
-    for (at_ms, runs) in [(1_000, false), (2_250, true)] {
-        outages.add_event(&Event {
-            details: Default::default(),
-            number: 0,
-            wall_ms: NOW + at_ms,
-            steady_ms: at_ms,
-            kind: EventKind::Result,
-            subject: None,
-            text: String::new(),
-            incident: Some("1".parse().unwrap()),
-            services: vec![change(runs)],
-        });
-    }
+    let events = [(1_000, false), (2_250, true)].map(|(at_ms, runs)| Event {
+        details: Default::default(),
+        number: 0,
+        wall_ms: NOW + at_ms,
+        steady_ms: at_ms,
+        kind: EventKind::Result,
+        subject: None,
+        text: String::new(),
+        incident: Some("1".parse().unwrap()),
+        services: vec![change(runs)],
+    });
+    outages.outages.add_incident(&api::incident::incidents(events)[0]);
     let fenced = HistoryEntry {
         request: RequestId(7),
         target: node("gamma"),

@@ -137,6 +137,8 @@ pub enum EventKind {
     View,
     /// A node left the view unexpectedly and may still run resources.
     Lost,
+    /// The cluster starts after all members were lost, as in a power failure.
+    Blackout,
     /// Quorum was gained or lost.
     Quorum,
     /// The DC changed.

@@ -1,18 +1,20 @@
-//! Number and duration of the outages of each service, from the events of a node.
+//! Number and duration of the outages of each service, from incidents.
 
-use crate::event::{Event, rename_keys};
+use crate::event::IncidentId;
+use crate::incident::Incident;
 use config::ResourceId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-/// Outages of all services that a node knows of. Stops that an operator requested do not count.
+/// Maximum number of outages that are recognised as counted. No node stores that many events.
+const MAX_COUNTED: usize = 100_000;
+
+/// Outages that have ended. The counters never decrease, although nodes forget old incidents.
 #[derive(Clone, Debug, Default)]
 pub struct Outages {
     /// Time since which outages count: wall clock, milliseconds since 1970.
     counted_since_ms: u64,
-    /// Services that are down, with the time at which they were last known to run (monotonic clock of the events).
-    down: BTreeMap<ResourceId, u64>,
-    /// Time of the last event, by the monotonic clock.
-    last_ms: u64,
+    /// Incident and service of each counted outage, and its position among those that share both.
+    counted: BTreeSet<(IncidentId, ResourceId, usize)>,
     services: BTreeMap<ResourceId, OutageRecord>,
 }
 
@@ -27,8 +29,6 @@ pub struct OutageRecord {
     pub last_began_ms: u64,
     /// Duration of the last outage in milliseconds.
     pub last_took_ms: u64,
-    /// Start of the last outage, by the monotonic clock.
-    last_since_ms: u64,
 }
 
 impl Outages {
@@ -39,29 +39,24 @@ impl Outages {
         Outages { counted_since_ms: wall_ms, ..Outages::default() }
     }
 
-    /// Adds an event. Outages are counted once, even if a new connection repeats their events.
-    pub fn add_event(&mut self, event: &Event) {
-        if event.steady_ms < self.last_ms {
-            // The stored events start again, and include the services that are down.
-            self.down.clear();
-        }
-        self.last_ms = event.steady_ms;
-        rename_keys(&mut self.down, &event.details.renamed);
-        for change in event.services.iter().filter(|it| !it.runs && event.incident.is_some()) {
-            self.down.entry(change.service.clone()).or_insert(event.steady_ms.saturating_sub(change.before_ms));
-        }
-        for (service, until_ms, _) in event.ends_of_outages() {
-            let Some(since_ms) = self.down.remove(service) else { continue };
-            let record = self.services.entry(service.clone()).or_default();
-            let Some(took_ms) = until_ms.checked_sub(since_ms).filter(|_| since_ms > record.last_since_ms) else {
-                continue;
-            };
-            record.last_since_ms = since_ms;
-            record.last_took_ms = took_ms;
-            record.last_began_ms = event.wall_ms.saturating_sub(event.steady_ms - since_ms);
-            if event.wall_ms >= self.counted_since_ms {
+    /// Adds the outages of an incident that are not counted yet.
+    pub fn add_incident(&mut self, incident: &Incident) {
+        let mut positions: BTreeMap<&ResourceId, usize> = BTreeMap::new();
+        for (outage, took_ms) in incident.outages.iter().filter_map(|it| Some((it, it.down_ms?))) {
+            let position = *positions.entry(&outage.service).and_modify(|it| *it += 1).or_default();
+            let began_ms = incident.wall_ms.saturating_add(outage.after_ms);
+            let record = self.services.entry(outage.service.clone()).or_default();
+            if began_ms >= record.last_began_ms {
+                (record.last_began_ms, record.last_took_ms) = (began_ms, took_ms);
+            }
+            if began_ms.saturating_add(took_ms) >= self.counted_since_ms
+                && self.counted.insert((incident.id, outage.service.clone(), position))
+            {
                 record.count += 1;
-                record.total_ms += took_ms;
+                record.total_ms = record.total_ms.saturating_add(took_ms);
+            }
+            if self.counted.len() > MAX_COUNTED {
+                self.counted.pop_first();
             }
         }
     }
@@ -76,7 +71,8 @@ impl Outages {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::event::{EventKind, ServiceChange};
+    use crate::event::{Event, EventKind, ServiceChange};
+    use crate::incident::incidents;
     use config::NodeId;
 
     fn event(at_ms: u64, runs: bool, incident: Option<&str>) -> Event {
@@ -112,19 +108,17 @@ mod tests {
         ];
         let web = ResourceId::new("web").unwrap();
         let mut outages = Outages::default();
-        causes.iter().for_each(|event| outages.add_event(event));
+        incidents(causes.clone()).iter().for_each(|it| outages.add_incident(it));
         let known = outages.service_record(&web);
         assert_eq!((known.count, known.total_ms), (2, 900));
         assert_eq!((known.last_began_ms, known.last_took_ms), (1_002_900, 300));
-        causes.iter().for_each(|event| outages.add_event(event));
+        incidents(causes.clone()).iter().for_each(|it| outages.add_incident(it));
         assert_eq!(outages.service_record(&web), known, "the same events again");
-        // The connection is lost while the service is down.
-        outages.add_event(&event(4_000, false, Some("2")));
-        causes.iter().chain(&[event(4_000, false, Some("2"))]).for_each(|event| outages.add_event(event));
-        outages.add_event(&event(4_900, true, Some("2")));
+        let later = [event(4_000, false, Some("2")), event(4_900, true, Some("2"))];
+        incidents([&causes[4..], &later].concat()).iter().for_each(|it| outages.add_incident(it));
         assert_eq!((outages.service_record(&web).count, outages.service_record(&web).last_took_ms), (3, 1_000));
         let mut outages = Outages::counted_since(1_002_000);
-        causes.iter().for_each(|event| outages.add_event(event));
+        incidents(causes.clone()).iter().for_each(|it| outages.add_incident(it));
         assert_eq!((outages.service_record(&web).count, outages.service_record(&web).total_ms), (1, 300));
         assert_eq!(outages.service_record(&ResourceId::new("db").unwrap()), OutageRecord::default());
     }

@@ -92,6 +92,8 @@ pub enum ChangeNews {
     Stable(NodeId),
     /// These services are down, although no operation has failed.
     Outage(BTreeSet<ResourceId>),
+    /// All members were lost before the cluster started.
+    Blackout(crate::Blackout),
     /// A call to give a node power has ended.
     SwitchedOn(OnAttempt),
     /// A node was fenced, or an operator confirmed that it is off.
@@ -393,6 +395,7 @@ impl Cib {
                 Ok(None)
             }
             CibChange::Outage(services) => Ok(Some(ChangeNews::Outage(services.clone()))),
+            CibChange::Blackout(blackout) => Ok(self.status.incidents.record_blackout(blackout)),
             CibChange::Stable { node, losses } => Ok(self.status.mark_stable(node, *losses)),
             CibChange::Remote { node, change } => Ok(self.change_remote_node(node, change, context)),
         }

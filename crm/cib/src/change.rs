@@ -236,6 +236,8 @@ pub enum CibChange {
     },
     /// Begins an incident: these services are down after an attribute has changed, although no operation has failed.
     Outage(BTreeSet<ResourceId>),
+    /// Begins an incident: all members were lost.
+    Blackout(crate::Blackout),
 }
 
 /// News of a fence device, other than checks and attempts to fence a node.
@@ -335,6 +337,7 @@ impl CibChange {
             | CibChange::Device(_)
             | CibChange::Stable { .. }
             | CibChange::Outage(_)
+            | CibChange::Blackout(_)
             | CibChange::RollOuts { .. }
             | CibChange::Armed { .. }
             | CibChange::Risks { .. }

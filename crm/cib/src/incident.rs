@@ -6,7 +6,7 @@ use crate::{ChangeNews, Cib, CibChange, MemberChange, ViewContext, is_manual_ord
 use api::event::IncidentId;
 use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of open incidents. Further failures are added to open ones.
 const MAX_OPEN_INCIDENTS: usize = 16;
@@ -20,6 +20,21 @@ pub struct Incidents {
     pub(crate) last: u64,
     /// Open incidents, newest last.
     open: Vec<OpenIncident>,
+    /// `true` once a member has reported the blackout after which the status was created.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    follows_blackout: bool,
+}
+
+/// Services that should run, with the nodes on which they do.
+pub type ServicePlaces = BTreeMap<ResourceId, Vec<NodeId>>;
+
+/// Loss of all members at once, as one of them finds it on its disk.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Blackout {
+    /// Time at which that member was last known to run, in milliseconds since 1970.
+    pub since_ms: u64,
+    /// Services at that time.
+    pub services: ServicePlaces,
 }
 
 /// Open incident.
@@ -75,6 +90,11 @@ impl Incidents {
             self.last = self.last.max(stored) + 1;
             self.open.push(OpenIncident { id: IncidentId(self.last), nodes, resources });
         }
+    }
+
+    /// Accepts the first report of a blackout. Other members report the same one.
+    pub(crate) fn record_blackout(&mut self, blackout: &Blackout) -> Option<ChangeNews> {
+        (!std::mem::replace(&mut self.follows_blackout, true)).then(|| ChangeNews::Blackout(blackout.clone()))
     }
 
     /// Closes all incidents, because the cluster is idle. Later failures begin new ones.
@@ -138,6 +158,8 @@ impl Cib {
                 (lost, resources)
             }
             (CibChange::Outage(services), _) => (BTreeSet::new(), services.clone()),
+            // Nodes that do not return are fenced as a part of it.
+            (CibChange::Blackout(it), _) => (nodes.keys().cloned().collect(), it.services.keys().cloned().collect()),
             // All variants are listed on purpose: a new one may be a failure.
             (
                 CibChange::Configure { .. }

@@ -148,6 +148,7 @@ impl Controller {
             self.push_event(EventKind::View, None, text);
         }
         let regains_quorum = !hellos.values().any(|hello| hello.progress.was_quorate());
+        let cold_start = hellos.values().all(|hello| hello.progress.quorate.is_none()).then_some(won.term);
         let is_reunion = hellos.values().any(|hello| hello.progress.was_isolated());
         self.cib.status.founding_ms = hellos.values().filter_map(|hello| hello.founding_ms).max();
         let own = hellos.into_iter().map(|(name, hello)| (name, hello.own)).collect();
@@ -171,6 +172,7 @@ impl Controller {
             dc,
             quorum,
             is_reunion,
+            cold_start,
             regains_quorum,
             roll_since: won,
             joining_since: won,

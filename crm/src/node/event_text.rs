@@ -209,6 +209,7 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
                 }
             }
         }
+        ChangeNews::Blackout(_) => (EventKind::Blackout, None, "all members were lost".to_owned()),
         ChangeNews::Outage(services) => (
             EventKind::Alert,
             None,

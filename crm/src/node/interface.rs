@@ -38,6 +38,8 @@ pub struct NodeOptions {
     pub founding: Option<api::Founding>,
     /// Last [`Effect::Remember`] of the previous incarnation, if the host has not booted since.
     pub last_known: LastKnown,
+    /// Last [`Effect::RecordServices`] of an incarnation that did not end cleanly, and the time of its end.
+    pub blackout: Option<cib::Blackout>,
     /// Options of the executor, such as the location of resource agents.
     pub executor: ExecutorOptions,
     /// Options of the fencer, such as the location of fence agents.
@@ -268,6 +270,8 @@ pub enum Effect {
     /// Keep this for the next incarnation of the daemon, but only until the host boots or the node has left the cluster
     /// without running services. It replaces the previous one.
     Remember(Box<LastKnown>),
+    /// Keep this on disk until the daemon ends cleanly, for [`NodeOptions::blackout`]. Nothing waits for the write.
+    RecordServices(cib::ServicePlaces),
     /// Reply to a client.
     Reply {
         /// Client to reply to.

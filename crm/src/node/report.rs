@@ -2,6 +2,7 @@
 
 pub(super) mod alerts;
 pub(super) mod announcer;
+pub(super) mod blackout;
 pub(super) mod risks;
 pub(super) mod running_services;
 pub(super) mod status_line;

@@ -276,7 +276,7 @@ impl Engine {
                     self.finish_actions(|kind| matches!(kind, ActionKind::Unfence { node, .. } if node == let_in));
                 progress_if(planned, || format!("{let_in} was unfenced"))
             }
-            ChangeNews::Outage(_) => Progress::Unforeseen("services are down".to_owned()),
+            ChangeNews::Outage(_) | ChangeNews::Blackout(_) => Progress::Unforeseen("services are down".to_owned()),
             ChangeNews::Stable(node) => Progress::Unforeseen(format!("{node} is stable")),
             ChangeNews::Armed { node, .. } => Progress::Unforeseen(format!("the watchdog of {node} has changed")),
             ChangeNews::Described { automatic_on: None, .. } => Progress::Foreseen,
@@ -370,6 +370,7 @@ impl Engine {
             | CibChange::Device(_)
             | CibChange::Stable { .. }
             | CibChange::Outage(_)
+            | CibChange::Blackout(_)
             | CibChange::RollOuts { .. }
             | CibChange::Armed { .. }
             | CibChange::Risks { .. }

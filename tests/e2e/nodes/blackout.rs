@@ -1,5 +1,6 @@
-//! A power cut of all nodes at once: acknowledged changes survive, and the services run again.
+//! A power cut of all nodes at once: acknowledged changes survive, the services run again, and their outage is reported.
 
+use crate::harness::answers::{incidents, outage_metrics};
 use crate::harness::sandbox::{NODES, service, with};
 use crate::harness::watch;
 use std::process::Stdio;
@@ -7,10 +8,12 @@ use std::process::Stdio;
 /// Cuts the power three times, each time after a change through another node.
 pub fn everything() -> Result<(), String> {
     with(&(service("web", "monitor = \"1s\"") + &service("mail", "monitor = \"1s\"")), |sandbox| {
-        for through in NODES {
+        for (round, through) in (1..).zip(NODES) {
+            // The daemons record the running services with a delay.
+            std::thread::sleep(std::time::Duration::from_secs(1));
             let (ended, acknowledged) = sandbox.apply_mark(through)?;
             ended.expect_output(0, &["stored on a quorum of nodes"])?;
-            let mut cuts = Vec::new();
+            let (mut cuts, cut_ms) = (Vec::new(), watch::now_ms());
             for node in NODES {
                 let spawned = sandbox.command().args(["sandbox", "kill", node]).stdout(Stdio::null()).spawn();
                 cuts.push(spawned.map_err(|error| error.to_string())?);
@@ -39,6 +42,15 @@ pub fn everything() -> Result<(), String> {
             }
             for name in ["web", "mail"] {
                 sandbox.running_node(name)?;
+            }
+            for node in NODES {
+                let all = incidents(|words| sandbox.paceline(node, words))?;
+                let is_reported =
+                    all.iter().any(|it| it.wall_ms.abs_diff(cut_ms) < 1_000 && !it.outages.is_empty() && !it.is_open);
+                let (count, _) = outage_metrics(&sandbox.paceline(node, &["metrics"])?, "web");
+                if !is_reported || count < round {
+                    return Err(format!("{node} has {count} outages after the power cut at {cut_ms}: {all:#?}"));
+                }
             }
         }
         sandbox.check_cluster(&NODES)

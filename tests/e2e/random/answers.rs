@@ -105,7 +105,6 @@ impl JudgedRound<'_> {
     /// Kills a service or cuts the power of a node, and follows `health` until the cluster is idle. Returns the number
     /// of outages.
     pub fn fault(&self, rng: &mut Rng) -> Result<usize, String> {
-        let before = self.run(&["metrics"])?;
         let (directory, nodes, since) = (&self.sandbox.dir, self.nodes, now_ms());
         let (service, node) = (&self.services()[rng.usize(1..4)], nodes[rng.usize(1..nodes.len() - 1)]);
         let victim = service
@@ -145,14 +144,9 @@ impl JudgedRound<'_> {
             observer.join().map_err(|_| "the observer has failed".to_owned())
         })?;
         let (mut all, metrics) = (incidents(|words| self.run(words))?, self.run(&["metrics"])?);
-        // The metrics of a node have only the parts of earlier incidents that it has seen.
-        all.retain(|it| it.wall_ms + it.took_ms >= since);
-        let added = |name: &str| {
-            let [old, new] = [&before, &metrics].map(|page| outage_metrics(page, name));
-            (new.0 - old.0, new.1 - old.1)
-        };
         all.iter_mut().for_each(|it| it.outages.retain(|it| SERVICES.contains(&it.service.as_str())));
-        let verdict = judge::each_outage_is_reported(&real, since - ERROR_MS, &all, added);
+        let verdict =
+            judge::each_outage_is_reported(&real, since - ERROR_MS, &all, |name| outage_metrics(&metrics, name));
         check(verdict)
             .map(|()| real.len())
             .map_err(|error| format!("loss of {}: {error}", victim.map_or(node, |_| service.name)))

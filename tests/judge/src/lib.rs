@@ -173,13 +173,7 @@ pub fn each_outage_is_reported(
         })?;
     }
     for one in all.iter().filter(|it| it.1 >= since) {
-        // The node has missed the start of these.
-        let is_older = |it: &Downtime| {
-            it.service == one.0 && *it.begin.start() < since && it.end.as_ref().is_none_or(|end| *end.end() > one.1)
-        };
-        require(real.iter().any(|it| is_same(it, one) || is_older(it)), LAW, || {
-            describe(format!("invented {}", one.1), one.0)
-        })?;
+        require(real.iter().any(|it| is_same(it, one)), LAW, || describe(format!("invented {}", one.1), one.0))?;
         let ended = all.iter().filter(|it| it.0 == one.0).filter_map(|it| it.2);
         let sum = (ended.clone().count() as u64, ended.sum());
         require(metric(one.0) == sum, LAW, || {

@@ -13,6 +13,8 @@ use crate::world::World;
 use api::control::{ControlRequest, ControlResponse};
 use api::event::{Event, EventKind};
 use api::health::{Health, sorted_problems};
+use api::incident::missed::merge_incidents;
+use api::incident::{Incident, incidents};
 use api::outages::Outages;
 use api::summary::Summary;
 use api::{ExpectedResult, OverrideEdit};
@@ -59,8 +61,10 @@ pub(super) struct Truth {
     before: Option<Summary>,
     is_accepted: bool,
     downtimes: Vec<Downtime>,
-    /// Events of each member's daemon, and the wall clock since which it knows the cluster.
-    events: BTreeMap<usize, (Vec<Event>, Option<u64>)>,
+    /// Stored events of each member.
+    events: BTreeMap<usize, Vec<Event>>,
+    /// Wall clock at which the cluster was first at rest.
+    since: Option<u64>,
 }
 
 fn wall_range(now: u64, (earlier, later): (u64, u64)) -> RangeInclusive<u64> {
@@ -200,10 +204,7 @@ impl World {
             let stopped = truth.downtimes.iter_mut().filter(|it| it.end.is_none() && !it.is_outage);
             stopped.for_each(|it| it.begin = *it.begin.start()..=u64::MAX);
         }
-        if event.kind == EventKind::DaemonStarted {
-            truth.events.remove(&at);
-        }
-        truth.events.entry(at).or_default().0.push(event.clone());
+        truth.events.entry(at).or_default().push(event.clone());
     }
 
     pub(crate) fn judge_health(&mut self, status: &Summary) {
@@ -274,9 +275,13 @@ impl World {
         let mut verdict = previews
             .filter(|_| truth.is_accepted && !work.has_fault(truth))
             .try_for_each(|it| judge::a_preview_lists_its_actions(it, &truth.calls));
-        for (events, since) in truth.events.values().filter_map(|(events, since)| Some((events, (*since)?))) {
-            let (mut metrics, mut incidents) = (Outages::default(), api::incident::incidents(events.iter().cloned()));
-            events.iter().for_each(|it| metrics.add_event(it));
+        let known = Vec::from_iter(truth.events.iter().map(|(at, events)| (*at, incidents(events.iter().cloned()))));
+        for ((at, own), since) in known.iter().filter_map(|it| Some((it, truth.since?))) {
+            let others = known.iter().filter(|(other, _)| other != at).flat_map(|(other, all)| {
+                all.iter().map(|it| Incident { reported_by: Some(self.machines[*other].name.clone()), ..it.clone() })
+            });
+            let (mut metrics, mut incidents) = (Outages::default(), merge_incidents(own.clone(), others.collect()));
+            incidents.iter().for_each(|it| metrics.add_incident(it));
             incidents.iter_mut().for_each(|it| it.outages.retain(|it| SERVICES.contains(&it.service.as_str())));
             let metric = |name: &str| metrics.service_record(&ResourceId::new(name).expect("a valid name"));
             let metric = |name: &str| (metric(name).count, metric(name).total_ms);
@@ -287,7 +292,7 @@ impl World {
         let Some(truth) = self.truth_mut() else { return true };
         // A fault soon after a roll-out counts against the release. The operator decides whether to try it again.
         truth.needs_cleanup |= is_stuck;
-        truth.events.values_mut().for_each(|(_, since)| _ = since.get_or_insert(*wall_range(now, (SECOND, 0)).start()));
+        truth.since.get_or_insert(*wall_range(now, (SECOND, 0)).start());
         (truth.before, truth.is_accepted, truth.calls) = (Some(status.clone()), false, Vec::new());
         true
     }

@@ -1,5 +1,5 @@
-//! Faults in worlds that check [answers](super::answers): a service ends, a start fails, a host loses power, and its
-//! fencing fails.
+//! Faults in worlds that check [answers](super::answers): a service ends, a start fails, a host loses power, its
+//! fencing fails, and all members lose power.
 
 use super::PlannedWork;
 use super::answers::LATENCY;
@@ -40,6 +40,12 @@ impl World {
         }
         let host = work.file.hosts[rng.usize(..work.file.hosts.len())];
         truth.hidden_until = now + TOKEN + HEARTBEAT;
+        if rng.u32(..6) == 0 {
+            note!(self, None, "FAULT power of all members");
+            let members = Vec::from_iter((0..self.machines.len()).filter(|at| self.machines[*at].power));
+            members.into_iter().for_each(|at| self.power_off_for_long(at));
+            return true;
+        }
         if rng.u32(..3) == 0 {
             (self.device, truth.device_fails_until) = (DeviceBehaviour::Refuses, now + rng.u64(TOKEN..5 * TOKEN));
         }

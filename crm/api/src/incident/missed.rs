@@ -6,12 +6,16 @@
 
 use super::{Incident, incidents};
 use crate::event::{Event, EventKind, IncidentId};
-use config::NodeId;
+use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::ops::Range;
 
 /// Assumed maximum difference between the wall clocks of two nodes, in milliseconds.
 const MAX_CLOCK_DIFFERENCE_MS: u64 = 60_000;
+
+/// Maximum difference between two measurements of the same outage, in milliseconds.
+const MAX_DIFFERENCE_MS: u64 = 500;
 
 /// Maximum number of absences in a request; the newest are kept.
 const MAX_ABSENCES: usize = 64;
@@ -212,16 +216,43 @@ fn intersect_absences(one: &[Absence], other: &[Absence]) -> Vec<Absence> {
 }
 
 /// Merges a node's own incidents with reported ones, in the order in which they began. If both contain an incident, the
-/// one with more events that all members see is kept; if they are equal, the node's own.
+/// more complete one is kept; if they are equal, the node's own.
 #[must_use]
 pub fn merge_incidents(own: Vec<Incident>, reported: Vec<Incident>) -> Vec<Incident> {
     let mut all: BTreeMap<IncidentId, Incident> = BTreeMap::new();
     for incident in own.into_iter().chain(reported) {
-        if all.get(&incident.id).is_none_or(|known| shared_step_count(known) < shared_step_count(&incident)) {
+        if all.get(&incident.id).is_none_or(|known| is_more_complete(&incident, known)) {
             all.insert(incident.id, incident);
         }
     }
-    all.into_values().collect()
+    let mut all: Vec<Incident> = all.into_values().collect();
+    remove_repeated_outages(&mut all);
+    all
+}
+
+/// Compares two reports of an incident. A node that was off when an outage ended only knows of a later start.
+fn is_more_complete(one: &Incident, other: &Incident) -> bool {
+    let downtime =
+        |it: &Incident| it.outages.iter().map(|it| it.down_ms.unwrap_or(u64::MAX)).fold(0, u64::saturating_add);
+    let ends_earlier = one.outages.len() == other.outages.len()
+        && downtime(other).saturating_sub(downtime(one)) > MAX_DIFFERENCE_MS * one.outages.len() as u64;
+    (shared_step_count(one), ends_earlier) > (shared_step_count(other), false)
+}
+
+/// Removes outages that lie within one of an earlier incident: their node has joined while the service was down.
+fn remove_repeated_outages(all: &mut [Incident]) {
+    let mut last: BTreeMap<ResourceId, (Option<NodeId>, Range<u64>)> = BTreeMap::new();
+    for Incident { wall_ms, outages, reported_by, .. } in all {
+        outages.retain(|it| {
+            let begin = wall_ms.saturating_add(it.after_ms);
+            let period = begin..begin.saturating_add(it.down_ms.unwrap_or(u64::MAX));
+            let is_repeated = last.get(&it.service).is_some_and(|(node, known)| {
+                node != reported_by && known.contains(&begin) && known.end.abs_diff(period.end) <= MAX_DIFFERENCE_MS
+            });
+            last.extend((!is_repeated).then(|| (it.service.clone(), (reported_by.clone(), period))));
+            !is_repeated
+        });
+    }
 }
 
 /// Counts the steps that all members see. Plans are known only to the DC, and each node detects silence itself.
@@ -230,6 +261,7 @@ fn shared_step_count(incident: &Incident) -> usize {
         matches!(
             kind,
             EventKind::Lost
+                | EventKind::Blackout
                 | EventKind::FencingRequested
                 | EventKind::FencingFailed
                 | EventKind::Fenced

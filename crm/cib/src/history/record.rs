@@ -8,7 +8,6 @@ use api::RefusedChange;
 use config::{NodeId, OperationName, ResourceId};
 use membership::Incarnation;
 use resource_agents::{ActionReport, Operation, OrderId, Outcome};
-use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// Returns `true` if this result is a failure that counts. For a probe (a single monitor), "not running" and "not

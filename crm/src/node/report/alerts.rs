@@ -123,6 +123,7 @@ impl Alerts {
             | ChangeNews::SwitchedOn(_)
             | ChangeNews::Stable(_)
             | ChangeNews::Outage(_)
+            | ChangeNews::Blackout(_)
             | ChangeNews::Unfencing(_)
             | ChangeNews::Unfenced { .. }
             | ChangeNews::Armed { .. }

@@ -99,6 +99,7 @@ impl Announcer {
             ChangeNews::Configured(_) | ChangeNews::Overridden(_) => {
                 self.serving.end_unwanted_outages(cib, now, &mut event)
             }
+            ChangeNews::Blackout(blackout) => self.serving.begin_blackout(cib, now, blackout, &mut event),
             ChangeNews::Outage(_) => self.serving.begin_outages(cib, now, &mut event),
             _ => {}
         }

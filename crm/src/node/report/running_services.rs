@@ -9,7 +9,7 @@ use crate::schedule::configured_name;
 use crate::shell::Moment;
 use api::event::{Event, IncidentId, InstanceChange, ServiceChange, rename_keys};
 use api::summary::OpenOutage;
-use cib::{Activity, ChangeNews, Cib, History, NodeState, OperationRecord};
+use cib::{Activity, Blackout, ChangeNews, Cib, History, NodeState, OperationRecord, ServicePlaces};
 use config::written::ResourceKind;
 use config::{AgentRef, NodeId, OperationName, Renames, ResourceId, to_millis};
 use membership::Notice;
@@ -36,6 +36,10 @@ pub(crate) struct RunningServices {
     unwanted: Option<BTreeSet<ResourceId>>,
     /// Time at which silent peers were last heard.
     heard: BTreeMap<NodeId, Instant>,
+    /// Services that are down since a blackout, unless they have continued on a remote node.
+    unverified: BTreeSet<ResourceId>,
+    /// Set when the result of `take_changed_places` changes.
+    has_changed: bool,
 }
 
 /// Reason for actions other than a failure.
@@ -66,6 +70,32 @@ impl RunningServices {
         rename_keys(&mut self.interrupted, renames);
     }
 
+    /// Returns `true` if clients can use a service.
+    pub(crate) fn runs(&self, service: &ResourceId) -> bool {
+        self.running.get(service).is_some_and(|it| !it.serving.is_empty())
+    }
+
+    /// Returns the services that run or are about to run again, if these have changed since the last call.
+    pub(crate) fn take_changed_places(&mut self) -> Option<ServicePlaces> {
+        let running = self.running.iter().filter(|(_, it)| !it.serving.is_empty());
+        let running = running.map(|(service, it)| (service.clone(), it.serving.iter().cloned().collect()));
+        let down = self.down.keys().chain(self.interrupted.keys()).map(|service| (service.clone(), Vec::new()));
+        std::mem::take(&mut self.has_changed).then(|| down.chain(running).collect())
+    }
+
+    /// Begins the outages of the services that were lost with all members.
+    pub(crate) fn begin_blackout(&mut self, cib: &Cib, now: Moment, blackout: &Blackout, event: &mut Event) {
+        let since = subtract_time(now.at, Duration::from_millis(now.wall_ms.saturating_sub(blackout.since_ms)));
+        for (service, nodes) in &blackout.services {
+            if !self.runs(service) {
+                self.interrupted.insert(service.clone(), (since, nodes.clone()));
+                self.unverified.extend(nodes.iter().any(|it| cib.config.is_remote(it)).then(|| service.clone()));
+            }
+        }
+        self.has_changed = true;
+        self.begin_outages(cib, now, event);
+    }
+
     /// Records a change for which services may stop.
     pub(crate) fn record_cause(&mut self, news: &ChangeNews) {
         self.cause = self.cause.max(match news {
@@ -85,6 +115,7 @@ impl RunningServices {
     pub(crate) fn on_idle(&mut self, cib: &Cib, now: Moment) -> BTreeSet<ResourceId> {
         self.unwanted = None;
         let Some(cause) = self.cause.take() else { return BTreeSet::new() };
+        self.has_changed |= !self.interrupted.is_empty();
         self.interrupted.retain(|it, _| cause == Cause::Attribute && is_wanted(&mut self.unwanted, cib, now, it));
         self.interrupted.keys().cloned().collect()
     }
@@ -147,6 +178,9 @@ impl RunningServices {
         let instances = running_instances(cib, returns, &service);
         let (began, is_down) = (subtract_time(now.at, report.elapsed), instances.serving.is_empty());
         let is_start = report.name.brings_up() || report.name == OperationName::Promote;
+        if is_start {
+            self.unverified.remove(&service);
+        }
         self.record_instances(cib, now, &service, Instances { started_ms: None, ..instances }, began, event);
         if (is_start || report.interval.is_some()) && is_down && !report.outcome.meets(report.expect) {
             self.interrupted.entry(service.clone()).or_insert((began, Vec::new()));
@@ -178,7 +212,7 @@ impl RunningServices {
 
     /// Ends the outages of services that a change has disabled or removed.
     pub(crate) fn end_unwanted_outages(&mut self, cib: &Cib, now: Moment, event: &mut Event) {
-        self.unwanted = None;
+        (self.unwanted, self.has_changed) = (None, true);
         let ended = self.down.extract_if(.., |service, _| !is_wanted(&mut self.unwanted, cib, now, service));
         event.details.unwanted.extend(ended.map(|(service, _)| service));
         self.interrupted.retain(|service, _| is_wanted(&mut self.unwanted, cib, now, service));
@@ -195,6 +229,7 @@ impl RunningServices {
         event: &mut Event,
     ) {
         let old = self.running.remove(service).unwrap_or_default();
+        self.has_changed |= old.serving != new.serving;
         let (from, to) = (old.all.len(), new.all.len());
         if from != to
             && cib
@@ -214,13 +249,15 @@ impl RunningServices {
             unnoticed_ms: 0,
         };
         if old.serving.is_empty() && !new.serving.is_empty() {
-            self.down.remove(service);
+            let has_continued =
+                self.unverified.remove(service) && new.serving.iter().any(|it| cib.config.is_remote(it));
+            let before_ms = match self.down.remove(service).filter(|_| has_continued) {
+                // A start before the outage withdraws it.
+                Some((since, _)) => to_millis(now.at - since + Duration::from_secs(1)),
+                None => new.started_ms.map_or(0, |it| now.wall_ms.saturating_sub(it)),
+            };
             self.interrupted.remove(service);
-            event.services.push(change(
-                true,
-                &new.serving,
-                new.started_ms.map_or(0, |it| now.wall_ms.saturating_sub(it)),
-            ));
+            event.services.push(change(true, &new.serving, before_ms));
         } else if new.serving.is_empty() && !old.serving.is_empty() {
             event
                 .services

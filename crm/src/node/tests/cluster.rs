@@ -294,6 +294,7 @@ impl Cluster {
                 .all(|disk| disk.generation == Generation::default())
                 .then_some(Founding::Init),
             last_known: self.remembered.get(&node(name)).cloned().unwrap_or_default(),
+            blackout: None,
             executor: ExecutorOptions { ocf_root: "/usr/lib/ocf".into(), parallel_invocations: 4 },
             fencer: FencerOptions { me: node(name), agent_directories: vec!["/usr/sbin".into()] },
             seed: self.incarnations,
@@ -482,6 +483,7 @@ impl Cluster {
                     self.finish(running, Exit::Cancelled, "");
                 }
             }
+            Effect::RecordServices(_) => {}
             Effect::Remember(known) => {
                 self.remembered.insert(name.clone(), *known);
             }

@@ -34,7 +34,7 @@ pub(crate) struct Machine {
     pub(crate) last_known: LastKnown,
     /// Last [`Effect::RecordServices`](crm::node::Effect::RecordServices) of the running daemon.
     pub(crate) services: Option<cib::ServicePlaces>,
-    /// What an earlier daemon has left of this.
+    /// Services and end of an earlier daemon that did not end cleanly.
     pub(crate) blackout: Option<cib::Blackout>,
     pub(crate) running: [bool; RESOURCE_COUNT],
     /// Services that were started at boot and not stopped by an agent since. The cluster cannot know about them.

@@ -264,6 +264,8 @@ impl Cib {
         copy.sync_nodes();
         copy.drop_orphaned_overrides();
         copy.prepare_added_nodes(&self.config);
+        copy.release(&self.cluster().unmanaged_services(|_| true));
+        copy.drop_old_failures(&self.cluster().old_reactions());
         // Metadata of new agents is read only after the file becomes active, so planning continues without it.
         while let Some(agent) = copy.fencing().unread_fence_agent().map(str::to_owned) {
             copy.status.fencing.agents.insert(agent, None);

@@ -13,9 +13,10 @@ use std::collections::BTreeMap;
 impl<'c> Cluster<'c> {
     /// Returns the `on-fail` of each old failure by call number, if `change` can change it.
     pub(crate) fn reactions_before(self, change: &CibChange) -> BTreeMap<u64, Option<OnFail>> {
-        if !matches!(change, CibChange::Configure { .. }) {
-            return BTreeMap::new();
-        }
+        if matches!(change, CibChange::Configure { .. }) { self.old_reactions() } else { BTreeMap::new() }
+    }
+
+    pub(crate) fn old_reactions(self) -> BTreeMap<u64, Option<OnFail>> {
         self.old_failures().map(|(_, _, call, on_fail)| (call, on_fail)).collect()
     }
 

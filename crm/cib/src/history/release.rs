@@ -41,7 +41,7 @@ impl Cluster<'_> {
 
 impl Cib {
     /// Handles the end of the unmanaged period of those services that are managed now.
-    pub(crate) fn release(&mut self, unmanaged: &[(NodeId, ResourceId)]) {
+    pub fn release(&mut self, unmanaged: &[(NodeId, ResourceId)]) {
         for (node, id) in unmanaged {
             if self.cluster().is_unmanaged(node, id) {
                 continue;

@@ -17,6 +17,7 @@ pub(crate) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
             cib.check_override(edit)?;
             cib.status.clear_losses(edit);
             edit.apply_to(&mut cib.durable.overrides);
+            cib.release(&situation.cib.cluster().unmanaged_services(|_| true));
         }
         PreviewCommand::Restart(resource) => {
             cib.cluster().check_resource(resource)?;

@@ -5,7 +5,7 @@ use crate::node::{Effect, Member, NodeOptions};
 use cib::{Activity, Blackout, CibChange, ServicePlaces};
 use membership::Term;
 
-/// What this node found on its disk, with its last term, until it knows whether other members have continued.
+/// Last term and services on the disk of this node, until it knows whether other members have continued.
 #[derive(Debug)]
 pub(crate) struct PossibleBlackout(Option<(Term, Blackout)>);
 

@@ -569,6 +569,9 @@ impl Node {
                 }
                 resource_agents::Output::Report(report) => {
                     self.calls.on_report(&mut self.member, &report);
+                    self.member
+                        .effects
+                        .extend(report.log.iter().map(|it| Effect::Log(it.format_for_daemon(&report.resource))));
                     let (node, incarnation) = (self.member.me.clone(), self.member.controller.incarnation());
                     self.member.controller.submit_change(CibChange::Record {
                         node,

@@ -562,6 +562,7 @@ impl EventLoop {
                 self.scheduler.send_request(*question, client)?;
             }
             Effect::Start { key, invocation } => self.host.invocations.start(key, invocation),
+            Effect::Log(line) => tracing::info!("{line}"),
             Effect::Do { key, task } => self.host.services.start_task(key, task),
             Effect::Terminate(key, grace) => self.host.invocations.terminate(&key, grace),
             Effect::Kill(key) => self.host.kill(&key),

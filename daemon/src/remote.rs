@@ -272,6 +272,7 @@ impl RemoteDaemon {
                     self.send(&member, FromRemote::WatchdogChecked(id, check_watchdog(self.node.name(), &path)));
                 }
                 RemoteEffect::Start(id, invocation) => self.host.invocations.start(id, invocation),
+                RemoteEffect::Log(line) => tracing::info!("{line}"),
                 RemoteEffect::Do(id, task) => self.host.services.start_task(id, task),
                 RemoteEffect::Terminate(id, grace) => self.host.invocations.terminate(&id, grace),
                 RemoteEffect::Kill(id) => self.host.kill(&id),

@@ -17,6 +17,7 @@
 //! and most agents do not support it. The agent's error message is kept as the reason.
 
 use crate::invocation::{Exit, ExitCodes, Invocation, InvocationResult, StartError};
+use crate::log::{LogLine, parse_output};
 use crate::operation::Operation;
 use crate::outcome::Outcome;
 use crate::reason::{reason_of, single_line};
@@ -96,13 +97,25 @@ pub(crate) fn reported_outcome(name: OperationName, outcome: Outcome) -> Outcome
     if name == OperationName::Notify { Outcome::Ok } else { outcome }
 }
 
-fn failure_reason(operation: &Operation, finished: &InvocationResult, outcome: Outcome) -> Option<String> {
+/// Returns the last lines of output if the operation has failed.
+pub(crate) fn failure_log(operation: &Operation, finished: &InvocationResult, outcome: Outcome) -> Vec<LogLine> {
+    if !outcome.needs_log(operation.expect) {
+        return Vec::new();
+    }
+    parse_output(&mask_secrets(operation, &finished.stdout), &mask_secrets(operation, &finished.stderr))
+}
+
+fn mask_secrets(operation: &Operation, text: &str) -> String {
     let lines = match &operation.agent {
         AgentRef::Command(lines) => vec![&lines.start, &lines.stop, &lines.check],
         _ => Vec::new(),
     };
-    let text = redact_values(&finished.stderr, lines.into_iter().flat_map(|line| secrets_in_line(line)));
-    let words = reason_of(&redact(&text, &operation.params));
+    let text = redact_values(text, lines.into_iter().flat_map(|line| secrets_in_line(line)));
+    redact(&text, &operation.params)
+}
+
+fn failure_reason(operation: &Operation, finished: &InvocationResult, outcome: Outcome) -> Option<String> {
+    let words = reason_of(&mask_secrets(operation, &finished.stderr));
     let reason = match (&finished.exit, words) {
         (Exit::TimedOut, None) => Some(format!("did not finish within {:?} and was killed", operation.timeout)),
         (Exit::TimedOut, Some(words)) => {

@@ -21,6 +21,7 @@ mod tests;
 
 use crate::call::{self, InvocationOrTask, NotRunnable};
 use crate::invocation::{Exit, Invocation, InvocationId, InvocationResult};
+use crate::log::LogLine;
 use crate::operation::{ActionReport, Operation, OrderId};
 use crate::outcome::Outcome;
 use crate::task::ServiceTask;
@@ -36,6 +37,9 @@ pub use failed_stop::STOP_CHECK_TIME;
 
 /// Time after an invocation's timeout in which it may still report its end. Then the executor counts it as timed out.
 const REPORT_GRACE: Duration = Duration::from_secs(3);
+
+/// Outcome of an operation, its reason, and the last lines of output.
+type Verdict = (Outcome, Option<String>, Vec<LogLine>);
 
 /// Timeout for a killed invocation to exit. Then the executor no longer waits for it.
 const KILL_GRACE: Duration = Duration::from_secs(3);
@@ -311,7 +315,13 @@ impl Executor {
         };
         if let Some(operation) = refused {
             let reason = format!("too many operations are waiting for {resource} on this node");
-            self.report_outcome(Some(order), &operation, (Outcome::Error, Some(reason)), Duration::ZERO, out);
+            self.report_outcome(
+                Some(order),
+                &operation,
+                (Outcome::Error, Some(reason), Vec::new()),
+                Duration::ZERO,
+                out,
+            );
         }
     }
 
@@ -384,14 +394,15 @@ impl Executor {
         if matches!(purpose, InvocationPurpose::Order(_) | InvocationPurpose::FailedStop(..)) {
             self.last_answer = Some(now);
         }
-        let verdict = call::verdict(&operation, finished);
+        let (outcome, reason) = call::verdict(&operation, finished);
+        let verdict = (outcome, reason, call::failure_log(&operation, finished, outcome));
         match purpose {
             InvocationPurpose::FailedStop(order, stop) => {
-                self.answer_failed_stop(order, &stop, verdict, finished.elapsed, out)
+                self.answer_failed_stop(order, &stop, (outcome, verdict.1), finished.elapsed, out)
             }
             InvocationPurpose::Order(order) if operation.name == OperationName::Stop && verdict.0 != Outcome::Ok => {
-                let ((outcome, reason), elapsed) = (verdict, finished.elapsed);
-                self.check_after_stop(now, order, FailedStop { operation, outcome, reason, elapsed }, out);
+                let ((outcome, reason, log), elapsed) = (verdict, finished.elapsed);
+                self.check_after_stop(now, order, FailedStop { operation, outcome, reason, elapsed, log }, out);
             }
             InvocationPurpose::Order(order) => {
                 self.traces.update(&operation, verdict.0);
@@ -411,7 +422,7 @@ impl Executor {
         now: Instant,
         interval: Duration,
         operation: &Operation,
-        verdict: (Outcome, Option<String>),
+        verdict: Verdict,
         elapsed: Duration,
         out: &mut Vec<Output>,
     ) {
@@ -429,7 +440,7 @@ impl Executor {
         &mut self,
         order: Option<OrderId>,
         operation: &Operation,
-        (outcome, reason): (Outcome, Option<String>),
+        (outcome, reason, log): Verdict,
         elapsed: Duration,
         out: &mut Vec<Output>,
     ) {
@@ -442,6 +453,7 @@ impl Executor {
             expect: operation.expect,
             reason,
             elapsed,
+            log,
         };
         self.answered.remember(order, Some(report.clone()));
         out.push(Output::Report(report));
@@ -513,7 +525,7 @@ impl Executor {
         NotRunnable { outcome, why }: NotRunnable,
         out: &mut Vec<Output>,
     ) {
-        let verdict = (call::reported_outcome(operation.name, outcome), Some(why));
+        let verdict = (call::reported_outcome(operation.name, outcome), Some(why), Vec::new());
         match purpose {
             InvocationPurpose::Order(order) => {
                 self.report_outcome(Some(order), operation, verdict, Duration::ZERO, out)

@@ -7,6 +7,7 @@ pub mod call;
 mod command;
 mod executor;
 mod invocation;
+mod log;
 pub mod metadata;
 pub mod ocf;
 mod operation;
@@ -23,6 +24,7 @@ pub use invocation::{
     Exit, ExitCodes, Invocation, InvocationId, InvocationResult, LeftoverPolicy, OUTPUT_LIMIT, StartError,
     quote_stdin_value,
 };
+pub use log::{LOG_LINES, LogLine, journal_filter, limit_log, log_command};
 pub use metadata::Metadata;
 pub use operation::{ActionReport, Operation, OrderId};
 pub use outcome::Outcome;

@@ -1,5 +1,6 @@
 //! Operations that the DC orders, and reports about their results.
 
+use crate::log::LogLine;
 use crate::outcome::Outcome;
 use config::{AgentRef, NodeId, OperationName, ResourceId};
 use serde::{Deserialize, Serialize};
@@ -72,6 +73,9 @@ pub struct ActionReport {
     pub reason: Option<String>,
     /// Running time.
     pub elapsed: Duration,
+    /// Last lines of output, if the operation has failed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub log: Vec<LogLine>,
 }
 
 impl ActionReport {

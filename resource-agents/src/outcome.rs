@@ -97,6 +97,13 @@ impl Outcome {
             )
     }
 
+    /// Returns `true` if the output of the service may explain this outcome. Probes that find nothing need none.
+    #[must_use]
+    pub fn needs_log(self, expect: Outcome) -> bool {
+        !self.is_running()
+            && !matches!((self, expect), (Outcome::NotRunning | Outcome::NotInstalled, Outcome::NotRunning))
+    }
+
     /// Returns the text for status output.
     #[must_use]
     pub fn as_str(self) -> &'static str {

@@ -12,7 +12,8 @@ use std::time::Duration;
 /// Directory of the OCF agents in an image.
 const OCF_ROOT_IN_IMAGE: &str = "/usr/lib/ocf";
 
-/// An action on one service. Its result is [`crate::Exit::Reported`].
+/// An action on one service. Its result is [`crate::Exit::Reported`], after a failure with the last output of the
+/// service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ServiceTask {
     /// Name of the resource. It also identifies the processes and containers of the service.
@@ -26,6 +27,8 @@ pub struct ServiceTask {
     /// Call of the OCF agent inside a container. With [`ServiceAction::Check`], it can be any operation that needs a
     /// running container, such as a promotion.
     pub agent: Option<Invocation>,
+    /// Outcome that the plan assumed.
+    pub expect: Outcome,
 }
 
 /// Actions on a service.
@@ -78,5 +81,5 @@ pub(crate) fn service_task(service: &Service, operation: &Operation) -> Result<S
         (Service::Container(container), Some(number)) => Service::Container(container.replica(number)),
         _ => service.clone(),
     };
-    Ok(ServiceTask { resource, service, action, timeout, agent })
+    Ok(ServiceTask { resource, service, action, timeout, agent, expect: operation.expect })
 }

@@ -84,6 +84,7 @@ fn untimed_tests() -> Vec<Test> {
         ("systemd: from Pacemaker to paceline and back", Needs::Long(takeover::FILES), takeover::there_and_back),
         ("systemd: updates of packages", Needs::Long(package::UPDATES), package::updates),
         ("package: the same content in both formats", Needs::Long(package::FORMATS), package::same_content),
+        ("services: output of failures", Needs::Long(replicas::FILES), services::output::of_failures),
         ("systemd: managed units", Needs::Root(systemd::FILES), systemd::managed),
         ("systemd: ordinary changes interrupt no service", Needs::Long(changes), site::ordinary_changes),
         ("hosts: a RabbitMQ cluster", Needs::Root(broker::FILES), broker::find_each_other),

@@ -7,6 +7,7 @@ pub mod calls;
 pub mod database;
 pub mod drbd;
 pub mod jobs;
+pub mod output;
 pub mod planned_work;
 pub mod renamed;
 pub mod replicas;

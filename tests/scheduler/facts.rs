@@ -303,6 +303,7 @@ pub(crate) fn record_result(
         },
         reason: None,
         elapsed: Duration::from_millis(10),
+        log: Vec::new(),
     };
     if key.name == OperationName::Start {
         let found = scene.cib.config.written.resource(resource.base_name()).filter(|_| !old);

@@ -457,7 +457,7 @@ impl World {
             Effect::ReadIncidents(request) => self.step_node(at, Input::IncidentsRead(request.reply([]))),
             Effect::CheckHost(id, _) => self.step_node(at, Input::HostChecked(id, HostReport::default())),
             // Simulated connections have no certificates.
-            Effect::GuestCredential(_) => {}
+            Effect::GuestCredential(_) | Effect::Log(_) => {}
             Effect::CheckProgram => self.step_node(at, Input::ProgramChecked(Ok(()))),
             // The service manager stops the daemon first.
             Effect::Reboot => {

@@ -6,6 +6,8 @@ use super::job::show_job;
 use super::source::SituationSource;
 use crate::failure::Failure;
 use crate::render::explanation::wrap_explanation;
+use crate::render::status::format_failures;
+use crate::render::time::Clock;
 use scheduler::explain::explain;
 use scheduler::report::text::describe_action;
 
@@ -56,5 +58,16 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         explained.set_file_name(&file);
     }
     context.output.json_or_text(args.json, &explained, || wrap_explanation(&explained.to_string()));
+    if args.source.is_running_cluster() && !args.json {
+        let mut status = context.connect()?.request_status()?;
+        let parts = super::wait::find_parts(&status, resource).unwrap_or_default();
+        let names = Vec::from_iter(parts.iter().map(|it| it.name.to_string()));
+        status.failures.retain(|it| {
+            !it.log.is_empty()
+                && names.iter().any(|name| name == it.resource.base_name())
+                && args.node.as_ref().is_none_or(|node| node == it.node.as_str())
+        });
+        context.output.print(&format_failures(&status, &Clock::system(), context.output.paint));
+    }
     Ok(())
 }

@@ -304,7 +304,7 @@ pub(crate) fn state_label(resource: &ResourceSummary) -> String {
     }
 }
 
-/// Formats failures, with the commands that clean them up.
+/// Formats failures, with their output and the commands that clean them up.
 pub(crate) fn format_failures(summary: &Summary, clock: &Clock, paint: Paint) -> String {
     if summary.failures.is_empty() {
         return String::new();
@@ -315,6 +315,12 @@ pub(crate) fn format_failures(summary: &Summary, clock: &Clock, paint: Paint) ->
         let times = format_count(failure.count as usize, "time");
         let text = format!("{} on {} failed {times}, last {when}: {}", failure.resource, failure.node, failure.last);
         out.push_str(&wrap("  ", &text));
+        for line in &failure.log {
+            let style = if line.is_error() { Style::Bad } else { Style::Dim };
+            out.push_str(&format!("    | {}\n", paint.text(style, &clean(&line.text))));
+        }
+        let command = failure.log_command.as_deref().map(clean);
+        out.extend(command.map(|command| format!("    log on {}: {command}\n", failure.node)));
         out.push_str(&wrap(
             "    clean up with: ",
             &format!("paceline resource cleanup {}", failure.resource.base_name()),

@@ -169,6 +169,8 @@ fn a_cluster_in_trouble_says_so_first_and_what_to_do() {
         last: "monitor timed out: no answer from the network interface eth0 after 20 s".to_owned(),
         wall_ms: NOW - 63_000,
         is_over: false,
+        log: Vec::new(),
+        log_command: None,
     }];
     summary.overrides = vec![OverrideSummary {
         what: "node beta is in standby".to_owned(),

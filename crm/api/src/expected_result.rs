@@ -225,6 +225,8 @@ mod tests {
             last: "start failed: bad configuration".to_owned(),
             wall_ms: u64::from(failed),
             is_over: false,
+            log: Vec::new(),
+            log_command: None,
         };
         Summary {
             procedures: Vec::new(),

@@ -11,6 +11,7 @@ use crate::risk::Risk;
 use crate::{JobRun, Reboots, Revision, join_names};
 use config::{DeviceId, JobId, NodeId, ResourceId, Schedule};
 use membership::Quorum;
+use resource_agents::LogLine;
 use serde::{Deserialize, Serialize};
 
 /// Status of the whole cluster, as in `paceline status`.
@@ -267,6 +268,12 @@ pub struct FailureSummary {
     /// `true` if the failures have no more effect: the last one is a minute old, and the resource may run on the node.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_over: bool,
+    /// Last lines of output of the agent or service at the last failure.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub log: Vec<LogLine>,
+    /// Command that shows the log when it runs on that node.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub log_command: Option<String>,
 }
 
 impl std::fmt::Display for FailureSummary {

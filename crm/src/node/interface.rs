@@ -198,6 +198,8 @@ pub enum Input {
 /// Action requested by a node. Actions must be run in order.
 #[derive(Clone, Debug)]
 pub enum Effect {
+    /// Write a line to the log of the daemon.
+    Log(String),
     /// Send this message over the ring.
     Multicast(Bytes),
     /// Check whether the ring can apply this cluster file, and reserve what it needs until the next `Reserve`, or an

@@ -52,6 +52,8 @@ pub enum RemoteInput {
 /// Action requested by a remote node.
 #[derive(Clone, Debug)]
 pub enum RemoteEffect {
+    /// Write a line to the log of the daemon.
+    Log(String),
     /// Send this message to a member.
     Send(NodeId, FromRemote),
     /// Run an invocation, and reply with [`RemoteInput::InvocationDone`].

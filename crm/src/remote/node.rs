@@ -402,6 +402,8 @@ impl RemoteNode {
                 Output::Do { id, task } => self.effects.push(RemoteEffect::Do(id, task)),
                 Output::Kill(id) => self.effects.push(RemoteEffect::Kill(id)),
                 Output::Report(report) => {
+                    self.effects
+                        .extend(report.log.iter().map(|it| RemoteEffect::Log(it.format_for_daemon(&report.resource))));
                     let started = self.services.record_result(&report).map(Box::new);
                     self.report(RemoteReport::Result { report, wall_ms: now.wall_ms, started });
                 }

@@ -102,6 +102,7 @@ impl OrderDeadlines {
                     expect: pending.expect,
                     reason,
                     elapsed: report_timeout(pending.key.name, pending.timeout),
+                    log: Vec::new(),
                 },
                 wall_ms,
             })

@@ -68,6 +68,21 @@ impl Secrets {
         Ok(secrets)
     }
 
+    /// Returns the secrets to which these values refer, as they were last read: a running service does not know later
+    /// ones. Returns `None` if a secret is unknown and cannot be read by `end`.
+    pub(crate) async fn last_used(values: Vec<&String>, end: Instant) -> Option<Vec<String>> {
+        let mut secrets = Vec::new();
+        for value in values {
+            let Some(Ok(source)) = SecretSource::parse(value) else { continue };
+            let last = crate::process::lock(&LAST_VALUES).get(&source.to_string()).cloned();
+            secrets.push(match last {
+                Some(secret) => secret,
+                None => read_secret(&source, end).await.ok()?,
+            });
+        }
+        Some(secrets)
+    }
+
     /// Masks the secrets in the output of a program.
     pub(crate) fn mask_in(&self, text: String) -> String {
         if self.0.is_empty() { text } else { redact_values(&text, self.0.iter().map(String::as_str)) }

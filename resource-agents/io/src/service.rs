@@ -10,6 +10,7 @@ mod container;
 mod container_agent;
 mod container_parts;
 mod neighbours;
+mod output;
 mod package_manager;
 mod process_identity;
 mod program;
@@ -98,7 +99,7 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
         self.shared.addresses.apply_config(config);
     }
 
-    /// Starts a task. Its result follows within its timeout.
+    /// Starts a task. Its result follows within its timeout, plus the time to read the output after a failure.
     ///
     /// # Panics
     /// Outside a tokio runtime.
@@ -115,9 +116,13 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
             };
             tracing::debug!(resource = %task.resource, action = ?task.action, ?exit, "task ended");
             lock(&under_way).remove(&key);
-            let (stdout, stderr) = (String::new(), String::new());
+            let elapsed = begun.elapsed();
+            let has_failed =
+                exit == Exit::TimedOut || matches!(exit, Exit::Reported(it, _) if it.needs_log(task.expect));
+            let output = if has_failed { shared.last_output(task).await } else { None };
+            let [stdout, stderr] = output.unwrap_or_default();
             // Sending fails only while the daemon is shutting down.
-            let _ = done.send((key, InvocationResult { exit, stdout, stderr, elapsed: begun.elapsed() }));
+            let _ = done.send((key, InvocationResult { exit, stdout, stderr, elapsed }));
         });
     }
 

@@ -41,7 +41,14 @@ impl Node {
         self.last += 1;
         self.services.start_task(
             self.last,
-            ServiceTask { resource: name(), service: service.clone(), action, timeout, agent: None },
+            ServiceTask {
+                resource: name(),
+                service: service.clone(),
+                action,
+                timeout,
+                agent: None,
+                expect: Outcome::Ok,
+            },
         );
         let (key, finished) = self.done.recv().await.unwrap();
         assert_eq!(key, self.last);

@@ -17,6 +17,7 @@
 use super::{Executor, InvocationPurpose, Output};
 use crate::call::{self, InvocationOrTask};
 use crate::invocation::LeftoverPolicy;
+use crate::log::LogLine;
 use crate::operation::{Operation, OrderId};
 use crate::outcome::Outcome;
 use crate::reason::single_line;
@@ -39,6 +40,7 @@ pub(super) struct FailedStop {
     pub(super) outcome: Outcome,
     pub(super) reason: Option<String>,
     pub(super) elapsed: Duration,
+    pub(super) log: Vec<LogLine>,
 }
 
 impl FailedStop {
@@ -155,7 +157,8 @@ impl Executor {
         elapsed: Duration,
         out: &mut Vec<Output>,
     ) {
-        let verdict = stop.verdict(&self.traces, outcome, reason.as_deref());
+        let (outcome, reason) = stop.verdict(&self.traces, outcome, reason.as_deref());
+        let verdict = (outcome, reason, if outcome == Outcome::Ok { Vec::new() } else { stop.log.clone() });
         self.traces.update(&stop.operation, verdict.0);
         self.report_outcome(Some(order), &stop.operation, verdict, stop.elapsed + elapsed, out);
     }

@@ -98,6 +98,7 @@ mod tests {
             expect: Outcome::Ok,
             reason: None,
             elapsed: Duration::ZERO,
+            log: Vec::new(),
         }
     }
 

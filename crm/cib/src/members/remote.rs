@@ -155,6 +155,7 @@ impl RemoteReport {
         match self {
             RemoteReport::Result { report, wall_ms, .. } => {
                 report.reason = report.reason.as_deref().map(single_line);
+                report.log = resource_agents::limit_log(report.log.drain(..));
                 report.elapsed = report.elapsed.min(MAX_ELAPSED);
                 *wall_ms = MAX_WALL_MS.min(*wall_ms);
             }
@@ -519,6 +520,7 @@ mod tests {
             expect: Outcome::Ok,
             reason: None,
             elapsed: Duration::ZERO,
+            log: Vec::new(),
         }
     }
 

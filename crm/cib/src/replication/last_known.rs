@@ -87,6 +87,7 @@ impl History {
             expect: outcome,
             reason: None,
             elapsed: Duration::ZERO,
+            log: Vec::new(),
         };
         let single = self.records.iter().find(|record| record.slot() == RecordSlot::Single);
         let wall_ms = single.map_or(0, |record| record.wall_ms);

@@ -377,5 +377,6 @@ fn perform(runs: &mut bool, order: OrderId, operation: &Operation) -> ActionRepo
         expect: operation.expect,
         reason: None,
         elapsed: Duration::ZERO,
+        log: Vec::new(),
     }
 }

@@ -191,7 +191,17 @@ fn expected_report(
     expect: Outcome,
 ) -> ActionReport {
     let (resource, elapsed) = (resource.clone(), Duration::ZERO);
-    ActionReport { order: None, resource, name, interval, outcome: expect, expect, reason: None, elapsed }
+    ActionReport {
+        order: None,
+        resource,
+        name,
+        interval,
+        outcome: expect,
+        expect,
+        reason: None,
+        elapsed,
+        log: Vec::new(),
+    }
 }
 
 fn drop_pending(cib: &mut Cib) {

@@ -199,7 +199,10 @@ impl Cluster {
                 }
                 RemoteEffect::Reply(client, response) => self.replies.push((name.clone(), client, response)),
                 RemoteEffect::Remember(services) => drop(self.remote.remembered.insert(name.clone(), services)),
-                RemoteEffect::File(_) | RemoteEffect::Disarm | RemoteEffect::CheckWatchdog(..) => {}
+                RemoteEffect::File(_)
+                | RemoteEffect::Disarm
+                | RemoteEffect::CheckWatchdog(..)
+                | RemoteEffect::Log(_) => {}
                 RemoteEffect::CheckProgram => self.step_remote(name, RemoteInput::ProgramChecked(Ok(()))),
                 RemoteEffect::Reboot => self.step_remote(name, RemoteInput::Shutdown),
                 RemoteEffect::Stop(reason, kind) => {

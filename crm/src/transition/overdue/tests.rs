@@ -67,6 +67,7 @@ fn a_start_that_waits_its_turn_on_a_strained_machine_is_not_given_up_while_other
         expect: Outcome::Ok,
         reason: None,
         elapsed: waiting.timeout,
+        log: Vec::new(),
     };
     overdue.clear_deadline(&other.node, &report, later);
     assert!(overdue.expire(&cib, now + waiting.timeout + GRACE, 0).is_empty());

@@ -122,13 +122,7 @@ impl SharedState {
                 self.watch_process(resource, main);
                 ok()
             }
-            Ok(Some(ended)) => {
-                let engine = container.engine.as_str();
-                (
-                    Outcome::Error,
-                    format!("container exited immediately (status {}); see: {engine} logs {name}", ended.exit_status),
-                )
-            }
+            Ok(Some(ended)) => (Outcome::Error, format!("container exited immediately (status {})", ended.exit_status)),
             Ok(None) => (Outcome::Error, format!("the container {name} disappeared after its start")),
             Err(verdict) => verdict,
         }

@@ -51,6 +51,7 @@ impl Scenario {
             expect: Outcome::Ok,
             reason: None,
             elapsed: Duration::ZERO,
+            log: Vec::new(),
         };
         let incarnation = Incarnation(at as u64 + 1);
         assert!(self.apply(&CibChange::Record { node: node(NODES[at]), incarnation, report, wall_ms }));

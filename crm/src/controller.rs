@@ -409,8 +409,8 @@ impl Controller {
                 let out = syncing.exclude(&nodes);
                 self.on_excluded(&out);
             }
-            (ControllerPhase::Synced(_), Message::Change { counter, change, .. }) => {
-                let origin = ChangeOrigin { node: from.clone(), incarnation, counter };
+            (ControllerPhase::Synced(_), Message::Change { counter, change, user, .. }) => {
+                let origin = ChangeOrigin { node: from.clone(), incarnation, counter, user };
                 self.on_change(origin, change);
             }
             (ControllerPhase::Synced(synced), Message::Order { revision, id, operation, fingerprint, .. })
@@ -481,6 +481,7 @@ impl Controller {
             ring: ring.clone(),
             counter: entry.counter,
             change: entry.change.clone(),
+            user: entry.user.clone(),
         };
         let messages: Vec<Message> = self.outbox.send_all().map(message).collect();
         for message in &messages {
@@ -513,29 +514,29 @@ impl Controller {
 
     /// Sends a change, and again in each new view until it is applied.
     pub(crate) fn submit_change(&mut self, change: CibChange) {
-        self.queue_change(change, false);
+        self.queue_change(change, None, false);
     }
 
     /// Sends a change and returns its sequence number. A request is sent in later views only while its client waits.
-    fn queue_change(&mut self, change: CibChange, is_request: bool) -> u64 {
+    pub(crate) fn queue_change(&mut self, change: CibChange, user: Option<String>, is_request: bool) -> u64 {
         let is_goodbye = matches!(&change, CibChange::Leaving { node } if *node == self.me);
         if is_goodbye {
             self.is_leaving = true;
             self.outputs.push(ControllerOutput::Leaving);
         }
-        let counter = self.outbox.push(change, is_request && !is_goodbye);
+        let counter = self.outbox.push(change, user, is_request && !is_goodbye);
         if let Some(ring) = self.ring()
             && let Some(entry) = self.outbox.send_newest()
         {
-            let message = Message::Change { ring, counter, change: entry.change.clone() };
+            let message = Message::Change { ring, counter, change: entry.change.clone(), user: entry.user.clone() };
             self.multicast(&message);
         }
         counter
     }
 
     /// Sends a change for a client, which gets a response when the change is done.
-    pub(crate) fn submit_for(&mut self, client: ClientId, change: CibChange, now: Instant) {
-        let counter = self.queue_change(change.clone(), true);
+    pub(crate) fn submit_for(&mut self, client: ClientId, user: Option<String>, change: CibChange, now: Instant) {
+        let counter = self.queue_change(change.clone(), user, true);
         let owners = self.cib.config.nodes.keys().filter(|node| change.needs_receipt_of(node, &self.me));
         let owners = owners.filter(|node| !self.cib.config.is_remote(node)).cloned().collect();
         self.acknowledge.add_client(client, counter, change, owners, now);

@@ -41,6 +41,8 @@ pub(crate) enum Message {
         counter: u64,
         #[serde(with = "as_json")]
         change: CibChange,
+        /// User of the client that requested the change, if any.
+        user: Option<String>,
     },
     /// Order to run an operation on a node. The resource has the name of its service, as in the next message.
     Order {

@@ -30,6 +30,9 @@ pub struct HistoryEntry {
     pub elapsed: Duration,
     /// Reason for the fencing request.
     pub reason: String,
+    /// User who confirmed that the node is off, or else who requested the fencing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub user: Option<String>,
 }
 
 impl HistoryEntry {
@@ -82,6 +85,7 @@ mod tests {
             wall_ms: number,
             elapsed: Duration::ZERO,
             reason: "lost".to_owned(),
+            user: None,
         }
     }
 

@@ -54,6 +54,9 @@ pub struct FencingRequest {
     /// Wall clock at the end of the last failed attempt, milliseconds since 1970; 0 if there was none.
     #[serde(default)]
     pub failed_ms: u64,
+    /// User who requested the fencing; `None` if the cluster did.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub user: Option<String>,
 }
 
 impl FencingRequest {
@@ -77,6 +80,7 @@ impl FencingRequest {
             has_lost_caller: false,
             then_on: Vec::new(),
             failed_ms: 0,
+            user: None,
         }
     }
 

@@ -56,6 +56,7 @@ pub(crate) fn format_history(open: &[FencingRequest], history: &[HistoryEntry], 
             request.target
         ));
         out.push_str(&wrap("    because ", &request.reason));
+        out.extend(request.user.as_ref().map(|user| wrap("    user: ", user)));
         if let Some(attempt) = &request.last_failure {
             let failure = attempt.result.as_ref().err().map_or("no reason given", String::as_str);
             let text = format!("{} failed, the last by {}: {failure}", request.failed_attempts, attempt.by);
@@ -84,6 +85,7 @@ pub(crate) fn format_history(open: &[FencingRequest], history: &[HistoryEntry], 
             format!("{}  {head}  {} of {} {by}", clock.moment(entry.wall_ms), entry.action.as_str(), entry.target);
         out.push_str(&format!("{}\n", line.trim_end()));
         out.push_str(&wrap("    because ", &entry.reason));
+        out.extend(entry.user.as_ref().map(|user| wrap("    user: ", user)));
         if let Err(failure) = &entry.result {
             out.push_str(&wrap(if came_back { "    " } else { "    error: " }, failure));
         }

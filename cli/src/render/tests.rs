@@ -234,6 +234,7 @@ fn metrics_stay_when_the_daemon_is_down() {
         wall_ms: NOW,
         elapsed: Duration::from_secs(1),
         reason: "gamma is unclean".to_owned(),
+        user: None,
     };
     let link = LinkReport { up: true, round_trip_us: Some(250), sent: 900, lost: 3, ..LinkReport::default() };
     let certificate = Some(CertificateReport { expires_s: 1_800_000_000, ..CertificateReport::default() });
@@ -358,6 +359,7 @@ fn fencing_history() {
         wall_ms: NOW - 5000,
         elapsed: Duration::from_millis(1400),
         reason: "it dropped out of the cluster without leaving".to_owned(),
+        user: None,
     };
     let entries =
         [entry(Err("Unable to connect".to_owned()), Some("alpha")), entry(Ok(()), Some("beta")), entry(Ok(()), None)];

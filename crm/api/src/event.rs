@@ -40,6 +40,9 @@ pub struct Event {
 /// Facts that only some events have.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct EventDetails {
+    /// User who requested the change, on the node that received the request.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub user: Option<String>,
     /// Node that runs the operation, or calls the fence devices.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<NodeId>,

@@ -26,6 +26,9 @@ pub struct ChangeOrigin {
     pub incarnation: Incarnation,
     /// Sequence number within this incarnation, from 1.
     pub counter: u64,
+    /// User of the client that requested the change, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub user: Option<String>,
 }
 
 /// View in which a change was delivered.
@@ -261,7 +264,7 @@ impl Cib {
         if matches!(change, CibChange::Configure { .. } | CibChange::Cleanup { .. }) {
             crate::members::handover::mark_emptied(self);
         }
-        match self.apply_change(change, context, proposed) {
+        match self.apply_change(origin, change, context, proposed) {
             Ok(Some(news)) => {
                 if is_logged(&news) {
                     self.log_change();
@@ -292,6 +295,7 @@ impl Cib {
 
     fn apply_change(
         &mut self,
+        origin: &ChangeOrigin,
         change: &CibChange,
         context: ViewContext,
         proposed: Option<&ProposedFile>,
@@ -321,8 +325,10 @@ impl Cib {
                 let may_fence = context.quorate || self.votes().opponent() == Some(target);
                 let request =
                     may_fence.then(|| self.request_fencing(target, *incarnation, *purpose, failed, reason, *wall_ms));
-                let request = request.flatten();
-                if request.is_some() {
+                let mut request = request.flatten();
+                if let Some(ChangeNews::FencingRequested(request)) = &mut request {
+                    request.user.clone_from(&origin.user);
+                    self.status.fencing.open.insert(request.id, request.clone());
                     self.status.fenced_for.record(&self.status.nodes, target, failed, reason, *wall_ms);
                 }
                 Ok(request)
@@ -337,7 +343,9 @@ impl Cib {
                 format!("{target} was not confirmed as off: the members have changed meanwhile"),
                 Some("run: paceline status; then decide again"),
             )),
-            CibChange::ConfirmFenced { target, wall_ms, .. } => self.confirm_fenced(target, *wall_ms, context),
+            CibChange::ConfirmFenced { target, wall_ms, .. } => {
+                self.confirm_fenced(target, *wall_ms, origin.user.as_deref(), context)
+            }
             CibChange::Leaving { node } => Ok(self.status.nodes.mark_leaving(node)),
             CibChange::ClearFailures { node, resource, known } => {
                 Ok(self.status.clear_failures(node, resource, *known))
@@ -350,7 +358,7 @@ impl Cib {
             CibChange::Job { job, change } => self.change_job(job, change, context),
             CibChange::Granted(grant) => Ok(self.record_arbiter_reply(grant, context)),
             CibChange::Count { view, nodes } => self.propose_electorate(*view, nodes, context),
-            CibChange::ForceQuorum(forced) => self.force_quorum(forced, context),
+            CibChange::ForceQuorum(forced) => self.force_quorum(forced, origin.user.as_deref(), context),
             CibChange::Described { agent, automatic_on } => {
                 Ok(self.fencing_mut().record_agent_metadata(agent, *automatic_on))
             }

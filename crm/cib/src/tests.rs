@@ -65,12 +65,12 @@ pub(crate) fn start(place: &str) -> Operation {
 }
 
 pub(crate) fn from(counter: u64) -> ChangeOrigin {
-    ChangeOrigin { node: node("beta"), incarnation: Incarnation(2), counter }
+    ChangeOrigin { node: node("beta"), incarnation: Incarnation(2), counter, user: None }
 }
 
 /// Makes alpha announce that it leaves.
 fn say_goodbye(cib: &mut Cib) {
-    let origin = ChangeOrigin { node: node("alpha"), incarnation: Incarnation(1), counter: 1 };
+    let origin = ChangeOrigin { node: node("alpha"), incarnation: Incarnation(1), counter: 1, user: None };
     cib.apply(&origin, &CibChange::Leaving { node: node("alpha") }, QUORATE);
 }
 

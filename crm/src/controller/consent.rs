@@ -154,7 +154,7 @@ impl Controller {
         let ConsentInquiry { client, number, change, since, refusals, .. } = inquiry;
         let refusal = (!refusals.is_empty()).then(|| refusals.join("; "));
         match &refusal {
-            None => self.submit_for(client, change, since),
+            None => self.submit_for(client, None, change, since),
             Some(why) => {
                 let hint = "fix the problem on that node or correct the file, then apply it again";
                 self.outputs.push(ControllerOutput::Answer(client, file_refusal(Refusal::Invalid, why, hint)));

@@ -20,6 +20,7 @@ pub(crate) struct QueuedChange {
     /// Sequence number in this incarnation of the node.
     pub(crate) counter: u64,
     pub(crate) change: CibChange,
+    pub(crate) user: Option<String>,
     /// Number of views in which the change was sent.
     pub(crate) sent: u32,
     /// `true` if a client has requested the change.
@@ -31,13 +32,13 @@ impl Outbox {
     ///
     /// # Panics
     /// If [`MAX_CHANGES`] changes are queued: for a member, stopping is the safe failure.
-    pub(crate) fn push(&mut self, change: CibChange, is_request: bool) -> u64 {
+    pub(crate) fn push(&mut self, change: CibChange, user: Option<String>, is_request: bool) -> u64 {
         assert!(
             self.entries.len() < MAX_CHANGES,
             "{MAX_CHANGES} changes wait to be ordered: this node cannot reach its cluster"
         );
         self.last += 1;
-        self.entries.push_back(QueuedChange { counter: self.last, change, sent: 0, is_request });
+        self.entries.push_back(QueuedChange { counter: self.last, change, user, sent: 0, is_request });
         self.last
     }
 

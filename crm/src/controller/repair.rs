@@ -55,7 +55,7 @@ impl Controller {
 
     pub(super) fn submit_repair(&mut self) {
         match self.repair.take() {
-            Some(Repair { change, client: Some((client, since)), .. }) => self.submit_for(client, change, since),
+            Some(Repair { change, client: Some((client, since)), .. }) => self.submit_for(client, None, change, since),
             Some(Repair { change, .. }) => self.submit_change(change),
             None => {}
         }

@@ -212,13 +212,13 @@ impl Member {
 
     /// Returns the author of a client's change.
     pub(crate) fn author(&self, now: Moment, client: ClientId) -> Author {
-        let user = self.clients.user_of(client).to_owned();
+        let user = self.clients.user_of(client).unwrap_or_else(|| "somebody".to_owned());
         Author { user, node: self.me.clone(), wall_ms: now.wall_ms }
     }
 
     /// Sends a change to the cluster. The client gets its response when the change is complete.
     pub(crate) fn submit(&mut self, now: Moment, client: ClientId, change: CibChange) -> Answer {
-        self.controller.submit_for(client, change, now.at);
+        self.controller.submit_for(client, self.clients.user_of(client), change, now.at);
         Ok(None)
     }
 

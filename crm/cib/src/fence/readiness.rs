@@ -237,7 +237,7 @@ mod tests {
         cib.status.fencing.record_watchdog(&gamma, Incarnation(3), timeout);
         let (nodes, given_up) = ([alpha.clone()].into(), cib.cluster().nodes_to_give_up());
         let forced = ForcedQuorum { view: 7, nodes, vouched: given_up.clone(), given_up, by: alpha, wall_ms: 1 };
-        cib.force_quorum(&forced, MINORITY).unwrap();
+        cib.force_quorum(&forced, None, MINORITY).unwrap();
         assert_eq!(cib.fencing().watchdog_timeout(&gamma), None);
         cib.status.fencing.record_watchdog(&gamma, Incarnation(3), timeout);
         assert_eq!(cib.fencing().watchdog_timeout(&gamma), timeout);

@@ -223,19 +223,20 @@ impl Cib {
         &mut self,
         target: &NodeId,
         wall_ms: u64,
+        user: Option<&str>,
         context: ViewContext,
     ) -> Result<Option<ChangeNews>, RefusedChange> {
         if self.votes().opponent() != Some(target) {
             require_quorum(context, &format!("{target} was not confirmed as off"))?;
         }
         self.may_confirm_off(target)?;
-        let news = self.mark_confirmed_off(target, wall_ms);
+        let news = self.mark_confirmed_off(target, wall_ms, user);
         self.store_fencings(context);
         Ok(news)
     }
 
     /// Records an operator's confirmation that a node is off, unless it is online or already known to be off.
-    pub fn mark_confirmed_off(&mut self, target: &NodeId, wall_ms: u64) -> Option<ChangeNews> {
+    pub fn mark_confirmed_off(&mut self, target: &NodeId, wall_ms: u64, user: Option<&str>) -> Option<ChangeNews> {
         self.status.strays.remove(target);
         let incarnation = match self.status.nodes.get(target).map_or(NodeState::Unseen, |node| node.state) {
             NodeState::Online { .. } | NodeState::Offline => return None,
@@ -255,6 +256,7 @@ impl Cib {
             self.status.fencing.open.insert(id, request);
             id
         });
+        self.status.fencing.open.get_mut(&id)?.user = user.map(str::to_owned);
         self.close_fencing_request(id, None, wall_ms)
     }
 }
@@ -272,5 +274,6 @@ fn history_entry(request: &FencingRequest, attempt: Option<&FencingAttempt>, wal
         wall_ms,
         elapsed: attempt.map_or(Duration::ZERO, |attempt| attempt.elapsed),
         reason: request.reason.clone(),
+        user: request.user.clone(),
     }
 }

@@ -278,13 +278,14 @@ fn returned_entry(request: FencingRequest, incarnation: Incarnation) -> HistoryE
         Some(before) if before == incarnation => "it had not restarted",
         Some(_) | None => "it had restarted",
     };
-    let FencingRequest { id, target, action, reason, wall_ms, .. } = request;
+    let FencingRequest { id, target, action, reason, wall_ms, user, .. } = request;
     let result = Err(format!("{target} came back before its fencing was confirmed; {how}"));
     HistoryEntry {
         request: id,
         target,
         action,
         by: None,
+        user,
         devices: [].into(),
         result,
         wall_ms,

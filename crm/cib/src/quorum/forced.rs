@@ -109,6 +109,7 @@ impl Cib {
     pub(crate) fn force_quorum(
         &mut self,
         forced: &ForcedQuorum,
+        user: Option<&str>,
         context: ViewContext,
     ) -> Result<Option<ChangeNews>, RefusedChange> {
         self.cluster().check_forced_quorum(forced, context)?;
@@ -121,7 +122,7 @@ impl Cib {
             }
         }
         for node in &forced.vouched {
-            self.mark_confirmed_off(node, forced.wall_ms);
+            self.mark_confirmed_off(node, forced.wall_ms, user);
         }
         // Nothing is known of what the other nodes have ordered on remote nodes.
         self.status.joining.extend(forced.nodes.iter().cloned());

@@ -85,7 +85,7 @@ impl<'c> Partition<'c> {
             Action::Change(number) => {
                 let edit = OverrideEdit::Node { node: names[number].clone(), mode: Some(NodeMode::Online) };
                 let (client, now) = (ClientId(number as u64), self.cluster.start);
-                self.with(first, |it| it.submit_for(client, CibChange::Override(edit), now));
+                self.with(first, |it| it.submit_for(client, None, CibChange::Override(edit), now));
             }
             Action::Reconfigure => {
                 let file = &self.cluster.other_file;

@@ -64,7 +64,7 @@ pub(crate) fn request_leave(member: &mut Member, now: Moment, client: ClientId, 
         return Err(RefusedChange::new(Refusal::Invalid, "no node to leave was given".to_owned(), None));
     };
     for change in leaving {
-        member.controller.submit_change(change);
+        member.controller.queue_change(change, member.clients.user_of(client), false);
     }
     member.submit(now, client, last)
 }

@@ -46,7 +46,11 @@ fn find_subject(
         request => changes::checked_change(member, now, client, request)?,
     };
     let view = member.view().ok_or_else(|| unsynced_refusal(&member.controller.awaited_members()))?.ring.number;
-    let origin =
-        ChangeOrigin { node: member.me.clone(), incarnation: member.controller.incarnation(), counter: u64::MAX };
+    let origin = ChangeOrigin {
+        node: member.me.clone(),
+        incarnation: member.controller.incarnation(),
+        counter: u64::MAX,
+        user: None,
+    };
     Ok(RequestSubject::Change { change: Box::new(change), origin, view })
 }

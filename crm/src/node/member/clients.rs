@@ -50,8 +50,8 @@ impl Clients {
     }
 
     /// Returns the name of a client's user.
-    pub(crate) fn user_of(&self, client: ClientId) -> &str {
-        self.users.get(&client).map_or("somebody", String::as_str)
+    pub(crate) fn user_of(&self, client: ClientId) -> Option<String> {
+        self.users.get(&client).cloned()
     }
 
     /// Returns `true` if both clients belong to the same user.

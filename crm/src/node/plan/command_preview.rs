@@ -40,7 +40,7 @@ pub(crate) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
         PreviewCommand::CancelReboots => cib.durable.reboots = cib.durable.reboots.cancelled(),
         PreviewCommand::ConfirmFenced(node) => {
             cib.may_confirm_off(node)?;
-            cib.mark_confirmed_off(node, situation.wall_ms);
+            cib.mark_confirmed_off(node, situation.wall_ms, None);
         }
         PreviewCommand::Cleanup { resource, node } => {
             cib.cleanup(resource.as_ref(), node.as_ref())?;

@@ -231,7 +231,7 @@ pub(super) fn assume_done(cib: &mut Cib, graph: &Graph, wall_ms: u64) {
             }
             ActionKind::ClearFailures { node, resource } => drop(cib.status.clear_failures(node, resource, call)),
             ActionKind::Forget { node, resource } => drop(cib.status.nodes.delete_history(node, resource, call)),
-            ActionKind::Fence { node, .. } => drop(cib.mark_confirmed_off(node, wall_ms)),
+            ActionKind::Fence { node, .. } => drop(cib.mark_confirmed_off(node, wall_ms, None)),
             ActionKind::Unfence { node, incarnation } => {
                 let (incarnation, done) = (*incarnation, cib.config.devices.keys().cloned().collect());
                 let unfencing = fencing::Unfencing { incarnation, done, failed_attempts: 0, last_failure: None };

@@ -87,6 +87,11 @@ impl Announcer {
         let (kind, subject, text) = event_text::news_event(news, &origin.node, member.cib());
         let (mut event, cib) = (member.new_event(now, kind, subject, text), member.cib());
         event.details = event_text::news_details(news);
+        event.details.user = match news {
+            ChangeNews::Configured(_) => cib.durable.author.as_ref().map(|it| it.user.clone()),
+            ChangeNews::Fenced { entry, .. } => entry.user.clone(),
+            _ => origin.user.clone(),
+        };
         match news {
             ChangeNews::Recorded { report, .. } => self.serving.compare_service(cib, now, returns, report, &mut event),
             // If only the daemon of the node had ended, its services counted as running until now.

@@ -2,6 +2,8 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, node_mode, refusal, resource, service};
+use crate::node::Input;
+use crate::shell::ClientId;
 use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
 use config::NodeMode;
@@ -141,4 +143,27 @@ fn an_unmanaged_service_with_an_old_definition_is_not_as_requested() {
     cluster.change_file("beta", &(service("web") + "params.ip = 2\n"));
     assert!(api::ExpectedResult::All.differences(&before, &cluster.summary("beta"))[0].contains("old definition"));
     assert!(api::health::sorted_problems(&cluster.summary("beta"))[0].text.contains("old definition"));
+}
+
+#[test]
+fn events_and_the_fencing_history_of_other_nodes_name_the_user() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    cluster.fencing_fails = u32::MAX;
+    let request_as = |cluster: &mut Cluster, user: &str, request| {
+        cluster.step(&node("alpha"), Input::ClientKnown { client: ClientId(7), user: user.to_owned() });
+        cluster.events.clear();
+        cluster.change("alpha", request);
+        let events = cluster.events.iter().filter(|(on, _)| *on == node("beta"));
+        assert_eq!(Vec::from_iter(events.filter_map(|(_, it)| it.details.user.as_deref())), [user]);
+        cluster.pass(std::time::Duration::from_secs(5));
+    };
+    request_as(&mut cluster, "ada", ControlRequest::Restart { resource: resource("web") });
+    request_as(&mut cluster, "bob", node_mode("beta", Some(NodeMode::Standby)));
+    request_as(&mut cluster, "cy", super::cluster::apply(&file(THREE, "")));
+    request_as(&mut cluster, "dan", ControlRequest::Fence { node: node("gamma"), purpose: Default::default() });
+    cluster.lose("gamma");
+    cluster.settle();
+    request_as(&mut cluster, "eve", ControlRequest::ConfirmFenced { node: node("gamma") });
+    let ControlResponse::Fencing { history, .. } = cluster.ask("beta", ControlRequest::Fencing) else { panic!() };
+    assert_eq!([history.first(), history.last()].map(|it| it?.user.as_deref()), [Some("dan"), Some("eve")]);
 }

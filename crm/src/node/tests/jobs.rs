@@ -400,7 +400,8 @@ fn a_request_for_the_time_of_the_last_run_is_ignored() {
     let (ring, name) = (alpha.view().unwrap().ring.clone(), JobId::new("backup").unwrap());
     let next = alpha.cib().durable.jobs[&name].next.clone().unwrap();
     let change = JobChange::Schedule(NextTime { after_ms: 0, due_ms: Some(AHEAD + DUE), ..next });
-    let message = Message::Change { ring, counter: 1_000_000, change: CibChange::Job { job: name, change } };
+    let message =
+        Message::Change { ring, counter: 1_000_000, change: CibChange::Job { job: name, change }, user: None };
     cluster.say("beta", &message.encode().unwrap());
     cluster.settle();
     assert_eq!((cluster.job_runs.len(), job(&mut cluster, "beta").next_ms), (1, Some(AHEAD + DUE + DAY)));
@@ -434,7 +435,7 @@ fn a_run_for_another_time_than_the_next_one_is_ignored() {
         let (node, due_ms, started_ms) = (node("alpha"), Some(due), cluster.now.wall_ms);
         let run = Box::new(JobRun { number: 1, due_ms, author: None, node, incarnation, started_ms, end: None });
         let (job, change) = (JobId::new("backup").unwrap(), JobChange::Begin { run, next: None });
-        let message = Message::Change { ring, counter: 1_000_000, change: CibChange::Job { job, change } };
+        let message = Message::Change { ring, counter: 1_000_000, change: CibChange::Job { job, change }, user: None };
         cluster.say("alpha", &message.encode().unwrap());
         cluster.settle();
         assert_eq!(cluster.job_runs.len(), runs);

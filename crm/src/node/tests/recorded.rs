@@ -314,7 +314,7 @@ fn record() -> String {
         },
     ];
     for (change, number) in changes.into_iter().zip(1_000_000..) {
-        let message = Message::Change { ring: ring.clone(), counter: number, change };
+        let message = Message::Change { ring: ring.clone(), counter: number, change, user: None };
         cluster.say("alpha", &message.encode().unwrap());
     }
     let (dc, interval) = (cluster.dc(), Duration::from_secs(10));

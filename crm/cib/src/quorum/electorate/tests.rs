@@ -70,7 +70,7 @@ fn forced_quorum_gives_each_partition_a_new_epoch_even_if_the_clocks_are_behind(
             by: node(me),
             wall_ms: 0,
         };
-        cib.force_quorum(&forced, MINORITY).unwrap();
+        cib.force_quorum(&forced, None, MINORITY).unwrap();
         assert_eq!(cib.durable.generation.to_string(), version);
     }
 }

@@ -438,6 +438,7 @@ impl Node {
             Input::Request { client, request } => self.handle_request(now, client, request),
             Input::ClientKnown { client, user } => self.member.clients.record_user(client, user),
             Input::ClientGone(client) => {
+                self.member.moved |= self.member.clients.hold.take_if(|(holder, _)| *holder == client).is_some();
                 self.member.clients.remove_client(client);
                 self.member.questions.remove_client(client);
                 self.member.journal.remove_follower(client);
@@ -462,7 +463,10 @@ impl Node {
                 self.risks.record_store_failure(generation, reason);
                 self.member.moved = true;
             }
-            Input::Shutdown => self.leave.begin(&mut self.member, now),
+            Input::Shutdown => {
+                self.member.moved |= self.member.clients.hold.take().is_some();
+                self.leave.begin(&mut self.member, now);
+            }
             Input::Wake => {}
         }
     }

@@ -256,6 +256,10 @@ pub enum ControlRequest {
     Leave {
         /// Members that must leave, at least one.
         nodes: BTreeSet<NodeId>,
+        /// `true` if the connected member stays until this connection is closed, so that the client can check where the
+        /// services run. The limit is five minutes.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        hold: bool,
     },
     /// Restarts the daemon of a node with the installed program. Its services continue to run. The response comes
     /// when it has returned; for the connected node, when it is about to end.

@@ -95,7 +95,7 @@ impl Node {
             }
             ControlRequest::WaitIdle { timeout_ms } => clients::wait_idle(member, now, client, timeout_ms),
             ControlRequest::Events(query) => member.journal.add_follower(client, query, &mut member.effects),
-            ControlRequest::Leave { nodes } => changes::request_leave(member, now, client, nodes),
+            ControlRequest::Leave { nodes, hold } => changes::request_leave(member, now, client, nodes, hold),
             ControlRequest::RestartDaemon { node, wait: true } => self.restarts.enqueue(member, client, node),
             ControlRequest::RestartDaemon { node, wait: false } => {
                 self.restarts.request(member, now, client, node, &self.remote)

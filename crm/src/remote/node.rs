@@ -414,7 +414,7 @@ impl RemoteNode {
     fn forward_request(&mut self, now: Moment, client: ClientId, request: ControlRequest) {
         let is_alone = |nodes: &BTreeSet<NodeId>| nodes.iter().eq([&self.options.me]);
         if matches!(&request, ControlRequest::Shutdown)
-            || matches!(&request, ControlRequest::Leave { nodes } if is_alone(nodes))
+            || matches!(&request, ControlRequest::Leave { nodes, .. } if is_alone(nodes))
         {
             self.waiting.push(client);
             return self.begin_leaving(now);

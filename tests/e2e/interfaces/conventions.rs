@@ -139,6 +139,27 @@ pub fn waiting() -> Result<(), String> {
     })
 }
 
+/// A node that stops itself reports whether its service has started on another node.
+pub fn stopping_own_node() -> Result<(), String> {
+    let slow = r#"[resources.slow]
+start = "sleep 1; cd @DIRECTORY@/..; test ! -e broken && touch on-$PACELINE_NODE"
+stop = "rm -f @DIRECTORY@/../on-$PACELINE_NODE"
+check = "test -e @DIRECTORY@/../on-$PACELINE_NODE"
+prefer = { alpha = "mandatory", beta = 50 }
+"#;
+    sandbox::with(slow, |sandbox| {
+        let commands = [
+            ("wait slow started on alpha", 0, ""),
+            ("cluster stop --wait && test -e on-beta", 0, "has ended"),
+            ("sandbox start alpha --wait && touch broken", 0, ""),
+            ("cluster stop --wait", 1, "slow failed on beta"),
+        ];
+        expect_all(sandbox, &commands, "")?;
+        let last = "paceline wait alpha offline && paceline cluster stop --yes --wait";
+        sandbox.shell("beta", last)?.expect_output(1, &["they have no quorum"])
+    })
+}
+
 /// Standard output is one JSON value, with facts as fields.
 pub fn json() -> Result<(), String> {
     with_cluster(|sandbox| {

@@ -129,14 +129,19 @@ pub(super) fn stop_nodes(args: Stop, context: &Context<'_>) -> Result<(), Failur
     let (own, members) = members(&mut client)?;
     let nodes = match (args.all, args.nodes.is_empty()) {
         (true, _) => members.clone(),
-        (false, true) => [own].into(),
+        (false, true) => [own.clone()].into(),
         (false, false) => args.nodes.into_iter().collect(),
     };
     if let Some(away) = nodes.difference(&members).next() {
         return Err(Failure::refused(format!("{away} is not a member of the cluster now")).hint("see: paceline status"));
     }
+    let checks_own = args.how.wait && nodes.contains(&own) && nodes != members;
+    if checks_own && client.request_status()?.nodes.iter().any(|it| it.name == own && it.is_remote) {
+        return Err(Failure::refused(format!("{own} was not stopped: a remote node cannot wait for the cluster"))
+            .hint(format!("omit --wait, or run on a member: paceline cluster stop {own} --wait")));
+    }
     if args.how.dry_run {
-        return outage::show_preview(&mut client, &ControlRequest::Leave { nodes }, context);
+        return outage::show_preview(&mut client, &ControlRequest::Leave { nodes, hold: false }, context);
     }
     // A node must be able to leave in any state of the cluster.
     let preview = outage::request_preview(&mut client, PreviewCommand::Leave(nodes.clone())).unwrap_or_default();
@@ -160,8 +165,20 @@ pub(super) fn stop_nodes(args: Stop, context: &Context<'_>) -> Result<(), Failur
     }
     let done = format!("leaving the cluster once their services have moved or stopped: {}", join_names(&nodes));
     let before = args.how.wait.then(|| client.request_status()).transpose()?;
-    context.request_change_with(&mut client, &ControlRequest::Leave { nodes: nodes.clone() }, &done, None)?;
-    before.map_or(Ok(()), |before| wait_until_left(client, &nodes, &before, context))
+    let hold = checks_own && !preview.loses_quorum;
+    context.request_change_with(&mut client, &ControlRequest::Leave { nodes: nodes.clone(), hold }, &done, None)?;
+    let Some(before) = before else { return Ok(()) };
+    if hold {
+        wait_and_check(&mut client, context, &ExpectedResult::Empty(before.node.clone()), &before)?;
+        // The daemon leaves when the first connection is closed.
+        client = context.place.settle(&client).connect(context.output)?;
+    }
+    wait_until_left(client, &nodes, &before, context)?;
+    if nodes != members && (preview.loses_quorum || !before.quorum.quorate) {
+        return Err(Failure::refused("the remaining nodes cannot take over services: they have no quorum")
+            .hint("run on a stopped host: paceline cluster start"));
+    }
+    Ok(())
 }
 
 /// Waits until these nodes are offline and the others are idle, or until the connected daemon has ended.
@@ -185,7 +202,7 @@ fn wait_until_left(
         Err(failure) => Err(failure),
     })?;
     let Some(after) = after else {
-        context.output.line(&format!("the daemon of {} has ended; other nodes may still be busy", before.node));
+        context.output.line(&format!("the daemon of {} has ended", before.node));
         return Ok(());
     };
     context.output.line(&format!("left the cluster: {}", join_names(nodes)));

@@ -53,9 +53,18 @@ fn change_job(member: &Member, job: JobId, change: JobChange) -> Checked {
 }
 
 /// Makes nodes leave, all at the same time.
-pub(crate) fn request_leave(member: &mut Member, now: Moment, client: ClientId, nodes: BTreeSet<NodeId>) -> Answer {
+pub(crate) fn request_leave(
+    member: &mut Member,
+    now: Moment,
+    client: ClientId,
+    nodes: BTreeSet<NodeId>,
+    hold: bool,
+) -> Answer {
     if member.controller.synced().is_none() {
         return Err(unsynced_refusal(&member.controller.awaited_members()));
+    }
+    if hold && nodes.contains(&member.me) {
+        member.clients.hold_leave(client, now.at);
     }
     // Members stay for remote nodes, so they must know of these first.
     let (remote, members): (Vec<_>, Vec<_>) = nodes.into_iter().partition(|node| member.cib().config.is_remote(node));

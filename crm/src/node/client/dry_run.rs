@@ -36,7 +36,7 @@ fn find_subject(
             changes::check_apply(member, &text, base)?;
             return Ok(RequestSubject::File(text));
         }
-        ControlRequest::Leave { nodes } => return intent(PreviewCommand::Leave(nodes)),
+        ControlRequest::Leave { nodes, .. } => return intent(PreviewCommand::Leave(nodes)),
         ControlRequest::Shutdown => return intent(PreviewCommand::Leave([member.me.clone()].into())),
         ControlRequest::Reboot { action: RebootAction::Cancel } => return intent(PreviewCommand::CancelReboots),
         ControlRequest::Reboot { action } => {

@@ -19,6 +19,9 @@ const MAX_NAMED: usize = 3;
 /// Maximum time that a client can wait for an idle cluster.
 const MAX_WAIT: Duration = Duration::from_secs(24 * 3600);
 
+/// Maximum time for which a client can keep this node from leaving.
+const MAX_HOLD: Duration = Duration::from_secs(300);
+
 /// Clients that wait for the summary or for an idle cluster, and the users of all clients.
 #[derive(Debug, Default)]
 pub(crate) struct Clients {
@@ -27,11 +30,18 @@ pub(crate) struct Clients {
     summary: Vec<ClientId>,
     /// User names of the clients.
     users: BTreeMap<ClientId, String>,
+    /// Client that checks the services before this node leaves, and its deadline.
+    pub(crate) hold: Option<(ClientId, Instant)>,
 }
 
 impl Clients {
     pub(crate) fn deadline(&self) -> Option<Instant> {
-        self.idle.iter().map(|(_, deadline)| *deadline).min()
+        self.idle.iter().chain(&self.hold).map(|(_, deadline)| *deadline).min()
+    }
+
+    /// Keeps this node in the cluster until the client disconnects.
+    pub(crate) fn hold_leave(&mut self, client: ClientId, now: Instant) {
+        self.hold.get_or_insert((client, now + MAX_HOLD));
     }
 
     /// Adds a client that waits for the summary.

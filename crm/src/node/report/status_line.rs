@@ -16,6 +16,7 @@ pub(crate) fn status_line(
     let without = if missing.is_empty() { missing } else { format!("; without its address {missing}") };
     match (leave, member.view(), member.controller.synced()) {
         (LeaveProgress::Goodbye { .. }, ..) => "leaving the ring".to_owned(),
+        (LeaveProgress::Emptying { is_held: true, .. }, ..) => "leaving: a client checks the services".to_owned(),
         (LeaveProgress::Emptying { .. }, ..) => stall.map_or_else(|| describe_running(member), str::to_owned),
         (LeaveProgress::No, None, _) => format!("looking for the other nodes{without}"),
         (LeaveProgress::No, Some(_), None) => {

@@ -32,6 +32,8 @@ pub(crate) enum LeaveProgress {
         deadline: Instant,
         /// Clients to notify when the node has left.
         clients: Vec<ClientId>,
+        /// `true` if the node is empty, and stays for a client that checks the services.
+        is_held: bool,
     },
     /// The ring is leaving.
     Goodbye {
@@ -54,7 +56,7 @@ impl LeaveProgress {
 
     /// Returns the time at which the node leaves anyway, while its resources are being stopped.
     pub(crate) fn emptying_deadline(&self) -> Option<Instant> {
-        self.deadline().filter(|_| matches!(self, LeaveProgress::Emptying { .. }))
+        self.deadline().filter(|_| matches!(self, LeaveProgress::Emptying { is_held: false, .. }))
     }
 
     pub(crate) fn add_client(&mut self, client: ClientId) {
@@ -71,7 +73,8 @@ impl LeaveProgress {
         }
         member.moved = true;
         member.is_leaving = true;
-        *self = LeaveProgress::Emptying { deadline: now.at + stop_time_limit(member), clients: Vec::new() };
+        *self =
+            LeaveProgress::Emptying { deadline: now.at + stop_time_limit(member), clients: Vec::new(), is_held: false };
         member.controller.submit_change(CibChange::Leaving { node: member.me.clone() });
     }
 
@@ -84,9 +87,10 @@ impl LeaveProgress {
         remote: &RemoteNodes,
         unmanaged_then: &mut BTreeSet<ResourceId>,
     ) {
+        member.clients.hold.take_if(|(_, until)| *until <= now.at);
         match self {
             LeaveProgress::No => {}
-            LeaveProgress::Emptying { deadline, clients } => {
+            LeaveProgress::Emptying { deadline, clients, is_held } => {
                 let cib = member.controller.cib();
                 let apart = member.controller.view().is_none();
                 let announced = cib.status.nodes.get(&member.me).is_some_and(|node| node.has_said_goodbye);
@@ -99,6 +103,11 @@ impl LeaveProgress {
                     cib.status.nodes.get(&member.me).into_iter().flat_map(|node| node.resources.values());
                 if member.controller.synced().is_some() && histories.any(|history| !history.pending.is_empty()) {
                     *deadline = (*deadline).max(now.at + STOP_GRACE);
+                }
+                *is_held = empty && member.is_quorate() && member.clients.hold.is_some();
+                if let Some((_, until)) = member.clients.hold.filter(|_| *is_held) {
+                    *deadline = until + STOP_GRACE;
+                    return;
                 }
                 let late = *deadline <= now.at;
                 // A member that has just returned needs its vote to continue without this one.

@@ -8,6 +8,7 @@ use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
 use config::NodeMode;
 use serde_json::json;
+use std::time::Duration;
 
 #[test]
 fn a_dry_run_changes_nothing_and_is_refused_like_its_request() {
@@ -155,7 +156,7 @@ fn events_and_the_fencing_history_of_other_nodes_name_the_user() {
         cluster.change("alpha", request);
         let events = cluster.events.iter().filter(|(on, _)| *on == node("beta"));
         assert_eq!(Vec::from_iter(events.filter_map(|(_, it)| it.details.user.as_deref())), [user]);
-        cluster.pass(std::time::Duration::from_secs(5));
+        cluster.pass(Duration::from_secs(5));
     };
     request_as(&mut cluster, "ada", ControlRequest::Restart { resource: resource("web") });
     request_as(&mut cluster, "bob", node_mode("beta", Some(NodeMode::Standby)));
@@ -166,4 +167,21 @@ fn events_and_the_fencing_history_of_other_nodes_name_the_user() {
     request_as(&mut cluster, "eve", ControlRequest::ConfirmFenced { node: node("gamma") });
     let ControlResponse::Fencing { history, .. } = cluster.ask("beta", ControlRequest::Fencing) else { panic!() };
     assert_eq!([history.first(), history.last()].map(|it| it?.user.as_deref()), [Some("dan"), Some("eve")]);
+}
+
+#[test]
+fn a_leaving_node_waits_for_its_client_for_a_limited_time() {
+    for end in [Some(Input::ClientGone(ClientId(7))), Some(Input::Shutdown), None] {
+        let mut cluster = Cluster::idle(THREE, &service("web"));
+        cluster.change("alpha", ControlRequest::Leave { nodes: [node("alpha")].into(), hold: true });
+        cluster.pass(Duration::from_secs(290));
+        assert!(cluster.stops.is_empty() && cluster.place("web").is_some_and(|it| it != "alpha"));
+        assert!(!cluster.logged("alpha", EventKind::Alert).concat().contains("leaves anyway"));
+        match end {
+            Some(input) => cluster.step(&node("alpha"), input),
+            None => cluster.pass(Duration::from_secs(11)),
+        }
+        cluster.settle();
+        assert_eq!(cluster.stops[&node("alpha")], "left the cluster");
+    }
 }

@@ -703,7 +703,7 @@ fn a_remote_node_runs_the_orders_of_forced_quorum_in_a_view_with_an_old_number()
 #[test]
 fn a_remote_node_has_left_when_its_daemon_ends() {
     let mut cluster = with_far();
-    cluster.request("alpha", ControlRequest::Leave { nodes: [node("far")].into() });
+    cluster.request("alpha", ControlRequest::Leave { nodes: [node("far")].into(), hold: false });
     cluster.settle();
     assert!(cluster.stops.contains_key(&node("far")) && state(&mut cluster, "far") == NodeCondition::Offline);
     cluster.ask("alpha", ControlRequest::Cleanup { resource: None, node: None });
@@ -737,7 +737,10 @@ fn a_wrong_plug_is_switched_on_when_the_daemon_of_its_remote_node_restarts() {
 #[test]
 fn a_remote_node_ends_with_the_whole_cluster() {
     let mut cluster = with_far();
-    cluster.request("alpha", ControlRequest::Leave { nodes: ["alpha", "beta", "gamma", "far"].map(node).into() });
+    cluster.request(
+        "alpha",
+        ControlRequest::Leave { nodes: ["alpha", "beta", "gamma", "far"].map(node).into(), hold: false },
+    );
     cluster.pass(Duration::from_secs(5));
     assert_eq!(
         cluster.stops.get(&node("far")).map(String::as_str),

@@ -184,6 +184,7 @@ fn untimed_tests() -> Vec<Test> {
         ("conventions: dry runs", Needs::Nothing, conventions::dry_runs),
         ("conventions: waiting", Needs::Nothing, conventions::waiting),
         ("conventions: waiting for the own node to stop", Needs::Nothing, conventions::stopping_own_node),
+        ("conventions: waiting for a promotion", Needs::Nothing, conventions::late_promotion),
         ("conventions: JSON", Needs::Nothing, conventions::json),
         ("conventions: questions and hints", Needs::Nothing, conventions::questions),
         ("conventions: on a host", Needs::Long(page::FILES), conventions::on_host),

@@ -6,6 +6,7 @@ use crate::client::Client;
 use crate::failure::Failure;
 use crate::render::time::wall_ms;
 pub(super) use api::ExpectedResult;
+use api::control::EventQuery;
 use api::summary::{ResourceSummary, Summary};
 use std::time::{Duration, Instant};
 
@@ -72,7 +73,7 @@ fn await_promotions(
     context: &Context<'_>,
     is_enough: impl Fn(&Summary) -> bool,
 ) -> Result<Summary, Failure> {
-    let mut until = None;
+    let mut waiting: Option<(Client, Instant)> = None;
     loop {
         client.wait_idle(WAIT_TIMEOUT)?;
         let status = client.request_status()?;
@@ -89,15 +90,19 @@ fn await_promotions(
         else {
             return Ok(status);
         };
-        if until.is_none() {
+        let Some((events, until)) = &mut waiting else {
             context
                 .output
                 .note(&format!("waiting up to {PROMOTION_TIMEOUT:?} for the agent of {} to offer promotion", it.name));
-        }
-        if Instant::now() >= *until.get_or_insert(Instant::now() + PROMOTION_TIMEOUT) {
-            return Ok(status);
-        }
-        std::thread::sleep(PROGRESS_INTERVAL);
+            let mut events = context.place.settle(client).connect(context.output)?;
+            events.subscribe(EventQuery::default())?;
+            waiting = Some((events, Instant::now() + PROMOTION_TIMEOUT));
+            // The status may have changed before the subscription.
+            continue;
+        };
+        let Some(left) = until.checked_duration_since(Instant::now()) else { return Ok(status) };
+        let age = Duration::from_millis(wall_ms().saturating_sub(it.since_ms.unwrap_or_default()));
+        events.next_event(left.min(PROMOTION_TIMEOUT.saturating_sub(age)))?;
     }
 }
 

@@ -160,6 +160,33 @@ prefer = { alpha = "mandatory", beta = 50 }
     })
 }
 
+/// `--wait` ends with the promotion if the score comes after the cluster has become idle.
+pub fn late_promotion() -> Result<(), String> {
+    let agent = r#"#!/bin/sh
+state=$0.$OCF_RESKEY_CRM_meta_on_node
+case $1 in
+start | demote) echo 0 >$state ;;
+promote) echo 8 >$state ;;
+stop) rm -f $state ;;
+monitor) exit $(cat $state || echo 7) ;;
+esac
+"#;
+    sandbox::with("", |sandbox| {
+        sandbox.write("agent", agent)?;
+        sandbox.shell("alpha", "install -D agent ocf/resource.d/test/Late")?.expect_output(0, &[])?;
+        sandbox.set_agents(&sandbox::NODES, &sandbox.base.join("ocf"))?;
+        sandbox.apply_services(
+            "alpha",
+            "[resources.db]\nagent = 'ocf:test:Late'\n[clones.dbs]\nresource = 'db'\npromotable = true\n",
+        )?;
+        let script = "set -e; timeout 20 paceline resource enable dbs --wait 2>notes &
+            timeout 20 sh -c 'until grep -q promotion notes; do sleep 0.1; done'
+            sleep 0.5; paceline node attribute beta $score 5
+            wait $!; grep 8 ocf/resource.d/test/Late.beta";
+        sandbox.shell("alpha", &script.replace("$score", "master-db"))?.expect_output(0, &["the cluster is idle"])
+    })
+}
+
 /// Standard output is one JSON value, with facts as fields.
 pub fn json() -> Result<(), String> {
     with_cluster(|sandbox| {

@@ -789,7 +789,7 @@ impl Node {
         self.announcer.announce_blocked(member, now);
         let own = self.own_risks();
         self.risks.report(&mut self.member, now, own.clone());
-        self.risks.announce(&mut self.member, now, own, &self.announcer, &mut self.alerts);
+        self.risks.announce(&mut self.member, now, own, &self.announcer, &mut self.alerts, &self.returns);
     }
 
     /// Requests and runs plans, if this node is DC.

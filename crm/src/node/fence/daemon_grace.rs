@@ -61,6 +61,11 @@ impl ExpectedReturns {
         matches!(change, MemberChange::Lost(node) if self.returning.get(node).is_some_and(|it| it.is_announced))
     }
 
+    /// Returns `true` while a daemon that an operator restarts may still return.
+    pub(crate) fn has_planned_restart(&self) -> bool {
+        self.returning.values().any(|it| it.is_announced)
+    }
+
     /// Returns the daemons that an operator has restarted, and that have not returned in time.
     pub(crate) fn failed_restarts(&self, member: &Member, now: Moment) -> Vec<MemberChange> {
         let late = self

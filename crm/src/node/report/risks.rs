@@ -5,6 +5,7 @@ use super::alerts::Alerts;
 use super::announcer::Announcer;
 use crate::node::Member;
 use crate::node::dc::DcState;
+use crate::node::fence::daemon_grace::ExpectedReturns;
 use crate::shell::Moment;
 use crate::summary::cluster_risks;
 use api::event::EventKind;
@@ -220,8 +221,10 @@ impl Risks {
         own: Vec<Risk>,
         announcer: &Announcer,
         alerts: &mut Alerts,
+        returns: &ExpectedReturns,
     ) {
-        if member.controller.synced().is_none() {
+        // A planned restart takes a vote away for seconds. Risks that outlast it are announced afterwards.
+        if member.controller.synced().is_none() || returns.has_planned_restart() {
             self.due = None;
             return;
         }

@@ -1,7 +1,8 @@
 //! Calls of alert programs.
 
 use super::THREE;
-use super::cluster::{Cluster, service};
+use super::cluster::{Cluster, node, service};
+use api::control::ControlRequest;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -55,4 +56,25 @@ fn only_what_is_asked_for_is_reported() {
     let mut cluster = Cluster::started(THREE, &(service("web") + alert));
     cluster.pass(Duration::from_secs(10));
     assert!(cluster.alerts.is_empty(), "{:#?}", cluster.alerts);
+}
+
+#[test]
+fn a_planned_restart_raises_alerts_only_if_the_daemon_does_not_return() {
+    for (names, returns) in [(THREE, true), (&THREE[..2], true), (THREE, false)] {
+        let mut cluster = Cluster::idle(names, "[alerts.page]\nrun = \"/bin/page\"\n");
+        cluster.pass(Duration::from_secs(10));
+        cluster.alerts.clear();
+        cluster.request("beta", ControlRequest::RestartDaemon { node: node("alpha"), wait: false });
+        cluster.settle();
+        cluster.join(&[&names[1..]]);
+        cluster.pass(Duration::from_secs(10));
+        if returns {
+            cluster.boot("alpha");
+            cluster.join(&[names]);
+        }
+        cluster.pass(Duration::from_secs(30));
+        let is_lost = logged(&cluster, "node").iter().any(|(_, it)| it["CRM_alert_desc"] == "lost");
+        let risks = logged(&cluster, "risk");
+        assert_eq!((!is_lost, risks.is_empty()), (returns, returns), "{names:?}: {risks:?}");
+    }
 }

@@ -229,7 +229,7 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
         }
         RunningCommand::Disable { mut args, force } => {
             args.how.yes |= force;
-            let done = format!("{0} is stopped; undo with: paceline resource enable {0}", args.resource);
+            let done = format!("{0} is disabled; undo with: paceline resource enable {0}", args.resource);
             let expected = ExpectedResult::Stopped(args.resource.clone());
             (role_request(args.resource, Some(TargetRole::Stopped)), done, args.how, expected)
         }

@@ -8,12 +8,14 @@ use serde_json::json;
 pub const FILES: &[&str] = &["/usr/bin/curl"];
 
 /// Wraps the agent of the sandbox. While the file `wrong` exists, the plug of gamma is that of a host which is off.
-/// While `slow` exists, `on` takes longer than a change of the view.
+/// While `slow` exists, `on` takes longer than a change of the view. While `idle` exists, calls for gamma
+/// succeed without an effect.
 const WRAP_AGENT: &str = r#"mv box/agents/fence_sandbox . && cat >agent <<END && chmod +x agent && mv agent box/agents/fence_sandbox
 #!/bin/sh
 input=\$(cat)
 has() { echo "\$input" | grep -qx "\$1"; }
 if [ -e $PWD/wrong ] && has plug=gamma; then has action=status && exit 2; exit 0; fi
+if [ -e $PWD/idle ] && has plug=gamma; then exit 0; fi
 if [ -e $PWD/slow ] && has action=on; then sleep 3; fi
 echo "\$input" | $PWD/fence_sandbox
 END"#;
@@ -71,6 +73,20 @@ pub fn wrong_wiring() -> Result<(), String> {
         apply_by_api(sandbox, &file, true, "\"changed\":true")?;
         expect(sandbox, "paceline wait; paceline status", 0, "new started alpha")?;
         sandbox.check_single_instances()
+    })
+}
+
+/// `fencing fence` continues to wait if a device confirms, but the node stays connected.
+pub fn false_confirmation() -> Result<(), String> {
+    with("", |sandbox| {
+        expect(sandbox, WRAP_AGENT, 0, "")?;
+        expect(
+            sandbox,
+            "touch idle; timeout 15 paceline fencing fence gamma --yes --wait",
+            124,
+            "fencing of gamma by",
+        )?;
+        sandbox.check_daemon("gamma")
     })
 }
 

@@ -2,6 +2,7 @@
 
 use crate::harness::hosts::Hosts;
 use crate::harness::sandbox::{self, Sandbox, service};
+use api::summary::Summary;
 use serde_json::{Value, json};
 
 const TABLES: &str = r#"
@@ -187,6 +188,39 @@ esac
     })
 }
 
+/// `--wait` of overrides and of fencing, with the nodes on which the service really runs afterwards.
+pub fn waiting_for_results() -> Result<(), String> {
+    with_cluster(|sandbox| {
+        let check = |command: &str, code, text: &str, expected: &str| {
+            expect_all(sandbox, &[(command, code, text)], "--yes --wait")?;
+            let nodes = sandbox.running_nodes("web").join(" ");
+            if nodes == expected { Ok(()) } else { Err(format!("after {command}, web runs on {nodes:?}")) }
+        };
+        let idle = "the cluster is idle";
+        check("resource ban web gamma", 0, idle, "beta")?;
+        check("resource clear web", 0, idle, "gamma")?;
+        check("resource unmanage web", 0, idle, "gamma")?;
+        check("resource disable web", 1, "web is disabled;", "gamma")?;
+        check("resource manage web", 0, idle, "")?;
+        check("resource enable web", 0, idle, "gamma")?;
+        for command in
+            ["job suspend backup", "job resume backup", "job reset backup", "config restore 2", "cluster upgrade"]
+        {
+            check(command, 0, "", "gamma")?;
+        }
+        // With stickiness, the service does not return to a node that has rebooted.
+        sandbox.apply_services("alpha", &service("web", "stickiness = 100\nprefer = { beta = 50, gamma = 20 }"))?;
+        for (command, from, to) in [("fence", "gamma", "beta"), ("test", "beta", "gamma")] {
+            check(&format!("fencing {command} {from}"), 0, idle, to)?;
+            sandbox.wait_for_agreement(&sandbox::NODES)?;
+        }
+        check("fencing disable power", 0, idle, "gamma")?;
+        sandbox.sandbox("kill", "gamma")?;
+        sandbox.wait_for_status("alpha", "the loss of gamma", |status| status.to_string().contains("unclean"))?;
+        check("fencing confirm gamma", 0, idle, "beta")
+    })
+}
+
 /// Standard output is one JSON value, with facts as fields.
 pub fn json() -> Result<(), String> {
     with_cluster(|sandbox| {
@@ -250,6 +284,19 @@ pub fn questions() -> Result<(), String> {
             ("apply - <draft", 1, "with: # draft of configuration"),
         ];
         expect_all(sandbox, &commands, "")
+    })
+}
+
+/// The remedy of a risk is a command that ends it.
+pub fn remedies() -> Result<(), String> {
+    sandbox::with("", |sandbox| {
+        let remedies = || {
+            let status: Summary = serde_json::from_value(sandbox.status("alpha")?).map_err(|it| it.to_string())?;
+            Ok::<_, String>(Vec::from_iter(status.risks.into_iter().filter_map(|it| it.remedy)))
+        };
+        expect_all(sandbox, &[("property set fencing-enabled=false", 0, "")], "--yes --wait")?;
+        sandbox.shell("alpha", remedies()?.first().ok_or("there is no remedy")?)?.expect_output(0, &[])?;
+        remedies()?.first().map_or(Ok(()), |left| Err(format!("a risk remains: {left}")))
     })
 }
 

@@ -73,3 +73,38 @@ impl Durations {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn each_new_event_counts_once_in_all_buckets_that_contain_it() {
+        let mut durations = Durations::counted_since(1);
+        let events =
+            [("result", 1), ("result", 50), ("result", 400_000), ("idle", 700), ("fenced", 9), ("fencing-failed", 20)];
+        // A new connection repeats the events.
+        for (number, (kind, took)) in (1..).zip(events).chain((1..).zip(events)) {
+            let event = json!({
+                "number": number, "wall_ms": 0, "kind": kind, "text": "", "operation": "start", "duration_ms": took
+            });
+            durations.add_event(&serde_json::from_value(event).unwrap());
+        }
+        let mut page = Page::new(false);
+        durations.add_metrics(&mut page);
+        for line in [
+            "operation_duration_seconds histogram",
+            r#"operation_duration_seconds_bucket{operation="start",le="0.01"} 0"#,
+            r#"operation_duration_seconds_bucket{operation="start",le="0.05"} 1"#,
+            r#"operation_duration_seconds_bucket{operation="start",le="300"} 1"#,
+            r#"operation_duration_seconds_bucket{operation="start",le="+Inf"} 2"#,
+            r#"operation_duration_seconds_sum{operation="start"} 400.05"#,
+            "transition_duration_seconds_sum 0.7",
+            r#"fencing_duration_seconds_count{result="ok"} 1"#,
+            r#"fencing_duration_seconds_sum{result="failed"} 0.02"#,
+        ] {
+            assert!(page.text.contains(&format!("paceline_{line}\n")), "{line}\n{}", page.text);
+        }
+    }
+}

@@ -185,3 +185,17 @@ fn a_leaving_node_waits_for_its_client_for_a_limited_time() {
         assert_eq!(cluster.stops[&node("alpha")], "left the cluster");
     }
 }
+
+#[test]
+fn the_next_fencing_attempt_begins_at_the_announced_time() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    cluster.fencing_fails = u32::MAX;
+    cluster.lose("gamma");
+    cluster.pass(Duration::from_secs(20));
+    let open = cluster.summary("beta").fencing.remove(0);
+    assert_eq!(open.devices.len(), 1);
+    cluster.events.clear();
+    cluster.pass(Duration::from_secs(60));
+    let (_, next) = cluster.events.iter().find(|(_, it)| it.kind == EventKind::FencingFailed).unwrap();
+    assert!(next.wall_ms.abs_diff(open.next_attempt_ms.unwrap()) <= 100, "{open:?}, {next:?}");
+}

@@ -58,8 +58,30 @@ const FAILED_FILE_SEEDS: [u64; 17] = [
     970_162_700_125,
 ];
 /// Seeds in which the judge of answers once found a fault.
-const FAILED_ANSWER_SEEDS: &[u64] =
-    &[25, 33, 36, 39, 50, 72, 86, 126, 165, 198, 1469, 2057, 2068, 2237, 830_000_224, 830_000_268, 830_000_349];
+const FAILED_ANSWER_SEEDS: &[u64] = &[
+    25,
+    33,
+    36,
+    39,
+    50,
+    72,
+    86,
+    126,
+    165,
+    198,
+    1469,
+    2057,
+    2068,
+    2237,
+    830_000_224,
+    830_000_268,
+    830_000_349,
+    840_000_180,
+    840_000_470,
+    840_000_471,
+    840_000_765,
+    840_000_946,
+];
 /// Seeds that once failed with planned work.
 const FAILED_PLANNED_SEEDS: [u64; 26] = [
     820_002_792,

@@ -4,7 +4,7 @@
 use crate::history::record::is_failure;
 use crate::{ChangeNews, Cib, CibChange, MemberChange, ViewContext, is_manual_order};
 use api::event::IncidentId;
-use config::{NodeId, ResourceId};
+use config::{NodeId, OperationName, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -141,13 +141,22 @@ impl Cib {
         is_ignored: bool,
         context: ViewContext,
     ) {
-        let (nodes, incidents) = (&self.status.nodes, &mut self.status.incidents);
+        let (nodes, incidents) = (&mut self.status.nodes, &mut self.status.incidents);
         incidents.quorate = context.quorate;
         let (lost, resources) = match (change, news) {
             (CibChange::Record { .. } | CibChange::Remote { .. }, ChangeNews::Recorded { report, .. })
                 if is_failure(report) && !report.order.is_some_and(is_manual_order) && !is_ignored =>
             {
                 (BTreeSet::new(), [base_resource(&report.resource)].into())
+            }
+            // After a long pause before a restart, the recovery continues, and stops the dependents.
+            (_, ChangeNews::Recorded { node, report }) if report.name == OperationName::Stop => {
+                let series = nodes.history(node, &report.resource).map(|it| it.setbacks);
+                let id = series
+                    .filter(|it| it.count > 1 && it.awaits_recovery() && incidents.open.is_empty())
+                    .and_then(|it| it.incident);
+                let (nodes, resources) = (BTreeSet::new(), [base_resource(&report.resource)].into());
+                return incidents.open.extend(id.map(|id| OpenIncident { id, nodes, resources }));
             }
             (CibChange::RequestFencing { target, failed, .. }, ChangeNews::FencingRequested(_)) => {
                 ([target.clone()].into(), failed.iter().map(base_resource).collect())
@@ -197,6 +206,11 @@ impl Cib {
         };
         let (before, related) = (incidents.last, incidents.find_related(&lost, &resources));
         incidents.add_failure(related, lost, resources, self.durable.last_incident);
+        if let ChangeNews::Recorded { node, report } = news
+            && let Some(history) = nodes.get_mut(node).and_then(|it| it.resources.get_mut(&report.resource))
+        {
+            history.setbacks.incident = incidents.of(Some(report.resource.as_str()));
+        }
         if incidents.last != before {
             self.create_version(context);
         }

@@ -28,8 +28,11 @@ pub(super) fn planned_pauses(
         let delays_others = || {
             let mut waiting = BTreeSet::from([at]);
             add_consequences(facts, actions, &mut waiting);
-            operations(kinds)
-                .any(|(at, other)| waiting.contains(&at) && needs_other_instance(situation.cib, operation, other))
+            operations(kinds).any(|(at, other)| {
+                waiting.contains(&at)
+                    && (needs_other_instance(situation.cib, operation, other)
+                        || recovers_other_instance(situation, operation, other))
+            })
         };
         pauses.extend(
             pause_before(situation, &operation.node, operation).filter(|it| !pauses.contains(it) && !delays_others()),
@@ -62,6 +65,15 @@ fn needs_other_instance(cib: &Cib, start: &Operation, other: &Operation) -> bool
         && start.name == OperationName::Start
         && other.node != start.node
         && (is_recovered || cib.status.nodes.active_nodes(&start.resource).contains(&other.node))
+}
+
+/// Returns `true` if `other` starts another failed instance of the same clone, which needs no pause.
+fn recovers_other_instance(situation: &Situation<'_>, start: &Operation, other: &Operation) -> bool {
+    let failures = situation.cib.history(&other.node, &other.resource).map(|it| it.setbacks);
+    [start.name, other.name] == [OperationName::Start; 2]
+        && other.resource.base_name() == start.resource.base_name()
+        && failures.is_some_and(|it| it.awaits_recovery())
+        && pause_before(situation, &other.node, other).is_none()
 }
 
 fn brings_up(operation: &Operation) -> bool {

@@ -222,7 +222,8 @@ impl World {
         let Some(PlannedWork { truth: Some(truth), command: Some((command, _)), .. }) = &mut self.planned else {
             return;
         };
-        truth.is_accepted = true;
+        // A fault that causes no action at once is followed by no event `idle`.
+        (truth.is_accepted, truth.is_recovering) = (true, false);
         match &command.request {
             ControlRequest::Override { edit: OverrideEdit::Node { node, mode } } => {
                 truth.modes.remove(node.as_str());
@@ -268,7 +269,10 @@ impl World {
     /// Checks the preview and the outages of a cluster at rest. Returns `false` while a fault may be undetected.
     pub(super) fn judge_round(&mut self, status: &Summary) -> bool {
         let (now, Some((work, truth))) = (self.clock.now(), self.with_truth()) else { return true };
-        if now < truth.hidden_until + SECOND {
+        // The status may be from before the end of a pause.
+        let nodes = self.machines.iter().flat_map(|it| &it.daemon).flat_map(|it| it.node.cib().status.nodes.values());
+        let is_busy = nodes.flat_map(|it| it.resources.values()).any(|it| !it.pending.is_empty());
+        if now < truth.hidden_until + SECOND || is_busy {
             return false;
         }
         let previews = work.command.iter().flat_map(|(_, all)| all);

@@ -230,13 +230,14 @@ pub fn merge_incidents(own: Vec<Incident>, reported: Vec<Incident>) -> Vec<Incid
     all
 }
 
-/// Compares two reports of an incident. A node that was off when an outage ended only knows of a later start.
+/// Compares two reports of an incident. A node that was off may have missed the stop of a service, or its next start.
 fn is_more_complete(one: &Incident, other: &Incident) -> bool {
     let downtime =
         |it: &Incident| it.outages.iter().map(|it| it.down_ms.unwrap_or(u64::MAX)).fold(0, u64::saturating_add);
     let ends_earlier = one.outages.len() == other.outages.len()
         && downtime(other).saturating_sub(downtime(one)) > MAX_DIFFERENCE_MS * one.outages.len() as u64;
-    (shared_step_count(one), ends_earlier) > (shared_step_count(other), false)
+    let seen_stops = |it: &Incident| it.outages.iter().filter(|it| !it.from.is_empty()).count();
+    (shared_step_count(one), seen_stops(one), ends_earlier) > (shared_step_count(other), seen_stops(other), false)
 }
 
 /// Removes outages that lie within one of an earlier incident: their node has joined while the service was down.

@@ -28,6 +28,9 @@ pub struct FailureSeries {
     pub last_wall_ms: u64,
     /// Time of the last successful start or promotion since then, by the same clock; 0 if there was none.
     pub up_wall_ms: u64,
+    /// Incident of the last failure.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub incident: Option<api::event::IncidentId>,
 }
 
 impl FailureSeries {
@@ -44,6 +47,12 @@ impl FailureSeries {
         } else if up && report.outcome == Outcome::Ok {
             self.up_wall_ms = wall_ms;
         }
+    }
+
+    /// Returns `true` from a failure until the next successful start or promotion.
+    #[must_use]
+    pub fn awaits_recovery(&self) -> bool {
+        self.count > 0 && self.up_wall_ms == 0
     }
 
     /// Returns the delay between the last failure and the next start. After the first failure there is no delay.

@@ -83,7 +83,8 @@ const FAILED_ANSWER_SEEDS: &[u64] = &[
     840_000_946,
 ];
 /// Seeds that once failed with planned work.
-const FAILED_PLANNED_SEEDS: [u64; 26] = [
+const FAILED_PLANNED_SEEDS: [u64; 27] = [
+    841_000_010,
     820_002_792,
     821_000_272,
     821_000_489,

@@ -191,6 +191,8 @@ fn outages(now: &Cib, after: &Situation<'_>, schedule: &Schedule, leaving: &BTre
         let places = schedule.placement.get(name).map(Vec::as_slice).unwrap_or_default();
         let is_wanted = facts.resource_named(name.as_str()).and_then(|at| facts[at].meta.target_role);
         let is_wanted = matches!(is_wanted, Some(Role::Stopped | Role::Unpromoted));
+        // The promotion score of an instance ends with its stop.
+        let places = Vec::from_iter(places.iter().filter(|place| !is_stopping(now, name, &place.node)));
         let loses_role = *is_demoted && !is_wanted && places.iter().all(|place| !place.promoted);
         let (kind, because) = match running.iter().find(|node| leaving.contains(*node) && !stops.contains(node)) {
             Some(node) if !is_managed(facts, node, name) => (OutageKind::Stays, format!("it is unmanaged on {node}")),
@@ -217,6 +219,10 @@ fn outages(now: &Cib, after: &Situation<'_>, schedule: &Schedule, leaving: &BTre
     reasons.extend(planning::explain_unpromoted(after, &names(OutageKind::Demoted)));
     outages.iter_mut().for_each(|it| it.because.extend(reasons.remove(&it.resource)));
     outages
+}
+
+fn is_stopping(cib: &Cib, name: &ResourceId, node: &NodeId) -> bool {
+    cib.history(node, name).is_some_and(|it| it.pending.values().any(|it| it.key.name == OperationName::Stop))
 }
 
 /// Returns the number of instances that stay with the definition of a paused roll-out, if one with the old definition

@@ -190,6 +190,9 @@ fn agents_environment(local: &LocalConfig) -> BTreeMap<String, String> {
             Err(error) => tracing::warn!("cannot create {} for the state of OCF agents: {error}", own.display()),
         }
     }
+    // A login session of `su` or `runuser -` would take a server out of the control group of its resource. For this
+    // class, pam_systemd opens none: from systemd 258 on purpose, and before that because logind does not know it.
+    environment.insert("XDG_SESSION_CLASS".to_owned(), "none".to_owned());
     environment.insert("PACELINE_NODE".to_owned(), local.node.to_string());
     environment
 }

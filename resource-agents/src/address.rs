@@ -11,10 +11,28 @@ pub struct Interface {
     pub name: String,
     /// `true` if the interface is switched on.
     pub is_up: bool,
+    /// `true` if the interface can send: it has a carrier.
+    pub has_link: bool,
     /// `true` for the loopback interface.
     pub is_loopback: bool,
-    /// Addresses with their prefix lengths.
+    /// Addresses with their prefix lengths, in the order of the kernel.
     pub addresses: Vec<(IpAddr, u8)>,
+}
+
+impl Interface {
+    /// Returns `true` if the host has an address of its own in the network of `ip`: one that the cluster has not `added`.
+    #[must_use]
+    pub fn has_own_address(&self, ip: IpAddr, added: &BTreeSet<IpAddr>) -> bool {
+        self.addresses.iter().any(|(it, prefix)| *it != ip && !added.contains(it) && same_network(ip, *it, *prefix))
+    }
+
+    /// Returns `true` if new IPv4 connections come from `ip` instead of the host's own address. The kernel uses the
+    /// oldest address with the same network and prefix length.
+    #[must_use]
+    pub fn hides_own_address(&self, ip: IpAddr, prefix: u8, added: &BTreeSet<IpAddr>) -> bool {
+        let mut alike = self.addresses.iter().filter(|it| it.1 == prefix && same_network(ip, it.0, prefix));
+        ip.is_ipv4() && alike.next().is_some_and(|it| it.0 == ip) && alike.any(|it| !added.contains(&it.0))
+    }
 }
 
 /// Interface and prefix length for an address.
@@ -27,10 +45,11 @@ pub struct AddressLocation {
 }
 
 /// Returns the interface and prefix length for an address: the configured ones, otherwise those of another address in
-/// the same network. Without either, the prefix length covers only the address itself.
+/// the same network.
 ///
 /// # Errors
-/// Returns the reason if no interface is suitable.
+/// Returns the reason if no interface is suitable now. A network manager may take an address on an interface without
+/// a link for a foreign configuration, and never restore its own.
 pub fn locate_address(address: &ServiceAddress, interfaces: &[Interface]) -> Result<AddressLocation, String> {
     let ip = address.ip;
     let network = |interface: &Interface| {
@@ -45,17 +64,21 @@ pub fn locate_address(address: &ServiceAddress, interfaces: &[Interface]) -> Res
         }
         None => {
             let usable = interfaces.iter().filter(|interface| interface.is_up && !interface.is_loopback);
-            let nearest = usable.filter_map(|interface| Some((interface, network(interface)?))).max_by_key(|it| it.1);
-            let (interface, prefix) = nearest.ok_or_else(|| {
-                format!("no interface of this node has an address in the network of {ip}; set `nic` instead")
-            })?;
+            let nearest =
+                usable.filter_map(|it| Some((it, network(it)?))).max_by_key(|(it, prefix)| (*prefix, it.has_link));
+            let (interface, prefix) =
+                nearest.ok_or_else(|| format!("no interface of this node has an address in the network of {ip}"))?;
             (interface, Some(prefix))
         }
     };
     if !interface.is_up {
         return Err(format!("interface {} is down", interface.name));
     }
-    let prefix = address.prefix.or(found).unwrap_or(single_address_prefix(ip));
+    if !interface.has_link {
+        return Err(format!("{} has no link", interface.name));
+    }
+    let prefix = address.prefix.or(found).or(interface.is_loopback.then(|| single_address_prefix(ip)));
+    let prefix = prefix.ok_or_else(|| format!("{} has no address in the network of {ip}", interface.name))?;
     Ok(AddressLocation { interface: interface.name.clone(), prefix })
 }
 
@@ -99,7 +122,7 @@ mod tests {
             (ip.parse().unwrap(), prefix.parse().unwrap())
         };
         let addresses = addresses.iter().map(pair).collect();
-        Interface { name: name.to_owned(), is_up: true, is_loopback: name == "lo", addresses }
+        Interface { name: name.to_owned(), is_up: true, has_link: true, is_loopback: name == "lo", addresses }
     }
 
     fn find(ip: &str, prefix: Option<u8>, nic: Option<&str>, interfaces: &[Interface]) -> String {
@@ -119,13 +142,14 @@ mod tests {
             ("10.0.0.50", "eth0 /16"),
             ("10.0.7.50", "eth1 /24"),
             ("2001:db8::50", "eth0 /64"),
-            ("192.0.2.1", "no interface of this node has an address in the network of 192.0.2.1; set `nic` instead"),
-            ("127.0.0.2", "no interface of this node has an address in the network of 127.0.0.2; set `nic` instead"),
+            ("192.0.2.1", "no interface of this node has an address in the network of 192.0.2.1"),
+            ("127.0.0.2", "no interface of this node has an address in the network of 127.0.0.2"),
         ] {
             assert_eq!(find(ip, None, None, &here), place, "{ip}");
         }
         assert_eq!(find("10.0.7.50", Some(32), None, &here), "eth1 /32");
-        assert_eq!(find("192.0.2.1", None, Some("eth0"), &here), "eth0 /32");
+        assert_eq!(find("192.0.2.1", None, Some("eth0"), &here), "eth0 has no address in the network of 192.0.2.1");
+        assert_eq!(find("192.0.2.1", Some(24), Some("eth0"), &here), "eth0 /24");
         assert_eq!(find("10.0.7.50", None, Some("eth0"), &here), "eth0 /16");
         assert_eq!(find("10.0.7.50", None, Some("eth9"), &here), "this node has no interface eth9");
     }

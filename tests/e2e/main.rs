@@ -32,8 +32,8 @@ use nodes::{
 };
 use random::{chaos, drawn};
 use services::{
-    agent_calls, agents, broker, calls, database, drbd, jobs, planned_work, renamed, replicas, replication, site,
-    systemd,
+    agent_calls, agents, broker, calls, database, drbd, jobs, network_managers as managers, ownership, planned_work,
+    renamed, replicas, replication, site, systemd,
 };
 use std::process::ExitCode;
 
@@ -85,6 +85,10 @@ fn untimed_tests() -> Vec<Test> {
         ("systemd: updates of packages", Needs::Long(package::UPDATES), package::updates),
         ("package: the same content in both formats", Needs::Long(package::FORMATS), package::same_content),
         ("services: output of failures", Needs::Long(replicas::FILES), services::output::of_failures),
+        ("systemd: login sessions and containers", Needs::Long(ownership::FILES), ownership::sessions_and_containers),
+        ("addresses: no network manager", Needs::Long(managers::FILES), || managers::survive(&managers::NONE)),
+        ("addresses: systemd-networkd", Needs::Long(managers::FILES), || managers::survive(&managers::NETWORKD)),
+        ("addresses: NetworkManager", Needs::Long(managers::FILES), || managers::survive(&managers::NETWORK_MANAGER)),
         ("systemd: managed units", Needs::Root(systemd::FILES), systemd::managed),
         ("systemd: ordinary changes interrupt no service", Needs::Long(changes), site::ordinary_changes),
         ("hosts: a RabbitMQ cluster", Needs::Root(broker::FILES), broker::find_each_other),

@@ -6,7 +6,8 @@ use std::process::{Command, Stdio};
 /// Package, possible paths of a file that it contains, and the subject of the tests that need it.
 type Package = (&'static str, &'static str, &'static str);
 
-const NEEDED: [Package; 32] = [
+const NEEDED: [Package; 33] = [
+    ("libpam-systemd", "/usr/share/pam-configs/systemd", "login sessions"),
     ("openssh-server", "/usr/sbin/sshd", "`--cluster`, and a virtual machine"),
     ("iproute2", "/usr/sbin/ip /sbin/ip /bin/ip", "network namespaces"),
     ("nftables", "/usr/sbin/nft", "partitions"),

@@ -10,9 +10,11 @@ use crate::render::text::wrap;
 use api::control::{ControlRequest, ControlResponse, RingReport};
 use api::format_count;
 use api::risk::RiskKind;
-use config::{Address, Config};
+use config::{Address, AgentRef, Config, Service};
 use nix::ifaddrs::getifaddrs;
 use nix::sys::socket::SockaddrStorage;
+use resource_agents_io::NetworkManager;
+use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::Write;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, ToSocketAddrs, UdpSocket};
@@ -147,6 +149,9 @@ fn check_cluster(context: &Context<'_>) -> Result<Vec<Check>, Failure> {
     };
     let config = client.request_config()?;
     let mut checks = vec![check_names(&config)];
+    if context.place.is_this_host() {
+        checks.extend(describe_network_managers(&config));
+    }
     if let ControlResponse::Ring(ring) = client.request(&ControlRequest::Ring, REPLY_TIMEOUT)? {
         checks.push(check_packet_sizes(&ring));
     }
@@ -161,6 +166,19 @@ fn check_cluster(context: &Context<'_>) -> Result<Vec<Check>, Failure> {
         )
     }));
     Ok(checks)
+}
+
+/// Names the managers of the interfaces for service addresses. Without the settings, the daemon repairs the addresses.
+fn describe_network_managers(config: &Config) -> impl Iterator<Item = Check> {
+    let addresses = config.resources.values().filter_map(|it| match it {
+        AgentRef::Service(Service::Address(address)) => Some(address),
+        AgentRef::Service(Service::Container(container)) => container.address.as_ref(),
+        _ => None,
+    });
+    BTreeSet::from_iter(addresses.filter_map(NetworkManager::of_address)).into_iter().map(|(interface, it)| {
+        let text = format!("{} manages {interface}; it removes fewer service addresses with {}", it.name, it.settings);
+        Check::new("network-manager", &text, None)
+    })
 }
 
 fn check_names(config: &Config) -> Check {

@@ -9,7 +9,9 @@ pub(crate) mod cgroup;
 mod container;
 mod container_agent;
 mod container_parts;
+mod container_scope;
 mod neighbours;
+mod network_manager;
 mod output;
 mod package_manager;
 mod process_identity;
@@ -19,6 +21,7 @@ mod systemctl;
 mod unit;
 
 pub use container::{image_command, program_directories};
+pub use network_manager::NetworkManager;
 
 use crate::process::RunnerOptions;
 use crate::process::lock;
@@ -81,7 +84,7 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
     ) -> Services<K> {
         let notes = ServiceRecords::new(options.directory.clone());
         let units = unit::Units::new(changed.clone());
-        let addresses = address::Addresses::new(changed.clone(), options.directory.with_file_name("addresses"));
+        let addresses = address::Addresses::new(changed.clone(), &options);
         let shared = SharedState {
             options,
             notes,
@@ -156,7 +159,7 @@ impl SharedState {
     async fn run_task(self: &Arc<SharedState>, task: &ServiceTask) -> Verdict {
         match (&task.service, task.action) {
             (Service::Unit(unit), action) => self.units.run_action(action, &task.resource, unit).await,
-            (Service::Address(address), action) => self.addresses.run_action(action, &task.resource, address).await,
+            (Service::Address(address), action) => self.addresses.run_action(action, task, address).await,
             (Service::Container(container), ServiceAction::Start) => self.start_parts(task, container).await,
             (Service::Container(container), ServiceAction::Stop) => self.stop_parts(task, container).await,
             (Service::Container(container), ServiceAction::Check) => self.check_parts(task, container).await,

@@ -249,6 +249,14 @@ async fn an_address_is_reached_at_once_and_gone_after_a_stop() {
         ip(&format!("addr del {own}/{length} dev {}", cable.here));
         let reported = tokio::time::timeout(Duration::from_secs(5), node.changed.recv()).await;
         assert_eq!(reported.unwrap(), Some(name()));
+        let (outcome, why) = node.ask(&service, ServiceAction::Check).await;
+        assert!(outcome == Outcome::Degraded && why.contains("added again") && cable.reaches(own), "{why}");
+
+        // An operator moves it to another host.
+        ip(&format!("addr del {own}/{length} dev {}", cable.here));
+        ip(&format!("-n {} addr add {own}/{length} dev eth0 nodad", cable.peer));
+        assert_eq!(node.ask(&service, ServiceAction::Check).await.0, Outcome::NotRunning);
+        ip(&format!("-n {} addr del {own}/{length} dev eth0", cable.peer));
         assert_eq!(node.ask(&service, ServiceAction::Check).await.0, Outcome::NotRunning);
 
         // The address has another prefix length, and can still be stopped.
@@ -281,6 +289,7 @@ async fn an_address_is_reached_at_once_and_gone_after_a_stop() {
     assert!(outcome == Outcome::Degraded && why.contains("has no link"), "{outcome:?} {why}");
     let elsewhere =
         ServiceAddress { ip: "192.0.2.1".parse().unwrap(), prefix: None, interface: Some("none".to_owned()) };
-    let answer = node.ask(&Service::Address(elsewhere), ServiceAction::Start).await;
-    assert_eq!(answer, (Outcome::NotInstalled, "this node has no interface none".to_owned()));
+    let (outcome, why) =
+        node.ask_within(&Service::Address(elsewhere), ServiceAction::Start, Duration::from_secs(2)).await;
+    assert!(outcome == Outcome::Error && why.contains("this node has no interface none"), "{outcome:?} {why}");
 }

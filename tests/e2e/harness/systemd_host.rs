@@ -11,10 +11,9 @@ use std::process::{Child, Command, Stdio};
 pub const NSPAWN: &str = "/usr/bin/systemd-nspawn";
 
 /// Units that a host without hardware does not need.
-const MASKED: [&str; 9] = [
+const MASKED: [&str; 8] = [
     "systemd-udevd",
     "systemd-udev-trigger",
-    "systemd-logind",
     "systemd-networkd",
     "systemd-resolved",
     "systemd-timesyncd",
@@ -25,7 +24,7 @@ const MASKED: [&str; 9] = [
 
 /// Podman settings for a host without cgroup controllers, with low limits.
 const CONTAINERS: &str = "[containers]\ndefault_ulimits = []\npids_limit = 0\n\
-                          [engine]\nruntime = \"runc\"\nevents_logger = \"file\"\ncgroup_manager = \"cgroupfs\"\n";
+                          [engine]\nruntime = \"runc\"\nevents_logger = \"file\"\n";
 
 /// A test host with systemd, on or off.
 pub struct SystemdHost {
@@ -52,7 +51,10 @@ impl SystemdHost {
             fs::create_dir_all(machine.directory.join(part)).map_err(|e| e.to_string())?;
         }
         machine.write("etc/fstab", "")?;
-        machine.write("etc/systemd/system/bus.target", "[Unit]\nRequires=dbus.service\nAfter=dbus.service\n")?;
+        machine.write(
+            "etc/systemd/system/bus.target",
+            "[Unit]\nRequires=dbus.service\nWants=systemd-logind.service\nAfter=dbus.service\n",
+        )?;
         machine.link("bus.target", "etc/systemd/system/default.target")?;
         for unit in MASKED {
             machine.link("/dev/null", &format!("etc/systemd/system/{unit}.service"))?;
@@ -163,6 +165,7 @@ impl SystemdHost {
             .args(&self.options)
             .arg("--boot")
             .env("SYSTEMD_NSPAWN_UNIFIED_HIERARCHY", "1")
+            .env("SYSTEMD_NSPAWN_API_VFS_WRITABLE", "network")
             .env("SYSTEMD_NSPAWN_TMPFS_TMP", "0")
             .stdin(Stdio::null())
             .stdout(console.try_clone().map_err(words)?)

@@ -2,17 +2,23 @@
 //!
 //! A check accepts any prefix length, because it may have changed since the start. A stop removes the address from
 //! every interface: a remaining one would conflict with the node that runs the service next.
+//!
+//! Network managers share the interface. So a start waits for the network, and a monitor adds an address again that
+//! another program has removed. A probe changes nothing.
 
 use super::neighbours::Neighbours;
-use super::{SharedState, Verdict, lock, ok};
-use config::{Address, Config, ResourceId, ServiceAddress};
+use super::{NetworkManager, ServiceOptions, SharedState, Verdict, lock, ok};
+use crate::process::{RunnerOptions, run};
+use config::{Address, Config, ResourceId, Service, ServiceAddress};
 use futures_util::future::join_all;
 use futures_util::{StreamExt, TryStreamExt};
 use pnet_datalink::NetworkInterface;
-use resource_agents::{AddressLocation, Interface, Outcome, ServiceAction, is_host_address, locate_address};
+use resource_agents::{
+    AddressLocation, Exit, Interface, Invocation, Outcome, ServiceAction, ServiceTask, is_host_address, locate_address,
+};
 use rtnetlink::packet_core::{NetlinkMessage, NetlinkPayload};
 use rtnetlink::packet_route::RouteNetlinkMessage;
-use rtnetlink::packet_route::address::{AddressAttribute, AddressHeaderFlags, AddressMessage};
+use rtnetlink::packet_route::address::{AddressAttribute, AddressHeaderFlags, AddressMessage, CacheInfo};
 use rtnetlink::packet_route::link::LinkAttribute;
 use rtnetlink::{Handle, MulticastGroup, new_multicast_connection};
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,8 +29,9 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::net::lookup_host;
-use tokio::sync::mpsc;
-use tokio::time::{sleep, timeout};
+use tokio::sync::{mpsc, watch};
+use tokio::task::AbortHandle;
+use tokio::time::{Instant, sleep, timeout};
 
 /// Pauses before the announcements of an address. The first announcement may get lost, and a switch may not forward
 /// anything before it has learnt about the port.
@@ -34,11 +41,26 @@ const ANNOUNCEMENT_PAUSES: [Duration; 4] =
 /// Time limit for resolving the name of a node.
 const LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Resource and interface of an address that is active on this node.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// Time in which a network manager configures an interface after its link has returned.
+const MANAGER_TIME: Duration = Duration::from_secs(3);
+
+/// Maximum number of times that an address is added again within [`RESTORE_PERIOD`]. After more, it has failed.
+const MAX_RESTORES: usize = 10;
+const RESTORE_PERIOD: Duration = Duration::from_secs(10);
+
+/// Number of attempts to delete the failure of a start, and the timeout of each.
+const CLEANUP_ATTEMPTS: u32 = 20;
+const CLEANUP_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Address that should be active on this node, as it was last seen.
+#[derive(Clone, Debug)]
 struct ActiveAddress {
     resource: ResourceId,
-    interface: String,
+    location: AddressLocation,
+    /// `true` if the host has had an address of its own in that network.
+    shares_network: bool,
+    /// Recent times at which the address was added again.
+    restores: Vec<Instant>,
 }
 
 /// Records of the addresses that the cluster has added to this host: one empty file per address. The directory outlives
@@ -75,19 +97,26 @@ pub(super) struct Addresses {
     watched: WatchedAddresses,
     changed: mpsc::UnboundedSender<ResourceId>,
     link: tokio::sync::Mutex<Option<Handle>>,
+    /// Reports each change of a link or an address.
+    network: watch::Sender<()>,
+    /// Tasks that wait for the network of a resource whose start has failed.
+    retries: Mutex<BTreeMap<ResourceId, AbortHandle>>,
+    runner: RunnerOptions,
     added: AddedAddresses,
     /// Active configuration, for the addresses of the nodes.
     config: Mutex<Option<Arc<Config>>>,
 }
 
 impl Addresses {
-    /// `directory` is for the records of added addresses.
-    pub(super) fn new(changed: mpsc::UnboundedSender<ResourceId>, directory: PathBuf) -> Addresses {
+    pub(super) fn new(changed: mpsc::UnboundedSender<ResourceId>, options: &ServiceOptions) -> Addresses {
         Addresses {
             watched: Arc::default(),
             changed,
             link: tokio::sync::Mutex::default(),
-            added: AddedAddresses { directory },
+            network: watch::Sender::new(()),
+            retries: Mutex::default(),
+            runner: options.runner.clone(),
+            added: AddedAddresses { directory: options.directory.with_file_name("addresses") },
             config: Mutex::default(),
         }
     }
@@ -124,11 +153,11 @@ impl Addresses {
     pub(super) async fn run_action(
         &self,
         action: ServiceAction,
-        resource: &ResourceId,
+        task: &ServiceTask,
         address: &ServiceAddress,
     ) -> Verdict {
         if self.belongs_to_host(address.ip).await {
-            let why = format!("{} belongs to this host: use another address for {resource}", address.ip);
+            let why = format!("{} belongs to this host: use another address for {}", address.ip, task.resource);
             return match action {
                 ServiceAction::Start => (Outcome::NotConfigured, why),
                 ServiceAction::Check => (Outcome::NotRunning, why),
@@ -140,9 +169,14 @@ impl Addresses {
         }
         let answered = match self.netlink_handle().await {
             Ok(link) => match action {
-                ServiceAction::Start => self.start(&link, resource, address).await,
+                ServiceAction::Start => self.start(&link, task, address).await,
                 ServiceAction::Stop => self.stop(&link, address.ip).await,
-                ServiceAction::Check => Ok(self.check(resource, address.ip)),
+                ServiceAction::Check if task.expect.is_running() => {
+                    self.monitor(&link, &task.resource, address.ip).await
+                }
+                ServiceAction::Check => Ok(self
+                    .check(&task.resource, address.ip)
+                    .unwrap_or_else(|| self.give_up(address.ip, String::new()))),
             },
             Err(error) => return (Outcome::Error, format!("cannot open a netlink connection: {error}")),
         };
@@ -164,9 +198,10 @@ impl Addresses {
         let groups = [MulticastGroup::Link, MulticastGroup::Ipv4Ifaddr, MulticastGroup::Ipv6Ifaddr];
         let (connection, new, mut messages) = new_multicast_connection(&groups)?;
         tokio::spawn(connection);
-        let (watched, changed) = (self.watched.clone(), self.changed.clone());
+        let (watched, changed, network) = (self.watched.clone(), self.changed.clone(), self.network.clone());
         tokio::spawn(async move {
             while let Some((message, _)) = messages.next().await {
+                network.send_replace(());
                 for resource in affected_resources(&lock(&watched), &message) {
                     // Sending fails only while the daemon is shutting down.
                     let _ = changed.send(resource);
@@ -180,23 +215,57 @@ impl Addresses {
     async fn start(
         &self,
         link: &Handle,
-        resource: &ResourceId,
+        task: &ServiceTask,
         address: &ServiceAddress,
     ) -> Result<Verdict, rtnetlink::Error> {
-        let ip = address.ip;
-        let interfaces = pnet_datalink::interfaces();
-        if find_interface(&interfaces, ip).is_some() {
-            return Ok(self.check(resource, ip));
+        lock(&self.retries).remove(&task.resource).inspect(|it| it.abort());
+        if self.check(&task.resource, address.ip).is_some() {
+            return Ok(ok());
         }
-        let AddressLocation { interface: name, prefix } =
-            match locate_address(address, &convert_interfaces(&interfaces)) {
-                Ok(place) => place,
-                Err(why) => return Ok((Outcome::NotInstalled, why)),
-            };
-        let Some(interface) = interfaces.into_iter().find(|interface| interface.name == name) else {
-            return Ok((Outcome::NotInstalled, format!("this node has no interface {name}")));
-        };
-        let index = interface.index;
+        // The location below shows whether the wait was successful.
+        let _ = timeout(task.timeout * 3 / 4, await_network(self.network.subscribe(), address)).await;
+        match find_location(address) {
+            Ok((interface, prefix)) => self.add(link, &task.resource, address.ip, interface, prefix).await,
+            Err(why) => {
+                self.retry_later(task, address);
+                Ok((Outcome::Error, format!("{why}. Check the network, or set `nic` and `cidr_netmask`")))
+            }
+        }
+    }
+
+    /// Deletes the failure of a start when its network has arrived, so that this node may be used again.
+    fn retry_later(&self, task: &ServiceTask, address: &ServiceAddress) {
+        // The cleanup of a container would also repeat a roll-out that has failed.
+        let Service::Address(_) = task.service else { return };
+        let script = r#"exec crm_resource --cleanup --resource "$0" --node "$PACELINE_NODE""#;
+        let args = ["-c", script, task.resource.base_name()].map(str::to_owned).into();
+        let mut cleanup = Invocation::new("/bin/sh", args, CLEANUP_TIMEOUT);
+        cleanup.env.insert("OCF_RESOURCE_INSTANCE".to_owned(), task.resource.to_string());
+        let (network, address, runner) = (self.network.subscribe(), address.clone(), self.runner.clone());
+        let retry = tokio::spawn(async move {
+            await_network(network, &address).await;
+            // The failure may not be recorded yet, and the ring may need the same network.
+            for seconds in 1..=CLEANUP_ATTEMPTS {
+                sleep(Duration::from_secs(seconds.into())).await;
+                if run(cleanup.clone(), &runner).await.exit == Exit::Code(0) {
+                    return;
+                }
+            }
+            tracing::warn!("the network of {} is back; run: paceline resource cleanup", address.ip);
+        });
+        lock(&self.retries).insert(task.resource.clone(), retry.abort_handle());
+    }
+
+    /// Adds an address and announces it, unless another host has it.
+    async fn add(
+        &self,
+        link: &Handle,
+        resource: &ResourceId,
+        ip: IpAddr,
+        interface: NetworkInterface,
+        prefix: u8,
+    ) -> Result<Verdict, rtnetlink::Error> {
+        let (index, name) = (interface.index, interface.name.clone());
         let asked = SharedState::run_blocking(move || {
             let mut neighbours = Neighbours::open(&interface)?;
             let holder = neighbours.as_mut().map(|neighbours| neighbours.find_holder(ip)).transpose()?.flatten();
@@ -212,37 +281,26 @@ impl Addresses {
                 None
             }
         };
-        // Otherwise, the kernel removes all addresses of a network together with the one that was added first.
-        let setting = format!("/proc/sys/net/ipv4/conf/{name}/promote_secondaries");
-        if ip.is_ipv4()
-            && let Err(error) = fs::write(&setting, "1")
-        {
-            tracing::warn!("removing {ip} may remove other addresses of its network: cannot write {setting}: {error}");
-        }
-        let mut add = link.address().add(index, ip, prefix);
-        if ip.is_ipv6() {
-            // The search above replaces the kernel's check for duplicates, which would take more than a second.
-            add.message_mut().header.flags = AddressHeaderFlags::Nodad;
-        }
-        let used = ActiveAddress { resource: resource.clone(), interface: name };
+        keep_secondaries(ip, &name);
         // The record is written first, so that the address can be removed even if the daemon is killed now.
         if let Err(error) = self.added.add(ip) {
             return Ok((Outcome::Error, format!("cannot record that {ip} is a service address: {error}")));
         }
-        lock(&self.watched).insert(ip, used.clone());
-        add.execute().await?;
+        let location = AddressLocation { interface: name.clone(), prefix };
+        let active =
+            ActiveAddress { resource: resource.clone(), location, shares_network: false, restores: Vec::new() };
+        lock(&self.watched).entry(ip).or_insert(active);
+        add_address(link, index, ip, prefix).await?;
+        self.check(resource, ip);
         if let Some(neighbours) = neighbours {
-            tokio::spawn(announce(self.watched.clone(), used, neighbours, ip));
+            tokio::spawn(announce(self.watched.clone(), name, neighbours, ip));
         }
         Ok(ok())
     }
 
     async fn stop(&self, link: &Handle, ip: IpAddr) -> Result<Verdict, rtnetlink::Error> {
         lock(&self.watched).remove(&ip);
-        let here: Vec<AddressMessage> = link.address().get().set_address_filter(ip).execute().try_collect().await?;
-        for message in here {
-            link.address().del(message).execute().await?;
-        }
+        remove_address(link, ip).await?;
         Ok(match find_interface(&pnet_datalink::interfaces(), ip) {
             None => {
                 self.added.remove(ip);
@@ -252,14 +310,127 @@ impl Addresses {
         })
     }
 
-    fn check(&self, resource: &ResourceId, ip: IpAddr) -> Verdict {
-        let interfaces = pnet_datalink::interfaces();
-        let Some(interface) = find_interface(&interfaces, ip) else { return (Outcome::NotRunning, String::new()) };
-        let name = interface.name.clone();
-        let connected = interface.is_loopback() || interface.is_up() && interface.is_running();
-        lock(&self.watched).insert(ip, ActiveAddress { resource: resource.clone(), interface: name.clone() });
-        if connected { ok() } else { (Outcome::Degraded, format!("{name} has no link, so {ip} is unreachable")) }
+    /// Returns the state of an address if this host has it, and watches it from now on.
+    fn check(&self, resource: &ResourceId, ip: IpAddr) -> Option<Verdict> {
+        let interface = convert_interface(find_interface(&pnet_datalink::interfaces(), ip)?);
+        let &(_, prefix) = interface.addresses.iter().find(|it| it.0 == ip)?;
+        let mut watched = lock(&self.watched);
+        let (shared, restores) = watched.remove(&ip).map(|it| (it.shares_network, it.restores)).unwrap_or_default();
+        let shares_network = shared || interface.has_own_address(ip, &self.added.read());
+        let location = AddressLocation { interface: interface.name.clone(), prefix };
+        watched.insert(ip, ActiveAddress { resource: resource.clone(), location, shares_network, restores });
+        Some(if interface.has_link { ok() } else { unreachable(ip, &format!("{} has no link", interface.name)) })
     }
+
+    /// Checks an address that should be active, and repairs what other programs have changed.
+    async fn monitor(&self, link: &Handle, resource: &ResourceId, ip: IpAddr) -> Result<Verdict, rtnetlink::Error> {
+        let found = self.check(resource, ip);
+        let Some(active) = lock(&self.watched).get(&ip).cloned() else {
+            return Ok((Outcome::NotRunning, String::new()));
+        };
+        let (AddressLocation { interface: name, prefix }, added) = (active.location, self.added.read());
+        // Without a record, an adopted address would count as the host's own while that one is missing.
+        if !added.contains(&ip)
+            && let Err(error) = self.added.add(ip)
+        {
+            tracing::warn!("cannot record that {ip} is a service address: {error}");
+        }
+        let address = ServiceAddress { ip, prefix: Some(prefix), interface: Some(name.clone()) };
+        let (interface, state) = match find_location(&address) {
+            Ok((it, _)) => (it.clone(), convert_interface(&it)),
+            Err(why) => return Ok(unreachable(ip, &why)),
+        };
+        if let Some(verdict) = found {
+            if added.contains(&ip) && state.hides_own_address(ip, prefix, &added) && keep_secondaries(ip, &name) {
+                tracing::info!(
+                    "{ip} has become the source address of {name}, and is added again behind the host's own"
+                );
+                remove_address(link, ip).await?;
+                add_address(link, interface.index, ip, prefix).await?;
+                // Another service address may be the source now. A connection gets no reports of its own changes.
+                lock(&self.watched).values().for_each(|it| _ = self.changed.send(it.resource.clone()));
+            }
+            return Ok(verdict);
+        }
+        let manager = NetworkManager::of_address(&address).map(|(_, it)| format!(", probably {}", it.name));
+        let cause = format!("{ip} was removed from {name} by another program{}", manager.unwrap_or_default());
+        if active.shares_network && !state.has_own_address(ip, &added) {
+            return Ok((Outcome::Degraded, format!("{cause}; it returns with the host's own address")));
+        }
+        let restores = Vec::from_iter(
+            active.restores.into_iter().filter(|it| it.elapsed() < RESTORE_PERIOD).chain([Instant::now()]),
+        );
+        if restores.len() > MAX_RESTORES {
+            return Ok(self.give_up(ip, format!("{cause}, again and again")));
+        }
+        lock(&self.watched).entry(ip).and_modify(|it| it.restores = restores);
+        // The next monitor ends the degraded state. Sending fails only while the daemon is shutting down.
+        let _ = self.changed.send(resource.clone());
+        Ok(match self.add(link, resource, ip, interface, prefix).await? {
+            (Outcome::Ok, _) => (Outcome::Degraded, format!("{cause}; it was added again")),
+            (_, why) => self.give_up(ip, format!("{cause}; {why}")),
+        })
+    }
+
+    /// Reports a missing address. Only a start adds it again.
+    fn give_up(&self, ip: IpAddr, why: String) -> Verdict {
+        lock(&self.watched).remove(&ip);
+        (Outcome::NotRunning, why)
+    }
+}
+
+fn unreachable(ip: IpAddr, why: &str) -> Verdict {
+    (Outcome::Degraded, format!("{why}, so {ip} is unreachable"))
+}
+
+/// Returns the interface and the prefix length with which an address can be added now, or the reason against it.
+pub(super) fn find_location(address: &ServiceAddress) -> Result<(NetworkInterface, u8), String> {
+    let interfaces = pnet_datalink::interfaces();
+    let AddressLocation { interface, prefix } = locate_address(address, &convert_interfaces(&interfaces))?;
+    Ok((interfaces.into_iter().find(|it| it.name == interface).expect("it was chosen from these"), prefix))
+}
+
+/// Waits until an address can be added. If the link was missing, the network manager may add its addresses first.
+async fn await_network(mut network: watch::Receiver<()>, address: &ServiceAddress) {
+    // The sender lives as long as the daemon.
+    while find_location(address).is_err() && network.wait_for(|()| find_location(address).is_ok()).await.is_ok() {
+        let beside_own = ServiceAddress { prefix: None, ..address.clone() };
+        let _ = timeout(MANAGER_TIME, network.wait_for(|()| find_location(&beside_own).is_ok())).await;
+    }
+}
+
+/// Keeps the kernel from removing all addresses of a network together with the oldest. Returns `false` if this fails.
+fn keep_secondaries(ip: IpAddr, interface: &str) -> bool {
+    let setting = format!("/proc/sys/net/ipv4/conf/{interface}/promote_secondaries");
+    let warn = |error: &io::Error| {
+        tracing::warn!("removing {ip} may remove other addresses of its network: cannot write {setting}: {error}");
+    };
+    ip.is_ipv6() || fs::write(&setting, "1").inspect_err(warn).is_ok()
+}
+
+async fn add_address(link: &Handle, index: u32, ip: IpAddr, prefix: u8) -> Result<(), rtnetlink::Error> {
+    let mut add = link.address().add(index, ip, prefix);
+    if ip.is_ipv6() {
+        // The search among the neighbours replaces the kernel's check for duplicates, which takes more than a second.
+        add.message_mut().header.flags = AddressHeaderFlags::Nodad;
+        // With a preferred lifetime of 0, the address is not the source of new connections.
+        let mut lifetimes = CacheInfo::default();
+        lifetimes.ifa_valid = u32::MAX;
+        add.message_mut().attributes.push(AddressAttribute::CacheInfo(lifetimes));
+    }
+    add.execute().await
+}
+
+async fn remove_address(link: &Handle, ip: IpAddr) -> Result<(), rtnetlink::Error> {
+    let here: Vec<AddressMessage> = link.address().get().set_address_filter(ip).execute().try_collect().await?;
+    for message in here {
+        match link.address().del(message).execute().await {
+            // Another program was faster.
+            Err(_) if find_interface(&pnet_datalink::interfaces(), ip).is_none() => {}
+            result => result?,
+        }
+    }
+    Ok(())
 }
 
 /// Returns the interface that has an address.
@@ -268,13 +439,17 @@ fn find_interface(interfaces: &[NetworkInterface], ip: IpAddr) -> Option<&Networ
 }
 
 fn convert_interfaces(interfaces: &[NetworkInterface]) -> Vec<Interface> {
-    let interface = |it: &NetworkInterface| Interface {
+    interfaces.iter().map(convert_interface).collect()
+}
+
+fn convert_interface(it: &NetworkInterface) -> Interface {
+    Interface {
         name: it.name.clone(),
         is_up: it.is_up(),
+        has_link: it.is_loopback() || it.is_up() && it.is_lower_up(),
         is_loopback: it.is_loopback(),
         addresses: it.ips.iter().map(|network| (network.ip(), network.prefix())).collect(),
-    };
-    interfaces.iter().map(interface).collect()
+    }
 }
 
 /// Returns the resources that a message from the kernel may affect.
@@ -283,25 +458,32 @@ fn affected_resources(
     message: &NetlinkMessage<RouteNetlinkMessage>,
 ) -> Vec<ResourceId> {
     let NetlinkPayload::InnerMessage(message) = &message.payload else { return Vec::new() };
-    let gone = |ip: &IpAddr, used: &ActiveAddress| match message {
-        RouteNetlinkMessage::DelAddress(address) => {
-            let is = |it: &AddressAttribute| matches!(it, AddressAttribute::Local(it) | AddressAttribute::Address(it) if it == ip);
-            address.attributes.iter().any(is)
+    let has = |message: &AddressMessage, is_meant: &dyn Fn(&IpAddr) -> bool| {
+        message
+            .attributes
+            .iter()
+            .any(|it| matches!(it, AddressAttribute::Local(it) | AddressAttribute::Address(it) if is_meant(it)))
+    };
+    let is_affected = |ip: &IpAddr, used: &ActiveAddress| match message {
+        RouteNetlinkMessage::DelAddress(address) => has(address, &|it| it == ip),
+        // It may be the host's own.
+        RouteNetlinkMessage::NewAddress(address) => {
+            has(address, &|it| it == ip || it.is_ipv4() == ip.is_ipv4() && !watched.contains_key(it))
         }
         RouteNetlinkMessage::NewLink(link) | RouteNetlinkMessage::DelLink(link) => {
-            let is = |it: &LinkAttribute| matches!(it, LinkAttribute::IfName(name) if *name == used.interface);
+            let is = |it: &LinkAttribute| matches!(it, LinkAttribute::IfName(name) if *name == used.location.interface);
             link.attributes.iter().any(is)
         }
         _ => false,
     };
-    watched.iter().filter(|(ip, used)| gone(ip, used)).map(|(_, used)| used.resource.clone()).collect()
+    watched.iter().filter(|(ip, used)| is_affected(ip, used)).map(|(_, used)| used.resource.clone()).collect()
 }
 
 /// Announces an address to the neighbours, as long as it is active on this node.
-async fn announce(watched: WatchedAddresses, used: ActiveAddress, mut neighbours: Neighbours, ip: IpAddr) {
+async fn announce(watched: WatchedAddresses, interface: String, mut neighbours: Neighbours, ip: IpAddr) {
     for pause in ANNOUNCEMENT_PAUSES {
         sleep(pause).await;
-        if lock(&watched).get(&ip) != Some(&used) {
+        if lock(&watched).get(&ip).is_none_or(|it| it.location.interface != interface) {
             break;
         }
         let announced;
@@ -311,7 +493,7 @@ async fn announce(watched: WatchedAddresses, used: ActiveAddress, mut neighbours
         })
         .await;
         if let Err(error) = announced {
-            tracing::warn!("cannot announce {ip} on {}: {error}", used.interface);
+            tracing::warn!("cannot announce {ip} on {interface}: {error}");
             break;
         }
     }

@@ -119,6 +119,7 @@ impl SharedState {
                 if let Err(error) = self.notes.write(resource, &note) {
                     return (Outcome::Error, format!("cannot record that {resource} is running: {error}"));
                 }
+                self.order_scopes(main);
                 self.watch_process(resource, main);
                 ok()
             }
@@ -133,6 +134,7 @@ impl SharedState {
             Ok(note) => note.and_then(|note| note.main),
             Err(verdict) => return verdict,
         };
+        known.into_iter().for_each(|main| self.release_scopes(main));
         // A program that ignores SIGTERM uses all of this time.
         let time_limit = (task.timeout / 2).as_secs().max(1);
         let (main, grace) = match known {
@@ -204,6 +206,7 @@ impl SharedState {
                     if let Err(error) = self.notes.write(resource, &ServiceRecord { main: Some(main), group: None }) {
                         tracing::warn!(%error, "cannot record that {resource} is running");
                     }
+                    self.order_scopes(main);
                     main
                 }
                 // The container has exited, was never started, or is reported as running without a process.

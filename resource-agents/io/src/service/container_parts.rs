@@ -38,28 +38,36 @@ impl SharedState {
     pub(super) async fn check_parts(self: &Arc<SharedState>, task: &ServiceTask, container: &Container) -> Verdict {
         let verdict = self.check_container(task, container).await;
         let is_stopped = matches!(verdict.0, Outcome::NotRunning | Outcome::NotInstalled);
+        let mut unreachable = None;
         if let Some(address) = &container.address {
-            match self.addresses.run_action(ServiceAction::Check, &task.resource, address).await {
-                (Outcome::Ok, _) if is_stopped => {
+            match self.addresses.run_action(ServiceAction::Check, task, address).await {
+                (Outcome::Ok | Outcome::Degraded, _) if is_stopped => {
                     return (Outcome::Error, format!("the container does not run, but this node has {}", address.ip));
                 }
+                (Outcome::Degraded, why) => unreachable = Some(why),
                 (outcome, why) if outcome != Outcome::Ok && !is_stopped => {
                     return (Outcome::Error, format!("the container runs without {}. {why}", address.ip));
                 }
                 _ => {}
             }
         }
-        let (Outcome::Ok, Some(agent)) = (verdict.0, &task.agent) else { return verdict };
-        match self.call_agent(task, container, agent).await {
-            (Outcome::NotRunning | Outcome::NotInstalled, why) => {
+        let verdict = match task.agent.as_ref().filter(|_| verdict.0 == Outcome::Ok) {
+            Some(agent) => self.call_agent(task, container, agent).await,
+            None => verdict,
+        };
+        let is_monitor = task.agent.as_ref().is_none_or(|it| it.args == ["monitor"]);
+        match (verdict, unreachable.filter(|_| is_monitor)) {
+            ((Outcome::NotRunning | Outcome::NotInstalled, why), _) if !is_stopped => {
                 (Outcome::Error, format!("the container runs, but not its service. {why}"))
             }
-            verdict => verdict,
+            ((Outcome::Ok, _), Some(why)) => (Outcome::Degraded, why),
+            ((Outcome::Promoted, _), Some(why)) => (Outcome::DegradedPromoted, why),
+            (verdict, _) => verdict,
         }
     }
 
     async fn change_address(&self, action: ServiceAction, task: &ServiceTask, container: &Container) -> Verdict {
         let Some(address) = &container.address else { return ok() };
-        self.addresses.run_action(action, &task.resource, address).await
+        self.addresses.run_action(action, task, address).await
     }
 }

@@ -28,7 +28,7 @@ const UNIT_INTERFACE: &str = "org.freedesktop.systemd1.Unit";
 const PROPERTIES: &str = "org.freedesktop.DBus.Properties";
 
 /// Unit of this daemon (`packaging/pacelined.service`).
-const OWN_UNIT: &str = "pacelined.service";
+pub(super) const OWN_UNIT: &str = "pacelined.service";
 
 /// Directory for settings of units that last until the next boot.
 const RUNTIME_UNITS: &str = "/run/systemd/system";

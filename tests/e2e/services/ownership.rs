@@ -1,0 +1,69 @@
+//! Processes that logind or a container engine would take away from their resource.
+
+use crate::benchmarks::speed::apply;
+use crate::harness::hosts::{Hosts, NODES};
+use crate::harness::sandbox::poll_until;
+use crate::harness::systemd_host;
+
+/// Files that the test requires.
+pub const FILES: &[&str] = &[
+    systemd_host::NSPAWN,
+    "/usr/share/pam-configs/systemd",
+    "/usr/bin/podman",
+    "/bin/busybox",
+    "/usr/bin/redis-server",
+    "/usr/lib/ocf/resource.d/heartbeat/redis",
+];
+
+/// The agent of Redis uses `su`. While `app` stops, it counts the servers that still run.
+const SERVICES: &str = r#"[resources.redis]
+agent = "ocf:heartbeat:redis"
+monitor = "1s"
+[resources.login]
+start = "/usr/sbin/runuser - nobody -s /bin/sh -c 'setsid sleep 7777 </dev/null >/dev/null 2>&1 &'; : >/run/login"
+stop = "rm -f /run/login"
+check = "test -e /run/login"
+[resources.box]
+image = "localhost/box:1"
+engine-options = ["--network=none"]
+[resources.app]
+start = ": >/run/app"
+stop = "sleep 2; pgrep -cf '^(/usr/bin/redis-server|sleep 7777|/bin/sh -c trap exit)' >@COUNT@; rm -f /run/app"
+check = "test -e /run/app"
+[groups.all]
+members = ["redis", "login", "box", "app"]
+prefer = { gamma = 100 }
+"#;
+
+/// Deletes the PID file of Redis, and then shuts its host down.
+pub fn sessions_and_containers() -> Result<(), String> {
+    let hosts = Hosts::with_systemd("ownership", "", |it| {
+        it.install_podman("localhost/box:1", "trap exit TERM; sleep 1d & wait")
+    })?;
+    hosts.wait_until_idle("alpha", NODES.len())?;
+    check_ownership(&hosts).map_err(|error| format!("{error}\n{}", hosts.logs()))
+}
+
+fn check_ownership(hosts: &Hosts) -> Result<(), String> {
+    let (count, shell) = (hosts.directory.join("count"), |script| hosts.run("gamma", &["sh", "-ec", script]));
+    // Other users of `su` still get their session.
+    shell("systemd-run --wait su nobody -s /bin/sh -c 'grep session- /proc/self/cgroup'")?;
+    apply(hosts, &SERVICES.replace("@COUNT@", &count.to_string_lossy()))?;
+    let old = shell("pgrep -f '^(/usr/bin/redis-server|sleep 7777)'; rm /run/redis/redis-server.pid")?;
+    poll_until(|| Ok(count.exists()), || "the lost PID file is not noticed".to_owned())?;
+    hosts.wait_until_idle("alpha", NODES.len())?;
+    if let Some(pid) = old.lines().find(|pid| hosts.run("gamma", &["kill", "-0", pid]).is_ok()) {
+        return Err(format!("process {pid} has survived the stop of its resource"));
+    }
+    hosts.paceline("alpha", &["resource", "cleanup", "--yes", "--wait"])?;
+    shell("test $(systemctl list-units --no-legend 'paceline-container-*' | wc -l) -le 1")?;
+    std::fs::remove_file(&count).map_err(|error| error.to_string())?;
+    let incidents = hosts.paceline("alpha", &["incident"])?;
+    shell("systemctl poweroff --no-block")?;
+    poll_until(|| Ok(!hosts.is_on("gamma")), || "gamma does not shut down".to_owned())?;
+    hosts.wait_until_idle("alpha", 2)?;
+    match (std::fs::read_to_string(count).unwrap_or_default().trim(), hosts.paceline("alpha", &["incident"])?) {
+        ("3", after) if after.lines().take(3).eq(incidents.lines().take(3)) => Ok(()),
+        (servers, after) => Err(format!("{servers} of 3 servers ran while their dependent stopped:\n{after}")),
+    }
+}

@@ -426,7 +426,8 @@ impl Controller {
                 synced.count_started_action();
                 self.record_progress();
                 let named = self.cib.durable.service_names.resource_of(&resource);
-                self.cib.status.nodes.cancel_monitor(&node, &named, interval);
+                let is_managed = !self.cib.cluster().is_unmanaged(&node, &named);
+                self.cib.status.nodes.cancel_monitor(&node, &named, interval, is_managed);
                 if node == self.me {
                     self.outputs.push(ControllerOutput::Cancel(resource, interval));
                 } else if self.cib.config.is_remote(&node) {

@@ -629,6 +629,7 @@ impl Node {
             }
             ControllerOutput::Cancelled(node, resource, interval) => {
                 self.member.moved = true;
+                self.announcer.serving.record_unmonitored(now, &resource, now.wall_ms);
                 let text = event_text::describe_cancel(&node, &resource, interval);
                 self.member.record_event(now, EventKind::Ordered, Some(resource.to_string()), text);
                 if let Some(dc_state) = &mut self.dc_state {
@@ -681,6 +682,7 @@ impl Node {
             self.jobs.allow_request(job);
         }
         self.dc_state.iter_mut().for_each(|dc_state| dc_state.guests.on_delivered(change));
+        self.announcer.serving.record_late_failure(self.member.cib(), now, change);
         match applied {
             Applied::Changed(news) => {
                 if let ChangeNews::Configured(renames) = &news {
@@ -758,7 +760,7 @@ impl Node {
     /// Runs everything that depends on the state as a whole.
     fn follow_up(&mut self, now: Moment) {
         self.ring.update(&mut self.member);
-        self.blackout.proceed(&mut self.member, &mut self.announcer.serving);
+        self.blackout.proceed(&mut self.member, now, &mut self.announcer.serving);
         self.introductions.update(&self.member, now);
         self.dismissals.update(&mut self.member);
         self.remote.update(&mut self.member, now);

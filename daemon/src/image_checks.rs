@@ -41,7 +41,10 @@ impl ImageChecks {
                 }
                 let Some(mut found) = find_images(&names, &programs) else { continue };
                 let Some(replaced) = find_replaced(&names, &found, &prefix, &programs) else { continue };
-                found.extend(replaced);
+                let missing = names.keys().filter(|name| found.iter().all(|it| it.name != **name));
+                let missing =
+                    Vec::from_iter(missing.map(|name| FoundImage { name: name.clone(), ..FoundImage::default() }));
+                found.extend(replaced.into_iter().chain(missing));
                 limit_images(&mut found);
                 last = Some((times, Instant::now() + MAX_AGE));
                 if found != reported {

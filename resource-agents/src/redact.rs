@@ -32,7 +32,8 @@ pub fn redact_env(text: &str, env: &BTreeMap<String, String>) -> String {
 /// Masks these secrets in `text`, also if a program has quoted or encoded them.
 #[must_use]
 pub fn redact_values<'a>(text: &str, secrets: impl IntoIterator<Item = &'a str>) -> String {
-    let secrets = secrets.into_iter();
+    // The journal removes blanks around a line.
+    let secrets = secrets.into_iter().flat_map(|it| [it, it.trim()]);
     let mut forms: Vec<String> = secrets.filter(|value| value.len() >= MIN_LENGTH).flat_map(secret_forms).collect();
     // Longest first, because a secret may contain another one.
     forms.sort_by_key(|form| std::cmp::Reverse(form.len()));

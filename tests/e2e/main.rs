@@ -192,6 +192,7 @@ fn untimed_tests() -> Vec<Test> {
         ("conventions: waiting for a promotion", Needs::Nothing, conventions::late_promotion),
         ("conventions: waiting for overrides and fencing", Needs::Nothing, conventions::waiting_for_results),
         ("conventions: remedies", Needs::Nothing, conventions::remedies),
+        ("conventions: stopping all nodes", Needs::Nothing, conventions::stopping_all_nodes),
         ("conventions: JSON", Needs::Nothing, conventions::json),
         ("conventions: questions and hints", Needs::Nothing, conventions::questions),
         ("conventions: on a host", Needs::Long(page::FILES), conventions::on_host),

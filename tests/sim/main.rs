@@ -81,6 +81,7 @@ const FAILED_ANSWER_SEEDS: &[u64] = &[
     840_000_471,
     840_000_765,
     840_000_946,
+    840_001_964,
 ];
 /// Seeds that once failed with planned work.
 const FAILED_PLANNED_SEEDS: [u64; 27] = [

@@ -64,7 +64,7 @@ pub(crate) enum ClusterCommand {
     #[command(mut_args(never_asks))]
     Upgrade(restart::Upgrade),
     /// Stop nodes: their services move to other nodes, or stop with the last node
-    #[command(mut_arg("wait", |it| it.help("Wait until the nodes have left, or the connected node has")))]
+    #[command(mut_arg("wait", |it| it.help("Wait until the nodes have left, and their services have moved or stopped")))]
     Stop(unit::Stop),
     /// Start the daemon at boot
     #[command(mut_args(never_asks), mut_args(always_waits))]

@@ -42,7 +42,8 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     let Some(address) = args.listen else {
         let mut figures = EventFigures::counted_since(0);
         let reading = context.connect().and_then(|mut client| {
-            let (reading, events) = (request_reading(&mut client)?, client.stored_events()?);
+            let reading = request_reading(&mut client)?;
+            let events = if reading.ring.is_some() { client.stored_events()? } else { Vec::new() };
             events.iter().for_each(|event| figures.add_event(event));
             all_incidents(&mut client, events).0.iter().for_each(|it| figures.outages.add_incident(it));
             Ok(reading)
@@ -68,7 +69,8 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
 
 fn request_reading(client: &mut Client) -> Result<Reading, Failure> {
     let summary = Box::new(client.request_status()?);
-    let ring = client.request_ring()?;
+    let is_remote = summary.nodes.iter().any(|it| it.name == summary.node && it.is_remote);
+    let ring = (!is_remote).then(|| client.request_ring()).transpose()?;
     let fencing = FencingState::request(client)?;
     Ok(Reading { summary, ring, fenced: fencing.history, readiness: fencing.readiness })
 }
@@ -87,7 +89,7 @@ fn serve_metrics(pages: &Receiver<PageRequest>, context: &Context<'_>) {
             let fresh = context.connect().and_then(|mut client| request_reading(&mut client)).ok();
             let is_up = fresh.is_some();
             last = fresh.or(last);
-            if is_up {
+            if is_up && last.as_ref().is_some_and(|it| it.ring.is_some()) {
                 follower.follow(context);
                 follower.update_outages(context);
             }

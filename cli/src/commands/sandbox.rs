@@ -141,6 +141,11 @@ impl SandboxNode {
         context.end_dry_run(&format!("{action} {}", self.target))
     }
 
+    fn is_remote(&self) -> Result<bool, Failure> {
+        let text = std::fs::read_to_string(self.layout()?.cluster_file()).unwrap_or_default();
+        Ok(config::parse_stored(&text).config.is_some_and(|it| it.is_remote(&self.target)))
+    }
+
     /// Connects to another member that has power and network, if there is one.
     fn connect_to_other(&self) -> Result<Option<Client>, Failure> {
         let layout = self.layout()?;
@@ -195,6 +200,10 @@ pub(crate) fn run(command: SandboxCommand, context: &Context<'_>) -> Result<(), 
         }
         SandboxCommand::Kill(NodeChange { target, how }) if how.dry_run => {
             target.end_dry_run("cut the power of", context)?
+        }
+        SandboxCommand::Cut(NodeChange { target, .. }) if target.is_remote()? => {
+            return Err(Failure::refused("a sandbox cannot disconnect a remote node")
+                .hint(format!("to cut its power: paceline sandbox kill {}", target.target)));
         }
         SandboxCommand::Cut(NodeChange { target, how }) if how.dry_run => target.end_dry_run("disconnect", context)?,
         SandboxCommand::Heal(NodeChange { target, how }) if how.dry_run => target.end_dry_run("reconnect", context)?,

@@ -17,7 +17,8 @@ use page::{MetricKind, Page};
 #[derive(Debug)]
 pub(crate) struct Reading {
     pub(crate) summary: Box<Summary>,
-    pub(crate) ring: Box<RingReport>,
+    /// State of the ring; `None` on a remote node, which stores no events either.
+    pub(crate) ring: Option<Box<RingReport>>,
     /// Past fencing of nodes.
     pub(crate) fenced: Vec<HistoryEntry>,
     /// Readiness of each node for fencing.
@@ -72,10 +73,11 @@ pub(crate) fn format_metrics(reading: Option<&Reading>, figures: &EventFigures, 
     add_node_metrics(&mut page, summary);
     fencing::add_fencing_metrics(&mut page, reading);
     add_resource_metrics(&mut page, summary);
+    let Some(ring) = &reading.ring else { return page.text };
     add_outage_metrics(&mut page, summary, &figures.outages);
     figures.durations.add_metrics(&mut page);
-    links::add_link_metrics(&mut page, &summary.node, &reading.ring);
-    links::add_certificate_metrics(&mut page, &summary.node, &reading.ring);
+    links::add_link_metrics(&mut page, &summary.node, ring);
+    links::add_certificate_metrics(&mut page, &summary.node, ring);
     page.text
 }
 

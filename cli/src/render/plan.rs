@@ -57,7 +57,14 @@ pub(crate) fn format_preview(preview: &Preview, paint: Paint) -> String {
     });
     let unknown =
         preview.unknown.first().map(|_| format!("other actions may follow, because {}", preview.unknown.join("; ")));
-    let doubts: String = scores.iter().chain(&unknown).map(|text| format!("\n{}", wrap("Note: ", text))).collect();
+    let unmonitored = preview.unmonitored.first().map(|_| {
+        format!(
+            "other actions follow if a service has started or ended while it was not monitored: {}",
+            api::join_names(&preview.unmonitored)
+        )
+    });
+    let doubts: String =
+        scores.iter().chain(&unmonitored).chain(&unknown).map(|text| format!("\n{}", wrap("Note: ", text))).collect();
     if actions.is_empty() {
         let when = if doubts.is_empty() { "" } else { " at once" };
         return format!("Nothing would be started, stopped or moved{when}.\n{doubts}{losses}");

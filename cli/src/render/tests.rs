@@ -74,6 +74,7 @@ fn resource(name: &str, group: Option<&str>, state: ResourceCondition, nodes: &[
                 since_ms: None,
                 image: None,
                 outdated: false,
+                unmonitored: false,
             })
             .collect(),
         wanted: Default::default(),
@@ -242,7 +243,7 @@ fn metrics_stay_when_the_daemon_is_down() {
     let peers = BTreeMap::from([(node("beta"), beta)]);
     let reading = Reading {
         summary: Box::new(healthy()),
-        ring: Box::new(RingReport { views: 4, peers, authority: certificate, ..RingReport::default() }),
+        ring: Some(Box::new(RingReport { views: 4, peers, authority: certificate, ..RingReport::default() })),
         fenced: vec![fenced],
         readiness: Vec::new(),
     };

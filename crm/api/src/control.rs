@@ -713,6 +713,9 @@ pub struct Preview {
     /// Running jobs that would end early, with their nodes.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub jobs: BTreeMap<JobId, NodeId>,
+    /// Resources that are managed again. Other actions follow if they were started or stopped while no monitor ran.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub unmonitored: BTreeSet<ResourceId>,
     /// `true` if the remaining nodes would have no quorum.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub loses_quorum: bool,

@@ -58,6 +58,13 @@ impl ExpectedResult {
             let why = resource.note.as_ref().map(|note| format!(": {note}")).unwrap_or_default();
             let wrong =
                 self.missing_instances(old, resource, has_all_nodes).or_else(|| self.wrong_place(old, resource));
+            let remote = after.nodes.iter().filter(|it| it.is_remote && resource.nodes.contains(&it.name));
+            let mut unreachable = remote.filter(|node| {
+                after.risks.iter().any(|it| it.kind == RiskKind::Link && it.subject == node.name.as_str())
+            });
+            let unknown = unreachable.next().filter(|_| self.requires(resource));
+            let wrong =
+                wrong.or(unknown.map(|it| format!("is not monitored on {}, which reaches too few members", it.name)));
             all.extend(wrong.map(|text| format!("{} {text}{why}", resource.name)));
         }
         all

@@ -115,6 +115,8 @@ fn find_problems(summary: &Summary) -> Vec<Problem> {
             && let Some(it) = resource.instances.iter().find(|it| it.outdated)
         {
             add(Health::Warning, name, format!("{name} still has its old definition on {}", it.node));
+        } else if let Some(it) = resource.instances.iter().find(|it| it.unmonitored) {
+            add(Health::Warning, name, format!("{name} is unmanaged on {}, and not monitored", it.node));
         }
     }
     let down = |name| summary.resources.iter().any(|resource| resource.name == name && !resource.state.is_up());

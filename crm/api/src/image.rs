@@ -18,11 +18,11 @@ const MAX_IMAGES: usize = 1000;
 const MAX_TEXT: usize = 512;
 
 /// Content of an image on a host.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct FoundImage {
     /// Name in the cluster file.
     pub name: String,
-    /// Short id, as the engine lists it.
+    /// Short id, as the engine lists it; empty if the engine has no such image.
     pub id: String,
     /// Processor architecture of the host. One release of an image has another id for each architecture.
     pub architecture: String,
@@ -37,6 +37,11 @@ pub fn image_names<'a>(agents: impl IntoIterator<Item = &'a AgentRef>) -> ImageN
         _ => None,
     };
     agents.into_iter().filter_map(name).collect()
+}
+
+/// Returns the name of an agent's image, if a host has reported that it lacks it.
+pub fn missing_image<'a>(agent: &AgentRef, images: &'a FoundImages) -> Option<&'a str> {
+    images.iter().find(|it| it.id.is_empty() && image_names([agent]).contains_key(&it.name)).map(|it| &*it.name)
 }
 
 /// Removes the entries that a report must not contain.
@@ -54,7 +59,10 @@ pub fn describe_difference<'a>(
     let (name, _) = image_names([agent]).pop_first()?;
     let mut places: BTreeMap<&FoundImage, Vec<&NodeId>> = BTreeMap::new();
     for (node, images) in nodes {
-        images.iter().filter(|it| it.name == name).for_each(|it| places.entry(it).or_default().push(node));
+        images
+            .iter()
+            .filter(|it| it.name == name && !it.id.is_empty())
+            .for_each(|it| places.entry(it).or_default().push(node));
     }
     let differs = |one: &FoundImage| places.keys().any(|it| it.architecture == one.architecture && it.id != one.id);
     let parts = places.iter().filter(|(image, _)| differs(image)).map(|(image, nodes)| {

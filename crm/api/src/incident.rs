@@ -8,6 +8,7 @@ pub mod missed;
 
 use crate::event::{Event, EventKind, IncidentId, ServiceChange, rename_keys};
 use config::{NodeId, ResourceId};
+use resource_agents::Outcome;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
 
@@ -172,7 +173,10 @@ pub fn incidents(events: impl IntoIterator<Item = Event>) -> Vec<Incident> {
         }
         draft.events.push(event);
     }
-    order.into_iter().filter_map(|id| Some(drafts.remove(&id)?.into_incident(id))).collect()
+    order
+        .into_iter()
+        .filter_map(|id| Some(drafts.remove(&id).filter(IncidentDraft::has_failure)?.into_incident(id)))
+        .collect()
 }
 
 /// Keeps an event that may be the first sign of a loss. When a view is synchronised without an incident, earlier signs
@@ -191,6 +195,18 @@ fn record_sign(signs: &mut VecDeque<Event>, event: Event) {
 }
 
 impl IncidentDraft {
+    /// Returns `false` for the planned restart of a daemon, which gets a number because it may fail.
+    fn has_failure(&self) -> bool {
+        let is_bad = |it: &Event| {
+            matches!(it.kind, EventKind::Lost | EventKind::FencingRequested | EventKind::Fenced | EventKind::Blackout)
+                || it.details.result.is_some_and(|it| !it.is_running() && it != Outcome::NotRunning)
+        };
+        self.events[0].kind != EventKind::View
+            || !self.outages.is_empty()
+            || !self.shortages.is_empty()
+            || self.events.iter().any(is_bad)
+    }
+
     fn into_incident(self, id: IncidentId) -> Incident {
         let IncidentDraft { signs, mut events, mut outages, mut shortages } = self;
         // These ran all the time, on nodes that this one could not reach.

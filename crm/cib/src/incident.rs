@@ -25,8 +25,17 @@ pub struct Incidents {
     follows_blackout: bool,
 }
 
-/// Services that should run, with the nodes on which they do.
-pub type ServicePlaces = BTreeMap<ResourceId, Vec<NodeId>>;
+/// Services that should run.
+pub type ServicePlaces = BTreeMap<ResourceId, ServicePlace>;
+
+/// State of a service that should run.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ServicePlace {
+    /// Nodes on which the service runs, or last ran.
+    pub nodes: Vec<NodeId>,
+    /// Time since which the service is down, in milliseconds since 1970; `None` while it runs.
+    pub down_since_ms: Option<u64>,
+}
 
 /// Loss of all members at once, as one of them finds it on its disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -35,7 +35,7 @@ pub use file::takeover::check_takeovers;
 pub use history::manual_operation::{is_manual_order, manual_order_id};
 pub use history::restart_backoff::{FailureSeries, RECOVERY_TIME};
 pub use incident::Incidents;
-pub use incident::{Blackout, ServicePlaces};
+pub use incident::{Blackout, ServicePlace, ServicePlaces};
 pub use job::{JobChange, JobState, JobStep, MAX_JOB_OUTPUT, NextTime, ends_jobs, format_minute};
 pub use members::handover::MemberChange;
 pub use members::nodes::Nodes;

@@ -102,6 +102,8 @@ pub enum RollOutObstacle {
     Failed(InstanceId),
     /// This instance no longer runs, and no other one has had its turn.
     Missing(InstanceId),
+    /// The last running instances are next, and this node of theirs lacks the new image.
+    NoImage(NodeId),
     /// No instance runs.
     Stopped,
 }
@@ -116,6 +118,9 @@ impl fmt::Display for RollOutObstacle {
             RollOutObstacle::Blocked(name) => write!(f, "{name} is blocked (see: paceline explain {name})"),
             RollOutObstacle::Unmanaged(id) => write!(f, "{id} is unmanaged or in maintenance mode"),
             RollOutObstacle::Failed(id) => write!(f, "{id} has failed (to try it again: paceline resource cleanup)"),
+            RollOutObstacle::NoImage(node) => {
+                write!(f, "{node} lacks the new image (when it has it: paceline resource cleanup)")
+            }
             RollOutObstacle::Missing(id) => {
                 write!(f, "{id} is not running (to continue without it: paceline resource cleanup)")
             }

@@ -209,7 +209,13 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
                 }
             }
         }
-        ChangeNews::Blackout(_) => (EventKind::Blackout, None, "all members were lost".to_owned()),
+        ChangeNews::Blackout(_) => {
+            let absent = join_names(
+                cib.config.ring_nodes().map(|it| &it.name).filter(|it| cib.online_incarnation(it).is_none()),
+            );
+            let doubt = if absent.is_empty() { absent } else { format!("; {absent} may have run for longer") };
+            (EventKind::Blackout, None, format!("all members were lost{doubt}"))
+        }
         ChangeNews::Outage(services) => (
             EventKind::Alert,
             None,

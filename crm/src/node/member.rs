@@ -252,6 +252,14 @@ impl Member {
         Event { number, wall_ms: now.wall_ms, steady_ms, kind, subject, text, incident, services, details }
     }
 
+    /// Records the user of a request whose effects name none.
+    pub(crate) fn record_request(&mut self, now: Moment, client: ClientId, node: &NodeId, what: &str) {
+        let text = format!("{what} was requested for {node}");
+        let mut event = self.new_event(now, EventKind::Configuration, Some(node.to_string()), text);
+        event.details.user = self.clients.user_of(client);
+        self.add_event(event);
+    }
+
     /// Creates a request about the present situation. Fails while no view is synchronised.
     pub(crate) fn new_scheduler_request(
         &mut self,

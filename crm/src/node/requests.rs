@@ -39,7 +39,6 @@ impl Node {
             | ControlRequest::Cleanup { .. }
             | ControlRequest::Restart { .. }
             | ControlRequest::Fence { .. }
-            | ControlRequest::SwitchOn { .. }
             | ControlRequest::ConfirmFenced { .. }
             | ControlRequest::RunJob { .. }
             | ControlRequest::ResetJob { .. }
@@ -47,6 +46,9 @@ impl Node {
             | ControlRequest::Revoke(_) => {
                 changes::checked_change(member, now, client, request).and_then(|it| member.submit(now, client, it))
             }
+            ControlRequest::SwitchOn { ref node } => changes::checked_change(member, now, client, request.clone())
+                .and_then(|it| member.submit(now, client, it))
+                .inspect(|_| member.record_request(now, client, node, "power")),
             ControlRequest::DryRun { of } => match *of {
                 ControlRequest::RunAgent { resource, operation } => {
                     self.calls.call_agent(member, now, None, &resource, operation)

@@ -378,6 +378,8 @@ fn summarize_instance(
             Some(AgentRef::Service(Service::Container(it))) => Some(it.image.clone()),
             _ => None,
         },
+        unmonitored: !cib.cluster().is_managed(node, id)
+            && history.records.iter().all(|it| it.report.interval.is_none()),
         outdated: cib.durable.roll_outs.values().any(|it| it.is_outdated(id, node))
             || cib.status.is_restart_due(id, history)
             || schedule.is_some_and(|it| it.outdated.contains(&(node.clone(), id.clone()))),

@@ -2,7 +2,7 @@
 
 use super::derive::describe_override;
 use super::duplicated_resources;
-use api::image::describe_difference;
+use api::image::{describe_difference, missing_image};
 use api::join_names;
 use api::risk::{Risk, RiskKind};
 use api::summary::{OverrideSummary, quorum_warning};
@@ -108,6 +108,13 @@ fn add_image_risks(cib: &Cib, risks: &mut Vec<Risk>) {
                 && !cib.cluster().is_banned(resource, node)
         };
         let nodes = cib.status.nodes.iter().filter(|(node, status)| !status.images.is_empty() && may_run(node));
+        // Members report this themselves, with their other problems.
+        for (node, status) in nodes.clone().filter(|(node, _)| cib.config.is_remote(node)) {
+            risks.extend(missing_image(agent, &status.images).map(|image| {
+                let text = format!("{resource} cannot start on {node}: the image {image} is missing. Get it there");
+                Risk::new(RiskKind::Resource, format!("{resource} on {node}"), text)
+            }));
+        }
         if let Some(difference) = describe_difference(agent, nodes.map(|(node, status)| (node, &status.images))) {
             let text = format!(
                 "{resource} can run in different versions, because {difference}. Get the same image on all nodes; if \

@@ -140,6 +140,16 @@ pub fn waiting() -> Result<(), String> {
     })
 }
 
+/// A node without services waits for the stop on another node, and reports its failure.
+pub fn stopping_all_nodes() -> Result<(), String> {
+    [("rm -f", 0, "has ended"), ("false", 1, "services may still run")].into_iter().try_for_each(|(stop, code, text)| {
+        let file = "@DIRECTORY@/../on-$PACELINE_NODE";
+        let slow = format!("[resources.slow]\nstart = 'touch {file}'\nstop = 'sleep 3; {stop} {file}'\ncheck = 'test -e {file}'\nprefer.beta = 'mandatory'\n");
+        let stop = ("cluster stop --all --yes --wait && test ! -e on-beta", code, text);
+        sandbox::with(&slow, |sandbox| expect_all(sandbox, &[("wait slow started on beta", 0, ""), stop], ""))
+    })
+}
+
 /// A node that stops itself reports whether its service has started on another node.
 pub fn stopping_own_node() -> Result<(), String> {
     let slow = r#"[resources.slow]

@@ -235,7 +235,7 @@ pub fn on_hosts() -> Result<(), String> {
     let remove = "podman save --quiet --output /run/shop localhost/shop:1 && podman rmi localhost/shop:1";
     produce_on_host(&hosts, "beta", missing, remove, |text| {
         // The saved image stands for another node.
-        let load = text.contains("ssh NODE podman save localhost/shop:1 | podman load");
+        let load = text.contains("ssh NODE podman save localhost/shop:1 >image.tar && podman load");
         let cleanup = last_part("then: ")(text)?;
         load.then(|| format!("podman load --input /run/shop && {cleanup}")).ok_or(format!("no remedy in: {text}"))
     })?;

@@ -18,6 +18,8 @@ pub fn services() -> Result<(), String> {
         wait_for_place(sandbox, "web1")?;
         sandbox.run_on("web1", &["status"])?.expect_output(0, &["web1      online       remote, this node"])?;
         sandbox.run_on("web1", &["node", "standby", "alpha"])?.expect_output(1, &["may only read the status"])?;
+        sandbox.run_on("web1", &["metrics"])?.expect_output(0, &["paceline_up 1"])?;
+        sandbox.run_on("web1", &["cluster", "stop", "--dry-run"])?.expect_output(0, &["stop shop on web1"])?;
         let process = watch::service_processes(&sandbox.dir, "shop");
 
         let mark = watch::now_ms();

@@ -142,7 +142,9 @@ nodes.far = { addresses = ["far"], role = "remote" }
 resources.one = { image = "localhost/shop:3", engine-options = ["--network=host"], prefer.far = "mandatory" }
 END
 podman tag localhost/shop:2 localhost/shop:3
-timeout 30 sh -c 'until paceline health | grep "still runs on far"; do sleep 1; done'"#;
+timeout 30 sh -c 'until paceline health | grep "still runs on far"; do sleep 1; done'
+podman untag localhost/shop:3 localhost/shop:3
+timeout 30 sh -c 'until paceline health | grep "cannot start on far"; do sleep 1; done'"#;
 
 /// Gives one name to another image on beta. The risk ends when no node has that image under this name, or runs it.
 pub fn same_name() -> Result<(), String> {

@@ -60,6 +60,8 @@ pub(super) struct Truth {
     /// Status before the last command.
     before: Option<Summary>,
     is_accepted: bool,
+    /// Services that had an undetected instance at that time.
+    surprises: BTreeSet<&'static str>,
     downtimes: Vec<Downtime>,
     /// Stored events of each member.
     events: BTreeMap<usize, Vec<Event>>,
@@ -278,6 +280,8 @@ impl World {
         let previews = work.command.iter().flat_map(|(_, all)| all);
         let mut verdict = previews
             .filter(|_| truth.is_accepted && !work.has_fault(truth))
+            // The preview has said that it cannot know this.
+            .filter(|it| truth.surprises.iter().all(|name| !it.unmonitored.contains(*name)))
             .try_for_each(|it| judge::a_preview_lists_its_actions(it, &truth.calls));
         let known = Vec::from_iter(truth.events.iter().map(|(at, events)| (*at, incidents(events.iter().cloned()))));
         for ((at, own), since) in known.iter().filter_map(|it| Some((it, truth.since?))) {
@@ -297,6 +301,7 @@ impl World {
         // A fault soon after a roll-out counts against the release. The operator decides whether to try it again.
         truth.needs_cleanup |= is_stuck;
         truth.since.get_or_insert(*wall_range(now, (SECOND, 0)).start());
+        truth.surprises = truth.undetected.iter().map(|it| SERVICES[it.service]).collect();
         (truth.before, truth.is_accepted, truth.calls) = (Some(status.clone()), false, Vec::new());
         true
     }

@@ -9,7 +9,7 @@ use crate::failure::Failure;
 use crate::render::plan::NO_QUORUM;
 use api::control::{ControlRequest, PreviewCommand};
 use api::join_names;
-use api::summary::{NodeCondition, Summary};
+use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, Summary};
 use config::NodeId;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -135,8 +135,8 @@ pub(super) fn stop_nodes(args: Stop, context: &Context<'_>) -> Result<(), Failur
     if let Some(away) = nodes.difference(&members).next() {
         return Err(Failure::refused(format!("{away} is not a member of the cluster now")).hint("see: paceline status"));
     }
-    let checks_own = args.how.wait && nodes.contains(&own) && nodes != members;
-    if checks_own && client.request_status()?.nodes.iter().any(|it| it.name == own && it.is_remote) {
+    let hold = args.how.wait && nodes.contains(&own);
+    if hold && client.request_status()?.nodes.iter().any(|it| it.name == own && it.is_remote) {
         return Err(Failure::refused(format!("{own} was not stopped: a remote node cannot wait for the cluster"))
             .hint(format!("omit --wait, or run on a member: paceline cluster stop {own} --wait")));
     }
@@ -165,11 +165,15 @@ pub(super) fn stop_nodes(args: Stop, context: &Context<'_>) -> Result<(), Failur
     }
     let done = format!("leaving the cluster once their services have moved or stopped: {}", join_names(&nodes));
     let before = args.how.wait.then(|| client.request_status()).transpose()?;
-    let hold = checks_own && !preview.loses_quorum;
     context.request_change_with(&mut client, &ControlRequest::Leave { nodes: nodes.clone(), hold }, &done, None)?;
     let Some(before) = before else { return Ok(()) };
     if hold {
-        wait_and_check(&mut client, context, &ExpectedResult::Empty(before.node.clone()), &before)?;
+        if nodes != members && before.quorum.quorate && !preview.loses_quorum {
+            wait_and_check(&mut client, context, &ExpectedResult::Empty(before.node.clone()), &before)?;
+        }
+        poll("the services have stopped", || {
+            Ok(have_stopped(&nodes, &before, &client.request_status()?)?.then_some(()))
+        })?;
         // The daemon leaves when the first connection is closed.
         client = context.place.settle(&client).connect(context.output)?;
     }
@@ -179,6 +183,23 @@ pub(super) fn stop_nodes(args: Stop, context: &Context<'_>) -> Result<(), Failur
             .hint("run on a stopped host: paceline cluster start"));
     }
     Ok(())
+}
+
+/// Returns `true` if these nodes run no managed service, and all but the connected one have left. Fails if a service
+/// has failed, or is blocked.
+fn have_stopped(nodes: &BTreeSet<NodeId>, before: &Summary, now: &Summary) -> Result<bool, Failure> {
+    let running = now.resources.iter().filter(|it| it.managed && it.nodes.iter().any(|node| nodes.contains(node)));
+    let mut others = now.nodes.iter().filter(|it| nodes.contains(&it.name) && it.name != now.node);
+    let mut problems = ExpectedResult::Less.differences(before, now);
+    let blocked = running.clone().filter(|it| it.state == ResourceCondition::Blocked);
+    problems
+        .extend(blocked.filter(|_| now.activity == ClusterActivity::Idle).map(|it| format!("{} is blocked", it.name)));
+    if !problems.is_empty() {
+        return Err(Failure::refused("services may still run")
+            .because(problems.join("; "))
+            .hint("see: paceline status"));
+    }
+    Ok(running.count() == 0 && others.all(|it| !it.state.is_member()))
 }
 
 /// Waits until these nodes are offline and the others are idle, or until the connected daemon has ended.

@@ -165,6 +165,10 @@ impl ControlRequest {
                 AttributeTarget::Transient { node } | AttributeTarget::Node { node } if may_set(node, name)
             ),
             ControlRequest::SetPrivateAttribute { node, name, .. } => may_set(node, name),
+            // It may leave at any time.
+            ControlRequest::DryRun { of } => {
+                matches!(&**of, ControlRequest::Leave { nodes, .. } if nodes.iter().eq([&remote.name]))
+            }
             _ => false,
         }
     }

@@ -24,6 +24,9 @@ pub struct InstanceSummary {
     pub image: Option<String>,
     /// `true` if the instance does not have the definition of the cluster file, or a requested restart is still due.
     pub outdated: bool,
+    /// `true` if the instance is unmanaged and has no monitor, as in maintenance mode. Its state may be old.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unmonitored: bool,
 }
 
 /// Target node of one instance.

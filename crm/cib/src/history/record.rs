@@ -30,12 +30,20 @@ pub(crate) fn is_failure(report: &ActionReport) -> bool {
 }
 
 impl Nodes {
-    /// Deletes the records of a recurring monitor that was cancelled.
-    pub fn cancel_monitor(&mut self, node: &NodeId, resource: &ResourceId, interval: Duration) {
+    /// Deletes the records of a recurring monitor that was cancelled. If it has found an unmanaged service stopped, this
+    /// stays as the result of a probe: no stop follows, and the start before it would say that the service runs.
+    pub fn cancel_monitor(&mut self, node: &NodeId, resource: &ResourceId, interval: Duration, is_managed: bool) {
         let key = OperationKey { name: OperationName::Monitor, interval: Some(interval) };
         let history = self.get_mut(node).and_then(|status| status.resources.get_mut(resource));
         if let Some(history) = history {
+            let is_kept =
+                |it: &&OperationRecord| it.key() == key && it.report.outcome == Outcome::NotRunning && !is_managed;
+            let last = history.last_record().filter(is_kept).cloned();
             history.end_operation(key);
+            if let Some(mut record) = last {
+                (record.report.interval, record.report.expect) = (None, Outcome::NotRunning);
+                history.keep_record(record);
+            }
         }
     }
 

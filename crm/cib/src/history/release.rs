@@ -34,7 +34,7 @@ impl Cluster<'_> {
     }
 
     /// Returns `true` for a configured resource that the cluster does not manage on this node.
-    fn is_unmanaged(self, node: &NodeId, id: &ResourceId) -> bool {
+    pub fn is_unmanaged(self, node: &NodeId, id: &ResourceId) -> bool {
         self.definitions.resources.contains_key(id.base_name()) && !self.is_managed(node, id)
     }
 }

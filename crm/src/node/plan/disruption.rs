@@ -34,14 +34,17 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
         after.cib.config.guests().filter(|(_, it)| starts(it)).map(|(it, _)| format!("the guest {it} joins later"));
     let fenced = now.members.iter().filter(|it| now.cib.fencing().unfencing_error(it).is_some());
     let fenced = fenced.map(|it| format!("{it} is not unfenced yet"));
+    let loses_quorum =
+        now.quorum.quorate && !gone.is_empty() && !keeps_quorum && now.members.iter().any(|node| !gone.contains(node));
+    let unmanaged = now.cib.cluster().unmanaged_services(|_| true).into_iter();
+    let released = unmanaged.filter(|(node, id)| after.cib.cluster().is_managed(node, id));
     Preview {
         outages: outages(now.cib, after, schedule, &leaving),
-        interruptions: interruptions(now.cib, schedule),
+        // Without quorum, nothing shows when they end.
+        interruptions: if loses_quorum { Vec::new() } else { interruptions(now.cib, schedule) },
         jobs,
-        loses_quorum: now.quorum.quorate
-            && !gone.is_empty()
-            && !keeps_quorum
-            && now.members.iter().any(|node| !gone.contains(node)),
+        loses_quorum,
+        unmonitored: released.filter_map(|(_, id)| configured_name(id.as_str())).collect(),
         unprobed: schedule.unprobed.clone(),
         unknown: schedule
             .held
@@ -51,6 +54,7 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
             .chain(delayed_restarts(now))
             .chain(guests)
             .chain(fenced)
+            .chain(loses_quorum.then(|| "quorum is lost: by default, all services stop then".to_owned()))
             .collect(),
         restored: restored_services(now.cib, schedule),
         actions: ordered_actions(schedule),

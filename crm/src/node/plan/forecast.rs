@@ -227,7 +227,8 @@ pub(super) fn assume_done(cib: &mut Cib, graph: &Graph, wall_ms: u64) {
                 history.keep_record(OperationRecord { call, report, wall_ms, fingerprint, migration });
             }
             ActionKind::CancelMonitor { node, resource, interval } => {
-                cib.status.nodes.cancel_monitor(node, resource, *interval)
+                let is_managed = !cib.cluster().is_unmanaged(node, resource);
+                cib.status.nodes.cancel_monitor(node, resource, *interval, is_managed);
             }
             ActionKind::ClearFailures { node, resource } => drop(cib.status.clear_failures(node, resource, call)),
             ActionKind::Forget { node, resource } => drop(cib.status.nodes.delete_history(node, resource, call)),

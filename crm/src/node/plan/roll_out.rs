@@ -248,6 +248,12 @@ impl Step<'_> {
             (it.is_promoted, self.offers(it), served(it), cib.jobs().running().any(|(_, run)| run.node == it.node))
         });
         next.truncate(max_unavailable - down.len());
+        if next.len() == running.len()
+            && now.rolled_back.is_none()
+            && next.iter().all(|(_, it)| self.lacks_image(&it.node))
+        {
+            return Some(waiting(now, Obstacle::NoImage(running[first].node.clone())));
+        }
         if let Some(state) = self.wait_for_scores(now).filter(|_| next.iter().any(|(_, it)| self.offers(it))) {
             return Some(state);
         }
@@ -266,6 +272,13 @@ impl Step<'_> {
             now,
             self.without_harmful_bans(RollOut { turn, bans, unpromotable, updated, ..now.with_stage(Stage::Emptying) }),
         ))
+    }
+
+    fn lacks_image(&self, node: &NodeId) -> bool {
+        let cib = self.situation.cib;
+        let mut agents =
+            cib.definitions.primitives(self.name).into_iter().filter_map(|it| cib.config.resources.get(&it));
+        agents.any(|it| api::image::missing_image(it, &cib.status.nodes[node].images).is_some())
     }
 
     /// Returns the state after the observation, in which the dependents may return.

@@ -93,7 +93,9 @@ impl Announcer {
             _ => origin.user.clone(),
         };
         match news {
-            ChangeNews::Recorded { report, .. } => self.serving.compare_service(cib, now, returns, report, &mut event),
+            ChangeNews::Recorded { node, report } => {
+                self.serving.compare_service(cib, now, returns, node, report, &mut event)
+            }
             // If only the daemon of the node had ended, its services counted as running until now.
             ChangeNews::FencingRequested(FencingRequest { target, .. })
             | ChangeNews::Fenced { entry: HistoryEntry { target, .. }, .. }

@@ -9,7 +9,10 @@ use crate::schedule::configured_name;
 use crate::shell::Moment;
 use api::event::{Event, IncidentId, InstanceChange, ServiceChange, rename_keys};
 use api::summary::OpenOutage;
-use cib::{Activity, Blackout, ChangeNews, Cib, History, NodeState, OperationRecord, ServicePlaces};
+use cib::{
+    Activity, Blackout, ChangeNews, Cib, CibChange, History, NodeState, OperationRecord, RemoteChange, RemoteReport,
+    ServicePlace, ServicePlaces,
+};
 use config::written::ResourceKind;
 use config::{AgentRef, NodeId, OperationName, Renames, ResourceId, to_millis};
 use membership::Notice;
@@ -38,6 +41,10 @@ pub(crate) struct RunningServices {
     heard: BTreeMap<NodeId, Instant>,
     /// Services that are down since a blackout, unless they have continued on a remote node.
     unverified: BTreeSet<ResourceId>,
+    /// Time since which services have had no monitor.
+    unmonitored: BTreeMap<ResourceId, Instant>,
+    /// Failures that remote nodes found in that time. The CIB ignores them, and a probe finds them again.
+    late: BTreeMap<(NodeId, ResourceId), Instant>,
     /// Set when the result of `take_changed_places` changes.
     has_changed: bool,
 }
@@ -76,24 +83,52 @@ impl RunningServices {
     }
 
     /// Returns the services that run or are about to run again, if these have changed since the last call.
-    pub(crate) fn take_changed_places(&mut self) -> Option<ServicePlaces> {
+    pub(crate) fn take_changed_places(&mut self, now: Moment) -> Option<ServicePlaces> {
+        let place = |service: &ResourceId, nodes, since: Option<&Instant>| {
+            let down_since_ms = since.map(|it| now.wall_ms.saturating_sub(to_millis(now.at - *it)));
+            (service.clone(), ServicePlace { nodes, down_since_ms })
+        };
         let running = self.running.iter().filter(|(_, it)| !it.serving.is_empty());
-        let running = running.map(|(service, it)| (service.clone(), it.serving.iter().cloned().collect()));
-        let down = self.down.keys().chain(self.interrupted.keys()).map(|service| (service.clone(), Vec::new()));
+        let running = running.map(|(service, it)| place(service, it.serving.iter().cloned().collect(), None));
+        let down = self.interrupted.iter().map(|(service, (since, nodes))| place(service, nodes.clone(), Some(since)));
+        let down = down.chain(self.down.iter().map(|(service, (since, _))| place(service, Vec::new(), Some(since))));
         std::mem::take(&mut self.has_changed).then(|| down.chain(running).collect())
     }
 
     /// Begins the outages of the services that were lost with all members.
     pub(crate) fn begin_blackout(&mut self, cib: &Cib, now: Moment, blackout: &Blackout, event: &mut Event) {
-        let since = subtract_time(now.at, Duration::from_millis(now.wall_ms.saturating_sub(blackout.since_ms)));
-        for (service, nodes) in &blackout.services {
+        for (service, ServicePlace { nodes, down_since_ms }) in &blackout.services {
+            let since = instant_at(now, down_since_ms.unwrap_or(blackout.since_ms));
             if !self.runs(service) {
                 self.interrupted.insert(service.clone(), (since, nodes.clone()));
-                self.unverified.extend(nodes.iter().any(|it| cib.config.is_remote(it)).then(|| service.clone()));
+                let may_run = down_since_ms.is_none() && nodes.iter().any(|it| cib.config.is_remote(it));
+                self.unverified.extend(may_run.then(|| service.clone()));
             }
         }
         self.has_changed = true;
         self.begin_outages(cib, now, event);
+    }
+
+    /// Records that nothing has watched an instance since this time of the wall clock.
+    pub(crate) fn record_unmonitored(&mut self, now: Moment, instance: &ResourceId, since_ms: u64) {
+        self.unmonitored.extend(configured_name(instance.as_str()).map(|it| (it, instant_at(now, since_ms))));
+    }
+
+    /// Records the time of a failure, if a change is the report of a remote node that no member could follow.
+    pub(crate) fn record_late_failure(&mut self, cib: &Cib, now: Moment, change: &CibChange) {
+        if let CibChange::Remote { node, change: RemoteChange::Report { report, .. } } = change
+            && let RemoteReport::Result { report, wall_ms, .. } = &report.report
+            && report.order.is_none()
+            && !report.outcome.is_running()
+            && let instance = cib.durable.service_names.resource_of(&report.resource)
+            && let name = instance.base_name()
+            && let blackout = self.down.get(name).filter(|_| self.unverified.contains(name)).map(|it| &it.0)
+            && let Some(since) = blackout.or(self.unmonitored.get(name))
+        {
+            // The clock of that node may be wrong.
+            let time = instant_at(now, *wall_ms).max(*since);
+            self.late.entry((node.clone(), instance)).or_insert(time);
+        }
     }
 
     /// Records a change for which services may stop.
@@ -171,15 +206,24 @@ impl RunningServices {
         cib: &Cib,
         now: Moment,
         returns: &ExpectedReturns,
+        node: &NodeId,
         report: &ActionReport,
         event: &mut Event,
     ) {
         let Some(service) = configured_name(report.resource.as_str()) else { return };
         let instances = running_instances(cib, returns, &service);
-        let (began, is_down) = (subtract_time(now.at, report.elapsed), instances.serving.is_empty());
+        let late = self.late.remove(&(node.clone(), report.resource.clone())).filter(|_| !report.outcome.is_running());
+        let (began, is_down) = (subtract_time(late.unwrap_or(now.at), report.elapsed), instances.serving.is_empty());
         let is_start = report.name.brings_up() || report.name == OperationName::Promote;
         if is_start {
             self.unverified.remove(&service);
+        } else if late.is_some()
+            && self.unverified.contains(&service)
+            && self.down.get(&service).is_some_and(|it| it.0 < began)
+        {
+            // It has run on until this failure.
+            let until_then = Instances { all: vec![node.clone()], serving: [node.clone()].into(), started_ms: None };
+            self.record_instances(cib, now, &service, until_then, began, event);
         }
         self.record_instances(cib, now, &service, Instances { started_ms: None, ..instances }, began, event);
         if (is_start || report.interval.is_some()) && is_down && !report.outcome.meets(report.expect) {
@@ -187,8 +231,16 @@ impl RunningServices {
         }
         self.begin_outages(cib, now, event);
         let polled = report.interval.filter(|_| is_polled(cib, &service));
+        let unmonitored = self
+            .unmonitored
+            .get(&service)
+            .filter(|_| report.name == OperationName::Monitor && late.is_none())
+            .map(|it| began - *it);
         let stop = event.services.iter_mut().find(|it| it.service == service && !it.runs);
-        stop.into_iter().for_each(|it| it.unnoticed_ms = polled.map_or(0, to_millis));
+        stop.into_iter().for_each(|it| it.unnoticed_ms = polled.max(unmonitored).map_or(0, to_millis));
+        if report.name != OperationName::Monitor || report.outcome.is_running() {
+            self.unmonitored.remove(&service);
+        }
     }
 
     /// Returns `true` if an instance counts as running on this node.
@@ -298,6 +350,11 @@ fn running_instances(cib: &Cib, returns: &ExpectedReturns, service: &ResourceId)
         }
     }
     found
+}
+
+/// Converts an earlier time of the wall clock.
+fn instant_at(now: Moment, wall_ms: u64) -> Instant {
+    subtract_time(now.at, Duration::from_millis(now.wall_ms.saturating_sub(wall_ms)))
 }
 
 fn subtract_time(now: Instant, time: Duration) -> Instant {

@@ -105,6 +105,7 @@ impl DaemonRestarts {
             let why = format!("the daemon of {node} was not restarted: it is not connected to {}", member.me);
             return Err(RefusedChange::new(Refusal::Unavailable, why, Some("run the command on another member")));
         }
+        member.record_request(now, client, &node, "a restart of the daemon");
         let deadline = now.at + CHECK_TIMEOUT + RETURN_TIMEOUT;
         self.waiters.push(RestartWaiter { client, node, incarnation, deadline });
         Ok(None)

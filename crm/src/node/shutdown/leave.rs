@@ -104,7 +104,7 @@ impl LeaveProgress {
                 if member.controller.synced().is_some() && histories.any(|history| !history.pending.is_empty()) {
                     *deadline = (*deadline).max(now.at + STOP_GRACE);
                 }
-                *is_held = empty && member.is_quorate() && member.clients.hold.is_some();
+                *is_held = empty && member.clients.hold.is_some();
                 if let Some((_, until)) = member.clients.hold.filter(|_| *is_held) {
                     *deadline = until + STOP_GRACE;
                     return;

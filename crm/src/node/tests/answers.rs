@@ -199,3 +199,17 @@ fn the_next_fencing_attempt_begins_at_the_announced_time() {
     let (_, next) = cluster.events.iter().find(|(_, it)| it.kind == EventKind::FencingFailed).unwrap();
     assert!(next.wall_ms.abs_diff(open.next_attempt_ms.unwrap()) <= 100, "{open:?}, {next:?}");
 }
+
+#[test]
+fn all_answers_say_that_nothing_is_monitored_in_maintenance_mode() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    cluster.change("beta", node_mode("alpha", Some(NodeMode::Maintenance)));
+    cluster.running.clear();
+    cluster.pass(Duration::from_secs(100));
+    assert!(api::health::sorted_problems(&cluster.summary("beta"))[0].text.contains("not monitored"));
+    let response = cluster.ask("beta", node_mode("alpha", None).into_dry_run());
+    assert!(matches!(&response, ControlResponse::Preview(it) if it.unmonitored.contains("web")), "{response:?}");
+    cluster.change("beta", node_mode("alpha", None));
+    cluster.run();
+    assert!(cluster.events.iter().flat_map(|(_, it)| &it.services).any(|it| it.unnoticed_ms > 99_000));
+}

@@ -270,7 +270,10 @@ fn record() -> String {
         },
         CibChange::Stable { node: node("gamma"), losses: 3 },
         CibChange::Outage(["web".parse().unwrap()].into()),
-        CibChange::Blackout(cib::Blackout { since_ms: 1, services: [("web".parse().unwrap(), Vec::new())].into() }),
+        CibChange::Blackout(cib::Blackout {
+            since_ms: 1,
+            services: [("web".parse().unwrap(), Default::default())].into(),
+        }),
         CibChange::RollOuts {
             base: cib::Generation::default(),
             after: [(resource("all"), cib::RollOut::default())].into(),

@@ -42,7 +42,9 @@ pub fn image_command(container: &Container) -> String {
     let (engine, image) = (container.engine.as_str(), &container.image);
     // No registry has these images.
     match image.starts_with("localhost/") {
-        true => format!("ssh NODE {engine} save {image} | {engine} load, where NODE has the image"),
+        true => {
+            format!("ssh NODE {engine} save {image} >image.tar && {engine} load -i image.tar, where NODE has the image")
+        }
         false => format!("{engine} pull {image}"),
     }
 }

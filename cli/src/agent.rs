@@ -10,7 +10,7 @@
 mod attribute;
 mod cib;
 mod member;
-mod mode;
+pub(crate) mod mode;
 mod overview;
 mod path;
 mod refusal;
@@ -236,7 +236,7 @@ fn active_config(client: &mut Client) -> Result<config::Config, Reply> {
 
 /// Returns the value of `name` in attribute sets of the cluster file, highest score first. Sets with a rule are
 /// ignored.
-fn value_in<T: Options>(sets: &[AttributeSet<T>], name: &str) -> Option<String> {
+pub(crate) fn value_in<T: Options>(sets: &[AttributeSet<T>], name: &str) -> Option<String> {
     let mut sets: Vec<&AttributeSet<T>> = sets.iter().filter(|set| set.rule.is_none()).collect();
     sets.sort_by_key(|set| std::cmp::Reverse(set.score));
     sets.into_iter().find_map(|set| set.values.text(name))

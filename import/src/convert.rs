@@ -15,6 +15,23 @@ use std::time::Duration;
 const INTERNAL_OPTIONS: [&str; 5] =
     ["dc-version", "cluster-infrastructure", "have-watchdog", "last-lrm-refresh", "cib-last-written"];
 
+/// Cluster options that only tune the daemons of Pacemaker.
+pub const TUNING_OPTIONS: [&str; 13] = [
+    "cluster-delay",
+    "cluster-ipc-limit",
+    "cluster-recheck-interval",
+    "election-timeout",
+    "join-finalization-timeout",
+    "join-integration-timeout",
+    "load-threshold",
+    "pe-error-series-max",
+    "pe-input-series-max",
+    "pe-warn-series-max",
+    "remove-after-stop",
+    "shutdown-escalation",
+    "transition-delay",
+];
+
 /// Cluster option that enables access control. In paceline, any entry in `[access]` enables it.
 const ACCESS_SWITCH: &str = "enable-acl";
 
@@ -84,6 +101,17 @@ fn inline_templates(configuration: &mut Configuration, bundles: &[bundle::Bundle
     crate::references::remove_references(configuration, &gone);
 }
 
+fn is_known_property(property: &str) -> bool {
+    property == "cluster-name" || cluster_options().any(|(name, peer)| name == property || peer == property)
+}
+
+/// Returns `true` for a property that is no option of a cluster manager. Agents keep their state in such properties.
+#[must_use]
+pub fn is_agent_property(name: &str) -> bool {
+    !is_known_property(name)
+        && !INTERNAL_OPTIONS.iter().chain(&TUNING_OPTIONS).chain(&[ACCESS_SWITCH]).any(|it| *it == name)
+}
+
 /// Removes cluster options that paceline does not have, and those in which Pacemaker stores data about itself. Returns
 /// `true` if access control was enabled.
 fn filter_properties(configuration: &mut Configuration, left_out: &mut Vec<String>) -> bool {
@@ -98,11 +126,12 @@ fn filter_properties(configuration: &mut Configuration, left_out: &mut Vec<Strin
             if INTERNAL_OPTIONS.contains(&value.name.as_str()) {
                 return false;
             }
-            let known = value.name == "cluster-name"
-                || cluster_options().any(|(name, peer)| name == value.name || peer == value.name);
+            let known = is_known_property(&value.name);
             if !known {
                 let text = value.value.as_deref().unwrap_or_default();
-                left_out.push(format!("the property {} = {text:?}, which paceline does not have", value.name));
+                let later =
+                    if is_agent_property(&value.name) { "; --replace-pacemaker keeps it for agents" } else { "" };
+                left_out.push(format!("the property {} = {text:?}, which paceline does not have{later}", value.name));
             }
             known
         });

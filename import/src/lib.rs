@@ -30,7 +30,7 @@ mod unsupported;
 mod xml;
 
 pub use cluster_file::{cluster_file, with_cluster_file};
-pub use convert::convert_cib;
+pub use convert::{TUNING_OPTIONS, convert_cib, is_agent_property};
 
 use scheduler::situation::Situation;
 use thiserror::Error;

@@ -82,6 +82,7 @@ fn untimed_tests() -> Vec<Test> {
         ("stacks: PostgreSQL on DRBD", Needs::Long(stacks::DRBD.files), || stacks::test(&stacks::DRBD)),
         ("systemd: the package next to Pacemaker", Needs::Long(systemd::FILES), package::next_to_pacemaker),
         ("systemd: from Pacemaker to paceline and back", Needs::Long(takeover::FILES), takeover::there_and_back),
+        ("systemd: the state of Pacemaker is taken over", Needs::Long(takeover::STATE_FILES), takeover::with_state),
         ("systemd: updates of packages", Needs::Long(package::UPDATES), package::updates),
         ("package: the same content in both formats", Needs::Long(package::FORMATS), package::same_content),
         ("services: output of failures", Needs::Long(replicas::FILES), services::output::of_failures),

@@ -10,7 +10,7 @@ use config::pacemaker_value::parse_boolean;
 use config::{NodeId, NodeMode};
 
 /// Returns the node mode that corresponds to an attribute.
-pub(super) fn mode_of_attribute(name: &str) -> Option<NodeMode> {
+pub(crate) fn mode_of_attribute(name: &str) -> Option<NodeMode> {
     match name {
         "standby" => Some(NodeMode::Standby),
         "maintenance" => Some(NodeMode::Maintenance),

@@ -162,10 +162,13 @@ fn create_cluster(what: &str, machine: &HostOptions, context: &Context<'_>) -> R
     create_private_dir(&machine.directory)?;
     authority.save(&machine.directory.join("ca")).map_err(keys)?;
     machine.write_node_files(&node, &issued.key_files(), &file, Some(&FoundingMark::default()))?;
+    let last_state = machine.stop_pacemaker(context)?;
     if machine.start_daemon(context)? {
-        if machine.replace_pacemaker {
+        if let Some(state) = last_state {
+            let mut client = machine::connect_after_start(context)?;
+            state.take_over(true, &mut client, context)?;
             // Finds the running services. Before that, no other host can be invited.
-            machine::connect_after_start(context)?.wait_idle(START_TIMEOUT)?;
+            client.wait_idle(START_TIMEOUT)?;
         }
         context.output.line(&format!("{node} ({address}) is the first node of the cluster {cluster}"));
         machine.wait(context)?;

@@ -2,7 +2,7 @@
 //! client uses the cluster's database.
 
 use crate::harness::client::{Client, ClientRequest};
-use crate::harness::hosts::{Hosts, SERVICE};
+use crate::harness::hosts::{Hosts, NODES, SERVICE};
 use crate::harness::pacemaker::{self, PacemakerCluster};
 use crate::harness::page::{self, PageHosts, Part, read_parts};
 use crate::services::database::{self, Database};
@@ -92,6 +92,73 @@ pub fn there_and_back() -> Result<(), String> {
     println!("the longest pause between two replies was {} ms", pause.as_millis());
     if state(&page.hosts)? != before || client.failures() > failed || status.contains("unmanaged") {
         return Err(format!("Pacemaker does not manage the same services as before:\n{status}"));
+    }
+    Ok(())
+}
+
+/// Files that [`with_state`] requires.
+pub const STATE_FILES: &[&str] = &["/usr/bin/systemd-nspawn", "/usr/sbin/corosync", "/usr/sbin/pacemakerd"];
+
+/// Agent of a replicated database, which logs its actions. Monitors set no score, and read the role from attributes.
+const STORE: &str = r#"#!/bin/sh
+case $1 in start | stop | promote | demote) echo $1 >>/run/store.log ;; esac
+case $1 in
+meta-data) echo '<resource-agent name="Store"><version>1.1</version><parameters/><actions>
+    <action name="promote" timeout="20s"/><action name="demote" timeout="20s"/></actions></resource-agent>' ;;
+start) systemd-run --unit store sleep 1d && crm_master -l reboot -v $(test $(uname -n) = beta && echo 9 || echo 5) ;;
+promote) crm_attribute -t crm_config -s notes -n primary -v $(uname -n) && attrd_updater -n writes -U yes ;;
+demote) attrd_updater -n writes -D ;;
+stop) systemctl stop store || true ;;
+monitor)
+    systemctl is-active store || exit 7
+    test "$(crm_attribute -t crm_config -n primary -Gq)" = $(uname -n) || exit 0
+    attrd_updater -n writes -N $(uname -n) -Q | grep -q yes && exit 8 || exit 0 ;;
+*) exit 3 ;;
+esac
+"#;
+
+const STATE_RESOURCES: &str = r#"<resources>
+<clone id="stores"><meta_attributes id="m"><nvpair id="m1" name="promotable" value="true"/></meta_attributes>
+<primitive id="store" class="ocf" provider="test" type="Store"><operations><op id="o1" name="monitor" interval="10s"/>
+<op id="o2" name="monitor" interval="9s" role="Promoted"/></operations></primitive></clone>
+</resources>"#;
+
+/// Lets the database depend on a ticket.
+const TICKET: &str = r#"crm_ticket --ticket site --grant --force &&
+cibadmin --create --scope constraints --xml-text '<rsc_ticket id="t" ticket="site" rsc="stores"/>'"#;
+
+fn shell(page: &PageHosts, node: &str, script: &str) -> Result<String, String> {
+    page.hosts.run(node, &["sh", "-ec", &format!("cd {}; {script}", page::HOME)])
+}
+
+/// Runs a script on all hosts, and returns their output.
+fn on_all(page: &PageHosts, script: &str) -> Result<Vec<String>, String> {
+    NODES.iter().map(|node| shell(page, node, script)).collect()
+}
+
+/// Replaces a Pacemaker with a promoted database that needs a ticket. The database keeps its processes and its roles.
+pub fn with_state() -> Result<(), String> {
+    let mut page = PageHosts::start_with("state", |machine, directory| {
+        page::write_files(machine, directory)?;
+        machine.write("usr/lib/ocf/resource.d/test/Store", STORE)?;
+        pacemaker::install_config(machine)
+    })?;
+    on_all(&page, "chmod +x /usr/lib/ocf/resource.d/test/Store")?;
+    PacemakerCluster::start(&page.hosts)??.replace_resources(STATE_RESOURCES)?;
+    shell(&page, "alpha", TICKET)?;
+    page.wait_for("the promotion", || shell(&page, "beta", "grep promote /run/store.log").is_ok())?;
+    shell(&page, "gamma", "crm_attribute --node gamma --lifetime reboot --name standby --update on")?;
+    page.wait_for("the standby", || shell(&page, "gamma", "grep stop /run/store.log").is_ok())?;
+    page.hosts.run("alpha", &WAIT)?;
+    let database = "systemctl show --property MainPID store; cat /run/store.log";
+    let before = on_all(&page, database)?;
+    page.run_page(CONVERT)?;
+
+    page.run_page(GUIDE.split_once("### Return to Pacemaker").ok_or("the guide has no way back")?.0)?;
+    let (after, status) = (on_all(&page, database)?, shell(&page, "alpha", "paceline status")?);
+    println!("{status}");
+    if after != before {
+        return Err(format!("the database was {before:?}, and is now {after:?}\n{}", page.hosts.logs()));
     }
     Ok(())
 }

@@ -131,7 +131,11 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
             .because(error)
         })?;
     }
+    let last_state = machine.stop_pacemaker(context)?;
     if machine.start_daemon(context)? {
+        if let Some(state) = last_state {
+            state.take_over(false, &mut context.connect()?, context)?;
+        }
         context.output.line(&format!("{node} is a node of the cluster {} again", config.cluster.name));
         machine.wait(context)?;
     }

@@ -204,7 +204,10 @@ fn wait_until_online(node: &NodeId, client: &mut Client) -> Result<(), Failure> 
         // A remote node refuses requests until it has a connection to a member.
         let reply = client.request(&ControlRequest::Status, REPLY_TIMEOUT);
         if let Ok(ControlResponse::Summary(summary)) = &reply
-            && summary.nodes.iter().any(|it| it.name == *node && it.state == NodeCondition::Online)
+            && summary.nodes.iter().any(|it| {
+                it.name == *node
+                    && matches!(it.state, NodeCondition::Online | NodeCondition::Standby | NodeCondition::Maintenance)
+            })
         {
             return Ok(());
         }
@@ -325,15 +328,19 @@ pub(super) fn join(args: &Join, context: &Context<'_>) -> Result<(), Failure> {
         }
     };
     machine.write_node_files(&node, &keys, &file, None)?;
+    let last_state = machine.stop_pacemaker(context)?;
+    let take_over = |client: &mut Client| last_state.as_ref().map_or(Ok(()), |it| it.take_over(false, client, context));
     if machine.start_daemon(context)? {
         let mut client = machine::connect_after_start(context)?;
         if config::parse_stored(&file).config.is_some_and(|config| config.is_remote(&node)) {
             wait_until_online(&node, &mut client)?;
+            take_over(&mut client)?;
             context.output.line(&format!("{node} is a remote node of {cluster}"));
             return Ok(());
         }
         // The inviting host does this too, but it can be offline by now.
         give_vote(&node, &mut client)?;
+        take_over(&mut client)?;
         client.wait_idle(JOIN_TIMEOUT)?;
         context.output.line(&format!("{node} is a member of {cluster}"));
     }

@@ -145,14 +145,16 @@ impl HostOptions {
         context.end_dry_run(&format!("write the files in {}{start}, and {action}", self.directory.display()))
     }
 
+    /// Stops Pacemaker if the daemon replaces it.
+    pub(super) fn stop_pacemaker(&self, context: &Context<'_>) -> Result<Option<pacemaker::LastState>, Failure> {
+        (self.replace_pacemaker && self.starts_daemon()).then(|| pacemaker::stop(&self.directory, context)).transpose()
+    }
+
     /// Starts the daemon and waits until it accepts connections. Returns `false` if the operator has to start it.
     pub(super) fn start_daemon(&self, context: &Context<'_>) -> Result<bool, Failure> {
         if !self.starts_daemon() {
             context.output.note("pacelined was not started; to start it: systemctl enable --now pacelined");
             return Ok(false);
-        }
-        if self.replace_pacemaker {
-            pacemaker::stop(context)?;
         }
         systemctl(&["enable", "--now"])?;
         connect_after_start(context).map(|_| true)

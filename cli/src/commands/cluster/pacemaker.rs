@@ -1,9 +1,17 @@
 //! Replaces Pacemaker on this host while its services keep running (`--replace-pacemaker`).
 
+mod state;
+
+use super::machine::START_TIMEOUT;
+use super::write_private_file;
+use crate::client::Client;
 use crate::commands::Context;
 use crate::failure::Failure;
+use api::control::ControlRequest;
 use config::NodeId;
-use std::collections::BTreeMap;
+use scheduler::situation::Situation;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use toml_edit::{Array, DocumentMut, Item, Table, value};
 
@@ -69,16 +77,78 @@ fn read_addresses(map: &str) -> BTreeMap<String, Vec<String>> {
     nodes.into_values().filter_map(|(name, addresses)| Some((name?.to_owned(), addresses))).collect()
 }
 
+/// Returns the CIB of the running Pacemaker, as text and parsed.
+fn query_cib() -> Result<(String, Situation), Failure> {
+    let text = run("cibadmin", &["--query"])
+        .map_err(|it| it.hint("Pacemaker must run on this host: systemctl status pacemaker"))?;
+    let situation =
+        import::read(&text).map_err(|error| Failure::refused("cannot read the CIB of Pacemaker").because(error))?;
+    Ok((text, situation))
+}
+
+/// Last state of the Pacemaker on this host.
+pub(super) struct LastState {
+    situation: Situation,
+    /// Name of this host in Pacemaker.
+    node: String,
+    /// Copy of the CIB, which remains for the operator if the command fails.
+    copy: PathBuf,
+}
+
+impl LastState {
+    /// Passes the state of this node to its daemon. The first node also passes the state of the cluster. A later one
+    /// would undo changes, such as the revocation of a ticket.
+    pub(super) fn take_over(&self, is_first: bool, client: &mut Client, context: &Context<'_>) -> Result<(), Failure> {
+        // The first probes may set or delete attributes. If they are slow, the state is still needed.
+        let _ = client.wait_idle(START_TIMEOUT);
+        let (config, node) = (client.request_config()?, client.request_node_name()?);
+        let mut requests = state::node_requests(&self.situation, &self.node, &config, &node);
+        if is_first {
+            requests.extend(state::cluster_requests(&self.situation, &config));
+        }
+        let (mut taken, mut lost) = (Vec::new(), Vec::new());
+        for (name, request) in requests {
+            match client.request_change(&request) {
+                Ok(_) => taken.push(name),
+                Err(failure) => lost.push(format!("{name}: {failure}")),
+            }
+        }
+        if !taken.is_empty() {
+            context.output.line(&format!("taken over from Pacemaker: {}", taken.join(", ")));
+            // Some agents need their attributes to report the role of a service.
+            client.request_change(&ControlRequest::Cleanup { resource: None, node: Some(node.clone()) })?;
+        }
+        let failures = self.situation.status.iter().filter(|it| it.name == self.node).flat_map(|it| &it.failures);
+        for resource in failures.filter(|it| it.count > 0).map(|it| &it.resource).collect::<BTreeSet<_>>() {
+            context.output.note(&format!(
+                "the failures of {resource} on {node} no longer count; to keep it away: paceline resource ban {resource} {node}"
+            ));
+        }
+        if lost.is_empty() {
+            return std::fs::remove_file(&self.copy).map_err(|error| Failure::cannot("delete", &self.copy, error));
+        }
+        let failure = Failure::refused(format!("{node} has replaced Pacemaker, but some of its state is missing"));
+        Err(lost.iter().fold(failure, Failure::because).hint(format!(
+            "{} has the values; before the last step, set them with `paceline node attribute` or `paceline ticket grant`",
+            self.copy.display()
+        )))
+    }
+}
+
 /// Stops Pacemaker on this host without its services, and disables it. Its cluster stays in maintenance mode, also if
-/// it is started again.
-pub(super) fn stop(context: &Context<'_>) -> Result<(), Failure> {
+/// it is started again. The last CIB is saved in `directory`.
+pub(super) fn stop(directory: &Path, context: &Context<'_>) -> Result<LastState, Failure> {
     run("crm_attribute", &["--type", "crm_config", "--name", "maintenance-mode", "--update", "true"])?;
     // Waits for actions that began earlier.
     run("crm_resource", &["--wait"])?;
+    // Pacemaker deletes the temporary attributes of a node that leaves.
+    let (text, situation) = query_cib()?;
+    let (node, copy) = (run("crm_node", &["--name"])?.trim().to_owned(), directory.join("pacemaker.xml"));
+    write_private_file(&copy, &text)?;
     // `sbd` stops with Corosync, and starts only with it.
     run("systemctl", &["disable", "--now", "pacemaker", "corosync"])?;
     context.output.line("Pacemaker is stopped and disabled on this host; its services keep running");
-    Ok(())
+    Ok(LastState { situation, node, copy })
 }
 
 #[cfg(test)]

@@ -86,6 +86,11 @@ fn check_resources(
     };
     let (known, asked): (Vec<_>, Vec<_>) = resources.iter().partition(is_known);
     let mut found = unknown_agents(ocf_root, text, &asked);
+    for (name, reason) in import::find_stack_clients(&config.written) {
+        let Some(resource) = asked.iter().find(|it| it.name.as_str() == name) else { continue };
+        let hint = "see \"Clusters that cannot migrate\" in docs/pacemaker.md";
+        found.push(Problem { severity: Severity::Error, ..new_warning(text, resource.span(), reason, hint) });
+    }
     let described = scan::installed_metadata(ocf_root, asked.iter().map(|resource| resource.agent).collect());
     let asked = asked.into_iter().filter_map(|resource| Some((resource, described.get(resource.agent)?)));
     let asked: Vec<(&CheckedResource<'_>, &Metadata)> = asked.collect();

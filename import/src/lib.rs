@@ -25,12 +25,14 @@ mod resource;
 mod rule;
 mod secret;
 mod situation;
+mod stack;
 mod status;
 mod unsupported;
 mod xml;
 
 pub use cluster_file::{cluster_file, with_cluster_file};
 pub use convert::{TUNING_OPTIONS, convert_cib, is_agent_property};
+pub use stack::find_stack_clients;
 
 use scheduler::situation::Situation;
 use thiserror::Error;

@@ -52,7 +52,8 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
     // `missing` already lists the resources that do not run now, with the present reason.
     found.retain(|finding| finding.absent.is_none() || !missing.iter().any(|it| it.absent == finding.absent));
     let words = |found: Vec<Finding>| -> Vec<String> { found.into_iter().map(|finding| finding.words).collect() };
-    let (missing, found) = (words(missing), words(found));
+    let (missing, mut found) = (words(missing), words(found));
+    found.extend(import::find_stack_clients(&config.written).into_iter().map(|(_, reason)| reason));
     let electorate = Electorate::from_config(&config);
     // An arbiter votes for the remaining nodes.
     let may_act = |left: &BTreeSet<&str>| electorate.can_continue(|node| left.contains(node.as_str()), true);

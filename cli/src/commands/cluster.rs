@@ -138,7 +138,9 @@ fn create_cluster(what: &str, machine: &HostOptions, context: &Context<'_>) -> R
     let node = machine.name()?;
     let file = if machine.replace_pacemaker {
         let file = ClusterFile::read(given)?;
-        check_support(file.check(context.output)?)?;
+        let config = file.check(context.output)?;
+        check_support(config)?;
+        pacemaker::expect_replaceable(Some(config))?;
         pacemaker::adapt_file(&file.text, &node)?
     } else {
         format!("[cluster]\nname = {what:?}\n\n[nodes.{node}]\naddresses = [\"{}\"]\n", machine.address()?)

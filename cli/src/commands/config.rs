@@ -130,7 +130,11 @@ fn import_cib(cib: &Path, name: &str, out: Option<&Path>, context: &Context<'_>)
     for item in &written.left_out {
         context.output.note(&format!("left out: {item}"));
     }
-    for what in ::config::parse(&written.text).config.iter().flat_map(|config| &config.beyond) {
+    let Some(config) = ::config::parse(&written.text).config else { return Ok(()) };
+    for (_, reason) in ::import::find_stack_clients(&config.written) {
+        context.output.note(&reason);
+    }
+    for what in &config.beyond {
         context.output.note(&format!("this version cannot apply the file, because it does not support {what}"));
     }
     Ok(())

@@ -136,6 +136,18 @@ fn on_all(page: &PageHosts, script: &str) -> Result<Vec<String>, String> {
     NODES.iter().map(|node| shell(page, node, script)).collect()
 }
 
+/// Checks that the first step with this cluster file is refused for this reason, and changes nothing.
+fn expect_refusal(page: &PageHosts, file: &str, reason: &str) -> Result<(), String> {
+    let text = shell(page, "alpha", &format!("! paceline cluster init {file} --replace-pacemaker 2>&1"))?;
+    println!("{text}");
+    shell(
+        page,
+        "alpha",
+        "test ! -e /etc/paceline/local.toml; cibadmin --query >now.xml; ! grep maintenance-mode now.xml",
+    )?;
+    text.contains(reason).then_some(()).ok_or(format!("the refusal lacks {reason:?}: {text}"))
+}
+
 /// Replaces a Pacemaker with a promoted database that needs a ticket. The database keeps its processes and its roles.
 pub fn with_state() -> Result<(), String> {
     let mut page = PageHosts::start_with("state", |machine, directory| {
@@ -153,6 +165,9 @@ pub fn with_state() -> Result<(), String> {
     let database = "systemctl show --property MainPID store; cat /run/store.log";
     let before = on_all(&page, database)?;
     page.run_page(CONVERT)?;
+
+    shell(&page, "alpha", r#"printf '[resources.dlm]\nagent = "ocf:pacemaker:controld"' | cat shop.toml - >dlm.toml"#)?;
+    expect_refusal(&page, "dlm.toml", "DLM needs Corosync")?;
 
     page.run_page(GUIDE.split_once("### Return to Pacemaker").ok_or("the guide has no way back")?.0)?;
     let (after, status) = (on_all(&page, database)?, shell(&page, "alpha", "paceline status")?);

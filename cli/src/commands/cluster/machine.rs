@@ -90,7 +90,7 @@ impl HostOptions {
         }
         // The checks would report the Pacemaker that will be stopped.
         if self.replace_pacemaker {
-            return Ok(());
+            return pacemaker::expect_replaceable(None);
         }
         for check in doctor::check_new_host(Path::new(STATE), port) {
             let Some(problem) = check.problem else { continue };

@@ -1,5 +1,6 @@
 //! Replaces Pacemaker on this host while its services keep running (`--replace-pacemaker`).
 
+mod obstacle;
 mod state;
 
 use super::machine::START_TIMEOUT;
@@ -8,7 +9,7 @@ use crate::client::Client;
 use crate::commands::Context;
 use crate::failure::Failure;
 use api::control::ControlRequest;
-use config::NodeId;
+use config::{Config, NodeId};
 use scheduler::situation::Situation;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -84,6 +85,11 @@ fn query_cib() -> Result<(String, Situation), Failure> {
     let situation =
         import::read(&text).map_err(|error| Failure::refused("cannot read the CIB of Pacemaker").because(error))?;
     Ok((text, situation))
+}
+
+/// Fails if a service cannot be taken over. A host that joins does not know the new cluster file yet.
+pub(super) fn expect_replaceable(new: Option<&Config>) -> Result<(), Failure> {
+    obstacle::check(&query_cib()?.1, &obstacle::list_processes(), new)
 }
 
 /// Last state of the Pacemaker on this host.

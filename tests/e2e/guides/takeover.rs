@@ -5,6 +5,7 @@ use crate::harness::client::{Client, ClientRequest};
 use crate::harness::hosts::{Hosts, NODES, SERVICE};
 use crate::harness::pacemaker::{self, PacemakerCluster};
 use crate::harness::page::{self, PageHosts, Part, read_parts};
+use crate::harness::systemd_host::CONTAINERS;
 use crate::services::database::{self, Database};
 use std::time::Duration;
 
@@ -97,7 +98,14 @@ pub fn there_and_back() -> Result<(), String> {
 }
 
 /// Files that [`with_state`] requires.
-pub const STATE_FILES: &[&str] = &["/usr/bin/systemd-nspawn", "/usr/sbin/corosync", "/usr/sbin/pacemakerd"];
+pub const STATE_FILES: &[&str] = &[
+    "/usr/bin/systemd-nspawn",
+    "/usr/sbin/corosync",
+    "/usr/sbin/pacemakerd",
+    "/usr/bin/podman",
+    "/usr/sbin/runc",
+    "/bin/busybox",
+];
 
 /// Agent of a replicated database, which logs its actions. Monitors set no score, and read the role from attributes.
 const STORE: &str = r#"#!/bin/sh
@@ -121,7 +129,16 @@ const STATE_RESOURCES: &str = r#"<resources>
 <clone id="stores"><meta_attributes id="m"><nvpair id="m1" name="promotable" value="true"/></meta_attributes>
 <primitive id="store" class="ocf" provider="test" type="Store"><operations><op id="o1" name="monitor" interval="10s"/>
 <op id="o2" name="monitor" interval="9s" role="Promoted"/></operations></primitive></clone>
+<bundle id="writer"><podman image="localhost/writer:1" network="none" run-command="/bin/sh /write"/></bundle>
 </resources>"#;
+
+/// Prepares podman, which cannot store images on the overlay of a host, and builds the image of the bundle.
+const IMAGE: &str = r#"mkdir -p /var/lib/containers image/bin
+mount -t tmpfs images /var/lib/containers
+printf '[storage]\ndriver="vfs"\ngraphroot="/var/lib/containers/s"\nrunroot="/run/s"' >/etc/containers/storage.conf
+for tool in sh sleep true; do cp /bin/busybox image/bin/$tool; done
+echo 'trap exit TERM; sleep 1d & wait' >image/write
+tar -C image -c . | podman import - localhost/writer:1"#;
 
 /// Lets the database depend on a ticket.
 const TICKET: &str = r#"crm_ticket --ticket site --grant --force &&
@@ -149,13 +166,16 @@ fn expect_refusal(page: &PageHosts, file: &str, reason: &str) -> Result<(), Stri
 }
 
 /// Replaces a Pacemaker with a promoted database that needs a ticket. The database keeps its processes and its roles.
+/// The container of a bundle never runs twice.
 pub fn with_state() -> Result<(), String> {
     let mut page = PageHosts::start_with("state", |machine, directory| {
         page::write_files(machine, directory)?;
         machine.write("usr/lib/ocf/resource.d/test/Store", STORE)?;
+        machine.write("etc/containers/containers.conf", CONTAINERS)?;
         pacemaker::install_config(machine)
     })?;
     on_all(&page, "chmod +x /usr/lib/ocf/resource.d/test/Store")?;
+    on_all(&page, IMAGE)?;
     PacemakerCluster::start(&page.hosts)??.replace_resources(STATE_RESOURCES)?;
     shell(&page, "alpha", TICKET)?;
     page.wait_for("the promotion", || shell(&page, "beta", "grep promote /run/store.log").is_ok())?;
@@ -166,6 +186,12 @@ pub fn with_state() -> Result<(), String> {
     let before = on_all(&page, database)?;
     page.run_page(CONVERT)?;
 
+    expect_containers(&page, "writer-podman-0")?;
+    expect_refusal(&page, "shop.toml", "the bundle writer runs")?;
+    let stop = GUIDE.lines().find(|line| line.contains("-v Stopped")).ok_or("the guide stops no bundle")?;
+    shell(&page, "alpha", &stop.replace("NAME", "writer"))?;
+    expect_containers(&page, "")?;
+
     shell(&page, "alpha", r#"printf '[resources.dlm]\nagent = "ocf:pacemaker:controld"' | cat shop.toml - >dlm.toml"#)?;
     expect_refusal(&page, "dlm.toml", "DLM needs Corosync")?;
 
@@ -175,5 +201,11 @@ pub fn with_state() -> Result<(), String> {
     if after != before {
         return Err(format!("the database was {before:?}, and is now {after:?}\n{}", page.hosts.logs()));
     }
-    Ok(())
+    expect_containers(&page, "paceline-writer.0")
+}
+
+/// Checks the names of the running containers on all hosts.
+fn expect_containers(page: &PageHosts, expected: &str) -> Result<(), String> {
+    let names = on_all(page, "podman ps --format {{.Names}}")?.join(" ");
+    (names.trim() == expected).then_some(()).ok_or(format!("the containers are {names:?}, not {expected:?}"))
 }

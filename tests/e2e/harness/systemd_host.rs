@@ -23,7 +23,7 @@ const MASKED: [&str; 8] = [
 ];
 
 /// Podman settings for a host without cgroup controllers, with low limits.
-const CONTAINERS: &str = "[containers]\ndefault_ulimits = []\npids_limit = 0\n\
+pub const CONTAINERS: &str = "[containers]\ndefault_ulimits = []\npids_limit = 0\n\
                           [engine]\nruntime = \"runc\"\nevents_logger = \"file\"\n";
 
 /// A test host with systemd, on or off.

@@ -44,6 +44,14 @@ const MAX_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 /// # Errors
 /// Returns the same errors as [`crate::read`].
 pub fn convert_cib(text: &str, name: &str) -> Result<WrittenFile, ReadError> {
+    convert_cib_with_sbd(text, name, "")
+}
+
+/// Like [`convert_cib`]. `sbd_settings` is the text of `/etc/sysconfig/sbd`, which has the disks if the CIB does not.
+///
+/// # Errors
+/// Returns the same errors as [`crate::read`].
+pub fn convert_cib_with_sbd(text: &str, name: &str, sbd_settings: &str) -> Result<WrittenFile, ReadError> {
     let (situation, forms) = crate::situation::read(text)?;
     let mut configuration = Configuration::clone(&situation.configuration);
     let mut left_out = ids::replace_node_ids(&mut configuration);
@@ -58,7 +66,7 @@ pub fn convert_cib(text: &str, name: &str) -> Result<WrittenFile, ReadError> {
     let mut entries = configuration.nodes.extract_if(.., |node| forms.remote.contains(&node.name)).collect();
     let members = configuration.nodes.iter().filter(|node| node.kind == NodeKind::Member).count();
     let mut remote_nodes = remote::convert_connections(&mut configuration, &mut entries, &mut left_out);
-    let fencing = fencing::extract_fencing(&mut configuration, &mut left_out);
+    let fencing = fencing::extract_fencing(&mut configuration, sbd_settings, &mut left_out);
     // Guests have no fence devices.
     remote_nodes.extend(remote::convert_guests(&mut configuration, &mut entries, &mut left_out));
     left_out

@@ -9,7 +9,11 @@ use std::time::Duration;
 
 /// Moves the fence devices out of the resources and drops all constraints on them. Settings that are lost are added to
 /// `left_out`.
-pub(crate) fn extract_fencing(configuration: &mut Configuration, left_out: &mut Vec<String>) -> FencingSettings {
+pub(crate) fn extract_fencing(
+    configuration: &mut Configuration,
+    sbd_settings: &str,
+    left_out: &mut Vec<String>,
+) -> FencingSettings {
     let members = configuration.nodes.iter().filter(|node| node.kind == NodeKind::Member);
     let nodes: Vec<NodeId> = members.filter_map(|node| NodeId::new(&node.name).ok()).collect();
     let timeout = take_fencing_timeout(configuration, left_out);
@@ -32,7 +36,7 @@ pub(crate) fn extract_fencing(configuration: &mut Configuration, left_out: &mut 
             hints.extend(banned);
         }
         let hints: Vec<NodeId> = hints.into_iter().cloned().collect();
-        match convert_device(resource, &templates, agent, (&nodes, &hints), timeout, left_out) {
+        match convert_device(resource, &templates, agent, (&nodes, &hints), timeout, sbd_settings, left_out) {
             // A node has only one watchdog, even if the CIB has several devices for it.
             Ok(device) if device.agent == WATCHDOG && has_watchdog(&fencing) => {}
             Ok(device) => fencing.devices.push(Device { enabled: device.enabled && is_usable, ..device }),
@@ -117,6 +121,10 @@ fn add_watchdog(
     if !has || !waits || has_watchdog(fencing) {
         return;
     }
+    if let Some(device) = fencing.devices.iter().find(|device| device.agent == config::SBD) {
+        left_out.push(format!("stonith-watchdog-timeout: nodes are fenced through the disks of {}", device.name));
+        return;
+    }
     match (DeviceId::new(WATCHDOG), plugin::check_watchdogs(nodes.len())) {
         (Ok(name), Ok(())) if fencing.devices.iter().all(|device| device.name != name) => {
             let plugs = nodes.iter().map(|node| (node.clone(), node.to_string())).collect();
@@ -145,6 +153,7 @@ fn convert_device(
     agent: String,
     (nodes, hints): (&[NodeId], &[NodeId]),
     usual: Option<Duration>,
+    sbd_settings: &str,
     left_out: &mut Vec<String>,
 ) -> Result<Device, String> {
     let name = DeviceId::new(&resource.id).map_err(|error| format!("invalid name: {error}"))?;
@@ -157,6 +166,9 @@ fn convert_device(
         }
     }
     secret::replace_placeholders(&resource.id, params.iter_mut().map(|(name, text)| (name.as_str(), text)), left_out);
+    if let Some(disks) = plugin::add_disks(&agent, &mut params, sbd_settings) {
+        left_out.push(format!("the disks of {name}, which the CIB lacks: the file has those of this host ({disks})"));
+    }
     let agent = plugin::replace_plugin(&agent, &mut params, nodes.len())?;
     let says_time = ["pcmk_reboot_timeout", "pcmk_off_timeout"].iter().any(|name| params.contains_key(*name));
     let mut device = crate::device::create_device(name, &agent, params, (nodes, hints), left_out);

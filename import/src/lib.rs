@@ -31,7 +31,7 @@ mod unsupported;
 mod xml;
 
 pub use cluster_file::{cluster_file, with_cluster_file};
-pub use convert::{TUNING_OPTIONS, convert_cib, is_agent_property};
+pub use convert::{TUNING_OPTIONS, convert_cib, convert_cib_with_sbd, is_agent_property};
 pub use stack::find_stack_clients;
 
 use scheduler::situation::Situation;

@@ -1,7 +1,24 @@
-//! Replaces fence plugins of older Pacemaker clusters by fence agents, and sbd by the watchdog of paceline.
+//! Replaces fence plugins of older Pacemaker clusters by fence agents, and sbd by the built-in devices.
 
-use config::WATCHDOG;
+use config::{SBD, WATCHDOG};
 use std::collections::BTreeMap;
+
+/// Agents that fence through shared disks.
+const DISK_AGENTS: [&str; 2] = ["fence_sbd", "external/sbd"];
+
+/// Parameters of these agents that name the disks.
+const DISK_PARAMETERS: [&str; 2] = ["devices", "sbd_device"];
+
+/// Adds the disks from the settings of the daemon `sbd` to a device that names none. Returns the added disks.
+pub(crate) fn add_disks<'s>(agent: &str, params: &mut BTreeMap<String, String>, settings: &'s str) -> Option<&'s str> {
+    if !DISK_AGENTS.contains(&agent) || DISK_PARAMETERS.iter().any(|name| params.contains_key(*name)) {
+        return None;
+    }
+    let value = settings.lines().rev().find_map(|line| line.trim().strip_prefix("SBD_DEVICE="))?;
+    let disks = Some(value.split(" #").next()?.trim().trim_matches(['"', '\''])).filter(|it| !it.is_empty())?;
+    params.insert("devices".to_owned(), disks.to_owned());
+    Some(disks)
+}
 
 /// Returns the fence agent for a device. The parameters of a plugin are converted to those of the agent.
 pub(crate) fn replace_plugin(
@@ -10,7 +27,20 @@ pub(crate) fn replace_plugin(
     members: usize,
 ) -> Result<String, String> {
     match agent {
-        "fence_watchdog" | "fence_sbd" | "external/sbd" => {
+        _ if DISK_AGENTS.contains(&agent) => {
+            let disks = DISK_PARAMETERS.iter().find_map(|name| params.remove(*name)).ok_or(
+                "its disks are unknown; find SBD_DEVICE in /etc/sysconfig/sbd or /etc/default/sbd of a node, and run: \
+                 paceline fencing create NAME sbd devices=DISK nodes=all",
+            )?;
+            let disks: Vec<&str> = disks.split([',', ';', ' ']).filter(|disk| !disk.is_empty()).collect();
+            if let Some(delay) = params.remove("delay") {
+                params.entry("pcmk_delay_base".to_owned()).or_insert(delay);
+            }
+            params.retain(|name, _| name.starts_with("pcmk_"));
+            params.insert("devices".to_owned(), disks.join(","));
+            Ok(SBD.to_owned())
+        }
+        "fence_watchdog" => {
             check_watchdogs(members)?;
             params.retain(|name, _| name.starts_with("pcmk_"));
             Ok(WATCHDOG.to_owned())

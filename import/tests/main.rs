@@ -42,7 +42,7 @@ fn a_database_on_drbd_keeps_its_promotable_clone() {
 #[test]
 fn old_plugins_and_watchdogs_are_replaced_or_named() {
     let (text, _, left_out) = taken("sap");
-    assert!(!text.contains("external/") && left_out.contains("watchdogs cannot decide"), "{left_out}");
+    assert!(!text.contains("external/") && left_out.contains("its disks are unknown"), "{left_out}");
     let (text, config, left_out) = taken("virtual-machines");
     let watchdog = config.devices.values().find(|device| device.agent == config::WATCHDOG).expect("it has one");
     assert_eq!(watchdog.plugs.len(), 3, "{text}");
@@ -131,4 +131,23 @@ fn several_plugs_for_an_agent_that_switches_only_the_first_are_reported() {
     let cib = include_str!("cibs/nfs.xml").replace("fence_apc", "fence_apc_snmp");
     let left_out = import::convert_cib(&cib, "nfs").expect("a CIB").left_out.join("\n");
     assert!(left_out.contains("must be corrected") && left_out.contains("switches only the first"), "{left_out}");
+}
+
+#[test]
+fn sbd_keeps_its_disks() {
+    let settings = "#SBD_DEVICE=\"\"\nSBD_DEVICE=\"/dev/x;/dev/y\"\n";
+    for (agent, parameter, disks) in [
+        ("fence_sbd", "<nvpair name='devices' value='/dev/a,/dev/b'/>", ["/dev/a", "/dev/b"]),
+        ("external/sbd", "<nvpair name='sbd_device' value='/dev/a; /dev/b;'/>", ["/dev/a", "/dev/b"]),
+        ("external/sbd", "", ["/dev/x", "/dev/y"]),
+    ] {
+        let delay = "<nvpair name=\"pcmk_delay_max\"";
+        let cib =
+            include_str!("cibs/sap.xml").replace("external/sbd", agent).replace(delay, &[parameter, delay].concat());
+        let text = import::convert_cib_with_sbd(&cib, "sap", settings).expect("a CIB").text;
+        let config = config::parse(&text).config.unwrap_or_else(|| panic!("{text}"));
+        let device = &config.devices["stonith-sbd"];
+        assert_eq!((device.agent.as_str(), device.disks()), (config::SBD, Ok(disks.to_vec())), "{text}");
+        assert_eq!((device.plugs.len(), device.random_delay.as_secs(), config.quorum.two_node), (2, 30, true));
+    }
 }

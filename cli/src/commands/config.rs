@@ -115,7 +115,9 @@ fn create_file(path: &Path, text: &str) -> std::io::Result<()> {
 }
 
 fn import_cib(cib: &Path, name: &str, out: Option<&Path>, context: &Context<'_>) -> Result<(), Failure> {
-    let mut written = ::import::convert_cib(&read_text(cib)?, name).map_err(|error| cib_failure(cib, error))?;
+    let sbd = ["/etc/sysconfig/sbd", "/etc/default/sbd"].iter().find_map(|path| std::fs::read_to_string(path).ok());
+    let mut written = ::import::convert_cib_with_sbd(&read_text(cib)?, name, &sbd.unwrap_or_default())
+        .map_err(|error| cib_failure(cib, error))?;
     if let Some((text, unknown)) = remove_unknown_parameters(&written.text) {
         written.text = text;
         written.left_out.extend(unknown);

@@ -30,6 +30,7 @@ mod monitor;
 mod new_file;
 mod node;
 mod outage;
+mod pcs;
 mod plan;
 mod pointer;
 mod property;
@@ -77,7 +78,7 @@ pub(crate) struct CommandLine {
 impl CommandLine {
     /// Parses the command line. Ends the program if its syntax is wrong, and fails if an option would have no effect.
     pub(crate) fn read() -> Result<CommandLine, Failure> {
-        let words = std::env::args_os().map(constraint::escape_infinity);
+        let words = pcs::translate_options(std::env::args_os().map(constraint::escape_infinity).collect());
         let matches = CommandLine::command().try_get_matches_from(words).map_err(|error| {
             let is_word = error.get(ContextKind::InvalidArg).is_none_or(|it| !it.to_string().starts_with('-'));
             let is_unknown =

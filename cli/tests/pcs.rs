@@ -191,3 +191,35 @@ fn pcs_makes_the_same_cluster_of_each_row() {
     }
     assert!(same > 45, "only {same} commands were compared");
 }
+
+#[test]
+fn commands_and_the_import_make_the_same_fence_device() {
+    for line in [
+        "fence_apc pcmk_host_map=n1:1,2;n2:3 pcmk_host_argument=outlet pcmk_action_limit=-1 pcmk_list_timeout=9",
+        "fence_apc pcmk_host_list=n1 pcmk_monitor_timeout=30s pcmk_monitor_retries=4 pcmk_status_timeout=40",
+        "fence_apc pcmk_host_list=n1 pcmk_reboot_action=off pcmk_reboot_retries=4 pcmk_off_timeout=9 pcmk_reboot_timeout=90",
+        "fence_apc pcmk_host_list=n1 pcmk_delay_max=15 pcmk_delay_base=5",
+        "fence_apc pcmk_host_list=n1,n2 pcmk_delay_base=n1:5s;n2:0",
+        "fence_sbd devices=/dev/a,/dev/b pcmk_monitor_timeout=20s",
+        "fence_watchdog",
+        "external/ipmi hostname=n1 ipaddr=10.9.0.1 userid=ha passwd=x",
+    ] {
+        let home = tempfile::tempdir().unwrap();
+        let path = home.path().join("c.toml");
+        std::fs::write(&path, import::convert_cib(EMPTY_CIB, "shop").unwrap().text).unwrap();
+        let output =
+            run(&format!("paceline stonith create f {} --force -f c.toml", line.replace(';', "\\;")), home.path());
+        assert!(output.status.success(), "{line}: {}", String::from_utf8_lossy(&output.stderr));
+        let pairs = line.split(' ').filter_map(|word| word.split_once('='));
+        let pairs =
+            Vec::from_iter(pairs.map(|(name, value)| format!("<nvpair name='{name}' value='{value}'/>"))).concat();
+        let resources = format!(
+            "<resources><primitive id='f' class='stonith' type='{}'><instance_attributes id='p'>{pairs}\
+             </instance_attributes></primitive></resources>",
+            line.split(' ').next().unwrap()
+        );
+        let imported = import::convert_cib(&EMPTY_CIB.replace("<resources/>", &resources), "shop").unwrap().text;
+        let devices = |text: &str| config::parse(text).config.unwrap().devices;
+        assert_eq!(devices(&std::fs::read_to_string(&path).unwrap()), devices(&imported), "{line}");
+    }
+}

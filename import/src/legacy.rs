@@ -33,8 +33,15 @@ pub(crate) fn current_class(word: &str) -> String {
     if word == "stonith" { "fencing".to_string() } else { word.to_string() }
 }
 
+/// Returns the current name of a cluster option or meta attribute.
+#[must_use]
+pub fn current_option(name: &str) -> &str {
+    RENAMED_OPTIONS.iter().find(|(old, _)| *old == name).map_or(name, |(_, current)| current)
+}
+
 /// Returns the current name for an option's value.
-pub(crate) fn current_value(name: &str, value: &str) -> String {
+#[must_use]
+pub fn current_value(name: &str, value: &str) -> String {
     match name {
         "target-role" | "role" => current_role(value),
         "no-quorum-policy" if value.eq_ignore_ascii_case("suicide") => "fence".to_string(),

@@ -32,6 +32,8 @@ mod xml;
 
 pub use cluster_file::{cluster_file, with_cluster_file};
 pub use convert::{TUNING_OPTIONS, convert_cib, convert_cib_with_sbd, is_agent_property};
+pub use legacy::{current_option, current_value};
+pub use plugin::replace_plugin;
 pub use stack::find_stack_clients;
 
 use scheduler::situation::Situation;

@@ -21,11 +21,10 @@ pub(crate) fn add_disks<'s>(agent: &str, params: &mut BTreeMap<String, String>, 
 }
 
 /// Returns the fence agent for a device. The parameters of a plugin are converted to those of the agent.
-pub(crate) fn replace_plugin(
-    agent: &str,
-    params: &mut BTreeMap<String, String>,
-    members: usize,
-) -> Result<String, String> {
+///
+/// # Errors
+/// Returns the reason and a remedy if a cluster with this number of members has no equivalent.
+pub fn replace_plugin(agent: &str, params: &mut BTreeMap<String, String>, members: usize) -> Result<String, String> {
     match agent {
         _ if DISK_AGENTS.contains(&agent) => {
             let disks = DISK_PARAMETERS.iter().find_map(|name| params.remove(*name)).ok_or(

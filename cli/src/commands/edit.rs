@@ -42,6 +42,11 @@ pub(crate) struct EditOptions {
 }
 
 impl EditOptions {
+    /// Returns the options that change only this file.
+    pub(super) fn for_file(file: PathBuf, run: RunOptions) -> EditOptions {
+        EditOptions { file: Some(file), run, force: false }
+    }
+
     /// Returns `true` if an option is set that needs a cluster file.
     pub(super) fn is_about_file(&self) -> bool {
         self.file.is_some() || self.force
@@ -130,7 +135,8 @@ impl ShowOptions {
 
 /// Change, with the command line that requested it.
 pub(super) struct EditRequest<'a> {
-    change: FileChange,
+    /// `None` if all settings of the command are ignored.
+    change: Option<FileChange>,
     /// Words of the command line. Resources that they name can be interrupted without confirmation.
     words: Vec<String>,
     how: &'a EditOptions,
@@ -143,7 +149,9 @@ pub(super) fn edit_config(
     how: &EditOptions,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
-    let asked = EditRequest { change: make(words.clone()), words, how };
+    let mut change = make(words.clone());
+    let change = super::pcs::translate_change(&mut change, context.output)?.then_some(change);
+    let asked = EditRequest { change, words, how };
     match &how.file {
         Some(path) => asked.change_file(path, context),
         None => asked.change_cluster(context),
@@ -154,7 +162,7 @@ impl EditRequest<'_> {
     /// Returns the text with the change.
     fn edit_text(&self, text: &str, context: &Context<'_>) -> Result<String, Failure> {
         let mut editor = Editor::parse(text).map_err(edit_failure)?;
-        editor.apply_change(&self.change).map_err(edit_failure)?;
+        self.change.iter().try_for_each(|change| editor.apply_change(change)).map_err(edit_failure)?;
         editor.notes().iter().for_each(|note| context.output.note(note));
         Ok(editor.to_string())
     }
@@ -186,6 +194,15 @@ impl EditRequest<'_> {
             file.check(context.output).map_err(|_| {
                 Failure::refused(format!("nothing was changed: {shown} would become invalid")).hint(hint)
             })?;
+        }
+        // The line of an old setting may have changed.
+        let is_same = |one: &str, other: &str| one.split(" (line ").next() == other.split(" (line ").next();
+        let is_new = |what: &&String| {
+            old.parsed.config.as_ref().is_some_and(|old| !old.beyond.iter().any(|it| is_same(it, what)))
+        };
+        if let Some(what) = file.parsed.config.iter().flat_map(|config| &config.beyond).find(is_new) {
+            return Err(Failure::refused(format!("nothing was changed: unsupported in this version: {what}"))
+                .hint("leave it out; docs/pacemaker.md lists the differences"));
         }
         Ok(file)
     }
@@ -265,7 +282,7 @@ impl EditRequest<'_> {
             let named = self.named_resources([&old.parsed.config, &file.parsed.config]);
             // The name of its group or neighbor is no reason for a new resource to end a service.
             let is_lost = |name: &str| {
-                matches!(self.change, FileChange::CreateResource(_))
+                matches!(self.change, Some(FileChange::CreateResource(_)))
                     && preview.outages.iter().any(|it| it.kind == OutageKind::Stops && it.resource.as_str() == name)
             };
             let has_others = super::outage::confirm_others(

@@ -3,7 +3,7 @@
 use crate::failure::Failure;
 
 /// Words that are no command, and the hint for them. `NAME` stands for the next word.
-const POINTERS: [(&[&str], &str); 10] = [
+const POINTERS: &[(&[&str], &str)] = &[
     (&["resource stop"], "use: paceline resource disable NAME"),
     (&["resource start"], "use: paceline resource enable NAME"),
     (&["resource list", "resource status", "resource show"], "use: paceline status; for agents: paceline agent list"),
@@ -14,6 +14,31 @@ const POINTERS: [(&[&str], &str); 10] = [
     (&["config edit"], "use: paceline config draft FILE; edit it; then: paceline apply FILE"),
     (&["job create"], "use: paceline config draft FILE; add [jobs.NAME] to it; then: paceline apply FILE"),
     (&["cluster start"], "run on NAME: paceline cluster start; if its host is off: paceline fencing on NAME"),
+    (&["resource master"], "use: paceline resource promotable RESOURCE NAME"),
+    (&["resource bundle"], "use: paceline resource create RESOURCE image=IMAGE replicas=COUNT"),
+    (&["resource describe", "stonith describe"], "use: paceline agent describe NAME"),
+    (&["resource agents", "resource providers", "resource standards", "stonith list"], "use: paceline agent list"),
+    (&["resource move-with-constraint"], "use: paceline resource move NAME NODE --keep"),
+    (&["resource debug-start"], "use: paceline resource debug start NAME"),
+    (&["resource debug-stop"], "use: paceline resource debug stop NAME"),
+    (&["resource debug-monitor"], "use: paceline resource debug monitor NAME"),
+    (&["constraint show", "constraint list"], "use: paceline constraint config"),
+    (&["property show", "property list"], "use: paceline property config"),
+    (&["stonith show"], "use: paceline fencing status; or: paceline fencing config"),
+    (&["stonith sbd"], "use: paceline fencing create DEVICE sbd devices=DISK nodes=all; see docs/fencing.md"),
+    (&["cluster cib"], "use: paceline config draft FILE"),
+    (&["cluster cib-push"], "use: paceline apply FILE"),
+    (&["cluster verify"], "use: paceline validate FILE"),
+    (&["cluster standby"], "use: paceline node standby NAME"),
+    (&["cluster unstandby"], "use: paceline node online NAME"),
+    (
+        &["cluster setup", "cluster auth", "host auth"],
+        "use: paceline cluster init CLUSTER; then: paceline cluster invite",
+    ),
+    (&["cluster node add"], "use: paceline cluster invite"),
+    (&["cluster node add-remote", "cluster node add-guest"], "use: paceline cluster invite --remote"),
+    (&["cluster node remove", "cluster node delete"], "use: paceline node remove NAME"),
+    (&["quorum device"], "add [quorum.arbiter] to the cluster file: see docs/arbiter.md"),
 ];
 
 /// Returns the error for a command line that was not understood, if there is a hint for it.

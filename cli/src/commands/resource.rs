@@ -3,6 +3,7 @@
 
 mod change;
 
+use super::edit::{EditOptions, edit_config};
 use super::run_options::{RunOptions, always_waits, never_asks};
 use super::settle::ExpectedResult;
 use super::{Context, outage};
@@ -14,7 +15,9 @@ use api::OverrideEdit;
 use api::control::{CallReport, ControlRequest, ControlResponse, PreviewCommand};
 use api::summary::{ResourceSummary, Summary};
 use config::{NodeId, OperationName, ResourceId, TargetRole};
+use config_edit::FileChange;
 use resource_agents::Outcome;
+use std::path::PathBuf;
 use std::time::Duration;
 
 /// Timeout for a call of an agent by an operator. The operation has its own timeout.
@@ -64,11 +67,11 @@ pub(crate) enum RunningCommand {
     /// Resources that depend on it also restart.
     Restart(Args),
     /// Enable a resource, so that the cluster starts it
-    Enable(Args),
+    Enable(RoleArgs),
     /// Stop a resource and keep it stopped
     Disable {
         #[command(flatten)]
-        args: Args,
+        args: RoleArgs,
         /// Same as --yes
         #[arg(long)]
         force: bool,
@@ -120,6 +123,17 @@ pub(crate) enum DebugOperation {
 pub(crate) struct Args {
     /// Resource or group
     resource: ResourceId,
+    #[command(flatten)]
+    how: RunOptions,
+}
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct RoleArgs {
+    /// Resource or group
+    resource: ResourceId,
+    /// Change only `target-role` in this cluster file
+    #[arg(short, long, value_name = "FILE", conflicts_with = "wait")]
+    file: Option<PathBuf>,
     #[command(flatten)]
     how: RunOptions,
 }
@@ -179,6 +193,17 @@ fn requested_names(request: &ControlRequest, client: &mut Client) -> Vec<String>
 pub(crate) fn run(command: ResourceCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
         ResourceCommand::Change(command) => change::run(command, context),
+        ResourceCommand::Running(RunningCommand::Enable(RoleArgs { resource, file: Some(file), how })) => {
+            let how = EditOptions::for_file(file, how);
+            edit_config(|words| FileChange::Enable(words.concat()), vec![resource.to_string()], &how, context)
+        }
+        ResourceCommand::Running(RunningCommand::Disable {
+            args: RoleArgs { resource, file: Some(file), how },
+            ..
+        }) => {
+            let words = vec![resource.to_string(), "target-role=stopped".to_owned()];
+            edit_config(FileChange::SetMeta, words, &EditOptions::for_file(file, how), context)
+        }
         ResourceCommand::Running(command) => run_on_cluster(command, context),
     }
 }

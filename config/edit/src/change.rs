@@ -22,6 +22,8 @@ pub enum FileChange {
     SetMeta(Arguments),
     /// Requested by `resource utilization`.
     SetUtilization(Arguments),
+    /// Requested by `resource enable` for a file.
+    Enable(String),
     /// Requested by `resource manage`.
     Manage(Arguments),
     /// Requested by `resource unmanage`.
@@ -111,6 +113,7 @@ impl Editor {
             FileChange::RenameResource(words) => self.rename_resource(words),
             FileChange::SetMeta(words) => self.set_resource_meta(words),
             FileChange::SetUtilization(words) => self.set_resource_utilization(words),
+            FileChange::Enable(name) => self.enable_resource(name),
             FileChange::Manage(names) => self.set_managed(names, true),
             FileChange::Unmanage(names) => self.set_managed(names, false),
             FileChange::AddOperation(words) => self.add_operation(words),

@@ -2,9 +2,10 @@
 
 use crate::document::Editor;
 use crate::error::{EditError, Result};
-use crate::table::{parse_value, plain_text, set_pairs, set_value, table_of, text_list};
+use crate::resource::set_meta;
+use crate::table::{add_row, parse_value, plain_text, rows_mut, set_pairs, set_value, table_of, text_list};
 use crate::words::{CommandWords, Pair, ResourceArgs};
-use config::{DeviceId, OptionTable};
+use config::{DeviceAction, DeviceId, MAX_CALLS, OptionTable, format_duration, parse_duration};
 use toml_edit::{Array, InlineTable, Item, TableLike, Value};
 
 const CREATE_USAGE: &str = "fencing create NAME AGENT nodes=NODE,NODE [NAME=VALUE ...]";
@@ -29,7 +30,9 @@ impl Editor {
         }
         let pairs = self.device_options(name, &mut words)?;
         let mut table = table_of([("agent", Value::from(agent.trim_start_matches("stonith:")))]);
-        self.set_device(&mut table, &pairs)?;
+        set_params(&mut table, &pairs);
+        self.set_device_nodes(&mut table, &pairs)?;
+        set_options(&mut table, &pairs)?;
         if !table.contains_key("nodes") {
             let names = self.names("nodes").join(",");
             return Err(EditError::new(format!("no nodes given for fence device {name}"))
@@ -46,25 +49,15 @@ impl Editor {
         // Start with the current nodes, because those that stay keep their plugs.
         let mut changed = table_of(table.get("nodes").and_then(Item::as_value).map(|nodes| ("nodes", nodes.clone())));
         let pairs = self.device_options(name, &mut words)?;
-        self.set_device(&mut changed, &pairs)?;
+        self.set_device_nodes(&mut changed, &pairs)?;
         let Some(table) = self.table_mut("fencing", name) else { return Ok(()) };
-        for option in ["nodes", "timeout", "delay"] {
-            let is_named = pairs.iter().any(|(name, _)| file_option(name) == Some(option));
-            match changed.get(option).and_then(Item::as_value) {
-                Some(value) if is_named => set_value(table, option, value.clone()),
-                None if is_named => drop(table.remove(option)),
-                _ => {}
-            }
+        if let Some(nodes) =
+            changed.get("nodes").and_then(Item::as_value).filter(|_| pairs.iter().any(|it| is_nodes(it.0)))
+        {
+            set_value(table, "nodes", nodes.clone());
         }
-        set_pairs(
-            table,
-            "params",
-            pairs
-                .iter()
-                .copied()
-                .filter(|(name, _)| file_option(name).is_none() && !name.starts_with(PACEMAKER_PREFIX)),
-        );
-        Ok(())
+        set_params(table, &pairs);
+        set_options(table, &pairs)
     }
 
     /// `fencing enable|disable NAME ...`
@@ -101,17 +94,11 @@ impl Editor {
         Ok(read.params)
     }
 
-    fn set_device(&self, table: &mut dyn TableLike, pairs: &[Pair<'_>]) -> Result {
-        let params = pairs
-            .iter()
-            .copied()
-            .filter(|(name, _)| file_option(name).is_none() && !name.starts_with(PACEMAKER_PREFIX));
-        set_pairs(table, "params", params);
-        let named = pairs.iter().filter(|(name, _)| file_option(name) == Some("nodes"));
-        let nodes: Vec<_> = named.flat_map(|(_, text)| parse_plugs(text)).collect();
+    fn set_device_nodes(&self, table: &mut dyn TableLike, pairs: &[Pair<'_>]) -> Result {
+        let nodes: Vec<_> = pairs.iter().filter(|it| is_nodes(it.0)).flat_map(parse_plugs).collect();
         if nodes == [(ALL, None)] {
             set_value(table, "nodes", Value::from(ALL));
-            return self.set_device_options(table, pairs);
+            return Ok(());
         }
         for (node, _) in &nodes {
             self.find_node(node)?;
@@ -119,44 +106,105 @@ impl Editor {
         if !nodes.is_empty() {
             set_nodes(table, &nodes);
         }
-        self.set_device_options(table, pairs)
-    }
-
-    /// Sets all options except the nodes and the parameters of the agent.
-    fn set_device_options(&self, table: &mut dyn TableLike, pairs: &[Pair<'_>]) -> Result {
-        for (name, text) in pairs {
-            match file_option(name) {
-                Some("nodes") => {}
-                Some(_) if text.is_empty() => {}
-                Some(option) => {
-                    let option = OptionTable::Device.parse_option(option, text)?;
-                    set_value(table, option.name, parse_value(&option.value));
-                }
-                None if *name == "pcmk_host_check" => {}
-                None if name.starts_with(PACEMAKER_PREFIX) => {
-                    return Err(EditError::new(format!("unsupported fence device option: {name}"))
-                        .hint("supported: pcmk_host_list, pcmk_host_map, pcmk_reboot_timeout and pcmk_delay_base"));
-                }
-                None => {}
-            }
-        }
         Ok(())
     }
 }
 
-/// Returns the option's name in the cluster file, or `None` for parameters of the agent and unsupported options.
-fn file_option(name: &str) -> Option<&'static str> {
-    match name {
-        "nodes" | "pcmk_host_list" | "pcmk_host_map" => Some("nodes"),
-        "pcmk_reboot_timeout" | "pcmk_off_timeout" => Some("timeout"),
-        "pcmk_delay_base" => Some("delay"),
-        _ => None,
-    }
+fn is_nodes(name: &str) -> bool {
+    matches!(name, "nodes" | "pcmk_host_list" | "pcmk_host_map")
 }
 
-/// Parses a list of nodes, with their plugs if given: `n1,n2`, `n1:1;n2:2`.
-fn parse_plugs(text: &str) -> Vec<(&str, Option<&str>)> {
-    let entries = text.split([',', ';', ' ']).filter(|entry| !entry.is_empty());
+fn set_params(table: &mut dyn TableLike, pairs: &[Pair<'_>]) {
+    set_pairs(
+        table,
+        "params",
+        pairs.iter().copied().filter(|it| !is_nodes(it.0) && !it.0.starts_with(PACEMAKER_PREFIX)),
+    );
+}
+
+/// Sets all options except the nodes and the parameters of the agent.
+fn set_options(table: &mut dyn TableLike, pairs: &[Pair<'_>]) -> Result {
+    let has = |name: &str| pairs.iter().any(|it| it.0 == name);
+    for pair @ &(name, text) in pairs.iter().filter(|it| !is_nodes(it.0)) {
+        let Some(option) = name.strip_prefix(PACEMAKER_PREFIX) else { continue };
+        match option.split_once('_').unwrap_or_default() {
+            // The cluster never requests the list of nodes from a device.
+            ("host", "check") | ("list", "action" | "timeout" | "retries") => {}
+            ("action", "limit") if text == "-1" => {
+                set_meta(table, OptionTable::Device, &[(name, &MAX_CALLS.to_string())])?
+            }
+            ("delay", "base") => set_delay(table, pair)?,
+            ("reboot", "timeout") => set_meta(table, OptionTable::Device, &[*pair])?,
+            ("off", "timeout") if !has("pcmk_reboot_timeout") => {
+                set_meta(table, OptionTable::Device, &[("timeout", text)])?
+            }
+            (action, option @ ("action" | "timeout" | "retries"))
+                if DeviceAction::ALL.iter().any(|it| it.as_str() == action) =>
+            {
+                // A reboot can consist of `off` and `on`, and `status` is called instead of `monitor`.
+                let others: &[&str] = match (action, option) {
+                    ("reboot", "retries") => &["off", "on"],
+                    ("monitor", "timeout" | "retries") => &["status"],
+                    _ => &[],
+                };
+                let others = others.iter().filter(|it| !has(&format!("{PACEMAKER_PREFIX}{it}_{option}")));
+                others.chain([&action]).try_for_each(|action| set_action(table, action, option, text))?;
+            }
+            _ => set_meta(table, OptionTable::Device, &[*pair])?,
+        }
+    }
+    // The maximum of Pacemaker includes the fixed delay.
+    let length = |option: &str| parse_duration(table.get(option)?.as_str()?).ok();
+    if let Some((most, base)) = length("random-delay").zip(length("delay")).filter(|_| has("pcmk_delay_max")) {
+        set_value(table, "random-delay", Value::from(format_duration(most.saturating_sub(base))));
+    }
+    Ok(())
+}
+
+/// Sets one delay for all nodes (`5s`), or one for each node (`n1:5s;n2:0`).
+fn set_delay(table: &mut dyn TableLike, pair: &Pair<'_>) -> Result {
+    let mut delays = InlineTable::new();
+    for (node, delay) in parse_plugs(pair).into_iter().filter(|_| pair.1.contains([':', '='])) {
+        delays.insert(node, parse_value(&OptionTable::Device.parse_option(pair.0, delay.unwrap_or_default())?.value));
+    }
+    if delays.is_empty() {
+        table.remove("node-delay");
+        return set_meta(table, OptionTable::Device, &[*pair]);
+    }
+    table.remove("delay");
+    set_value(table, "node-delay", delays.into());
+    Ok(())
+}
+
+/// Sets or deletes `pcmk_ACTION_OPTION` in the list `actions`.
+fn set_action(table: &mut dyn TableLike, action: &str, option: &str, text: &str) -> Result {
+    let key = if option == "action" { "call" } else { option };
+    let value = match option {
+        _ if text.is_empty() => None,
+        "timeout" => Some(parse_value(&OptionTable::Device.parse_option(option, text)?.value)),
+        // The number in Pacemaker includes the first attempt. The checks of the file report other texts.
+        "retries" => Some(text.parse::<u32>().map_or(text.into(), |calls| i64::from(calls.saturating_sub(1)).into())),
+        _ => Some(text.into()),
+    };
+    let row = rows_mut(table.get_mut("actions"))
+        .into_iter()
+        .find(|row| row.get("name").and_then(Item::as_str) == Some(action));
+    match (row, value) {
+        (Some(row), Some(value)) => set_value(row, key, value),
+        (Some(row), None) => drop(row.remove(key)),
+        (None, Some(value)) => add_row(table, "actions", table_of([("name", action.into()), (key, value)])),
+        (None, None) => {}
+    }
+    Ok(())
+}
+
+/// Parses a list of nodes, with their plugs if given: `n1,n2`, `n1:1;n2:2`. In `pcmk_host_map`, a node can have several
+/// plugs: `n1:1,2;n2:3`.
+fn parse_plugs<'w>(&(name, text): &Pair<'w>) -> Vec<(&'w str, Option<&'w str>)> {
+    let entries = text.split([';', ' ']).flat_map(|part| {
+        let is_one_node = name == "pcmk_host_map" && part.matches([':', '=']).count() == 1;
+        part.split(move |it| it == ',' && !is_one_node).filter(|entry| !entry.is_empty())
+    });
     entries.map(|entry| entry.split_once([':', '=']).map_or((entry, None), |(node, plug)| (node, Some(plug)))).collect()
 }
 

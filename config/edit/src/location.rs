@@ -29,6 +29,10 @@ impl Editor {
                 .hint("use: paceline constraint location RESOURCE prefers NODE=SCORE"));
         }
         let name = words.take_name("a resource")?;
+        if self.section_of(name).is_none() && self.table("fencing", name).is_some() {
+            self.notes.push(format!("ignored the location of {name}: every node can use every fence device"));
+            return Ok(());
+        }
         // As in pcs, `regexp%` precedes a pattern that selects resources by name.
         let subject = match name.strip_prefix("regexp%") {
             Some(pattern) => ("pattern", pattern.to_owned()),

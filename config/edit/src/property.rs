@@ -3,7 +3,7 @@
 use crate::document::Editor;
 use crate::error::{EditError, Result};
 use crate::resource::set_meta;
-use crate::table::{add_row, free_value, parse_value, remove_row, rows, table_of};
+use crate::table::{add_row, free_value, parse_value, remove_row, rows, set_pairs, table_of};
 use crate::words::CommandWords;
 use config::OptionTable;
 use toml_edit::{InlineTable, Item, TableLike, Value};
@@ -103,10 +103,15 @@ impl Editor {
         let pairs = words.take_pairs();
         words.expect_end()?;
         words.expect_any(&pairs, "no option given")?;
+        // Of the options of operations, only the timeout has a key in the defaults.
+        let (others, pairs): (Vec<_>, Vec<_>) = pairs.into_iter().partition(|(name, _)| {
+            of == OptionTable::OperationDefaults && matches!(*name, "on-fail" | "record-pending")
+        });
         // Checked first, so that an unknown name does not create an empty table.
         for (name, _) in &pairs {
             of.option_name(name)?;
         }
+        set_pairs(self.table_at_mut(path)?, "options", others);
         set_meta(self.table_at_mut(path)?, of, &pairs)
     }
 }

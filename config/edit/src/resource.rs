@@ -3,7 +3,7 @@
 use crate::document::Editor;
 use crate::error::{EditError, Result};
 use crate::operation;
-use crate::table::{free_value, parse_value, set_pairs, set_value, table_of};
+use crate::table::{free_value, parse_value, plain_text, set_pairs, set_value, table_of};
 use crate::words::{CommandWords, Pair, ResourceArgs};
 use config::OptionTable;
 use toml_edit::{TableLike, Value};
@@ -31,10 +31,26 @@ fn own_value(option: &str, text: &str) -> Value {
     if REPLICA_OPTIONS.contains(&option) { free_value(text) } else { Value::from(text) }
 }
 
+/// Returns `true` for an option that has an effect only in a clone. `ordered` is also an option of groups.
+fn is_clone_option(name: &str) -> bool {
+    name != "ordered" && OptionTable::Meta.option_name(name).is_err() && OptionTable::Clone.option_name(name).is_ok()
+}
+
+/// Returns `true` for a meta attribute that only agents can know, unless it looks like a typing mistake.
+fn is_free_meta(of: OptionTable, name: &str) -> bool {
+    matches!(of, OptionTable::Meta | OptionTable::Clone)
+        && of.option_name(name).is_err_and(|error| !error.hint.is_some_and(|hint| hint.starts_with("did you mean")))
+}
+
 /// Sets meta attributes. An empty value deletes an attribute.
 pub(crate) fn set_meta(table: &mut dyn TableLike, of: OptionTable, pairs: &[Pair<'_>]) -> Result {
     for (name, text) in pairs {
-        if text.is_empty() {
+        if of == OptionTable::Meta && is_clone_option(name) {
+            return Err(EditError::new(format!("cannot set {name} here: it is an option of clones"))
+                .hint(format!("set it on the clone: paceline resource meta CLONE {name}={text}")));
+        } else if is_free_meta(of, name) {
+            set_pairs(table, "meta", [(*name, *text)]);
+        } else if text.is_empty() {
             table.remove(of.option_name(name)?);
         } else {
             let option = of.parse_option(name, text)?;
@@ -58,7 +74,10 @@ impl Editor {
             let hint = format!("use: paceline fencing create {name} {device} ...");
             return Err(EditError::new(format!("{device} is a fence agent, not a resource agent")).hint(hint));
         }
-        let read = ResourceArgs::parse(&mut words)?;
+        let mut read = ResourceArgs::parse(&mut words)?;
+        if let Some(clone) = &mut read.clone {
+            clone.options.extend(read.meta.extract_if(.., |(name, _)| is_clone_option(name) || *name == "ordered"));
+        }
         if let Some((name, _)) = read.params.iter().find(|(_, text)| text.is_empty()) {
             return Err(EditError::new(format!("parameter {name} has no value")));
         }
@@ -163,6 +182,15 @@ impl Editor {
         let of = if self.find_resource(name)? == "clones" { OptionTable::Clone } else { OptionTable::Meta };
         words.expect_any(&pairs, "no attribute given")?;
         set_meta(self.resource_mut(name)?, of, &pairs)
+    }
+
+    /// `resource enable NAME`: enables a resource together with its clone, or a clone together with its resource.
+    pub(crate) fn enable_resource(&mut self, name: &str) -> Result {
+        let inner = self.table("clones", name).and_then(|clone| clone.get("resource")).map(plain_text);
+        for name in [name.to_owned()].into_iter().chain(inner).chain(self.clone_of(name)) {
+            self.resource_mut(&name)?.remove("target-role");
+        }
+        Ok(())
     }
 
     /// Applies `resource manage|unmanage NAME ...` to the file.

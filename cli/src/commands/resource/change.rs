@@ -299,7 +299,7 @@ fn change_defaults(
 /// if its name looks like a typing mistake.
 fn find_agent(agent: &str, forced: bool, context: &Context<'_>) -> Result<String, Failure> {
     let is_short = !agent.contains([':', '=']) && agent != "address";
-    if forced || !(is_short || agent.starts_with("ocf:")) {
+    if !is_short && (forced || !agent.starts_with("ocf:")) {
         return Ok(agent.to_owned());
     }
     let installed =
@@ -316,7 +316,9 @@ fn find_agent(agent: &str, forced: bool, context: &Context<'_>) -> Result<String
             return Err(Failure::refused(format!("several agents have the name {agent}"))
                 .hint(format!("specify one of {names}")));
         }
-        [] if installed.is_empty() || installed.iter().any(|name| name == agent) => return Ok(agent.to_owned()),
+        [] if forced || installed.is_empty() || installed.iter().any(|name| name == agent) => {
+            return Ok(agent.to_owned());
+        }
         [] => {}
     }
     let kinds =

@@ -20,7 +20,7 @@ pub struct Interface {
 }
 
 impl Interface {
-    /// Returns `true` if the host has an address of its own in the network of `ip`: one that the cluster has not `added`.
+    /// Returns `true` if the host has an address in the network of `ip` that the cluster has not `added`.
     #[must_use]
     pub fn has_own_address(&self, ip: IpAddr, added: &BTreeSet<IpAddr>) -> bool {
         self.addresses.iter().any(|(it, prefix)| *it != ip && !added.contains(it) && same_network(ip, *it, *prefix))

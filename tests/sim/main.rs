@@ -82,6 +82,8 @@ const FAILED_ANSWER_SEEDS: &[u64] = &[
     840_000_765,
     840_000_946,
     840_001_964,
+    850_000_432,
+    850_000_993,
 ];
 /// Seeds that once failed with planned work.
 const FAILED_PLANNED_SEEDS: [u64; 27] = [

@@ -41,8 +41,9 @@ pub(super) fn format_heading(incident: &Incident, clock: &Clock, paint: Paint) -
 pub(crate) fn format_incident(incident: &Incident, clock: &Clock, paint: Paint) -> String {
     let Incident { id, outages, steps, more_steps, reported_by, .. } = incident;
     let mut text = format_heading(incident, clock, paint) + "\n";
+    let possible = std::collections::BTreeMap::from_iter(incident.possible_outages());
     if outages.is_empty() {
-        text += "No service was down.\n";
+        text += if possible.is_empty() { "No service was down.\n" } else { "No outage was measured.\n" };
     } else {
         text += &paint.text(Style::Head, "Services that were down");
         text += "\n";
@@ -51,6 +52,10 @@ pub(crate) fn format_incident(incident: &Incident, clock: &Clock, paint: Paint) 
             let line = format!("  {}  {:>10}  ", cell(outage.service.as_str(), width), outage_duration(outage));
             text += &wrap(&line, &describe_nodes(outage));
         }
+    }
+    for (service, period) in possible {
+        let time = format_time(period.end - period.start);
+        text += &wrap("", &format!("{service} may have been down between two monitors, for up to {time}."));
     }
     for Shortage { service, usual, lowest, took_ms, .. } in incident.shortages.iter().filter(|it| it.lowest > 0) {
         let time = took_ms.map_or_else(|| "since then".to_owned(), |it| format!("for {}", format_time(it)));

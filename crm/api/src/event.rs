@@ -77,6 +77,10 @@ pub struct InstanceChange {
     pub to: usize,
     /// Time from the change to the event, in milliseconds.
     pub before_ms: u64,
+    /// Time before the change in which the whole clone may have been down, in milliseconds: no monitor has run on this
+    /// instance, and no other one has run all the time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unnoticed_ms: Option<u64>,
 }
 
 /// Moves the entries of renamed resources to their new names.

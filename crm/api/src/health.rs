@@ -97,8 +97,10 @@ fn find_problems(summary: &Summary) -> Vec<Problem> {
     for node in summary.nodes.iter().filter(|node| !is_present(node.state)) {
         add(Health::Warning, &node.name, format!("node {} is {}", node.name, node.state));
     }
-    for node in summary.nodes.iter().filter(|it| is_present(it.state) && summary.reboots.empties(&it.name)) {
-        add(Health::Warning, &node.name, format!("node {} is emptied for its reboot", node.name));
+    let reboots =
+        |node| summary.reboots.empties(node) || summary.reboots.begun_turn().is_some_and(|it| it.node == *node);
+    for node in summary.nodes.iter().filter(|it| is_present(it.state) && reboots(&it.name)) {
+        add(Health::Warning, &node.name, format!("the reboot of node {} is not complete", node.name));
     }
     for resource in &summary.resources {
         let (name, state) = (&resource.name, resource.state);

@@ -54,6 +54,15 @@ fn is_zero(count: &usize) -> bool {
 }
 
 impl Incident {
+    /// Returns the periods in which a clone may have been down between two monitors, in milliseconds since 1970.
+    pub fn possible_outages(&self) -> impl Iterator<Item = (&ResourceId, std::ops::Range<u64>)> {
+        let changes =
+            self.steps.iter().flat_map(|step| step.event.details.instances.iter().map(|it| (step.event.wall_ms, it)));
+        changes.filter_map(|(end, it)| {
+            Some((&it.service, end.saturating_sub(it.before_ms).saturating_sub(it.unnoticed_ms?)..end))
+        })
+    }
+
     /// Returns the longest outage. One that has not ended counts as the longest.
     #[must_use]
     pub fn longest_outage(&self) -> Option<&IncidentOutage> {

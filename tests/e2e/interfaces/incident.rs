@@ -34,8 +34,9 @@ resource = "site"
     )
 }
 
-fn last(hosts: &Hosts, node: &str, more: &[&str]) -> Result<Value, String> {
-    let text = hosts.paceline(node, &[&["incident", "last", "--json"], more].concat())?;
+/// Returns the first incident. The power cut of all hosts is a second one.
+fn read_first(hosts: &Hosts, node: &str, more: &[&str]) -> Result<Value, String> {
+    let text = hosts.paceline(node, &[&["incident", "1", "--json"], more].concat())?;
     serde_json::from_str(&text).map_err(|error| format!("{error}: {text}"))
 }
 
@@ -54,7 +55,7 @@ pub fn reported_after_restart() -> Result<(), String> {
     drop(client);
     hosts.wait_until_idle(survivors[0], survivors.len())?;
 
-    let first = last(&hosts, survivors[0], &[])?;
+    let first = read_first(&hosts, survivors[0], &[])?;
     for node in &survivors {
         hosts.cut_power(node)?;
     }
@@ -63,25 +64,23 @@ pub fn reported_after_restart() -> Result<(), String> {
     }
     hosts.wait_until_idle(survivors[0], NODES.len())?;
     for node in &survivors {
-        let last_shown = last(&hosts, node, &[])?;
-        if last_shown["id"] != first["id"] || last_shown["cause"] != format!("{victim} was lost") {
-            return Err(format!("{node} reports another incident than {}: {last_shown:#}", first["id"]));
+        let later = read_first(&hosts, node, &[])?;
+        if later["id"] != first["id"] || later["cause"] != format!("{victim} was lost") {
+            return Err(format!("{node} reports another incident than {}: {later:#}", first["id"]));
         }
-        let outages = last_shown["outages"].as_array().cloned().unwrap_or_default();
+        let outages = later["outages"].as_array().cloned().unwrap_or_default();
         let address = outages.iter().find(|outage| outage["service"] == "address");
         let down = address.and_then(|outage| outage["down_ms"].as_u64()).map(Duration::from_millis);
-        let down = down.ok_or_else(|| format!("{node} does not report the outage of the address: {last_shown:#}"))?;
+        let down = down.ok_or_else(|| format!("{node} does not report the outage of the address: {later:#}"))?;
         println!("{node}: the address was down for {} ms; measured: {} ms", down.as_millis(), measured.as_millis());
         if down.abs_diff(measured) > DIFFERENCE {
             return Err(format!(
-                "reported and measured outage differ by more than {} ms: {last_shown:#}",
+                "reported and measured outage differ by more than {} ms: {later:#}",
                 DIFFERENCE.as_millis()
             ));
         }
         if outages.len() != 1 {
-            return Err(format!(
-                "the web server kept running on the other hosts and should have no outage: {last_shown:#}"
-            ));
+            return Err(format!("the web server kept running on the other hosts and should have no outage: {later:#}"));
         }
     }
 
@@ -89,7 +88,7 @@ pub fn reported_after_restart() -> Result<(), String> {
     let report = hosts.directory.join("report.tar.gz").display().to_string();
     hosts.paceline(survivors[0], &["report", "--out", &report])?;
     let from = ["--from", &report];
-    if last(&hosts, "nobody", &from)? != last(&hosts, survivors[0], &[])? {
+    if read_first(&hosts, "nobody", &from)? != read_first(&hosts, survivors[0], &[])? {
         return Err("the report shows another incident than the daemon".to_owned());
     }
     let shown = hosts.paceline("nobody", &["incident", "last", "--from", &report])?;
@@ -104,12 +103,8 @@ pub fn reported_after_restart() -> Result<(), String> {
     let state = hosts.directory.join("bundle").join(survivors[0]).join("state").display().to_string();
     let report = hosts.directory.join("dead.tar.gz").display().to_string();
     hosts.paceline(survivors[0], &["report", "--out", &report, "--state-directory", &state])?;
-    let last_shown = last(&hosts, "nobody", &["--from", &report])?;
-    if last_shown["id"] == first["id"] {
-        Ok(())
-    } else {
-        Err(format!("the report of a dead daemon shows {last_shown:#}"))
-    }
+    let later = read_first(&hosts, "nobody", &["--from", &report])?;
+    if later["id"] == first["id"] { Ok(()) } else { Err(format!("the report of a dead daemon shows {later:#}")) }
 }
 
 /// Time limit for `paceline incident` while all other nodes are off.

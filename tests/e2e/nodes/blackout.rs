@@ -1,4 +1,5 @@
-//! A power cut of all nodes at once: acknowledged changes survive, the services run again, and their outage is reported.
+//! A power cut of all nodes at once: acknowledged changes survive, the services run again, and their
+//! outage is reported.
 
 use crate::harness::answers::{incidents, outage_metrics};
 use crate::harness::sandbox::{NODES, service, with};

@@ -168,7 +168,14 @@ pub fn each_outage_is_reported(
         )
     };
     for one in real.iter().filter(|it| it.is_outage && *it.begin.start() >= since) {
-        require(all.iter().any(|it| is_same(one, it)), LAW, || {
+        // No monitor can find an outage that begins and ends between its runs. The incident must name the period.
+        let is_named = incidents.iter().flat_map(Incident::possible_outages).any(|(service, period)| {
+            let ends_within = |end: &RangeInclusive<u64>| *end.start() <= period.end && period.start <= *end.end();
+            service.as_str() == one.service
+                && period.start <= *one.begin.end()
+                && one.end.as_ref().is_some_and(ends_within)
+        });
+        require(is_named || all.iter().any(|it| is_same(one, it)), LAW, || {
             describe(format!("missing {:?}", one.begin), one.service)
         })?;
     }

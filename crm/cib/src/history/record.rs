@@ -30,8 +30,8 @@ pub(crate) fn is_failure(report: &ActionReport) -> bool {
 }
 
 impl Nodes {
-    /// Deletes the records of a recurring monitor that was cancelled. If it has found an unmanaged service stopped, this
-    /// stays as the result of a probe: no stop follows, and the start before it would say that the service runs.
+    /// Deletes the records of a recurring monitor that was cancelled. If it has found an unmanaged service stopped,
+    /// this stays as the result of a probe: no stop follows, and the start before it would say that the service runs.
     pub fn cancel_monitor(&mut self, node: &NodeId, resource: &ResourceId, interval: Duration, is_managed: bool) {
         let key = OperationKey { name: OperationName::Monitor, interval: Some(interval) };
         let history = self.get_mut(node).and_then(|status| status.resources.get_mut(resource));

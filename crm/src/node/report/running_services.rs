@@ -214,6 +214,10 @@ impl RunningServices {
         let instances = running_instances(cib, returns, &service);
         let late = self.late.remove(&(node.clone(), report.resource.clone())).filter(|_| !report.outcome.is_running());
         let (began, is_down) = (subtract_time(late.unwrap_or(now.at), report.elapsed), instances.serving.is_empty());
+        let oldest_ms = instances
+            .started_ms
+            .filter(|_| cib.definitions.promotable_clone(&service).is_none())
+            .map(|it| now.wall_ms.saturating_sub(it));
         let is_start = report.name.brings_up() || report.name == OperationName::Promote;
         if is_start {
             self.unverified.remove(&service);
@@ -231,6 +235,8 @@ impl RunningServices {
         }
         self.begin_outages(cib, now, event);
         let polled = report.interval.filter(|_| is_polled(cib, &service));
+        let gap = polled.map(to_millis).filter(|it| oldest_ms.is_some_and(|age| age < it + to_millis(report.elapsed)));
+        event.details.instances.iter_mut().filter(|it| it.to < it.from).for_each(|it| it.unnoticed_ms = gap);
         let unmonitored = self
             .unmonitored
             .get(&service)
@@ -291,7 +297,13 @@ impl RunningServices {
                 .is_some_and(|it| matches!(it.kind, ResourceKind::Clone(_)))
         {
             let before_ms = if to < from { to_millis(now.at - ran) } else { 0 };
-            event.details.instances.push(InstanceChange { service: service.clone(), from, to, before_ms });
+            event.details.instances.push(InstanceChange {
+                service: service.clone(),
+                from,
+                to,
+                before_ms,
+                unnoticed_ms: None,
+            });
         }
         let change = |runs, nodes: &BTreeSet<NodeId>, before_ms| ServiceChange {
             service: service.clone(),

@@ -80,13 +80,13 @@ mod tests {
 
     const CIB: &str = "<cib><configuration><crm_config><cluster_property_set id='p'>
         <nvpair name='dc-version' value='2'/><nvpair name='cluster-recheck-interval' value='60'/>
-        <nvpair name='stonith-enabled' value='false'/><nvpair name='position' value='7'/>
+        <nvpair name='maintenance-mode' value='false'/><nvpair name='position' value='7'/>
         </cluster_property_set></crm_config><nodes><node id='1' uname='n1'><instance_attributes id='n'>
         <nvpair name='rack' value='a'/><nvpair name='data' value='old'/></instance_attributes></node></nodes>
         <resources><primitive id='db' class='ocf' provider='x' type='D'/></resources><constraints>
         <rsc_ticket id='t' ticket='here' rsc='db'/><rsc_ticket id='u' ticket='revoked' rsc='db'/></constraints>
         </configuration><status><node_state id='1' uname='n1'><transient_attributes><instance_attributes id='s'>
-        <nvpair name='master-db' value='10'/><nvpair name='#health-disk' value='red'/>
+        <nvpair name='score-db' value='10'/><nvpair name='#health-disk' value='red'/>
         <nvpair name='#feature-set' value='3'/><nvpair name='fail-count-db#start_0' value='1'/>
         <nvpair name='standby' value='on'/><nvpair name='maintenance' value='off'/>
         </instance_attributes></transient_attributes></node_state><tickets>
@@ -100,6 +100,6 @@ mod tests {
         let names = |requests: Vec<StateRequest>| Vec::from_iter(requests.into_iter().map(|it| it.0));
         assert_eq!(names(cluster_requests(&old, &config)), ["position", "ticket here", "standby of here"]);
         let requests = node_requests(&old, "n1", &config, &NodeId::new("n1").unwrap());
-        assert_eq!(names(requests), ["data", "#health-disk", "master-db", "standby"]);
+        assert_eq!(names(requests), ["data", "#health-disk", "score-db", "standby"]);
     }
 }

@@ -157,5 +157,7 @@ fn disturb(hosts: &Hosts, manager: &Manager) -> Result<(), String> {
         .err()
         .ok_or("started without a link")?;
     switch("up")?;
-    recover("start fails on all nodes without carrier").map(drop)
+    recover("start fails on all nodes without carrier")?;
+    hosts.paceline("alpha", &["resource", "unmanage", "web", "--yes", "--wait"])?;
+    shell("ip addr del 10.78.0.51/24 dev eth1; sleep 2; ! ip addr | grep 10.78.0.51").map(drop)
 }

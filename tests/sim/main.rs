@@ -84,6 +84,7 @@ const FAILED_ANSWER_SEEDS: &[u64] = &[
     840_001_964,
     850_000_432,
     850_000_993,
+    860_000_255,
 ];
 /// Seeds that once failed with planned work.
 const FAILED_PLANNED_SEEDS: [u64; 27] = [

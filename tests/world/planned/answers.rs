@@ -204,6 +204,7 @@ impl World {
             truth.is_recovering = false;
             // The operator has stopped these for longer, for example with a standby of all nodes.
             let stopped = truth.downtimes.iter_mut().filter(|it| it.end.is_none() && !it.is_outage);
+            let stopped = stopped.filter(|it| truth.undetected.iter().all(|at| SERVICES[at.service] != it.service));
             stopped.for_each(|it| it.begin = *it.begin.start()..=u64::MAX);
         }
         truth.events.entry(at).or_default().push(event.clone());

@@ -168,6 +168,7 @@ fn own_node() -> Option<String> {
 }
 
 fn connect() -> Result<Client, Reply> {
+    refusal::end_validation();
     DaemonOptions::default().connect(&Output::new()).map_err(|failure| connection_error(&failure))
 }
 

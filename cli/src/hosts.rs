@@ -7,8 +7,9 @@ use api::image::describe_difference;
 use config::{Config, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Returns the warnings for a file, or refuses it. It is refused if a fence device does not work, or if it interrupts
-/// services while one of its resources can run on no node: that is probably a typing error.
+/// Returns the warnings for a file, or refuses it. It is refused if a fence device does not work, if an agent rejects
+/// its parameters, or if it interrupts services while one of its resources can run on no node: that is probably a
+/// typing error.
 pub(crate) fn check_reports(
     config: &Config,
     reports: &BTreeMap<NodeId, HostReport>,
@@ -18,6 +19,14 @@ pub(crate) fn check_reports(
     let devices: Vec<&String> = reports.values().flat_map(|report| &report.devices).collect();
     if !devices.is_empty() {
         return Err(refusal("a fence device does not work", devices));
+    }
+    let with_nodes = |texts: fn(&HostReport) -> &[String]| -> Vec<String> {
+        let found = group_nodes(reports.iter().flat_map(|(node, it)| texts(it).iter().map(move |text| (text, node))));
+        found.iter().map(|(text, on)| format!("on {}, {text}", on.join(", "))).collect()
+    };
+    let rejections = with_nodes(|it| &it.rejections);
+    if !rejections.is_empty() {
+        return Err(refusal("a resource would fail to start", rejections));
     }
     let is_host = |node: &NodeId| config.nodes.get(node).is_some_and(|it| !it.is_vote_only() && !it.is_remote());
     let hosts = || reports.iter().filter(|(node, _)| is_host(node));
@@ -44,7 +53,12 @@ pub(crate) fn check_reports(
         .resources
         .values()
         .filter_map(|agent| describe_difference(agent, hosts().map(|(node, it)| (node, &it.images))));
-    Ok(resources.chain(BTreeSet::from_iter(images)).chain(alerts).chain(unchecked).collect())
+    Ok(resources
+        .chain(BTreeSet::from_iter(images))
+        .chain(alerts)
+        .chain(with_nodes(|it| &it.warnings))
+        .chain(unchecked)
+        .collect())
 }
 
 /// Returns the nodes that have reported each problem.

@@ -6,13 +6,14 @@
 
 mod device;
 mod parameter;
+mod trap;
 
 use crate::render::time::wall_ms;
 use config::written::{AttributeSet, Resource};
 use config::{
     AgentRef, Config, OperationName, Parameter, Problem, ResourceId, Severity, format_duration, nearest_name,
 };
-use parameter::{CheckedResource, invalid_parameters, missing_parameters, shared_parameters};
+use parameter::{CheckedResource, deprecated_parameters, invalid_parameters, missing_parameters, shared_parameters};
 use resource_agents::Metadata;
 use resource_agents_io::scan;
 use scheduler::facts::{self, Facts, operation};
@@ -99,6 +100,8 @@ fn check_resources(
     let facts = facts::read(&situation);
     for (resource, metadata) in &asked {
         found.extend(missing_parameters(resource, metadata, text));
+        found.extend(deprecated_parameters(resource, metadata, text));
+        found.extend(trap::check(text, &facts, resource));
         found.extend(short_timeouts(text, &facts, resource, metadata));
     }
     found.extend(shared_parameters(&asked, &known, text));
@@ -220,6 +223,8 @@ mod tests {
 cat <<END
 <resource-agent name="web"><parameters>
 <parameter name="port" required="1" unique="1"><content type="integer"/></parameter>
+<parameter name="listen"><deprecated><replaced-with name="port"/></deprecated></parameter>
+<parameter name="mode"><shortdesc lang="en">Mode (DEPRECATED)</shortdesc></parameter>
 </parameters><actions>
 <action name="start" timeout="20s"/><action name="stop" timeout="2min"/>
 </actions></resource-agent>
@@ -253,6 +258,10 @@ END
         assert_eq!(
             found(&format!("{site}params = {{ prt = 80 }}")),
             [format!("5:9 `site`: {missing}"), format!("6:12 `site`: {unknown}")]
+        );
+        assert_eq!(
+            found(&format!("{site}params = {{ port = 80, listen = 1, mode = 2 }}")),
+            ["6:23 `site`: `listen` is deprecated", "6:35 `site`: `mode` is deprecated"]
         );
         let operation = "params = { port = 80 }\noperations = [{ name = \"start\", params = { prt = 1 } }]";
         assert_eq!(found(&format!("{site}{operation}")), [format!("7:44 `site`: {unknown}")]);

@@ -79,6 +79,8 @@ properties! {
     startup_probes: bool = true, "startup-probes" | "enable-startup-probes";
     /// `batch-limit`: maximum number of actions in flight in the cluster; zero: no limit.
     batch_limit: u32 = 0, "batch-limit";
+    /// `node-action-limit`: maximum number of actions in flight on each node; zero: the default.
+    node_action_limit: u32 = 0, "node-action-limit";
     /// `shutdown-lock`: resources of a node that was shut down wait for its return.
     shutdown_lock: bool = false, "shutdown-lock";
     /// `shutdown-lock-limit`: maximum time to wait for `shutdown-lock`; zero: no limit.

@@ -311,6 +311,11 @@ impl Controller {
         self.outbox.is_empty()
     }
 
+    /// Returns the changes of this node that are not applied yet.
+    pub(crate) fn queued_changes(&self) -> impl Iterator<Item = &CibChange> {
+        self.outbox.changes()
+    }
+
     /// Returns `true` if requests must be refused because too many are pending.
     pub(crate) fn is_overloaded(&self) -> bool {
         self.outbox.is_crowded() || self.acknowledge.len() >= 256

@@ -7,8 +7,9 @@
 //!
 //! A remote node checks only its watchdog, and replies to the requesting node directly.
 //!
-//! A client may request the reports and judge them. Otherwise the daemon checks the fence devices of a file.
+//! A client may request the reports and judge them. Otherwise the daemon checks fence devices and parameters.
 
+pub use crate::planning::Validation;
 use crate::shell::ClientId;
 use api::{ConfigBase, HostReport, REPORT_TIMEOUT};
 use config::{AgentRef, AlertId, AlertProgram, Config, Device, NodeId, ResourceId};
@@ -31,6 +32,9 @@ pub struct HostNeeds {
     pub online: BTreeSet<NodeId>,
     /// Paths of the watchdogs that nodes must arm.
     pub watchdogs: BTreeMap<NodeId, PathBuf>,
+    /// Text of the file, if OCF agents must validate parameters in it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) validated: Option<String>,
 }
 
 impl HostNeeds {
@@ -55,6 +59,7 @@ impl HostNeeds {
             alerts: alerts.collect(),
             devices: devices.flat_map(|it| it.plugs.keys().map(|node| (it.clone(), node.clone()))).collect(),
             online: BTreeSet::new(),
+            validated: None,
             watchdogs: watchdogs.filter_map(|node| Some((node.clone(), path(new, node)?))).collect(),
         }
     }
@@ -96,7 +101,7 @@ pub(crate) struct OpenChecks {
     open: Vec<OpenCheck>,
 }
 
-/// Cluster file that is applied if its fence devices pass a check.
+/// Cluster file that is applied if it passes a check.
 #[derive(Debug)]
 pub(crate) struct CheckedFile {
     pub(crate) text: String,

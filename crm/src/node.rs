@@ -11,6 +11,7 @@
 
 mod client;
 mod clocks;
+mod dampening;
 mod dc;
 mod event_text;
 mod executor;
@@ -409,6 +410,10 @@ impl Node {
                 self.member.moved = true;
             }
             Input::RingRisks(risks) => self.risks.on_ring_risks(&mut self.member, risks),
+            Input::AgentChanged(agent) => {
+                self.agents.on_agent_changed(agent);
+                self.member.moved = true;
+            }
             Input::Images(images) => self.risks.on_images(&mut self.member, images),
             Input::HostProblems(problems) => self.risks.on_host_problems(&mut self.member, problems),
             Input::Addresses { local, missing } => {
@@ -712,6 +717,10 @@ impl Node {
                 }
             }
             Applied::Unchanged | Applied::Repeated => {
+                // A value that waits, or no longer does, is no news for the cluster.
+                if matches!(change, CibChange::Dampen { .. } | CibChange::Note { .. }) {
+                    self.last_known.remember_dampened(&mut self.member);
+                }
                 if let Some(dc_state) = &mut self.dc_state {
                     dc_state.on_unchanged(&mut self.member, now, change);
                 }

@@ -24,12 +24,15 @@ mod restart;
 mod status;
 mod takeover;
 mod unprobed;
+mod validation;
 
 pub(crate) use call::build_single_call;
 pub(crate) use configuration::{settings_at, unmanaged_at};
 pub(crate) use dependency::{depends_on, unwanted_services};
 pub(crate) use instances::{CloneState, Instance, outdated_unmanaged, read_clones};
 pub(crate) use later::append_graph;
+pub use validation::Validation;
+pub(crate) use validation::needs_validation;
 
 use crate::schedule::{Schedule, TargetPlace, configured_name};
 use cib::Cib;

@@ -187,7 +187,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         keys,
         next_check: Instant::now(),
         ring_status: ring_status_sender,
-        host_checks: HostChecks::start(local, host.inputs.clone())?,
+        host_checks: HostChecks::start(local, host.agent_env.clone(), host.inputs.clone())?,
         links_before: Vec::new(),
         disks: SbdDisks::new(&local.control_socket, host.inputs.clone()),
         pulse,
@@ -546,9 +546,10 @@ impl EventLoop {
                 let keys = self.keys.problem(&self.node.cib().durable);
                 self.host.spawn(check_installed_program(self.host.manager.is_present(), keys), Input::ProgramChecked);
             }
-            Effect::CheckHost(id, needs) => {
+            Effect::CheckHost(id, needs, validation) => {
                 let results = self.host.inputs.clone();
-                self.host_checks.check_needs(*needs, move |report| drop(results.send(Input::HostChecked(id, report))));
+                self.host_checks
+                    .check_needs(*needs, validation, move |report| drop(results.send(Input::HostChecked(id, report))));
             }
             // If the queue is full, the requester tries another member.
             Effect::ReadIncidents(request) => drop(self.incidents.try_send(request)),

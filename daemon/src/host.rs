@@ -26,6 +26,8 @@ use tokio::sync::{Notify, mpsc};
 pub(crate) struct Host<K, I> {
     pub(crate) invocations: Runner<K>,
     pub(crate) services: Services<K>,
+    /// Environment variables of all agents.
+    pub(crate) agent_env: BTreeMap<String, String>,
     pub(crate) clients: Clients,
     permissions: SocketPermissions,
     pub(crate) watchdog: WatchdogDriver,
@@ -82,6 +84,7 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
             runner: runner.clone(),
         };
         let host = Host {
+            agent_env: runner.env.clone(),
             invocations: Runner::new(runner, result_sender.clone()),
             services: Services::new(services, result_sender, changed_sender),
             clients: Clients::new(),

@@ -1,5 +1,5 @@
 //! Finds what resources of the cluster file lack on this host: agents, programs, systemd units and container images.
-//! Also finds units that run, and those that systemd starts at boot.
+//! Also finds units that run, and those that systemd starts at boot, and agents that were updated.
 //!
 //! These can change at any time. A thread regularly compares the times of the directories that contain them. It starts
 //! `systemctl` and container engines only after a change.
@@ -10,18 +10,20 @@ use crate::device_checks::check_devices;
 use crate::image_checks::{ImageChecks, find_images};
 use crate::installed_program::is_in_sandbox;
 use crate::local::LocalConfig;
+use crate::parameter_checks::check_parameters;
 use crate::power;
 use anyhow::{Context, Result};
 use api::HostReport;
 use api::image::image_names;
 use api::risk::{HostProblem, ProblemKind};
 use config::{AgentRef, Config, Container, Engine, ResourceId, Service};
-use crm::host_check::HostNeeds;
+use crm::host_check::{HostNeeds, Validation};
 use crm::node::Input;
 use resource_agents::{Exit, Invocation, InvocationResult, StartError};
 use resource_agents_io::RunnerOptions;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
+use std::os::unix::fs::MetadataExt;
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -60,11 +62,16 @@ pub struct HostChecks {
     config: Option<Arc<Config>>,
     ocf_root: PathBuf,
     fence_directories: Vec<PathBuf>,
+    agent_env: BTreeMap<String, String>,
 }
 
 impl HostChecks {
     /// Starts the thread. It sends all problems after each check.
-    pub fn start(local: &LocalConfig, problems: UnboundedSender<Input>) -> Result<HostChecks> {
+    pub fn start(
+        local: &LocalConfig,
+        agent_env: BTreeMap<String, String>,
+        problems: UnboundedSender<Input>,
+    ) -> Result<HostChecks> {
         let ocf_root = local.ocf_root.clone();
         let (sender, requests) = channel();
         let inputs = problems.clone();
@@ -77,6 +84,7 @@ impl HostChecks {
             requests: sender,
             images,
             config: None,
+            agent_env,
             ocf_root: local.ocf_root.clone(),
             fence_directories: local.all_fence_directories(),
         })
@@ -96,9 +104,17 @@ impl HostChecks {
     }
 
     /// Checks the needs of a new cluster file in a thread of its own. If there is none, this member stays silent.
-    pub fn check_needs(&self, needs: HostNeeds, report: impl FnOnce(HostReport) + Send + 'static) {
+    pub fn check_needs(
+        &self,
+        needs: HostNeeds,
+        validation: Option<Box<Validation>>,
+        report: impl FnOnce(HostReport) + Send + 'static,
+    ) {
         let (ocf_root, directories) = (self.ocf_root.clone(), self.fence_directories.clone());
+        let runner = RunnerOptions { env: self.agent_env.clone(), ..RunnerOptions::default() };
         let check = move || {
+            let root = ocf_root.clone();
+            let validation = validation.map(|it| std::thread::spawn(move || check_parameters(*it, &root, &runner)));
             let Ok(programs) = Programs::new(resource_agents_io::program_directories(), PROGRAM_TIMEOUT) else {
                 return;
             };
@@ -115,6 +131,7 @@ impl HostChecks {
                 images: images.unwrap_or_default(),
                 is_disabled: !is_in_sandbox()
                     && power::is_disabled(programs.run("systemctl", power::IS_ENABLED).stdout.as_bytes()),
+                ..validation.map(|it| it.join().expect("a panic ends the program")).unwrap_or_default()
             });
         };
         if let Err(error) = std::thread::Builder::new().name("file-check".into()).spawn(check) {
@@ -133,9 +150,13 @@ fn check_requests(
     problems: &UnboundedSender<Input>,
 ) {
     let mut last: Option<(Arc<Config>, Vec<Option<SystemTime>>)> = None;
-    let mut found = Vec::new();
+    let (mut found, mut versions) = (Vec::new(), BTreeSet::new());
     while let Ok(config) = requests.recv() {
         let config = requests.try_iter().last().unwrap_or(config);
+        let before = std::mem::replace(&mut versions, agent_versions(&config, ocf_root));
+        for (agent, _) in versions.difference(&before) {
+            let _ = problems.send(Input::AgentChanged(agent.clone()));
+        }
         let times = read_times(&config, ocf_root);
         if last.as_ref().is_none_or(|(before, old)| !Arc::ptr_eq(before, &config) || *old != times) {
             found = find_problems(&config.resources, ocf_root, programs);
@@ -148,6 +169,17 @@ fn check_requests(
         let units = active_units(&config, Path::new(ACTIVE_UNITS)).chain(bus_problems(&config));
         let _ = problems.send(Input::HostProblems(found.iter().cloned().chain(units).collect()));
     }
+}
+
+/// Returns the installed OCF agents, each with the inode and change time of its file. Package managers set the
+/// modification time to that of the package.
+fn agent_versions(config: &Config, ocf_root: &Path) -> BTreeSet<(AgentRef, (u64, i64, i64))> {
+    let agents: BTreeSet<_> = config.resources.values().filter(|it| matches!(it, AgentRef::Ocf { .. })).collect();
+    let version = |agent: &AgentRef| {
+        let file = fs::metadata(files(agent, ocf_root).first()?).ok()?;
+        Some((agent.clone(), (file.ino(), file.ctime(), file.ctime_nsec())))
+    };
+    agents.into_iter().filter_map(version).collect()
 }
 
 /// Returns the systemd units among these agents.

@@ -31,6 +31,7 @@ mod last_known;
 mod local;
 mod log;
 mod manager;
+mod parameter_checks;
 mod places;
 mod power;
 mod remote;

@@ -26,7 +26,9 @@ impl StepMonitor {
             Input::Introduction { .. } | Input::Dismissal { .. } => "the list of members from another node",
             Input::RingRisks(_) => "a check of links and certificates",
             Input::IncidentsRead(_) => "a reply with old incidents",
-            Input::HostProblems(_) | Input::Images(_) | Input::HostChecked(..) => "a check of this host",
+            Input::HostProblems(_) | Input::Images(_) | Input::AgentChanged(_) | Input::HostChecked(..) => {
+                "a check of this host"
+            }
             Input::Addresses { .. } => "an address change",
             Input::Arbiter { .. } | Input::ArbiterConnection(_) => "a decision of the arbiter",
             Input::Reserved(_) => "a check of a new cluster file",

@@ -167,7 +167,9 @@ fn parse_parameter(node: Node<'_, '_>) -> Option<AgentParameter> {
     let name = attribute(node, "name").filter(|name| !name.is_empty())?;
     let content = node.children().find(|child| child.has_tag_name("content"));
     let unique = is_true(node, "unique");
-    let deprecated = is_true(node, "deprecated");
+    // The agents of resource-agents 4.12 state this only in the description.
+    let deprecated =
+        is_true(node, "deprecated") || description(node, "shortdesc").to_lowercase().contains("deprecated");
     let deprecation = node.children().find(|child| child.has_tag_name("deprecated"));
     let default = content.and_then(|content| attribute(content, "default"));
     // Some agents declare a wrong type: `dampen` of `ping` is an integer with the default "5s".
@@ -251,7 +253,8 @@ pub fn parse_bool(text: &str) -> Option<bool> {
 }
 
 /// Parses a duration as agents write it: `20`, `20s`, `500ms`, `2min`, `1h`.
-pub(crate) fn parse_duration(text: &str) -> Option<Duration> {
+#[must_use]
+pub fn parse_duration(text: &str) -> Option<Duration> {
     let text = text.trim();
     let split = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
     let number: u64 = text[..split].parse().ok()?;

@@ -27,6 +27,12 @@ pub(crate) const NOT_RUNNING: ExitCodes = &[7..=7];
 /// Timeout for printing metadata.
 const META_DATA_TIMEOUT: Duration = Duration::from_secs(30);
 
+/// Action with which an agent checks its parameters.
+pub const VALIDATE_ALL: &str = "validate-all";
+
+/// Timeout for [`VALIDATE_ALL`]. An operator waits for it.
+const VALIDATE_TIMEOUT: Duration = Duration::from_secs(15);
+
 /// Returns the path of an OCF agent.
 #[must_use]
 pub fn script_path(ocf_root: &Path, provider: &str, kind: &str) -> PathBuf {
@@ -74,6 +80,23 @@ pub fn invocation(ocf_root: &Path, provider: &str, kind: &str, operation: &Opera
     let invocation =
         agent_invocation(script_path(ocf_root, provider, kind), operation.name.as_str(), env, operation.timeout);
     Ok(Invocation { lasting: leftover_policy(operation), ..invocation })
+}
+
+/// Returns the invocation with which an agent checks the parameters of `start`, and what they need on this host.
+///
+/// # Errors
+/// The same as for [`invocation`].
+pub fn validate_invocation(
+    ocf_root: &Path,
+    provider: &str,
+    kind: &str,
+    start: &Operation,
+) -> Result<Invocation, String> {
+    let Invocation { program, mut env, .. } = invocation(ocf_root, provider, kind, start)?;
+    env.insert("OCF_RESKEY_CRM_meta_name".to_owned(), VALIDATE_ALL.to_owned());
+    // In OCF 1.1, this level includes the checks of the host.
+    env.insert(CHECK_LEVEL.to_owned(), "10".to_owned());
+    Ok(agent_invocation(program, VALIDATE_ALL, env, VALIDATE_TIMEOUT))
 }
 
 /// Returns the policy for processes that an agent leaves running. Some agents start their server only when they promote

@@ -32,8 +32,8 @@ use nodes::{
 };
 use random::{chaos, drawn};
 use services::{
-    agent_calls, agents, broker, calls, database, drbd, jobs, network_managers as managers, ownership, planned_work,
-    renamed, replicas, replication, site, systemd,
+    agent_calls, agents, broker, calls, database, drbd, jobs, network_managers as managers, ocf_contract, ownership,
+    planned_work, renamed, replicas, replication, site, systemd,
 };
 use std::process::ExitCode;
 
@@ -128,6 +128,10 @@ fn untimed_tests() -> Vec<Test> {
         ("agents: results of Pacemaker's commands", Needs::Root(calls::FILES), calls::compare),
         ("agents: options of the installed agents", Needs::Files(agent_calls::FILES), agent_calls::supported),
         ("agents: PostgreSQL replication with PAF", Needs::Long(replication::FILES), replication::promotes),
+        ("agents: validate-all", Needs::Nothing, ocf_contract::validation),
+        ("agents: dampened attributes", Needs::Nothing, ocf_contract::dampening),
+        ("agents: updated metadata", Needs::Nothing, ocf_contract::updated_agent),
+        ("agents: a limit of actions on each node", Needs::Nothing, ocf_contract::action_limit),
         ("agents: handlers of DRBD", Needs::Nothing, drbd::handlers),
         ("agents: unsupported commands", Needs::Nothing, agents::not_offered),
         ("agents: the status as a web page", Needs::Files(&[agents::MONITOR]), agents::status_page),

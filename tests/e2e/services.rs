@@ -8,6 +8,7 @@ pub mod database;
 pub mod drbd;
 pub mod jobs;
 pub mod network_managers;
+pub mod ocf_contract;
 pub mod output;
 pub mod ownership;
 pub mod planned_work;

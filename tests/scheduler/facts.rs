@@ -48,7 +48,11 @@ impl ClusterState {
         // The metadata of all agents was requested, but no member could read it.
         let advice = config.resources.values().map(|agent| (agent.to_string(), None)).collect();
         let nodes = config.nodes.keys().enumerate().map(node).collect();
-        let status = Status { nodes: cib::Nodes(nodes), advice: cib::AgentAdvice(advice), ..Status::default() };
+        let status = Status {
+            nodes: cib::Nodes(nodes),
+            advice: cib::AgentAdvice { merged: advice, ..Default::default() },
+            ..Status::default()
+        };
         let durable = cib::Durable::first(text.to_owned());
         let config = Arc::new(config);
         ClusterState {

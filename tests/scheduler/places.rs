@@ -133,7 +133,7 @@ fn course(text: &str) -> Result<String, String> {
     let config = parsed.config.ok_or_else(|| format!("{:?}", parsed.problems))?;
     let mut scene = ClusterState::new(text, config);
     let monitors = vec![AdvisedMonitor { interval: Duration::from_secs(20), promoted: None }];
-    for advice in scene.cib.status.advice.0.values_mut() {
+    for advice in scene.cib.status.advice.merged.values_mut() {
         *advice = Some(Advice { monitors: monitors.clone(), ..Advice::default() });
     }
     for node in ["a", "b"] {

@@ -455,7 +455,7 @@ impl World {
                 self.schedule_power_on(at);
             }
             Effect::ReadIncidents(request) => self.step_node(at, Input::IncidentsRead(request.reply([]))),
-            Effect::CheckHost(id, _) => self.step_node(at, Input::HostChecked(id, HostReport::default())),
+            Effect::CheckHost(id, ..) => self.step_node(at, Input::HostChecked(id, HostReport::default())),
             // Simulated connections have no certificates.
             Effect::GuestCredential(_) | Effect::Log(_) => {}
             Effect::CheckProgram => self.step_node(at, Input::ProgramChecked(Ok(()))),

@@ -29,6 +29,10 @@ struct AttributeRequest {
     form: OutputFormat,
     /// `true` if a new attribute must be private.
     private: bool,
+    /// Time for which a new value waits before plans consider it.
+    delay_ms: u32,
+    /// `true` if the node's first value does not wait. Agents request this when they start.
+    is_first_immediate: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -111,9 +115,9 @@ struct UpdaterLine {
     query: bool,
     #[arg(short = 'D', long, group = "act")]
     delete: bool,
-    /// Accepted for compatibility; changes always take effect immediately
-    #[arg(short = 'd', long, value_name = "SECONDS")]
-    delay: Option<String>,
+    /// Time for which the new value waits before it affects resources
+    #[arg(short = 'd', long, value_name = "SECONDS", value_parser = parse_delay, default_value = "0")]
+    delay: u32,
     #[arg(short = 's', long, short_alias = 'S', value_name = "SET")]
     set: Option<String>,
     #[arg(short = 'N', long, value_name = "NODE")]
@@ -158,7 +162,14 @@ fn parse(program: &str, arguments: Vec<String>, instance: Option<String>) -> Res
     attribute_request(line, instance)
 }
 
+/// Returns milliseconds. An agent passes an empty text if its parameter is not set.
+fn parse_delay(text: &str) -> Result<u32, &'static str> {
+    let delay = resource_agents::metadata::parse_duration(if text.is_empty() { "0" } else { text });
+    delay.and_then(|it| it.as_millis().try_into().ok()).ok_or("expected a duration such as 5s, of at most 49 days")
+}
+
 fn updater_request(line: UpdaterLine) -> Result<AttributeRequest, Reply> {
+    let is_first_immediate = line.update_both.is_some();
     let act = match (line.update.or(line.update_both), line.delete) {
         (Some(value), _) => AttributeAction::Update(value),
         (None, true) => AttributeAction::Delete,
@@ -174,6 +185,8 @@ fn updater_request(line: UpdaterLine) -> Result<AttributeRequest, Reply> {
         shown,
         form: line.output_as,
         private: line.private,
+        delay_ms: line.delay,
+        is_first_immediate,
     })
 }
 
@@ -199,7 +212,17 @@ fn attribute_request(line: AttributeLine, instance: Option<String>) -> Result<At
         None => AttributeAction::Query(line.default),
     };
     let shown = if line.quiet { QueryOutput::Value } else { QueryOutput::Scope };
-    Ok(AttributeRequest { about, node: line.node, name, act, shown, form: line.output_as, private: false })
+    Ok(AttributeRequest {
+        about,
+        node: line.node,
+        name,
+        act,
+        shown,
+        form: line.output_as,
+        private: false,
+        delay_ms: 0,
+        is_first_immediate: false,
+    })
 }
 
 fn run_request(wanted: &AttributeRequest) -> Result<Reply, Reply> {
@@ -236,8 +259,11 @@ fn run_request(wanted: &AttributeRequest) -> Result<Reply, Reply> {
         (AttributeAction::Delete, None) => None,
     };
     let name = wanted.name.clone();
+    let is_first = wanted.is_first_immediate && transient.get(&node).is_none_or(|it| !it.contains_key(&name));
     let request = if wanted.private {
         ControlRequest::SetPrivateAttribute { node, name, value }
+    } else if wanted.delay_ms > 0 && !is_first {
+        ControlRequest::SetDampenedAttribute { node, name, value, delay_ms: wanted.delay_ms }
     } else {
         ControlRequest::SetAttribute { attribute: Attribute { subject: subject(wanted.about, node), name, value } }
     };

@@ -6,6 +6,8 @@
 
 use super::{CHANGE_TIMEOUT, RETRY_PAUSE, Reply, Status, connect};
 use api::control::ControlRequest;
+use nix::sys::signal::{Signal, killpg};
+use nix::unistd::getpgrp;
 use std::env;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -22,6 +24,7 @@ const TIMEOUT_VARIABLE: &str = "OCF_RESKEY_CRM_meta_timeout";
 /// Ends the agent that called this program, and this program too. Returns if there is no such agent, or if it may
 /// continue.
 pub(super) fn end_agent(reason: &str) {
+    end_validation();
     let Some(invocation) = env::var(INVOCATION_VARIABLE).ok().filter(|_| !is_action("stop")) else { return };
     let request = ControlRequest::EndAgent { invocation, reason: reason.to_owned() };
     // The agent must not continue while the daemon is down, so the request is repeated until the action times out.
@@ -37,6 +40,15 @@ pub(super) fn end_agent(reason: &str) {
                 return;
             }
         }
+    }
+}
+
+/// Ends the calling agent and this program if the agent validates a file that is not applied yet. It must not change
+/// the cluster, and replies would describe the old file: PAF would miss the option `notify` of its own resource.
+pub(super) fn end_validation() {
+    if is_action(resource_agents::ocf::VALIDATE_ALL) {
+        // A process may always signal its own group.
+        let _ = killpg(getpgrp(), Signal::SIGKILL);
     }
 }
 

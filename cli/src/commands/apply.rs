@@ -129,7 +129,7 @@ pub(super) fn apply_file(
     if dry_run {
         check_dry_run(&mut client, (&text, config), &plan, how.force, context)?;
     } else if !how.force {
-        check_environment(&mut client, (&text, config), &plan, context)?;
+        check_environment(&mut client, (&text, config), &plan, AgentCheck::Parameters, context)?;
     }
     let ways = outage::avoidance_hints(outages, config);
     if !how.force && !ways.is_empty() {
@@ -192,14 +192,15 @@ pub(super) struct FilePlan {
     pub(super) preview: Preview,
     pub(super) stopped: Vec<PlannedAction>,
     needs_host_check: bool,
+    needs_validation: bool,
 }
 
 impl FilePlan {
     pub(super) fn request(client: &mut Client, text: String) -> Result<FilePlan, Failure> {
         match client.request(&ControlRequest::Plan { text }, REPLY_TIMEOUT)? {
-            ControlResponse::Plan { base, differences, preview, stopped, needs_host_check, .. } => {
-                Ok(FilePlan { base, differences, preview, stopped, needs_host_check })
-            }
+            ControlResponse::Plan {
+                base, differences, preview, stopped, needs_host_check, needs_validation, ..
+            } => Ok(FilePlan { base, differences, preview, stopped, needs_host_check, needs_validation }),
             other => Err(Failure::unexpected(&other)),
         }
     }
@@ -225,7 +226,10 @@ pub(super) fn check_dry_run(
     if !is_allowed {
         context.output.note("only an admin can make this change, and check the hosts for it");
     } else if !force && config::parse_stored(text).config.is_some_and(has_known_devices) {
-        check_environment(client, (text, config), plan, context)?;
+        check_environment(client, (text, config), plan, AgentCheck::Descriptions, context)?;
+        if plan.needs_validation {
+            context.output.note("agents check their new parameters only when the change is made");
+        }
     } else if !force {
         context.output.note("hosts and new fence devices were not checked: a dry run calls no fence agent");
     }
@@ -233,11 +237,12 @@ pub(super) fn check_dry_run(
 }
 
 /// Checks that new service addresses are not reserved, that the members have the software of new resources, and that
-/// new fence devices work.
+/// new fence devices and parameters work.
 pub(super) fn check_environment(
     client: &mut Client,
     (text, config): (&str, &Config),
     plan: &FilePlan,
+    depth: AgentCheck,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
     // Another computer may resolve names differently.
@@ -249,13 +254,14 @@ pub(super) fn check_environment(
             return Err(failure.hint("use an address that belongs to no host: the cluster moves it between the nodes"));
         }
     }
-    if !plan.needs_host_check {
+    let validate = plan.needs_validation && depth == AgentCheck::Parameters;
+    if !plan.needs_host_check && !validate {
         return Ok(());
     }
-    client.send(&ControlRequest::CheckHosts { text: text.to_owned() })?;
+    client.send(&ControlRequest::CheckHosts { text: text.to_owned(), validate })?;
     let mut response = client.receive(QUIET_TIME)?;
     if response.is_none() {
-        context.output.note("the members are checking new software and fence devices");
+        context.output.note("the members are checking new software, parameters and fence devices");
         response = client.receive(REPORT_TIMEOUT + REPLY_TIMEOUT)?;
     }
     let (reports, silent) = match response {

@@ -292,7 +292,13 @@ impl EditRequest<'_> {
                 self.how.run.yes,
             )?;
             if !self.how.force {
-                check_environment(&mut client, (&text, file.valid_config(context.output)?), &plan, context)?;
+                check_environment(
+                    &mut client,
+                    (&text, file.valid_config(context.output)?),
+                    &plan,
+                    AgentCheck::Parameters,
+                    context,
+                )?;
             }
             let expected = ExpectedResult::Changed {
                 names: named.into_iter().map(str::to_owned).collect(),

@@ -48,7 +48,7 @@ impl<'c> CheckedResource<'c> {
         table.and_then(|table| table.get("agent").or_else(|| table.get("template"))?.span()).unwrap_or_default()
     }
 
-    fn parameter(&self, name: &str) -> Option<&Parameter> {
+    pub(super) fn parameter(&self, name: &str) -> Option<&Parameter> {
         self.parameters.iter().map(|(parameter, _)| *parameter).find(|parameter| parameter.name == name)
     }
 
@@ -111,6 +111,21 @@ pub(super) fn missing_parameters(resource: &CheckedResource<'_>, metadata: &Meta
     let all = resource.parameters.iter().map(|(it, _)| (it.name.clone(), it.value.clone())).collect();
     let missing = metadata.validate(&all).into_iter().filter(|fault| resource.parameter(&fault.parameter).is_none());
     missing.map(|fault| resource.error(text, &resource.span(), &fault.message)).collect()
+}
+
+/// Warns about parameters that the agent has deprecated or replaced.
+pub(super) fn deprecated_parameters(resource: &CheckedResource<'_>, metadata: &Metadata, text: &str) -> Vec<Problem> {
+    let warning = |(parameter, _): &(&Parameter, usize)| {
+        let newer = metadata.parameters.iter().find(|it| it.obsoletes.as_ref() == Some(&parameter.name));
+        let newer = newer.map(|it| &it.name).or_else(|| metadata.parameter(&parameter.name)?.deprecated.as_ref())?;
+        let hint = match newer.as_str() {
+            "" => format!("for the current parameters, see: paceline agent describe {}", resource.agent),
+            newer => format!("write `{newer}`"),
+        };
+        let message = format!("`{}`: `{}` is deprecated", resource.name, parameter.name);
+        Some(new_warning(text, parameter.key.clone(), message, &hint))
+    };
+    resource.parameters.iter().filter_map(warning).collect()
 }
 
 /// Reports resources that have the same value as an earlier or a `known` one for a parameter that must be unique, such

@@ -696,6 +696,13 @@ pub(crate) static PROPERTIES: Section = Section {
             "Maximum number of simultaneous actions in the whole cluster; 0 for no limit.",
         ),
         Opt::new(
+            "node-action-limit",
+            ValueKind::Integer { min: 0, max: 64 },
+            OptionDefault::Integer(0),
+            "Maximum number of simultaneous actions on each node; 0 for 16 of each transition. Recurring monitors count \
+             only in their first run. A recovery may have to wait for slow actions of other resources.",
+        ),
+        Opt::new(
             "placement-strategy",
             ValueKind::Choice(PlacementStrategy::WORDS),
             OptionDefault::Choice("default"),

@@ -127,6 +127,9 @@ pub enum ControlRequest {
     CheckHosts {
         /// Text of the new file.
         text: String,
+        /// `true` if OCF agents check their new parameters. These can name programs, so the file must be trusted.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        validate: bool,
     },
     /// Applies a cluster file. The response comes once a quorum of nodes has stored it. If it changes settings of the
     /// ring, all members must be able to use them, or nothing is changed.
@@ -171,6 +174,17 @@ pub enum ControlRequest {
         name: String,
         /// New value; `None` deletes the attribute.
         value: Option<String>,
+    },
+    /// Sets or deletes a temporary attribute after a delay, unless its present value is set again before that.
+    SetDampenedAttribute {
+        /// Node that has the attribute.
+        node: NodeId,
+        /// Name of the attribute.
+        name: String,
+        /// New value; `None` deletes the attribute.
+        value: Option<String>,
+        /// Delay. It ends earlier if that of another node for the same attribute does.
+        delay_ms: u32,
     },
     /// Revokes the certificate of a node. The response comes once a quorum of nodes has stored this.
     Revoke(Revocation),
@@ -443,7 +457,8 @@ pub enum ControlResponse {
         transient: BTreeMap<NodeId, BTreeMap<String, String>>,
         /// Permanent attributes.
         lasting: Attributes,
-        /// Private attributes of the members. A deleted one has an empty value.
+        /// Values that no plan considers: private attributes, and dampened ones during their delay. A deleted one has
+        /// an empty value.
         #[serde(default)]
         private: BTreeMap<NodeId, BTreeMap<String, String>>,
     },
@@ -505,6 +520,9 @@ pub enum ControlResponse {
         /// `true` if the file has new software or fence devices, which [`ControlRequest::CheckHosts`] would check.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         needs_host_check: bool,
+        /// `true` if OCF agents get new parameters, which [`ControlRequest::CheckHosts`] can validate.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        needs_validation: bool,
     },
     /// Response to [`ControlRequest::CheckHosts`].
     HostsChecked {

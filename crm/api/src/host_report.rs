@@ -18,6 +18,12 @@ pub struct HostReport {
     pub alerts: BTreeMap<AlertId, String>,
     /// Errors of fence devices, without secrets.
     pub devices: Vec<String>,
+    /// Errors of OCF agents (`validate-all`) for resources that would start on this node, without secrets.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub rejections: Vec<String>,
+    /// Results of `validate-all` that do not refuse the file.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
     /// `true` if the daemon would not start at boot.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_disabled: bool,

@@ -311,6 +311,7 @@ impl Cib {
             }
             CibChange::Override(edit) => self.edit_overrides(edit, context),
             CibChange::Note { attribute, incarnation } => self.note(attribute, *incarnation, context),
+            CibChange::Dampen { node, name, change } => self.dampen(node, name, change),
             CibChange::Record { node, incarnation, report, wall_ms } => {
                 Ok(self.record_result(node, *incarnation, report, *wall_ms, context.quorate))
             }
@@ -363,7 +364,7 @@ impl Cib {
                 Ok(self.fencing_mut().record_agent_metadata(agent, *automatic_on))
             }
             CibChange::Advised { agent, advice } => {
-                Ok(self.status.advice.record(&self.definitions, agent, advice.as_ref()))
+                Ok(self.status.advice.record(&self.definitions, &origin.node, agent, advice.as_ref()))
             }
             CibChange::Unfence { view, .. } if *view != context.view => Ok(None),
             CibChange::Unfence { node, incarnation, .. } => Ok(self.fencing_mut().start_unfencing(node, *incarnation)),

@@ -4,11 +4,20 @@
 //! Temporary attributes are part of the status. They end with the node's incarnation, but survive a short loss of the
 //! node. Permanent attributes are stored with the cluster file, and changing them requires quorum.
 
+pub(crate) mod dampening;
+
 use crate::apply::require_quorum;
-use crate::{ChangeNews, Cib, Cluster, Nodes, ViewContext};
+use crate::{ChangeNews, Cib, Cluster, NodeStatus, Nodes, ViewContext};
 use api::control::Refusal;
 use api::{Attribute, AttributeTarget, RefusedChange};
 use membership::Incarnation;
+
+impl NodeStatus {
+    pub(crate) fn clear_attributes(&mut self) {
+        self.attributes.clear();
+        self.dampened.clear();
+    }
+}
 
 impl Nodes {
     /// Returns the incarnation that a temporary attribute belongs to; `None` for permanent ones and offline nodes.
@@ -59,21 +68,27 @@ impl Cib {
         value.map(String::as_str)
     }
 
-    pub(crate) fn note(
-        &mut self,
-        attribute: &Attribute,
-        incarnation: Option<Incarnation>,
-        context: ViewContext,
-    ) -> Result<Option<ChangeNews>, RefusedChange> {
+    fn check_note(&self, attribute: &Attribute, incarnation: Option<Incarnation>) -> Result<(), RefusedChange> {
         self.cluster().check_attribute(attribute)?;
         if self.status.nodes.attribute_incarnation(&attribute.subject) != incarnation {
             // The node restarted while the change was on its way, which ended the node's temporary attributes.
             let message = format!("attribute not changed ({attribute}): the node has restarted since the request");
             return Err(RefusedChange::new(Refusal::Conflict, message, Some("repeat the command if it still applies")));
         }
+        Ok(())
+    }
+
+    pub(crate) fn note(
+        &mut self,
+        attribute: &Attribute,
+        incarnation: Option<Incarnation>,
+        context: ViewContext,
+    ) -> Result<Option<ChangeNews>, RefusedChange> {
+        self.check_note(attribute, incarnation)?;
         let changed = match &attribute.subject {
             AttributeTarget::Transient { node } => {
                 let status = self.status.nodes.get_mut(node).expect("check_attribute() requires an online node");
+                status.dampened.remove(&attribute.name);
                 attribute.set_in(&mut status.attributes)?
             }
             _ => {

@@ -238,6 +238,15 @@ pub enum CibChange {
     Outage(BTreeSet<ResourceId>),
     /// Begins an incident: all members were lost.
     Blackout(crate::Blackout),
+    /// Changes a dampened attribute.
+    Dampen {
+        /// Node that has the attribute.
+        node: NodeId,
+        /// Name of the attribute.
+        name: String,
+        /// New value, or the end of its delay.
+        change: crate::Dampening,
+    },
 }
 
 /// News of a fence device, other than checks and attempts to fence a node.
@@ -286,6 +295,7 @@ impl CibChange {
     pub fn is_status_of(&self, member: &NodeId) -> bool {
         match self {
             CibChange::Record { node, .. }
+            | CibChange::Dampen { node, change: crate::Dampening::Hold(..), .. }
             | CibChange::Note { attribute: Attribute { subject: AttributeTarget::Transient { node }, .. }, .. } => {
                 node == member
             }
@@ -299,7 +309,7 @@ impl CibChange {
     pub fn needs_receipt_of(&self, member: &NodeId, sender: &NodeId) -> bool {
         match self {
             CibChange::Cleanup { node, .. } => node.as_ref().is_none_or(|node| node == member),
-            CibChange::Note { .. } => member != sender && self.is_status_of(member),
+            CibChange::Note { .. } | CibChange::Dampen { .. } => member != sender && self.is_status_of(member),
             _ => false,
         }
     }
@@ -333,6 +343,7 @@ impl CibChange {
             | CibChange::Granted(_)
             | CibChange::Described { .. }
             | CibChange::Advised { .. }
+            | CibChange::Dampen { .. }
             | CibChange::Unfence { .. }
             | CibChange::Device(_)
             | CibChange::Stable { .. }

@@ -201,6 +201,7 @@ impl Cib {
                 | CibChange::Job { .. }
                 | CibChange::Described { .. }
                 | CibChange::Advised { .. }
+                | CibChange::Dampen { .. }
                 | CibChange::Unfence { .. }
                 | CibChange::Device(_)
                 | CibChange::Stable { .. }

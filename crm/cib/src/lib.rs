@@ -20,6 +20,7 @@ mod status;
 
 pub use active_override::ActiveOverride;
 pub use apply::{Applied, ChangeNews, ChangeOrigin, ViewContext};
+pub use attribute::dampening::{DampenedValue, Dampening};
 pub use change::{CibChange, DeviceChange, DurableChange};
 pub use fence::limit::{BlockedResource, FencedFor, FencingCauses, describe_blocked};
 pub use fence::off_reports::OpenReport;

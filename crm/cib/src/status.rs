@@ -101,6 +101,9 @@ pub struct NodeStatus {
     /// Temporary attributes.
     #[serde(default)]
     pub attributes: BTreeMap<String, String>,
+    /// New values of temporary attributes that are not active yet.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub dampened: BTreeMap<String, crate::DampenedValue>,
     /// Histories of resources in the current incarnation of the node.
     pub resources: BTreeMap<ResourceId, History>,
     /// Resources that may have arrived by live migration although no record shows it, until this node has reported on

@@ -47,6 +47,10 @@ impl Outbox {
         self.entries.len() >= MAX_CHANGES / 2
     }
 
+    pub(crate) fn changes(&self) -> impl Iterator<Item = &CibChange> {
+        self.entries.iter().map(|entry| &entry.change)
+    }
+
     pub(crate) fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }

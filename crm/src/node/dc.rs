@@ -1,5 +1,6 @@
 //! Duties of the DC: requests a plan when the state changes, runs the plan, and handles nodes that do not reply.
 
+use super::dampening::{AttributeDelays, queued_releases};
 use super::fence::daemon_grace::ExpectedReturns;
 use super::peers::electorate::ElectorateProposals;
 use super::peers::guests::Guests;
@@ -34,6 +35,7 @@ pub(crate) struct DcState {
     /// Runs the plan.
     pub(crate) engine: Engine,
     overdue: OrderDeadlines,
+    delays: AttributeDelays,
     /// Reason why a new plan is due, if one is.
     stale: Option<String>,
     /// Number of the open plan request, and its reason.
@@ -80,6 +82,7 @@ impl DcState {
         DcState {
             engine: Engine::with_owed(owed),
             overdue,
+            delays: AttributeDelays::default(),
             stale: Some("new view".to_owned()),
             asked: None,
             overtaken: 0,
@@ -104,7 +107,10 @@ impl DcState {
     }
 
     pub(crate) fn deadline(&self) -> Option<Instant> {
-        [self.overdue.deadline(), self.recheck, self.counting.deadline()].into_iter().flatten().min()
+        [self.overdue.deadline(), self.recheck, self.counting.deadline(), self.delays.deadline()]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     /// Returns `true` if there is no plan yet and one is pending.
@@ -165,6 +171,7 @@ impl DcState {
             }
         }
         self.counting.propose(member, now);
+        self.delays.proceed(member, now.at);
         let term = self.order_term(member);
         self.guests.proceed(member, now, || DcState::next_order_id(term, &mut self.orders));
         // Must precede the checks that only wait: a time that has passed would wake this node again and again.
@@ -208,7 +215,8 @@ impl DcState {
         }
         self.send_owed(member);
         // Messages that are not delivered yet are missing in the CIB. A plan without them could contradict them.
-        if self.stale.is_some() && self.asked.is_none() && !self.engine.has_undelivered() {
+        let is_delivered = || !self.engine.has_undelivered() && queued_releases(member).next().is_none();
+        if self.stale.is_some() && self.asked.is_none() && is_delivered() {
             match self.request_plan(member, now) {
                 // Events arrive faster than plans are made: make this plan before the next event.
                 Some(question) if self.overtaken >= MAX_OUTDATED_PLANS => return Some(question),

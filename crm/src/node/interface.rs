@@ -1,7 +1,7 @@
 //! Inputs and effects of a node.
 
 use super::plan::scheduler_request::{SchedulerRequest, SchedulerResult};
-use crate::host_check::{CheckId, HostNeeds};
+use crate::host_check::{CheckId, HostNeeds, Validation};
 use crate::remote::{FromRemote, ToRemote};
 use crate::shell::{ClientId, StopKind};
 use api::HostReport;
@@ -131,6 +131,8 @@ pub enum Input {
     Reserved(Result<(), String>),
     /// Reply to [`Effect::CheckProgram`], with the reason if the installed program cannot replace this daemon.
     ProgramChecked(Result<(), String>),
+    /// The file of this OCF agent may have changed.
+    AgentChanged(config::AgentRef),
     /// Reply to [`Effect::CheckHost`].
     HostChecked(CheckId, HostReport),
     /// Reply to [`Effect::ReadIncidents`].
@@ -233,7 +235,7 @@ pub enum Effect {
     /// Write a new credential for this guest, whose resource may start here next.
     GuestCredential(NodeId),
     /// Check whether this host meets these needs, and reply with [`Input::HostChecked`].
-    CheckHost(CheckId, Box<HostNeeds>),
+    CheckHost(CheckId, Box<HostNeeds>, Option<Box<Validation>>),
     /// Pass the stored events to [`IncidentRequest::reply`], and reply with [`Input::IncidentsRead`].
     ReadIncidents(IncidentRequest),
     /// Reboot the host, which first stops the daemon in order.

@@ -43,10 +43,17 @@ impl AgentMetadata {
         self.known = Some((Arc::clone(&cib.config), view));
         if !same_file {
             self.read.retain(|_, advice| advice.is_some());
-            self.unread = cib.definitions.ocf_agents().into_iter().cloned().collect();
-            self.unread.retain(|agent| !self.read.contains_key(agent) && !self.asked.values().any(|it| it == agent));
+            let is_unread =
+                |agent: &&AgentRef| !self.read.contains_key(agent) && !self.asked.values().any(|it| it == *agent);
+            self.unread.extend(cib.definitions.ocf_agents().into_iter().filter(is_unread).cloned());
         }
         self.unlogged = self.read.keys().cloned().collect();
+    }
+
+    /// Queries an agent again whose file may have changed. The result of a running query no longer counts.
+    pub(crate) fn on_agent_changed(&mut self, agent: AgentRef) {
+        self.asked.retain(|_, asked| *asked != agent);
+        self.unread.insert(agent);
     }
 
     /// Stores the metadata that an agent returned.
@@ -77,11 +84,8 @@ impl AgentMetadata {
         }
         for agent in std::mem::take(&mut self.unlogged) {
             let Some(advice) = self.read.get(&agent) else { continue };
-            if member.controller.cib().status.advice.is_new(
-                &member.controller.cib().definitions,
-                &agent,
-                advice.as_ref(),
-            ) {
+            let cib = member.cib();
+            if cib.status.advice.is_new(&cib.definitions, &member.me, &agent, advice.as_ref()) {
                 member.controller.submit_change(CibChange::Advised { agent, advice: advice.clone() });
             }
         }

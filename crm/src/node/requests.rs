@@ -68,12 +68,12 @@ impl Node {
             }
             ControlRequest::Situation => queries::situation_response(member, now).map(Some),
             ControlRequest::Plan { text } => member.request_for_client(now, client, RequestSubject::File(text)),
-            ControlRequest::CheckHosts { text } => {
-                host_check::request(member, &mut self.host_checks, &self.remote, now, client, &text, None)
+            ControlRequest::CheckHosts { text, validate } => {
+                host_check::request(member, &mut self.host_checks, &self.remote, now, client, (&text, validate), None)
             }
             ControlRequest::Apply { text, base, force: false } => {
                 let file = CheckedFile { text: text.clone(), base };
-                host_check::request(member, &mut self.host_checks, &self.remote, now, client, &text, Some(file))
+                host_check::request(member, &mut self.host_checks, &self.remote, now, client, (&text, true), Some(file))
             }
             ControlRequest::Apply { text, base, force: true } => changes::apply(member, now, client, text, base),
             ControlRequest::ApplyOffline { .. } => Err(offline_refusal()),
@@ -85,6 +85,9 @@ impl Node {
             ControlRequest::SetPrivateAttribute { node, name, value } => {
                 let attribute = Attribute { subject: AttributeTarget::Transient { node }, name, value };
                 changes::set_attribute(member, now, client, attribute, true)
+            }
+            ControlRequest::SetDampenedAttribute { node, name, value, delay_ms } => {
+                changes::dampen_attribute(member, now, client, node, name, cib::DampenedValue { value, delay_ms })
             }
             ControlRequest::Revocations => queries::revocations_response(member).map(Some),
             ControlRequest::Attributes => Ok(Some(queries::attributes_response(member))),

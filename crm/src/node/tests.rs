@@ -8,6 +8,7 @@ mod chaos;
 mod clones;
 mod cluster;
 mod consent;
+mod dampening;
 mod debug;
 mod decisions;
 mod devices;

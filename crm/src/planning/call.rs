@@ -131,6 +131,34 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         Ok((operation, fingerprint))
     }
 
+    /// Like [`CallBuilder::build_operation`], for a call that is in no schedule.
+    pub(super) fn build_single(
+        &self,
+        at: ResourceIx,
+        name: OperationName,
+        node: &NodeId,
+    ) -> Result<(Operation, String), String> {
+        let facts = self.facts;
+        let place = facts.node_named(node.as_str()).ok_or_else(|| format!("{node} runs no resources"))?;
+        let params = digest::parameters(facts, at, place, name.as_str(), 0);
+        let action = ScheduledAction {
+            id: 0,
+            carrier: Carrier::Agent,
+            operation: ScheduledOperation::Agent(name),
+            resource: Some(facts[at].id.to_string()),
+            node: Some(node.to_string()),
+            interval_ms: 0,
+            timeout_ms: params.get("CRM_meta_timeout").and_then(|timeout| timeout.parse().ok()).unwrap_or(TIMEOUT_MS),
+            expected: ExpectedResult::Ok,
+            migration: None,
+            after: Vec::new(),
+            enough: None,
+            cause: Arc::new(Reason::OrderOnly),
+        };
+        let recorded = self.recorded_resource(&action).ok_or_else(|| format!("unknown resource: {}", facts[at].id))?;
+        self.build_operation(&action, name, node, recorded)
+    }
+
     /// Returns `true` if a probe in a roll-out looks for what an operator may have started by hand: in maintenance
     /// mode, after it, or after a cleanup.
     fn probes_new_definition(
@@ -211,25 +239,8 @@ pub(crate) fn build_single_call(
     let input = situation.for_scheduler();
     let facts = scheduler::facts::read(&input);
     let calls = CallBuilder::new(situation, &facts, &Schedule::default());
-    let place = facts.node_named(node.as_str()).ok_or_else(|| format!("{node} runs no resources"))?;
     // For a clone this is the first instance.
     let at = facts.all_resources().find(|at| facts[*at].base == resource.as_str() && facts[*at].agent.is_some());
     let at = at.ok_or_else(|| format!("{resource} has no agent; name one of its members instead"))?;
-    let params = digest::parameters(&facts, at, place, name.as_str(), 0);
-    let action = ScheduledAction {
-        id: 0,
-        carrier: Carrier::Agent,
-        operation: ScheduledOperation::Agent(name),
-        resource: Some(facts[at].id.to_string()),
-        node: Some(node.to_string()),
-        interval_ms: 0,
-        timeout_ms: params.get("CRM_meta_timeout").and_then(|timeout| timeout.parse().ok()).unwrap_or(TIMEOUT_MS),
-        expected: ExpectedResult::Ok,
-        migration: None,
-        after: Vec::new(),
-        enough: None,
-        cause: Arc::new(Reason::OrderOnly),
-    };
-    let recorded = calls.recorded_resource(&action).ok_or_else(|| format!("unknown resource: {resource}"))?;
-    calls.build_operation(&action, name, node, recorded)
+    calls.build_single(at, name, node)
 }

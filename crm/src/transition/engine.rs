@@ -135,6 +135,14 @@ impl Engine {
             0 => usize::MAX,
             limit => usize::try_from(limit).unwrap_or(usize::MAX),
         };
+        if let per_node @ 1.. = cib.config.properties.node_action_limit as usize {
+            // Orders of aborted transitions may still run.
+            self.stages.limit_nodes(|node| {
+                let histories = cib.status.nodes.get(node).into_iter().flat_map(|it| it.resources.values());
+                let earlier = histories.flat_map(|it| it.pending.keys()).filter(|id| !self.orders.contains_key(id));
+                per_node.saturating_sub(earlier.count())
+            });
+        }
         let mut commands = Vec::new();
         // An action that is done already may make others ready, so repeat until none is left.
         while let Some(action) = self.stages.next_ready(limit) {
@@ -366,6 +374,7 @@ impl Engine {
             | CibChange::Job { .. }
             | CibChange::Described { .. }
             | CibChange::Advised { .. }
+            | CibChange::Dampen { .. }
             | CibChange::Unfence { .. }
             | CibChange::Device(_)
             | CibChange::Stable { .. }

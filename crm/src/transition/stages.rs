@@ -5,7 +5,7 @@ use crate::schedule::{ActionKind, Graph};
 use config::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Maximum number of concurrent orders for one node, so that none waits long in its executor.
+/// Default limit of concurrent orders for one node, so that none waits long in its executor.
 const MAX_PER_NODE: usize = 16;
 
 /// Progress of an action.
@@ -41,6 +41,7 @@ struct Lane {
     ready: BTreeSet<usize>,
     begun: usize,
     limit: usize,
+    node: Option<NodeId>,
 }
 
 /// Progress of all actions of a graph.
@@ -57,14 +58,14 @@ pub(super) struct Stages {
 impl Stages {
     /// Creates the initial state, in which all actions are waiting.
     pub(super) fn new(graph: &Graph) -> Stages {
-        let lane = |limit| Lane { ready: BTreeSet::new(), begun: 0, limit };
-        let mut lanes = vec![lane(usize::MAX)];
+        let lane = |node, limit| Lane { ready: BTreeSet::new(), begun: 0, limit, node };
+        let mut lanes = vec![lane(None, usize::MAX)];
         let mut nodes: BTreeMap<&NodeId, usize> = BTreeMap::new();
         let mut entries = Vec::with_capacity(graph.actions.len());
         for action in &graph.actions {
             let lane = match &action.kind {
                 ActionKind::Perform { node, .. } => *nodes.entry(node).or_insert_with(|| {
-                    lanes.push(lane(MAX_PER_NODE));
+                    lanes.push(lane(Some(node.clone()), MAX_PER_NODE));
                     lanes.len() - 1
                 }),
                 ActionKind::CancelMonitor { .. }
@@ -117,6 +118,11 @@ impl Stages {
 
     pub(super) fn is_begun(&self, place: usize) -> bool {
         self.entries[place].stage == Stage::Begun
+    }
+
+    /// Sets the maximum number of actions in progress for each node.
+    pub(super) fn limit_nodes(&mut self, limit: impl Fn(&NodeId) -> usize) {
+        self.lanes.iter_mut().for_each(|lane| lane.limit = lane.node.as_ref().map_or(lane.limit, &limit));
     }
 
     /// Returns the first action that can start, unless `limit` actions are in progress.

@@ -38,8 +38,9 @@ pub(crate) const META: [DrawnOption; 13] = [
 pub(crate) const TARGET_ROLE: DrawnOption = option("target-role", "target-role", &["\"started\""]);
 
 /// Cluster properties that are drawn.
-pub(crate) const PROPERTIES: [DrawnOption; 25] = [
+pub(crate) const PROPERTIES: [DrawnOption; 26] = [
     option("batch-limit", "", &["0", "1", "30"]),
+    option("node-action-limit", "", &["0", "1", "4"]),
     option("concurrent-fencing", "", &["true", "false"]),
     option("fencing-action", "stonith-action", &["\"reboot\""]),
     option("fencing-enabled", "stonith-enabled", &["true"]),

@@ -23,6 +23,8 @@ fn ask_of(
         shown,
         form: OutputFormat::Text,
         private: false,
+        delay_ms: 0,
+        is_first_immediate: false,
     }
 }
 
@@ -73,19 +75,32 @@ fn what_agents_write_is_understood() {
         ),
         (
             "attrd_updater -n pingd -B 1000 -d 5s",
-            ask_of(Transient, None, "pingd", update("1000"), QueryOutput::Host { all: false }),
+            AttributeRequest {
+                delay_ms: 5_000,
+                is_first_immediate: true,
+                ..ask_of(Transient, None, "pingd", update("1000"), QueryOutput::Host { all: false })
+            },
         ),
         (
             "attrd_updater -n pingd -v -1 -d 5s -q",
-            ask_of(Transient, None, "pingd", update("-1"), QueryOutput::Host { all: false }),
+            AttributeRequest {
+                delay_ms: 5_000,
+                ..ask_of(Transient, None, "pingd", update("-1"), QueryOutput::Host { all: false })
+            },
         ),
         (
             "attrd_updater -D -n pingd -d 5s",
-            ask_of(Transient, None, "pingd", AttributeAction::Delete, QueryOutput::Host { all: false }),
+            AttributeRequest {
+                delay_ms: 5_000,
+                ..ask_of(Transient, None, "pingd", AttributeAction::Delete, QueryOutput::Host { all: false })
+            },
         ),
         (
             "attrd_updater -n #health-cpu -U red -d 30s",
-            ask_of(Transient, None, "#health-cpu", update("red"), QueryOutput::Host { all: false }),
+            AttributeRequest {
+                delay_ms: 30_000,
+                ..ask_of(Transient, None, "#health-cpu", update("red"), QueryOutput::Host { all: false })
+            },
         ),
         (
             "attrd_updater -S status -n cpu -v 4",

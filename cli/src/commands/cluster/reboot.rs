@@ -114,7 +114,7 @@ fn choose_nodes(named: Vec<NodeId>, summary: &Summary, context: &Context<'_>) ->
 /// Refuses nodes whose daemons would not start at boot. Each node checks this again before its reboot, so a user who
 /// may not request the check can continue.
 fn expect_return(client: &mut Client, nodes: &[NodeId]) -> Result<(), Failure> {
-    let request = ControlRequest::CheckHosts { text: client.request_config_text()?.0 };
+    let request = ControlRequest::CheckHosts { validate: false, text: client.request_config_text()?.0 };
     let Ok(ControlResponse::HostsChecked { reports, .. }) = client.request(&request, 2 * api::REPORT_TIMEOUT) else {
         return Ok(());
     };

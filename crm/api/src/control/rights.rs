@@ -121,6 +121,7 @@ impl ControlRequest {
             ControlRequest::RunAgent { .. }
             | ControlRequest::SetAttribute { .. }
             | ControlRequest::SetPrivateAttribute { .. }
+            | ControlRequest::SetDampenedAttribute { .. }
             | ControlRequest::EndAgent { .. } => Right::Agents,
             // A check runs the fence agents of the file.
             ControlRequest::Apply { .. } | ControlRequest::ApplyOffline { .. } | ControlRequest::CheckHosts { .. } => {
@@ -164,7 +165,8 @@ impl ControlRequest {
                 subject,
                 AttributeTarget::Transient { node } | AttributeTarget::Node { node } if may_set(node, name)
             ),
-            ControlRequest::SetPrivateAttribute { node, name, .. } => may_set(node, name),
+            ControlRequest::SetPrivateAttribute { node, name, .. }
+            | ControlRequest::SetDampenedAttribute { node, name, .. } => may_set(node, name),
             // It may leave at any time.
             ControlRequest::DryRun { of } => {
                 matches!(&**of, ControlRequest::Leave { nodes, .. } if nodes.iter().eq([&remote.name]))

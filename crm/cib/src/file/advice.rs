@@ -3,7 +3,7 @@
 
 use crate::{ChangeNews, Cluster, Definitions};
 use config::written::Resource;
-use config::{AgentRef, OPERATION_TIMEOUT, Operation, OperationName, ResourceId, Role, Service};
+use config::{AgentRef, NodeId, OPERATION_TIMEOUT, Operation, OperationName, ResourceId, Role, Service};
 use resource_agents::Advice;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,64 +13,63 @@ use std::time::Duration;
 /// (`DefaultTimeoutStartSec`, `DefaultTimeoutStopSec`) and kills units that do not stop.
 const UNIT_TIMEOUT: Duration = Duration::from_secs(100);
 
-/// Settings that OCF agents recommend, by agent name; `None` if no member could read the agent's metadata.
+/// Settings that OCF agents recommend, by agent name.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(transparent)]
-pub struct AgentAdvice(pub BTreeMap<String, Option<Advice>>);
+pub struct AgentAdvice {
+    /// Settings that are safe on all members; `None` if none could read the agent's metadata.
+    pub merged: BTreeMap<String, Option<Advice>>,
+    /// Settings that each member has read last. They differ while an agent is updated.
+    pub by_node: BTreeMap<String, BTreeMap<NodeId, Advice>>,
+}
 
 impl AgentAdvice {
     /// Returns the OCF agents of the cluster file for which no member has reported metadata, or that it cannot be read.
     #[must_use]
     pub fn unread_agents<'d>(&self, definitions: &'d Definitions) -> BTreeSet<&'d AgentRef> {
         let mut agents = definitions.ocf_agents();
-        agents.retain(|agent| !self.0.contains_key(&agent.to_string()));
+        agents.retain(|agent| !self.merged.contains_key(&agent.to_string()));
         agents
     }
 
     /// Returns the settings that an agent recommends, if a member could read its metadata.
     #[must_use]
     pub fn of(&self, agent: &AgentRef) -> Option<&Advice> {
-        self.0.get(&agent.to_string())?.as_ref()
-    }
-
-    /// Merges the settings that a member read from an agent's metadata with the known ones. Returns `None` if nothing
-    /// changes. If the member could not read them (`advice` is `None`), the known ones stay.
-    fn merge(&self, definitions: &Definitions, agent: &AgentRef, advice: Option<&Advice>) -> Option<Option<Advice>> {
-        if !definitions.resources.values().any(|used| used == agent) {
-            return None;
-        }
-        let known = self.0.get(&agent.to_string());
-        let merged = match (known, advice) {
-            (None, advice) => advice.cloned(),
-            (Some(None), Some(advice)) => Some(advice.clone()),
-            (Some(Some(known)), Some(advice)) => {
-                let mut merged = known.clone();
-                merged.merge(advice);
-                Some(merged)
-            }
-            (Some(known), None) => known.clone(),
-        };
-        (known != Some(&merged)).then_some(merged)
+        self.merged.get(&agent.to_string())?.as_ref()
     }
 
     /// Returns `true` if recording these settings would change the CIB.
     #[must_use]
-    pub fn is_new(&self, definitions: &Definitions, agent: &AgentRef, advice: Option<&Advice>) -> bool {
-        self.merge(definitions, agent, advice).is_some()
+    pub fn is_new(&self, definitions: &Definitions, node: &NodeId, agent: &AgentRef, advice: Option<&Advice>) -> bool {
+        let name = agent.to_string();
+        let differs = |advice| self.by_node.get(&name).and_then(|it| it.get(node)) != Some(advice);
+        definitions.resources.values().any(|used| used == agent)
+            && (!self.merged.contains_key(&name) || advice.is_some_and(differs))
     }
 
-    /// Records the settings that an agent recommends; `advice` is `None` if the member could not read its metadata.
+    /// Records the settings that an agent recommends on a member. If the member could not read them (`advice` is
+    /// `None`), the known ones stay.
     pub(crate) fn record(
         &mut self,
         definitions: &Definitions,
+        node: &NodeId,
         agent: &AgentRef,
         advice: Option<&Advice>,
     ) -> Option<ChangeNews> {
-        let merged = self.merge(definitions, agent, advice)?;
-        self.0.insert(agent.to_string(), merged);
+        if !self.is_new(definitions, node, agent, advice) {
+            return None;
+        }
         let used: BTreeSet<String> = definitions.ocf_agents().into_iter().map(ToString::to_string).collect();
-        self.0.retain(|agent, _| used.contains(agent));
-        Some(ChangeNews::Advised(agent.clone()))
+        self.merged.retain(|agent, _| used.contains(agent));
+        self.by_node.retain(|agent, _| used.contains(agent));
+        let read = self.by_node.entry(agent.to_string()).or_default();
+        read.retain(|node, _| definitions.nodes.contains_key(node));
+        read.extend(advice.map(|advice| (node.clone(), advice.clone())));
+        let merged = read.values().cloned().reduce(|mut merged, other| {
+            merged.merge(&other);
+            merged
+        });
+        let before = self.merged.insert(agent.to_string(), merged.clone());
+        (before != Some(merged)).then(|| ChangeNews::Advised(agent.clone()))
     }
 
     /// Returns the timeouts that an agent recommends for its operations.
@@ -120,11 +119,11 @@ impl AgentAdvice {
     /// Treats agents whose metadata was not read yet as having none.
     pub(crate) fn skip_unread(&mut self, definitions: &Definitions) {
         let unread = self.unread_agents(definitions);
-        self.0.extend(unread.into_iter().map(|agent| (agent.to_string(), None)));
+        self.merged.extend(unread.into_iter().map(|agent| (agent.to_string(), None)));
     }
 
     pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.merged.is_empty()
     }
 }
 
@@ -162,21 +161,25 @@ mod tests {
             (*cib.status.advice.unread_agents(&cib.definitions).first().expect("the metadata was not read yet"))
                 .clone();
         let mut number = 0;
-        let mut tell = |cib: &mut Cib, advice| {
+        let mut tell = |cib: &mut Cib, node: &str, advice| {
             number += 1;
-            cib.apply(&from(number), &CibChange::Advised { agent: agent.clone(), advice }, QUORATE)
+            cib.apply(
+                &crate::ChangeOrigin { node: NodeId::new(node).unwrap(), ..from(number) },
+                &CibChange::Advised { agent: agent.clone(), advice },
+                QUORATE,
+            )
         };
-        tell(&mut cib, None);
+        tell(&mut cib, "alpha", None);
         assert_eq!(
             (cib.status.advice.unread_agents(&cib.definitions).first(), cib.status.advice.of(&agent)),
             (None, None)
         );
         let stop = |cib: &Cib| cib.cluster().stop_timeout(&ResourceId::new("db").unwrap()).unwrap().as_secs();
         assert_eq!(stop(&cib), 20);
-        for (advised, counts) in [(60, 60), (40, 60), (120, 120)] {
-            tell(&mut cib, advice(advised));
+        for (node, advised, counts) in [("alpha", 60, 60), ("beta", 40, 60), ("alpha", 30, 40), ("beta", 120, 120)] {
+            tell(&mut cib, node, advice(advised));
             assert_eq!(stop(&cib), counts, "{advised}");
         }
-        assert_eq!(tell(&mut cib, None), Applied::Unchanged, "a member without the agent");
+        assert_eq!(tell(&mut cib, "alpha", None), Applied::Unchanged, "a member without the agent");
     }
 }

@@ -178,7 +178,7 @@ impl Cib {
         (node.release, node.left) = (own.release, None);
         node.boot.clone_from(&own.boot);
         (node.leaving, node.has_said_goodbye) = (own.leaving, own.has_said_goodbye);
-        node.attributes = own.attributes;
+        (node.attributes, node.dampened) = (own.attributes, own.dampened);
         node.resources = own.resources;
         node.recheck_arrivals(since);
         if !same_incarnation {
@@ -242,7 +242,7 @@ impl Cib {
                 // others have left: a live migration from here must not count as unfinished.
                 node.resources.retain(|id, _| left.contains(id));
                 node.state = NodeState::Lost { incarnation };
-                node.attributes.clear();
+                node.clear_attributes();
             }
             // The node has disarmed its watchdog.
             let had_watchdog = self.status.fencing.armed.remove(name).is_some();
@@ -254,7 +254,7 @@ impl Cib {
         } else {
             (node.leaving, node.has_said_goodbye) = (false, false);
             node.state = NodeState::Lost { incarnation };
-            node.attributes.clear();
+            node.clear_attributes();
             self.status.fencing.open.values_mut().for_each(|request| request.lost_member = Some(name.clone()));
             turns.push(MemberChange::Lost(name.clone()));
         }

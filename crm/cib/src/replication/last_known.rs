@@ -105,14 +105,19 @@ impl NodeStatus {
         if self.leaving && resources.is_empty() {
             return NodeStatus::default();
         }
-        NodeStatus { attributes: self.attributes.clone(), resources, ..NodeStatus::default() }
+        NodeStatus {
+            attributes: self.attributes.clone(),
+            dampened: self.dampened.clone(),
+            resources,
+            ..NodeStatus::default()
+        }
     }
 
     /// Deletes what an earlier incarnation of the daemon knew. The cluster knows better: since then, the node was
     /// fenced or has stopped its services.
     pub(crate) fn drop_last_known(&mut self) {
         if self.state == NodeState::Unseen {
-            self.attributes.clear();
+            self.clear_attributes();
             self.resources.clear();
         }
         self.resources.retain(|_, history| !history.is_unconfirmed());
@@ -131,7 +136,7 @@ impl Cib {
     pub fn restore_last_known(&mut self, me: &NodeId, known: LastKnown) {
         let own = self.durable.service_names.by_resource(known.node);
         if let Some(status) = self.status.nodes.get_mut(me) {
-            status.attributes = own.attributes;
+            (status.attributes, status.dampened) = (own.attributes, own.dampened);
             status.resources = own.resources;
         }
         let stored = self.durable.generation;

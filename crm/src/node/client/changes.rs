@@ -8,7 +8,7 @@ use crate::planning::unmanaged_at;
 use crate::shell::{ClientId, Moment};
 use api::control::{ControlRequest, ControlResponse, Refusal, Revocation};
 use api::{Attribute, AttributeTarget, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange};
-use cib::{CibChange, DeviceChange, JobChange};
+use cib::{CibChange, DampenedValue, Dampening, DeviceChange, JobChange};
 use config::{JobId, NodeId, ResourceId};
 use fencing::FencingPurpose;
 use std::collections::BTreeSet;
@@ -275,4 +275,23 @@ fn confirm_fenced(member: &Member, now: Moment, node: NodeId) -> Checked {
 fn stays_private(member: &Member, name: &str, wanted: bool) -> bool {
     let is_public = || member.cib().status.nodes.values().any(|node| node.attributes.contains_key(name));
     member.controller.is_private_attribute(name) || wanted && !is_public()
+}
+
+/// Sets a temporary attribute after a delay. A private one changes at once, because no plan depends on it.
+pub(crate) fn dampen_attribute(
+    member: &mut Member,
+    now: Moment,
+    client: ClientId,
+    node: NodeId,
+    name: String,
+    new: DampenedValue,
+) -> Answer {
+    let subject = AttributeTarget::Transient { node: node.clone() };
+    let attribute = Attribute { subject, name: name.clone(), value: new.value.clone() };
+    if stays_private(member, &name, false) {
+        return set_attribute(member, now, client, attribute, true);
+    }
+    note_attribute(member, attribute)?;
+    let change = Dampening::Hold(member.cib().online_incarnation(&node), new);
+    member.submit(now, client, CibChange::Dampen { node, name, change })
 }

@@ -6,6 +6,7 @@ use crate::node::member::Answer;
 use crate::node::peers::remote_nodes::RemoteNodes;
 use crate::node::plan::what_if::refusal_response;
 use crate::node::{Effect, Member};
+use crate::planning::{Validation, needs_validation};
 use crate::remote::ToRemote;
 use crate::shell::{ClientId, Moment};
 use api::RefusedChange;
@@ -20,7 +21,7 @@ pub(crate) fn request(
     remote: &RemoteNodes,
     now: Moment,
     client: ClientId,
-    text: &str,
+    (text, validate): (&str, bool),
     mut file: Option<CheckedFile>,
 ) -> Answer {
     member.check_change_allowed()?;
@@ -30,9 +31,11 @@ pub(crate) fn request(
     };
     let cib = member.cib();
     let online = config.nodes.keys().filter(|node| cib.online_incarnation(node).is_some()).cloned().collect();
-    let needs = HostNeeds { online, ..HostNeeds::added_by(&config, &cib.config) };
+    let validated = (validate && needs_validation(&config, &cib.config)).then(|| text.to_owned());
+    let needs = HostNeeds { online, validated, ..HostNeeds::added_by(&config, &cib.config) };
     // Masked passwords would count as failed logins, and the file is refused for them anyway.
-    let is_needless = needs.devices.is_empty() && needs.watchdogs.is_empty() || config::is_masked(text);
+    let is_needless =
+        needs.devices.is_empty() && needs.watchdogs.is_empty() && needs.validated.is_none() || config::is_masked(text);
     if let Some(CheckedFile { text, base }) = file.take_if(|_| is_needless) {
         return changes::apply(member, now, client, text, base);
     }
@@ -59,8 +62,11 @@ pub(crate) fn on_step(
     match step {
         CheckStep::Request(needs) => {
             let others = member.view().into_iter().flat_map(|view| view.members.keys());
-            let needs = needs.checked_by(&member.me, std::iter::once(&id.node).chain(others));
-            member.effects.push(Effect::CheckHost(id, Box::new(needs)));
+            let mut needs = needs.checked_by(&member.me, std::iter::once(&id.node).chain(others));
+            let validate =
+                |text| member.with_situation(now, |it| Box::new(Validation::new(member.me.clone(), text, it))).ok();
+            let validation = needs.validated.take().and_then(validate);
+            member.effects.push(Effect::CheckHost(id, Box::new(needs), validation));
         }
         CheckStep::Report(report) => {
             checks.record_report(&id, from, report);
@@ -87,11 +93,14 @@ fn finish_check(
     let Some(CheckedFile { text, base }) = file else {
         return Ok(Some(ControlResponse::HostsChecked { reports, silent }));
     };
-    let errors: Vec<String> = reports.into_values().flat_map(|report| report.devices).collect();
+    let devices = reports.values().flat_map(|it| &it.devices).map(|why| format!("a fence device does not work: {why}"));
+    let rejections =
+        reports.iter().flat_map(|(node, it)| it.rejections.iter().map(move |why| format!("on {node}, {why}")));
+    let errors: Vec<String> = devices.chain(rejections).collect();
     let (kind, why) = match (errors.is_empty(), silent.first()) {
         (true, None) => return changes::apply(member, now, client, text, base),
-        (true, Some(node)) => (Refusal::Unavailable, format!("{node} did not check the fence devices in time")),
-        (false, _) => (Refusal::Invalid, format!("a fence device does not work: {}", errors.join("; "))),
+        (true, Some(node)) => (Refusal::Unavailable, format!("{node} did not check the file in time")),
+        (false, _) => (Refusal::Invalid, errors.join("; ")),
     };
     Err(RefusedChange::new(
         kind,

@@ -52,11 +52,16 @@ pub(crate) fn fencing_response(member: &Member) -> ControlResponse {
 pub(crate) fn attributes_response(member: &Member) -> ControlResponse {
     let cib = member.cib();
     let transient = cib.status.nodes.iter().map(|(name, node)| (name.clone(), node.attributes.clone()));
+    let mut private = member.controller.private_attributes();
+    for (node, status) in cib.status.nodes.iter().filter(|(_, status)| !status.dampened.is_empty()) {
+        let waiting = status.dampened.iter().map(|(name, it)| (name.clone(), it.value.clone().unwrap_or_default()));
+        private.entry(node.clone()).or_default().extend(waiting);
+    }
     ControlResponse::Attributes {
         node: member.me.clone(),
         transient: transient.collect(),
         lasting: cib.durable.attributes.clone(),
-        private: member.controller.private_attributes(),
+        private,
     }
 }
 

@@ -93,6 +93,7 @@ pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Contro
         preview: preview_to_end(situation, &after, &schedule),
         warnings: file.warnings.clone(),
         needs_host_check: HostNeeds::added_by(config, &now.config) != HostNeeds::default(),
+        needs_validation: planning::needs_validation(config, &now.config),
     }
 }
 

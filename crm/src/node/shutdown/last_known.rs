@@ -24,6 +24,13 @@ impl Remembered {
         }
     }
 
+    /// Like [`Remembered::remember_status`], if the dampened values of this node have changed.
+    pub(crate) fn remember_dampened(&mut self, member: &mut Member) {
+        if member.cib().status.nodes.get(&member.me).is_some_and(|own| own.dampened != self.0.node.dampened) {
+            self.remember_status(member);
+        }
+    }
+
     /// Keeps what the next incarnation of this daemon needs to know.
     pub(crate) fn remember_status(&mut self, member: &mut Member) {
         let known = member.cib().status.nodes.get(&member.me).map(NodeStatus::last_known).unwrap_or_default();

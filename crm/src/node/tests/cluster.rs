@@ -504,7 +504,7 @@ impl Cluster {
                     self.step(name, Input::IncidentsRead(reply));
                 }
             }
-            Effect::CheckHost(id, needs) => {
+            Effect::CheckHost(id, needs, _) => {
                 let devices = needs.devices.iter().map(|(device, target)| format!("{} for {target}", device.name));
                 let report = HostReport { devices: devices.collect(), ..HostReport::default() };
                 if !self.unable.contains_key(name) {

@@ -190,7 +190,7 @@ fn parsed(text: &str) -> config::Config {
 /// Requests a check of the hosts on alpha for a new fence device. In the test cluster, each tested plug is an error.
 fn check_new_device(cluster: &mut Cluster) {
     let device = "[fencing.new]\nagent = \"fence_test\"\nnodes = [\"alpha\", \"beta\"]\n";
-    cluster.request("alpha", ControlRequest::CheckHosts { text: file(THREE, device) });
+    cluster.request("alpha", ControlRequest::CheckHosts { validate: false, text: file(THREE, device) });
 }
 
 #[test]

@@ -203,7 +203,7 @@ fn record() -> String {
             ControlRequest::Cleanup { resource: Some(web), node: None },
             ControlRequest::Revoke(Revocation { node: alpha, certificate: format!("sha256:{}", "7f".repeat(32)) }),
             ControlRequest::Upgrade { dry_run: false },
-            ControlRequest::CheckHosts { text: file(THREE, &service("new")) },
+            ControlRequest::CheckHosts { validate: false, text: file(THREE, &service("new")) },
             ControlRequest::MissedIncidents,
             // The file without `db` deletes its history.
             ControlRequest::apply(file(THREE, &service("web")), None),
@@ -269,6 +269,12 @@ fn record() -> String {
             wall_ms: 7,
         },
         CibChange::Stable { node: node("gamma"), losses: 3 },
+        CibChange::Dampen {
+            node: node("alpha"),
+            name: "ping".to_owned(),
+            change: cib::Dampening::Hold(None, cib::DampenedValue { value: Some("0".to_owned()), delay_ms: 7 }),
+        },
+        CibChange::Dampen { node: node("alpha"), name: "ping".to_owned(), change: cib::Dampening::Release },
         CibChange::Outage(["web".parse().unwrap()].into()),
         CibChange::Blackout(cib::Blackout {
             since_ms: 1,

@@ -1,0 +1,125 @@
+//! Prepares the action `validate-all` of OCF agents for a new cluster file, and judges its failures.
+//!
+//! An agent also fails if a directory or an address is missing that another resource will provide, and with the same
+//! exit codes as for a wrong value. A failure therefore refuses the file only on a node that would run the resource,
+//! and that already runs everything that the resource depends on.
+
+use super::call::CallBuilder;
+use super::dependency::{dependencies, reachable};
+use super::{Situation, placement};
+use api::{HostReport, join_names};
+use cib::Cib;
+use config::written::{AttributeSet, Resource};
+use config::{AgentRef, Config, NodeId, OperationName, ResourceId};
+use membership::Quorum;
+use resource_agents::Operation;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// Agent of a primitive, and the parameters of its clone, its group and itself.
+type Definition<'c> = (&'c AgentRef, Vec<&'c AttributeSet>);
+
+fn definitions(config: &Config) -> BTreeMap<&str, Definition<'_>> {
+    let mut found = BTreeMap::new();
+    let mut next: Vec<(&Resource, Vec<_>)> = config.written.resources.iter().map(|it| (it, Vec::new())).collect();
+    while let Some((resource, mut params)) = next.pop() {
+        params.extend(&resource.params);
+        next.extend(resource.parts().into_iter().map(|part| (part, params.clone())));
+        found.extend(resource.agent().map(|agent| (resource.id.as_str(), (agent, params))));
+    }
+    found
+}
+
+/// Returns the resources that are new, or have another agent or other parameters.
+fn redefined<'c>(new: &'c Config, old: &Config) -> Vec<(&'c ResourceId, &'c AgentRef)> {
+    let (now, before) = (definitions(new), definitions(old));
+    new.resources.iter().filter(|(name, _)| now.get(name.as_str()) != before.get(name.as_str())).collect()
+}
+
+/// Returns `true` if an OCF agent gets new parameters.
+pub(crate) fn needs_validation(new: &Config, old: &Config) -> bool {
+    redefined(new, old).iter().any(|(_, agent)| matches!(agent, AgentRef::Ocf { .. }))
+}
+
+/// New cluster file that the agents of one member check. It holds all its data, so that another thread can process it.
+#[derive(Clone, Debug)]
+pub struct Validation {
+    me: NodeId,
+    text: String,
+    cib: Cib,
+    members: BTreeSet<NodeId>,
+    quorum: Quorum,
+    wall_ms: u64,
+}
+
+impl Validation {
+    pub(crate) fn new(me: NodeId, text: String, now: &Situation<'_>) -> Validation {
+        let (cib, members, quorum) = (now.cib.clone(), now.members.clone(), now.quorum.clone());
+        Validation { me, text, cib, members, quorum, wall_ms: now.wall_ms }
+    }
+
+    /// Passes the starts of new and changed OCF resources on this node to `validate`, which returns the reasons of
+    /// those that their agents reject. Adds these to the report, unless they are to be expected here.
+    pub fn run(
+        self,
+        report: &mut HostReport,
+        validate: impl FnOnce(&[Operation], &mut HostReport) -> Vec<(ResourceId, String)>,
+    ) {
+        // This member refuses a file that it cannot read when it is applied.
+        let Some(config) = config::parse_stored(&self.text).config.map(Arc::new) else { return };
+        let changed: BTreeMap<_, _> = redefined(&config, &self.cib.config).into_iter().collect();
+        let cib = self.cib.with_config(self.text, Arc::clone(&config));
+        let situation = Situation {
+            cib: &cib,
+            members: &self.members,
+            dc: None,
+            quorum: &self.quorum,
+            wall_ms: self.wall_ms,
+            waiting_for_nodes: false,
+            is_cold_start: false,
+            looks_ahead: true,
+        };
+        // In a roll-out, running instances would have their old parameters.
+        let input = scheduler::situation::Situation { roll_outs: Default::default(), ..situation.for_scheduler() };
+        let facts = scheduler::facts::read(&input);
+        let name_of = |at: scheduler::index::ResourceIx| {
+            config.resources.get_key_value(facts[at].base.split(':').next()?).map(|(name, _)| name)
+        };
+        let mut instances = BTreeMap::new();
+        for (name, at) in facts.all_resources().filter_map(|at| Some((name_of(at)?, at))) {
+            instances.entry(name).or_insert(at);
+        }
+        let calls = CallBuilder::new(&situation, &facts, &Default::default());
+        let start = |name| calls.build_single(*instances.get(name)?, OperationName::Start, &self.me).ok();
+        let ocf = changed.iter().filter(|(_, agent)| matches!(agent, AgentRef::Ocf { .. }));
+        let starts: Vec<Operation> = ocf.filter_map(|(name, _)| Some(start(name)?.0)).collect();
+        let rejected = validate(&starts, report);
+        if rejected.is_empty() {
+            return;
+        }
+        let places = placement(&scheduler::plan_facts(&facts));
+        // With the roles swapped, the search finds what a resource depends on.
+        let mut needs = dependencies(&facts, &scheduler::constraint::resolve(&facts));
+        needs.iter_mut().for_each(|it| std::mem::swap(&mut it.primary, &mut it.dependent));
+        for (resource, why) in rejected {
+            let Some((name, _)) = config.resources.get_key_value(resource.base_name()) else { continue };
+            let at = instances[name];
+            let (top, tops) = (facts.top_level(at), reachable(facts.top_level(at), &needs, |_| true));
+            let is_needed = |it| if facts.top_level(it) == top { it < at } else { tops.contains(&facts.top_level(it)) };
+            let is_ready = |it| {
+                !changed.contains_key(it)
+                    && cib.history(&self.me, it).is_some_and(|it| it.activity() == cib::Activity::Active)
+            };
+            let awaited = instances.iter().filter(|(name, it)| is_needed(**it) && !is_ready(**name));
+            let awaited = join_names(awaited.map(|(name, _)| name));
+            let is_placed = places.get(name).is_some_and(|places| places.iter().any(|it| it.node == self.me));
+            let text = format!("the agent of {name} rejects it: {why}");
+            match (is_placed, awaited.as_str()) {
+                (true, "") => report.rejections.push(text),
+                (true, _) => report.warnings.push(format!("{text} (this may change with the start of {awaited})")),
+                (false, "") => report.warnings.push(text),
+                (false, _) => {}
+            }
+        }
+    }
+}

@@ -571,6 +571,7 @@ impl Node {
                     self.member.effects.push(Effect::Start { key: InvocationKey::Executor(id), invocation });
                 }
                 resource_agents::Output::Do { id, task } => {
+                    let task = task.with_unmanaged(&executor::unmanaged_services(self.cib()));
                     self.member.effects.push(Effect::Do { key: InvocationKey::Executor(id), task });
                 }
                 resource_agents::Output::Kill(id) => {

@@ -105,6 +105,9 @@ pub struct ViewNotice {
     pub pending: BTreeSet<OrderId>,
     /// Number of the last report that the CIB of the member contains.
     pub recorded: u64,
+    /// Services that may be unmanaged.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub unmanaged: BTreeSet<ResourceId>,
     /// Watchdog that must reset the remote node when its lease ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub watchdog: Option<Watchdog>,

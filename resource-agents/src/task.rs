@@ -6,6 +6,7 @@ use crate::ocf;
 use crate::operation::Operation;
 use crate::outcome::Outcome;
 use config::{Container, OperationName, ResourceId, Service};
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
@@ -29,6 +30,16 @@ pub struct ServiceTask {
     pub agent: Option<Invocation>,
     /// Outcome that the plan assumed.
     pub expect: Outcome,
+    /// `true` if an operator may be changing the service by hand, so that a check must repair nothing.
+    pub is_unmanaged: bool,
+}
+
+impl ServiceTask {
+    /// Marks the task if its service is one of the `unmanaged` ones. A recurring monitor outlasts changes of these.
+    #[must_use]
+    pub fn with_unmanaged(self, unmanaged: &BTreeSet<ResourceId>) -> ServiceTask {
+        ServiceTask { is_unmanaged: unmanaged.contains(self.resource.base_name()), ..self }
+    }
 }
 
 /// Actions on a service.
@@ -81,5 +92,5 @@ pub(crate) fn service_task(service: &Service, operation: &Operation) -> Result<S
         (Service::Container(container), Some(number)) => Service::Container(container.replica(number)),
         _ => service.clone(),
     };
-    Ok(ServiceTask { resource, service, action, timeout, agent, expect: operation.expect })
+    Ok(ServiceTask { resource, service, action, timeout, agent, expect: operation.expect, is_unmanaged: false })
 }

@@ -87,6 +87,7 @@ fn untimed_tests() -> Vec<Test> {
         ("package: the same content in both formats", Needs::Long(package::FORMATS), package::same_content),
         ("services: output of failures", Needs::Long(replicas::FILES), services::output::of_failures),
         ("systemd: login sessions and containers", Needs::Long(ownership::FILES), ownership::sessions_and_containers),
+        ("addresses: on a remote node", Needs::Long(remote_hosts::FILES), remote_hosts::address),
         ("addresses: no network manager", Needs::Long(managers::FILES), || managers::survive(&managers::NONE)),
         ("addresses: systemd-networkd", Needs::Long(managers::FILES), || managers::survive(&managers::NETWORKD)),
         ("addresses: NetworkManager", Needs::Long(managers::FILES), || managers::survive(&managers::NETWORK_MANAGER)),

@@ -44,7 +44,7 @@ pub(super) fn end_agent(reason: &str) {
 }
 
 /// Ends the calling agent and this program if the agent validates a file that is not applied yet. It must not change
-/// the cluster, and replies would describe the old file: PAF would miss the option `notify` of its own resource.
+/// the cluster, and replies would describe the old file.
 pub(super) fn end_validation() {
     if is_action(resource_agents::ocf::VALIDATE_ALL) {
         // A process may always signal its own group.

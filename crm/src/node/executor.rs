@@ -90,3 +90,8 @@ impl LocalExecutor {
         member.outputs.extend(outputs.into_iter().map(PartOutput::Executor));
     }
 }
+
+/// Returns the services that may be unmanaged, by the names that executors know.
+pub(crate) fn unmanaged_services(cib: &Cib) -> BTreeSet<ResourceId> {
+    cib.definitions.possibly_unmanaged().iter().map(|it| cib.durable.service_names.service_of(it)).collect()
+}

@@ -59,7 +59,7 @@ impl Validation {
     }
 
     /// Passes the starts of new and changed OCF resources on this node to `validate`, which returns the reasons of
-    /// those that their agents reject. Adds these to the report, unless they are to be expected here.
+    /// those that their agents reject. Adds these to the report, as the module describes.
     pub fn run(
         self,
         report: &mut HostReport,

@@ -11,7 +11,7 @@ use crate::shell::{ClientId, Moment, StopKind};
 use api::Revision;
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::image::{FoundImages, ImageNames};
-use config::NodeId;
+use config::{NodeId, ResourceId};
 use fencing::watchdog::Watchdog;
 use membership::Term;
 use resource_agents::{Executor, ExecutorOptions, OrderId, Output};
@@ -64,6 +64,8 @@ pub struct RemoteNode {
     key_problem: Option<String>,
     image_names: ImageNames,
     images: FoundImages,
+    /// Services that may be unmanaged, as last reported by a member.
+    unmanaged: BTreeSet<ResourceId>,
     lease: Lease,
     jobs: RemoteJobs,
     reboot: OwnReboot,
@@ -91,6 +93,7 @@ impl RemoteNode {
             key_problem: None,
             image_names: ImageNames::new(),
             images: FoundImages::new(),
+            unmanaged: BTreeSet::new(),
             lease: Lease::default(),
             jobs: RemoteJobs::default(),
             reboot: OwnReboot::default(),
@@ -217,6 +220,7 @@ impl RemoteNode {
         if notice.has_key_problem != self.key_problem.is_some() {
             missing.push(RemoteReport::KeyProblem(self.key_problem.clone()));
         }
+        self.unmanaged.clone_from(&notice.unmanaged);
         self.image_names.clone_from(&notice.image_names);
         missing.extend((notice.images != self.images).then(|| RemoteReport::Images(self.images.clone())));
         if notice.needs_inventory {
@@ -399,7 +403,9 @@ impl RemoteNode {
         for output in self.executor.step(now.at, input) {
             match output {
                 Output::Start { id, invocation } => self.effects.push(RemoteEffect::Start(id, invocation)),
-                Output::Do { id, task } => self.effects.push(RemoteEffect::Do(id, task)),
+                Output::Do { id, task } => {
+                    self.effects.push(RemoteEffect::Do(id, task.with_unmanaged(&self.unmanaged)))
+                }
                 Output::Kill(id) => self.effects.push(RemoteEffect::Kill(id)),
                 Output::Report(report) => {
                     self.effects

@@ -237,24 +237,31 @@ async fn run_recorded(
     }
     let (lasting, timeout) = (invocation.lasting.clone(), invocation.timeout);
     let mark = |resource| options.notes.as_ref().map(|notes| group_mark(notes, resource));
+    let group = match &lasting {
+        LeftoverPolicy::Kept(resource) => mark(resource).map(ServiceGroup::named),
+        LeftoverPolicy::Ended(resource, _) => {
+            mark(resource).map(ServiceGroup::named).inspect(ServiceGroup::release_containers)
+        }
+        _ => None,
+    };
     // Without the last check, the shell would hide why a program cannot be started.
-    if let LeftoverPolicy::Kept(resource) = &lasting
-        && let Some(group) = mark(resource).map(ServiceGroup::named)
+    if let (LeftoverPolicy::Kept(_), Some(group)) = (&lasting, &group)
         && is_program(&invocation.program)
     {
         let program = invocation.program.display().to_string();
         let args = group.shell_args().into_iter().chain([program]).chain(std::mem::take(&mut invocation.args));
         invocation.args = args.collect();
         invocation.program = PathBuf::from("/bin/sh");
-        invocation.env.extend([group.environment()].map(|(name, value)| (name.to_owned(), value.to_owned())));
+        invocation.env.extend(group.environment());
     }
     let mut finished = run_with_secrets(invocation, &options.env, ended).await;
     let is_over =
         |codes: ExitCodes| matches!(finished.exit, Exit::Code(code) if codes.iter().any(|it| it.contains(&code)));
     match &lasting {
-        LeftoverPolicy::Ended(resource, codes) if is_over(codes) => {
+        LeftoverPolicy::Kept(_) => group.iter().for_each(ServiceGroup::order_containers),
+        LeftoverPolicy::Ended(_, codes) if is_over(codes) => {
             let time_limit = timeout.saturating_sub(finished.elapsed) / 2;
-            if let Some(left) = mark(resource).map(ServiceGroup::named)
+            if let Some(left) = group
                 && let Err(processes) = left.end_all(time_limit).await
             {
                 let why = format!("cannot kill its remaining processes ({processes}); they may hang in the kernel");

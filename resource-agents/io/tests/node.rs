@@ -42,6 +42,7 @@ impl Node {
         self.services.start_task(
             self.last,
             ServiceTask {
+                is_unmanaged: false,
                 resource: name(),
                 service: service.clone(),
                 action,

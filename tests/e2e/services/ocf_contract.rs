@@ -1,4 +1,4 @@
-//! What OCF agents expect besides start, stop and monitor: validation, dampening, updates, and a limit of actions.
+//! The contract with OCF agents beyond start and stop: validation, dampening, updates, and a limit of actions.
 
 use crate::harness::sandbox::{CommandResult, NODES, Sandbox, poll_until, service, with};
 use crate::harness::watch;

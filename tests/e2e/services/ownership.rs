@@ -26,12 +26,22 @@ check = "test -e /run/login"
 [resources.box]
 image = "localhost/box:1"
 engine-options = ["--network=none"]
+[resources.detached]
+start = "podman run --detach --network=none localhost/box:1; : >/run/detached"
+stop = "rm -f /run/detached"
+check = "test -e /run/detached"
+[resources.attached]
+run = "podman run --rm --network=none localhost/box:1"
+monitor = "500ms"
+[resources.agent]
+agent = "ocf:heartbeat:podman"
+params = { image = "localhost/box:1", run_opts = "--network=none" }
 [resources.app]
 start = ": >/run/app"
 stop = "sleep 2; pgrep -cf '^(/usr/bin/redis-server|sleep 7777|/bin/sh -c trap exit)' >@COUNT@; rm -f /run/app"
 check = "test -e /run/app"
 [groups.all]
-members = ["redis", "login", "box", "app"]
+members = ["redis", "login", "box", "attached", "detached", "agent", "app"]
 prefer = { gamma = 100 }
 "#;
 
@@ -49,21 +59,22 @@ fn check_ownership(hosts: &Hosts) -> Result<(), String> {
     // Other users of `su` still get their session.
     shell("systemd-run --wait su nobody -s /bin/sh -c 'grep session- /proc/self/cgroup'")?;
     apply(hosts, &SERVICES.replace("@COUNT@", &count.to_string_lossy()))?;
-    let old = shell("pgrep -f '^(/usr/bin/redis-server|sleep 7777)'; rm /run/redis/redis-server.pid")?;
+    let old =
+        shell("pgrep -f '^(/usr/bin/redis-server|sleep 7777|/bin/sh -c trap exit)'; rm /run/redis/redis-server.pid")?;
     poll_until(|| Ok(count.exists()), || "the lost PID file is not noticed".to_owned())?;
     hosts.wait_until_idle("alpha", NODES.len())?;
     if let Some(pid) = old.lines().find(|pid| hosts.run("gamma", &["kill", "-0", pid]).is_ok()) {
         return Err(format!("process {pid} has survived the stop of its resource"));
     }
     hosts.paceline("alpha", &["resource", "cleanup", "--yes", "--wait"])?;
-    shell("test $(systemctl list-units --no-legend 'paceline-container-*' | wc -l) -le 1")?;
+    shell("test $(systemctl list-units --no-legend 'paceline-container-*' | wc -l) -le 4")?;
     std::fs::remove_file(&count).map_err(|error| error.to_string())?;
     let incidents = hosts.paceline("alpha", &["incident"])?;
     shell("systemctl poweroff --no-block")?;
     poll_until(|| Ok(!hosts.is_on("gamma")), || "gamma does not shut down".to_owned())?;
     hosts.wait_until_idle("alpha", 2)?;
     match (std::fs::read_to_string(count).unwrap_or_default().trim(), hosts.paceline("alpha", &["incident"])?) {
-        ("3", after) if after.lines().take(3).eq(incidents.lines().take(3)) => Ok(()),
-        (servers, after) => Err(format!("{servers} of 3 servers ran while their dependent stopped:\n{after}")),
+        ("6", after) if after.lines().take(3).eq(incidents.lines().take(3)) => Ok(()),
+        (servers, after) => Err(format!("{servers} of 6 servers ran while their dependent stopped:\n{after}")),
     }
 }

@@ -12,8 +12,8 @@ use crate::shell::{ClientId, Moment};
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::image::{ImageNames, image_names};
 use api::{Attribute, AttributeTarget, HostReport};
-use cib::{ChangeNews, CibChange, RemoteChange, RemoteSession};
-use config::{Config, Job, NodeId};
+use cib::{ChangeNews, Cib, CibChange, RemoteChange, RemoteSession};
+use config::{AgentRef, Config, Job, NodeId, Service};
 use fencing::watchdog::watchdog_of;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -95,6 +95,15 @@ impl RemoteLink {
         };
         cib.config.jobs.values().filter_map(listed).collect()
     }
+}
+
+/// Returns `true` if a node deletes its own failure of a managed address, which it does when its network is back.
+fn is_address_retry(cib: &Cib, from: &NodeId, request: &ControlRequest) -> bool {
+    let ControlRequest::Cleanup { resource: Some(resource), node: Some(node) } = request else { return false };
+    node == from
+        && matches!(cib.config.resources.get(resource), Some(AgentRef::Service(Service::Address(_))))
+        && cib.history(node, resource).is_some_and(|it| !it.failures.is_empty())
+        && !cib.definitions.possibly_unmanaged().contains(resource)
 }
 
 impl RemoteNodes {
@@ -240,7 +249,8 @@ impl RemoteNodes {
         client: u64,
         request: &ControlRequest,
     ) -> Option<(Refusal, String)> {
-        if !member.cib().config.nodes.get(node).is_some_and(|remote| request.is_allowed_for_remote(remote)) {
+        let is_allowed = member.cib().config.nodes.get(node).is_some_and(|it| request.is_allowed_for_remote(it));
+        if !is_allowed && !is_address_retry(member.cib(), node, request) {
             let message = format!(
                 "the remote node {node} may only read the status, request the permission to reboot, and set its own \
                  attributes unless the cluster defines them"
@@ -345,6 +355,7 @@ impl RemoteNodes {
             let has_key_problem = status.is_some_and(|status| !status.risks.is_empty());
             let mut notice =
                 ViewNotice { watchdog, armed, called_off, has_key_problem, jobs, reboot, ..counting.clone() };
+            notice.unmanaged = crate::node::executor::unmanaged_services(cib);
             notice.image_names.clone_from(&self.image_names);
             notice.images = status.map(|status| status.images.clone()).unwrap_or_default();
             notice.needs_inventory =

@@ -9,8 +9,7 @@
 use super::neighbours::Neighbours;
 use super::{NetworkManager, ServiceOptions, SharedState, Verdict, lock, ok};
 use crate::process::{RunnerOptions, run};
-use config::written::possible_values;
-use config::{Address, AgentRef, Config, ResourceId, Service, ServiceAddress};
+use config::{Address, Config, ResourceId, Service, ServiceAddress};
 use futures_util::future::join_all;
 use futures_util::{StreamExt, TryStreamExt};
 use pnet_datalink::NetworkInterface;
@@ -172,9 +171,7 @@ impl Addresses {
             Ok(link) => match action {
                 ServiceAction::Start => self.start(&link, task, address).await,
                 ServiceAction::Stop => self.stop(&link, address.ip).await,
-                ServiceAction::Check if task.expect.is_running() => {
-                    self.monitor(&link, &task.resource, address.ip).await
-                }
+                ServiceAction::Check if task.expect.is_running() => self.monitor(&link, task, address.ip).await,
                 ServiceAction::Check => Ok(self
                     .check(&task.resource, address.ip)
                     .unwrap_or_else(|| self.give_up(address.ip, String::new()))),
@@ -324,9 +321,10 @@ impl Addresses {
     }
 
     /// Checks an address that should be active, and repairs what other programs have changed.
-    async fn monitor(&self, link: &Handle, resource: &ResourceId, ip: IpAddr) -> Result<Verdict, rtnetlink::Error> {
+    async fn monitor(&self, link: &Handle, task: &ServiceTask, ip: IpAddr) -> Result<Verdict, rtnetlink::Error> {
+        let resource = &task.resource;
         let found = self.check(resource, ip);
-        if !self.is_managed(resource, ip) {
+        if task.is_unmanaged {
             return Ok(found.unwrap_or_else(|| self.give_up(ip, format!("{ip} was removed by another program"))));
         }
         let Some(active) = lock(&self.watched).get(&ip).cloned() else {
@@ -374,18 +372,6 @@ impl Addresses {
             (Outcome::Ok, _) => (Outcome::Degraded, format!("{cause}; it was added again")),
             (_, why) => self.give_up(ip, format!("{cause}; {why}")),
         })
-    }
-
-    /// Returns `false` if an operator may be moving the address by hand. A remote node does not know the resources.
-    fn is_managed(&self, resource: &ResourceId, ip: IpAddr) -> bool {
-        let Some(config) = lock(&self.config).clone() else { return true };
-        // A renamed resource still has its old name here.
-        let owner = config
-            .resources
-            .iter()
-            .find(|(_, it)| matches!(it, AgentRef::Service(Service::Address(it)) if it.ip == ip));
-        let chain = config.written.chain(owner.map_or(resource, |(name, _)| name).base_name());
-        chain.is_some_and(|it| !possible_values(&config.written, &it, |meta| meta.managed).contains(&Some(false)))
     }
 
     /// Reports a missing address. Only a start adds it again.

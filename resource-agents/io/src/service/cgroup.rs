@@ -1,6 +1,7 @@
 //! Keeps track of all processes of a service: with a control group or, if the daemon cannot create one, with a mark in
 //! their environment, which child processes inherit.
 
+use super::container_scope::{find_scope, order_scopes, release_scopes};
 use super::process_identity::ProcessIdentity;
 use crate::leftover::marked_processes;
 use nix::sys::signal::{Signal, kill};
@@ -14,6 +15,9 @@ use tokio::time::{Instant, sleep, timeout_at};
 
 /// Environment variable with the mark of a service.
 const MARK: &str = "PACELINE_SERVICE";
+
+/// Environment variable that systemd sets in a unit. With it, podman leaves the parent of a container in the group.
+const UNIT_INVOCATION: &str = "INVOCATION_ID";
 
 /// Timeout for killed processes of a service to exit. A process that takes longer hangs in the kernel.
 const KILL_WAIT: Duration = Duration::from_secs(3);
@@ -64,9 +68,32 @@ impl ServiceGroup {
         ["-c".to_owned(), ENTER_SCRIPT.to_owned(), "sh".to_owned(), directory]
     }
 
-    /// Returns the environment variable with the mark of the group.
-    pub(crate) fn environment(&self) -> (&'static str, &str) {
-        (MARK, &self.mark)
+    /// Returns the environment variables for the processes of the group.
+    pub(crate) fn environment(&self) -> impl Iterator<Item = (String, String)> {
+        let unit = std::env::var(UNIT_INVOCATION).map(|id| (UNIT_INVOCATION.to_owned(), id));
+        unit.into_iter().chain([(MARK.to_owned(), self.mark.clone())])
+    }
+
+    /// Returns the main processes of the containers that were started in the group. Each has a scope of its own.
+    fn containers(&self) -> Vec<ProcessIdentity> {
+        let own = self.directory.as_deref().map(group_pids).unwrap_or_default();
+        let lists = own.iter().filter_map(|pid| fs::read_to_string(format!("/proc/{pid}/task/{pid}/children")).ok());
+        let lists: Vec<String> = lists.collect();
+        let children = lists.iter().flat_map(|list| list.split_whitespace()).filter_map(|pid| pid.parse().ok());
+        children
+            .filter(|pid| !own.contains(pid) && find_scope(*pid).is_some())
+            .filter_map(ProcessIdentity::find)
+            .collect()
+    }
+
+    /// Keeps systemd from ending the containers of the group at a shutdown.
+    pub(crate) fn order_containers(&self) {
+        self.containers().into_iter().for_each(order_scopes);
+    }
+
+    /// Prepares the stop of the containers of the group.
+    pub(crate) fn release_containers(&self) {
+        self.containers().into_iter().for_each(release_scopes);
     }
 
     /// Returns all living processes of the group.
@@ -75,7 +102,7 @@ impl ServiceGroup {
             Some(directory) => group_pids(directory),
             None => marked_processes(MARK, &BTreeSet::from([self.mark.clone()])),
         };
-        pids.into_iter().filter_map(ProcessIdentity::find).collect()
+        self.containers().into_iter().chain(pids.into_iter().filter_map(ProcessIdentity::find)).collect()
     }
 
     /// Ends all processes of the group: sends SIGTERM, and SIGKILL to the remaining ones after `time_limit`.
@@ -83,6 +110,7 @@ impl ServiceGroup {
     /// # Errors
     /// Returns the PIDs of processes that cannot be killed.
     pub(crate) async fn end_all(&self, time_limit: Duration) -> Result<(), String> {
+        self.release_containers();
         for (signal, wait) in [(Signal::SIGTERM, time_limit), (Signal::SIGKILL, KILL_WAIT)] {
             let deadline = Instant::now() + wait;
             let mut signalled = BTreeSet::new();

@@ -3,6 +3,7 @@
 
 use super::cgroup::is_frozen;
 use super::container_agent::IDLE_COMMAND;
+use super::container_scope::{order_scopes, release_scopes};
 use super::process_identity::ProcessIdentity;
 use super::record::ServiceRecord;
 use super::{SharedState, Verdict, ok};
@@ -121,7 +122,7 @@ impl SharedState {
                 if let Err(error) = self.notes.write(resource, &note) {
                     return (Outcome::Error, format!("cannot record that {resource} is running: {error}"));
                 }
-                self.order_scopes(main);
+                order_scopes(main);
                 self.watch_process(resource, main);
                 ok()
             }
@@ -136,7 +137,7 @@ impl SharedState {
             Ok(note) => note.and_then(|note| note.main),
             Err(verdict) => return verdict,
         };
-        known.into_iter().for_each(|main| self.release_scopes(main));
+        known.into_iter().for_each(release_scopes);
         // A program that ignores SIGTERM uses all of this time.
         let time_limit = (task.timeout / 2).as_secs().max(1);
         let (main, grace) = match known {
@@ -208,7 +209,7 @@ impl SharedState {
                     if let Err(error) = self.notes.write(resource, &ServiceRecord { main: Some(main), group: None }) {
                         tracing::warn!(%error, "cannot record that {resource} is running");
                     }
-                    self.order_scopes(main);
+                    order_scopes(main);
                     main
                 }
                 // The container has exited, was never started, or is reported as running without a process.

@@ -4,49 +4,46 @@
 //! need a reload of all units. So a transient unit stands between the scopes and the daemon, and ends with them.
 
 use super::process_identity::ProcessIdentity;
+use super::program_directories;
 use super::unit::OWN_UNIT;
-use super::{SharedState, program_directories};
-use crate::process::run;
+use crate::process::{RunnerOptions, run};
 use resource_agents::{Exit, Invocation};
 use std::time::Duration;
 
 const TIMEOUT: Duration = Duration::from_secs(30);
 
-impl SharedState {
-    /// Orders the scopes of the container with this main process, in the background.
-    pub(super) fn order_scopes(&self, main: ProcessIdentity) {
-        let Some(scope) = find_scope(main.pid) else { return };
-        let monitor = main.parent().and_then(find_scope).unwrap_or_default();
-        let mut args = vec![
-            format!("--unit={}", unit_name(main)),
-            format!("--description=Stops {scope} after {OWN_UNIT}"),
-            format!("--property=BindsTo={scope}"),
-            format!("--property=After={scope} {monitor}"),
-            format!("--property=Before={OWN_UNIT}"),
-        ];
-        args.extend(["--no-block", "--collect", "--remain-after-exit", "/bin/true"].map(str::to_owned));
-        let call = Invocation { search: program_directories(), ..Invocation::new("systemd-run", args, TIMEOUT) };
-        let options = self.options.runner.clone();
-        tokio::spawn(async move {
-            let finished = run(call, &options).await;
-            if finished.exit != Exit::Code(0) {
-                tracing::warn!("at a shutdown, systemd may stop {scope} too early: {}", finished.stderr.trim());
-            }
-        });
-    }
+/// Orders the scopes of the container with this main process, in the background.
+pub(super) fn order_scopes(main: ProcessIdentity) {
+    let is_ordered = std::path::Path::new(&format!("/run/systemd/transient/{}.service", unit_name(main))).exists();
+    let Some(scope) = find_scope(main.pid).filter(|_| !is_ordered) else { return };
+    let monitor = main.parent().and_then(find_scope).unwrap_or_default();
+    let mut args = vec![
+        format!("--unit={}", unit_name(main)),
+        format!("--description=Stops {scope} after {OWN_UNIT}"),
+        format!("--property=BindsTo={scope}"),
+        format!("--property=After={scope} {monitor}"),
+        format!("--property=Before={OWN_UNIT}"),
+    ];
+    args.extend(["--no-block", "--collect", "--remain-after-exit", "/bin/true"].map(str::to_owned));
+    let call = Invocation { search: program_directories(), ..Invocation::new("systemd-run", args, TIMEOUT) };
+    tokio::spawn(async move {
+        let finished = run(call, &RunnerOptions::default()).await;
+        if finished.exit != Exit::Code(0) {
+            tracing::warn!("at a shutdown, systemd may stop {scope} too early: {}", finished.stderr.trim());
+        }
+    });
+}
 
-    /// Removes the order when the container has ended. Otherwise runc, which stops the empty scope, would wait for the
-    /// end of this daemon.
-    pub(super) fn release_scopes(&self, main: ProcessIdentity) {
-        let args = vec!["stop".to_owned(), "--job-mode=ignore-dependencies".to_owned(), unit_name(main)];
-        let call = Invocation { search: program_directories(), ..Invocation::new("systemctl", args, TIMEOUT) };
-        let options = self.options.runner.clone();
-        tokio::spawn(async move {
-            main.wait_for_end().await;
-            // Unless the daemon is being stopped, the unit has ended by itself.
-            run(call, &options).await;
-        });
-    }
+/// Removes the order when the container has ended. Otherwise runc, which stops the empty scope, would wait for the
+/// end of this daemon.
+pub(super) fn release_scopes(main: ProcessIdentity) {
+    let args = vec!["stop".to_owned(), "--job-mode=ignore-dependencies".to_owned(), unit_name(main)];
+    let call = Invocation { search: program_directories(), ..Invocation::new("systemctl", args, TIMEOUT) };
+    tokio::spawn(async move {
+        main.wait_for_end().await;
+        // Unless the daemon is being stopped, the unit has ended by itself.
+        run(call, &RunnerOptions::default()).await;
+    });
 }
 
 fn unit_name(main: ProcessIdentity) -> String {
@@ -54,7 +51,7 @@ fn unit_name(main: ProcessIdentity) -> String {
 }
 
 /// Returns the scope of a container engine that has this process.
-fn find_scope(pid: i32) -> Option<String> {
+pub(super) fn find_scope(pid: i32) -> Option<String> {
     let groups = std::fs::read_to_string(format!("/proc/{pid}/cgroup")).ok()?;
     let is_scope = |it: &&str| it.ends_with(".scope") && (it.starts_with("libpod-") || it.starts_with("docker-"));
     groups.split(['/', '\n']).find(is_scope).map(str::to_owned)

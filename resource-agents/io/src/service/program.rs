@@ -126,6 +126,7 @@ impl SharedState {
         };
         if let Some(main) = note.main.filter(|main| main.is_alive()) {
             self.watch_process(resource, main);
+            note.group.iter().for_each(ServiceGroup::order_containers);
             let Some(check) = &program.check else { return ok() };
             return self
                 .run_check(task, &program.env, vec!["/bin/sh".to_owned(), "-c".to_owned(), check.clone()])
@@ -208,7 +209,7 @@ fn spawn_program(
         .args(["/bin/sh", "-c", &program.run])
         .envs(&program.env)
         .env("PACELINE_RESOURCE", resource.as_str())
-        .envs([group.environment()])
+        .envs(group.environment())
         .current_dir("/")
         .process_group(0)
         .stdin(Stdio::null());

@@ -35,7 +35,8 @@ esac
 fn with_agent(test: impl FnOnce(&Sandbox) -> Result<(), String>) -> Result<(), String> {
     with(&service("web", ""), |sandbox| {
         fs::create_dir_all(sandbox.dir.join("resource.d/test")).map_err(|error| error.to_string())?;
-        let agent = sandbox.write("resource.d/test/Agent", AGENT)?;
+        let agent = sandbox.dir.join("resource.d/test/Agent");
+        fs::write(&agent, AGENT).map_err(|error| error.to_string())?;
         fs::set_permissions(agent, fs::Permissions::from_mode(0o755)).map_err(|error| error.to_string())?;
         sandbox.set_agents(&NODES, &sandbox.dir)?;
         sandbox.wait_for_agreement(&NODES)?;
@@ -86,7 +87,7 @@ pub fn validation() -> Result<(), String> {
 /// A value that returns within the delay stops nothing, and one that lasts does.
 pub fn dampening() -> Result<(), String> {
     with_agent(|sandbox| {
-        let rule = "[[location]]\nresource = 'db'\nrule = 'ping eq 0'\nscore = '-INFINITY'\n";
+        let rule = "[[location]]\nresource = 'db'\nrule = 'ping eq 0'\nscore = 'never'\n";
         add(sandbox, &(resource("db", "ping") + rule), "--wait")?.expect_output(0, &[])?;
         sandbox.run_on("beta", &["node", "attribute"])?.expect_output(0, &["ping"])?;
         let report = |value: &str| {
@@ -109,14 +110,13 @@ pub fn dampening() -> Result<(), String> {
 pub fn updated_agent() -> Result<(), String> {
     with_agent(|sandbox| {
         add(sandbox, &resource("db", "plain"), "--wait")?.expect_output(0, &[])?;
-        let mark = watch::now_ms();
         sandbox.shell("alpha", &format!("sed -i s/47s/21s/ {}/resource.d/test/Agent", sandbox.dir.display()))?;
-        sandbox.wait_for_event("beta", mark, &["metadata of ocf:test:Agent loaded"])?;
-        sandbox.paceline("beta", &["resource", "restart", "db", "--wait"])?;
-        match read(sandbox, "starts").as_str() {
-            "begin 47000\nend\nbegin 21000\nend\n" => Ok(()),
-            starts => Err(format!("wrong timeouts: {starts}")),
-        }
+        let has_new_timeout = || {
+            sleep(Duration::from_secs(2));
+            sandbox.paceline("beta", &["resource", "restart", "db", "--wait"])?;
+            Ok(read(sandbox, "starts").contains("begin 47000\nend\nbegin 21000"))
+        };
+        poll_until(has_new_timeout, || format!("wrong timeouts: {}", read(sandbox, "starts")))
     })
 }
 

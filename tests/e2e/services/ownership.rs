@@ -35,7 +35,7 @@ run = "podman run --rm --network=none localhost/box:1"
 monitor = "500ms"
 [resources.agent]
 agent = "ocf:heartbeat:podman"
-params = { image = "localhost/box:1", run_opts = "--network=none" }
+params = { image = "localhost/box:1", run_opts = "--network=none", monitor_cmd = "/bin/sh -c :" }
 [resources.app]
 start = ": >/run/app"
 stop = "sleep 2; pgrep -cf '^(/usr/bin/redis-server|sleep 7777|/bin/sh -c trap exit)' >@COUNT@; rm -f /run/app"

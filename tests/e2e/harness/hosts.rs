@@ -59,6 +59,10 @@ fn namespace(prefix: &str, name: &str) -> String {
     format!("{prefix}-{name}")
 }
 
+fn address(host: &str) -> String {
+    format!("10.77.0.{}", PLUGGED.iter().position(|name| *name == host).map_or(0, |at| at + 1))
+}
+
 /// Returns `true` if a process in a host's network belongs to the host. Processes that only watch from outside have a
 /// single PID, those of a host have another one in its PID namespace.
 fn belongs_to_host(pid: &str) -> bool {
@@ -137,10 +141,7 @@ impl Hosts {
         let mut hosts = Hosts::build_network(test, &format!("{POWER_SWITCH}\n{cluster_rest}"), &[])?;
         let directory = hosts.directory.display().to_string();
         for node in hosts.names.clone() {
-            let network = format!("--network-namespace-path=/run/netns/{}", hosts.network.namespace(node));
-            let mut machine = SystemdHost::new(hosts.directory.join("machines").join(node), node, &network)?;
-            // The power switch, and the node's files.
-            machine.share(&hosts.directory, &hosts.directory);
+            let mut machine = hosts.create_machine(node, "")?;
             machine.install_daemon()?;
             let settings = format!("{directory}/bundle/{node}/local.toml");
             let start = format!("[Service]\nExecStart=\nExecStart=/usr/sbin/pacelined --config {settings}\n");
@@ -171,13 +172,19 @@ impl Hosts {
         Ok(hosts)
     }
 
+    /// Creates the disk of a host with systemd. `routes` has further settings for its network manager.
+    fn create_machine(&self, node: &str, routes: &str) -> Result<SystemdHost, String> {
+        let network = format!("--network-namespace-path=/run/netns/{}", self.network.namespace(node));
+        let mut machine = SystemdHost::new(self.directory.join("machines").join(node), node, &network)?;
+        machine.manage_network(&format!("Address={}/24\n{routes}", address(node)))?;
+        // The power switch, and the node's files.
+        machine.share(&self.directory, &self.directory);
+        Ok(machine)
+    }
+
     /// Starts a host with systemd and an empty disk.
     fn start_new(&mut self, node: &'static str, write_files: WriteFiles) -> Result<(), String> {
-        let namespace = self.network.namespace(node);
-        run("ip", &["-n", &namespace, "route", "add", "default", "via", "10.77.0.254"])?;
-        let network = format!("--network-namespace-path=/run/netns/{namespace}");
-        let mut machine = SystemdHost::new(self.directory.join("machines").join(node), node, &network)?;
-        machine.share(&self.directory, &self.directory);
+        let machine = self.create_machine(node, "Gateway=10.77.0.254")?;
         machine.write("etc/hostname", node)?;
         // Installing the package would update the database of manual pages for several seconds.
         machine.remove("var/lib/man-db/auto-update")?;
@@ -189,7 +196,7 @@ impl Hosts {
     /// Waits until a host has booted, and installs the package.
     fn install_package(&self, node: &str) -> Result<(), String> {
         let began = Instant::now();
-        while let Err(error) = self.run(node, &["systemctl", "is-active", "dbus.service"]) {
+        while let Err(error) = self.run(node, &["systemctl", "is-active", "bus.target"]) {
             if began.elapsed() > Duration::from_secs(30) {
                 return Err(format!("{node} does not boot: {error}"));
             }
@@ -349,7 +356,11 @@ impl Hosts {
 
     fn start(&mut self, node: &str) -> Result<(), String> {
         let child = match self.machines.get(node) {
-            Some(machine) => machine.boot()?,
+            Some(machine) => {
+                // The network manager adds the address.
+                self.network.ip(node, "addr flush dev eth0")?;
+                machine.boot()?
+            }
             None => self.start_daemon(node)?,
         };
         self.supervise(node, child)
@@ -503,8 +514,7 @@ impl Hosts {
 
     /// Connects a host that was off to the network.
     fn connect(&self, node: &str) -> Result<(), String> {
-        let number = PLUGGED.iter().position(|name| *name == node).map_or(0, |at| at + 1);
-        self.network.connect(node, 0, &format!("10.77.0.{number}"))
+        self.network.connect(node, 0, &address(node))
     }
 
     /// Drops every frame from and to a host.

@@ -11,10 +11,9 @@ use std::process::{Child, Command, Stdio};
 pub const NSPAWN: &str = "/usr/bin/systemd-nspawn";
 
 /// Units that a host without hardware does not need.
-const MASKED: [&str; 8] = [
+const MASKED: [&str; 7] = [
     "systemd-udevd",
     "systemd-udev-trigger",
-    "systemd-networkd",
     "systemd-resolved",
     "systemd-timesyncd",
     "systemd-tmpfiles-setup",
@@ -104,6 +103,15 @@ impl SystemdHost {
     pub fn start_at_boot(&self, unit: &str) -> Result<(), String> {
         fs::create_dir_all(self.file("etc/systemd/system/bus.target.wants")).map_err(|e| e.to_string())?;
         self.link(format!("../{unit}"), &format!("etc/systemd/system/bus.target.wants/{unit}"))
+    }
+
+    /// Lets systemd-networkd configure eth0 with these lines of `[Network]`. The boot waits for it.
+    pub fn manage_network(&self, settings: &str) -> Result<(), String> {
+        // The check of a link-local address would delay each boot by up to two seconds.
+        let file = format!("[Match]\nName=eth0\n[Network]\nLinkLocalAddressing=no\n{settings}\n");
+        self.write("etc/systemd/network/00-eth0.network", &file)?;
+        let unit = "[Unit]\nWants=systemd-networkd-wait-online.service\nAfter=systemd-networkd-wait-online.service\n";
+        self.write("etc/systemd/system/bus.target.d/network.conf", unit)
     }
 
     /// Adds a script that runs before each start of the daemon.

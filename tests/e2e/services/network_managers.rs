@@ -55,7 +55,7 @@ pub const NETWORKD: Manager = Manager {
     name: "systemd-networkd",
     package: None,
     setup: r#"printf "[Match]\nName=eth1\n[Network]\nAddress=10.78.0.$N/24\nAddress=fd78::$N/64\n" >/etc/systemd/network/lan.network
-        systemctl unmask systemd-networkd; systemctl start systemd-networkd"#,
+        networkctl reload"#,
     commands: &["networkctl reconfigure eth1", "systemctl restart systemd-networkd"],
     dhcp: Some("sed -i 's/Address=10.*/DHCP=ipv4/' /etc/systemd/network/lan.network; networkctl reload"),
 };

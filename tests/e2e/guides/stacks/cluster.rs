@@ -74,7 +74,8 @@ impl Cluster {
 
     /// Waits until a host has booted, and prepares it for the stack.
     fn prepare_host(&self, node: &str) -> Result<(), String> {
-        self.wait_for(&format!("the start of {node}"), || self.shell(node, "systemctl is-active dbus"))?;
+        let is_up = "systemctl is-active dbus && ip route get 10.0.0.50";
+        self.wait_for(&format!("the start of {node}"), || self.shell(node, is_up))?;
         self.shell(node, PREPARE_HOST)?;
         let directory = self.hosts.directory();
         match self.stack.usage {

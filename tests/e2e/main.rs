@@ -63,8 +63,10 @@ fn main() -> ExitCode {
 
 /// Returns the tests that compare no times. Their timeouts have a margin of seconds.
 fn untimed_tests() -> Vec<Test> {
-    let changes: &'static [&'static str] = Box::leak([site::FILES, &[site::PING]].concat().into_boxed_slice());
     vec![
+        // These start first, so that the other long tests run while they wait.
+        ("remote nodes: ten minutes after a stop", Needs::Long(remote_hosts::FILES), remote_hosts::after_stop),
+        ("remote nodes: ten minutes without members", Needs::Long(remote_hosts::FILES), remote_hosts::without_members),
         ("hosts: power cut of the node with the address", Needs::Root(failover::FILES), failover::power_cut),
         ("hosts: partition of the node with the address", Needs::Root(failover::FILES), failover::partition),
         ("hosts: missing addresses of a node", Needs::Root(&[]), addresses::missing),
@@ -73,15 +75,7 @@ fn untimed_tests() -> Vec<Test> {
         ("systemd: quick start of the guide, on three hosts", Needs::Root(page::FILES), quickstart::short_way),
         ("systemd: every command in docs/operations.md", Needs::Long(page::FILES), operations::every_command),
         ("stacks: every cluster file in docs/stacks.md", Needs::Files(stacks::AGENTS), stacks::valid),
-        ("stacks: HAProxy with an address", Needs::Long(stacks::HAPROXY.files), || stacks::test(&stacks::HAPROXY)),
-        ("stacks: Redis", Needs::Long(stacks::REDIS.files), || stacks::test(&stacks::REDIS)),
-        ("stacks: MariaDB with Galera", Needs::Long(stacks::GALERA.files), || stacks::test(&stacks::GALERA)),
-        ("stacks: PostgreSQL with PAF", Needs::Long(stacks::PAF.files), || stacks::test(&stacks::PAF)),
-        ("stacks: a virtual machine", Needs::Long(stacks::GUEST.files), || stacks::test(&stacks::GUEST)),
-        ("stacks: NFS on LVM", Needs::Long(stacks::NFS.files), || stacks::test(&stacks::NFS)),
-        ("stacks: PostgreSQL on DRBD", Needs::Long(stacks::DRBD.files), || stacks::test(&stacks::DRBD)),
         ("systemd: the package next to Pacemaker", Needs::Long(systemd::FILES), package::next_to_pacemaker),
-        ("systemd: from Pacemaker to paceline and back", Needs::Long(takeover::FILES), takeover::there_and_back),
         ("systemd: the state of Pacemaker is taken over", Needs::Long(takeover::STATE_FILES), takeover::with_state),
         ("systemd: updates of packages", Needs::Long(package::UPDATES), package::updates),
         ("package: the same content in both formats", Needs::Long(package::FORMATS), package::same_content),
@@ -92,7 +86,6 @@ fn untimed_tests() -> Vec<Test> {
         ("addresses: systemd-networkd", Needs::Long(managers::FILES), || managers::survive(&managers::NETWORKD)),
         ("addresses: NetworkManager", Needs::Long(managers::FILES), || managers::survive(&managers::NETWORK_MANAGER)),
         ("systemd: managed units", Needs::Root(systemd::FILES), systemd::managed),
-        ("systemd: ordinary changes interrupt no service", Needs::Long(changes), site::ordinary_changes),
         ("hosts: a RabbitMQ cluster", Needs::Root(broker::FILES), broker::find_each_other),
         ("hosts: fencing by closing a port", Needs::Root(port::NEEDED), port::closed_and_opened),
         ("hosts: a database whose host fails", Needs::Root(database::FILES), database::lost),
@@ -101,8 +94,6 @@ fn untimed_tests() -> Vec<Test> {
         ("fencing: two implementations of IPMI", Needs::Files(ipmi::FILES), ipmi::faults),
         ("fencing: IPMI replies that are late or repeated", Needs::Files(ipmi::FILES), ipmi::late_replies),
         ("fencing: faults of a Redfish board", Needs::Files(redfish::FILES), redfish::faults),
-        ("fencing: Redfish of sushy-tools", Needs::Long(emulators::FILES), emulators::sushy),
-        ("fencing: the example for AWS", Needs::Long(emulators::FILES), emulators::aws),
         ("fencing: wrong wiring", Needs::Files(devices::FILES), devices::wrong_wiring),
         ("fencing: a false confirmation", Needs::Nothing, devices::false_confirmation),
         ("fencing: commands of operators", Needs::Nothing, devices::commands),
@@ -110,7 +101,6 @@ fn untimed_tests() -> Vec<Test> {
         ("hosts: watchdogs as the only fence devices", Needs::Root(watchdogs::FILES), watchdogs::everything),
         ("sbd: the real sbd resets a paceline node", Needs::Root(sbd::FILES), sbd::from_peer),
         ("sbd: paceline resets a node with the real sbd", Needs::Root(sbd::FILES), sbd::to_peer),
-        ("sbd: disks that fail and hang", Needs::Long(sbd::FAULTS), sbd::faults),
         ("wrong: errors of commands on a running cluster", Needs::Root(command_errors::FILES), command_errors::answers),
         ("input: a file with several errors", Needs::Nothing, input::malformed_file),
         ("input: garbage on the port of the ring", Needs::Nothing, input::garbage),
@@ -144,13 +134,8 @@ fn untimed_tests() -> Vec<Test> {
         ),
         ("alerts: programs and webhooks", Needs::Nothing, alerts::a_program_is_notified),
         ("remote nodes: their services", Needs::Nothing, remote::services),
-        ("remote nodes: failures around them", Needs::Long(remote_hosts::FILES), remote_hosts::failures),
-        ("remote nodes: ten minutes after a stop", Needs::Long(remote_hosts::FILES), remote_hosts::after_stop),
-        ("remote nodes: ten minutes without members", Needs::Long(remote_hosts::FILES), remote_hosts::without_members),
         ("remote nodes: wrong certificates", Needs::Long(remote_hosts::FILES), remote_hosts::certificates),
-        ("remote nodes: a lease and a watchdog", Needs::Long(remote_hosts::FILES), remote_hosts::lease),
         ("remote nodes: a guest", Needs::Long(remote_hosts::FILES), remote_hosts::guest),
-        ("replicas: a new image, and a broken one", Needs::Long(replicas::FILES), replicas::roll_out),
         ("replicas: one name for two images", Needs::Long(replicas::FILES), replicas::same_name),
         ("replicas: an agent in the image", Needs::Long(replicas::FILES), replicas::agent),
         ("jobs: follow their resource", Needs::Nothing, jobs::follow_their_resource),
@@ -176,10 +161,7 @@ fn untimed_tests() -> Vec<Test> {
         ("life: restart of all daemons, of two nodes and with one off", Needs::Nothing, releases::restarted),
         ("life: reboots one after the other, with a failed command", Needs::Nothing, reboot::one_after_the_other),
         ("life: planned work and a running job", Needs::Nothing, reboot::running_job),
-        ("life: reboots of two nodes, and with one off", Needs::Long(&[echo::PYTHON]), reboot::two_nodes),
         ("life: power cuts during reboots", Needs::Long(&[]), reboot::power_cuts),
-        ("systemd: reboots of three hosts", Needs::Long(reboot::FILES), reboot::hosts),
-        ("systemd: power cuts during a restart", Needs::Long(reboot::FILES), reboot::power_cuts_during_restart),
         ("life: an upgrade node by node, and back", Needs::LaterRelease, releases::upgraded_and_back),
         ("pause: the DC until it is fenced", Needs::Nothing, pause::frozen_dc),
         ("pause: a member until it is fenced", Needs::Nothing, pause::frozen_member),
@@ -188,8 +170,6 @@ fn untimed_tests() -> Vec<Test> {
         ("api: the examples", Needs::Files(&["/usr/bin/curl", "/usr/bin/jq"]), conventions::api_examples),
         ("api: a cluster through ssh", Needs::Root(api::OPENSSH), api::through_ssh),
         ("api: a generated client", Needs::Long(api::GENERATOR), api::generated_client),
-        ("console: a browser", Needs::Long(console::FILES), console::in_browser),
-        ("console: in Cockpit", Needs::Long(console::COCKPIT), console::in_cockpit),
         ("command: without a daemon, without quorum", Needs::Nothing, command::nobody),
         ("monitor: a failure and a restart on a terminal", Needs::Files(&[terminal::TMUX]), terminal::monitor),
         ("conventions: dry runs", Needs::Nothing, conventions::dry_runs),
@@ -236,6 +216,7 @@ fn untimed_tests() -> Vec<Test> {
 
 /// Returns the tests that compare times, or in which something must happen within a fraction of a second.
 fn timed_tests() -> Vec<Test> {
+    let changes: &'static [&'static str] = Box::leak([site::FILES, &[site::PING]].concat().into_boxed_slice());
     vec![
         (
             "planned work: reboots and roll-outs with clients",
@@ -263,5 +244,26 @@ fn timed_tests() -> Vec<Test> {
         ("security: hundreds of clients of one user", Needs::Root(security::FILES), security::many_clients),
         ("documents: every command in a console block", Needs::Nothing, documents::every_command),
         ("change: timeouts and addresses", Needs::Nothing, change::times_and_addresses),
+        ("stacks: HAProxy with an address", Needs::Long(stacks::HAPROXY.files), || stacks::test(&stacks::HAPROXY)),
+        ("stacks: Redis", Needs::Long(stacks::REDIS.files), || stacks::test(&stacks::REDIS)),
+        ("stacks: MariaDB with Galera", Needs::Long(stacks::GALERA.files), || stacks::test(&stacks::GALERA)),
+        ("stacks: PostgreSQL with PAF", Needs::Long(stacks::PAF.files), || stacks::test(&stacks::PAF)),
+        ("stacks: a virtual machine", Needs::Long(stacks::GUEST.files), || stacks::test(&stacks::GUEST)),
+        ("stacks: NFS on LVM", Needs::Long(stacks::NFS.files), || stacks::test(&stacks::NFS)),
+        ("stacks: PostgreSQL on DRBD", Needs::Long(stacks::DRBD.files), || stacks::test(&stacks::DRBD)),
+        ("systemd: from Pacemaker to paceline and back", Needs::Long(takeover::FILES), takeover::there_and_back),
+        ("systemd: ordinary changes interrupt no service", Needs::Long(changes), site::ordinary_changes),
+        ("sbd: disks that fail and hang", Needs::Long(sbd::FAULTS), sbd::faults),
+        ("remote nodes: failures around them", Needs::Long(remote_hosts::FILES), remote_hosts::failures),
+        ("remote nodes: a lease and a watchdog", Needs::Long(remote_hosts::FILES), remote_hosts::lease),
+        ("replicas: a new image, and a broken one", Needs::Long(replicas::FILES), replicas::roll_out),
+        ("life: reboots of two nodes, and with one off", Needs::Long(&[echo::PYTHON]), reboot::two_nodes),
+        ("systemd: reboots of three hosts", Needs::Long(reboot::FILES), reboot::hosts),
+        ("systemd: power cuts during a restart", Needs::Long(reboot::FILES), reboot::power_cuts_during_restart),
+        // These compare no times, but install their tools in shared directories.
+        ("fencing: Redfish of sushy-tools", Needs::Long(emulators::FILES), emulators::sushy),
+        ("fencing: the example for AWS", Needs::Long(emulators::FILES), emulators::aws),
+        ("console: a browser", Needs::Long(console::FILES), console::in_browser),
+        ("console: in Cockpit", Needs::Long(console::COCKPIT), console::in_cockpit),
     ]
 }

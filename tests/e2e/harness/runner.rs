@@ -1,4 +1,4 @@
-//! Runs the tests: first the untimed ones in parallel, then the timed and the long ones alone.
+//! Runs the tests: first the short and then the long untimed ones in parallel, then the timed ones alone.
 //!
 //! Each test has its own process. It can therefore name its directories, namespaces and control groups after the
 //! process ID, and its output is not mixed with that of other tests.
@@ -18,6 +18,9 @@ const ALONE: &str = "alone";
 /// Maximum number of tests at the same time. Each one has several daemons, which use limited resources of the kernel.
 const MAX_PARALLEL: usize = 8;
 
+/// Maximum number of long tests at the same time. Most of them boot three hosts.
+const MAX_PARALLEL_LONG: usize = 3;
+
 /// Name, requirements and code of a test.
 pub type Test = (&'static str, Needs, fn() -> Result<(), String>);
 
@@ -30,7 +33,7 @@ pub enum Needs {
     Files(&'static [&'static str]),
     /// Root, namespaces and these files.
     Root(&'static [&'static str]),
-    /// Like `Root`, but the test takes more than 15 seconds. It only runs with all tests, and alone.
+    /// Like `Root`, but the test takes more than 15 seconds. It only runs with all tests.
     Long(&'static [&'static str]),
     /// The programs of a later release.
     LaterRelease,
@@ -70,8 +73,9 @@ pub fn run_all(untimed: &[Test], timed: &[Test]) -> ExitCode {
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let threads = arguments.test_threads.unwrap_or((cores * 3 / 2).min(MAX_PARALLEL));
     let parallel = run_kind(&arguments, short, "", threads);
-    let alone = run_kind(&arguments, timed.iter().chain(long).collect(), ALONE, 1);
-    if parallel && alone { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    let long = run_kind(&arguments, long, "long", threads.min(MAX_PARALLEL_LONG));
+    let alone = run_kind(&arguments, timed.iter().collect(), ALONE, 1);
+    if parallel && long && alone { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 /// Runs tests of one kind, `threads` at a time. Returns `true` if none failed.

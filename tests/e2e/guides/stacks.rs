@@ -7,6 +7,7 @@ mod cluster;
 mod machines;
 mod manager;
 mod scenario;
+mod shutdown;
 mod testbed;
 
 pub use catalog::{DRBD, GALERA, GUEST, HAPROXY, NFS, PAF, REDIS};
@@ -27,7 +28,8 @@ const STACK: &str = "stack.toml";
 /// Runs all steps with paceline. No acknowledged write may be lost, and no healthy node may be fenced.
 pub fn test(stack: &'static Stack) -> Result<(), String> {
     let mut scenario = Scenario::start(stack, Manager::Paceline)?;
-    for step in Step::ALL {
+    let shutdown = (!stack.shutdown.is_empty()).then_some(Step::Shutdown);
+    for step in shutdown.into_iter().chain(Step::ALL) {
         let outcome = scenario.run(step)?;
         if !outcome.is_acceptable(step, stack) {
             return Err(format!("{}: {outcome}\n{}", step.name(), scenario.logs()));

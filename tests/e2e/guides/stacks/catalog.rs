@@ -20,6 +20,8 @@ pub struct Stack {
     pub usage: Usage,
     /// Shell command on the active node that succeeds when all copies of the data are up to date.
     pub replicated: &'static str,
+    /// Operations on the active node at its shutdown, in the configured order. If empty, no shutdown is tested.
+    pub shutdown: &'static [&'static str],
     /// Subsection with the commands for a host that lost power, if there is one. The host in it is alpha.
     pub repair: Option<&'static str>,
     /// Commands that create the resources of the page in Pacemaker. `address` creates the resource `vip` with
@@ -56,6 +58,7 @@ pub const HAPROXY: Stack = Stack {
     process: "haproxy",
     usage: Usage::Page,
     replicated: "true",
+    shutdown: &["stop balancer"],
     repair: None,
     // Without a running systemd, `pcs` finds no metadata for the unit.
     pcs: "pcs resource create balancer systemd:haproxy --force \
@@ -78,6 +81,7 @@ pub const REDIS: Stack = Stack {
         read: "redis-cli -a secret --no-auth-warning keys '*'",
     },
     replicated: "redis-cli -a secret --no-auth-warning info replication | grep -c state=online | grep -x 2",
+    shutdown: &["stop vip", "demote redis", "stop redis"],
     repair: None,
     pcs: "pcs resource create redis ocf:heartbeat:redis meta migration-threshold=1 failure-timeout=1m \
               op monitor interval=5s role=Promoted timeout=60s monitor interval=5001ms role=Unpromoted timeout=60s
@@ -107,6 +111,7 @@ pub const GALERA: Stack = Stack {
         read: "mysql -N app -e 'select n from t'",
     },
     replicated: "mysql -N -e \"show status like 'wsrep_cluster_size'\" | grep -w 3",
+    shutdown: &["demote mariadb", "stop mariadb"],
     repair: None,
     pcs: "pcs resource create mariadb ocf:heartbeat:galera \
               wsrep_cluster_address=gcomm://alpha,beta,gamma log=/var/log/mysqld.log \
@@ -138,6 +143,7 @@ pub const PAF: Stack = Stack {
     process: "postgres",
     usage: POSTGRES,
     replicated: "pgrep -cf 'walsende[r].*streaming' | grep -x 2",
+    shutdown: &["stop vip", "demote pg", "stop pg"],
     repair: Some("After the loss of a primary"),
     pcs: "pcs resource create pg ocf:heartbeat:pgsqlms \
               bindir=/usr/lib/postgresql/15/bin pgdata=/etc/postgresql/15/main datadir=/var/lib/postgresql/15/main \
@@ -164,6 +170,7 @@ pub const GUEST: Stack = Stack {
     process: "qemu-system-x86",
     usage: Usage::Console,
     replicated: "true",
+    shutdown: &["migrate_to web", "stop web"],
     repair: None,
     pcs: "pcs resource create web ocf:heartbeat:VirtualDomain config=/srv/vms/web.xml migration_transport=ssh \
               meta allow-migrate=true",
@@ -184,6 +191,7 @@ pub const NFS: Stack = Stack {
         read: "find /srv/nfs/data -type f -size +0 -printf '%f\\n'",
     },
     replicated: "true",
+    shutdown: &[],
     repair: None,
     pcs: "pcs resource create vg ocf:heartbeat:LVM-activate vgname=shop vg_access_mode=system_id --group nfs
           pcs resource create disk ocf:heartbeat:Filesystem device=/dev/shop/data directory=/srv/nfs fstype=ext4 \
@@ -204,6 +212,7 @@ pub const DRBD: Stack = Stack {
     process: "postgres",
     usage: POSTGRES,
     replicated: "grep UpToDate/UpToDate /proc/drbd",
+    shutdown: &[],
     repair: None,
     pcs: "pcs resource create drbd ocf:linbit:drbd drbd_resource=shop unfence_if_all_uptodate=true
           pcs resource promotable drbd mirror notify=true

@@ -18,7 +18,7 @@ systemd-tmpfiles --create --prefix=/run || true";
 
 /// Starts the web servers behind HAProxy. Without them, a new process replies only after its health checks have failed.
 const START_BACKENDS: &str = "ip address replace 10.0.0.11 dev lo && ip address replace 10.0.0.12 dev lo &&
-systemd-run --property=StandardError=null /usr/bin/python3 -m http.server --directory /srv 8080";
+systemd-run -p StandardError=null -p Before=pacelined.service /usr/bin/python3 -m http.server --directory /srv 8080";
 
 /// Repeats a check until it succeeds, and returns its result.
 pub fn wait_for<T>(platform: Platform, name: &str, check: impl Fn() -> Result<T, String>) -> Result<T, String> {
@@ -90,10 +90,10 @@ impl Cluster {
     }
 
     /// Boots a host that is off, and lets it join the cluster.
-    pub fn bring_back(&mut self, node: &'static str) -> Result<(), String> {
+    pub fn bring_back(&mut self, node: &'static str, has_crashed: bool) -> Result<(), String> {
         self.hosts.boot(node)?;
         self.prepare_host(node)?;
-        match self.stack.repair {
+        match self.stack.repair.filter(|_| has_crashed) {
             Some(heading) => self.run_page(&section(GUIDE, heading)?.replace("alpha# ", &format!("{node}# "))),
             None => self.shell(node, "paceline cluster start").map(drop),
         }

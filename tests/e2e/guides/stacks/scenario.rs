@@ -3,6 +3,7 @@
 use super::catalog::{Stack, Usage};
 use super::cluster::Cluster;
 use super::manager::Manager;
+use super::shutdown;
 use crate::harness::client::{Client, ClientRequest};
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -17,6 +18,7 @@ const WRITTEN: &str = "written";
 /// Disturbance of a cluster. Steps for one node use the node that serves the client.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Step {
+    Shutdown,
     ProcessKilled,
     Standby,
     PowerLost,
@@ -28,6 +30,7 @@ pub enum Step {
 }
 
 impl Step {
+    /// Steps that run with both cluster managers.
     pub const ALL: [Step; 8] = [
         Step::ProcessKilled,
         Step::Standby,
@@ -41,6 +44,7 @@ impl Step {
 
     pub fn name(self) -> &'static str {
         match self {
+            Step::Shutdown => "shutdown",
             Step::ProcessKilled => "process killed",
             Step::Standby => "standby",
             Step::PowerLost => "power lost",
@@ -161,14 +165,14 @@ impl Scenario {
         }
 
         for off in self.hosts_that_are_off() {
-            if (step, off) != (Step::PowerLost, node) {
+            if off != node || !matches!(step, Step::PowerLost | Step::Shutdown) {
                 outcome.faults.push(format!("{off} fenced"));
             }
-            self.cluster.bring_back(off)?;
+            self.cluster.bring_back(off, step != Step::Shutdown)?;
         }
         self.cluster.wait_until_idle()?;
         if self.cluster.wait_for("the status", || self.cluster.manager.has_failures(self.cluster.hosts.as_ref()))? {
-            if step.is_harmless() {
+            if step.is_harmless() || step == Step::Shutdown {
                 outcome.faults.push("failed operations".to_owned());
             }
             self.cluster.shell(node, "paceline resource cleanup")?;
@@ -194,6 +198,7 @@ impl Scenario {
                 })
             }
             Step::Standby => cluster.shell(node, &format!("paceline node standby {node}")).map(drop),
+            Step::Shutdown => shutdown::power_off(cluster, node),
             Step::PowerLost => hosts.cut_power(node),
             Step::DaemonKilled => cluster.shell(node, "pkill -KILL -x pacelined").map(drop),
             Step::DaemonsRestarted => manager.restart_daemons(hosts, || cluster.wait_until_idle()),

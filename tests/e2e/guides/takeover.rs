@@ -105,6 +105,8 @@ pub const STATE_FILES: &[&str] = &[
     "/usr/bin/podman",
     "/usr/sbin/runc",
     "/bin/busybox",
+    "/usr/bin/redis-server",
+    "/usr/lib/ocf/resource.d/heartbeat/redis",
 ];
 
 /// Agent of a replicated database, which logs its actions. Monitors set no score, and read the role from attributes.
@@ -129,6 +131,13 @@ const STATE_RESOURCES: &str = r#"<resources>
 <clone id="stores"><meta_attributes id="m"><nvpair id="m1" name="promotable" value="true"/></meta_attributes>
 <primitive id="store" class="ocf" provider="test" type="Store"><operations><op id="o1" name="monitor" interval="10s"/>
 <op id="o2" name="monitor" interval="9s" role="Promoted"/></operations></primitive></clone>
+<clone id="cache"><meta_attributes id="c"><nvpair id="c1" name="promotable" value="true"/>
+<nvpair id="c2" name="notify" value="true"/></meta_attributes>
+<primitive id="redis" class="ocf" provider="heartbeat" type="redis"><operations>
+<op id="r1" name="monitor" interval="6s" timeout="60s"/><op id="r2" name="start" interval="0" timeout="120s"/>
+<op id="r3" name="monitor" interval="5s" timeout="60s" role="Promoted"/>
+<op id="r4" name="promote" interval="0" timeout="120s"/><op id="r5" name="notify" interval="0" timeout="90s"/>
+</operations></primitive></clone>
 <bundle id="writer"><podman image="localhost/writer:1" network="none" run-command="/bin/sh /write"/></bundle>
 </resources>"#;
 
@@ -140,9 +149,19 @@ for tool in sh sleep true; do cp /bin/busybox image/bin/$tool; done
 echo 'trap exit TERM; sleep 1d & wait' >image/write
 tar -C image -c . | podman import - localhost/writer:1"#;
 
-/// Lets the database depend on a ticket.
+/// Lets the instances of Redis connect to each other.
+const REDIS: &str = r": >/etc/resolv.conf
+printf '127.0.0.1 localhost\n10.77.0.1 alpha\n10.77.0.2 beta\n10.77.0.3 gamma\n' >/etc/hosts
+printf 'bind *\nprotected-mode no\nrepl-diskless-sync-delay 0\n' >>/etc/redis/redis.conf";
+
+/// Prints the processes and roles of both databases. Each promotion of Redis changes its replication ID.
+const DATABASES: &str = "systemctl show --property MainPID store; cat /run/store.log
+! pgrep --exact redis-server || redis-cli info replication | grep -E '^(role|master_replid|master_link_status):'";
+
+/// Lets the databases depend on a ticket.
 const TICKET: &str = r#"crm_ticket --ticket site --grant --force &&
-cibadmin --create --scope constraints --xml-text '<rsc_ticket id="t" ticket="site" rsc="stores"/>'"#;
+cibadmin --create --scope constraints --xml-text '<rsc_ticket id="t" ticket="site" rsc="stores"/>' &&
+cibadmin --create --scope constraints --xml-text '<rsc_ticket id="u" ticket="site" rsc="cache"/>'"#;
 
 fn shell(page: &PageHosts, node: &str, script: &str) -> Result<String, String> {
     page.hosts.run(node, &["sh", "-ec", &format!("cd {}; {script}", page::HOME)])
@@ -165,8 +184,8 @@ fn expect_refusal(page: &PageHosts, file: &str, reason: &str) -> Result<(), Stri
     text.contains(reason).then_some(()).ok_or(format!("the refusal lacks {reason:?}: {text}"))
 }
 
-/// Replaces a Pacemaker with a promoted database that needs a ticket. The database keeps its processes and its roles.
-/// The container of a bundle never runs twice.
+/// Replaces a Pacemaker with two promoted databases that need a ticket: Redis and [`STORE`]. They keep their processes
+/// and their roles. The container of a bundle never runs twice.
 pub fn with_state() -> Result<(), String> {
     let mut page = PageHosts::start_with("state", |machine, directory| {
         page::write_files(machine, directory)?;
@@ -176,14 +195,15 @@ pub fn with_state() -> Result<(), String> {
     })?;
     on_all(&page, "chmod +x /usr/lib/ocf/resource.d/test/Store")?;
     on_all(&page, IMAGE)?;
+    on_all(&page, REDIS)?;
     PacemakerCluster::start(&page.hosts)??.replace_resources(STATE_RESOURCES)?;
     shell(&page, "alpha", TICKET)?;
     page.wait_for("the promotion", || shell(&page, "beta", "grep promote /run/store.log").is_ok())?;
     shell(&page, "gamma", "crm_attribute --node gamma --lifetime reboot --name standby --update on")?;
     page.wait_for("the standby", || shell(&page, "gamma", "grep stop /run/store.log").is_ok())?;
     page.hosts.run("alpha", &WAIT)?;
-    let database = "systemctl show --property MainPID store; cat /run/store.log";
-    let before = on_all(&page, database)?;
+    page.wait_for("a replica", || on_all(&page, DATABASES).is_ok_and(|it| it.concat().contains("link_status:up")))?;
+    let before = on_all(&page, DATABASES)?;
     page.run_page(CONVERT)?;
 
     expect_containers(&page, "writer-podman-0")?;
@@ -196,10 +216,13 @@ pub fn with_state() -> Result<(), String> {
     expect_refusal(&page, "dlm.toml", "DLM needs Corosync")?;
 
     page.run_page(GUIDE.split_once("### Return to Pacemaker").ok_or("the guide has no way back")?.0)?;
-    let (after, status) = (on_all(&page, database)?, shell(&page, "alpha", "paceline status")?);
+    // Each monitor runs again in this time, and can change a score.
+    std::thread::sleep(Duration::from_secs(10));
+    page.wait_until_idle()?;
+    let (after, status) = (on_all(&page, DATABASES)?, shell(&page, "alpha", "paceline status")?);
     println!("{status}");
-    if after != before {
-        return Err(format!("the database was {before:?}, and is now {after:?}\n{}", page.hosts.logs()));
+    if after != before || status.contains("Failures") {
+        return Err(format!("the databases were {before:?}, and are now {after:?}\n{}", page.hosts.logs()));
     }
     expect_containers(&page, "paceline-writer.0")
 }

@@ -3,6 +3,7 @@
 pub mod answers;
 pub mod boards;
 pub mod client;
+pub mod debian_13;
 pub mod echo;
 pub mod fence;
 pub mod hosts;

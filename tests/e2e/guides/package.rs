@@ -1,5 +1,6 @@
 //! Tests the packages: their content, and the Debian package on hosts with systemd and with remains of Pacemaker.
 
+use crate::harness::debian_13;
 use crate::harness::hosts::{Hosts, NODES};
 use crate::harness::programs::{self, output};
 use crate::harness::systemd_host::{self, SystemdHost};
@@ -103,13 +104,14 @@ pub fn same_content() -> Result<(), String> {
 pub const UPDATES: &[&str] = &[systemd_host::NSPAWN, "/usr/bin/rpmbuild", "/usr/bin/apt-ftparchive", "/usr/bin/gpg"];
 
 /// Builds a signed apt repository, and downloads the packages of other projects. `$0` is the directory of the programs,
-/// and `$1` is xtask.
+/// and `$1` is xtask. `$2` is the root directory of Debian 13 if the hosts use it, which has these packages already.
 const REPOSITORY: &str = r#"
 export GNUPGHOME="$PWD/keys"
 mkdir -m 700 keys
 trap 'gpgconf --kill gpg-agent' EXIT
 gpg --batch --quiet --passphrase '' --quick-generate-key test
 "$1" package --programs "$0" --out repository --key test
+test -z "$2" || { cp -r "$2/var/cache/updates" debian; exit; }
 mkdir -p debian/partial
 apt-get --yes --no-install-recommends --download-only --reinstall install pacemaker needrestart \
     -o Dir::Cache::archives="$PWD/debian" -o Debug::NoLocking=true
@@ -160,12 +162,11 @@ pub fn updates() -> Result<(), String> {
     let hosts = Hosts::with_package("updates", |machine, _| {
         machine.write(&format!("{UNITS}/site.service"), "[Service]\nExecStart=/bin/sleep infinity\n")
     })?;
-    output(
-        Command::new("sh")
-            .current_dir(&hosts.directory)
-            .args(["-ec", REPOSITORY])
-            .args([programs::directory(), programs::xtask()]),
-    )?;
+    output(Command::new("sh").current_dir(&hosts.directory).args(["-ec", REPOSITORY]).args([
+        programs::directory(),
+        programs::xtask(),
+        debian_13::root().unwrap_or_default(),
+    ]))?;
     let shell =
         |node, line: &str| hosts.run(node, &["sh", "-ec", &format!("cd {}\n{line}", hosts.directory.display())]);
     let processes = |node| shell(node, "pgrep -x 'pacelined|sleep' || true");

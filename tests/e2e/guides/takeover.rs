@@ -2,6 +2,7 @@
 //! client uses the cluster's database.
 
 use crate::harness::client::{Client, ClientRequest};
+use crate::harness::debian_13;
 use crate::harness::hosts::{Hosts, NODES, SERVICE};
 use crate::harness::pacemaker::{self, PacemakerCluster};
 use crate::harness::page::{self, PageHosts, Part, read_parts};
@@ -42,7 +43,7 @@ fn resources(data: &str) -> String {
     let monitor = |of: &str| {
         format!(r#"<operations><op id="{of}-monitor" name="monitor" interval="5s" timeout="60s"/></operations>"#)
     };
-    let control = format!("{}/pg_ctl", database::POSTGRES);
+    let control = debian_13::adapt(&format!("{}/pg_ctl", database::POSTGRES));
     format!(
         r#"<resources><group id="shop">
         <primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2">{}{}</primitive>
@@ -61,7 +62,7 @@ pub fn there_and_back() -> Result<(), String> {
         page::write_files(machine, directory)?;
         pacemaker::install_config(machine)
     })?;
-    let database = Database::new(page.hosts.directory.join("database"))?;
+    let database = Database::new(page.hosts.directory.join("database"), |command| page.hosts.run("alpha", command))?;
     let peer = PacemakerCluster::start(&page.hosts)??;
     peer.replace_resources(&resources(&database.data()))?;
     peer.wait_until_idle()?;

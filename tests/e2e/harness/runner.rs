@@ -3,7 +3,7 @@
 //! Each test has its own process. It can therefore name its directories, namespaces and control groups after the
 //! process ID, and its output is not mixed with that of other tests.
 
-use super::programs;
+use super::{debian_13, programs};
 use libtest_mimic::{Arguments, Failed, Trial};
 use std::io::{Read, Seek};
 use std::os::unix::process::CommandExt;
@@ -35,6 +35,8 @@ pub enum Needs {
     Root(&'static [&'static str]),
     /// Like `Root`, but the test takes more than 15 seconds. It only runs with all tests.
     Long(&'static [&'static str]),
+    /// Like `Long`, but the hosts run Debian 13.
+    Debian13(&'static [&'static str]),
     /// The programs of a later release.
     LaterRelease,
 }
@@ -55,6 +57,7 @@ impl Needs {
                 Some("needs root (network namespaces)".into())
             }
             Needs::Root(files) | Needs::Long(files) => absent(files),
+            Needs::Debian13(files) => Needs::Long(files).missing().or_else(debian_13::missing),
         }
     }
 }
@@ -68,7 +71,8 @@ fn absent(files: &[&str]) -> Option<String> {
 /// Runs the tests that the command line selects.
 pub fn run_all(untimed: &[Test], timed: &[Test]) -> ExitCode {
     let arguments = Arguments::from_args();
-    let (long, short): (Vec<&Test>, _) = untimed.iter().partition(|(_, needs, _)| matches!(needs, Needs::Long(_)));
+    let (long, short): (Vec<&Test>, _) =
+        untimed.iter().partition(|(_, needs, _)| matches!(needs, Needs::Long(_) | Needs::Debian13(_)));
     // The tests mostly wait for timeouts of the cluster.
     let cores = std::thread::available_parallelism().map_or(1, usize::from);
     let threads = arguments.test_threads.unwrap_or((cores * 3 / 2).min(MAX_PARALLEL));
@@ -82,11 +86,12 @@ pub fn run_all(untimed: &[Test], timed: &[Test]) -> ExitCode {
 fn run_kind(arguments: &Arguments, tests: Vec<&Test>, kind: &str, threads: usize) -> bool {
     let mut trials = Vec::new();
     for &(name, needs, _) in tests {
-        let missing = needs.missing().or_else(programs::missing);
-        let trial = Trial::test(name, move || spawn(name)).with_kind(kind).with_ignored_flag(missing.is_some());
-        if !arguments.is_filtered_out(&trial) {
+        let trial = || Trial::test(name, move || spawn(name)).with_kind(kind);
+        // The check of the requirements can take minutes. The flag keeps the test for `--ignored`.
+        if !arguments.is_filtered_out(&trial().with_ignored_flag(true)) {
+            let missing = if arguments.list { None } else { needs.missing().or_else(programs::missing) };
+            trials.push(trial().with_ignored_flag(missing.is_some()));
             missing.inspect(|reason| println!("skipped: {name}: {reason}"));
-            trials.push(trial);
         }
     }
     let arguments = Arguments { test_threads: Some(threads), ..arguments.clone() };
@@ -115,6 +120,10 @@ fn spawn(name: &str) -> Result<(), Failed> {
 /// Runs the test with this name in this process.
 pub fn run_one(tests: &[Test], name: &str) -> ExitCode {
     let result = match tests.iter().filter(|(known, _, _)| *known == name).collect::<Vec<_>>()[..] {
+        [(_, Needs::Debian13(_), test)] => {
+            debian_13::select();
+            test()
+        }
         [(_, _, test)] => test(),
         ref found => Err(format!("{} tests have the name {name:?} instead of one", found.len())),
     };

@@ -1,6 +1,7 @@
-//! Test hosts with systemd as their first process. They use the files of the real host. Their own changes are stored
-//! separately and survive a power cut.
+//! Test hosts with systemd as their first process. They use the files of the real host, or those of Debian 13. Their
+//! own changes are stored separately and survive a power cut.
 
+use super::debian_13;
 use super::programs::{self, output, run};
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -45,7 +46,7 @@ impl SystemdHost {
         let hybrid = Path::new("/sys/fs/cgroup/unified");
         let group = format!("paceline-e2e-{}-{name}", std::process::id());
         let cgroup = if hybrid.exists() { hybrid } else { Path::new("/sys/fs/cgroup") }.join(group);
-        let machine = SystemdHost { name: name.to_owned(), directory, cgroup, options: vec![network.to_owned()] };
+        let mut machine = SystemdHost { name: name.to_owned(), directory, cgroup, options: vec![network.to_owned()] };
         for part in ["work", "root", "upper/etc/systemd/system", "upper/usr/sbin"] {
             fs::create_dir_all(machine.directory.join(part)).map_err(|e| e.to_string())?;
         }
@@ -57,6 +58,13 @@ impl SystemdHost {
         machine.link("bus.target", "etc/systemd/system/default.target")?;
         for unit in MASKED {
             machine.link("/dev/null", &format!("etc/systemd/system/{unit}.service"))?;
+        }
+        // A file system at /tmp would hide the shared directories.
+        machine.link("/dev/null", "etc/systemd/system/tmp.mount")?;
+        if debian_13::root().is_some() {
+            // This program is the fence agent.
+            let me = std::env::current_exe().map_err(|e| e.to_string())?;
+            machine.share(&me, &me);
         }
         Ok(machine)
     }
@@ -157,7 +165,8 @@ impl SystemdHost {
         let _ = run("umount", &["--recursive", &root]);
         self.drop_cgroup();
         let [upper, work] = ["upper", "work"].map(|part| self.directory.join(part).display().to_string());
-        let layers = format!("lowerdir=/,upperdir={upper},workdir={work}");
+        let lower = debian_13::root().unwrap_or_else(|| "/".into());
+        let layers = format!("lowerdir={},upperdir={upper},workdir={work}", lower.display());
         run("mount", &["-t", "overlay", "paceline-e2e", "-o", &layers, &root])?;
         fs::create_dir(&self.cgroup).map_err(words)?;
         let console = fs::File::create(self.console()).map_err(words)?;

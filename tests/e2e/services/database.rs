@@ -6,10 +6,10 @@
 
 use crate::harness::boards::{self, Boards, PUBLIC_AGENT};
 use crate::harness::client::{Client, ClientRequest};
+use crate::harness::debian_13;
 use crate::harness::hosts::{Hosts, NODES, SERVICE};
-use crate::harness::programs::{output, run};
+use crate::harness::programs::run;
 use std::path::PathBuf;
-use std::process::Command;
 use std::time::Duration;
 
 pub const POSTGRES: &str = "/usr/lib/postgresql/15/bin";
@@ -30,13 +30,13 @@ const LONGEST: Duration = Duration::from_secs(10);
 pub struct Database(PathBuf);
 
 impl Database {
-    pub fn new(directory: PathBuf) -> Result<Database, String> {
+    /// Creates the database. `run` runs a command on a system that has the same PostgreSQL as the hosts.
+    pub fn new(directory: PathBuf, run: impl Fn(&[&str]) -> Result<String, String>) -> Result<Database, String> {
         let database = Database(directory);
         let data = database.data();
-        run("install", &["--directory", "--owner=postgres", "--mode=700", &data])?;
-        let initdb = format!("{POSTGRES}/initdb");
-        let make = ["-u", "postgres", "--", &initdb, "--no-sync", "--auth=trust", "-D", &data];
-        output(Command::new("runuser").args(make).current_dir("/"))?;
+        run(&["install", "--directory", "--owner=postgres", "--mode=700", &data])?;
+        let initdb = debian_13::adapt(&format!("{POSTGRES}/initdb"));
+        run(&["env", "--chdir=/", "runuser", "-u", "postgres", "--", &initdb, "--no-sync", "--auth=trust", &data])?;
         let access = format!("{data}/pg_hba.conf");
         let everybody = "local all all trust\nhost all all 10.77.0.0/24 trust\n";
         std::fs::write(&access, everybody).map_err(|error| format!("{access}: {error}"))?;
@@ -82,7 +82,8 @@ type Loss = fn(&Hosts, &str) -> Result<(), String>;
 
 /// The host with the database loses power; then the next one hangs.
 pub fn lost() -> Result<(), String> {
-    let database = Database::new(std::env::temp_dir().join(format!("paceline-e2e-data-{}", std::process::id())))?;
+    let directory = std::env::temp_dir().join(format!("paceline-e2e-data-{}", std::process::id()));
+    let database = Database::new(directory, |command| run(command[0], &command[1..]))?;
     let agent = std::env::var("PACELINE_BOARD_AGENT").unwrap_or_else(|_| "ipmi".to_owned());
     let mut hosts =
         Hosts::with("database", &[PUBLIC_AGENT], &(boards::devices(&agent, "secret") + &database.services()))?;

@@ -5,6 +5,7 @@ use super::manager::{self, Manager};
 use super::testbed::{Platform, Testbed};
 use super::{GUIDE, section};
 use crate::guides::documents;
+use crate::harness::debian_13;
 use crate::harness::hosts::SERVICE;
 use crate::harness::page::{HOME, Part, read_parts};
 use std::fs;
@@ -55,7 +56,7 @@ impl Cluster {
         self.manager.create_cluster(hosts, &self.stack.platform.timing())?;
         self.wait_until_idle()?;
         self.manager.add_fencing(hosts)?;
-        let text = section(GUIDE, self.stack.heading)?;
+        let text = &debian_13::adapt(section(GUIDE, self.stack.heading)?);
         for (name, text) in documents::read_files(text) {
             hosts.nodes().iter().try_for_each(|node| hosts.write(node, name, &self.manager.adapt(text)))?;
         }
@@ -101,7 +102,7 @@ impl Cluster {
 
     /// Runs a script on a host, after [`Manager::adapt`].
     pub fn shell(&self, node: &str, script: &str) -> Result<String, String> {
-        self.hosts.shell(node, &self.manager.adapt(script))
+        self.hosts.shell(node, &debian_13::adapt(&self.manager.adapt(script)))
     }
 
     /// Runs the commands of a section, and compares their output with it. The prompt `each#` stands for all hosts.

@@ -9,7 +9,7 @@ use crate::harness::page;
 use crate::harness::programs::{self, output, run};
 use nix::sched::{CloneFlags, setns};
 use std::collections::BTreeMap;
-use std::fs::{self, File};
+use std::fs::File;
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
@@ -93,14 +93,7 @@ pub struct Machines {
 /// Builds the image, unless an earlier run did so with the same script. Returns its directory.
 fn build_image() -> Result<PathBuf, String> {
     let directory = Path::new(env!("CARGO_TARGET_TMPDIR")).join("machines");
-    let built_with = directory.join("image.sh");
-    if !fs::read_to_string(&built_with).is_ok_and(|script| script == IMAGE) {
-        println!("building the image of the emulated machines (a few minutes) ...");
-        let _ = fs::remove_file(&built_with);
-        fs::create_dir_all(&directory).map_err(|error| format!("{}: {error}", directory.display()))?;
-        output(Command::new("sh").args(["-c", IMAGE]).current_dir(&directory))?;
-        fs::write(&built_with, IMAGE).map_err(|error| format!("{}: {error}", built_with.display()))?;
-    }
+    programs::build_once(&directory, IMAGE)?;
     Ok(directory)
 }
 

@@ -85,7 +85,8 @@ impl Outcome {
 
     /// Returns `true` if the step had no fault, and interrupted the client only if it may do so.
     pub fn is_acceptable(&self, step: Step, stack: &Stack) -> bool {
-        let is_interrupted = step.is_harmless() && self.time > stack.platform.timing().undisturbed;
+        let migrates = step == Step::Shutdown && matches!(stack.usage, Usage::Console);
+        let is_interrupted = (step.is_harmless() || migrates) && self.time > stack.platform.timing().undisturbed;
         !self.has_faults() && !is_interrupted
     }
 }

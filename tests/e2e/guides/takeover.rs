@@ -6,7 +6,7 @@ use crate::harness::debian_13;
 use crate::harness::hosts::{Hosts, NODES, SERVICE};
 use crate::harness::pacemaker::{self, PacemakerCluster};
 use crate::harness::page::{self, PageHosts, Part, read_parts};
-use crate::harness::systemd_host::CONTAINERS;
+use crate::harness::systemd_host::{CONTAINERS, slow_shutdown};
 use crate::services::database::{self, Database};
 use std::time::Duration;
 
@@ -225,7 +225,13 @@ pub fn with_state() -> Result<(), String> {
     if after != before || status.contains("Failures") {
         return Err(format!("the databases were {before:?}, and are now {after:?}\n{}", page.hosts.logs()));
     }
-    expect_containers(&page, "paceline-writer.0")
+    expect_containers(&page, "paceline-writer.0")?;
+
+    // Pacemaker has started Redis in a login session.
+    shell(&page, "beta", &slow_shutdown(&format!("redis-cli ping >{}/reply", page.hosts.directory.display())))?;
+    page.wait_for("the shutdown", || !page.hosts.is_on("beta"))?;
+    let reply = std::fs::read_to_string(page.hosts.directory.join("reply")).unwrap_or_default();
+    reply.contains("PONG").then_some(()).ok_or("Redis has ended before the daemon began to stop".to_owned())
 }
 
 /// Checks the names of the running containers on all hosts.

@@ -211,6 +211,13 @@ impl Drop for SystemdHost {
     }
 }
 
+/// Returns a script that shuts a host down, and runs `command` just before the daemon stops. Until then, systemd has
+/// six seconds to end all processes that do not wait for the daemon.
+pub fn slow_shutdown(command: &str) -> String {
+    let unit = format!("-p After=pacelined.service -p 'ExecStop=sh -c \"sleep 6; {command}\"'");
+    format!("systemd-run --remain-after-exit {unit} true && systemctl poweroff --no-block")
+}
+
 /// Returns the PID of a host's first process, given the PID of the process that [`SystemdHost::boot`] returned.
 pub fn first_process(supervisor: u32) -> Option<String> {
     let path = format!("/proc/{supervisor}/task/{supervisor}/children");

@@ -141,6 +141,23 @@ impl LastState {
     }
 }
 
+/// Orders the existing sessions of `su` and `runuser` to end after the daemon at the next shutdown. Under Pacemaker,
+/// agents start servers such as Redis in them.
+fn keep_sessions() -> Result<(), Failure> {
+    // A host without logind has no sessions.
+    let sessions = run("loginctl", &["list-sessions", "--no-legend"]).unwrap_or_default();
+    for id in sessions.lines().filter_map(|line| line.split_whitespace().next()) {
+        let service = run("loginctl", &["show-session", "--property=Service", "--value", id]).unwrap_or_default();
+        if matches!(service.trim(), "su" | "su-l" | "runuser" | "runuser-l") {
+            let directory = PathBuf::from(format!("/run/systemd/system/session-{id}.scope.d"));
+            std::fs::create_dir_all(&directory)
+                .and_then(|()| std::fs::write(directory.join("paceline.conf"), "[Unit]\nBefore=pacelined.service\n"))
+                .map_err(|error| Failure::cannot("write to", &directory, error))?;
+        }
+    }
+    Ok(())
+}
+
 /// Stops Pacemaker on this host without its services, and disables it. Its cluster stays in maintenance mode, also if
 /// it is started again. The last CIB is saved in `directory`.
 pub(super) fn stop(directory: &Path, context: &Context<'_>) -> Result<LastState, Failure> {
@@ -151,7 +168,8 @@ pub(super) fn stop(directory: &Path, context: &Context<'_>) -> Result<LastState,
     let (text, situation) = query_cib()?;
     let (node, copy) = (run("crm_node", &["--name"])?.trim().to_owned(), directory.join("pacemaker.xml"));
     write_private_file(&copy, &text)?;
-    // `sbd` stops with Corosync, and starts only with it.
+    keep_sessions()?;
+    // `sbd` stops with Corosync, and starts only with it. This command also reloads the units.
     run("systemctl", &["disable", "--now", "pacemaker", "corosync"])?;
     context.output.line("Pacemaker is stopped and disabled on this host; its services keep running");
     Ok(LastState { situation, node, copy })

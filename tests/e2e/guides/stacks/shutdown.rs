@@ -1,7 +1,7 @@
 //! `systemctl poweroff` on the active node of a stack.
 
 use super::cluster::Cluster;
-use crate::harness::watch;
+use crate::harness::{systemd_host, watch};
 use api::event::{Event, EventKind};
 use std::fs;
 
@@ -10,9 +10,7 @@ pub fn power_off(cluster: &Cluster, node: &str) -> Result<(), String> {
     let find = format!("pgrep --oldest --exact {}", cluster.stack.process);
     let (process, began) = (cluster.shell(node, &find)?, watch::now_ms());
     let last = cluster.hosts.directory().join("last-process");
-    // This unit delays the stop of the daemon. In this time, systemd ends all processes that do not wait for it.
-    let delay = format!("-p After=pacelined.service -p 'ExecStop=sh -c \"sleep 6; {find} >{}\"'", last.display());
-    cluster.shell(node, &format!("systemd-run --remain-after-exit {delay} true && systemctl poweroff --no-block"))?;
+    cluster.shell(node, &systemd_host::slow_shutdown(&format!("{find} >{}", last.display())))?;
     cluster
         .wait_for("the shutdown", || if cluster.hosts.is_on(node) { Err(format!("{node} is on")) } else { Ok(()) })?;
     cluster.hosts.cut_power(node)?;

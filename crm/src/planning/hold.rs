@@ -10,6 +10,7 @@
 //!   example since boot. Pacemaker promotes without waiting for such a probe.
 //! - it migrates a service that is still being probed: the result may show how an earlier migration has ended.
 //! - it stops, demotes or moves a service of which only the last known state is known. A probe confirms it first.
+//!   The same holds for a start that restarts such a service: a later plan would not know that the restart is due.
 //! - it starts something without quorum, even where Pacemaker would recover resources that it keeps running.
 //! - it stops a crashed standby after a boot, before the first quorum lets the same transition start it.
 //! - it stops a numbered instance while another one is being stopped, which may make that unnecessary.
@@ -33,7 +34,7 @@ use cib::{History, NodeState};
 use config::{AgentRef, JobId, NodeId, OperationName, ResourceId};
 use scheduler::cut::{add_consequences, healthy_on};
 use scheduler::facts::Facts;
-use scheduler::reason::Reason;
+use scheduler::reason::{Reason, ResourceEvent};
 use scheduler::{pending, schedule as answer};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -67,6 +68,7 @@ pub(super) fn find_held_actions<'k>(
     let mut words = BTreeSet::new();
     let pauses = pause::planned_pauses(situation, facts, &schedule.actions, kinds);
     let probes = planned_probes(situation, kinds);
+    let restarts = unconfirmed_restarts(&probes, &schedule.actions, kinds);
     let unread = situation.cib.status.advice.unread_agents(&situation.cib.definitions);
     for (at, kind) in kinds.iter().enumerate() {
         let why = match kind {
@@ -77,7 +79,9 @@ pub(super) fn find_held_actions<'k>(
                 let pause = || pause::waits_for_pause(&pauses, kind);
                 let removed = || removed::waits_for_stop(situation.cib, kind, kinds);
                 let probe = || {
-                    let (probe, why) = waits_for_probe(&probes, kind)?;
+                    let started = Some(&schedule.actions[at]).filter(|it| it.calls_agent(OperationName::Start));
+                    let restart = || restarts.get(started?.resource.as_ref()?).cloned();
+                    let (probe, why) = waits_for_probe(&probes, kind).or_else(restart)?;
                     // A probe may itself wait for this action, for example if its node is unfenced after the stop.
                     let mut consequences = BTreeSet::from([at]);
                     add_consequences(facts, &schedule.actions, &mut consequences);
@@ -182,6 +186,22 @@ fn waits_for_probe(probes: &BTreeMap<&str, PlannedProbe<'_>>, kind: &ActionKind)
         _ => return None,
     };
     Some((*at, why))
+}
+
+/// Returns the instances whose start stops a dependent that waits for a probe, each with that probe and the reason.
+fn unconfirmed_restarts<'a>(
+    probes: &BTreeMap<&str, PlannedProbe<'_>>,
+    actions: &'a [answer::ScheduledAction],
+    kinds: &[Result<ActionKind, String>],
+) -> BTreeMap<&'a String, (usize, String)> {
+    let stops = actions.iter().zip(kinds).filter(|(it, _)| it.calls_agent(OperationName::Stop));
+    let causes = stops.filter_map(|(stop, kind)| match &*stop.cause {
+        Reason::Follows { resource, event: ResourceEvent::Starts, .. } => {
+            Some((resource, waits_for_probe(probes, kind.as_ref().ok()?)?))
+        }
+        _ => None,
+    });
+    causes.collect()
 }
 
 /// Returns a reason to wait if the agent's metadata is not loaded yet. Probes do not wait.

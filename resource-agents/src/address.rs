@@ -26,6 +26,12 @@ impl Interface {
         self.addresses.iter().any(|(it, prefix)| *it != ip && !added.contains(it) && same_network(ip, *it, *prefix))
     }
 
+    /// Returns `true` if the host has an address of its own whose network is larger than that of `ip`, and contains it.
+    #[must_use]
+    pub fn has_wider_network(&self, ip: IpAddr, prefix: u8, added: &BTreeSet<IpAddr>) -> bool {
+        self.addresses.iter().any(|(it, own)| *own < prefix && !added.contains(it) && same_network(ip, *it, *own))
+    }
+
     /// Returns `true` if new IPv4 connections come from `ip` instead of the host's own address. The kernel uses the
     /// oldest address with the same network and prefix length.
     #[must_use]

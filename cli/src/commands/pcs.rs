@@ -34,6 +34,14 @@ pub(super) fn translate_options(mut words: Vec<OsString>) -> Vec<OsString> {
     if words.len() > 3 && (words[1] == "-f" || words[1] == "--file") {
         words[1..].rotate_left(2);
     }
+    // Agents always validate new parameters.
+    words.retain(|word| word != "--agent-validation");
+    if words.windows(2).any(|pair| pair == ["stonith", "create"])
+        && let Some(at) = words.iter().position(|word| word == "--disabled")
+    {
+        words.remove(at);
+        words.extend(["meta".into(), "target-role=Stopped".into()]);
+    }
     if words.windows(2).any(|pair| pair == ["resource", "create"]) {
         // `create` writes no default operations, and has only one syntax.
         words.retain(|word| word != "--no-default-ops" && word != "--future");

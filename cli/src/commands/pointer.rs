@@ -26,6 +26,8 @@ const POINTERS: &[(&[&str], &str)] = &[
     (&["property show", "property list"], "use: paceline property config"),
     (&["stonith show"], "use: paceline fencing status; or: paceline fencing config"),
     (&["stonith sbd"], "use: paceline fencing create DEVICE sbd devices=DISK nodes=all; see docs/fencing.md"),
+    (&["stonith cleanup", "stonith refresh"], "fence devices keep no failures; see: paceline fencing status"),
+    (&["booth"], "grant tickets by hand: paceline ticket grant TICKET"),
     (&["cluster cib"], "use: paceline config draft FILE"),
     (&["cluster cib-push"], "use: paceline apply FILE"),
     (&["cluster verify"], "use: paceline validate FILE"),

@@ -123,6 +123,9 @@ pub(super) fn check_options(mut matches: &ArgMatches, place: &DaemonOptions) -> 
         _ => return Ok(()),
     };
     let (why, hint) = match has_source {
+        true if option == "--node" && words[0] == "property" => {
+            ("properties belong to the cluster", "use: paceline node attribute NODE NAME VALUE".to_owned())
+        }
         true => ("its other arguments say what to read", "leave out one of them".to_owned()),
         false => ("it works on this host", format!("run it on the host that you mean, without {option}")),
     };

@@ -28,7 +28,7 @@ impl Editor {
             return Err(EditError::new(format!("fence device {name} already exists"))
                 .hint(format!("to change it: paceline fencing update {name} NAME=VALUE")));
         }
-        let pairs = self.device_options(name, &mut words)?;
+        let (pairs, enabled) = self.device_options(name, &mut words)?;
         let mut table = table_of([("agent", Value::from(agent.trim_start_matches("stonith:")))]);
         set_params(&mut table, &pairs);
         self.set_device_nodes(&mut table, &pairs)?;
@@ -38,7 +38,8 @@ impl Editor {
             return Err(EditError::new(format!("no nodes given for fence device {name}"))
                 .hint(format!("add them: nodes={names}, or pcmk_host_map=\"NODE:PLUG;NODE:PLUG\"")));
         }
-        self.add_table("fencing", name, table)
+        self.add_table("fencing", name, table)?;
+        enabled.map_or(Ok(()), |enabled| self.enable_devices(&[name.to_owned()], enabled))
     }
 
     /// `fencing update NAME [NAME=VALUE ...]`: changes the given options. An empty value deletes an option.
@@ -48,7 +49,7 @@ impl Editor {
         let table = self.find_table("fence device", "fencing", name)?;
         // Start with the current nodes, because those that stay keep their plugs.
         let mut changed = table_of(table.get("nodes").and_then(Item::as_value).map(|nodes| ("nodes", nodes.clone())));
-        let pairs = self.device_options(name, &mut words)?;
+        let (pairs, enabled) = self.device_options(name, &mut words)?;
         self.set_device_nodes(&mut changed, &pairs)?;
         let Some(table) = self.table_mut("fencing", name) else { return Ok(()) };
         if let Some(nodes) =
@@ -57,7 +58,8 @@ impl Editor {
             set_value(table, "nodes", nodes.clone());
         }
         set_params(table, &pairs);
-        set_options(table, &pairs)
+        set_options(table, &pairs)?;
+        enabled.map_or(Ok(()), |enabled| self.enable_devices(&[name.to_owned()], enabled))
     }
 
     /// `fencing enable|disable NAME ...`
@@ -82,16 +84,22 @@ impl Editor {
         Ok(())
     }
 
-    /// Returns the options of a device. Operations, meta attributes, clones and groups are ignored, with a note.
-    fn device_options<'w>(&mut self, name: &str, words: &mut CommandWords<'w>) -> Result<Vec<Pair<'w>>> {
-        let read = ResourceArgs::parse(words)?;
+    /// Returns the options of a device, and whether `target-role` enables it. Operations, other meta attributes, clones
+    /// and groups are ignored, with a note.
+    fn device_options<'w>(
+        &mut self,
+        name: &str,
+        words: &mut CommandWords<'w>,
+    ) -> Result<(Vec<Pair<'w>>, Option<bool>)> {
+        let mut read = ResourceArgs::parse(words)?;
+        let role = read.meta.extract_if(.., |it| it.0 == "target-role").last();
         if !read.operations.is_empty() {
             self.notes.push(format!("ignored operations of {name}: the cluster monitors all fence devices by itself"));
         }
         if !read.meta.is_empty() || read.clone.is_some() || read.group.is_some() {
             self.notes.push(format!("ignored meta, clone and group of {name}: every node can use every device"));
         }
-        Ok(read.params)
+        Ok((read.params, role.map(|it| !it.1.eq_ignore_ascii_case("stopped"))))
     }
 
     fn set_device_nodes(&self, table: &mut dyn TableLike, pairs: &[Pair<'_>]) -> Result {

@@ -18,6 +18,10 @@ impl Editor {
         let node = words.take_name("a node")?.to_owned();
         let devices: Vec<&str> = words.take_names().into_iter().flat_map(|names| names.split(',')).collect();
         words.expect_end()?;
+        if node.starts_with("regexp%") || node.starts_with("attrib%") {
+            return Err(EditError::new("this command adds a level for one node")
+                .hint("add [[fencing-level]] with `pattern` or `attribute` to the cluster file"));
+        }
         self.find_node(&node)?;
         words.expect_any(&devices, "no fence device given")?;
         for device in &devices {

@@ -263,17 +263,22 @@ prefer = { gamma = 100 }
 
 /// A remote node restores an address unless it is unmanaged, and repeats a start when the network has arrived.
 pub fn address() -> Result<(), String> {
-    let vip = "[resources.vip]\nagent = 'address'\nparams.ip = '10.78.0.50'\nprefer.far = 'mandatory'\n\
+    let vip = "[resources.vip]\nagent = 'address'\nparams.ip = '10.78.0.50/25'\nprefer.far = 'mandatory'\n\
                operations = [{ name = 'start', timeout = '2s' }]\n";
     let site = Site::start("remote-address", &format!("{NODE}{POWER}{vip}"), FAR)?;
     let shell = |script| site.0.run(FAR, &["sh", "-ec", script]);
-    let has_address = || shell("ip addr | grep 10.78.0.50/24").is_ok();
+    let has_address = || shell("ip addr | grep 10.78.0.50/25").is_ok();
     shell("ip addr add 10.78.0.5/24 dev eth0")?;
     site.wait_for("a second start", has_address)?;
     site.wait_for_shop(FAR)?;
-    shell("ip addr del 10.78.0.50/24 dev eth0")?;
+    shell("ip addr del 10.78.0.50/25 dev eth0")?;
     site.wait_for("the restored address", || has_address() && site.has_logged("alpha", "it was added again"))?;
+    shell("ip route get 10.78.0.9 | grep 'src 10.78.0.5 '; ip addr flush eth0 to 10.78.0.0/24")?;
+    site.wait_for("the end of the wait", || site.has_logged("alpha", "own address does not return"))?;
+    shell("ip addr add 10.78.0.5/24 dev eth0")?;
+    site.wait_for("a third start", has_address)?;
+    site.wait_for_shop(FAR)?;
     site.0.paceline("alpha", &["resource", "unmanage", "vip", "--yes", "--wait"])?;
-    shell("sleep 1; ip addr del 10.78.0.50/24 dev eth0; sleep 2")?;
+    shell("sleep 1; ip addr del 10.78.0.50/25 dev eth0; sleep 2")?;
     site.expect(!has_address(), "an unmanaged address was added again")
 }

@@ -33,6 +33,9 @@ check = "test -e /run/detached"
 [resources.attached]
 run = "podman run --rm --network=none localhost/box:1"
 monitor = "500ms"
+[resources.unit]
+agent = "systemd:box"
+monitor = "500ms"
 [resources.agent]
 agent = "ocf:heartbeat:podman"
 params = { image = "localhost/box:1", run_opts = "--network=none", monitor_cmd = "/bin/sh -c :" }
@@ -40,14 +43,21 @@ params = { image = "localhost/box:1", run_opts = "--network=none", monitor_cmd =
 start = ": >/run/app"
 stop = "sleep 2; pgrep -cf '^(/usr/bin/redis-server|sleep 7777|/bin/sh -c trap exit)' >@COUNT@; rm -f /run/app"
 check = "test -e /run/app"
+[resources.deaf]
+start = "podman run --detach --name deaf --network=none localhost/box:1 /bin/sh -c 'sleep 1d; :'; : >/run/deaf"
+stop = "rm -f /run/deaf"
+check = "test -e /run/deaf"
+prefer = { beta = 100 }
+operations = [{ name = "stop", timeout = "6s" }]
 [groups.all]
-members = ["redis", "login", "box", "attached", "detached", "agent", "app"]
+members = ["redis", "login", "box", "unit", "attached", "detached", "agent", "app"]
 prefer = { gamma = 100 }
 "#;
 
 /// Deletes the PID file of Redis, and then shuts its host down.
 pub fn sessions_and_containers() -> Result<(), String> {
     let hosts = Hosts::with_systemd("ownership", "", |it| {
+        it.write("etc/systemd/system/box.service", "[Service]\nExecStart=podman run --network=none localhost/box:1")?;
         it.install_podman("localhost/box:1", "trap exit TERM; sleep 1d & wait")
     })?;
     hosts.wait_until_idle("alpha", NODES.len())?;
@@ -59,6 +69,8 @@ fn check_ownership(hosts: &Hosts) -> Result<(), String> {
     // Other users of `su` still get their session.
     shell("systemd-run --wait su nobody -s /bin/sh -c 'grep session- /proc/self/cgroup'")?;
     apply(hosts, &SERVICES.replace("@COUNT@", &count.to_string_lossy()))?;
+    hosts.paceline("alpha", &["resource", "disable", "deaf", "--wait"])?;
+    hosts.run("beta", &["sh", "-ec", "podman inspect --format '{{.State.Running}}' deaf | grep false"])?;
     let old =
         shell("pgrep -f '^(/usr/bin/redis-server|sleep 7777|/bin/sh -c trap exit)'; rm /run/redis/redis-server.pid")?;
     poll_until(|| Ok(count.exists()), || "the lost PID file is not noticed".to_owned())?;
@@ -67,14 +79,14 @@ fn check_ownership(hosts: &Hosts) -> Result<(), String> {
         return Err(format!("process {pid} has survived the stop of its resource"));
     }
     hosts.paceline("alpha", &["resource", "cleanup", "--yes", "--wait"])?;
-    shell("test $(systemctl list-units --no-legend 'paceline-container-*' | wc -l) -le 4")?;
+    shell("test $(systemctl list-units --no-legend 'paceline-container-*' | wc -l) -le 5")?;
     std::fs::remove_file(&count).map_err(|error| error.to_string())?;
     let incidents = hosts.paceline("alpha", &["incident"])?;
     shell("systemctl poweroff --no-block")?;
     poll_until(|| Ok(!hosts.is_on("gamma")), || "gamma does not shut down".to_owned())?;
     hosts.wait_until_idle("alpha", 2)?;
     match (std::fs::read_to_string(count).unwrap_or_default().trim(), hosts.paceline("alpha", &["incident"])?) {
-        ("6", after) if after.lines().take(3).eq(incidents.lines().take(3)) => Ok(()),
-        (servers, after) => Err(format!("{servers} of 6 servers ran while their dependent stopped:\n{after}")),
+        ("7", after) if after.lines().take(3).eq(incidents.lines().take(3)) => Ok(()),
+        (servers, after) => Err(format!("{servers} of 7 servers ran while their dependent stopped:\n{after}")),
     }
 }

@@ -89,7 +89,9 @@ fn query_cib() -> Result<(String, Situation), Failure> {
 
 /// Fails if a service cannot be taken over. A host that joins does not know the new cluster file yet.
 pub(super) fn expect_replaceable(new: Option<&Config>) -> Result<(), Failure> {
-    obstacle::check(&query_cib()?.1, &obstacle::list_processes(), new)
+    let (text, old) = query_cib()?;
+    obstacle::check(&old, &obstacle::list_processes(), new)?;
+    new.map_or(Ok(()), |new| obstacle::check_current(&text, new))
 }
 
 /// Last state of the Pacemaker on this host.

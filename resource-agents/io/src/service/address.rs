@@ -18,7 +18,7 @@ use resource_agents::{
 };
 use rtnetlink::packet_core::{NetlinkMessage, NetlinkPayload};
 use rtnetlink::packet_route::RouteNetlinkMessage;
-use rtnetlink::packet_route::address::{AddressAttribute, AddressHeaderFlags, AddressMessage, CacheInfo};
+use rtnetlink::packet_route::address::{AddressAttribute, AddressFlags, AddressHeaderFlags, AddressMessage, CacheInfo};
 use rtnetlink::packet_route::link::LinkAttribute;
 use rtnetlink::{Handle, MulticastGroup, new_multicast_connection};
 use std::collections::{BTreeMap, BTreeSet};
@@ -44,6 +44,9 @@ const LOOKUP_TIMEOUT: Duration = Duration::from_secs(1);
 /// Time in which a network manager configures an interface after its link has returned.
 const MANAGER_TIME: Duration = Duration::from_secs(3);
 
+/// Time for which a removed address waits for the host's own on a working link. Then another node may do better.
+const OWN_ADDRESS_TIMEOUT: Duration = Duration::from_secs(20);
+
 /// Maximum number of times that an address is added again within [`RESTORE_PERIOD`]. After more, it has failed.
 const MAX_RESTORES: usize = 10;
 const RESTORE_PERIOD: Duration = Duration::from_secs(10);
@@ -61,6 +64,8 @@ struct ActiveAddress {
     shares_network: bool,
     /// Recent times at which the address was added again.
     restores: Vec<Instant>,
+    /// Start of the wait for the host's own address.
+    waits_since: Option<Instant>,
 }
 
 /// Records of the addresses that the cluster has added to this host: one empty file per address. The directory outlives
@@ -264,6 +269,7 @@ impl Addresses {
         prefix: u8,
     ) -> Result<Verdict, rtnetlink::Error> {
         let (index, name) = (interface.index, interface.name.clone());
+        let has_route = convert_interface(&interface).has_wider_network(ip, prefix, &self.added.read());
         let asked = SharedState::run_blocking(move || {
             let mut neighbours = Neighbours::open(&interface)?;
             let holder = neighbours.as_mut().map(|neighbours| neighbours.find_holder(ip)).transpose()?.flatten();
@@ -285,10 +291,15 @@ impl Addresses {
             return Ok((Outcome::Error, format!("cannot record that {ip} is a service address: {error}")));
         }
         let location = AddressLocation { interface: name.clone(), prefix };
-        let active =
-            ActiveAddress { resource: resource.clone(), location, shares_network: false, restores: Vec::new() };
+        let active = ActiveAddress {
+            resource: resource.clone(),
+            location,
+            shares_network: false,
+            restores: Vec::new(),
+            waits_since: None,
+        };
         lock(&self.watched).entry(ip).or_insert(active);
-        add_address(link, index, ip, prefix).await?;
+        add_address(link, index, ip, prefix, has_route).await?;
         self.check(resource, ip);
         if let Some(neighbours) = neighbours {
             tokio::spawn(announce(self.watched.clone(), name, neighbours, ip));
@@ -316,7 +327,10 @@ impl Addresses {
         let (shared, restores) = watched.remove(&ip).map(|it| (it.shares_network, it.restores)).unwrap_or_default();
         let shares_network = shared || interface.has_own_address(ip, &self.added.read());
         let location = AddressLocation { interface: interface.name.clone(), prefix };
-        watched.insert(ip, ActiveAddress { resource: resource.clone(), location, shares_network, restores });
+        watched.insert(
+            ip,
+            ActiveAddress { resource: resource.clone(), location, shares_network, restores, waits_since: None },
+        );
         Some(if interface.has_link { ok() } else { unreachable(ip, &format!("{} has no link", interface.name)) })
     }
 
@@ -340,7 +354,10 @@ impl Addresses {
         let address = ServiceAddress { ip, prefix: Some(prefix), interface: Some(name.clone()) };
         let (interface, state) = match find_location(&address) {
             Ok((it, _)) => (it.clone(), convert_interface(&it)),
-            Err(why) => return Ok(unreachable(ip, &why)),
+            Err(why) => {
+                lock(&self.watched).entry(ip).and_modify(|it| it.waits_since = None);
+                return Ok(unreachable(ip, &why));
+            }
         };
         if let Some(verdict) = found {
             if added.contains(&ip) && state.hides_own_address(ip, prefix, &added) && keep_secondaries(ip, &name) {
@@ -348,7 +365,7 @@ impl Addresses {
                     "{ip} has become the source address of {name}, and is added again behind the host's own"
                 );
                 remove_address(link, ip).await?;
-                add_address(link, interface.index, ip, prefix).await?;
+                add_address(link, interface.index, ip, prefix, false).await?;
                 // Another service address may be the source now. A connection gets no reports of its own changes.
                 lock(&self.watched).values().for_each(|it| _ = self.changed.send(it.resource.clone()));
             }
@@ -357,6 +374,11 @@ impl Addresses {
         let manager = NetworkManager::of_address(&address).map(|(_, it)| format!(", probably {}", it.name));
         let cause = format!("{ip} was removed from {name} by another program{}", manager.unwrap_or_default());
         if active.shares_network && !state.has_own_address(ip, &added) {
+            let since = active.waits_since.unwrap_or_else(Instant::now);
+            if since.elapsed() >= OWN_ADDRESS_TIMEOUT {
+                return Ok(self.give_up(ip, format!("{cause}, and the host's own address does not return")));
+            }
+            lock(&self.watched).entry(ip).and_modify(|it| it.waits_since = Some(since));
             return Ok((Outcome::Degraded, format!("{cause}; it returns with the host's own address")));
         }
         let restores = Vec::from_iter(
@@ -410,7 +432,13 @@ fn keep_secondaries(ip: IpAddr, interface: &str) -> bool {
     ip.is_ipv6() || fs::write(&setting, "1").inspect_err(warn).is_ok()
 }
 
-async fn add_address(link: &Handle, index: u32, ip: IpAddr, prefix: u8) -> Result<(), rtnetlink::Error> {
+async fn add_address(
+    link: &Handle,
+    index: u32,
+    ip: IpAddr,
+    prefix: u8,
+    has_route: bool,
+) -> Result<(), rtnetlink::Error> {
     let mut add = link.address().add(index, ip, prefix);
     if ip.is_ipv6() {
         // The search among the neighbours replaces the kernel's check for duplicates, which takes more than a second.
@@ -419,6 +447,9 @@ async fn add_address(link: &Handle, index: u32, ip: IpAddr, prefix: u8) -> Resul
         let mut lifetimes = CacheInfo::default();
         lifetimes.ifa_valid = u32::MAX;
         add.message_mut().attributes.push(AddressAttribute::CacheInfo(lifetimes));
+    } else if has_route {
+        // A more specific route would make this address the source for its part of the network.
+        add.message_mut().attributes.push(AddressAttribute::Flags(AddressFlags::Noprefixroute));
     }
     add.execute().await
 }

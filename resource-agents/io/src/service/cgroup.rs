@@ -1,7 +1,7 @@
 //! Keeps track of all processes of a service: with a control group or, if the daemon cannot create one, with a mark in
 //! their environment, which child processes inherit.
 
-use super::container_scope::{find_scope, order_scopes, release_scopes};
+use super::container_scope::{find_containers, kill_containers, order_scopes, release_scopes};
 use super::process_identity::ProcessIdentity;
 use crate::leftover::marked_processes;
 use nix::sys::signal::{Signal, kill};
@@ -76,14 +76,7 @@ impl ServiceGroup {
 
     /// Returns the main processes of the containers that were started in the group. Each has a scope of its own.
     fn containers(&self) -> Vec<ProcessIdentity> {
-        let own = self.directory.as_deref().map(group_pids).unwrap_or_default();
-        let lists = own.iter().filter_map(|pid| fs::read_to_string(format!("/proc/{pid}/task/{pid}/children")).ok());
-        let lists: Vec<String> = lists.collect();
-        let children = lists.iter().flat_map(|list| list.split_whitespace()).filter_map(|pid| pid.parse().ok());
-        children
-            .filter(|pid| !own.contains(pid) && find_scope(*pid).is_some())
-            .filter_map(ProcessIdentity::find)
-            .collect()
+        find_containers(&self.directory.as_deref().map(group_pids).unwrap_or_default())
     }
 
     /// Keeps systemd from ending the containers of the group at a shutdown.
@@ -112,6 +105,9 @@ impl ServiceGroup {
     pub(crate) async fn end_all(&self, time_limit: Duration) -> Result<(), String> {
         self.release_containers();
         for (signal, wait) in [(Signal::SIGTERM, time_limit), (Signal::SIGKILL, KILL_WAIT)] {
+            if signal == Signal::SIGKILL {
+                kill_containers(&self.containers()).await;
+            }
             let deadline = Instant::now() + wait;
             let mut signalled = BTreeSet::new();
             loop {

@@ -4,12 +4,13 @@
 //! reply although it was executed. Such errors say nothing about a unit: the daemon connects again and repeats the
 //! action until the task times out.
 
+use super::container_scope::{find_containers, kill_containers, order_scopes, release_scopes};
 use super::{Verdict, lock, ok, package_manager, systemctl};
 use config::ResourceId;
 use futures_util::StreamExt;
 use resource_agents::{Outcome, ServiceAction, UnitState};
 use serde::Serialize;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -267,6 +268,9 @@ impl Units {
             // Another resource uses the unit, so this one has not started it.
             Err(_) => return Ok(ok()),
         };
+        // They are outside the unit, so systemd would leave those running that ignore SIGTERM.
+        let containers = find_containers(&link.processes(&state.id).await?);
+        containers.iter().copied().for_each(release_scopes);
         if !state.is_down() {
             let _job: OwnedObjectPath = link.call_manager("StopUnit", &(&state.id, self.stop_mode())).await?;
             loop {
@@ -277,7 +281,8 @@ impl Units {
                 drop(timeout(POLL_INTERVAL, news.changed()).await);
             }
         }
-        let left = self.kill_remaining(link, &state.id).await?;
+        kill_containers(&containers).await;
+        let left = self.kill_remaining(link, &state.id).await? + containers.iter().filter(|it| it.is_alive()).count();
         if left > 0 {
             return Ok((Outcome::Error, format!("cannot kill {left} processes of {}", state.id)));
         }
@@ -292,7 +297,7 @@ impl Units {
     async fn kill_remaining(&self, link: &SystemdConnection, id: &str) -> zbus::Result<usize> {
         let tries = KILL_WAIT.as_millis() / RETRY_PAUSE.as_millis();
         for tried in 0..tries {
-            if link.count_processes(id).await? == 0 {
+            if link.processes(id).await?.is_empty() {
                 return Ok(0);
             }
             if tried == 0 {
@@ -303,12 +308,13 @@ impl Units {
             }
             sleep(RETRY_PAUSE).await;
         }
-        link.count_processes(id).await
+        Ok(link.processes(id).await?.len())
     }
 
     async fn check(&self, link: &SystemdConnection, resource: &ResourceId, unit: &str) -> zbus::Result<Verdict> {
         let path: OwnedObjectPath = link.call_manager("LoadUnit", &unit).await?;
         if link.get_property(&path, UNIT_INTERFACE, "ActiveState").await?.as_str() == "active" {
+            find_containers(&link.processes(unit).await.unwrap_or_default()).into_iter().for_each(order_scopes);
             return Ok(self.note_active(&path, resource));
         }
         let mut news = watch::Sender::new(()).subscribe();
@@ -320,7 +326,7 @@ impl Units {
                     if let Some(verdict) = self.update_verdict(&path, &state) {
                         return Ok(verdict);
                     }
-                    let left = link.count_processes(&state.id).await?;
+                    let left = link.processes(&state.id).await?.len();
                     return Ok(match left {
                         0 => state.load_error().unwrap_or((Outcome::NotRunning, why)),
                         left => (Outcome::Error, format!("{} is stopped, but {left} processes still run", state.id)),
@@ -479,12 +485,12 @@ impl SystemdConnection {
         Ok(read.iter().any(|file| Path::new(file) == settings_path(id)))
     }
 
-    /// Returns the number of processes of a unit. A unit that systemd has not loaded has none.
-    async fn count_processes(&self, id: &str) -> zbus::Result<usize> {
+    /// Returns the processes of a unit. A unit that systemd has not loaded has none.
+    async fn processes(&self, id: &str) -> zbus::Result<BTreeSet<i32>> {
         let processes: zbus::Result<Vec<(String, u32, String)>> = self.call_manager("GetUnitProcesses", &id).await;
         match processes {
-            Err(zbus::Error::MethodError(name, ..)) if name.ends_with(".NoSuchUnit") => Ok(0),
-            processes => Ok(processes?.len()),
+            Err(zbus::Error::MethodError(name, ..)) if name.ends_with(".NoSuchUnit") => Ok(BTreeSet::new()),
+            processes => Ok(processes?.into_iter().map(|(_, pid, _)| pid.cast_signed()).collect()),
         }
     }
 }

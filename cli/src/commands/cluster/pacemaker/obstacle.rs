@@ -1,10 +1,13 @@
 //! Refuses to replace a Pacemaker whose services cannot be taken over.
 
 use crate::failure::Failure;
-use config::{AgentRef, Config, Service};
+use crate::installed::remove_unknown_parameters;
+use config::{AgentRef, Config, Role, SecretSource, Service};
 use scheduler::facts;
+use scheduler::facts::operation::parameters_of;
+use scheduler::index::ResourceIx;
 use scheduler::situation::Situation;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Daemons that need Corosync or Pacemaker. systemd may have started them, without a resource.
 const CLIENTS: [&str; 3] = ["dlm_controld", "clvmd", "boothd"];
@@ -71,6 +74,37 @@ pub(super) fn check(old: &Situation, processes: &[String], new: Option<&Config>)
     )
 }
 
+/// Fails if resources have changed since the conversion of the CIB. With other parameters, an agent may not find its
+/// service, and start it a second time.
+pub(super) fn check_current(cib: &str, new: &Config) -> Result<(), Failure> {
+    let text = import::convert_cib(cib, "live").map(|it| it.text).unwrap_or_default();
+    let text = remove_unknown_parameters(&text).map_or(text, |(text, _)| text);
+    // Some conversions need corrections by hand.
+    let Some(old) = config::parse_stored(&text).config else { return Ok(()) };
+    let [old, new] = [&old, new].map(|it| Situation::just_started(it.written.clone(), 0));
+    let (old, new) = (facts::read(&old), facts::read(&new));
+    let difference = |at: ResourceIx| {
+        let was = &old[at];
+        let (name, twin) = (without_instance(&was.id), new.resource_named(&was.id)?);
+        // The procedure stops bundles after the conversion.
+        was.agent.as_deref().filter(|it| !matches!(it, AgentRef::Service(Service::Container(_))))?;
+        if was.meta.target_role == Some(Role::Stopped) && new[twin].meta.target_role != Some(Role::Stopped) {
+            return Some(format!("{name} is disabled in Pacemaker, but not in the cluster file"));
+        }
+        let [before, now] =
+            [(&old, at), (&new, twin)].map(|(facts, at)| BTreeMap::from_iter(parameters_of(facts, at, None, None)));
+        let mut names = before.keys().chain(now.keys()).filter(|_| was.agent == new[twin].agent);
+        let other = names.find(|it| {
+            before.get(*it) != now.get(*it) && !now.get(*it).is_some_and(|it| SecretSource::is_reference(it))
+        })?;
+        Some(format!("{other} of {name} has another value in Pacemaker"))
+    };
+    refuse(
+        old.all_resources().filter_map(difference),
+        "convert the CIB again, and change resources after the migration",
+    )
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -90,6 +124,24 @@ mod tests {
         let new = config::parse("[cluster]\nname = 'shop'\n[nodes.n1]\naddresses = ['10.0.0.1']").config.unwrap();
         let result = check(&import::read(&cib).unwrap(), &[process.to_owned()], Some(&new));
         result.err().map(|it| it.to_string()).unwrap_or_default()
+    }
+
+    #[test]
+    fn an_outdated_file_is_refused() {
+        let cib = |port: u16, role: &str| {
+            format!(
+                "<cib><configuration><nodes><node id='1' uname='n1'/></nodes><resources><clone id='c'>
+                <primitive id='r' class='ocf' provider='own' type='web'>
+                <instance_attributes id='i'><nvpair id='p' name='port' value='{port}'/></instance_attributes></primitive>
+                <meta_attributes id='m'><nvpair id='t' name='target-role' value='{role}'/></meta_attributes>
+                </clone></resources></configuration></cib>"
+            )
+        };
+        let new = config::parse(&import::convert_cib(&cib(80, "Started"), "shop").unwrap().text).config.unwrap();
+        let refusal = |port, role| check_current(&cib(port, role), &new).err().map(|it| it.to_string());
+        assert_eq!(refusal(80, "Started"), None);
+        assert!(refusal(81, "Started").unwrap().contains("port of r"));
+        assert!(refusal(80, "Stopped").unwrap().contains("r is disabled"));
     }
 
     #[test]

@@ -36,7 +36,7 @@ pub(super) async fn kill_containers(containers: &[ProcessIdentity]) {
         let _ = kill(Pid::from_raw(main.pid), Signal::SIGKILL);
     }
     let ends = futures_util::future::join_all(ending.into_iter().map(ProcessIdentity::wait_for_end));
-    // The caller checks what is left.
+    // The caller checks the remaining processes.
     let _ = tokio::time::timeout(KILL_WAIT, ends).await;
 }
 

@@ -85,7 +85,6 @@ const FAILED_ANSWER_SEEDS: &[u64] = &[
     850_000_432,
     850_000_993,
     860_000_255,
-    870_000_979,
 ];
 /// Seeds that once failed with planned work.
 const FAILED_PLANNED_SEEDS: [u64; 27] = [

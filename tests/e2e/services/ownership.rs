@@ -36,6 +36,8 @@ monitor = "500ms"
 [resources.unit]
 agent = "systemd:box"
 monitor = "500ms"
+[resources.session]
+agent = "systemd:session"
 [resources.agent]
 agent = "ocf:heartbeat:podman"
 params = { image = "localhost/box:1", run_opts = "--network=none", monitor_cmd = "/bin/sh -c :" }
@@ -50,7 +52,7 @@ check = "test -e /run/deaf"
 prefer = { beta = 100 }
 operations = [{ name = "stop", timeout = "6s" }]
 [groups.all]
-members = ["redis", "login", "box", "unit", "attached", "detached", "agent", "app"]
+members = ["redis", "login", "session", "box", "unit", "attached", "detached", "agent", "app"]
 prefer = { gamma = 100 }
 "#;
 
@@ -58,6 +60,7 @@ prefer = { gamma = 100 }
 pub fn sessions_and_containers() -> Result<(), String> {
     let hosts = Hosts::with_systemd("ownership", "", |it| {
         it.write("etc/systemd/system/box.service", "[Service]\nExecStart=podman run --network=none localhost/box:1")?;
+        it.write("etc/systemd/system/session.service", "[Service]\nExecStart=/bin/su - root -c 'sleep 7777'")?;
         it.install_podman("localhost/box:1", "trap exit TERM; sleep 1d & wait")
     })?;
     hosts.wait_until_idle("alpha", NODES.len())?;
@@ -86,7 +89,7 @@ fn check_ownership(hosts: &Hosts) -> Result<(), String> {
     poll_until(|| Ok(!hosts.is_on("gamma")), || "gamma does not shut down".to_owned())?;
     hosts.wait_until_idle("alpha", 2)?;
     match (std::fs::read_to_string(count).unwrap_or_default().trim(), hosts.paceline("alpha", &["incident"])?) {
-        ("7", after) if after.lines().take(3).eq(incidents.lines().take(3)) => Ok(()),
-        (servers, after) => Err(format!("{servers} of 7 servers ran while their dependent stopped:\n{after}")),
+        ("8", after) if after.lines().take(3).eq(incidents.lines().take(3)) => Ok(()),
+        (servers, after) => Err(format!("{servers} of 8 servers ran while their dependent stopped:\n{after}")),
     }
 }

@@ -104,3 +104,14 @@ fn a_service_keeps_running_until_its_new_dependency_was_probed() {
         assert_eq!(cluster.ordered("beta", "stop app"), usize::from(!runs), "{}", cluster.last_events(40));
     }
 }
+
+#[test]
+fn a_start_after_a_cleanup_restarts_a_dependent_that_is_not_probed_yet() {
+    let rest = service("db") + &service("web") + "after = 'db'\nwith = 'db'\n[properties]\nnode-action-limit = 1\n";
+    let mut cluster = Cluster::idle(THREE, &rest);
+    let home = cluster.place("db").map(|it| node(&it));
+    cluster.running.retain(|(_, name)| name != "db");
+    cluster.change("alpha", ControlRequest::Cleanup { resource: None, node: home });
+    cluster.pass(Duration::from_secs(10));
+    assert_eq!(["start db", "start web"].map(|it| cluster.ordered("alpha", it)), [2, 2]);
+}

@@ -90,6 +90,12 @@ struct Reloads {
 #[derive(Clone)]
 struct SystemdConnection(Connection);
 
+/// Returns `true` if a unit file starts its service in a login session, which is outside the unit.
+fn starts_with_su(file: &str) -> bool {
+    let commands = file.lines().filter(|line| line.starts_with("ExecStart"));
+    commands.flat_map(|line| line.split([' ', '=', '/', '"', '\''])).any(|word| word == "su" || word == "runuser")
+}
+
 impl Units {
     pub(super) fn new(changed: mpsc::UnboundedSender<ResourceId>) -> Units {
         Units {
@@ -347,7 +353,12 @@ impl Units {
     /// only after this daemon, which stops it in the cluster's order.
     async fn take_control(&self, link: &SystemdConnection, path: &OwnedObjectPath, id: &str) -> zbus::Result<()> {
         let restart = if id.ends_with(".service") { "[Service]\nRestart=no\n" } else { "" };
-        let text = format!("# made by pacelined, which manages this unit\n[Unit]\nBefore={OWN_UNIT}\n{restart}");
+        let file = link.get_property(path, UNIT_INTERFACE, "FragmentPath").await?;
+        // Not for all units: the users of an SSH server need their sessions.
+        let uses_su = id.ends_with(".service") && fs::read_to_string(file).is_ok_and(|it| starts_with_su(&it));
+        let sessions = if uses_su { "Environment=XDG_SESSION_CLASS=none\n" } else { "" };
+        let text =
+            format!("# made by pacelined, which manages this unit\n[Unit]\nBefore={OWN_UNIT}\n{restart}{sessions}");
         let written = match write_settings(id, &text) {
             Ok(written) => written,
             Err(error) => {

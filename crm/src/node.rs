@@ -791,11 +791,12 @@ impl Node {
         self.stall.report(member, now, &self.leave, &self.plans, self.dc_state.as_ref());
         clients::reply_to_waiters(member, now);
         self.restarts.proceed(member, now, &self.remote);
+        let mut down = self.announcer.serving.take_demoted();
         if member.is_cluster_idle() {
-            let down = self.announcer.serving.on_idle(member.cib(), now);
-            if member.is_dc() && !down.is_empty() {
-                member.controller.submit_change(CibChange::Outage(down));
-            }
+            down.extend(self.announcer.serving.on_idle(member.cib(), now));
+        }
+        if member.is_dc() && !down.is_empty() {
+            member.controller.submit_change(CibChange::Outage(down));
         }
         self.announcer.announce_doubled(member, now);
         self.announcer.announce_blocked(member, now);

@@ -85,6 +85,9 @@ const FAILED_ANSWER_SEEDS: &[u64] = &[
     850_000_432,
     850_000_993,
     860_000_255,
+    880_000_988,
+    880_002_777,
+    880_002_926,
 ];
 /// Seeds that once failed with planned work.
 const FAILED_PLANNED_SEEDS: [u64; 27] = [

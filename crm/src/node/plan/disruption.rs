@@ -52,6 +52,7 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
             .cloned()
             .chain(work_in_progress(now.cib))
             .chain(delayed_restarts(now))
+            .chain(exchanged_instances(after.cib, schedule))
             .chain(guests)
             .chain(fenced)
             .chain(loses_quorum.then(|| "quorum is lost: by default, all services stop then".to_owned()))
@@ -77,6 +78,29 @@ fn delayed_restarts<'a>(&Situation { cib, wall_ms, .. }: &Situation<'a>) -> impl
     let delayed =
         all.filter(move |(.., it)| it.count > 1 && wall_ms < it.last_wall_ms + config::to_millis(it.restart_delay()));
     delayed.map(|(node, id, _)| format!("{id} keeps failing on {node}"))
+}
+
+/// Describes the numbered instances that move during a roll-out, while one with the other definition has no node. If
+/// the transition is aborted after the stop, the next plan may start that one instead.
+fn exchanged_instances(cib: &Cib, schedule: &Schedule) -> Vec<String> {
+    let has = |id: &ResourceId, name| operations(schedule).any(|it| it.name == name && it.resource == *id);
+    let describe = |Operation { resource, node, .. }: &Operation| {
+        let (_, roll_out) = cib::roll_out_of(cib, resource)?;
+        operations(schedule)
+            .find(|it| it.name == OperationName::Stop && it.resource == *resource && it.node != *node)?;
+        let mut others =
+            cib.status.nodes.get(node)?.resources.keys().filter(|it| it.base_name() == resource.base_name());
+        let runs = |id| {
+            cib.status.nodes.values().filter_map(|it| it.resources.get(id)).any(|it| it.activity() == Activity::Active)
+        };
+        let spare = others.find(|it| {
+            roll_out.is_outdated(it, node) != roll_out.is_outdated(resource, node)
+                && !runs(*it)
+                && !has(it, OperationName::Start)
+        })?;
+        Some(format!("{spare} may start instead of {resource}"))
+    };
+    operations(schedule).filter(|it| it.name == OperationName::Start).filter_map(describe).collect()
 }
 
 fn restored_services(cib: &Cib, schedule: &Schedule) -> BTreeSet<ResourceId> {

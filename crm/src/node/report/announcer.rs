@@ -70,7 +70,7 @@ impl Announcer {
         origin: &ChangeOrigin,
         news: &ChangeNews,
     ) {
-        self.serving.record_cause(news);
+        self.serving.record_cause(member.cib(), now, news);
         if let ChangeNews::Remote { turns, .. } = news
             && !turns.is_empty()
         {

@@ -9,6 +9,7 @@ use crate::schedule::configured_name;
 use crate::shell::Moment;
 use api::event::{Event, IncidentId, InstanceChange, ServiceChange, rename_keys};
 use api::summary::OpenOutage;
+use api::{Attribute, AttributeTarget};
 use cib::{
     Activity, Blackout, ChangeNews, Cib, CibChange, History, NodeState, OperationRecord, RemoteChange, RemoteReport,
     ServicePlace, ServicePlaces,
@@ -35,6 +36,14 @@ pub(crate) struct RunningServices {
     cause: Option<Cause>,
     /// Start and incident of the outages that have not ended.
     down: BTreeMap<ResourceId, (Instant, IncidentId)>,
+    /// Wanted services that have not run since nodes were last lost or back. They can have an outage that began before
+    /// this daemon joined.
+    absent: BTreeSet<ResourceId>,
+    /// Times at which agents have withdrawn the score of a promoted instance, since the cluster was idle. The plan that
+    /// follows can end the monitor before it reports its failure.
+    withdrawn: BTreeMap<ResourceId, Instant>,
+    /// Services that are down after this without an incident, and that `take_demoted` has not returned yet.
+    demoted: BTreeSet<ResourceId>,
     /// Services that the operator keeps stopped; `None` until this is needed.
     unwanted: Option<BTreeSet<ResourceId>>,
     /// Time at which silent peers were last heard.
@@ -74,6 +83,7 @@ impl RunningServices {
     pub(crate) fn rename_resources(&mut self, renames: &Renames) {
         rename_keys(&mut self.running, renames);
         rename_keys(&mut self.down, renames);
+        self.absent = self.absent.iter().map(|it| renames.get(it).unwrap_or(it).clone()).collect();
         rename_keys(&mut self.interrupted, renames);
     }
 
@@ -132,7 +142,15 @@ impl RunningServices {
     }
 
     /// Records a change for which services may stop.
-    pub(crate) fn record_cause(&mut self, news: &ChangeNews) {
+    pub(crate) fn record_cause(&mut self, cib: &Cib, now: Moment, news: &ChangeNews) {
+        if let ChangeNews::Noted(Attribute { subject: AttributeTarget::Transient { node }, name, .. }) = news
+            && let name = cib.durable.service_names.attribute_of_resource(name)
+            && let Some(service) = name.strip_prefix("master-").and_then(configured_name)
+            && cib.history(node, &service).is_some_and(|it| it.is_promoted() && it.pending.is_empty())
+            && !cib.offers_promotion(&service, node)
+        {
+            self.withdrawn.insert(service, now.at);
+        }
         self.cause = self.cause.max(match news {
             ChangeNews::Noted(_) => Some(Cause::Attribute),
             ChangeNews::Configured(_)
@@ -146,10 +164,16 @@ impl RunningServices {
         });
     }
 
+    /// Returns the services that need an incident, because their agents have given up the promoted role.
+    pub(crate) fn take_demoted(&mut self) -> BTreeSet<ResourceId> {
+        std::mem::take(&mut self.demoted)
+    }
+
     /// Handles the idle cluster. Returns the services that stay down for an attribute, and so need an incident.
     pub(crate) fn on_idle(&mut self, cib: &Cib, now: Moment) -> BTreeSet<ResourceId> {
         self.unwanted = None;
         let Some(cause) = self.cause.take() else { return BTreeSet::new() };
+        self.withdrawn.clear();
         self.has_changed |= !self.interrupted.is_empty();
         self.interrupted.retain(|it, _| cause == Cause::Attribute && is_wanted(&mut self.unwanted, cib, now, it));
         self.interrupted.keys().cloned().collect()
@@ -265,6 +289,8 @@ impl RunningServices {
             self.record_instances(cib, now, service, instances, heard, event);
         }
         self.end_unwanted_outages(cib, now, event);
+        self.absent = cib.config.resources.keys().filter(|it| !self.runs(it)).cloned().collect();
+        self.absent.retain(|it| is_wanted(&mut self.unwanted, cib, now, it));
         self.begin_outages(cib, now, event);
     }
 
@@ -272,7 +298,9 @@ impl RunningServices {
     pub(crate) fn end_unwanted_outages(&mut self, cib: &Cib, now: Moment, event: &mut Event) {
         (self.unwanted, self.has_changed) = (None, true);
         let ended = self.down.extract_if(.., |service, _| !is_wanted(&mut self.unwanted, cib, now, service));
-        event.details.unwanted.extend(ended.map(|(service, _)| service));
+        let mut ended = BTreeSet::from_iter(ended.map(|(service, _)| service));
+        ended.extend(self.absent.extract_if(.., |service| !is_wanted(&mut self.unwanted, cib, now, service)));
+        event.details.unwanted.extend(ended);
         self.interrupted.retain(|service, _| is_wanted(&mut self.unwanted, cib, now, service));
     }
 
@@ -321,11 +349,16 @@ impl RunningServices {
                 None => new.started_ms.map_or(0, |it| now.wall_ms.saturating_sub(it)),
             };
             self.interrupted.remove(service);
+            self.absent.remove(service);
+            self.withdrawn.remove(service);
             event.services.push(change(true, &new.serving, before_ms));
         } else if new.serving.is_empty() && !old.serving.is_empty() {
             event
                 .services
                 .extend(event.incident.is_none().then(|| change(false, &old.serving, to_millis(now.at - ran))));
+            if event.incident.is_none() && self.withdrawn.contains_key(service) {
+                self.demoted.insert(service.clone());
+            }
             self.interrupted.insert(service.clone(), (ran, old.serving.into_iter().collect()));
         }
         self.running.extend((to > 0).then(|| (service.clone(), new)));
@@ -338,7 +371,8 @@ impl RunningServices {
             if !self.down.contains_key(&service) && is_wanted(&mut self.unwanted, cib, now, &service) {
                 self.down.insert(service.clone(), (since, incident));
                 let before_ms = to_millis(now.at - since);
-                event.services.push(ServiceChange { service, runs: false, nodes, before_ms, unnoticed_ms: 0 });
+                let unnoticed_ms = self.withdrawn.get(&service).map_or(0, |it| to_millis(since - *it));
+                event.services.push(ServiceChange { service, runs: false, nodes, before_ms, unnoticed_ms });
             }
         }
     }

@@ -4,6 +4,8 @@
 use crate::harness::programs::run;
 use crate::harness::sandbox::{NODES, Sandbox, service, with_disks};
 use crate::harness::watch;
+use std::fs::File;
+use std::io::Write;
 
 /// Name of the file that fills the disk.
 const FILLER: &str = "filler";
@@ -87,7 +89,13 @@ pub fn restart_on_full() -> Result<(), String> {
         fill_disk(sandbox, "alpha")?;
         sandbox.apply_mark("beta")?.0.expect_output(0, &["stored on a quorum of nodes"])?;
         let mark = watch::now_ms();
+        let state = sandbox.node_file("alpha", "state");
+        let filler = format!("/proc/{}/root{}/{FILLER}", sandbox.daemon_pid("alpha")?, state.display());
+        let mut filler = File::options().append(true).open(filler).map_err(|error| error.to_string())?;
         sandbox.sandbox("kill", "alpha")?;
+        // The daemon deletes its list of running services if it cannot update it, which frees space.
+        while filler.write_all(&[0; 1024]).is_ok() {}
+        drop(filler);
         sandbox.wait_for_event("beta", mark, &["start web on", "ok"])?;
         sandbox.wait_for_agreement(&["beta", "gamma"])?;
 

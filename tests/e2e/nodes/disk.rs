@@ -4,8 +4,6 @@
 use crate::harness::programs::run;
 use crate::harness::sandbox::{NODES, Sandbox, service, with_disks};
 use crate::harness::watch;
-use std::fs::File;
-use std::io::Write;
 
 /// Name of the file that fills the disk.
 const FILLER: &str = "filler";
@@ -17,11 +15,14 @@ fn run_in_namespace(sandbox: &Sandbox, node: &str, line: &str) -> Result<(), Str
     run("nsenter", &["--mount", "--target", &pid, "sh", "-c", line, "sh", &state.to_string_lossy()]).map(drop)
 }
 
-/// Moves the state directory to a small file system and fills it.
+/// Moves the state directory to a small file system and fills it. Each file gets a second link: otherwise the daemon
+/// frees space when it deletes a list that it cannot update. It may write a file between the steps, so they repeat.
 fn fill_disk(sandbox: &Sandbox, node: &str) -> Result<(), String> {
     let line = format!(
-        "cp -a \"$1\" \"$1.copy\" && mount -t tmpfs -o size=256k full \"$1\" && cp -a \"$1.copy/.\" \"$1\" && \
-         {{ cat /dev/zero >\"$1/{FILLER}\" 2>/dev/null; test -s \"$1/{FILLER}\"; }}"
+        r#"cp -a "$1" "$1.copy"; mount -t tmpfs -o size=256k full "$1" && cp -a "$1.copy/." "$1" && cd "$1" || exit
+        for round in 1 2 3 4; do
+            mkdir .$round; cp -al * .$round; rm -f .$round/{FILLER}; cat /dev/zero >>{FILLER}
+        done 2>/dev/null; test -s {FILLER}"#
     );
     run_in_namespace(sandbox, node, &line)
 }
@@ -89,13 +90,7 @@ pub fn restart_on_full() -> Result<(), String> {
         fill_disk(sandbox, "alpha")?;
         sandbox.apply_mark("beta")?.0.expect_output(0, &["stored on a quorum of nodes"])?;
         let mark = watch::now_ms();
-        let state = sandbox.node_file("alpha", "state");
-        let filler = format!("/proc/{}/root{}/{FILLER}", sandbox.daemon_pid("alpha")?, state.display());
-        let mut filler = File::options().append(true).open(filler).map_err(|error| error.to_string())?;
         sandbox.sandbox("kill", "alpha")?;
-        // The daemon deletes its list of running services if it cannot update it, which frees space.
-        while filler.write_all(&[0; 1024]).is_ok() {}
-        drop(filler);
         sandbox.wait_for_event("beta", mark, &["start web on", "ok"])?;
         sandbox.wait_for_agreement(&["beta", "gamma"])?;
 

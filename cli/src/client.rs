@@ -20,9 +20,10 @@ use connection::Connection;
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, UnixAddr, connect, getsockopt, setsockopt, socket, sockopt};
 use nix::sys::time::{TimeVal, TimeValLike};
 use nix::unistd::geteuid;
+use rustix::process::{Pid, PidfdFlags, pidfd_open};
 use std::collections::{BTreeMap, VecDeque};
 use std::io::{self, ErrorKind};
-use std::os::fd::AsRawFd;
+use std::os::fd::{AsRawFd, OwnedFd};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -108,6 +109,12 @@ impl Client {
     /// Returns `true` for a daemon, which can send more events later, and `false` for a report.
     pub(crate) fn is_live(&self) -> bool {
         !matches!(self.peer, ReplySource::Report(..))
+    }
+
+    /// Returns a descriptor that becomes readable when the daemon has ended; `None` unless it runs on this host.
+    pub(crate) fn watch_process(&self) -> Option<OwnedFd> {
+        let pid = getsockopt(&connect_socket(&self.socket).ok()?, sockopt::PeerCredentials).ok()?.pid();
+        pidfd_open(Pid::from_raw(pid)?, PidfdFlags::empty()).ok()
     }
 
     /// Returns the path of the socket or report.

@@ -199,6 +199,7 @@ impl Machine {
             }
             MachineRequest::Start => {
                 self.plugged = true;
+                self.reap();
                 self.power_on()
             }
             MachineRequest::End => {

@@ -11,9 +11,14 @@ use api::control::{ControlRequest, PreviewCommand};
 use api::join_names;
 use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, Summary};
 use config::NodeId;
+use nix::poll::{PollFd, PollFlags};
 use std::collections::BTreeSet;
+use std::os::fd::{AsFd, OwnedFd};
 use std::path::{Path, PathBuf};
 use std::process::Command as Program;
+
+/// Timeout for the exit of a daemon that has closed its socket.
+const EXIT_TIMEOUT_MS: u16 = 5_000;
 
 /// Systemd unit of the daemon.
 const UNIT: &str = "pacelined";
@@ -164,6 +169,7 @@ pub(super) fn stop_nodes(args: Stop, context: &Context<'_>) -> Result<(), Failur
         )?;
     }
     let done = format!("leaving the cluster once their services have moved or stopped: {}", join_names(&nodes));
+    let process = client.watch_process();
     let before = args.how.wait.then(|| client.request_status()).transpose()?;
     context.request_change_with(&mut client, &ControlRequest::Leave { nodes: nodes.clone(), hold }, &done, None)?;
     let Some(before) = before else { return Ok(()) };
@@ -177,7 +183,7 @@ pub(super) fn stop_nodes(args: Stop, context: &Context<'_>) -> Result<(), Failur
         // The daemon leaves when the first connection is closed.
         client = context.place.settle(&client).connect(context.output)?;
     }
-    wait_until_left(client, &nodes, &before, context)?;
+    wait_until_left(client, process, &nodes, &before, context)?;
     if nodes != members && (preview.loses_quorum || !before.quorum.quorate) {
         return Err(Failure::refused("the remaining nodes cannot take over services: they have no quorum")
             .hint("run on a stopped host: paceline cluster start"));
@@ -205,6 +211,7 @@ fn have_stopped(nodes: &BTreeSet<NodeId>, before: &Summary, now: &Summary) -> Re
 /// Waits until these nodes are offline and the others are idle, or until the connected daemon has ended.
 fn wait_until_left(
     mut client: Client,
+    process: Option<OwnedFd>,
     nodes: &BTreeSet<NodeId>,
     before: &Summary,
     context: &Context<'_>,
@@ -223,6 +230,10 @@ fn wait_until_left(
         Err(failure) => Err(failure),
     })?;
     let Some(after) = after else {
+        // The daemon closes its socket first. If a tunnel owns the socket, that process does not end.
+        if let Some(process) = process {
+            let _ = nix::poll::poll(&mut [PollFd::new(process.as_fd(), PollFlags::POLLIN)], EXIT_TIMEOUT_MS);
+        }
         context.output.line(&format!("the daemon of {} has ended", before.node));
         return Ok(());
     };

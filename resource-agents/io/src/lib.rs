@@ -18,4 +18,6 @@ pub use leftover::{InvocationRecords, LeftoverError};
 pub use piped::PipedProcess;
 pub use pressure::watch_pressure;
 pub use process::{Runner, RunnerOptions, run};
-pub use service::{NetworkManager, ServiceOptions, Services, image_command, program_directories};
+pub use service::{
+    EscapedProcesses, NetworkManager, ProcessIdentity, ServiceOptions, Services, image_command, program_directories,
+};

@@ -8,6 +8,7 @@ use crate::leftover::{InvocationRecords, LeftoverError, MARK, invocation_process
 use crate::program;
 use crate::scan::is_program;
 use crate::secret::Secrets;
+use crate::service::EscapedProcesses;
 use crate::service::cgroup::ServiceGroup;
 use crate::tail::OutputTail;
 use config::ResourceId;
@@ -19,7 +20,6 @@ use std::fmt;
 use std::future::Future;
 use std::os::fd::AsFd;
 use std::os::unix::process::ExitStatusExt;
-use std::path::PathBuf;
 use std::pin::Pin;
 use std::process::ExitStatus;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -236,29 +236,24 @@ async fn run_recorded(
         marked(mark);
     }
     let (lasting, timeout) = (invocation.lasting.clone(), invocation.timeout);
-    let mark = |resource| options.notes.as_ref().map(|notes| group_mark(notes, resource));
+    let identify = |resource| {
+        let notes = options.notes.as_ref()?;
+        Some((group_mark(notes, resource), EscapedProcesses::new(notes.directory(), resource)))
+    };
+    let open = |resource| identify(resource).map(|(mark, escaped)| ServiceGroup::named(mark, escaped));
     let group = match &lasting {
-        LeftoverPolicy::Kept(resource) => mark(resource).map(ServiceGroup::named),
-        LeftoverPolicy::Ended(resource, _) => {
-            mark(resource).map(ServiceGroup::named).inspect(ServiceGroup::release_containers)
-        }
+        // Without this check, the shell would hide why a program cannot be started.
+        LeftoverPolicy::Kept(resource) if is_program(&invocation.program) => match open(resource) {
+            Some(group) => return run_start(&invocation, &group, options, ended).await,
+            None => None,
+        },
+        LeftoverPolicy::Ended(resource, _) => open(resource).inspect(ServiceGroup::release_scopes),
         _ => None,
     };
-    // Without the last check, the shell would hide why a program cannot be started.
-    if let (LeftoverPolicy::Kept(_), Some(group)) = (&lasting, &group)
-        && is_program(&invocation.program)
-    {
-        let program = invocation.program.display().to_string();
-        let args = group.shell_args().into_iter().chain([program]).chain(std::mem::take(&mut invocation.args));
-        invocation.args = args.collect();
-        invocation.program = PathBuf::from("/bin/sh");
-        invocation.env.extend(group.environment());
-    }
-    let mut finished = run_with_secrets(invocation, &options.env, ended).await;
+    let mut finished = run_with_secrets(invocation, &options.env, ended, None).await;
     let is_over =
         |codes: ExitCodes| matches!(finished.exit, Exit::Code(code) if codes.iter().any(|it| it.contains(&code)));
     match &lasting {
-        LeftoverPolicy::Kept(_) => group.iter().for_each(ServiceGroup::order_containers),
         LeftoverPolicy::Ended(_, codes) if is_over(codes) => {
             let time_limit = timeout.saturating_sub(finished.elapsed) / 2;
             if let Some(left) = group
@@ -269,7 +264,7 @@ async fn run_recorded(
             }
         }
         LeftoverPolicy::Checked(resource, codes) if is_over(codes) => {
-            if let Some(pid) = mark(resource).and_then(|mark| ServiceGroup::first_pid(&mark)) {
+            if let Some(pid) = identify(resource).and_then(|(mark, escaped)| ServiceGroup::first_pid(&mark, &escaped)) {
                 let why = format!("the agent does not find the service, but process {pid} of its start still runs");
                 finished.exit = Exit::Reported(Outcome::Error, why);
             }
@@ -287,6 +282,22 @@ async fn run_recorded(
     finished
 }
 
+/// Runs an invocation whose remaining processes belong to a resource.
+async fn run_start(
+    start: &Invocation,
+    group: &ServiceGroup,
+    options: &RunnerOptions,
+    ended: oneshot::Receiver<Ending>,
+) -> InvocationResult {
+    let mut finished = run_with_secrets(group.wrap_start(start), &options.env, ended, Some(group)).await;
+    // A shell reports the signal that has killed its child as 128 and the number.
+    if let Exit::Code(code @ 129..=159) = finished.exit {
+        finished.exit = Exit::Signal(code - 128);
+    }
+    group.finish_start(start, options).await;
+    finished
+}
+
 /// Returns the mark of the processes that invocations of a resource leave running. It contains the directory of the
 /// records, because other daemons on this host, as in a sandbox, may have a resource with the same name.
 fn group_mark(notes: &InvocationRecords, resource: &ResourceId) -> String {
@@ -294,11 +305,12 @@ fn group_mark(notes: &InvocationRecords, resource: &ResourceId) -> String {
     format!("{}-{resource}", place.trim_matches('/').replace('/', "-"))
 }
 
-/// Runs an invocation after replacing its references to secrets.
+/// Runs an invocation after replacing its references to secrets. `group` has the processes that it starts.
 pub(crate) async fn run_with_secrets(
     mut invocation: Invocation,
     base: &BTreeMap<String, String>,
     ended: oneshot::Receiver<Ending>,
+    group: Option<&ServiceGroup>,
 ) -> InvocationResult {
     let started = Instant::now();
     let deadline = started + invocation.timeout;
@@ -309,7 +321,7 @@ pub(crate) async fn run_with_secrets(
     };
     match secrets {
         Ok(secrets) => {
-            let finished = run_process(invocation, base, started, deadline, ended).await;
+            let finished = run_process(invocation, base, started, deadline, ended, group).await;
             let (stdout, stderr) = (secrets.mask_in(finished.stdout), secrets.mask_in(finished.stderr));
             InvocationResult { stdout, stderr, ..finished }
         }
@@ -324,6 +336,7 @@ async fn run_process(
     started: Instant,
     deadline: Instant,
     mut ended: EndRequest,
+    group: Option<&ServiceGroup>,
 ) -> InvocationResult {
     let stdin = invocation.stdin.clone();
     let job_mark = invocation.env.get(MARK).filter(|_| invocation.lasting == LeftoverPolicy::KilledWithIt).cloned();
@@ -339,7 +352,9 @@ async fn run_process(
         }
     };
     match (spawned, unwanted) {
-        (Ok(Ok(Ok(child))), None) => WatchedChild::new(child, stdin).watch(started, deadline, ended, job_mark).await,
+        (Ok(Ok(Ok(child))), None) => {
+            WatchedChild::new(child, stdin).watch(started, deadline, ended, job_mark, group).await
+        }
         (Ok(Ok(Err(why))), None) => empty_result(Exit::NotStarted(why), started),
         (Ok(Err(error)), None) => empty_result(Exit::NotStarted(StartError::Other(error.to_string())), started),
         (Ok(spawned), Some(exit)) => {
@@ -464,6 +479,7 @@ impl WatchedChild {
         deadline: Instant,
         mut ended: EndRequest,
         job_mark: Option<String>,
+        group: Option<&ServiceGroup>,
     ) -> InvocationResult {
         let mut forsaken = KillOnDrop(self.child.id());
         let status = {
@@ -498,6 +514,7 @@ impl WatchedChild {
                 Exit::NotStarted(StartError::Other(format!("cannot wait for its end: {error}")))
             }
             Err(exit) => {
+                group.map(ServiceGroup::record_escaped);
                 kill_and_wait(self.child).await;
                 exit
             }

@@ -1,7 +1,7 @@
 //! Starts the program of an invocation: finds the file, sets the environment and explains errors.
 
 use nix::errno::Errno;
-use resource_agents::{Invocation, StartError};
+use resource_agents::{Invocation, LeftoverPolicy, StartError};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Component, Path, PathBuf};
@@ -34,6 +34,13 @@ pub(crate) fn start_program(invocation: &Invocation, base: &BTreeMap<String, Str
         .stdin(if invocation.stdin.is_some() { Stdio::piped() } else { Stdio::null() })
         .stdout(Stdio::piped())
         .stderr(Stdio::piped());
+    if matches!(invocation.lasting, LeftoverPolicy::Kept(_)) {
+        // SAFETY: runs in the child between fork and exec, and only makes one system call.
+        #[expect(unsafe_code, reason = "std offers no other way to make a child a subreaper")]
+        unsafe {
+            command.pre_exec(|| Ok(nix::sys::prctl::set_child_subreaper(true)?));
+        }
+    }
     let mut busy = 0;
     loop {
         match command.spawn() {

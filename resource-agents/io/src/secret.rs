@@ -167,7 +167,7 @@ async fn run_command(line: &str, limit: Duration) -> Result<String, String> {
     let invocation = Invocation::shell(line, limit);
     let (_keep, never) = tokio::sync::oneshot::channel();
     // The output is not part of the error, because it may contain a part of the secret.
-    let finished = Box::pin(run_with_secrets(invocation, &BTreeMap::new(), never)).await;
+    let finished = Box::pin(run_with_secrets(invocation, &BTreeMap::new(), never, None)).await;
     match finished.exit {
         Exit::Code(0) => Ok(finished.stdout),
         Exit::Code(code) => Err(format!("the command failed with exit status {code}")),

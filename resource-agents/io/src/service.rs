@@ -10,6 +10,7 @@ mod container;
 mod container_agent;
 mod container_parts;
 mod container_scope;
+mod escaped;
 mod neighbours;
 mod network_manager;
 mod output;
@@ -21,12 +22,13 @@ mod systemctl;
 mod unit;
 
 pub use container::{image_command, program_directories};
+pub use escaped::EscapedProcesses;
 pub use network_manager::NetworkManager;
+pub use process_identity::ProcessIdentity;
 
 use crate::process::RunnerOptions;
 use crate::process::lock;
 use config::{Config, ResourceId, Service};
-use process_identity::ProcessIdentity;
 use record::ServiceRecords;
 use resource_agents::{Exit, InvocationResult, Outcome, ServiceAction, ServiceTask};
 use std::collections::BTreeMap;

@@ -286,6 +286,27 @@ async fn what_a_start_line_leaves_running_ends_with_its_stop_line() {
 }
 
 #[tokio::test]
+async fn orphans_outside_the_control_group_end_with_the_stop_also_after_a_timeout() {
+    let scratch = Scratch::new();
+    let (notes, _) = InvocationRecords::open(&scratch.0.join("invocations")).unwrap();
+    let options = RunnerOptions { notes: Some(notes), ..RunnerOptions::default() };
+    let resource = ResourceId::new("server").unwrap();
+    // Without the right to use control groups, the process stays where it is.
+    let escape =
+        "(setsid sleep 1000 >/dev/null 2>&1 & echo $!; echo $! >$(findmnt -fnt cgroup2 -o TARGET)/cgroup.procs)";
+    for (rest, exit) in [("true", Exit::Code(0)), ("kill -9 $$", Exit::Signal(9)), ("sleep 60", Exit::TimedOut)] {
+        let start = shell(&format!("{escape}; {rest}"), Duration::from_secs(3));
+        let started = run(Invocation { lasting: LeftoverPolicy::Kept(resource.clone()), ..start }, &options).await;
+        let is_running = || fs::read(format!("/proc/{}/cmdline", started.stdout.trim())).is_ok_and(|it| !it.is_empty());
+        assert_eq!(started.exit, exit);
+        until("the server", is_running).await;
+        let lasting = LeftoverPolicy::Ended(resource.clone(), &[0..=0]);
+        assert_eq!(run(Invocation { lasting, ..shell("true", LONG) }, &options).await.exit, Exit::Code(0));
+        assert!(!is_running(), "{rest}");
+    }
+}
+
+#[tokio::test]
 async fn a_job_is_killed_with_the_processes_that_have_left_its_group() {
     let scratch = Scratch::new();
     let (notes, _) = InvocationRecords::open(&scratch.0.join("invocations")).unwrap();

@@ -228,6 +228,9 @@ pub fn with_state() -> Result<(), String> {
     expect_containers(&page, "paceline-writer.0")?;
 
     // Pacemaker has started Redis in a login session.
+    let old = shell(&page, "alpha", "cat /run/redis/redis-server.pid; rm /run/redis/redis-server.pid")?;
+    page.wait_for("the end of Redis", || page.hosts.run("alpha", &["kill", "-0", old.trim()]).is_err())?;
+    page.wait_until_idle()?;
     shell(&page, "beta", &slow_shutdown(&format!("redis-cli ping >{}/reply", page.hosts.directory.display())))?;
     page.wait_for("the shutdown", || !page.hosts.is_on("beta"))?;
     let reply = std::fs::read_to_string(page.hosts.directory.join("reply")).unwrap_or_default();

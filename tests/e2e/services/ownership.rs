@@ -23,6 +23,19 @@ monitor = "1s"
 start = "/usr/sbin/runuser - nobody -s /bin/sh -c 'setsid sleep 7777 </dev/null >/dev/null 2>&1 &'; : >/run/login"
 stop = "rm -f /run/login"
 check = "test -e /run/login"
+[resources.nested]
+start = """su - -c "su - nobody -s /bin/sh -c '(sleep 0.3; setsid -f sleep 7777) >/dev/null 2>&1 &'"; : >/run/nested"""
+stop = "rm -f /run/nested"
+check = "test -e /run/nested"
+[resources.engines]
+start = """
+su - -c 'podman run --detach --network=none localhost/box:1' &&
+podman run --detach --network=none --cgroup-manager=cgroupfs localhost/box:1 && : >/run/engines"""
+stop = "rm -f /run/engines"
+check = "test -e /run/engines"
+[resources.cleared]
+run = "env -i /bin/su - -c 'sleep 7777'"
+monitor = "500ms"
 [resources.box]
 image = "localhost/box:1"
 engine-options = ["--network=none"]
@@ -52,7 +65,9 @@ check = "test -e /run/deaf"
 prefer = { beta = 100 }
 operations = [{ name = "stop", timeout = "6s" }]
 [groups.all]
-members = ["redis", "login", "session", "box", "unit", "attached", "detached", "agent", "app"]
+members = [
+    "redis", "login", "nested", "cleared", "engines", "session", "box", "unit", "attached", "detached", "agent", "app"
+]
 prefer = { gamma = 100 }
 "#;
 
@@ -60,7 +75,8 @@ prefer = { gamma = 100 }
 pub fn sessions_and_containers() -> Result<(), String> {
     let hosts = Hosts::with_systemd("ownership", "", |it| {
         it.write("etc/systemd/system/box.service", "[Service]\nExecStart=podman run --network=none localhost/box:1")?;
-        it.write("etc/systemd/system/session.service", "[Service]\nExecStart=/bin/su - root -c 'sleep 7777'")?;
+        it.write("etc/systemd/system/session.service", "[Service]\nExecStart=/bin/sh /etc/session")?;
+        it.write("etc/session", "su - root -c 'sleep 7777'")?;
         it.install_podman("localhost/box:1", "trap exit TERM; sleep 1d & wait")
     })?;
     hosts.wait_until_idle("alpha", NODES.len())?;
@@ -71,6 +87,7 @@ fn check_ownership(hosts: &Hosts) -> Result<(), String> {
     let (count, shell) = (hosts.directory.join("count"), |script| hosts.run("gamma", &["sh", "-ec", script]));
     // Other users of `su` still get their session.
     shell("systemd-run --wait su nobody -s /bin/sh -c 'grep session- /proc/self/cgroup'")?;
+    shell("systemd-run su nobody -s /bin/sh -c 'setsid -f sleep 5555'")?;
     apply(hosts, &SERVICES.replace("@COUNT@", &count.to_string_lossy()))?;
     hosts.paceline("alpha", &["resource", "disable", "deaf", "--wait"])?;
     hosts.run("beta", &["sh", "-ec", "podman inspect --format '{{.State.Running}}' deaf | grep false"])?;
@@ -82,14 +99,15 @@ fn check_ownership(hosts: &Hosts) -> Result<(), String> {
         return Err(format!("process {pid} has survived the stop of its resource"));
     }
     hosts.paceline("alpha", &["resource", "cleanup", "--yes", "--wait"])?;
-    shell("test $(systemctl list-units --no-legend 'paceline-container-*' | wc -l) -le 5")?;
+    shell("pgrep -fx 'sleep 5555'")?;
+    shell("test $(systemctl list-units --no-legend 'paceline-container-*' | wc -l) -le 9")?;
     std::fs::remove_file(&count).map_err(|error| error.to_string())?;
     let incidents = hosts.paceline("alpha", &["incident"])?;
     shell("systemctl poweroff --no-block")?;
     poll_until(|| Ok(!hosts.is_on("gamma")), || "gamma does not shut down".to_owned())?;
     hosts.wait_until_idle("alpha", 2)?;
     match (std::fs::read_to_string(count).unwrap_or_default().trim(), hosts.paceline("alpha", &["incident"])?) {
-        ("8", after) if after.lines().take(3).eq(incidents.lines().take(3)) => Ok(()),
-        (servers, after) => Err(format!("{servers} of 8 servers ran while their dependent stopped:\n{after}")),
+        ("12", after) if after.lines().take(3).eq(incidents.lines().take(3)) => Ok(()),
+        (servers, after) => Err(format!("{servers} of 12 servers ran while their dependent stopped:\n{after}")),
     }
 }

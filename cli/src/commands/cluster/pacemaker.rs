@@ -1,6 +1,7 @@
 //! Replaces Pacemaker on this host while its services keep running (`--replace-pacemaker`).
 
 mod obstacle;
+mod processes;
 mod state;
 
 use super::machine::START_TIMEOUT;
@@ -9,7 +10,8 @@ use crate::client::Client;
 use crate::commands::Context;
 use crate::failure::Failure;
 use api::control::ControlRequest;
-use config::{Config, NodeId};
+use config::{Config, NodeId, ResourceId};
+use resource_agents_io::EscapedProcesses;
 use scheduler::situation::Situation;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -101,15 +103,35 @@ pub(super) struct LastState {
     node: String,
     /// Copy of the CIB, which remains for the operator if the command fails.
     copy: PathBuf,
+    servers: Vec<processes::Server>,
 }
 
 impl LastState {
+    /// Adds the servers to the processes of their resources, and reports those without a resource.
+    fn pass_servers(&self, config: &Config, socket: &Path, context: &Context<'_>) {
+        for processes::Server { process, resource } in &self.servers {
+            let names =
+                resource.iter().flat_map(|id| [id.replace(':', "."), obstacle::without_instance(id).to_owned()]);
+            let resource =
+                names.filter_map(|it| ResourceId::new(&it).ok()).find(|it| config.resources.contains_key(it));
+            if resource.is_none_or(|it| EscapedProcesses::new(socket, &it).add(*process).is_err()) {
+                context.output.note(&format!(
+                    "the resource of process {} ({}) is unknown, so it would survive a wrong stop; if it has one, run \
+                     after the last step: paceline resource restart NAME",
+                    process.pid,
+                    process.read("comm").trim()
+                ));
+            }
+        }
+    }
+
     /// Passes the state of this node to its daemon. The first node also passes the state of the cluster. A later one
     /// would undo changes, such as the revocation of a ticket.
     pub(super) fn take_over(&self, is_first: bool, client: &mut Client, context: &Context<'_>) -> Result<(), Failure> {
         // The first probes may set or delete attributes. If they are slow, the state is still needed.
         let _ = client.wait_idle(START_TIMEOUT);
         let (config, node) = (client.request_config()?, client.request_node_name()?);
+        self.pass_servers(&config, client.socket(), context);
         let mut requests = state::node_requests(&self.situation, &self.node, &config, &node);
         if is_first {
             requests.extend(state::cluster_requests(&self.situation, &config));
@@ -143,23 +165,6 @@ impl LastState {
     }
 }
 
-/// Orders the existing sessions of `su` and `runuser` to end after the daemon at the next shutdown. Under Pacemaker,
-/// agents start servers such as Redis in them.
-fn keep_sessions() -> Result<(), Failure> {
-    // A host without logind has no sessions.
-    let sessions = run("loginctl", &["list-sessions", "--no-legend"]).unwrap_or_default();
-    for id in sessions.lines().filter_map(|line| line.split_whitespace().next()) {
-        let service = run("loginctl", &["show-session", "--property=Service", "--value", id]).unwrap_or_default();
-        if matches!(service.trim(), "su" | "su-l" | "runuser" | "runuser-l") {
-            let directory = PathBuf::from(format!("/run/systemd/system/session-{id}.scope.d"));
-            std::fs::create_dir_all(&directory)
-                .and_then(|()| std::fs::write(directory.join("paceline.conf"), "[Unit]\nBefore=pacelined.service\n"))
-                .map_err(|error| Failure::cannot("write to", &directory, error))?;
-        }
-    }
-    Ok(())
-}
-
 /// Stops Pacemaker on this host without its services, and disables it. Its cluster stays in maintenance mode, also if
 /// it is started again. The last CIB is saved in `directory`.
 pub(super) fn stop(directory: &Path, context: &Context<'_>) -> Result<LastState, Failure> {
@@ -170,11 +175,12 @@ pub(super) fn stop(directory: &Path, context: &Context<'_>) -> Result<LastState,
     let (text, situation) = query_cib()?;
     let (node, copy) = (run("crm_node", &["--name"])?.trim().to_owned(), directory.join("pacemaker.xml"));
     write_private_file(&copy, &text)?;
-    keep_sessions()?;
+    processes::keep_sessions()?;
+    let servers = processes::find_servers(&situation, &node);
     // `sbd` stops with Corosync, and starts only with it. This command also reloads the units.
     run("systemctl", &["disable", "--now", "pacemaker", "corosync"])?;
     context.output.line("Pacemaker is stopped and disabled on this host; its services keep running");
-    Ok(LastState { situation, node, copy })
+    Ok(LastState { situation, node, copy, servers })
 }
 
 #[cfg(test)]

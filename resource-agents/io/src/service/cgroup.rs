@@ -1,11 +1,16 @@
 //! Keeps track of all processes of a service: with a control group or, if the daemon cannot create one, with a mark in
-//! their environment, which child processes inherit.
+//! their environment, which child processes inherit. [`EscapedProcesses`] has those that leave the group.
 
-use super::container_scope::{find_containers, kill_containers, order_scopes, release_scopes};
+use super::container_scope::{
+    docker_names, find_docker_containers, is_container, kill_containers, order_scopes, release_scopes,
+};
+use super::escaped::EscapedProcesses;
 use super::process_identity::ProcessIdentity;
 use crate::leftover::marked_processes;
+use crate::process::RunnerOptions;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use resource_agents::Invocation;
 use std::collections::BTreeSet;
 use std::fs;
 use std::io;
@@ -28,22 +33,35 @@ const RETRY_PAUSE: Duration = Duration::from_millis(10);
 /// Shell script that joins the group in `$1`, if there is one, and executes the remaining arguments.
 const ENTER_SCRIPT: &str = "[ -z \"$1\" ] || echo 0 >\"$1/cgroup.procs\" || exit 125; shift; exec \"$@\"";
 
+/// Shell script that runs a start in the group. As a subreaper, the shell becomes the parent of all orphans of the
+/// start, and records them. Its input is in the environment, where agents that search with `ps` do not see it.
+const START_SCRIPT: &str = r#"set -f -- "$PACELINE_GROUP" "$PACELINE_ESCAPED" "$PACELINE_START"
+unset PACELINE_GROUP PACELINE_ESCAPED PACELINE_START
+echo 0 >"$1/cgroup.procs" || exit 125
+exec 3>&2 2>/dev/null
+(eval "exec $3 2>&3 3>&-")
+code=$? file=$2
+read -r pids </proc/$$/task/$$/children
+for pid in $pids; do read -r stat </proc/$pid/stat && set -- ${stat##*) } && echo process $pid ${20} >>"$file"; done
+exit $code"#;
+
 /// Processes of a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ServiceGroup {
     pub(super) mark: String,
     /// Directory of the control group; `None` if it could not be created.
     pub(super) directory: Option<PathBuf>,
+    pub(super) escaped: EscapedProcesses,
 }
 
 impl ServiceGroup {
     /// Creates an empty group.
-    pub(super) fn create() -> ServiceGroup {
-        ServiceGroup::named(format!("{:016x}", fastrand::u64(..)))
+    pub(super) fn create(escaped: EscapedProcesses) -> ServiceGroup {
+        ServiceGroup::named(format!("{:016x}", fastrand::u64(..)), escaped)
     }
 
     /// Returns the group with this name, which may already exist.
-    pub(crate) fn named(mark: String) -> ServiceGroup {
+    pub(crate) fn named(mark: String, escaped: EscapedProcesses) -> ServiceGroup {
         let directory = group_directory(&mark).filter(|directory| match fs::create_dir(directory) {
             Ok(()) => true,
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => true,
@@ -52,41 +70,77 @@ impl ServiceGroup {
                 false
             }
         });
-        ServiceGroup { mark, directory }
+        ServiceGroup { mark, directory, escaped }
     }
 
-    /// Returns a process in the control group with this name. Does not search all processes if there is no such group,
-    /// because every probe calls this.
-    pub(crate) fn first_pid(mark: &str) -> Option<i32> {
-        group_pids(&group_directory(mark)?).into_iter().find(|pid| ProcessIdentity::find(*pid).is_some())
+    /// Returns a process of the group with this name. Does not search all processes if there is no such group, because
+    /// every probe calls this.
+    pub(crate) fn first_pid(mark: &str, escaped: &EscapedProcesses) -> Option<i32> {
+        let inside = group_directory(mark).as_deref().map(group_pids).unwrap_or_default();
+        let first = inside.iter().copied().find_map(ProcessIdentity::find);
+        first.or_else(|| escaped.find(&inside).pop()).map(|it| it.pid)
+    }
+
+    /// Returns an invocation that runs `start` in this group.
+    pub(crate) fn wrap_start(&self, start: &Invocation) -> Invocation {
+        let mut wrapped = start.clone();
+        wrapped.env.extend(self.environment());
+        let Some(directory) = &self.directory else { return wrapped };
+        if let Err(error) = self.escaped.create_directory() {
+            tracing::warn!(%error, "cannot record processes in {}", self.escaped.file.display());
+        }
+        let words = [start.program.display().to_string()].into_iter().chain(start.args.clone());
+        let words: Vec<_> = words.map(|word| format!("'{}'", word.replace('\'', r"'\''"))).collect();
+        wrapped.env.extend([
+            ("PACELINE_GROUP".to_owned(), directory.display().to_string()),
+            ("PACELINE_ESCAPED".to_owned(), self.escaped.file.display().to_string()),
+            ("PACELINE_START".to_owned(), words.join(" ")),
+        ]);
+        Invocation { program: "/bin/sh".into(), args: vec!["-c".to_owned(), START_SCRIPT.to_owned()], ..wrapped }
+    }
+
+    /// Records the processes that `start` has left outside the group, and orders their scopes.
+    pub(crate) async fn finish_start(&self, start: &Invocation, options: &RunnerOptions) {
+        let containers = find_docker_containers(docker_names(start), options).await;
+        self.escaped.store(&[self.record_escaped(), containers].concat());
+        self.order_scopes();
     }
 
     /// Returns arguments with which `/bin/sh` joins the group and executes the program that follows them. The program
     /// also needs [`ServiceGroup::environment`].
-    pub(crate) fn shell_args(&self) -> [String; 4] {
+    pub(super) fn shell_args(&self) -> [String; 4] {
         let directory = self.directory.as_ref().map(|path| path.display().to_string()).unwrap_or_default();
         ["-c".to_owned(), ENTER_SCRIPT.to_owned(), "sh".to_owned(), directory]
     }
 
     /// Returns the environment variables for the processes of the group.
-    pub(crate) fn environment(&self) -> impl Iterator<Item = (String, String)> {
+    pub(super) fn environment(&self) -> impl Iterator<Item = (String, String)> {
         let unit = std::env::var(UNIT_INVOCATION).map(|id| (UNIT_INVOCATION.to_owned(), id));
         unit.into_iter().chain([(MARK.to_owned(), self.mark.clone())])
     }
 
-    /// Returns the main processes of the containers that were started in the group. Each has a scope of its own.
-    fn containers(&self) -> Vec<ProcessIdentity> {
-        find_containers(&self.directory.as_deref().map(group_pids).unwrap_or_default())
+    /// Returns the processes outside the control group, and records them, because their parents may end.
+    pub(crate) fn record_escaped(&self) -> Vec<ProcessIdentity> {
+        let found = self.escaped.find(&self.directory.as_deref().map(group_pids).unwrap_or_default());
+        self.escaped.store(&found);
+        found
     }
 
-    /// Keeps systemd from ending the containers of the group at a shutdown.
-    pub(crate) fn order_containers(&self) {
-        self.containers().into_iter().for_each(order_scopes);
+    /// Returns the processes outside the group that are not in the scope of their parent.
+    fn scope_leaders(&self) -> impl Iterator<Item = ProcessIdentity> {
+        self.record_escaped()
+            .into_iter()
+            .filter(|it| it.parent().is_none_or(|up| up.read("cgroup") != it.read("cgroup")))
     }
 
-    /// Prepares the stop of the containers of the group.
-    pub(crate) fn release_containers(&self) {
-        self.containers().into_iter().for_each(release_scopes);
+    /// Keeps systemd from ending the containers and sessions of the group at a shutdown.
+    pub(super) fn order_scopes(&self) {
+        self.scope_leaders().for_each(order_scopes);
+    }
+
+    /// Prepares the stop of the containers and sessions of the group.
+    pub(crate) fn release_scopes(&self) {
+        self.scope_leaders().for_each(release_scopes);
     }
 
     /// Returns all living processes of the group.
@@ -95,7 +149,7 @@ impl ServiceGroup {
             Some(directory) => group_pids(directory),
             None => marked_processes(MARK, &BTreeSet::from([self.mark.clone()])),
         };
-        self.containers().into_iter().chain(pids.into_iter().filter_map(ProcessIdentity::find)).collect()
+        self.record_escaped().into_iter().chain(pids.into_iter().filter_map(ProcessIdentity::find)).collect()
     }
 
     /// Ends all processes of the group: sends SIGTERM, and SIGKILL to the remaining ones after `time_limit`.
@@ -103,10 +157,10 @@ impl ServiceGroup {
     /// # Errors
     /// Returns the PIDs of processes that cannot be killed.
     pub(crate) async fn end_all(&self, time_limit: Duration) -> Result<(), String> {
-        self.release_containers();
+        self.release_scopes();
         for (signal, wait) in [(Signal::SIGTERM, time_limit), (Signal::SIGKILL, KILL_WAIT)] {
             if signal == Signal::SIGKILL {
-                kill_containers(&self.containers()).await;
+                kill_containers(&self.scope_leaders().filter(|it| is_container(*it)).collect::<Vec<_>>()).await;
             }
             let deadline = Instant::now() + wait;
             let mut signalled = BTreeSet::new();
@@ -155,7 +209,7 @@ fn child_groups(directory: &Path) -> Vec<PathBuf> {
     entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir())).map(|entry| entry.path()).collect()
 }
 
-fn group_pids(directory: &Path) -> BTreeSet<i32> {
+pub(super) fn group_pids(directory: &Path) -> BTreeSet<i32> {
     let text = fs::read_to_string(directory.join("cgroup.procs")).unwrap_or_default();
     let own = text.lines().filter_map(|line| line.parse().ok());
     own.chain(child_groups(directory).iter().flat_map(|inner| group_pids(inner))).collect()
@@ -166,9 +220,14 @@ fn group_directory(mark: &str) -> Option<PathBuf> {
 }
 
 /// Returns the directory of the daemon's own control group; `None` without cgroups version 2.
-fn own_directory() -> Option<PathBuf> {
+pub(super) fn own_directory() -> Option<PathBuf> {
+    directory_of(Pid::this().as_raw())
+}
+
+/// Returns the directory of the control group of a process.
+pub(super) fn directory_of(pid: i32) -> Option<PathBuf> {
     let mounts = fs::read_to_string("/proc/self/mountinfo").ok()?;
-    let groups = fs::read_to_string("/proc/self/cgroup").ok()?;
+    let groups = fs::read_to_string(format!("/proc/{pid}/cgroup")).ok()?;
     let mount = mounts.lines().find(|line| line.split_once(" - ").is_some_and(|(_, of)| of.starts_with("cgroup2 ")))?;
     let mount = Path::new(mount.split(' ').nth(4)?);
     let own = groups.lines().find_map(|line| line.strip_prefix("0::/"))?;

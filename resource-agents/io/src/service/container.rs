@@ -323,7 +323,7 @@ fn kill_monitors(name: &str) {
     tokio::spawn(async move {
         sleep(CLEANUP_TIME).await;
         for monitor in monitors.into_iter().filter(|monitor| monitor.is_alive()) {
-            let children = all_processes().filter(|process| process.parent() == Some(monitor.pid));
+            let children = all_processes().filter(|process| process.parent() == Some(monitor));
             for process in children.chain([monitor]) {
                 // The process may have ended in the meantime.
                 let _ = kill(Pid::from_raw(process.pid), Signal::SIGKILL);

@@ -1,4 +1,4 @@
-//! Keeps systemd from ending a container at a shutdown before this daemon has stopped it.
+//! Keeps systemd from ending a container or a login session at a shutdown before this daemon has stopped it.
 //!
 //! Engines put a container and its monitor process into scopes, which systemd stops at once. A drop-in for these would
 //! need a reload of all units. So a transient unit stands between the scopes and the daemon, and ends with them.
@@ -20,10 +20,44 @@ const KILL_WAIT: Duration = Duration::from_secs(3);
 
 /// Returns the main processes of the containers whose monitor process is one of these.
 pub(super) fn find_containers(own: &BTreeSet<i32>) -> Vec<ProcessIdentity> {
-    let read = |pid| std::fs::read_to_string(format!("/proc/{pid}/task/{pid}/children")).ok();
-    let lists: Vec<String> = own.iter().filter_map(read).collect();
-    let children = lists.iter().flat_map(|list| list.split_whitespace()).filter_map(|pid| pid.parse().ok());
-    children.filter(|pid| !own.contains(pid) && find_scope(*pid).is_some()).filter_map(ProcessIdentity::find).collect()
+    let children = own.iter().flat_map(|pid| ProcessIdentity::children_of(*pid));
+    children.filter(|it| !own.contains(&it.pid) && is_container(*it)).collect()
+}
+
+/// Returns `true` if a process is in the control group of a container, with either cgroup manager of the engines.
+pub(super) fn is_container(process: ProcessIdentity) -> bool {
+    let is_engine = |it: &str| it == "docker" || it.starts_with("docker-") || it.starts_with("libpod-");
+    process.read("cgroup").split('/').any(|it| is_engine(it) && !it.starts_with("libpod-conmon-"))
+}
+
+/// Returns the main processes of the docker containers that an invocation has started by name. They are no
+/// descendants of it, but of docker's daemon.
+pub(super) async fn find_docker_containers(names: Vec<String>, options: &RunnerOptions) -> Vec<ProcessIdentity> {
+    if names.is_empty() {
+        return Vec::new();
+    }
+    let args = ["container", "inspect", "--format={{.State.Pid}}", "--"].map(str::to_owned).into_iter().chain(names);
+    let call = Invocation { search: program_directories(), ..Invocation::new("docker", args.collect(), KILL_WAIT) };
+    let pids = Box::pin(run(call, options)).await.stdout;
+    pids.lines().filter_map(|pid| ProcessIdentity::find(pid.parse().ok()?)).filter(|it| is_container(*it)).collect()
+}
+
+/// Returns the names of the containers that the agent `docker`, or `docker run` and `docker start` in a command, start.
+pub(super) fn docker_names(start: &Invocation) -> Vec<String> {
+    if start.program.ends_with("docker") {
+        let name = start.env.get("OCF_RESKEY_name").or_else(|| start.env.get("OCF_RESOURCE_INSTANCE"));
+        return name.cloned().into_iter().collect();
+    }
+    let name = |command: &str| {
+        let words = command.split([' ', '=', '"', '\'']).filter(|it| !it.is_empty());
+        let mut words = words.skip_while(|it| it.rsplit('/').next() != Some("docker")).skip(1);
+        match words.find(|it| *it != "container")? {
+            "run" => words.skip_while(|it| *it != "--name").nth(1).map(str::to_owned),
+            "start" => words.find(|it| !it.starts_with('-')).map(str::to_owned),
+            _ => None,
+        }
+    };
+    start.args.iter().flat_map(|line| line.split([';', '&', '|', '\n'])).filter_map(name).collect()
 }
 
 /// Kills containers, and gives their monitor processes time to record this. Otherwise podman lists them as running.
@@ -31,7 +65,7 @@ pub(super) async fn kill_containers(containers: &[ProcessIdentity]) {
     let mut ending = Vec::new();
     for main in containers.iter().filter(|it| it.is_alive()) {
         ending.push(*main);
-        ending.extend(main.parent().filter(|pid| *pid != 1).and_then(ProcessIdentity::find));
+        ending.extend(main.parent().filter(|it| it.pid != 1));
         // It may have ended in the meantime.
         let _ = kill(Pid::from_raw(main.pid), Signal::SIGKILL);
     }
@@ -40,10 +74,10 @@ pub(super) async fn kill_containers(containers: &[ProcessIdentity]) {
     let _ = tokio::time::timeout(KILL_WAIT, ends).await;
 }
 
-/// Orders the scopes of the container with this main process, in the background.
+/// Orders the scopes of the container or session with this main process, in the background.
 pub(super) fn order_scopes(main: ProcessIdentity) {
     let is_ordered = std::path::Path::new(&format!("/run/systemd/transient/{}.service", unit_name(main))).exists();
-    let Some(scope) = find_scope(main.pid).filter(|_| !is_ordered) else { return };
+    let Some(scope) = find_scope(main).filter(|_| !is_ordered) else { return };
     let monitor = main.parent().and_then(find_scope).unwrap_or_default();
     let mut args = vec![
         format!("--unit={}", unit_name(main)),
@@ -78,9 +112,22 @@ fn unit_name(main: ProcessIdentity) -> String {
     format!("paceline-container-{}", main.pid)
 }
 
-/// Returns the scope of a container engine that has this process.
-fn find_scope(pid: i32) -> Option<String> {
-    let groups = std::fs::read_to_string(format!("/proc/{pid}/cgroup")).ok()?;
-    let is_scope = |it: &&str| it.ends_with(".scope") && (it.starts_with("libpod-") || it.starts_with("docker-"));
-    groups.split(['/', '\n']).find(is_scope).map(str::to_owned)
+/// Returns the scope that has this process, unless it has this daemon or systemd.
+fn find_scope(process: ProcessIdentity) -> Option<String> {
+    let own = std::fs::read_to_string("/proc/self/cgroup").ok()?;
+    let groups = process.read("cgroup");
+    // Scopes within a service belong to another manager.
+    let mut names = groups.lines().flat_map(|line| line.split('/').take_while(|it| !it.ends_with(".service")));
+    names.find(|it| it.ends_with(".scope") && *it != "init.scope" && !own.contains(it)).map(str::to_owned)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_containers_that_a_command_starts_are_named() {
+        let line = "docker exec db ping --name db && /usr/bin/docker run -d --link db --name='a' i; docker start b";
+        assert_eq!(docker_names(&Invocation::shell(line, TIMEOUT)), ["a", "b"]);
+    }
 }

@@ -10,15 +10,17 @@ use tokio::io::unix::AsyncFd;
 
 /// PID and start time of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct ProcessIdentity {
-    pub(super) pid: i32,
+pub struct ProcessIdentity {
+    /// Process ID.
+    pub pid: i32,
     /// Start time in clock ticks since boot.
     pub(super) started: u64,
 }
 
 impl ProcessIdentity {
     /// Returns the process that has this PID now; `None` if there is none or only a zombie.
-    pub(super) fn find(pid: i32) -> Option<ProcessIdentity> {
+    #[must_use]
+    pub fn find(pid: i32) -> Option<ProcessIdentity> {
         ProcessIdentity::read_identity(pid).ok().flatten()
     }
 
@@ -31,10 +33,22 @@ impl ProcessIdentity {
         }
     }
 
-    /// Returns the PID of the current parent.
-    pub(super) fn parent(self) -> Option<i32> {
-        let stat = fs::read_to_string(format!("/proc/{}/stat", self.pid)).ok()?;
-        stat_fields(&stat).get(1)?.parse().ok()
+    /// Returns the living children of the main thread of a process.
+    #[must_use]
+    pub fn children_of(pid: i32) -> Vec<ProcessIdentity> {
+        let list = fs::read_to_string(format!("/proc/{pid}/task/{pid}/children")).unwrap_or_default();
+        list.split_whitespace().filter_map(|pid| ProcessIdentity::find(pid.parse().ok()?)).collect()
+    }
+
+    /// Returns the text of a file in `/proc/PID`; empty if the process has ended.
+    #[must_use]
+    pub fn read(self, file: &str) -> String {
+        String::from_utf8_lossy(&fs::read(format!("/proc/{}/{file}", self.pid)).unwrap_or_default()).into_owned()
+    }
+
+    /// Returns the current parent.
+    pub(super) fn parent(self) -> Option<ProcessIdentity> {
+        ProcessIdentity::find(stat_fields(&self.read("stat")).get(1)?.parse().ok()?)
     }
 
     fn parse(pid: i32, stat: &str) -> Option<ProcessIdentity> {

@@ -47,7 +47,7 @@ impl SharedState {
             }
         }
         lock(&self.ends).remove(resource);
-        let group = ServiceGroup::create();
+        let group = ServiceGroup::create(self.notes.escaped(resource));
         let note = ServiceRecord { main: None, group: Some(group.clone()) };
         // The record is written before the start, so that processes are found even if the daemon is killed now.
         if let Err(error) = self.notes.write(resource, &note) {
@@ -126,7 +126,7 @@ impl SharedState {
         };
         if let Some(main) = note.main.filter(|main| main.is_alive()) {
             self.watch_process(resource, main);
-            note.group.iter().for_each(ServiceGroup::order_containers);
+            note.group.iter().for_each(ServiceGroup::order_scopes);
             let Some(check) = &program.check else { return ok() };
             return self
                 .run_check(task, &program.env, vec!["/bin/sh".to_owned(), "-c".to_owned(), check.clone()])

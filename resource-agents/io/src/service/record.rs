@@ -2,6 +2,7 @@
 
 use super::Verdict;
 use super::cgroup::ServiceGroup;
+use super::escaped::EscapedProcesses;
 use super::process_identity::ProcessIdentity;
 use config::ResourceId;
 use resource_agents::Outcome;
@@ -33,13 +34,17 @@ impl ServiceRecords {
         self.directory.join(resource.as_str())
     }
 
+    pub(super) fn escaped(&self, resource: &ResourceId) -> EscapedProcesses {
+        EscapedProcesses::new(&self.directory, resource)
+    }
+
     /// Writes a record atomically.
     pub(super) fn write(&self, resource: &ResourceId, note: &ServiceRecord) -> io::Result<()> {
         let mut text = String::new();
         if let Some(ProcessIdentity { pid, started }) = note.main {
             text += &format!("main {pid} {started}\n");
         }
-        if let Some(ServiceGroup { mark, directory }) = &note.group {
+        if let Some(ServiceGroup { mark, directory, .. }) = &note.group {
             let directory = directory.as_ref().map(|path| path.display().to_string()).unwrap_or_default();
             text += &format!("group {mark} {directory}\n");
         }
@@ -71,7 +76,8 @@ impl ServiceRecords {
                 }
                 ["group", mark, directory] => {
                     let directory = (!directory.is_empty()).then(|| PathBuf::from(directory));
-                    note.group = Some(ServiceGroup { mark: (*mark).to_owned(), directory });
+                    note.group =
+                        Some(ServiceGroup { mark: (*mark).to_owned(), directory, escaped: self.escaped(resource) });
                 }
                 _ => {}
             }
@@ -102,7 +108,10 @@ mod tests {
         assert_eq!(notes.read(&web), Ok(None));
         let main = Some(ProcessIdentity { pid: 7, started: 99 });
         for directory in [None, Some(PathBuf::from("/sys/fs/cgroup/a b/c"))] {
-            let note = ServiceRecord { main, group: Some(ServiceGroup { mark: "ab".to_owned(), directory }) };
+            let note = ServiceRecord {
+                main,
+                group: Some(ServiceGroup { mark: "ab".to_owned(), directory, escaped: notes.escaped(&web) }),
+            };
             notes.write(&web, &note).unwrap();
             assert_eq!(notes.read(&web), Ok(Some(note)));
         }

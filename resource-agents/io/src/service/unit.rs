@@ -12,6 +12,7 @@ use resource_agents::{Outcome, ServiceAction, UnitState};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
+use std::io::Read;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -90,10 +91,18 @@ struct Reloads {
 #[derive(Clone)]
 struct SystemdConnection(Connection);
 
-/// Returns `true` if a unit file starts its service in a login session, which is outside the unit.
-fn starts_with_su(file: &str) -> bool {
-    let commands = file.lines().filter(|line| line.starts_with("ExecStart"));
-    commands.flat_map(|line| line.split([' ', '=', '/', '"', '\''])).any(|word| word == "su" || word == "runuser")
+/// Returns `true` if a unit file may start its service in a login session, which is outside the unit: with `su`, or
+/// with a script.
+fn may_use_su(file: &str) -> bool {
+    let is_script = |path: &str| {
+        let mut start = [0; 2];
+        fs::metadata(path).is_ok_and(|it| it.is_file())
+            && fs::File::open(path).and_then(|mut it| it.read_exact(&mut start)).is_ok()
+            && start == *b"#!"
+    };
+    let commands = file.lines().filter_map(|line| line.trim().strip_prefix("ExecStart="));
+    let mut words = commands.flat_map(|line| line.trim_start_matches(['-', '@', '+', '!']).split([' ', '"', '\'']));
+    words.any(|word| matches!(word.rsplit('/').next(), Some("su" | "runuser" | "sh" | "bash")) || is_script(word))
 }
 
 impl Units {
@@ -355,7 +364,7 @@ impl Units {
         let restart = if id.ends_with(".service") { "[Service]\nRestart=no\n" } else { "" };
         let file = link.get_property(path, UNIT_INTERFACE, "FragmentPath").await?;
         // Not for all units: the users of an SSH server need their sessions.
-        let uses_su = id.ends_with(".service") && fs::read_to_string(file).is_ok_and(|it| starts_with_su(&it));
+        let uses_su = id.ends_with(".service") && fs::read_to_string(file).is_ok_and(|it| may_use_su(&it));
         let sessions = if uses_su { "Environment=XDG_SESSION_CLASS=none\n" } else { "" };
         let text =
             format!("# made by pacelined, which manages this unit\n[Unit]\nBefore={OWN_UNIT}\n{restart}{sessions}");

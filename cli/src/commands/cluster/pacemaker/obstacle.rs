@@ -27,7 +27,7 @@ fn refuse(reasons: impl IntoIterator<Item = String>, hint: &str) -> Result<(), F
     Err(reasons.iter().fold(failure, Failure::because).hint(hint))
 }
 
-fn without_instance(id: &str) -> &str {
+pub(super) fn without_instance(id: &str) -> &str {
     id.split_once(':').map_or(id, |(name, _)| name)
 }
 

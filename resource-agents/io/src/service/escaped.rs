@@ -1,0 +1,116 @@
+//! Processes of a service that are outside its control group: in a login session, a container or another scope.
+//!
+//! They are found as descendants, and recorded in a file, because a process that loses its parent keeps no trace of
+//! it. They are not moved back: a container would lose its limits, and logind would end the user's shared memory.
+
+use super::cgroup::{directory_of, group_pids, own_directory};
+use super::container_scope::is_container;
+use super::process_identity::ProcessIdentity;
+use config::ResourceId;
+use std::collections::BTreeSet;
+use std::fs;
+use std::io::{self, Write};
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+/// Programs and scopes that podman starts with the first container, and that all containers use.
+const SHARED: [&str; 3] = ["aardvark-dns", "podman-pause-", "rootless-netns-"];
+
+/// File with the lines `process PID START-TIME` and `session INODE DIRECTORY`. It must not survive a reboot.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct EscapedProcesses {
+    pub(super) file: PathBuf,
+}
+
+impl EscapedProcesses {
+    /// Returns the record of a resource. `sibling` is a path in the daemon's runtime directory, such as its socket.
+    #[must_use]
+    pub fn new(sibling: &Path, resource: &ResourceId) -> EscapedProcesses {
+        EscapedProcesses { file: sibling.with_file_name("escaped").join(resource.as_str()) }
+    }
+
+    /// Adds a process with its descendants and its login session. They are killed after the next stop of the resource.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be written.
+    pub fn add(&self, process: ProcessIdentity) -> io::Result<()> {
+        self.create_directory()?;
+        let text = to_text(&with_descendants(vec![process], &BTreeSet::new()));
+        fs::File::options().create(true).append(true).open(&self.file)?.write_all(text.as_bytes())
+    }
+
+    pub(super) fn create_directory(&self) -> io::Result<()> {
+        fs::create_dir_all(self.file.parent().expect("`new` has joined a name"))
+    }
+
+    /// Returns the living processes, given those `inside` the control group.
+    pub(super) fn find(&self, inside: &BTreeSet<i32>) -> Vec<ProcessIdentity> {
+        let text = fs::read_to_string(&self.file).unwrap_or_default();
+        let children = inside.iter().flat_map(|pid| ProcessIdentity::children_of(*pid));
+        with_descendants(text.lines().filter_map(read_line).flatten().chain(children).collect(), inside)
+    }
+
+    /// Replaces the content of the file.
+    pub(super) fn store(&self, processes: &[ProcessIdentity]) {
+        let text = to_text(processes);
+        if text == fs::read_to_string(&self.file).unwrap_or_default() {
+            return;
+        }
+        let draft = self.file.with_file_name(format!(".{:x}", fastrand::u64(..)));
+        let replace = || fs::write(&draft, &text).and_then(|()| fs::rename(&draft, &self.file));
+        let stored = if text.is_empty() {
+            fs::remove_file(&self.file)
+        } else {
+            self.create_directory().and_then(|()| replace())
+        };
+        if let Err(error) = stored {
+            let _ = fs::remove_file(&draft);
+            tracing::warn!(%error, "cannot record processes in {}: they may survive a stop", self.file.display());
+        }
+    }
+}
+
+/// Returns the living processes that a line of the file stands for.
+fn read_line(line: &str) -> Option<Vec<ProcessIdentity>> {
+    match line.splitn(3, ' ').collect::<Vec<_>>()[..] {
+        ["process", pid, started] => {
+            let process = ProcessIdentity { pid: pid.parse().ok()?, started: started.parse().ok()? };
+            process.is_alive().then(|| vec![process])
+        }
+        // After a restart, logind may give the name to another session.
+        ["session", inode, directory] if inode.parse() == Ok(fs::metadata(directory).ok()?.ino()) => {
+            Some(group_pids(directory.as_ref()).into_iter().filter_map(ProcessIdentity::find).collect())
+        }
+        _ => None,
+    }
+}
+
+fn to_text(processes: &[ProcessIdentity]) -> String {
+    let session = |it: &ProcessIdentity| {
+        let directory = directory_of(it.pid).filter(|directory| is_other_session(directory))?;
+        Some(format!("session {} {}\n", fs::metadata(&directory).ok()?.ino(), directory.display()))
+    };
+    let lines = processes.iter().map(|it| format!("process {} {}\n", it.pid, it.started));
+    lines.chain(processes.iter().filter_map(session)).collect::<BTreeSet<_>>().into_iter().collect()
+}
+
+/// Returns `true` for the control group of a login session, unless this process runs in it, as in a sandbox.
+fn is_other_session(directory: &Path) -> bool {
+    directory.file_name().is_some_and(|name| name.to_string_lossy().starts_with("session-"))
+        && !own_directory().is_some_and(|own| own.starts_with(directory))
+}
+
+/// Returns these processes and their descendants, except those `inside`. The main process stands for its container.
+fn with_descendants(mut pending: Vec<ProcessIdentity>, inside: &BTreeSet<i32>) -> Vec<ProcessIdentity> {
+    let (mut seen, mut found) = (inside.clone(), Vec::new());
+    while let Some(process) = pending.pop() {
+        let is_shared = |file| SHARED.iter().any(|name| process.read(file).contains(name));
+        if seen.insert(process.pid) && !is_shared("comm") && !is_shared("cgroup") {
+            found.push(process);
+            if !is_container(process) {
+                pending.extend(ProcessIdentity::children_of(process.pid));
+            }
+        }
+    }
+    found
+}

@@ -30,6 +30,8 @@ use std::time::Duration;
 
 /// Timeout for requests that the daemon handles without the other nodes.
 pub(crate) const REPLY_TIMEOUT: Duration = Duration::from_secs(5);
+/// Replaces [`REPLY_TIMEOUT`] while a command waits for its result: the actions may overload the host.
+pub(crate) const BUSY_REPLY_TIMEOUT: Duration = Duration::from_secs(60);
 /// Timeout for changes: the cluster acknowledges or refuses a change within ten seconds.
 pub(crate) const CHANGE_TIMEOUT: Duration = Duration::from_secs(15);
 
@@ -50,6 +52,8 @@ pub(crate) struct Client {
     peer: ReplySource,
     /// Path of the socket or report.
     socket: PathBuf,
+    /// Timeout for requests that only read.
+    pub(crate) reply_timeout: Duration,
     _tunnel: Option<clusters::Tunnel>,
 }
 
@@ -73,7 +77,12 @@ impl Client {
                 _ => otherwise,
             })
         })?;
-        Ok(Client { peer: ReplySource::Daemon(Box::new(connection)), socket: path.to_owned(), _tunnel: None })
+        Ok(Client {
+            peer: ReplySource::Daemon(Box::new(connection)),
+            socket: path.to_owned(),
+            reply_timeout: REPLY_TIMEOUT,
+            _tunnel: None,
+        })
     }
 
     /// Connects to the first host of a cluster whose daemon replies.
@@ -86,6 +95,7 @@ impl Client {
             let mut client = Client {
                 peer: ReplySource::Daemon(Box::new(connection)),
                 socket: PathBuf::from(cluster),
+                reply_timeout: REPLY_TIMEOUT,
                 _tunnel: Some(tunnel),
             };
             // Only a reply shows that the host can be reached, and runs a daemon.
@@ -103,7 +113,12 @@ impl Client {
     /// Fails if the file cannot be read or is not a report.
     pub(crate) fn read_report(path: &Path) -> Result<Client, Failure> {
         let report = Report::read(path)?;
-        Ok(Client { peer: ReplySource::Report(report, VecDeque::new()), socket: path.to_owned(), _tunnel: None })
+        Ok(Client {
+            peer: ReplySource::Report(report, VecDeque::new()),
+            socket: path.to_owned(),
+            reply_timeout: REPLY_TIMEOUT,
+            _tunnel: None,
+        })
     }
 
     /// Returns `true` for a daemon, which can send more events later, and `false` for a report.
@@ -134,7 +149,7 @@ impl Client {
 
     /// Returns the status of the cluster.
     pub(crate) fn request_status(&mut self) -> Result<Summary, Failure> {
-        match self.request(&ControlRequest::Status, REPLY_TIMEOUT)? {
+        match self.request(&ControlRequest::Status, self.reply_timeout)? {
             ControlResponse::Summary(summary) => Ok(*summary),
             other => Err(Failure::unexpected(&other)),
         }
@@ -142,7 +157,7 @@ impl Client {
 
     /// Returns the text of the active configuration, and the base for a change of it.
     pub(crate) fn request_config_text(&mut self) -> Result<(String, ConfigBase), Failure> {
-        match self.request(&ControlRequest::Config, REPLY_TIMEOUT)? {
+        match self.request(&ControlRequest::Config, self.reply_timeout)? {
             ControlResponse::Config { text, revision, checksum } => Ok((text, ConfigBase::new(revision, checksum))),
             other => Err(Failure::unexpected(&other)),
         }
@@ -155,7 +170,7 @@ impl Client {
 
     /// Returns the name of the connected node.
     pub(crate) fn request_node_name(&mut self) -> Result<NodeId, Failure> {
-        match self.request(&ControlRequest::Nodes, REPLY_TIMEOUT)? {
+        match self.request(&ControlRequest::Nodes, self.reply_timeout)? {
             ControlResponse::Nodes { node, .. } => Ok(node),
             other => Err(Failure::unexpected(&other)),
         }
@@ -163,7 +178,7 @@ impl Client {
 
     /// Returns the state of the ring.
     pub(crate) fn request_ring(&mut self) -> Result<Box<RingReport>, Failure> {
-        match self.request(&ControlRequest::Ring, REPLY_TIMEOUT)? {
+        match self.request(&ControlRequest::Ring, self.reply_timeout)? {
             ControlResponse::Ring(report) => Ok(report),
             other => Err(Failure::unexpected(&other)),
         }
@@ -171,7 +186,7 @@ impl Client {
 
     /// Returns the temporary and the permanent attributes.
     pub(crate) fn request_attributes(&mut self) -> Result<(TemporaryAttributes, Attributes), Failure> {
-        match self.request(&ControlRequest::Attributes, REPLY_TIMEOUT)? {
+        match self.request(&ControlRequest::Attributes, self.reply_timeout)? {
             ControlResponse::Attributes { transient, lasting, .. } => Ok((transient, lasting)),
             other => Err(Failure::unexpected(&other)),
         }
@@ -188,7 +203,7 @@ impl Client {
     /// Waits until the cluster is idle.
     pub(crate) fn wait_idle(&mut self, timeout: Duration) -> Result<(), Failure> {
         let timeout_ms = config::to_millis(timeout);
-        match self.request(&ControlRequest::WaitIdle { timeout_ms }, timeout + REPLY_TIMEOUT)? {
+        match self.request(&ControlRequest::WaitIdle { timeout_ms }, timeout + self.reply_timeout)? {
             ControlResponse::Done { .. } => Ok(()),
             other => Err(Failure::unexpected(&other)),
         }
@@ -223,7 +238,7 @@ impl Client {
     /// Subscribes to events, which are read with [`Client::next_event`]. Returns when the daemon has confirmed it: no
     /// later event is missed. The result is `true` if the daemon no longer has all events since `query.since`.
     pub(crate) fn subscribe(&mut self, query: EventQuery) -> Result<bool, Failure> {
-        match self.request(&ControlRequest::Events(query), REPLY_TIMEOUT)? {
+        match self.request(&ControlRequest::Events(query), self.reply_timeout)? {
             ControlResponse::EventsBegin { missed } => Ok(missed),
             other => Err(Failure::unexpected(&other)),
         }
@@ -243,11 +258,11 @@ impl Client {
         self.send(&ControlRequest::StoredEvents)?;
         let mut events = Vec::new();
         loop {
-            match self.receive(REPLY_TIMEOUT)? {
+            match self.receive(self.reply_timeout)? {
                 Some(ControlResponse::Event(event)) => events.push(event),
                 Some(ControlResponse::EventsEnd) => return Ok(events),
                 Some(other) => return Err(Failure::unexpected(&other)),
-                None => return Err(self.timeout_failure(REPLY_TIMEOUT)),
+                None => return Err(self.timeout_failure(self.reply_timeout)),
             }
         }
     }

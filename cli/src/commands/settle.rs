@@ -48,6 +48,7 @@ pub(super) fn wait_and_check(
     expected: &ExpectedResult,
     before: &Summary,
 ) -> Result<(), Failure> {
+    client.reply_timeout = crate::client::BUSY_REPLY_TIMEOUT;
     follow_procedures(client, context)?;
     let after = await_promotions(client, context, |after| expected.differences(before, after).is_empty())?;
     let mut complaints = expected.differences(before, &after);

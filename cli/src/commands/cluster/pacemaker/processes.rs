@@ -28,7 +28,7 @@ pub(super) struct Server {
     pub(super) resource: Option<String>,
 }
 
-/// Returns the scopes of the sessions of `su` and `runuser`. Under Pacemaker, agents start servers such as Redis in them.
+/// Returns the scopes of the sessions of `su` and `runuser`, in which agents of Pacemaker start servers.
 fn list_sessions() -> Vec<String> {
     // A host without logind has no sessions.
     let sessions = run("loginctl", &["list-sessions", "--no-legend"]).unwrap_or_default();

@@ -8,7 +8,7 @@
 use api::control::AGENT_COMMANDS;
 use std::collections::BTreeMap;
 use std::io;
-use std::os::unix::fs::symlink;
+use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 
 /// Name of the program that the links point to.
@@ -36,6 +36,15 @@ pub(crate) fn create_tools(state: &Path, socket: &Path) -> Result<BTreeMap<Strin
         Ok::<String, String>(directory.display().to_string())
     };
     let commands = make("agent-commands", command_links(&program))?;
+    if let Some(real) = PATH.split(':').map(|directory| Path::new(directory).join("docker")).find(|it| it.is_file()) {
+        let path = Path::new(&commands).join("docker");
+        // Until it is complete, it is not executable, and agents use the real program.
+        let written = std::fs::write(&path, resource_agents_io::docker_wrapper(&real))
+            .and_then(|()| std::fs::set_permissions(&path, PermissionsExt::from_mode(0o755)));
+        if let Err(error) = written {
+            tracing::warn!(%error, "cannot write {}: containers of agents may survive a stop", path.display());
+        }
+    }
     let sbin = make("agent-sbin", sbin_links(Path::new(SBIN), &program))?;
     Ok([
         ("PATH".to_owned(), format!("{commands}:{PATH}")),

@@ -49,7 +49,7 @@ pub fn invocation(commands: &CommandLines, operation: &Operation) -> Result<Invo
         OperationName::Start => LeftoverPolicy::Kept(operation.resource.clone()),
         OperationName::Stop => LeftoverPolicy::Ended(operation.resource.clone(), STOPPED),
         _ if operation.interval.is_none() => LeftoverPolicy::Checked(operation.resource.clone(), NOT_RUNNING),
-        _ => LeftoverPolicy::Free,
+        _ => LeftoverPolicy::Followed(operation.resource.clone()),
     };
     Ok(Invocation { env, lasting, ..Invocation::shell(line, operation.timeout) })
 }

@@ -68,6 +68,8 @@ pub enum LeftoverPolicy {
     KilledWithIt,
     /// Remaining processes belong to this resource.
     Kept(ResourceId),
+    /// Like `Free`. Afterwards, the processes of this resource are listed again: they may have started others.
+    Followed(ResourceId),
     /// If the invocation exits with one of these codes, the service has stopped: the remaining processes of this
     /// resource are ended.
     Ended(ResourceId, ExitCodes),

@@ -113,7 +113,8 @@ fn leftover_policy(operation: &Operation) -> LeftoverPolicy {
         OperationName::Monitor if operation.interval.is_none() => {
             LeftoverPolicy::Checked(operation.resource.clone(), NOT_RUNNING)
         }
-        OperationName::Monitor | OperationName::Notify | OperationName::MigrateTo => LeftoverPolicy::Free,
+        OperationName::Monitor => LeftoverPolicy::Followed(operation.resource.clone()),
+        OperationName::Notify | OperationName::MigrateTo => LeftoverPolicy::Free,
     }
 }
 

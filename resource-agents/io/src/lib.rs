@@ -19,5 +19,6 @@ pub use piped::PipedProcess;
 pub use pressure::watch_pressure;
 pub use process::{Runner, RunnerOptions, run};
 pub use service::{
-    EscapedProcesses, NetworkManager, ProcessIdentity, ServiceOptions, Services, image_command, program_directories,
+    EscapedProcesses, NetworkManager, ProcessIdentity, ServiceOptions, Services, docker_wrapper, image_command,
+    program_directories,
 };

@@ -269,6 +269,11 @@ async fn run_recorded(
                 finished.exit = Exit::Reported(Outcome::Error, why);
             }
         }
+        LeftoverPolicy::Followed(resource) => {
+            if let Some((mark, escaped)) = identify(resource).filter(|(_, escaped)| escaped.exists()) {
+                ServiceGroup::named(mark, escaped).order_scopes().await;
+            }
+        }
         LeftoverPolicy::KilledWithIt if matches!(finished.exit, Exit::TimedOut | Exit::Cancelled) => {
             let marks = note.iter().map(|note| note.environment().1.to_owned()).collect();
             if let Ok(Err(LeftoverError::Undead(pids))) = tokio::task::spawn_blocking(move || kill_marked(&marks)).await
@@ -294,7 +299,7 @@ async fn run_start(
     if let Exit::Code(code @ 129..=159) = finished.exit {
         finished.exit = Exit::Signal(code - 128);
     }
-    group.finish_start(start, options).await;
+    group.order_scopes().await;
     finished
 }
 

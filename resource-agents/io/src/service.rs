@@ -10,6 +10,7 @@ mod container;
 mod container_agent;
 mod container_parts;
 mod container_scope;
+mod docker_wrapper;
 mod escaped;
 mod neighbours;
 mod network_manager;
@@ -22,6 +23,7 @@ mod systemctl;
 mod unit;
 
 pub use container::{image_command, program_directories};
+pub use docker_wrapper::docker_wrapper;
 pub use escaped::EscapedProcesses;
 pub use network_manager::NetworkManager;
 pub use process_identity::ProcessIdentity;

@@ -307,6 +307,20 @@ async fn orphans_outside_the_control_group_end_with_the_stop_also_after_a_timeou
 }
 
 #[tokio::test]
+async fn the_commands_of_a_signal_handler_may_finish() {
+    let scratch = Scratch::new();
+    let (notes, _) = InvocationRecords::open(&scratch.0.join("invocations")).unwrap();
+    let options = RunnerOptions { notes: Some(notes), ..RunnerOptions::default() };
+    let resource = ResourceId::new("server").unwrap();
+    let server = |time| format!("(trap 'sleep {time} && : >done{time}' TERM; sleep 60 & : >ready{time}; wait) &");
+    let start = shell(&format!("cd {}; {} {} sleep 0.5", scratch.0.display(), server(1), server(2)), LONG);
+    run(Invocation { lasting: LeftoverPolicy::Kept(resource.clone()), ..start }, &options).await;
+    until("the handlers", || ["ready1", "ready2"].iter().all(|it| scratch.0.join(it).exists())).await;
+    run(Invocation { lasting: LeftoverPolicy::Ended(resource, &[0..=0]), ..shell("true", LONG) }, &options).await;
+    assert!(scratch.0.join("done1").exists() && scratch.0.join("done2").exists());
+}
+
+#[tokio::test]
 async fn a_job_is_killed_with_the_processes_that_have_left_its_group() {
     let scratch = Scratch::new();
     let (notes, _) = InvocationRecords::open(&scratch.0.join("invocations")).unwrap();

@@ -46,4 +46,10 @@ class Board(Bmc):
         return switch(1)
 
 
-Board({"admin": "secret"}, port=int(sys.argv[2]), address=sys.argv[3]).listen()
+board = Board({"admin": "secret"}, port=int(sys.argv[2]), address=sys.argv[3])
+while True:
+    try:
+        board.listen()
+    except AttributeError as error:
+        # pyghmi raises this for some datagrams, which then count as lost.
+        print("pyghmi:", error, file=sys.stderr)

@@ -205,6 +205,8 @@ pub fn with_state() -> Result<(), String> {
     page.hosts.run("alpha", &WAIT)?;
     page.wait_for("a replica", || on_all(&page, DATABASES).is_ok_and(|it| it.concat().contains("link_status:up")))?;
     let before = on_all(&page, DATABASES)?;
+    // An administrator has called an agent in a session that also has another process.
+    shell(&page, "alpha", "systemd-run su -c 'OCF_RESOURCE_INSTANCE=redis setsid -f sleep 1d; sleep 5555'")?;
     page.run_page(CONVERT)?;
 
     expect_containers(&page, "writer-podman-0")?;
@@ -231,6 +233,7 @@ pub fn with_state() -> Result<(), String> {
     let old = shell(&page, "alpha", "cat /run/redis/redis-server.pid; rm /run/redis/redis-server.pid")?;
     page.wait_for("the end of Redis", || page.hosts.run("alpha", &["kill", "-0", old.trim()]).is_err())?;
     page.wait_until_idle()?;
+    shell(&page, "alpha", "pgrep -fx 'sleep 5555'")?;
     shell(&page, "beta", &slow_shutdown(&format!("redis-cli ping >{}/reply", page.hosts.directory.display())))?;
     page.wait_for("the shutdown", || !page.hosts.is_on("beta"))?;
     let reply = std::fs::read_to_string(page.hosts.directory.join("reply")).unwrap_or_default();

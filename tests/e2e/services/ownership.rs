@@ -10,6 +10,7 @@ pub const FILES: &[&str] = &[
     systemd_host::NSPAWN,
     "/usr/share/pam-configs/systemd",
     "/usr/bin/podman",
+    "/usr/sbin/dockerd",
     "/bin/busybox",
     "/usr/bin/redis-server",
     "/usr/lib/ocf/resource.d/heartbeat/redis",
@@ -29,10 +30,19 @@ stop = "rm -f /run/nested"
 check = "test -e /run/nested"
 [resources.engines]
 start = """
-su - -c 'podman run --detach --network=none localhost/box:1' &&
+su - -c 'podman run --detach --network=none --restart=always localhost/box:1' &&
 podman run --detach --network=none --cgroup-manager=cgroupfs localhost/box:1 && : >/run/engines"""
 stop = "rm -f /run/engines"
 check = "test -e /run/engines"
+[resources.late]
+start = "(sleep 0.3; exec systemd-run --scope sh -c 'exec sleep 7777') & : >/run/late"
+stop = "rm -f /run/late"
+check = "test -e /run/late"
+monitor = "500ms"
+[resources.docker]
+start = "docker run --name $PACELINE_RESOURCE --detach --restart=always box || docker start other docker; : >/run/own"
+stop = "rm -f /run/own"
+check = "test -e /run/own"
 [resources.cleared]
 run = "env -i /bin/su - -c 'sleep 7777'"
 monitor = "500ms"
@@ -66,10 +76,18 @@ prefer = { beta = 100 }
 operations = [{ name = "stop", timeout = "6s" }]
 [groups.all]
 members = [
-    "redis", "login", "nested", "cleared", "engines", "session", "box", "unit", "attached", "detached", "agent", "app"
+    "redis", "login", "nested", "late", "docker", "cleared", "engines", "session",
+    "box", "unit", "attached", "detached", "agent", "app"
 ]
 prefer = { gamma = 100 }
 "#;
+
+/// Starts docker, with the image of podman and a container that belongs to no resource.
+const DOCKER: &str = r#"mkdir -p /etc/docker /var/lib/docker; mount -t tmpfs docker /var/lib/docker
+echo '{"bridge": "none", "iptables": false, "storage-driver": "vfs"}' >/etc/docker/daemon.json
+systemctl unmask containerd docker docker.socket; systemctl restart docker
+tar -C /tmp/image -c . | docker import --change 'CMD ["/bin/sh", "-c", "trap exit TERM; sleep 1d & wait"]' - box
+docker run --detach --name other box /bin/sh -c ':; trap exit TERM; sleep 1d & wait'"#;
 
 /// Deletes the PID file of Redis, and then shuts its host down.
 pub fn sessions_and_containers() -> Result<(), String> {
@@ -88,6 +106,7 @@ fn check_ownership(hosts: &Hosts) -> Result<(), String> {
     // Other users of `su` still get their session.
     shell("systemd-run --wait su nobody -s /bin/sh -c 'grep session- /proc/self/cgroup'")?;
     shell("systemd-run su nobody -s /bin/sh -c 'setsid -f sleep 5555'")?;
+    NODES.iter().try_for_each(|node| hosts.run(node, &["sh", "-ec", DOCKER]).map(drop))?;
     apply(hosts, &SERVICES.replace("@COUNT@", &count.to_string_lossy()))?;
     hosts.paceline("alpha", &["resource", "disable", "deaf", "--wait"])?;
     hosts.run("beta", &["sh", "-ec", "podman inspect --format '{{.State.Running}}' deaf | grep false"])?;
@@ -99,15 +118,15 @@ fn check_ownership(hosts: &Hosts) -> Result<(), String> {
         return Err(format!("process {pid} has survived the stop of its resource"));
     }
     hosts.paceline("alpha", &["resource", "cleanup", "--yes", "--wait"])?;
-    shell("pgrep -fx 'sleep 5555'")?;
-    shell("test $(systemctl list-units --no-legend 'paceline-container-*' | wc -l) -le 9")?;
+    shell("pgrep -fx 'sleep 5555'; docker top other")?;
+    shell("test $(systemctl list-units --no-legend 'paceline-container-*' | wc -l) -le 7")?;
     std::fs::remove_file(&count).map_err(|error| error.to_string())?;
     let incidents = hosts.paceline("alpha", &["incident"])?;
     shell("systemctl poweroff --no-block")?;
     poll_until(|| Ok(!hosts.is_on("gamma")), || "gamma does not shut down".to_owned())?;
     hosts.wait_until_idle("alpha", 2)?;
     match (std::fs::read_to_string(count).unwrap_or_default().trim(), hosts.paceline("alpha", &["incident"])?) {
-        ("12", after) if after.lines().take(3).eq(incidents.lines().take(3)) => Ok(()),
-        (servers, after) => Err(format!("{servers} of 12 servers ran while their dependent stopped:\n{after}")),
+        ("14", after) if after.lines().take(3).eq(incidents.lines().take(3)) => Ok(()),
+        (servers, after) => Err(format!("{servers} of 14 servers ran while their dependent stopped:\n{after}")),
     }
 }

@@ -1,13 +1,11 @@
 //! Keeps track of all processes of a service: with a control group or, if the daemon cannot create one, with a mark in
 //! their environment, which child processes inherit. [`EscapedProcesses`] has those that leave the group.
 
-use super::container_scope::{
-    docker_names, find_docker_containers, is_container, kill_containers, order_scopes, release_scopes,
-};
+use super::container_scope::{is_container, order_scopes, release_scopes, stop_containers};
+use super::docker_wrapper::{FILTERS, find_docker_containers};
 use super::escaped::EscapedProcesses;
 use super::process_identity::ProcessIdentity;
 use crate::leftover::marked_processes;
-use crate::process::RunnerOptions;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use resource_agents::Invocation;
@@ -16,7 +14,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
-use tokio::time::{Instant, sleep, timeout_at};
+use tokio::time::{sleep, timeout};
 
 /// Environment variable with the mark of a service.
 const MARK: &str = "PACELINE_SERVICE";
@@ -39,6 +37,7 @@ const START_SCRIPT: &str = r#"set -f -- "$PACELINE_GROUP" "$PACELINE_ESCAPED" "$
 unset PACELINE_GROUP PACELINE_ESCAPED PACELINE_START
 echo 0 >"$1/cgroup.procs" || exit 125
 exec 3>&2 2>/dev/null
+trap : HUP INT TERM
 (eval "exec $3 2>&3 3>&-")
 code=$? file=$2
 read -r pids </proc/$$/task/$$/children
@@ -70,6 +69,9 @@ impl ServiceGroup {
                 false
             }
         });
+        if let Err(error) = escaped.create_directory() {
+            tracing::warn!(%error, "cannot record processes in {}", escaped.file.display());
+        }
         ServiceGroup { mark, directory, escaped }
     }
 
@@ -86,9 +88,6 @@ impl ServiceGroup {
         let mut wrapped = start.clone();
         wrapped.env.extend(self.environment());
         let Some(directory) = &self.directory else { return wrapped };
-        if let Err(error) = self.escaped.create_directory() {
-            tracing::warn!(%error, "cannot record processes in {}", self.escaped.file.display());
-        }
         let words = [start.program.display().to_string()].into_iter().chain(start.args.clone());
         let words: Vec<_> = words.map(|word| format!("'{}'", word.replace('\'', r"'\''"))).collect();
         wrapped.env.extend([
@@ -97,13 +96,6 @@ impl ServiceGroup {
             ("PACELINE_START".to_owned(), words.join(" ")),
         ]);
         Invocation { program: "/bin/sh".into(), args: vec!["-c".to_owned(), START_SCRIPT.to_owned()], ..wrapped }
-    }
-
-    /// Records the processes that `start` has left outside the group, and orders their scopes.
-    pub(crate) async fn finish_start(&self, start: &Invocation, options: &RunnerOptions) {
-        let containers = find_docker_containers(docker_names(start), options).await;
-        self.escaped.store(&[self.record_escaped(), containers].concat());
-        self.order_scopes();
     }
 
     /// Returns arguments with which `/bin/sh` joins the group and executes the program that follows them. The program
@@ -116,7 +108,8 @@ impl ServiceGroup {
     /// Returns the environment variables for the processes of the group.
     pub(super) fn environment(&self) -> impl Iterator<Item = (String, String)> {
         let unit = std::env::var(UNIT_INVOCATION).map(|id| (UNIT_INVOCATION.to_owned(), id));
-        unit.into_iter().chain([(MARK.to_owned(), self.mark.clone())])
+        let filters = (FILTERS.to_owned(), self.escaped.docker_filters().display().to_string());
+        unit.into_iter().chain([(MARK.to_owned(), self.mark.clone()), filters])
     }
 
     /// Returns the processes outside the control group, and records them, because their parents may end.
@@ -133,14 +126,25 @@ impl ServiceGroup {
             .filter(|it| it.parent().is_none_or(|up| up.read("cgroup") != it.read("cgroup")))
     }
 
-    /// Keeps systemd from ending the containers and sessions of the group at a shutdown.
-    pub(super) fn order_scopes(&self) {
-        self.scope_leaders().for_each(order_scopes);
+    async fn record_docker_containers(&self) {
+        let containers = find_docker_containers(&self.escaped.docker_filters()).await;
+        if !containers.is_empty() {
+            self.escaped.store(&containers);
+        }
     }
 
-    /// Prepares the stop of the containers and sessions of the group.
+    /// Records the containers and sessions of the group, and keeps systemd from ending them at a shutdown.
+    pub(crate) async fn order_scopes(&self) {
+        if self.escaped.docker_filters().exists() && !self.scope_leaders().any(is_container) {
+            self.record_docker_containers().await;
+        }
+        let mut scopes = BTreeSet::new();
+        self.scope_leaders().filter(|it| scopes.insert(it.read("cgroup"))).for_each(order_scopes);
+    }
+
+    /// Prepares the stop of the containers of the group, and records its processes.
     pub(crate) fn release_scopes(&self) {
-        self.scope_leaders().for_each(release_scopes);
+        self.scope_leaders().filter(|it| is_container(*it)).for_each(release_scopes);
     }
 
     /// Returns all living processes of the group.
@@ -157,34 +161,47 @@ impl ServiceGroup {
     /// # Errors
     /// Returns the PIDs of processes that cannot be killed.
     pub(crate) async fn end_all(&self, time_limit: Duration) -> Result<(), String> {
+        self.record_docker_containers().await;
         self.release_scopes();
-        for (signal, wait) in [(Signal::SIGTERM, time_limit), (Signal::SIGKILL, KILL_WAIT)] {
-            if signal == Signal::SIGKILL {
-                kill_containers(&self.scope_leaders().filter(|it| is_container(*it)).collect::<Vec<_>>()).await;
-            }
-            let deadline = Instant::now() + wait;
-            let mut signalled = BTreeSet::new();
+        let containers: Vec<_> = self.scope_leaders().filter(|it| is_container(*it)).collect();
+        // A monitor process would pass the signal on before the engine has noted the stop.
+        let monitors = containers.iter().filter_map(|it| it.parent()).filter(|it| it.read("comm") == "conmon\n");
+        let spared: Vec<_> = monitors.chain(containers.clone()).collect();
+        let (is_empty, ()) = tokio::join!(
+            self.signal_until_empty(Signal::SIGTERM, &spared, time_limit),
+            stop_containers(&containers, time_limit)
+        );
+        if is_empty || self.signal_until_empty(Signal::SIGKILL, &[], KILL_WAIT).await {
+            let _ = fs::remove_file(self.escaped.docker_filters());
+            return Ok(());
+        }
+        Err(self.members().iter().map(|member| member.pid.to_string()).collect::<Vec<_>>().join(", "))
+    }
+
+    /// Sends a signal to all processes but the `spared` ones, and returns `true` if the group is removed in time. New
+    /// processes get the signal only when the others have ended: a handler of SIGTERM may run commands.
+    async fn signal_until_empty(&self, signal: Signal, spared: &[ProcessIdentity], wait: Duration) -> bool {
+        let rounds = async {
             loop {
                 let members = self.members();
-                if members.is_empty() && self.remove() {
-                    return Ok(());
+                if members.is_empty() {
+                    if self.remove() {
+                        return;
+                    }
+                    sleep(RETRY_PAUSE).await;
                 }
-                for member in members.iter().filter(|member| signalled.insert(member.pid)) {
+                for member in members.iter().filter(|it| !spared.contains(it)) {
                     // The process may have ended in the meantime.
                     let _ = kill(Pid::from_raw(member.pid), signal);
                 }
-                let change = async {
-                    match members.first() {
-                        Some(first) => first.wait_for_end().await,
-                        None => sleep(RETRY_PAUSE).await,
-                    }
-                };
-                if timeout_at(deadline, change).await.is_err() {
-                    break;
+                for member in members {
+                    member.wait_for_end().await;
                 }
+                // Without this, processes that end at once would keep the timeout from being noticed.
+                tokio::task::yield_now().await;
             }
-        }
-        Err(self.members().iter().map(|incarnation| incarnation.pid.to_string()).collect::<Vec<_>>().join(", "))
+        };
+        timeout(wait, rounds).await.is_ok()
     }
 
     /// Removes the group. The kernel refuses this if a process is in it, so success proves that none is left.

@@ -24,44 +24,55 @@ pub(super) fn find_containers(own: &BTreeSet<i32>) -> Vec<ProcessIdentity> {
     children.filter(|it| !own.contains(&it.pid) && is_container(*it)).collect()
 }
 
-/// Returns `true` if a process is in the control group of a container, with either cgroup manager of the engines.
+/// Returns `true` if a process is in the control group of a container.
 pub(super) fn is_container(process: ProcessIdentity) -> bool {
-    let is_engine = |it: &str| it == "docker" || it.starts_with("docker-") || it.starts_with("libpod-");
-    process.read("cgroup").split('/').any(|it| is_engine(it) && !it.starts_with("libpod-conmon-"))
+    identify(&process.read("cgroup")).is_some()
 }
 
-/// Returns the main processes of the docker containers that an invocation has started by name. They are no
-/// descendants of it, but of docker's daemon.
-pub(super) async fn find_docker_containers(names: Vec<String>, options: &RunnerOptions) -> Vec<ProcessIdentity> {
-    if names.is_empty() {
-        return Vec::new();
-    }
-    let args = ["container", "inspect", "--format={{.State.Pid}}", "--"].map(str::to_owned).into_iter().chain(names);
-    let call = Invocation { search: program_directories(), ..Invocation::new("docker", args.collect(), KILL_WAIT) };
-    let pids = Box::pin(run(call, options)).await.stdout;
-    pids.lines().filter_map(|pid| ProcessIdentity::find(pid.parse().ok()?)).filter(|it| is_container(*it)).collect()
+/// Returns the engine and the ID of the container with these control groups, for both cgroup managers of the engines.
+fn identify(groups: &str) -> Option<(&'static str, &str)> {
+    let id_after = |prefix| {
+        groups
+            .split(prefix)
+            .skip(1)
+            .filter_map(|it| it.get(..64))
+            .find(|it| it.bytes().all(|it| it.is_ascii_hexdigit()))
+    };
+    let prefixes = [("podman", "/libpod-"), ("docker", "/docker-"), ("docker", "/docker/")];
+    prefixes.into_iter().find_map(|(engine, prefix)| Some((engine, id_after(prefix)?)))
 }
 
-/// Returns the names of the containers that the agent `docker`, or `docker run` and `docker start` in a command, start.
-pub(super) fn docker_names(start: &Invocation) -> Vec<String> {
-    if start.program.ends_with("docker") {
-        let name = start.env.get("OCF_RESKEY_name").or_else(|| start.env.get("OCF_RESOURCE_INSTANCE"));
-        return name.cloned().into_iter().collect();
-    }
-    let name = |command: &str| {
-        let words = command.split([' ', '=', '"', '\'']).filter(|it| !it.is_empty());
-        let mut words = words.skip_while(|it| it.rsplit('/').next() != Some("docker")).skip(1);
-        match words.find(|it| *it != "container")? {
-            "run" => words.skip_while(|it| *it != "--name").nth(1).map(str::to_owned),
-            "start" => words.find(|it| !it.starts_with('-')).map(str::to_owned),
-            _ => None,
+/// Runs podman or docker, and returns its output if it succeeds.
+pub(super) async fn call_engine(engine: &str, args: &[&str], timeout: Duration) -> Option<String> {
+    let args = args.iter().map(|it| (*it).to_owned()).collect();
+    let call = Invocation { search: program_directories(), ..Invocation::new(engine, args, timeout) };
+    let finished = Box::pin(run(call, &RunnerOptions::default())).await;
+    (finished.exit == Exit::Code(0)).then_some(finished.stdout)
+}
+
+/// Stops containers through their engine, which would restart those with a restart policy after a signal. They are
+/// killed after `time_limit`.
+pub(super) async fn stop_containers(containers: &[ProcessIdentity], time_limit: Duration) {
+    let stop = async |process: ProcessIdentity| {
+        let (groups, seconds) = (process.read("cgroup"), time_limit.as_secs().to_string());
+        // `podman exec` puts a process into a container that may belong to another resource.
+        let is_main = process.read("status").lines().any(|it| it.starts_with("NSpid:") && it.ends_with("\t1"));
+        let deadline = tokio::time::Instant::now() + time_limit;
+        if let Some((engine, id)) = identify(&groups).filter(|_| is_main) {
+            call_engine(engine, &["stop", "-t", &seconds, id], time_limit + KILL_WAIT).await;
+        }
+        // The engine does not know the containers of other users, for example.
+        if process.is_alive() {
+            let _ = kill(Pid::from_raw(process.pid), Signal::SIGTERM);
+            let _ = tokio::time::timeout_at(deadline, process.wait_for_end()).await;
         }
     };
-    start.args.iter().flat_map(|line| line.split([';', '&', '|', '\n'])).filter_map(name).collect()
+    futures_util::future::join_all(containers.iter().copied().map(stop)).await;
+    kill_containers(containers).await;
 }
 
 /// Kills containers, and gives their monitor processes time to record this. Otherwise podman lists them as running.
-pub(super) async fn kill_containers(containers: &[ProcessIdentity]) {
+async fn kill_containers(containers: &[ProcessIdentity]) {
     let mut ending = Vec::new();
     for main in containers.iter().filter(|it| it.is_alive()) {
         ending.push(*main);
@@ -109,7 +120,10 @@ pub(super) fn release_scopes(main: ProcessIdentity) {
 }
 
 fn unit_name(main: ProcessIdentity) -> String {
-    format!("paceline-container-{}", main.pid)
+    match find_scope(main).filter(|_| !is_container(main)) {
+        Some(scope) => format!("paceline-{}", scope.trim_end_matches(".scope")),
+        None => format!("paceline-container-{}", main.pid),
+    }
 }
 
 /// Returns the scope that has this process, unless it has this daemon or systemd.
@@ -119,15 +133,4 @@ fn find_scope(process: ProcessIdentity) -> Option<String> {
     // Scopes within a service belong to another manager.
     let mut names = groups.lines().flat_map(|line| line.split('/').take_while(|it| !it.ends_with(".service")));
     names.find(|it| it.ends_with(".scope") && *it != "init.scope" && !own.contains(it)).map(str::to_owned)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_containers_that_a_command_starts_are_named() {
-        let line = "docker exec db ping --name db && /usr/bin/docker run -d --link db --name='a' i; docker start b";
-        assert_eq!(docker_names(&Invocation::shell(line, TIMEOUT)), ["a", "b"]);
-    }
 }

@@ -16,7 +16,8 @@ use std::path::{Path, PathBuf};
 /// Programs and scopes that podman starts with the first container, and that all containers use.
 const SHARED: [&str; 3] = ["aardvark-dns", "podman-pause-", "rootless-netns-"];
 
-/// File with the lines `process PID START-TIME` and `session INODE DIRECTORY`. It must not survive a reboot.
+/// File with the lines `process PID START-TIME` and `session INODE DIRECTORY`. `foreign` instead of `session` means
+/// that the session may also have processes of its user. The file must not survive a reboot.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EscapedProcesses {
     pub(super) file: PathBuf,
@@ -29,14 +30,26 @@ impl EscapedProcesses {
         EscapedProcesses { file: sibling.with_file_name("escaped").join(resource.as_str()) }
     }
 
-    /// Adds a process with its descendants and its login session. They are killed after the next stop of the resource.
+    /// Adds a process with its descendants, but not the rest of its login session. They end with the resource.
     ///
     /// # Errors
     /// Fails if the file cannot be written.
     pub fn add(&self, process: ProcessIdentity) -> io::Result<()> {
         self.create_directory()?;
-        let text = to_text(&with_descendants(vec![process], &BTreeSet::new()));
+        let tree = with_descendants(vec![process], &BTreeSet::new());
+        let sessions = tree.iter().filter_map(session_of).map(|it| format!("foreign {it}"));
+        let text = to_text(sessions.chain(tree.iter().map(process_line)));
         fs::File::options().create(true).append(true).open(&self.file)?.write_all(text.as_bytes())
+    }
+
+    /// Returns the path of the file that [`super::docker_wrapper`] writes.
+    pub(super) fn docker_filters(&self) -> PathBuf {
+        format!("{}+docker", self.file.display()).into()
+    }
+
+    /// Returns `true` if a start has left processes or containers.
+    pub(crate) fn exists(&self) -> bool {
+        self.file.exists() || self.docker_filters().exists()
     }
 
     pub(super) fn create_directory(&self) -> io::Result<()> {
@@ -50,10 +63,14 @@ impl EscapedProcesses {
         with_descendants(text.lines().filter_map(read_line).flatten().chain(children).collect(), inside)
     }
 
-    /// Replaces the content of the file.
+    /// Adds processes with their login sessions, and removes what has ended.
     pub(super) fn store(&self, processes: &[ProcessIdentity]) {
-        let text = to_text(processes);
-        if text == fs::read_to_string(&self.file).unwrap_or_default() {
+        let old = fs::read_to_string(&self.file).unwrap_or_default();
+        let kept = old.lines().filter(|line| read_line(line).is_some()).map(str::to_owned);
+        let sessions = processes.iter().filter_map(session_of).filter(|it| !old.contains(&format!("foreign {it}")));
+        let text =
+            to_text(kept.chain(processes.iter().map(process_line)).chain(sessions.map(|it| format!("session {it}"))));
+        if text == old {
             return;
         }
         let draft = self.file.with_file_name(format!(".{:x}", fastrand::u64(..)));
@@ -70,7 +87,7 @@ impl EscapedProcesses {
     }
 }
 
-/// Returns the living processes that a line of the file stands for.
+/// Returns the living processes that a line of the file stands for; `None` if the line is outdated.
 fn read_line(line: &str) -> Option<Vec<ProcessIdentity>> {
     match line.splitn(3, ' ').collect::<Vec<_>>()[..] {
         ["process", pid, started] => {
@@ -78,20 +95,29 @@ fn read_line(line: &str) -> Option<Vec<ProcessIdentity>> {
             process.is_alive().then(|| vec![process])
         }
         // After a restart, logind may give the name to another session.
-        ["session", inode, directory] if inode.parse() == Ok(fs::metadata(directory).ok()?.ino()) => {
-            Some(group_pids(directory.as_ref()).into_iter().filter_map(ProcessIdentity::find).collect())
-        }
+        [kind, inode, directory] if inode.parse() == Ok(fs::metadata(directory).ok()?.ino()) => Some(
+            group_pids(directory.as_ref())
+                .into_iter()
+                .filter(|_| kind == "session")
+                .filter_map(ProcessIdentity::find)
+                .collect(),
+        ),
         _ => None,
     }
 }
 
-fn to_text(processes: &[ProcessIdentity]) -> String {
-    let session = |it: &ProcessIdentity| {
-        let directory = directory_of(it.pid).filter(|directory| is_other_session(directory))?;
-        Some(format!("session {} {}\n", fs::metadata(&directory).ok()?.ino(), directory.display()))
-    };
-    let lines = processes.iter().map(|it| format!("process {} {}\n", it.pid, it.started));
-    lines.chain(processes.iter().filter_map(session)).collect::<BTreeSet<_>>().into_iter().collect()
+fn to_text(lines: impl Iterator<Item = String>) -> String {
+    BTreeSet::from_iter(lines).into_iter().map(|line| line + "\n").collect()
+}
+
+fn process_line(process: &ProcessIdentity) -> String {
+    format!("process {} {}", process.pid, process.started)
+}
+
+/// Returns the inode and the directory of the login session of a process.
+fn session_of(process: &ProcessIdentity) -> Option<String> {
+    let directory = directory_of(process.pid).filter(|directory| is_other_session(directory))?;
+    Some(format!("{} {}", fs::metadata(&directory).ok()?.ino(), directory.display()))
 }
 
 /// Returns `true` for the control group of a login session, unless this process runs in it, as in a sandbox.

@@ -126,7 +126,9 @@ impl SharedState {
         };
         if let Some(main) = note.main.filter(|main| main.is_alive()) {
             self.watch_process(resource, main);
-            note.group.iter().for_each(ServiceGroup::order_scopes);
+            if let Some(group) = &note.group {
+                group.order_scopes().await;
+            }
             let Some(check) = &program.check else { return ok() };
             return self
                 .run_check(task, &program.env, vec!["/bin/sh".to_owned(), "-c".to_owned(), check.clone()])

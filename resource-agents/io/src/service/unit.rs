@@ -4,7 +4,7 @@
 //! reply although it was executed. Such errors say nothing about a unit: the daemon connects again and repeats the
 //! action until the task times out.
 
-use super::container_scope::{find_containers, kill_containers, order_scopes, release_scopes};
+use super::container_scope::{find_containers, order_scopes, release_scopes, stop_containers};
 use super::{Verdict, lock, ok, package_manager, systemctl};
 use config::ResourceId;
 use futures_util::StreamExt;
@@ -296,7 +296,7 @@ impl Units {
                 drop(timeout(POLL_INTERVAL, news.changed()).await);
             }
         }
-        kill_containers(&containers).await;
+        stop_containers(&containers, Duration::ZERO).await;
         let left = self.kill_remaining(link, &state.id).await? + containers.iter().filter(|it| it.is_alive()).count();
         if left > 0 {
             return Ok((Outcome::Error, format!("cannot kill {left} processes of {}", state.id)));

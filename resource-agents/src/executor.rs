@@ -16,6 +16,7 @@
 mod answered;
 mod failed_stop;
 mod queue;
+mod queues;
 #[cfg(test)]
 mod tests;
 
@@ -29,6 +30,7 @@ use answered::AnsweredOrders;
 use config::{OperationName, ResourceId};
 use failed_stop::{FailedStop, ProgressMap};
 use queue::{NextInvocation, Queue};
+use queues::Queues;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
@@ -132,8 +134,7 @@ pub struct ExecutorOptions {
 #[derive(Debug)]
 pub struct Executor {
     options: ExecutorOptions,
-    /// Queues of resources with running, waiting or recurring operations.
-    queues: BTreeMap<ResourceId, Queue>,
+    queues: Queues,
     running: BTreeMap<InvocationId, RunningInvocation>,
     traces: ProgressMap,
     answered: AnsweredOrders,
@@ -183,7 +184,7 @@ impl Executor {
     pub fn new(options: ExecutorOptions) -> Executor {
         Executor {
             options,
-            queues: BTreeMap::new(),
+            queues: Queues::default(),
             running: BTreeMap::new(),
             traces: ProgressMap::default(),
             answered: AnsweredOrders::default(),
@@ -218,9 +219,7 @@ impl Executor {
         match input {
             Input::Perform { order, operation } => self.add_order(now, order, operation, &mut out),
             Input::CancelMonitor { resource, interval } => {
-                if let Some(queue) = self.queues.get_mut(&resource)
-                    && let Some(monitor) = queue.monitors.remove(&interval)
-                {
+                if let Some(monitor) = self.queues.open(&resource).monitors.remove(&interval) {
                     self.answered.remember(monitor.order, None);
                     self.drop_running_monitor(now, &resource, Some(interval), &mut out);
                 }
@@ -232,15 +231,14 @@ impl Executor {
                 }
             }
             Input::ServiceChanged(resource) => {
-                let monitors = self.queues.get_mut(&resource).map(|queue| &mut queue.monitors);
-                monitors.into_iter().flatten().for_each(|(_, monitor)| monitor.run_soon(now));
+                self.queues.open(&resource).monitors.values_mut().for_each(|monitor| monitor.run_soon(now));
             }
             Input::Strained => self.strained_until = Some(now + OVERLOAD_TIME),
             Input::Wake => {}
         }
         self.give_up_overdue(now, &mut out);
         self.start_due_invocations(now, &mut out);
-        self.queues.retain(|_, queue| !queue.is_idle());
+        self.queues.finish_step();
         out
     }
 
@@ -249,16 +247,16 @@ impl Executor {
     pub fn deadline(&self) -> Option<Instant> {
         let overdue = self.running.values().map(|running| running.deadline);
         let free = self.running.len() < self.slots();
-        let due = self.queues.values().filter(|_| free).filter_map(Queue::next_due);
+        let due = self.queues.candidates().take_while(|_| free).filter_map(|(_, queue)| queue.next_due());
         let has_room = !free && self.running.len() < self.slots() + MAX_EXTRA_ORDERS;
-        let held = self.queues.values().filter(|_| has_room).filter_map(|queue| self.delayed_until(queue)).min();
+        let held = self.queues.candidates().take_while(|_| has_room).filter_map(|(_, queue)| self.delayed_until(queue));
         overdue.chain(due).chain(held).min()
     }
 
     /// Returns the active recurring monitors by resource and interval.
     #[must_use]
     pub fn running_monitors(&self) -> Vec<(ResourceId, Duration)> {
-        let each = self.queues.iter().flat_map(|(name, queue)| queue.monitors.keys().map(|i| (name.clone(), *i)));
+        let each = self.queues.all().iter().flat_map(|(name, queue)| queue.monitors.keys().map(|i| (name.clone(), *i)));
         each.collect()
     }
 
@@ -269,7 +267,8 @@ impl Executor {
             InvocationPurpose::Order(order) | InvocationPurpose::FailedStop(order, _) => Some(order),
             InvocationPurpose::Recurring(_) | InvocationPurpose::Nobody => None,
         });
-        let mut orders: Vec<OrderId> = running.chain(self.queues.values().flat_map(Queue::orders)).collect();
+        let mut orders: Vec<OrderId> =
+            running.chain(self.queues.candidates().flat_map(|(_, queue)| queue.orders())).collect();
         orders.sort_unstable();
         orders
     }
@@ -297,7 +296,7 @@ impl Executor {
         if operation.name.ends_monitors() {
             self.end_monitors(now, &resource, out);
         }
-        let queue = self.queues.entry(resource.clone()).or_default();
+        let queue = self.queues.open(&resource);
         let refused = match operation.interval.filter(|i| operation.name == OperationName::Monitor && !i.is_zero()) {
             None => {
                 let refused = queue.push(now, order, operation);
@@ -327,12 +326,10 @@ impl Executor {
 
     /// Ends all recurring monitors of a resource, whose state is about to change on purpose.
     fn end_monitors(&mut self, now: Instant, resource: &ResourceId, out: &mut Vec<Output>) {
-        if let Some(queue) = self.queues.get_mut(resource) {
-            for monitor in std::mem::take(&mut queue.monitors).into_values() {
-                self.answered.remember(monitor.order, None);
-            }
-            self.drop_running_monitor(now, resource, None, out);
+        for monitor in std::mem::take(&mut self.queues.open(resource).monitors).into_values() {
+            self.answered.remember(monitor.order, None);
         }
+        self.drop_running_monitor(now, resource, None, out);
     }
 
     /// Kills the running recurring monitor (of any interval if none is given) and ignores its result.
@@ -343,7 +340,7 @@ impl Executor {
         interval: Option<Duration>,
         out: &mut Vec<Output>,
     ) {
-        let Some(id) = self.queues.get(resource).and_then(|queue| queue.running) else { return };
+        let Some(id) = self.queues.all().get(resource).and_then(|queue| queue.running) else { return };
         let running = self.running.get_mut(&id).expect("a queue names a running invocation only while it runs");
         if let InvocationPurpose::Recurring(found) = running.purpose
             && interval.is_none_or(|wanted| wanted == found)
@@ -357,7 +354,7 @@ impl Executor {
     /// Kills the running recurring monitor so that a new order does not wait for it, and makes it due again at once.
     /// Does nothing if another order waits for the monitor's result.
     fn interrupt_monitor(&mut self, now: Instant, resource: &ResourceId, out: &mut Vec<Output>) {
-        let Some(queue) = self.queues.get_mut(resource) else { return };
+        let queue = self.queues.open(resource);
         let Some(running) = queue.running.and_then(|id| self.running.get(&id)) else { return };
         let InvocationPurpose::Recurring(interval) = running.purpose else { return };
         if let Some(monitor) = queue.monitors.get_mut(&interval).filter(|monitor| monitor.order.is_none()) {
@@ -388,9 +385,7 @@ impl Executor {
         out: &mut Vec<Output>,
     ) {
         let RunningInvocation { operation, purpose, .. } = running;
-        if let Some(queue) = self.queues.get_mut(&operation.resource) {
-            queue.running = None;
-        }
+        self.queues.open(&operation.resource).running = None;
         if matches!(purpose, InvocationPurpose::Order(_) | InvocationPurpose::FailedStop(..)) {
             self.last_answer = Some(now);
         }
@@ -426,8 +421,7 @@ impl Executor {
         elapsed: Duration,
         out: &mut Vec<Output>,
     ) {
-        let queue = self.queues.get_mut(&operation.resource);
-        let Some(monitor) = queue.and_then(|queue| queue.monitors.get_mut(&interval)) else { return };
+        let Some(monitor) = self.queues.open(&operation.resource).monitors.get_mut(&interval) else { return };
         let order = monitor.order.take();
         let changed = monitor.last.replace(verdict.0) != Some(verdict.0);
         monitor.schedule_next(now, interval);
@@ -465,7 +459,7 @@ impl Executor {
         loop {
             let full = self.strained_until.is_some() && self.running.len() >= self.slots() * OVERLOAD_FACTOR;
             let is_held = |queue: &Queue| full && self.delayed_until(queue).is_some_and(|until| until > now);
-            let able = self.queues.iter().filter(|(_, queue)| !is_held(queue));
+            let able = self.queues.candidates().filter(|(_, queue)| !is_held(queue));
             let next = able.filter_map(|(name, queue)| Some((queue.next_invocation(now)?, name))).min();
             let Some((next, resource)) = next.map(|(next, name)| (next, name.clone())) else { return };
             let most = match next {
@@ -475,7 +469,7 @@ impl Executor {
             if self.running.len() >= most {
                 return;
             }
-            let queue = self.queues.get_mut(&resource).expect("the resource was chosen from the queues");
+            let queue = self.queues.open(&resource);
             let (purpose, operation) = match next {
                 NextInvocation::Order { .. } => {
                     let waiting =
@@ -507,7 +501,7 @@ impl Executor {
     ) {
         self.last_invocation += 1;
         let id = InvocationId(self.last_invocation);
-        self.queues.entry(operation.resource.clone()).or_default().running = Some(id);
+        self.queues.open(&operation.resource).running = Some(id);
         self.running
             .insert(id, RunningInvocation { deadline: now + operation.timeout + REPORT_GRACE, operation, purpose });
         out.push(match work {

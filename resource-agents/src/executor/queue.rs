@@ -155,6 +155,12 @@ impl Queue {
         first.or_else(|| self.monitors.values().filter_map(|monitor| monitor.due).min())
     }
 
+    /// Returns the time and the interval of the next monitor, if the queue waits for nothing else.
+    pub(super) fn timer(&self) -> Option<(Instant, Duration)> {
+        let due = self.monitors.iter().filter_map(|(interval, monitor)| Some((monitor.due?, *interval)));
+        due.min().filter(|_| self.running.is_none() && self.orders().next().is_none())
+    }
+
     /// Returns the orders that wait here or for the next result of a recurring monitor.
     pub(super) fn orders(&self) -> impl Iterator<Item = OrderId> {
         let monitors = self.monitors.values().filter_map(|monitor| monitor.order);

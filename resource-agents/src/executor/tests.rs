@@ -104,7 +104,7 @@ fn a_start_is_carried_out_and_answered() {
     assert_eq!(scenario.exits(1, 0), ["report 7 web start ok"]);
     assert_eq!(scenario.executor.unanswered_orders(), []);
     assert_eq!(scenario.executor.deadline(), None);
-    assert!(scenario.executor.queues.is_empty() && scenario.executor.running.is_empty(), "no state remains");
+    assert!(scenario.executor.queues.all().is_empty() && scenario.executor.running.is_empty(), "no state remains");
 }
 
 #[test]
@@ -561,7 +561,7 @@ fn after_a_failed_stop_the_agent_is_asked_whether_the_service_still_runs() {
         scenario.exits(1, 0);
         scenario.perform(2, stop("web"));
         assert_eq!(failed_stop(&mut scenario, 2, 1, asked), [format!("report 2 web stop {outcome}")], "{asked}");
-        assert!(scenario.executor.queues.is_empty() && scenario.executor.running.is_empty(), "no state remains");
+        assert!(scenario.executor.queues.all().is_empty() && scenario.executor.running.is_empty(), "no state remains");
     }
 }
 

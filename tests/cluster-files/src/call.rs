@@ -120,7 +120,7 @@ const PARAMETER: &str = "OCF_RESKEY_";
 const FROM_CLUSTER: &str = "CRM_meta_";
 
 /// Variables that the daemon and shells set for every program.
-const USUAL: [&str; 7] = ["HA_SBIN_DIR", "LANG", "OLDPWD", "PATH", "PWD", "SHLVL", "_"];
+const USUAL: [&str; 8] = ["HA_SBIN_DIR", "LANG", "OLDPWD", "PATH", "PWD", "SHLVL", "XDG_SESSION_CLASS", "_"];
 
 impl Call {
     /// Reads a call from the last argument and the environment of an agent. Returns `None` if the call is for another

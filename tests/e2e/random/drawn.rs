@@ -168,7 +168,7 @@ impl DrawnRun<'_> {
                 }
                 self.set_mode(node, self.trial.period().usual_mode(node))
             }
-            Step::Ticket(true) => self.change(&["ticket", "grant", TICKET, "--yes"]),
+            Step::Ticket(true) => self.change(&["ticket", "grant", TICKET]),
             Step::Ticket(false) => self.change(&["ticket", "revoke", TICKET]),
             Step::Cleanup(name) => {
                 let words: Vec<&str> = ["resource", "cleanup"].into_iter().chain(name.as_deref()).collect();
@@ -230,7 +230,7 @@ impl DrawnRun<'_> {
         let deadline = Instant::now() + CHANGE_TIMEOUT;
         loop {
             let node = self.nodes[self.rng.usize(..self.nodes.len())];
-            match self.sandbox.paceline(node, words) {
+            match self.sandbox.paceline(node, &[words, &["--yes"]].concat()) {
                 Ok(_) => return Ok(()),
                 Err(error) if Instant::now() > deadline => return Err(error),
                 Err(_) => std::thread::sleep(CHECK_INTERVAL),
@@ -242,7 +242,7 @@ impl DrawnRun<'_> {
     /// cannot move to every node.
     fn try_change(&mut self, words: &[&str]) -> Result<(), String> {
         let node = self.nodes[self.rng.usize(..self.nodes.len())];
-        self.sandbox.run_on(node, words).map(drop)
+        self.sandbox.run_on(node, &[words, &["--yes"]].concat()).map(drop)
     }
 
     /// Saves cluster files, logs and recorded calls. Returns a message with the path.

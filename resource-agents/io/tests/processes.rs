@@ -312,8 +312,9 @@ async fn the_commands_of_a_signal_handler_may_finish() {
     let (notes, _) = InvocationRecords::open(&scratch.0.join("invocations")).unwrap();
     let options = RunnerOptions { notes: Some(notes), ..RunnerOptions::default() };
     let resource = ResourceId::new("server").unwrap();
-    let server =
-        |time| format!("(trap 'trap : TERM; sleep {time} && : >done{time}' TERM; sleep 60 & : >ready{time}; wait) &");
+    let server = |time| {
+        format!("(trap 'trap : TERM; sh -c \"sleep {time}; : >done{time}\"' TERM; sleep 60 & : >ready{time}; wait) &")
+    };
     let start = shell(&format!("cd {}; {} {} sleep 0.5", scratch.0.display(), server(1), server(2)), LONG);
     run(Invocation { lasting: LeftoverPolicy::Kept(resource.clone()), ..start }, &options).await;
     until("the handlers", || ["ready1", "ready2"].iter().all(|it| scratch.0.join(it).exists())).await;

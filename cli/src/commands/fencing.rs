@@ -240,7 +240,12 @@ fn switch_on(client: &mut Client, target: &NodeId, context: &Context<'_>) -> Res
             Some(Readiness { on_failure: Some(why), .. }) => {
                 return Err(Failure::refused(format!("{target} was not switched on")).because(why));
             }
-            _ => return Ok(()),
+            _ if event.kind == EventKind::SwitchedOn => return Ok(()),
+            // The state is newer than this event.
+            _ => {
+                context.output.line(&format!("{target} was switched on"));
+                return Ok(());
+            }
         }
     }
     let message = format!("{target} was not switched on within {} s", FENCING_TIMEOUT.as_secs());

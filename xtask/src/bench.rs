@@ -3,6 +3,8 @@
 mod corosync;
 mod member;
 mod paceline;
+mod sandbox;
+mod scale;
 pub mod scheduler;
 mod table;
 mod watch;
@@ -36,6 +38,8 @@ enum Benchmark {
     Remote(Forwarded),
     /// Measure the ring in network namespaces (as root), and corosync with encryption if it is installed
     Ring(RingOptions),
+    /// Measure the CPU time of small events and the memory of three daemons with up to thousands of resources
+    Scale(scale::ScaleOptions),
     /// Count the instructions of the scheduler with valgrind and compare them with the recorded figures
     Scheduler(scheduler::SchedulerOptions),
     /// Measure how fast services start, fail over and recover on three hosts with systemd (as root), and compare with
@@ -90,6 +94,7 @@ pub fn run(options: &BenchOptions) -> Result<bool> {
     match &options.what {
         Benchmark::Remote(words) => words.bench("remote"),
         Benchmark::Ring(options) => bench_ring(options),
+        Benchmark::Scale(options) => scale::run(options),
         Benchmark::Scheduler(options) => Ok(scheduler::run(options)? != Some(false)),
         Benchmark::Services(words) => words.bench("speed"),
         Benchmark::Stacks(words) => {

@@ -63,6 +63,9 @@ const OVERLOAD_TIME: Duration = Duration::from_secs(3);
 /// cluster measures the time of a start in the same way, and allows for this delay.
 const MAX_START_DELAY: Duration = Duration::from_secs(5);
 
+/// Number of resources from which monitors that are almost due run together, so that the daemon wakes up less often.
+const MANY_RESOURCES: usize = 100;
+
 /// Event for the executor.
 #[derive(Clone, Debug)]
 pub enum Input {
@@ -258,6 +261,12 @@ impl Executor {
     pub fn running_monitors(&self) -> Vec<(ResourceId, Duration)> {
         let each = self.queues.all().iter().flat_map(|(name, queue)| queue.monitors.keys().map(|i| (name.clone(), *i)));
         each.collect()
+    }
+
+    /// Returns the intervals of the active recurring monitors of a resource.
+    #[must_use]
+    pub fn monitors_of(&self, resource: &ResourceId) -> Vec<Duration> {
+        self.queues.all().get(resource).into_iter().flat_map(|queue| queue.monitors.keys().copied()).collect()
     }
 
     /// Returns the unanswered orders, sorted by their IDs.
@@ -456,11 +465,12 @@ impl Executor {
     /// Starts the invocations that may run now: orders before recurring monitors, and the longest waiting first.
     fn start_due_invocations(&mut self, now: Instant, out: &mut Vec<Output>) {
         self.strained_until = self.strained_until.filter(|until| *until > now);
+        let early = self.queues.all().len() >= MANY_RESOURCES;
         loop {
             let full = self.strained_until.is_some() && self.running.len() >= self.slots() * OVERLOAD_FACTOR;
             let is_held = |queue: &Queue| full && self.delayed_until(queue).is_some_and(|until| until > now);
             let able = self.queues.candidates().filter(|(_, queue)| !is_held(queue));
-            let next = able.filter_map(|(name, queue)| Some((queue.next_invocation(now)?, name))).min();
+            let next = able.filter_map(|(name, queue)| Some((queue.next_invocation(now, early)?, name))).min();
             let Some((next, resource)) = next.map(|(next, name)| (next, name.clone())) else { return };
             let most = match next {
                 NextInvocation::Order { .. } | NextInvocation::Asked { .. } => self.slots() + MAX_EXTRA_ORDERS,

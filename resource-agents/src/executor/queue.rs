@@ -5,6 +5,9 @@ use crate::operation::{Operation, OrderId};
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
+/// A monitor is almost due if its interval divided by this number is left.
+const EARLY_DIVISOR: u32 = 50;
+
 /// Maximum number of waiting orders of a resource. A DC sends one or two at a time; more indicate an error of the DC.
 const MAX_WAITING: usize = 16;
 
@@ -119,8 +122,8 @@ impl Queue {
         added
     }
 
-    /// Returns the invocation that could start now.
-    pub(super) fn next_invocation(&self, now: Instant) -> Option<NextInvocation> {
+    /// Returns the invocation that could start now. With `early`, this includes a monitor that is almost due.
+    pub(super) fn next_invocation(&self, now: Instant, early: bool) -> Option<NextInvocation> {
         if self.running.is_some() {
             return None;
         }
@@ -128,7 +131,8 @@ impl Queue {
             return Some(NextInvocation::Order { since: first.since });
         }
         let due = self.monitors.iter().filter_map(|(interval, monitor)| {
-            let (due, interval) = (monitor.due.filter(|due| *due <= now)?, *interval);
+            let until = if early { now + *interval / EARLY_DIVISOR } else { now };
+            let (due, interval) = (monitor.due.filter(|due| *due <= until)?, *interval);
             let asked = monitor.order.is_some();
             Some(if asked {
                 NextInvocation::Asked { since: due, interval }

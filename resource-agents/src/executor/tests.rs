@@ -658,3 +658,17 @@ fn no_agent_removes_an_address_of_the_node() {
     }
     assert_eq!(scenario.perform(7, moves("10.0.0.50", stop("ip"))), ["start 1 ip stop"]);
 }
+
+#[test]
+fn with_many_resources_monitors_that_are_almost_due_run_together() {
+    for (count, together) in [(99, 1), (100, 5)] {
+        let mut scenario = Scenario::new(8);
+        let first = scenario.now;
+        for number in 1..=count {
+            scenario.perform(number, monitor(&format!("r{number}")));
+            scenario.exits(number, 0);
+            scenario.now += INTERVAL / 200;
+        }
+        assert_eq!(scenario.sleep(first + INTERVAL - scenario.now).len(), together);
+    }
+}

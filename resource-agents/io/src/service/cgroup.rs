@@ -12,7 +12,9 @@ use resource_agents::Invocation;
 use std::collections::BTreeSet;
 use std::fs;
 use std::io;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
+use std::sync::OnceLock;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
@@ -222,6 +224,10 @@ fn remove(directory: &Path) -> io::Result<()> {
 }
 
 fn child_groups(directory: &Path) -> Vec<PathBuf> {
+    // Most groups have none. Their number of links shows this faster than the list of their files.
+    if fs::metadata(directory).is_ok_and(|it| it.nlink() == 2) {
+        return Vec::new();
+    }
     let entries = fs::read_dir(directory).into_iter().flatten().flatten();
     entries.filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_dir())).map(|entry| entry.path()).collect()
 }
@@ -243,12 +249,17 @@ pub(super) fn own_directory() -> Option<PathBuf> {
 
 /// Returns the directory of the control group of a process.
 pub(super) fn directory_of(pid: i32) -> Option<PathBuf> {
-    let mounts = fs::read_to_string("/proc/self/mountinfo").ok()?;
+    static MOUNT: OnceLock<PathBuf> = OnceLock::new();
+    let mount = MOUNT.get().or_else(|| find_mount().map(|found| MOUNT.get_or_init(|| found)))?;
     let groups = fs::read_to_string(format!("/proc/{pid}/cgroup")).ok()?;
+    Some(mount.join(groups.lines().find_map(|line| line.strip_prefix("0::/"))?))
+}
+
+/// Returns the mount point of cgroups version 2. A host with containers has thousands of mounts.
+fn find_mount() -> Option<PathBuf> {
+    let mounts = fs::read_to_string("/proc/self/mountinfo").ok()?;
     let mount = mounts.lines().find(|line| line.split_once(" - ").is_some_and(|(_, of)| of.starts_with("cgroup2 ")))?;
-    let mount = Path::new(mount.split(' ').nth(4)?);
-    let own = groups.lines().find_map(|line| line.strip_prefix("0::/"))?;
-    Some(mount.join(own))
+    mount.split(' ').nth(4).map(PathBuf::from)
 }
 
 /// Returns `true` if a process is frozen, as in a paused container.

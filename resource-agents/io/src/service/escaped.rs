@@ -59,7 +59,8 @@ impl EscapedProcesses {
     /// Returns the living processes, given those `inside` the control group.
     pub(super) fn find(&self, inside: &BTreeSet<i32>) -> Vec<ProcessIdentity> {
         let text = fs::read_to_string(&self.file).unwrap_or_default();
-        let children = inside.iter().flat_map(|pid| ProcessIdentity::children_of(*pid));
+        let children = inside.iter().flat_map(|pid| ProcessIdentity::child_pids(*pid));
+        let children = children.filter(|pid| !inside.contains(pid)).filter_map(ProcessIdentity::find);
         with_descendants(text.lines().filter_map(read_line).flatten().chain(children).collect(), inside)
     }
 

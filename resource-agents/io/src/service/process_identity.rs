@@ -36,8 +36,12 @@ impl ProcessIdentity {
     /// Returns the living children of the main thread of a process.
     #[must_use]
     pub fn children_of(pid: i32) -> Vec<ProcessIdentity> {
+        ProcessIdentity::child_pids(pid).into_iter().filter_map(ProcessIdentity::find).collect()
+    }
+
+    pub(super) fn child_pids(pid: i32) -> Vec<i32> {
         let list = fs::read_to_string(format!("/proc/{pid}/task/{pid}/children")).unwrap_or_default();
-        list.split_whitespace().filter_map(|pid| ProcessIdentity::find(pid.parse().ok()?)).collect()
+        list.split_whitespace().filter_map(|pid| pid.parse().ok()).collect()
     }
 
     /// Returns the text of a file in `/proc/PID`; empty if the process has ended.

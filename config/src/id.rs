@@ -67,6 +67,7 @@ macro_rules! name {
 
             /// Returns the name as text.
             #[must_use]
+            #[inline]
             pub fn as_str(&self) -> &str {
                 &self.0
             }
@@ -168,7 +169,7 @@ impl ResourceId {
     /// Returns the name in the cluster file, without an instance number.
     #[must_use]
     pub fn base_name(&self) -> &str {
-        self.0.split_once(':').map_or(&self.0, |(name, _)| name)
+        self.0.bytes().position(|it| it == b':').map_or(&self.0, |end| &self.0[..end])
     }
 
     /// Returns the number of an instance, such as 2 for `web:2`.

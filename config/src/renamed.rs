@@ -18,6 +18,9 @@ impl Config {
     /// apart. Otherwise, none of them counts as renamed.
     #[must_use]
     pub fn renamed_in(&self, next: &Config) -> Renames {
+        if self.written.resource_names().eq(next.written.resource_names()) {
+            return Renames::new();
+        }
         let (mut before, mut renames) = (Cow::Borrowed(self), Renames::new());
         loop {
             // Groups and clones have the same definition only once the new names of their resources are known.

@@ -24,7 +24,7 @@ pub use resource::{Resource, ResourceKind, Tag};
 pub use rule::{Combine, Comparison, Condition, DateParts, DateTest, Rule, ValueSource, ValueType};
 
 use crate::agent::AgentRef;
-use crate::constraint::Constraints;
+use crate::constraint::{Constraints, Location, RuleScore};
 use crate::id::ResourceId;
 use crate::meta::MetaAttributes;
 use crate::operation::{Operation, OperationOptions};
@@ -61,7 +61,7 @@ pub struct Configuration {
     pub unfencing: bool,
     /// Fencing levels from `[[fencing-level]]` tables, or from the fencing topology of a CIB.
     pub fencing_levels: Vec<FencingLevel>,
-    /// Timeouts that agents advise for their operations.
+    /// Timeouts that agents advise for their operations, sorted by agent.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub advised_timeouts: Vec<AdvisedTimeouts>,
 }
@@ -90,6 +90,31 @@ impl Configuration {
         rules.extend(set_rules(&self.resource_defaults).chain(set_rules(&self.operation_defaults)));
         rules.extend(set_rules(&self.properties));
         rules
+    }
+
+    /// Returns the node attributes that rules, scores and colocations name.
+    #[must_use]
+    pub fn used_attributes(&self) -> BTreeSet<String> {
+        let of_nodes = self.nodes.iter().flat_map(|it| set_rules(&it.attributes).chain(set_rules(&it.utilization)));
+        let of_sets = self.set_rules().into_iter().chain(of_nodes).map(|(_, rule)| rule);
+        let mut rules = Vec::from_iter(of_sets.chain(self.constraints.rules()));
+        let mut names =
+            BTreeSet::from_iter(self.constraints.colocations.iter().filter_map(|it| it.node_attribute.clone()));
+        for rule in self.constraints.locations.iter().flat_map(Location::rules) {
+            if let RuleScore::Attribute(name) = &rule.score {
+                names.insert(name.clone());
+            }
+        }
+        while let Some(rule) = rules.pop() {
+            for condition in &rule.conditions {
+                match condition {
+                    Condition::Attribute { attribute, .. } => drop(names.insert(attribute.clone())),
+                    Condition::Rule(inner) => rules.push(inner),
+                    Condition::Date { .. } | Condition::Resource { .. } | Condition::Operation { .. } => {}
+                }
+            }
+        }
+        names
     }
 
     /// Returns every name that a constraint can use: all kinds of resources with their contents, templates, and tags.
@@ -142,10 +167,14 @@ impl Resource {
     /// Returns the direct contents of the resource.
     #[must_use]
     pub fn parts(&self) -> Vec<&Resource> {
+        self.children().iter().collect()
+    }
+
+    fn children(&self) -> &[Resource] {
         match &self.kind {
-            ResourceKind::Primitive(_) => Vec::new(),
-            ResourceKind::Group(members) => members.iter().collect(),
-            ResourceKind::Clone(child) => vec![child],
+            ResourceKind::Primitive(_) => &[],
+            ResourceKind::Group(members) => members,
+            ResourceKind::Clone(child) => std::slice::from_ref(child),
         }
     }
 
@@ -185,7 +214,7 @@ impl Resource {
         if self.id == name {
             return Some(vec![self]);
         }
-        let mut below = self.parts().into_iter().find_map(|part| part.chain(name))?;
+        let mut below = self.children().iter().find_map(|part| part.chain(name))?;
         below.insert(0, self);
         Some(below)
     }
@@ -205,7 +234,7 @@ impl Resource {
     #[must_use]
     pub fn with_contents(&self) -> Vec<&Resource> {
         let mut all = vec![self];
-        all.extend(self.parts().into_iter().flat_map(Resource::with_contents));
+        all.extend(self.children().iter().flat_map(Resource::with_contents));
         all
     }
 }

@@ -9,6 +9,7 @@
 //! what follows from its new state as a whole (a new plan, new input for the fencer, a reply to a client), and repeats
 //! this until nothing changes.
 
+mod cache_check;
 mod client;
 mod clocks;
 mod dampening;
@@ -27,12 +28,12 @@ mod report;
 mod requests;
 mod shutdown;
 
+pub use crate::summary::SummarySource;
 pub use interface::{Effect, Input, InvocationKey, NodeOptions, RemoteEvent};
 pub use plan::scheduler_request::{SchedulerRequest, SchedulerResult};
 
 use crate::controller::{Controller, ControllerOutput};
 use crate::host_check::{CheckStep, OpenChecks};
-use crate::remote::FromRemote;
 use crate::shell::{ClientId, Moment};
 use crate::transition::OwedNotifications;
 use api::event::EventKind;
@@ -79,15 +80,10 @@ use std::time::Instant;
 /// Maximum number of outputs of all parts in one step. More mean an endless loop.
 const MAX_OUTPUTS: u32 = 100_000;
 
-/// Maximum number of inputs from a backlog after which the node checks its state as a whole.
-const MAX_DEFERRED: u32 = 64;
-
 /// State machine of a node.
 #[derive(Debug)]
 pub struct Node {
     member: Member,
-    /// Number of inputs from a backlog since the last complete step.
-    deferred: u32,
     executor: LocalExecutor,
     fencer: LocalFencer,
     unstable: UnstableNodes,
@@ -144,7 +140,6 @@ impl Node {
             Controller::new(options.me.clone(), options.incarnation, options.release, cib, options.founding);
         Ok(Node {
             member: Member::new(options.me, controller, options.events),
-            deferred: 0,
             executor,
             alerts: Alerts::new(options.fencer.agent_directories.clone()),
             fencer: LocalFencer::new(Fencer::new(options.fencer, options.seed)),
@@ -160,7 +155,7 @@ impl Node {
             introductions: Introductions::default(),
             dismissals: Dismissals::default(),
             jobs: Jobs::default(),
-            last_known: Remembered(options.last_known),
+            last_known: Remembered::new(options.last_known),
             leave: LeaveProgress::default(),
             unmanaged: BTreeSet::new(),
             plans: PlanCache::default(),
@@ -177,11 +172,6 @@ impl Node {
 
     /// Processes an input and returns the resulting effects.
     pub fn step(&mut self, now: Moment, input: Input) -> Vec<Effect> {
-        self.member.has_backlog = false;
-        self.run_whole_step(now, input)
-    }
-
-    fn run_whole_step(&mut self, now: Moment, input: Input) -> Vec<Effect> {
         if self.member.stopped {
             return Vec::new();
         }
@@ -190,36 +180,6 @@ impl Node {
             self.member.record_event(now, EventKind::DaemonStarted, Some(me), text);
         }
         self.handle_input(now, input);
-        self.finish_step(now)
-    }
-
-    /// Processes an input like [`Node::step`] while further inputs are queued. The caller must pass these next.
-    ///
-    /// The check of the whole state takes longer with each node and resource. So after a delivery or report that
-    /// changes only the status, a later step does it for several of them at once.
-    pub fn step_with_backlog(&mut self, now: Moment, input: Input) -> Vec<Effect> {
-        self.member.has_backlog = true;
-        let is_frequent = match &input {
-            Input::Remote { event: RemoteEvent::Received(message), .. } => matches!(**message, FromRemote::Report(_)),
-            other => matches!(other, Input::Delivered(_)),
-        };
-        if !is_frequent || !self.is_synced() || self.member.stopped || self.deferred >= MAX_DEFERRED {
-            return self.run_whole_step(now, input);
-        }
-        let state = |node: &Node| (node.generation(), node.is_synced(), node.is_quorate());
-        let (before, mut budget) = (state(self), MAX_OUTPUTS);
-        self.handle_input(now, input);
-        self.handle_outputs(now, &mut budget);
-        if state(self) != before {
-            return self.finish_step(now);
-        }
-        self.deferred += 1;
-        self.remote.address_replies(std::mem::take(&mut self.member.effects))
-    }
-
-    /// Handles deadlines, outputs and their consequences, until nothing changes.
-    fn finish_step(&mut self, now: Moment) -> Vec<Effect> {
-        self.deferred = 0;
         self.wake(now);
         let mut budget = MAX_OUTPUTS;
         self.handle_outputs(now, &mut budget);
@@ -472,7 +432,7 @@ impl Node {
                 self.member.moved |= self.member.clients.hold.take().is_some();
                 self.leave.begin(&mut self.member, now);
             }
-            Input::Wake => {}
+            Input::Wake => self.end_waits_for_others(now),
         }
     }
 
@@ -544,7 +504,17 @@ impl Node {
         }
     }
 
-    /// Wakes every part whose deadline has passed. Runs in each complete step, whatever its input.
+    /// Handles the deadlines after which another node is fenced, or an operation there counts as failed. Only
+    /// [`Input::Wake`] shows that its reply is not in a queue of this node.
+    fn end_waits_for_others(&mut self, now: Moment) {
+        let lost = self.returns.failed_restarts(&self.member, now);
+        self.alerts.on_member_changes(&mut self.member, now, &lost);
+        self.member.moved |= self.returns.expire(now);
+        self.remote.expire(now);
+        self.dc_state.iter_mut().for_each(|dc_state| dc_state.expire_orders(&mut self.member, now));
+    }
+
+    /// Wakes every part whose deadline has passed. Runs in each step, whatever its input.
     fn wake(&mut self, now: Moment) {
         self.member.controller.wake(now.at);
         if self.executor.deadline().is_some_and(|deadline| deadline <= now.at) {
@@ -553,9 +523,6 @@ impl Node {
         if self.fencer.deadline().is_some_and(|deadline| deadline <= now.at) {
             self.fencer.step(&mut self.member, now, fencing::Input::Wake);
         }
-        let lost = self.returns.failed_restarts(&self.member, now);
-        self.alerts.on_member_changes(&mut self.member, now, &lost);
-        self.member.moved |= self.returns.expire(now);
         self.restarts.expire(&mut self.member, now);
         self.introductions.send_due(&mut self.member, now);
         self.incidents.expire(&mut self.member, now.at);

@@ -146,7 +146,7 @@ fn complete_schedule(
     let ends = held.pauses.iter().map(|pause| pause.until_wall_ms);
     Ok(Schedule {
         placement: placement(&answer),
-        graph,
+        graph: Arc::new(graph),
         continues: answer.continues,
         reasons: placement_reasons(&answer),
         intended: intended_stops(facts, &answer),

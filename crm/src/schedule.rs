@@ -15,7 +15,7 @@ pub struct Schedule {
     /// Target nodes of each primitive: one, several (instances of a clone), or none.
     pub placement: BTreeMap<ResourceId, Vec<TargetPlace>>,
     /// Actions that lead to the target state; empty if it is reached.
-    pub graph: Graph,
+    pub graph: Arc<Graph>,
     /// `true` if instances of a clone must restart, but wait for their turn.
     pub continues: bool,
     /// Steps of roll-outs that the CIB must have before the actions are valid.

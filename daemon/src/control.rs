@@ -13,7 +13,7 @@ use futures_util::stream::unfold;
 use http_body_util::combinators::UnsyncBoxBody;
 use http_body_util::{BodyExt, Full, Limited, StreamBody};
 use hyper::body::{Frame, Incoming};
-use hyper::header::{CONNECTION, CONTENT_TYPE, HeaderValue};
+use hyper::header::CONTENT_TYPE;
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Method, Request, Response};
@@ -57,8 +57,10 @@ type ReplyBody = UnsyncBoxBody<Bytes, io::Error>;
 pub enum ClientReply {
     /// Reply to a single client.
     One(ControlResponse),
-    /// Lines of JSON that are already encoded, such as a summary for several clients.
+    /// Lines of JSON that are already encoded, such as stored events.
     Shared(Bytes),
+    /// Line that another thread is still encoding. Later replies wait for it.
+    Later(oneshot::Receiver<Bytes>),
 }
 
 impl From<ControlResponse> for ClientReply {
@@ -68,19 +70,13 @@ impl From<ControlResponse> for ClientReply {
 }
 
 impl ClientReply {
-    /// Appends the reply to `text` as a line of JSON.
-    ///
-    /// # Errors
-    /// Fails if the reply cannot be encoded as JSON.
-    pub fn write_to(&self, text: &mut Vec<u8>) -> serde_json::Result<()> {
+    /// Returns the reply as one or more lines of JSON.
+    pub(crate) async fn into_lines(self) -> io::Result<Bytes> {
         match self {
-            ClientReply::One(response) => {
-                serde_json::to_writer(&mut *text, response)?;
-                text.push(b'\n');
-            }
-            ClientReply::Shared(line) => text.extend_from_slice(line),
+            ClientReply::One(response) => encode(&response),
+            ClientReply::Shared(lines) => Ok(lines),
+            ClientReply::Later(line) => line.await.map_err(io::Error::other),
         }
-        Ok(())
     }
 }
 
@@ -230,12 +226,7 @@ impl Session {
         if has_events && status == 200 {
             return reply(status, "text/event-stream", self.events(queue, first));
         }
-        let mut response = reply_with_json(status, self.encode(first).await?)?;
-        if has_events {
-            // The status that the client also requested may follow the refusal.
-            response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
-        }
-        Ok(response)
+        reply_with_json(status, self.encode(first).await?)
     }
 
     /// Returns the body of a response with events, which ends with [`ControlResponse::EventsEnd`].
@@ -251,40 +242,43 @@ impl Session {
                 return Some((Err(io::ErrorKind::ConnectionReset.into()), None));
             }
             let is_end = replies.iter().any(|reply| matches!(reply, ClientReply::One(ControlResponse::EventsEnd)));
-            let text = encode_events(std::mem::take(&mut replies)).map(|text| Frame::data(text.into()));
+            let text = encode_events(std::mem::take(&mut replies)).await.map(|text| Frame::data(text.into()));
             Some((text, (!is_end).then_some((session, queue, replies))))
         });
         StreamBody::new(parts).boxed_unsync()
     }
 
     /// Encodes a reply as a line of JSON, without the secrets that the user may not see.
-    async fn encode(&self, reply: ClientReply) -> io::Result<Vec<u8>> {
+    async fn encode(&self, reply: ClientReply) -> io::Result<Bytes> {
         match reply {
             ClientReply::One(response) if !self.caller.is_admin(&self.access.borrow()) => {
                 // Finding the secrets of a large cluster file takes long, and the node uses this thread.
-                spawn_blocking(move || encode(&response.without_secrets().into())).await?
+                spawn_blocking(move || encode(&response.without_secrets())).await?
             }
             // Shared replies are summaries and events, which contain no secrets.
-            reply => encode(&reply),
+            reply => reply.into_lines().await,
         }
     }
 }
 
-/// Encodes a reply as a line of JSON, or several lines.
-fn encode(reply: &ClientReply) -> io::Result<Vec<u8>> {
-    let mut text = Vec::new();
-    reply.write_to(&mut text)?;
-    Ok(text)
+/// Encodes a response as a line of JSON.
+///
+/// # Errors
+/// Fails if JSON cannot express a value.
+pub fn encode(response: &ControlResponse) -> io::Result<Bytes> {
+    let mut line = serde_json::to_vec(response)?;
+    line.push(b'\n');
+    Ok(line.into())
 }
 
 /// Encodes replies as server-sent events. Their ids are the numbers of the events.
-fn encode_events(replies: Vec<ClientReply>) -> io::Result<Vec<u8>> {
+async fn encode_events(replies: Vec<ClientReply>) -> io::Result<Vec<u8>> {
     let mut text = Vec::new();
     for reply in replies {
         if let ClientReply::One(ControlResponse::Event(event)) = &reply {
             writeln!(text, "id: {}", event.number)?;
         }
-        for line in encode(&reply)?.split_inclusive(|byte| *byte == b'\n') {
+        for line in reply.into_lines().await?.split_inclusive(|byte| *byte == b'\n') {
             text.extend([b"data: ", line, b"\n"].concat());
         }
     }
@@ -296,13 +290,13 @@ fn reply(status: u16, content_type: &str, body: ReplyBody) -> io::Result<Respons
     response.map_err(io::Error::other)
 }
 
-fn reply_with_json(status: u16, text: Vec<u8>) -> io::Result<Response<ReplyBody>> {
-    reply(status, "application/json", Full::new(text.into()).map_err(|never| match never {}).boxed_unsync())
+fn reply_with_json(status: u16, text: Bytes) -> io::Result<Response<ReplyBody>> {
+    reply(status, "application/json", Full::new(text).map_err(|never| match never {}).boxed_unsync())
 }
 
 /// Refuses a request that the node never sees.
 fn refuse(refusal: ControlResponse) -> io::Result<Response<ReplyBody>> {
-    reply_with_json(refusal.http_status(), encode(&refusal.into())?)
+    reply_with_json(refusal.http_status(), encode(&refusal)?)
 }
 
 /// Reads a request of up to `limit` bytes, or returns the refusal if it is invalid.

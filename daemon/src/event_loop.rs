@@ -16,7 +16,7 @@ use crate::host_checks::HostChecks;
 use crate::inbox::{Inbox, NextEvent};
 use crate::installed_program::check_installed_program;
 use crate::journal::Journal;
-use crate::last_known::LastKnownFile;
+use crate::last_known::LastKnownLog;
 use crate::local::LocalConfig;
 use crate::remote::RemoteConnections;
 use crate::ring::{self, RingDriver};
@@ -24,14 +24,13 @@ use crate::ring_risks::find_risks;
 use crate::sbd::SbdDisks;
 use crate::scheduler::SchedulerThreads;
 use crate::steps::StepMonitor;
-use crate::summary_queue::{self, SummaryQueue};
+use crate::summaries::SummaryThread;
 use crate::{incidents, keys, power, report, start_state};
 use anyhow::{Result, bail};
-use api::control::{ControlRequest, ControlResponse, EventQuery, Refusal};
+use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::event::EventKind;
 use api::incident::missed::IncidentRequest;
 use api::risk::Risk;
-use bytes::Bytes;
 use cib::{Durable, Generation};
 use crm::node::{Effect, Input, InvocationKey, Node};
 use crm::shell::{ClientId, StopKind};
@@ -60,7 +59,7 @@ struct EventLoop {
     scheduler: SchedulerThreads,
     disk: std::sync::mpsc::Sender<Durable>,
     writes: WriteMonitor,
-    last_known: LastKnownFile,
+    last_known: LastKnownLog,
     services: ServicesFile,
     events: EventStore,
     incidents: std::sync::mpsc::SyncSender<IncidentRequest>,
@@ -69,10 +68,8 @@ struct EventLoop {
     versions: ConfigHistory,
     /// Archive of dropped changes, and the number of its files after the last write.
     dropped: (DroppedChanges, usize),
-    summaries: SummaryQueue,
+    summaries: SummaryThread,
     steps: StepMonitor,
-    /// `true` if further events were queued at the last step.
-    has_backlog: bool,
     keys: keys::StoredKeys,
     /// Time of the next certificate expiry check.
     next_check: Instant,
@@ -174,16 +171,15 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         scheduler: SchedulerThreads::start(&answers_sender)?,
         disk,
         writes: WriteMonitor::default(),
-        last_known: LastKnownFile::new(&local.control_socket),
+        last_known: LastKnownLog::new(&local.control_socket),
         services: ServicesFile::start(&local.state_directory)?,
         events,
         incidents,
         journal: Journal::detect(),
         versions: ConfigHistory::new(&local.state_directory),
         dropped: (DroppedChanges::new(&local.state_directory), 0),
-        summaries: SummaryQueue::new(Instant::now()),
+        summaries: SummaryThread::start()?,
         steps: StepMonitor::default(),
-        has_backlog: false,
         keys,
         next_check: Instant::now(),
         ring_status: ring_status_sender,
@@ -226,9 +222,7 @@ impl EventLoop {
             self.host.apply_config(&self.node.cib().config);
             self.remote.apply_config(&self.node);
             self.notify_manager();
-            // With a backlog, the next event is ready, and the search for the next deadline would only take time.
-            let deadline = if inbox.has_backlog() { Instant::now() } else { self.deadline() };
-            let input = match inbox.next_event(deadline, &mut self.ring.reserving).await {
+            let input = match inbox.next_event(self.deadline(), &mut self.ring.reserving).await {
                 NextEvent::Input(input) => Some(input),
                 NextEvent::Ring(event) => {
                     if inbox.backlog.fetch_sub(1, Ordering::Relaxed) > RING_BACKLOG {
@@ -247,6 +241,7 @@ impl EventLoop {
                 }
                 NextEvent::Client(event) => self.on_client_event(event),
                 NextEvent::Remote(event) => self.remote.convert_event(event),
+                NextEvent::Watchdog => None,
                 NextEvent::Keys => {
                     self.reload_keys(None);
                     None
@@ -276,8 +271,6 @@ impl EventLoop {
                 self.ring.leave_ring();
             }
             self.ring.send_unsent();
-            let summary = Input::Request { client: summary_queue::ALL_CLIENTS, request: ControlRequest::Status };
-            let summary = self.summaries.start_summary(Instant::now()).then_some(summary);
             if matches!(input, Some(Input::Stored(_) | Input::StoreFailed { .. })) {
                 self.writes.finish_write();
                 let files = self.dropped.0.files().len();
@@ -287,10 +280,7 @@ impl EventLoop {
             }
             self.check_ring();
             let stalled = self.writes.check_write(Instant::now()).map(Input::from);
-            // Some events are no input for the node, so a deferred step may still have to be completed.
-            let input = input.or(self.has_backlog.then_some(Input::Wake));
-            self.has_backlog = inbox.has_backlog();
-            for input in input.into_iter().chain(summary).chain(stalled).chain(self.update_watchdog()) {
+            for input in input.into_iter().chain(stalled).chain(self.update_watchdog()) {
                 if let Some(end) = self.step(input)? {
                     return Ok(end);
                 }
@@ -301,10 +291,7 @@ impl EventLoop {
     /// Runs one step of the node and the requested actions. Returns `Some` if the node stops.
     fn step(&mut self, input: Input) -> Result<Option<RunEnd>> {
         let (what, start) = (StepMonitor::describe_cause(&input), Instant::now());
-        let effects = match self.has_backlog {
-            true => self.node.step_with_backlog(current_moment(), input),
-            false => self.node.step(current_moment(), input),
-        };
+        let effects = self.node.step(current_moment(), input);
         let token = self.node.cib().config.cluster.token;
         if let Some(text) = self.steps.check_duration(what, start, Instant::now(), token) {
             tracing::warn!("{text}");
@@ -345,13 +332,7 @@ impl EventLoop {
     }
 
     fn deadline(&self) -> Instant {
-        let all = [
-            self.node.deadline(),
-            self.ring.deadline(),
-            self.host.deadline(),
-            self.summaries.deadline(),
-            self.writes.deadline(),
-        ];
+        let all = [self.node.deadline(), self.ring.deadline(), self.host.deadline(), self.writes.deadline()];
         // Without a deadline, the loop wakes up once an hour.
         all.into_iter().flatten().min().unwrap_or_else(|| Instant::now() + Duration::from_secs(3600))
     }
@@ -428,16 +409,7 @@ impl EventLoop {
                 self.host.end_agent(client, &invocation, &reason);
                 None
             }
-            ClientEvent::Request(client, ControlRequest::Status) => {
-                self.summaries.add_client(client);
-                None
-            }
-            ClientEvent::Request(client, request) => {
-                if let ControlRequest::Events(EventQuery { status: true, .. }) = &request {
-                    self.summaries.add_client(client);
-                }
-                Some(Input::Request { client, request })
-            }
+            ClientEvent::Request(client, request) => Some(Input::Request { client, request }),
             ClientEvent::Gone(client) => {
                 self.host.clients.remove(&client);
                 Some(Input::ClientGone(client))
@@ -573,9 +545,10 @@ impl EventLoop {
                     bail!("the disk thread has ended");
                 }
             }
-            Effect::Remember(known) => self.last_known.write(&known)?,
+            Effect::Remember(known) => self.last_known.update(*known)?,
             Effect::RecordServices(services) => self.services.replace(services),
-            Effect::Reply { client, response } => self.reply(client, response),
+            Effect::Reply { client, response } => self.host.reply(client, response),
+            Effect::Summarize(client, source) => self.host.reply(client, self.summaries.request(source)),
             Effect::Event(event) => {
                 self.news |= !matches!(event.kind, EventKind::Ordered | EventKind::Result);
                 self.journal.write_event(&event);
@@ -593,17 +566,5 @@ impl EventLoop {
             }
         }
         Ok(None)
-    }
-
-    fn reply(&mut self, client: ClientId, response: ControlResponse) {
-        if client != summary_queue::ALL_CLIENTS {
-            return self.host.reply(client, response);
-        }
-        let mut line = Vec::new();
-        ClientReply::One(response).write_to(&mut line).expect("a summary can be written as JSON");
-        let line = Bytes::from(line);
-        for client in self.summaries.finish_summary(Instant::now()) {
-            self.host.reply(client, ClientReply::Shared(line.clone()));
-        }
     }
 }

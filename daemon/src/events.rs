@@ -4,7 +4,7 @@
 //! There are two files of limited size: when the newer one is full, it replaces the older one. Each line has the format
 //! of the control socket. Writes are not synced: a power failure can lose the last events of this node.
 
-use crate::control::ClientReply;
+use crate::control::{ClientReply, encode};
 use anyhow::{Context, Result};
 use api::control::ControlResponse;
 use api::event::Event;
@@ -153,8 +153,7 @@ impl EventFiles {
     }
 
     fn keep(&mut self, event: Event) {
-        let mut line = Vec::new();
-        ClientReply::from(ControlResponse::Event(event)).write_to(&mut line).expect("an event can be written as JSON");
+        let line = encode(&ControlResponse::Event(event)).expect("an event can be written as JSON");
         match self.write(&line) {
             Ok(()) => self.failed = false,
             Err(error) => {
@@ -275,7 +274,7 @@ mod tests {
         events.send_all(answers);
         let mut text = Vec::new();
         while let Some(answer) = logged.blocking_recv() {
-            answer.write_to(&mut text).unwrap();
+            text.extend(futures_util::FutureExt::now_or_never(answer.into_lines()).unwrap().unwrap());
         }
         let lines = text.split(|byte| *byte == b'\n').filter(|line| !line.is_empty());
         let lines: Vec<ControlResponse> = lines.map(|line| serde_json::from_slice(line).unwrap()).collect();

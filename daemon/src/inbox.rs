@@ -44,6 +44,8 @@ pub(crate) enum NextEvent {
     Ring(membership_io::RingEvent),
     Client(ClientEvent),
     Remote(ConnectionEvent),
+    /// The state of the watchdog device has changed.
+    Watchdog,
     /// An operator replaced the keys and requested a reload (SIGHUP).
     Keys,
     /// The set of missing addresses of this node changed.
@@ -57,12 +59,7 @@ pub(crate) enum NextEvent {
 }
 
 impl Inbox {
-    /// Returns `true` if events of the ring or of remote nodes are queued.
-    pub(crate) fn has_backlog(&self) -> bool {
-        !self.ring.is_empty() || !self.remote.is_empty()
-    }
-
-    /// Waits for the next event. At `deadline`, returns [`Input::Wake`].
+    /// Waits for the next event. From `deadline` on, returns [`Input::Wake`] if there is no other.
     pub(crate) async fn next_event(
         &mut self,
         deadline: Instant,
@@ -79,7 +76,7 @@ impl Inbox {
             biased;
             // These are rare, and the watchdog depends on them: high load must not cause a reset.
             Some(ring) = self.pulses.recv() => NextEvent::Pulse(ring),
-            () = self.host.watchdog_news.notified() => NextEvent::Input(Input::Wake),
+            () = self.host.watchdog_news.notified() => NextEvent::Watchdog,
             Some(event) = self.ring.recv() => NextEvent::Ring(event),
             Some((key, finished)) = self.host.results.recv() => {
                 NextEvent::Input(Input::InvocationDone { key, finished })

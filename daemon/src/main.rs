@@ -42,7 +42,7 @@ mod sbd;
 mod scheduler;
 mod start_state;
 mod steps;
-mod summary_queue;
+mod summaries;
 mod tools;
 mod watchdog;
 
@@ -237,7 +237,7 @@ fn create_node(
         boot: boot::boot_id(),
         durable,
         founding,
-        last_known: last_known::LastKnownFile::new(&local.control_socket).read(),
+        last_known: last_known::LastKnownLog::new(&local.control_socket).read(),
         blackout: blackout::read_blackout(&local.state_directory),
         executor: executor_options(local),
         fencer: fencing::FencerOptions { me: local.node.clone(), agent_directories: local.all_fence_directories() },

@@ -87,7 +87,7 @@ impl ClusterState {
 
     pub(crate) fn history(&mut self, node: &NodeId, resource: &ResourceId) -> &mut History {
         let status = self.cib.status.nodes.entry(node.clone()).or_default();
-        status.resources.entry(resource.clone()).or_default()
+        status.resources.get_or_default(resource)
     }
 
     /// Adds a result, which replaces the earlier one of the same operation.

@@ -350,7 +350,7 @@ impl RandomCluster {
         let mut answers = Vec::new();
         for node in &self.scene.members.clone() {
             let status = self.scene.cib.status.nodes.get_mut(node).expect("members have a status");
-            for (resource, history) in &mut status.resources {
+            for (resource, history) in status.resources.select_mut(|_, _| true) {
                 for (_, pending) in std::mem::take(&mut history.pending) {
                     answers.push((node.clone(), resource.clone(), pending.key));
                 }

@@ -55,7 +55,7 @@ pub(crate) fn execute_action(scene: &mut ClusterState, kind: &ActionKind, outcom
         }
         ActionKind::Forget { node, resource } => {
             let status = scene.cib.status.nodes.entry(node.clone()).or_default();
-            status.resources.remove(resource);
+            status.resources.set(resource, None);
         }
         // Fence devices in these tests do not support unfencing.
         ActionKind::Mark { .. } | ActionKind::Unfence { .. } => {}

@@ -266,3 +266,9 @@ pub(crate) fn one_active_instance<'a>(running: impl Iterator<Item = &'a [bool; R
     }
     Ok(())
 }
+
+/// Checks that the results which a node updates or reuses equal those of a new calculation.
+pub(crate) fn caches_are_current(node: &crm::node::Node, now: crm::shell::Moment) -> Verdict {
+    let Some(cache) = node.find_outdated_cache(now) else { return Ok(()) };
+    Err(Violation::new("caches_are_current", format!("{} has a wrong cache: {cache}", node.name())))
+}

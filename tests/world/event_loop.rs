@@ -29,6 +29,9 @@ use membership::{Configuration, Delivery, View};
 use resource_agents::{Exit, Invocation, InvocationResult, OUTPUT_LIMIT};
 use std::time::Duration;
 
+/// Number of steps between two checks of the caches of a node. A wrong entry stays until its next change.
+const CACHE_CHECK_INTERVAL: u64 = 61;
+
 /// Maximum length of a frame, in bytes.
 pub(crate) const FRAME_LIMIT: usize = 1_400;
 
@@ -306,11 +309,11 @@ impl World {
             }
             _ => None,
         };
-        // The daemon has no timers during a backlog. Here they fire, so they must complete their step.
-        let effects = match daemon.seam_to_node > self.clock.now() && !matches!(input, Input::Wake) {
-            true => daemon.node.step_with_backlog(moment, input),
-            false => daemon.node.step(moment, input),
-        };
+        let effects = daemon.node.step(moment, input);
+        if self.steps.is_multiple_of(CACHE_CHECK_INTERVAL) {
+            let verdict = crate::checks::caches_are_current(&daemon.node, moment);
+            self.record_violation(verdict);
+        }
         for effect in &effects {
             if let Effect::Store(durable) = effect {
                 self.record_version(at, durable.generation, Some(durable));
@@ -448,6 +451,7 @@ impl World {
             Effect::RecordServices(it) => (self.machines[at].services, self.machines[at].blackout) = (Some(it), None),
             Effect::Remember(known) => self.machines[at].last_known = *known,
             Effect::Reply { client, response } => self.handle_reply(at, client, response),
+            Effect::Summarize(client, source) => self.handle_reply(at, client, source.to_response()),
             Effect::Event(event) => self.handle_node_event(at, &event),
             Effect::Reset { reason } => {
                 note!(self, Some(at), "resets itself: {reason}");

@@ -53,7 +53,9 @@ impl Cluster<'_> {
             .iter()
             .flat_map(|(name, nodes)| nodes.iter().map(move |node| ActiveOverride::Ban(name.clone(), node.clone())));
         let tickets = overrides.tickets.keys().cloned().map(ActiveOverride::Ticket);
-        let unmanaged = self.config.resources.keys().filter(|resource| !self.definitions.may_be_managed(resource));
+        let unmanaged = self.definitions.possibly_unmanaged().iter();
+        let unmanaged =
+            unmanaged.filter(|it| self.config.resources.contains_key(*it) && !self.definitions.may_be_managed(it));
         let unmanaged = unmanaged.cloned().map(ActiveOverride::Unmanaged);
         let maintenance = self.config.properties.maintenance_mode.then_some(ActiveOverride::Maintenance);
         modes.chain(roles).chain(moves).chain(bans).chain(tickets).chain(unmanaged).chain(maintenance).collect()

@@ -183,9 +183,8 @@ impl Nodes {
                 || history.is_starting()
                 || history.ran_when_last_known()
         };
-        let here = |node: &crate::NodeStatus| {
-            node.resources.iter().any(|(id, history)| id.base_name() == resource.base_name() && busy(history))
-        };
+        let here =
+            |node: &crate::NodeStatus| node.resources.instances(resource.base_name()).any(|(_, history)| busy(history));
         self.iter().filter(|(_, node)| here(node)).map(|(name, _)| name.clone()).collect()
     }
 

@@ -6,7 +6,7 @@ use crate::{ChangeNews, Cib, CibChange, MemberChange, ViewContext, is_manual_ord
 use api::event::IncidentId;
 use config::{NodeId, OperationName, ResourceId};
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// Maximum number of open incidents. Further failures are added to open ones.
 const MAX_OPEN_INCIDENTS: usize = 16;
@@ -26,7 +26,7 @@ pub struct Incidents {
 }
 
 /// Services that should run.
-pub type ServicePlaces = BTreeMap<ResourceId, ServicePlace>;
+pub type ServicePlaces = crate::ResourceMap<ServicePlace>;
 
 /// State of a service that should run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

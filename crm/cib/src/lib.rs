@@ -15,6 +15,7 @@ mod parts;
 mod quorum;
 mod reboot;
 mod replication;
+mod resource_map;
 mod roll_out;
 mod status;
 
@@ -39,7 +40,7 @@ pub use incident::Incidents;
 pub use incident::{Blackout, ServicePlace, ServicePlaces};
 pub use job::{JobChange, JobState, JobStep, MAX_JOB_OUTPUT, NextTime, ends_jobs, format_minute};
 pub use members::handover::MemberChange;
-pub use members::nodes::Nodes;
+pub use members::nodes::{InstanceHistory, Nodes};
 pub use members::number::NodeNumbers;
 pub use members::remote::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
 pub use parts::{Cluster, Fencing, Jobs, Votes};
@@ -48,6 +49,7 @@ pub use reboot::{RebootStep, RemoteReboot, describe_reboots, failed_move, new_tu
 pub use replication::generation::Generation;
 pub use replication::last_known::{Evidence, LastKnown};
 pub use replication::lineage::{ChangeId, ChangeLog, Lineage};
+pub use resource_map::ResourceMap;
 pub use roll_out::{
     RollOut, RollOutObstacle, RollOutStage, RollOuts, is_joining, is_withheld, resume_roll_outs, roll_out_of,
 };

@@ -18,6 +18,7 @@ use config::written::ResourceKind;
 use config::{Config, JobId, NodeId, Renames, ResourceId};
 use scheduler::situation::{InstanceId, RollOutProgress, ServiceDefinition};
 use serde::{Deserialize, Serialize};
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::Arc;
@@ -240,7 +241,8 @@ fn definition_in(file: &Definitions, name: &ResourceId) -> Option<ServiceDefinit
 
 /// Returns the roll-outs for a cluster file that is about to replace the active one.
 pub(crate) fn roll_outs_for(cib: &Cib, next: &Arc<Config>, renames: &Renames) -> RollOuts {
-    let change = FileChange::new(&cib.config, next, renames, cib.durable.author.as_ref().map_or(0, |it| it.wall_ms));
+    let wall_ms = cib.durable.author.as_ref().map_or(0, |it| it.wall_ms);
+    let change = LazyCell::new(|| FileChange::new(&cib.config, next, renames, wall_ms));
     let clones = next.written.resources.iter().filter(|it| matches!(it.kind, ResourceKind::Clone(_)));
     let of_clone = |clone: ResourceId| {
         let names = change.next.primitives(&clone);

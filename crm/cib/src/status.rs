@@ -2,7 +2,7 @@
 
 use crate::{
     ActiveOverride, AgentAdvice, FailureSeries, FencingCauses, Generation, Incidents, Losses, Nodes, OpenReport,
-    PowerOn,
+    PowerOn, ResourceMap,
 };
 use api::DeviceAnswer;
 use api::image::FoundImages;
@@ -105,7 +105,7 @@ pub struct NodeStatus {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub dampened: BTreeMap<String, crate::DampenedValue>,
     /// Histories of resources in the current incarnation of the node.
-    pub resources: BTreeMap<ResourceId, History>,
+    pub resources: ResourceMap<History>,
     /// Resources that may have arrived by live migration although no record shows it, until this node has reported on
     /// them.
     #[serde(default)]
@@ -131,6 +131,28 @@ pub struct NodeStatus {
     /// Number of this remote node's last report, with the incarnation that sent it; `None` for all other nodes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_report: Option<(Incarnation, u64)>,
+}
+
+impl NodeStatus {
+    /// Returns the incarnation of the node, if it is online.
+    #[must_use]
+    pub fn online_incarnation(&self) -> Option<Incarnation> {
+        match self.state {
+            NodeState::Online { incarnation } => Some(incarnation),
+            NodeState::Unseen | NodeState::Lost { .. } | NodeState::Offline => None,
+        }
+    }
+
+    /// Returns the orders to this node that have no result yet, by resource.
+    pub fn pending(&self) -> impl Iterator<Item = (&ResourceId, OrderId, &PendingOrder)> {
+        self.resources.eventful().flat_map(|(id, of)| of.pending.iter().map(move |(order, it)| (id, *order, it)))
+    }
+
+    /// Returns `true` if an order to this node has no result yet.
+    #[must_use]
+    pub fn is_busy(&self) -> bool {
+        self.pending().next().is_some()
+    }
 }
 
 /// Membership state of a node.
@@ -222,6 +244,12 @@ impl History {
     #[must_use]
     pub fn activity(&self) -> Activity {
         self.last_record().map_or(Activity::Unknown, OperationRecord::activity)
+    }
+
+    /// Returns `true` if an order is pending, or a failure or a failed notification counts.
+    #[must_use]
+    pub fn is_eventful(&self) -> bool {
+        !self.pending.is_empty() || !self.failures.is_empty() || self.notification_error.is_some()
     }
 
     /// Returns the end of the last operation that has changed the service, in milliseconds since 1970.

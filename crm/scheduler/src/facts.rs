@@ -26,6 +26,8 @@ pub(crate) mod timeout;
 pub(crate) mod tree;
 mod unclean;
 
+pub use nodes::is_special_attribute;
+
 use crate::index::{NodeIx, ResourceIx};
 use crate::rule::next_change_ms;
 use crate::situation::{InstanceId, RollOutProgress, ServiceDefinition, Situation};

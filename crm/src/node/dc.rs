@@ -10,7 +10,7 @@ use crate::schedule::{Graph, RestartPause, Schedule, performed};
 use crate::shell::Moment;
 use crate::transition::{Engine, OrderDeadlines, OwedNotifications, Progress, TransitionCommand};
 use api::event::EventKind;
-use api::{RefusedChange, format_count};
+use api::{Attribute, AttributeTarget, RefusedChange, format_count};
 use cib::{ChangeNews, Cib, CibChange, JobChange, RollOut};
 use config::{Config, Job, NodeId};
 use fencing::FencingPurpose;
@@ -53,7 +53,7 @@ pub(crate) struct DcState {
     /// Number of consecutive transitions during which nothing was applied.
     fruitless: u32,
     /// Graph of the last transition that ended or was refused. If the next plan has the same, it is not run at once.
-    spent: Option<Graph>,
+    spent: Option<Arc<Graph>>,
     /// Number of plans made in this view.
     pub(crate) plans: u64,
     /// Number of actions in the last plan if it repeated the previous one and is not run.
@@ -157,6 +157,13 @@ impl DcState {
         OrderId(u128::from(series) << 64 | u128::from(term.view) << 32 | u128::from(*orders))
     }
 
+    /// Records a timeout for each order whose result is overdue.
+    pub(crate) fn expire_orders(&mut self, member: &mut Member, now: Moment) {
+        for change in self.overdue.expire(member.controller.cib(), now.at, now.wall_ms) {
+            member.controller.submit_change(change);
+        }
+    }
+
     /// Requests and runs plans. If this returns a request, the node must process it and call `run_plan` at once.
     pub(crate) fn act(
         &mut self,
@@ -164,12 +171,6 @@ impl DcState {
         now: Moment,
         returns: &ExpectedReturns,
     ) -> Option<SchedulerRequest> {
-        // The missing results may be in the backlog. A timeout would blame their nodes for the load of this one.
-        if !member.has_backlog {
-            for change in self.overdue.expire(member.controller.cib(), now.at, now.wall_ms) {
-                member.controller.submit_change(change);
-            }
-        }
         self.counting.propose(member, now);
         self.delays.proceed(member, now.at);
         let term = self.order_term(member);
@@ -327,6 +328,11 @@ impl DcState {
             {
                 Progress::Unforeseen(format!("job {job} has begun"))
             }
+            ChangeNews::Noted(Attribute {
+                subject: AttributeTarget::Transient { .. } | AttributeTarget::Node { .. },
+                name,
+                ..
+            }) if !member.cib().definitions.reads_attribute(name) => Progress::Foreseen,
             _ => self.engine.handle_news(news),
         };
         self.handle_progress(member, now, progress, false);
@@ -534,7 +540,5 @@ fn omission_warning(refused: &[String]) -> String {
 /// Returns `true` if no operation or fencing is pending and the cluster does not wait for nodes.
 fn is_quiet(member: &Member) -> bool {
     let cib = member.cib();
-    let pending = cib.status.nodes.iter().filter(|(name, _)| cib.online_incarnation(name).is_some());
-    let mut histories = pending.flat_map(|(_, node)| node.resources.values());
-    histories.all(|history| history.pending.is_empty()) && cib.status.fencing.open.is_empty()
+    cib.status.nodes.online().all(|(_, it)| !it.is_busy()) && cib.status.fencing.open.is_empty()
 }

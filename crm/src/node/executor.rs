@@ -48,9 +48,8 @@ impl LocalExecutor {
         let history =
             member.cib().history(&member.me, &member.cib().durable.service_names.resource_of(&operation.resource));
         if operation.is_probe() && history.is_some_and(|it| it.records.is_empty() && it.pending.len() == 1) {
-            for (resource, interval) in
-                self.executor.running_monitors().into_iter().filter(|it| it.0 == operation.resource)
-            {
+            for interval in self.executor.monitors_of(&operation.resource) {
+                let resource = operation.resource.clone();
                 self.step(member, now, resource_agents::Input::CancelMonitor { resource, interval });
             }
         }

@@ -193,7 +193,7 @@ pub enum Input {
     },
     /// The daemon must stop (SIGTERM): the node leaves the cluster first.
     Shutdown,
-    /// A deadline passed.
+    /// A deadline passed, and no other input is queued.
     Wake,
 }
 
@@ -276,6 +276,8 @@ pub enum Effect {
     Remember(Box<LastKnown>),
     /// Keep this on disk until the daemon ends cleanly, for [`NodeOptions::blackout`]. Nothing waits for the write.
     RecordServices(cib::ServicePlaces),
+    /// Reply to a client with [`super::SummarySource::to_response`], which takes long in a large cluster.
+    Summarize(ClientId, Box<super::SummarySource>),
     /// Reply to a client.
     Reply {
         /// Client to reply to.

@@ -47,8 +47,6 @@ pub(crate) struct Member {
     pub(crate) is_leaving: bool,
     /// Set when the state of the node has changed, so that the consequences must be checked.
     pub(crate) moved: bool,
-    /// `true` while further inputs are queued for this node.
-    pub(crate) has_backlog: bool,
     pub(crate) stopped: bool,
     /// Effects of the present step.
     pub(crate) effects: Vec<Effect>,
@@ -68,7 +66,6 @@ impl Member {
             first_quorate: None,
             is_leaving: false,
             moved: true,
-            has_backlog: false,
             stopped: false,
             effects: Vec::new(),
             outputs: VecDeque::new(),
@@ -325,12 +322,12 @@ fn belongs_to_incident(kind: EventKind) -> bool {
 /// Time in which a node that starts gets an introduction or its dismissal, even if one is lost.
 pub(crate) const INTRODUCTION_WAIT: Duration = Duration::from_secs(3);
 
-pub(crate) fn summary_context(member: &Member, now: Moment, left: WorkLeft) -> SummaryContext<'_> {
+pub(crate) fn summary_context(member: &Member, now: Moment, left: WorkLeft) -> SummaryContext {
     SummaryContext {
-        me: &member.me,
-        view: member.view(),
-        dc: member.dc(),
-        quorum: member.quorum(),
+        me: member.me.clone(),
+        view: member.view().cloned(),
+        dc: member.dc().cloned(),
+        quorum: member.quorum().cloned(),
         left,
         waiting: member.unseen_wait_end(now).map(|until| until - now.at),
         is_cold_start: member.introduction_wait_end(now).is_some(),

@@ -8,22 +8,23 @@ use super::plan::scheduler_request::{PlanNumber, RequestSubject, Requester};
 use crate::schedule::Schedule;
 use crate::shell::Moment;
 use api::RefusedChange;
+use std::sync::Arc;
 
 /// Last result of the scheduler with reasons.
 #[derive(Debug, Default)]
 pub(crate) struct PlanCache {
-    /// Plan of the DC at that time, and the schedule or the reason why there is none.
-    last: Option<(PlanNumber, Result<Schedule, RefusedChange>)>,
+    /// Plan of the DC at that time, and the schedule if there is a safe one.
+    last: Option<(PlanNumber, Option<Arc<Schedule>>)>,
 }
 
 impl PlanCache {
     pub(crate) fn store(&mut self, number: PlanNumber, schedule: Result<Schedule, RefusedChange>) {
-        self.last = Some((number, schedule));
+        self.last = Some((number, schedule.ok().map(Arc::new)));
     }
 
     /// Returns the last schedule, which may be outdated.
-    pub(crate) fn schedule(&self) -> Option<&Schedule> {
-        self.last.as_ref()?.1.as_ref().ok()
+    pub(crate) fn schedule(&self) -> Option<&Arc<Schedule>> {
+        self.last.as_ref()?.1.as_ref()
     }
 
     /// Returns `true` if there is a result, and the DC has not planned again since.

@@ -1,18 +1,17 @@
 //! Passes each request of a client to the part that handles it. Only the summary needs several parts.
 
-use super::Node;
 use super::client::{changes, dry_run, host_check, queries};
 use super::member::clients;
 use super::plan::scheduler_request::{PlanNumber, RequestSubject};
 use super::plan::what_if::refusal_response;
 use super::plan_cache::request_reasons;
 use super::shutdown::reboot;
+use super::{Effect, Node};
 use crate::host_check::CheckedFile;
 use crate::schedule::Schedule;
 use crate::shell::{ClientId, Moment};
-use crate::summary::{cluster_risks, summarize};
+use crate::summary::SummarySource;
 use api::control::{ControlRequest, ControlResponse, Refusal};
-use api::summary::Summary;
 use api::{Attribute, AttributeTarget, RefusedChange};
 
 impl Node {
@@ -99,7 +98,14 @@ impl Node {
                 self.calls.call_agent(member, now, Some(client), &resource, operation)
             }
             ControlRequest::WaitIdle { timeout_ms } => clients::wait_idle(member, now, client, timeout_ms),
-            ControlRequest::Events(query) => member.journal.add_follower(client, query, &mut member.effects),
+            ControlRequest::Events(query) => {
+                let needs_summary = query.status;
+                let answer = member.journal.add_follower(client, query, &mut member.effects);
+                if needs_summary && answer.is_ok() {
+                    self.send_summary(now, client);
+                }
+                answer
+            }
             ControlRequest::Leave { nodes, hold } => changes::request_leave(member, now, client, nodes, hold),
             ControlRequest::RestartDaemon { node, wait: true } => self.restarts.enqueue(member, client, node),
             ControlRequest::RestartDaemon { node, wait: false } => {
@@ -128,8 +134,7 @@ impl Node {
         let known = !self.is_synced() || self.plans.is_current(&self.member, self.dc_state.as_ref());
         let awaited = self.dc_state.as_ref().filter(|dc_state| dc_state.awaits_plan());
         if known || awaited.is_some_and(|dc_state| !dc_state.is_planning()) {
-            let summary = self.summary(now);
-            return self.member.reply(client, ControlResponse::Summary(Box::new(summary)));
+            return self.summarize(now, client);
         }
         let is_awaited = awaited.is_some();
         self.member.clients.await_summary(client);
@@ -150,18 +155,19 @@ impl Node {
         self.plans.store(plan, schedule);
         self.member.moved = true;
         for client in self.member.clients.take_summary_waiters() {
-            let summary = self.summary(now);
-            self.member.reply(client, ControlResponse::Summary(Box::new(summary)));
+            self.summarize(now, client);
         }
     }
 
-    fn summary(&self, now: Moment) -> Summary {
-        let schedule = self.plans.schedule().filter(|_| self.is_synced());
-        let risks = cluster_risks(self.cib(), self.quorum(), self.own_risks(), now.wall_ms);
-        let context = super::member::summary_context(&self.member, now, self.member.work_left());
-        let mut summary = summarize(self.cib(), schedule, risks, &context);
-        summary.resources.iter_mut().for_each(|it| it.outage = self.announcer.serving.open_outage(now, &it.name));
-        summary
+    fn summarize(&mut self, now: Moment, client: ClientId) {
+        let source = SummarySource {
+            context: super::member::summary_context(&self.member, now, self.member.work_left()),
+            own_risks: self.own_risks(),
+            outages: self.announcer.serving.open_outages(now),
+            cib: self.cib().clone(),
+            schedule: self.plans.schedule().filter(|_| self.is_synced()).cloned(),
+        };
+        self.member.effects.push(Effect::Summarize(client, Box::new(source)));
     }
 }
 

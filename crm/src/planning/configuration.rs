@@ -290,7 +290,8 @@ fn keep_member_order(resource: &mut Resource) {
 /// Applies the timeouts and monitors that agents advise in their metadata, where the configuration has none.
 fn apply_advice(configuration: &mut Configuration, cib: &Cib) {
     let milliseconds = |time: Duration| u64::try_from(time.as_millis()).unwrap_or(u64::MAX);
-    for agent in cib.definitions.resources.values().collect::<BTreeSet<_>>() {
+    let agents = cib.definitions.resources.values().filter(|it| !cib.status.advice.timeouts(it).is_empty());
+    for agent in agents.collect::<BTreeSet<_>>() {
         let timeouts = cib.status.advice.timeouts(agent).into_iter();
         let timeouts = timeouts.map(|(name, time)| (name.as_str().to_owned(), milliseconds(time))).collect();
         configuration.advised_timeouts.push(AdvisedTimeouts { agent: agent.clone(), timeouts });
@@ -393,7 +394,7 @@ fn set_properties(configuration: &mut Configuration, situation: &Situation<'_>) 
 /// Returns the resources that the cluster file makes unmanaged at this time, as the scheduler evaluates its rules.
 /// Members must not change the CIB based on this, because their clocks differ.
 pub(crate) fn unmanaged_at(cib: &Cib, wall_ms: u64) -> BTreeSet<ResourceId> {
-    let mut found = cib.definitions.possibly_unmanaged();
+    let mut found = cib.definitions.possibly_unmanaged().clone();
     if !found.is_empty() {
         let settings = settings_at(cib, wall_ms);
         let facts = scheduler::facts::read(&settings);

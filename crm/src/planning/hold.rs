@@ -257,8 +257,8 @@ fn waits_for_sibling(Situation { cib, .. }: &Situation<'_>, facts: &Facts<'_>, k
         .filter(|it| it.name == OperationName::Stop && it.resource.instance_number().is_some())?
         .resource;
     healthy_on(facts, facts.resource_named(own.as_str())?)?;
-    let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
-    let mut all = online.flat_map(|(_, node)| &node.resources).filter(|(id, _)| id.base_name() == own.base_name());
+    let online = cib.status.nodes.online();
+    let mut all = online.flat_map(|(_, node)| node.resources.instances(own.base_name()));
     let (other, _) = all.find(|(_, it)| it.pending.values().any(|order| order.key.name == OperationName::Stop))?;
     Some(format!("{other} is being stopped"))
 }
@@ -306,19 +306,17 @@ fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<Str
     let is_dangerous = brings_up || matches!(kind, ActionKind::Fence { .. });
     let cold_start =
         (situation.is_cold_start && is_dangerous).then(|| "a node with a newer state may still answer".to_owned());
-    if !situation.waiting_for_nodes {
+    if !situation.waiting_for_nodes || !is_dangerous {
         return cold_start;
     }
     let unseen = situation.cib.status.nodes.iter().filter(|(_, status)| status.state == NodeState::Unseen);
-    let concerns = |node: &&NodeId| match kind {
-        ActionKind::Perform { operation, .. } if definitions.is_remote(node) => {
-            let mut known = situation.cib.status.nodes[*node].resources.keys();
-            definitions.is_probed(&operation.resource, node)
-                || known.any(|id| id.base_name() == operation.resource.base_name())
-        }
-        _ => true,
-    };
-    let unseen: Vec<&str> = unseen.map(|(node, _)| node).filter(concerns).map(NodeId::as_str).collect();
+    let probes = performed(kind).map(|it| (it.resource.base_name(), definitions.probe_test(&it.resource)));
+    let unseen = unseen.filter(|(node, status)| {
+        probes.as_ref().is_none_or(|(name, is_probed)| {
+            is_probed(node) || status.resources.instances(name).next().is_some() || !definitions.is_remote(node)
+        })
+    });
+    let unseen: Vec<&str> = unseen.map(|(node, _)| node.as_str()).collect();
     let waits = match kind {
         ActionKind::Fence { node, .. } => unseen.contains(&node.as_str()),
         _ => brings_up && !unseen.is_empty(),

@@ -109,7 +109,7 @@ pub(crate) fn outdated_unmanaged(situation: &Situation<'_>) -> BTreeSet<(NodeId,
 fn read_instances(state: &mut CloneState, cib: &Cib, facts: &Facts<'_>, clone: ResourceIx) {
     let mut by_name: BTreeMap<&str, Vec<ResourceIx>> = BTreeMap::new();
     facts.primitives(clone).into_iter().for_each(|part| by_name.entry(&facts[part].base).or_default().push(part));
-    let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
+    let online = cib.status.nodes.online();
     for (node, status, at) in online.filter_map(|(node, it)| Some((node, it, facts.node_named(node.as_str())?))) {
         for (name, parts, history) in
             by_name.iter().filter_map(|(name, it)| Some((name, it, status.resources.get(*name)?)))

@@ -28,7 +28,7 @@ pub(super) fn hold_for_first_probes(
     if stops.is_empty() || !quorum.quorate || actions.iter().any(|it| matches!(*it.cause, Reason::Ticket { .. })) {
         return BTreeSet::new();
     }
-    let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
+    let online = cib.status.nodes.online();
     let histories = online.flat_map(|(_, node)| &node.resources);
     let is_probe = |key: cib::OperationKey| key.name == OperationName::Monitor && key.interval.is_none();
     let pending = histories.clone().filter(|(_, it)| it.pending.values().any(|it| is_probe(it.key))).map(|(id, _)| id);

@@ -10,7 +10,10 @@ use api::summary::{
     ClusterActivity, FailureSummary, FencingSummary, InstanceSummary, JobSummary, NodeCondition, NodeSummary,
     OverrideSummary, ResourceCondition, ResourceSummary, RollOutSummary, Summary,
 };
-use cib::{ActiveOverride, Activity, BlockedResource, Cib, History, NodeState, RECOVERY_TIME, RollOut, RollOutStage};
+use cib::{
+    ActiveOverride, Activity, BlockedResource, Cib, History, InstanceHistory, NodeState, RECOVERY_TIME, RollOut,
+    RollOutStage,
+};
 use config::{
     AgentRef, Job, NodeId, NodeMode, OnFail, OperationName, ResourceId, Role, RollOutFailure, Service, TargetRole,
     Ticket,
@@ -22,16 +25,16 @@ use scheduler::situation::InstanceId;
 use std::collections::BTreeMap;
 
 /// Data for a summary that the CIB does not contain.
-#[derive(Debug)]
-pub(crate) struct SummaryContext<'a> {
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct SummaryContext {
     /// This node.
-    pub(crate) me: &'a NodeId,
+    pub(crate) me: NodeId,
     /// Current view.
-    pub(crate) view: Option<&'a View>,
+    pub(crate) view: Option<View>,
     /// DC, once synchronised.
-    pub(crate) dc: Option<&'a NodeId>,
+    pub(crate) dc: Option<NodeId>,
     /// Quorum state, once synchronised.
-    pub(crate) quorum: Option<&'a Quorum>,
+    pub(crate) quorum: Option<Quorum>,
     /// Work that the DC has left to do.
     pub(crate) left: WorkLeft,
     /// Time for which a cluster that has just started still waits for nodes not yet seen.
@@ -61,46 +64,38 @@ pub(crate) fn is_managed(now: &Facts<'_>, node: &NodeId, resource: &ResourceId) 
 
 /// Returns the resources that run on several nodes although they may run on only one, with these nodes.
 pub(crate) fn duplicated_resources(cib: &Cib) -> BTreeMap<ResourceId, Vec<NodeId>> {
-    let mut places: BTreeMap<&ResourceId, Vec<NodeId>> = BTreeMap::new();
-    for (node, status) in cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some()) {
-        for (resource, _) in status.resources.iter().filter(|(_, history)| history.activity() == Activity::Active) {
-            places.entry(resource).or_default().push(node.clone());
-        }
-    }
-    places.retain(|resource, nodes| nodes.len() > 1 && !cib.definitions.may_run_everywhere(resource));
-    places.into_iter().map(|(resource, nodes)| (resource.clone(), nodes)).collect()
+    let all = cib.status.nodes.online().flat_map(|(node, it)| it.resources.iter().map(move |(id, it)| (id, node, it)));
+    let mut places = Vec::from_iter(all.filter(|(.., history)| history.activity() == Activity::Active));
+    places.sort_by_key(|(id, ..)| *id);
+    let shared = places.chunk_by(|one, other| one.0 == other.0).filter(|it| it.len() > 1);
+    let wrong = shared.filter(|it| !cib.definitions.may_run_everywhere(it[0].0));
+    wrong.map(|it| (it[0].0.clone(), it.iter().map(|(_, node, _)| (*node).clone()).collect())).collect()
 }
 
 /// Returns `true` if this resource runs on several nodes although it may run on only one.
 pub(crate) fn is_duplicated(cib: &Cib, resource: &ResourceId) -> bool {
-    let active = |node: &&NodeId| {
-        cib.online_incarnation(node).is_some()
-            && cib.history(node, resource).is_some_and(|history| history.activity() == Activity::Active)
-    };
-    cib.status.nodes.keys().filter(active).nth(1).is_some() && !cib.definitions.may_run_everywhere(resource)
+    let histories = cib.status.nodes.online().filter_map(|(_, it)| it.resources.get(resource));
+    histories.filter(|it| it.activity() == Activity::Active).nth(1).is_some()
+        && !cib.definitions.may_run_everywhere(resource)
 }
 
 /// Returns the summary from the perspective of one node.
-pub(crate) fn summarize(
-    cib: &Cib,
-    schedule: Option<&Schedule>,
-    risks: Vec<Risk>,
-    context: &SummaryContext<'_>,
-) -> Summary {
+pub(crate) fn summarize(cib: &Cib, schedule: Option<&Schedule>, risks: Vec<Risk>, context: &SummaryContext) -> Summary {
     let roll = cib.votes().roll();
     let nobody = roll.settled.tally(|_| false, false);
-    let quorate = context.quorum.is_some_and(|quorum| quorum.quorate);
+    let quorate = context.quorum.as_ref().is_some_and(|quorum| quorum.quorate);
     let nobody = || Quorum { expected: nobody.expected, needed: nobody.needed, ..Quorum::default() };
     let blocked = cib.fencing().blocked_by_limit();
     let resources = shown_primitives(&cib.config);
-    let (known, clones) = (instance_histories(cib), cib.definitions.clones());
+    let (known, clones) = (cib.status.nodes.histories_by_resource(), cib.definitions.clones());
     let settings = settings_at(cib, context.wall_ms);
     let (now, primaries) = (&facts::read(&settings), colocation_primaries(cib));
     let resources: Vec<ResourceSummary> = resources
-        .filter_map(|name| {
+        .filter_map(|(name, group)| {
             let clone = clones.get(name.as_str()).and_then(|clone| ResourceId::new(&clone.id).ok());
             let known = known.get(name.as_str()).map(Vec::as_slice).unwrap_or_default();
             let mut resource = summarize_resource(cib, now, name, clone, known, &blocked, schedule, quorate)?;
+            resource.group = group;
             resource.since_ms = state_since(cib, resource.state, known);
             let names = [Some(name), resource.group.as_ref(), resource.clone.as_ref()];
             resource.with =
@@ -115,9 +110,9 @@ pub(crate) fn summarize(
         roll_outs: shown.map(|(clone, it)| summarize_roll_out(now, &resources, clone, it)).collect(),
         cluster: cib.config.cluster.name.clone(),
         node: context.me.clone(),
-        view: context.view.map_or_else(|| "none".to_owned(), |view| view.ring.to_string()),
-        dc: context.dc.cloned(),
-        quorum: context.quorum.cloned().unwrap_or_else(nobody),
+        view: context.view.as_ref().map_or_else(|| "none".to_owned(), |view| view.ring.to_string()),
+        dc: context.dc.clone(),
+        quorum: context.quorum.clone().unwrap_or_else(nobody),
         revision: cib.durable.revision,
         upgradable: cib.can_upgrade(),
         reboots: cib.durable.reboots.clone(),
@@ -137,17 +132,22 @@ pub(crate) fn summarize(
     }
 }
 
-/// Returns the primitives in the order of the file, but the members of each group in their start order.
-fn shown_primitives(config: &config::Config) -> impl Iterator<Item = &ResourceId> {
+/// Returns the primitives in the order of the file, but the members of each group in their start order. Each has
+/// the name of its group.
+fn shown_primitives(config: &config::Config) -> impl Iterator<Item = (&ResourceId, Option<ResourceId>)> {
     let primitives = config.resource_order.iter().filter(|name| config.resources.contains_key(*name));
     let lines: BTreeMap<&str, usize> = primitives.map(ResourceId::as_str).zip(0..).collect();
     let mut tops = Vec::from_iter(config.written.resources.iter().map(|top| top.with_contents()));
     tops.sort_by_cached_key(|parts| parts.iter().filter_map(|it| lines.get(it.id.as_str()).copied()).min());
-    tops.into_iter().flatten().filter_map(|it| Some(config.resources.get_key_value(it.id.as_str())?.0))
+    tops.into_iter().flat_map(move |parts| {
+        let group = parts.iter().find(|it| matches!(it.kind, config::written::ResourceKind::Group(_)));
+        let group = group.and_then(|it| ResourceId::new(&it.id).ok());
+        parts.into_iter().filter_map(move |it| Some((config.resources.get_key_value(it.id.as_str())?.0, group.clone())))
+    })
 }
 
 /// Describes the restart of a node's daemon, with what it waits for.
-fn describe_restart(cib: &Cib, node: &NodeId, context: &SummaryContext<'_>) -> String {
+fn describe_restart(cib: &Cib, node: &NodeId, context: &SummaryContext) -> String {
     let reason = match cib.jobs().running().find(|(_, run)| run.node == *node) {
         Some((job, _)) => format!("job {} is running", job.name),
         None if cib.online_incarnation(node).is_some() && cluster_activity(cib, context) != ClusterActivity::Idle => {
@@ -170,19 +170,17 @@ fn summarize_job(cib: &Cib, job: &Job) -> JobSummary {
 }
 
 /// Returns the remaining work of the cluster as text, or that it is idle.
-pub(crate) fn cluster_activity(cib: &Cib, context: &SummaryContext<'_>) -> ClusterActivity {
+pub(crate) fn cluster_activity(cib: &Cib, context: &SummaryContext) -> ClusterActivity {
     let busy = |words: &str| ClusterActivity::Busy(words.to_owned());
     if context.quorum.is_none() {
-        let Some(view) = context.view else { return busy("looking for the other nodes") };
+        let Some(view) = &context.view else { return busy("looking for the other nodes") };
         let number = view.members.len();
         return ClusterActivity::Busy(format!(
             "synchronising {number} members, waiting for {}",
             join_names(&context.awaited)
         ));
     }
-    let online = cib.status.nodes.iter().filter(|(name, _)| cib.online_incarnation(name).is_some());
-    let pending: usize =
-        online.flat_map(|(_, node)| node.resources.values()).map(|history| history.pending.len()).sum();
+    let pending = cib.status.nodes.online().flat_map(|(_, node)| node.pending()).count();
     let mut parts = Vec::new();
     if let WorkLeft::Actions(actions @ 1..) = context.left {
         parts.push(api::format_count(actions, "action") + " to go");
@@ -199,11 +197,11 @@ pub(crate) fn cluster_activity(cib: &Cib, context: &SummaryContext<'_>) -> Clust
         let targets = cib.status.fencing.open.values().map(|request| &request.target);
         parts.push(format!("waiting for {} to be fenced", join_names(targets)));
     }
-    match context.quorum {
+    match &context.quorum {
         Some(quorum) if quorum.awaits_arbiter() => parts.push("waiting for the arbiter".to_owned()),
         // Reported even if nothing needs to be started: a partition without quorum has old data about the others.
         Some(quorum) if !quorum.quorate => {
-            let is_away = |name: &&NodeId| context.view.is_none_or(|view| !view.members.contains_key(*name));
+            let is_away = |name: &&NodeId| context.view.as_ref().is_none_or(|view| !view.members.contains_key(*name));
             let away = join_names(cib.config.ring_nodes().map(|node| &node.name).filter(is_away));
             parts.push(match away.as_str() {
                 "" => "waiting for quorum".to_owned(),
@@ -216,7 +214,7 @@ pub(crate) fn cluster_activity(cib: &Cib, context: &SummaryContext<'_>) -> Clust
         let unseen = cib.status.nodes.iter().filter(|(_, node)| node.state == NodeState::Unseen);
         let unseen = unseen.filter(|(name, _)| !cib.cluster().is_vote_only(name));
         // Without quorum, the time does not run yet.
-        let is_running = context.quorum.is_some_and(Quorum::keeps_services);
+        let is_running = context.quorum.as_ref().is_some_and(Quorum::keeps_services);
         let end = if is_running { format!(" ({} s left)", left.as_secs() + 1) } else { String::new() };
         parts.push(format!("waiting for {} to join{end}", join_names(unseen.map(|(name, _)| name))));
     } else if context.is_cold_start && context.left != WorkLeft::Nothing {
@@ -346,27 +344,13 @@ fn resource_state(places: &[KnownInstance<'_>]) -> ResourceCondition {
     }
 }
 
-/// Node, its state, and the history and name of a primitive or one of its instances there.
-type InstanceHistory<'a> = (&'a NodeId, NodeState, &'a History, &'a ResourceId);
-
-/// Returns the histories of all primitives, by name.
-fn instance_histories(cib: &Cib) -> BTreeMap<&str, Vec<InstanceHistory<'_>>> {
-    let mut known: BTreeMap<&str, Vec<InstanceHistory<'_>>> = BTreeMap::new();
-    for (node, status) in &cib.status.nodes {
-        for (id, history) in &status.resources {
-            known.entry(id.base_name()).or_default().push((node, status.state, history, id));
-        }
-    }
-    known
-}
-
 fn summarize_instance(
     cib: &Cib,
     schedule: Option<&Schedule>,
     known: &InstanceHistory<'_>,
     place: &KnownInstance<'_>,
 ) -> Option<InstanceSummary> {
-    let &(node, _, history, id) = Some(known).filter(|_| place.is_active() || place.history.is_starting())?;
+    let &(node, id, history) = Some(known).filter(|_| place.is_active() || place.history.is_starting())?;
     let state = resource_state(std::slice::from_ref(place));
     Some(InstanceSummary {
         node: node.clone(),
@@ -378,8 +362,8 @@ fn summarize_instance(
             Some(AgentRef::Service(Service::Container(it))) => Some(it.image.clone()),
             _ => None,
         },
-        unmonitored: !cib.cluster().is_managed(node, id)
-            && history.records.iter().all(|it| it.report.interval.is_none()),
+        unmonitored: history.records.iter().all(|it| it.report.interval.is_none())
+            && !cib.cluster().is_managed(node, id),
         outdated: cib.durable.roll_outs.values().any(|it| it.is_outdated(id, node))
             || cib.status.is_restart_due(id, history)
             || schedule.is_some_and(|it| it.outdated.contains(&(node.clone(), id.clone()))),
@@ -428,8 +412,10 @@ fn summarize_resource(
     quorate: bool,
 ) -> Option<ResourceSummary> {
     let agent = cib.config.resources.get(name)?;
-    let places: Vec<KnownInstance<'_>> =
-        known.iter().map(|(node, state, history, _)| KnownInstance::new(cib, name, node, *state, history)).collect();
+    let places: Vec<KnownInstance<'_>> = known
+        .iter()
+        .map(|&(node, _, history)| KnownInstance::new(cib, name, node, cib.status.nodes[node].state, history))
+        .collect();
     let mut active: Vec<NodeId> =
         places.iter().filter(|place| place.is_active()).map(|place| place.node.clone()).collect();
     active.dedup();
@@ -455,7 +441,7 @@ fn summarize_resource(
         with: Vec::new(),
         line: cib.config.resource_lines.get(name).copied(),
         name: name.clone(),
-        group: cib.config.group_of(name).and_then(|group| ResourceId::new(&group.id).ok()),
+        group: None,
         clone,
         agent: agent.to_string(),
         state: if blocked.is_some() { ResourceCondition::Blocked } else { resource_state(&places) },
@@ -483,8 +469,8 @@ fn summarize_resource(
 /// Returns the time since which a resource has this state, in milliseconds since 1970. `None` if the CIB does not have
 /// it: after a restart of the daemon, a probe has replaced the result of the start.
 fn state_since(cib: &Cib, state: ResourceCondition, known: &[InstanceHistory<'_>]) -> Option<u64> {
-    let online = known.iter().filter(|(_, node, ..)| matches!(node, NodeState::Online { .. }));
-    let histories = online.map(|(_, _, history, _)| *history);
+    let online = known.iter().filter(|(node, ..)| cib.online_incarnation(node).is_some());
+    let histories = online.map(|(.., history)| *history);
     match state {
         ResourceCondition::Started | ResourceCondition::Degraded => {
             histories.filter(|history| history.activity() == Activity::Active).filter_map(History::changed_ms).max()
@@ -492,7 +478,8 @@ fn state_since(cib: &Cib, state: ResourceCondition, known: &[InstanceHistory<'_>
         ResourceCondition::Stopped => histories.filter_map(History::changed_ms).max(),
         ResourceCondition::Failed => histories.filter_map(|it| Some(it.last_failure.as_ref()?.wall_ms)).max(),
         ResourceCondition::Blocked => {
-            let lost = known.iter().filter(|(_, node, ..)| matches!(node, NodeState::Lost { .. }));
+            let lost =
+                known.iter().filter(|(node, ..)| matches!(cib.status.nodes[*node].state, NodeState::Lost { .. }));
             let lost: Vec<&NodeId> = lost.map(|(node, ..)| *node).collect();
             let requests = cib.status.fencing.open.values().filter(|request| lost.contains(&&request.target));
             requests.map(|request| request.wall_ms).max()
@@ -636,13 +623,13 @@ pub(super) fn end_maintenance(cib: &Cib, node: &NodeId) -> String {
 /// Returns the last error if it means that the agent cannot run on the node at all.
 pub(super) fn agent_error(history: &History) -> Option<String> {
     let last = history.records.iter().max_by_key(|record| record.call)?;
-    let report = &last.report;
+    let report = Some(&last.report).filter(|it| it.outcome.is_agent_error())?;
     let reason = report.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
-    report.outcome.is_agent_error().then(|| format!("{}{reason}", report.outcome))
+    Some(format!("{}{reason}", report.outcome))
 }
 
-fn open_fencing(cib: &Cib, context: &SummaryContext<'_>) -> Vec<FencingSummary> {
-    let view = context.view.filter(|_| context.quorum.is_some_and(Quorum::keeps_services));
+fn open_fencing(cib: &Cib, context: &SummaryContext) -> Vec<FencingSummary> {
+    let view = context.view.as_ref().filter(|_| context.quorum.as_ref().is_some_and(Quorum::keeps_services));
     let members: Vec<NodeId> = view.iter().flat_map(|it| it.members.keys()).cloned().collect();
     let open = cib.status.fencing.open.values().map(|it| (it, fencing::next_attempt(&cib.config, &members, it)));
     let summary = open.map(|(request, next)| FencingSummary {
@@ -732,7 +719,7 @@ fn has_lasting_effect(cib: &Cib, now: &Facts<'_>, resource: &ResourceId, history
 fn failures(cib: &Cib, now: &Facts<'_>, schedule: Option<&Schedule>, now_ms: u64) -> Vec<FailureSummary> {
     let mut failures = Vec::new();
     for (node, status) in &cib.status.nodes {
-        for (resource, history) in status.resources.iter().filter(|(_, history)| history.failure_count() > 0) {
+        for (resource, history) in status.resources.eventful().filter(|(_, history)| history.failure_count() > 0) {
             let last = history.last_failure.as_ref().map_or_else(
                 || fencing_reason(cib, node, resource).unwrap_or_else(|| "recovered since".to_owned()),
                 |record| {

@@ -9,17 +9,18 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Returns misplaced resources that stay, with their nodes. Resources with an order in progress are left out.
 pub(crate) fn misplaced_resources(cib: &Cib, schedule: &Schedule) -> BTreeMap<ResourceId, NodeId> {
     let mut misplaced = BTreeMap::new();
-    for (node, status) in cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some()) {
+    for (node, status) in cib.status.nodes.online() {
         for (id, history) in &status.resources {
             let runs = matches!(history.activity(), Activity::Active | Activity::Doubtful);
-            if !runs || !history.pending.is_empty() || !cib.cluster().is_managed(node, id) {
+            if !runs || !history.pending.is_empty() {
                 continue;
             }
-            let Ok(name) = ResourceId::new(id.base_name()) else { continue };
             let elsewhere = |places: &Vec<TargetPlace>| places.iter().all(|place| place.node != *node);
             // The placement of a resource that must not be moved is its present node, even if that node is leaving.
-            if status.leaving || schedule.placement.get(&name).is_some_and(elsewhere) {
-                misplaced.insert(name, node.clone());
+            if (status.leaving || schedule.placement.get(id.base_name()).is_some_and(elsewhere))
+                && cib.cluster().is_managed(node, id)
+            {
+                misplaced.extend(ResourceId::new(id.base_name()).map(|name| (name, node.clone())));
             }
         }
     }

@@ -53,7 +53,7 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
                 .with_remedy(format!("paceline fencing confirm {node}")),
         );
     }
-    let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
+    let online = cib.status.nodes.online();
     let reported: Vec<Risk> = online.flat_map(|(_, status)| &status.risks).cloned().collect();
     own.retain(|risk| !reported.contains(risk));
     own.extend(reported);
@@ -101,13 +101,10 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
 
 /// Adds the resources whose version depends on the node, or would change with the next start.
 fn add_image_risks(cib: &Cib, risks: &mut Vec<Risk>) {
-    for (resource, agent) in &cib.config.resources {
-        let may_run = |node: &NodeId| {
-            cib.online_incarnation(node).is_some()
-                && !cib.cluster().is_vote_only(node)
-                && !cib.cluster().is_banned(resource, node)
-        };
-        let nodes = cib.status.nodes.iter().filter(|(node, status)| !status.images.is_empty() && may_run(node));
+    let hosts = Vec::from_iter(cib.status.nodes.online().filter(|(_, status)| !status.images.is_empty()));
+    for (resource, agent) in cib.config.resources.iter().take_while(|_| !hosts.is_empty()) {
+        let may_run = |node: &NodeId| !cib.cluster().is_vote_only(node) && !cib.cluster().is_banned(resource, node);
+        let nodes = hosts.iter().copied().filter(|(node, _)| may_run(node));
         // Members report this themselves, with their other problems.
         for (node, status) in nodes.clone().filter(|(node, _)| cib.config.is_remote(node)) {
             risks.extend(missing_image(agent, &status.images).map(|image| {
@@ -130,8 +127,10 @@ fn add_image_risks(cib: &Cib, risks: &mut Vec<Risk>) {
 
 /// Adds failed notifications. Agents of databases point their replicas to a new primary in these calls.
 fn add_notification_risks(cib: &Cib, risks: &mut Vec<Risk>) {
-    for (node, status) in cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some()) {
-        for (id, reason) in status.resources.iter().filter_map(|(id, it)| Some((id, it.notification_error.as_ref()?))) {
+    for (node, status) in cib.status.nodes.online() {
+        for (id, reason) in
+            status.resources.eventful().filter_map(|(id, it)| Some((id, it.notification_error.as_ref()?)))
+        {
             let text = format!(
                 "the last notification of {id} failed on {node} ({reason}), so this instance may not work with the \
                  others. After a repair"
@@ -225,13 +224,14 @@ fn add_node_risks(cib: &Cib, risks: &mut Vec<Risk>) {
             );
             risks.push(Risk::new(RiskKind::Maintenance, node, text).with_remedy(way_out));
         }
-        let removed = status.resources.iter().filter(|(id, _)| !cib.config.resources.contains_key(id.base_name()));
         let is_stopping = |id: &ResourceId, history: &History| {
             let failed = history.last_failure.as_ref().is_some_and(|it| it.report.name == OperationName::Stop);
             cib.is_stopping(id) && cib.cluster().is_managed(node, id) && !failed
         };
-        let running = removed.filter(|(id, history)| {
-            matches!(history.activity(), Activity::Active | Activity::Doubtful) && !is_stopping(id, history)
+        let running = status.resources.iter().filter(|(id, history)| {
+            matches!(history.activity(), Activity::Active | Activity::Doubtful)
+                && !cib.config.resources.contains_key(id.base_name())
+                && !is_stopping(id, history)
         });
         for (id, _) in running {
             let by_hand =
@@ -306,11 +306,10 @@ fn add_agent_risks(cib: &Cib, risks: &mut Vec<Risk>) {
     if !cib.config.properties.symmetric_cluster {
         return;
     }
-    let histories = || cib.status.nodes.values().flat_map(|status| &status.resources);
     let runs = |id: &ResourceId| {
-        histories().any(|(it, history)| it.base_name() == id.base_name() && history.activity() == Activity::Active)
+        cib.status.nodes.histories_of(id.base_name()).any(|(.., it)| it.activity() == Activity::Active)
     };
-    for (node, status) in cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some()) {
+    for (node, status) in cib.status.nodes.online() {
         let unable = status.resources.iter().filter_map(|(id, history)| Some((id, super::agent_error(history)?)));
         // If the resource runs nowhere, its own line has the reason.
         for (id, why) in unable.filter(|(id, _)| runs(id) && !cib.cluster().is_banned(id, node)) {

@@ -30,7 +30,7 @@ pub(super) fn wanted_instances(
     let instances = fixed_clone_max(cib, now, name).unwrap_or_else(|| {
         let places = schedule.and_then(|it| it.placement.get(name)).map(Vec::as_slice).unwrap_or_default();
         let unplaced = cib.status.nodes.iter().filter(|(node, status)| {
-            let own = status.resources.iter().filter(|(id, _)| id.base_name() == name.as_str());
+            let own = status.resources.instances(name.as_str());
             let is_unknown = own.clone().all(|(_, it)| it.records.is_empty()) || !cib.fencing().is_unfenced(node);
             let is_joining = is_unknown
                 && cib.online_incarnation(node).is_some()

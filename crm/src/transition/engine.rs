@@ -15,6 +15,7 @@ use fencing::{OnAttempt, OnCall};
 use membership::Incarnation;
 use resource_agents::{Operation, OrderId, Outcome};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// Message that the engine wants to send to the members.
@@ -46,7 +47,7 @@ pub(crate) enum Progress {
 /// State of the current transition.
 #[derive(Debug, Default)]
 pub(crate) struct Engine {
-    graph: Graph,
+    graph: Arc<Graph>,
     stages: Stages,
     orders: BTreeMap<OrderId, (ActionId, Outcome)>,
     /// Orders sent but not delivered yet. Kept when the graph is dropped.
@@ -72,12 +73,12 @@ impl Engine {
     }
 
     /// Replaces the graph. Keeps notifications about actions that the previous graph has started.
-    pub(crate) fn begin_graph(&mut self, graph: Graph) {
+    pub(crate) fn begin_graph(&mut self, graph: impl Into<Arc<Graph>>) {
         let order = |action| self.orders.iter().find(|(_, (ordered, _))| *ordered == action).map(|(order, _)| *order);
         let is_begun = |action: ActionId| !self.stages.is_waiting(action.0 as usize);
         self.owed.take_over(&self.graph, order, is_begun);
-        self.stages = Stages::new(&graph);
-        self.graph = graph;
+        self.graph = graph.into();
+        self.stages = Stages::new(&self.graph);
         self.orders.clear();
     }
 
@@ -112,7 +113,7 @@ impl Engine {
     }
 
     /// Returns the current graph.
-    pub(crate) fn graph(&self) -> &Graph {
+    pub(crate) fn graph(&self) -> &Arc<Graph> {
         &self.graph
     }
 
@@ -138,8 +139,8 @@ impl Engine {
         if let per_node @ 1.. = cib.config.properties.node_action_limit as usize {
             // Orders of aborted transitions may still run.
             self.stages.limit_nodes(|node| {
-                let histories = cib.status.nodes.get(node).into_iter().flat_map(|it| it.resources.values());
-                let earlier = histories.flat_map(|it| it.pending.keys()).filter(|id| !self.orders.contains_key(id));
+                let pending = cib.status.nodes.get(node).into_iter().flat_map(cib::NodeStatus::pending);
+                let earlier = pending.filter(|(_, id, _)| !self.orders.contains_key(id));
                 per_node.saturating_sub(earlier.count())
             });
         }

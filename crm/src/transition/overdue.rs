@@ -4,7 +4,7 @@
 use cib::{Cib, CibChange};
 use config::{NodeId, OperationName, ResourceId};
 use resource_agents::{ActionReport, Operation, OrderId, Outcome, STOP_CHECK_TIME};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 /// Time that a node gets in addition to an operation's timeout: for queueing, killing the agent and reporting.
@@ -17,8 +17,8 @@ fn report_timeout(name: OperationName, timeout: Duration) -> Duration {
     timeout + GRACE + ask
 }
 
-/// Identifies an order in progress. Order ids may repeat: the DCs of two partitions may have used the same one.
-type OrderKey = (NodeId, ResourceId, OrderId);
+/// Identifies an order to a node. Order ids may repeat: the DCs of two partitions may have used the same one.
+type OrderKey = (ResourceId, OrderId);
 
 /// Time at which an order is given up.
 #[derive(Clone, Copy, Debug)]
@@ -39,56 +39,67 @@ impl OrderDeadline {
 /// Deadlines of all orders in progress. Only the DC keeps them; a new DC restarts them.
 #[derive(Debug, Default)]
 pub(crate) struct OrderDeadlines {
-    deadlines: BTreeMap<OrderKey, OrderDeadline>,
+    by_node: BTreeMap<NodeId, BTreeMap<OrderKey, OrderDeadline>>,
+    by_time: BTreeSet<(Instant, NodeId, OrderKey)>,
 }
 
 impl OrderDeadlines {
     /// Sets deadlines for the orders in progress on all members, when this node becomes DC.
     pub(crate) fn track_orders(&mut self, cib: &Cib, now: Instant) {
-        let online = cib.status.nodes.iter().filter(|(name, _)| cib.online_incarnation(name).is_some());
-        for (name, node) in online {
-            for (resource, history) in &node.resources {
-                for (order, pending) in &history.pending {
-                    let deadline = OrderDeadline::for_operation(pending.key.name, pending.timeout, now);
-                    self.deadlines.insert((name.clone(), resource.clone(), *order), deadline);
-                }
+        for (name, node) in cib.status.nodes.online() {
+            for (resource, order, pending) in node.pending() {
+                let deadline = OrderDeadline::for_operation(pending.key.name, pending.timeout, now);
+                self.set(name, (resource.clone(), order), Some(deadline));
             }
+        }
+    }
+
+    fn set(&mut self, node: &NodeId, order: OrderKey, deadline: Option<OrderDeadline>) {
+        let own = self.by_node.entry(node.clone()).or_default();
+        if let Some(old) = own.remove(&order) {
+            self.by_time.remove(&(old.at, node.clone(), order.clone()));
+        }
+        if let Some(new) = deadline {
+            self.by_time.insert((new.at, node.clone(), order.clone()));
+            own.insert(order, new);
         }
     }
 
     /// Sets the deadline of a delivered order.
     pub(crate) fn start_deadline(&mut self, order: OrderId, operation: &Operation, now: Instant) {
-        let in_flight = (operation.node.clone(), operation.resource.clone(), order);
-        self.deadlines.insert(in_flight, OrderDeadline::for_operation(operation.name, operation.timeout, now));
+        let deadline = OrderDeadline::for_operation(operation.name, operation.timeout, now);
+        self.set(&operation.node, (operation.resource.clone(), order), Some(deadline));
     }
 
     /// Removes the deadline of an order with a result, and extends those of orders that may be queued on the same node.
     pub(crate) fn clear_deadline(&mut self, node: &NodeId, report: &ActionReport, now: Instant) {
         let Some(order) = report.order else { return };
-        self.deadlines.remove(&(node.clone(), report.resource.clone(), order));
-        for (_, deadline) in self.deadlines.iter_mut().filter(|((of, ..), _)| of == node) {
-            deadline.at = deadline.after_others.map_or(deadline.at, |more| deadline.at.max(now + more));
+        self.set(node, (report.resource.clone(), order), None);
+        for (order, old) in self.by_node[node].clone() {
+            if let Some(more) = old.after_others {
+                self.set(node, order, Some(OrderDeadline { at: old.at.max(now + more), ..old }));
+            }
         }
     }
 
     /// Returns the next deadline.
     pub(crate) fn deadline(&self) -> Option<Instant> {
-        self.deadlines.values().map(|deadline| deadline.at).min()
+        self.by_time.first().map(|(at, ..)| *at)
     }
 
     /// Returns timeout results for the orders that expire now.
     pub(crate) fn expire(&mut self, cib: &Cib, now: Instant, wall_ms: u64) -> Vec<CibChange> {
-        let late = self.deadlines.iter().filter(|(_, deadline)| deadline.at <= now).map(|(order, _)| order.clone());
-        let late: Vec<OrderKey> = late.collect();
-        let changes = late.into_iter().filter_map(|in_flight| {
-            let (node, resource, order) = in_flight.clone();
+        let late = self.by_time.iter().take_while(|(at, ..)| *at <= now);
+        let late = BTreeSet::from_iter(late.map(|(_, node, order)| (node.clone(), order.clone())));
+        let changes = late.into_iter().filter_map(|(node, in_flight)| {
+            let (resource, order) = in_flight.clone();
             let pending = cib.history(&node, &resource).and_then(|history| history.pending.get(&order));
             let (Some(incarnation), Some(pending)) = (cib.online_incarnation(&node), pending) else {
-                self.deadlines.remove(&in_flight);
+                self.set(&node, in_flight, None);
                 return None;
             };
             // Until this result is delivered, wait for another grace period.
-            self.deadlines.insert(in_flight, OrderDeadline { at: now + GRACE, after_others: None });
+            self.set(&node, in_flight, Some(OrderDeadline { at: now + GRACE, after_others: None }));
             let reason = Some(format!("{node} did not reply in time"));
             Some(CibChange::Record {
                 node,

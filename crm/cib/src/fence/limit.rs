@@ -78,7 +78,7 @@ impl FencingCauses {
         let Some(status) = nodes.get_mut(node) else { return };
         for fenced in self.0.values().flatten().filter(|fenced| fenced.node == *node) {
             for (instance, failures) in &fenced.failures {
-                status.resources.entry(instance.clone()).or_default().failures.clone_from(failures);
+                status.resources.get_or_default(instance).failures.clone_from(failures);
             }
         }
     }
@@ -183,9 +183,7 @@ impl<'c> Fencing<'c> {
     /// Returns the failed resources that are blocked on online nodes because of [`Fencing::is_spared`].
     #[must_use]
     pub fn blocked_by_limit(self) -> Vec<BlockedResource<'c>> {
-        let online =
-            self.cluster.nodes.iter().filter(|(node, _)| self.cluster.nodes.online_incarnation(node).is_some());
-        let all = online.flat_map(|(node, status)| status.resources.iter().map(move |it| (node, it)));
+        let all = self.cluster.nodes.online().flat_map(|(node, it)| it.resources.eventful().map(move |it| (node, it)));
         let failed = all.filter(|(_, (_, history))| !history.failures.is_empty());
         let blocked = failed.filter_map(|(node, (resource, history))| {
             let failure = history.records.iter().find(|record| self.cluster.requires_fencing(resource, record))?;

@@ -54,9 +54,9 @@ impl<'c> Fencing<'c> {
     /// Returns the numbers of the reports that the present daemon of a node disproves by a reply.
     pub fn reports_to_disprove(self, node: &NodeId) -> impl Iterator<Item = u64> {
         let reports = self.status.off_reports.iter();
-        let is_online = self.cluster.nodes.online_incarnation(node).is_some();
+        let is_online = move || self.cluster.nodes.online_incarnation(node).is_some();
         reports
-            .filter(move |(_, open)| is_online && !open.is_recent && open.report.target == *node)
+            .filter(move |(_, open)| !open.is_recent && open.report.target == *node && is_online())
             .map(|(number, _)| *number)
     }
 

@@ -186,7 +186,7 @@ mod tests {
                 && cib.fencing().unfencing_error(&alpha).is_none()
                 && cib.fencing().next_unfencings().is_empty()
         );
-        cib.status.nodes.get_mut(&alpha).unwrap().resources.insert(web(), History::default());
+        cib.status.nodes.get_mut(&alpha).unwrap().resources.set(&web(), Some(History::default()));
         begin(&mut cib, &[("alpha", 3), ("beta", 2)]);
         assert!(cib.fencing().is_unfenced(&alpha), "only its daemon has restarted, before it was lost");
         begin(&mut cib, &[("beta", 2)]);

@@ -34,6 +34,7 @@ impl AgentAdvice {
     /// Returns the settings that an agent recommends, if a member could read its metadata.
     #[must_use]
     pub fn of(&self, agent: &AgentRef) -> Option<&Advice> {
+        let AgentRef::Ocf { .. } = agent else { return None };
         self.merged.get(&agent.to_string())?.as_ref()
     }
 

@@ -20,6 +20,10 @@ pub struct Definitions {
     discoveries: Arc<BTreeMap<Option<String>, Vec<usize>>>,
     /// Result of [`Definitions::possibly_unmanaged`].
     unmanaged: BTreeSet<ResourceId>,
+    /// `true` if the cluster file enables live migration anywhere.
+    pub(crate) has_migration: bool,
+    /// Node attributes that the cluster file uses.
+    attributes: Arc<BTreeSet<String>>,
 }
 
 impl Deref for Definitions {
@@ -46,8 +50,27 @@ impl Definitions {
             };
             discoveries.entry(name).or_default().push(at);
         }
-        let indexed = Definitions { config, tops, discoveries: Arc::new(discoveries), unmanaged: BTreeSet::new() };
+        let has_migration = has_option(&config, |it| it.allow_migrate == Some(true));
+        let attributes = Arc::new(config.written.used_attributes());
+        let indexed = Definitions {
+            config,
+            tops,
+            discoveries: Arc::new(discoveries),
+            has_migration,
+            attributes,
+            unmanaged: BTreeSet::new(),
+        };
         Definitions { unmanaged: indexed.find_unmanaged(), ..indexed }
+    }
+
+    /// Returns `true` if a plan can depend on a node attribute.
+    #[must_use]
+    pub fn reads_attribute(&self, name: &str) -> bool {
+        // From `%1` on, a name depends on the resource that a pattern has matched.
+        let is_meant = |used: &String| used.split_once('%').map_or(used == name, |(start, _)| name.starts_with(start));
+        scheduler::facts::is_special_attribute(name)
+            || name.starts_with(api::OUTDATED_COPY)
+            || self.attributes.iter().any(is_meant)
     }
 
     /// Returns the possible values of a meta attribute of the last resource in `around`, read as the scheduler reads
@@ -154,30 +177,35 @@ impl Definitions {
     /// resource discovery. In doubt (rules, tags, templates) a node is probed, because it may run the resource.
     #[must_use]
     pub fn is_probed(&self, resource: &ResourceId, node: &NodeId) -> bool {
-        if self.nodes.get(node).is_some_and(config::Node::is_vote_only) {
-            return false;
-        }
-        if self.guest_of(node).is_some() && self.guests().any(|(_, runs_guest)| runs_guest == resource) {
-            return false;
-        }
+        self.probe_test(resource)(node)
+    }
+
+    /// Returns [`Definitions::is_probed`] for one resource, which is faster for many nodes.
+    pub fn probe_test(&self, resource: &ResourceId) -> impl Fn(&NodeId) -> bool {
         let around = self.enclosing_chain(resource.base_name());
         let clone = self.chain_to_clone(resource);
         let most = self.possible_values(&clone, |meta| meta.clone_max);
-        if !clone.is_empty() && most.into_iter().all(|most| most.is_some_and(|most| most <= 0)) {
-            return false;
+        let has_instances = clone.is_empty() || most.into_iter().any(|most| most.is_none_or(|most| most > 0));
+        let mut locations = self.discovery_limits(&around);
+        locations.retain(|it| certainly_applies(&it.subject, &around));
+        move |node| {
+            let names = |location: &Location| match &location.preference {
+                LocationPreference::Node(score) => Some(score.node == node.as_str()),
+                LocationPreference::Rules(_) => None,
+            };
+            let exclusive = || locations.iter().filter(|it| it.discovery == Discovery::Exclusive);
+            let opened = || exclusive().filter(|it| names(it) != Some(false));
+            let mut closed = locations.iter().filter(|it| it.discovery == Discovery::Never && names(it) == Some(true));
+            let is_exempt = |it: &config::Node| {
+                it.is_vote_only()
+                    || it.guest_of.is_some() && self.guests().any(|(_, runs_guest)| runs_guest == resource)
+            };
+            has_instances
+                // For one subject, `exclusive` wins over `never`.
+                && closed.all(|closed| opened().any(|it| it.subject == closed.subject))
+                && (exclusive().next().is_none() || opened().next().is_some())
+                && !self.nodes.get(node).is_some_and(is_exempt)
         }
-        let names = |location: &Location| match &location.preference {
-            LocationPreference::Node(score) => Some(score.node == node.as_str()),
-            LocationPreference::Rules(_) => None,
-        };
-        let locations = self.discovery_limits(&around).into_iter();
-        let locations: Vec<&Location> = locations.filter(|it| certainly_applies(&it.subject, &around)).collect();
-        let exclusive = || locations.iter().filter(|it| it.discovery == Discovery::Exclusive);
-        let opened = || exclusive().filter(|it| names(it) != Some(false));
-        let mut closed = locations.iter().filter(|it| it.discovery == Discovery::Never && names(it) == Some(true));
-        // For one subject, `exclusive` wins over `never`.
-        closed.all(|closed| opened().any(|it| it.subject == closed.subject))
-            && (exclusive().next().is_none() || opened().next().is_some())
     }
 
     /// Returns `true` unless a resource is certainly probed on a node, whatever the results of rules are.
@@ -218,11 +246,14 @@ impl Definitions {
     }
 
     /// Returns the resources that the cluster file makes unmanaged, always or at certain times (rules).
-    pub fn possibly_unmanaged(&self) -> BTreeSet<ResourceId> {
-        self.unmanaged.clone()
+    pub fn possibly_unmanaged(&self) -> &BTreeSet<ResourceId> {
+        &self.unmanaged
     }
 
     fn find_unmanaged(&self) -> BTreeSet<ResourceId> {
+        if !has_option(self, |it| it.managed == Some(false) || it.maintenance == Some(true)) {
+            return BTreeSet::new();
+        }
         let perhaps = |resource: &&ResourceId| {
             let around = self.enclosing_chain(resource.base_name());
             self.possible_values(&around, |meta| meta.managed).contains(&Some(false))
@@ -247,4 +278,10 @@ impl Definitions {
     pub fn ocf_agents(&self) -> BTreeSet<&AgentRef> {
         self.resources.values().filter(|agent| matches!(agent, AgentRef::Ocf { .. })).collect()
     }
+}
+
+/// Returns `true` if the defaults or any resource have such meta attributes, whatever their rules.
+fn has_option(config: &Config, is_set: impl Fn(&MetaAttributes) -> bool) -> bool {
+    let own = config.written.resources.iter().flat_map(Resource::with_contents).flat_map(|it| &it.meta);
+    own.chain(&config.written.resource_defaults).any(|set| is_set(&set.values))
 }

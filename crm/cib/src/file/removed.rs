@@ -32,7 +32,8 @@ impl Cluster<'_> {
         let agents =
             unmanaged.filter_map(|(node, id)| Some((&self.nodes.history(&node, &id)?.started.as_ref()?.agent, node)));
         let agents: BTreeSet<_> = agents.collect();
-        let all = self.nodes.iter().flat_map(|(node, it)| it.resources.iter().map(move |(id, it)| (node, id, it)));
+        let all = self.nodes.iter().filter(|_| !agents.is_empty());
+        let all = all.flat_map(|(node, it)| it.resources.iter().map(move |(id, it)| (node, id, it)));
         let outdated = all.filter(|&(node, id, history)| {
             self.config.resources.get(id.base_name()).is_some_and(|agent| agents.contains(&(agent, node.clone())))
                 && !history.may_run()
@@ -59,7 +60,7 @@ impl Cluster<'_> {
     pub(crate) fn may_run(self, resource: &ResourceId) -> bool {
         let mut nodes = self.nodes.iter().filter(|(name, _)| !self.is_vote_only(name));
         let somewhere = nodes.any(|(name, node)| {
-            let mut known = node.resources.iter().filter(|(id, _)| id.base_name() == resource.as_str()).peekable();
+            let mut known = node.resources.instances(resource.as_str()).peekable();
             let is_known = known.peek().is_some() || !self.definitions.is_probed(resource, name);
             let stopped = |history: &History| history.activity() == Activity::Inactive && history.pending.is_empty();
             node.state != NodeState::Offline && !(is_known && known.all(|(_, history)| stopped(history)))
@@ -83,7 +84,8 @@ impl Cib {
     /// Returns `true` if the resource left the cluster file and may still run.
     #[must_use]
     pub fn is_stopping(&self, resource: &ResourceId) -> bool {
-        self.stopping().any(|name| name.as_str() == resource.base_name())
+        let name = resource.base_name();
+        self.durable.removed.iter().any(|old| old.names.contains(name)) && !self.status.stopped.contains(name)
     }
 
     fn stopping(&self) -> impl Iterator<Item = &ResourceId> {
@@ -91,7 +93,7 @@ impl Cib {
     }
 
     /// Replaces the cluster file. Returns the previous definitions with new names for renamed resources, and these.
-    pub(crate) fn replace_config(&mut self, text: String, config: Arc<Config>) -> (Config, Renames) {
+    pub(crate) fn replace_config(&mut self, text: String, config: Arc<Config>) -> (Arc<Config>, Renames) {
         self.forget_stopped();
         self.forget_service_names();
         let renames = self.renamed_by(&config);
@@ -101,8 +103,8 @@ impl Cib {
         self.durable.roll_outs = crate::roll_out::roll_outs_for(self, &config, &renames);
         self.durable.text = text;
         self.config = config;
-        let before = self.definitions.with_names(&renames);
         let old = self.definitions.clone();
+        let before = if renames.is_empty() { Arc::clone(&old) } else { Arc::new(old.with_names(&renames)) };
         self.update_definitions();
         self.status.nodes.keep_due_probes(&old, &self.definitions, &renames, &self.config);
         self.durable.unprobed = self.cluster().unprobed_services(&BTreeSet::new());

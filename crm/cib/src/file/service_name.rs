@@ -94,9 +94,10 @@ fn name_keys<V>(map: &mut BTreeMap<ResourceId, V>, name: &dyn Fn(&ResourceId) ->
 
 impl NodeStatus {
     fn name_resources(&mut self, name: &dyn Fn(&ResourceId) -> ResourceId) {
-        name_keys(&mut self.resources, name);
-        for history in self.resources.values_mut() {
+        for (id, history) in &std::mem::take(&mut self.resources) {
+            let mut history = history.clone();
             history.records.iter_mut().chain(&mut history.last_failure).for_each(|record| record.name_resource(name));
+            self.resources.set(&name(id), Some(history));
         }
         self.arrivals = self.arrivals.iter().map(name).collect();
     }
@@ -171,8 +172,7 @@ impl Cib {
         let mut renames = self.config.renamed_in(next);
         // A resource that is still stopping in its former form, such as a clone, keeps its name for that.
         renames.retain(|old, _| !self.is_stopping(old));
-        let known = || self.status.nodes.values().flat_map(|node| node.resources.keys());
-        let is_used = |name: &ResourceId| self.is_stopping(name) || known().any(|id| id.base_name() == name.as_str());
+        let is_used = |name: &ResourceId| self.is_stopping(name) || self.status.nodes.knows(name);
         // A name that is in use becomes free if its resource is renamed too.
         while let Some((old, _)) = renames.iter().find(|(_, new)| !renames.contains_key(*new) && is_used(new)) {
             renames.remove(&old.clone());
@@ -207,17 +207,14 @@ impl Cib {
     /// there were any.
     pub(crate) fn forget_service_names(&mut self) -> bool {
         let names = &self.durable.service_names.0;
-        let known = || self.status.nodes.values().flat_map(|node| node.resources.keys());
         // The stop of a service that has died ends its monitors, and removes what it has left behind.
         let is_monitored = |resource: &ResourceId| {
-            let histories = self.status.nodes.values().flat_map(|node| &node.resources);
-            let mut records =
-                histories.filter(|(id, _)| id.base_name() == resource.as_str()).flat_map(|(_, it)| &it.records);
+            let mut records = self.status.nodes.histories_of(resource.as_str()).flat_map(|(.., it)| &it.records);
             records.any(|record| record.report.interval.is_some())
         };
         let is_over = |resource: &ResourceId| match self.definitions.resources.contains_key(resource) {
             true => !self.cluster().may_run(resource) && !is_monitored(resource),
-            false => known().all(|id| id.base_name() != resource.as_str()),
+            false => !self.status.nodes.knows(resource),
         };
         let is_free = |resource: &ResourceId| names.values().all(|service| service != resource);
         let ended = names.iter().filter(|(resource, _)| is_free(resource) && is_over(resource));

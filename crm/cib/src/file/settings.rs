@@ -26,7 +26,7 @@ impl Cluster<'_> {
     /// Returns `true` if the cluster file has a primitive, group or clone of this name.
     #[must_use]
     pub(crate) fn is_resource(self, name: &ResourceId) -> bool {
-        self.config.written.chain(name.as_str()).is_some()
+        self.config.resources.contains_key(name) || self.config.written.chain(name.as_str()).is_some()
     }
 
     /// Returns `true` if the cluster may start and stop this resource on this node. A resource that is unmanaged only

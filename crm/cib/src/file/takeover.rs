@@ -8,7 +8,7 @@ use super::definitions::Definitions;
 use crate::Cib;
 use api::RefusedChange;
 use api::control::Refusal;
-use config::written::{AttributeSet, strongest_first};
+use config::written::{AttributeSet, ResourceKind, strongest_first};
 use config::{AgentRef, Config, Renames, ResourceId, Role};
 use scheduler::rule::final_result;
 use std::collections::BTreeSet;
@@ -107,6 +107,9 @@ pub(crate) fn former_name<'n>(renames: &'n Renames, name: &'n ResourceId) -> &'n
 /// Refuses a file in which another resource may get a service that an instance of a clone still runs. Rules are
 /// evaluated for `wall_ms` (milliseconds since 1970).
 pub fn check_takeovers(cib: &Cib, next: &Arc<Config>, wall_ms: u64) -> Result<(), RefusedChange> {
+    if !next.written.resources.iter().any(|it| matches!(it.kind, ResourceKind::Clone(_))) {
+        return Ok(());
+    }
     check(cib, &FileChange::new(&cib.config, next, &cib.renamed_by(next), wall_ms))
 }
 
@@ -121,7 +124,7 @@ pub(crate) fn check_enabling(cib: &Cib, resource: &ResourceId) -> Result<(), Ref
 
 fn check(cib: &Cib, change: &FileChange<'_>) -> Result<(), RefusedChange> {
     let clones = change.next.clones();
-    let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
+    let online = cib.status.nodes.online();
     let running = online.flat_map(|(_, it)| &it.resources).filter_map(|(id, history)| {
         let name = change.renames.get(id.base_name()).map_or(id.base_name(), ResourceId::as_str);
         let started = history.running_definition().filter(|_| clones.contains_key(name))?;

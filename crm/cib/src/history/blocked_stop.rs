@@ -32,8 +32,7 @@ impl Cluster<'_> {
         let after = members.iter().skip_while(|member| member.id != instance.base_name()).skip(1);
         for member in after {
             let next = ResourceId::new(&member.id).ok()?;
-            let there =
-                resources.iter().find(|(id, _)| id.base_name() == next.as_str() && number(id) == number(instance));
+            let there = resources.instances(next.as_str()).find(|(id, _)| number(id) == number(instance));
             if there.is_none_or(|(_, history)| history.activity() == Activity::Inactive) {
                 return None;
             }

@@ -71,10 +71,8 @@ impl Nodes {
 
     /// Returns `true` while a resource is on its way to another node: no node reports that it runs there.
     pub(crate) fn is_on_its_way(&self, resource: &ResourceId) -> bool {
-        let all = self.0.iter().flat_map(|(source, status)| status.resources.iter().map(move |it| (source, it)));
-        let mut histories = all.filter(|(_, (id, _))| id.base_name() == resource.as_str());
-        histories
-            .any(|(source, (id, history))| sent_migrations(source, id, history).iter().any(|it| self.is_unanswered(it)))
+        self.histories_of(resource.as_str())
+            .any(|(source, id, history)| sent_migrations(source, id, history).iter().any(|it| self.is_unanswered(it)))
     }
 
     /// Returns `true` if a `migrate_to` of a resource has ended, and its `target` has not reported on it since.
@@ -84,7 +82,7 @@ impl Nodes {
 
     /// Returns `true` while a `migrate_to` from `source` to `target` has no result.
     fn is_sending(&self, source: &NodeId, target: &NodeId) -> bool {
-        let resources = self.0.get(source).into_iter().flat_map(|status| &status.resources);
+        let resources = self.0.get(source).into_iter().flat_map(|status| status.resources.eventful());
         let mut sent = resources.flat_map(|(resource, history)| sent_migrations(source, resource, history));
         sent.any(|sent| sent.call.is_none() && sent.target == *target)
     }
@@ -103,6 +101,9 @@ impl Nodes {
     /// Returns the resources that may have left `source` by live migration, even if no other member received the order.
     /// These are all that are not known to be stopped there: the members may have restarted since the order.
     pub(crate) fn possibly_migrated(&self, definitions: &Definitions, source: &NodeId) -> Vec<ResourceId> {
+        if !definitions.has_migration {
+            return Vec::new();
+        }
         let may_have_left = |id: &&ResourceId| match self.history(source, id) {
             Some(history) => {
                 history.activity() != Activity::Inactive
@@ -113,7 +114,7 @@ impl Nodes {
         // Only histories have the names of unique instances.
         let recorded = self.0.values().flat_map(|status| status.resources.keys());
         let all: BTreeSet<&ResourceId> = definitions.resources.keys().chain(recorded).collect();
-        all.into_iter().filter(may_have_left).filter(|id| definitions.may_migrate(id)).cloned().collect()
+        all.into_iter().filter(|id| definitions.may_migrate(id)).filter(may_have_left).cloned().collect()
     }
 
     /// Marks the pending orders for a resource on all nodes but `source`, whose `migrate_to` has just ended. An agent

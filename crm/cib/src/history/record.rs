@@ -67,7 +67,7 @@ impl Nodes {
         let resources = &mut self.get_mut(node)?.resources;
         let old = |history: &&History| history.records.iter().all(|record| record.call <= known);
         resources.get(resource).filter(|history| history.pending.is_empty()).filter(old)?;
-        resources.remove(resource);
+        resources.set(resource, None);
         Some(ChangeNews::Forgotten { resource: resource.clone(), node: node.clone() })
     }
 }
@@ -110,7 +110,7 @@ impl<'c> Cluster<'c> {
                 || history.ran_when_last_known()
         };
         let mut holders = self.possible_holders(node, resource).filter(|(_, status)| {
-            let instances = status.resources.iter().filter(|(id, _)| id.base_name() == resource.base_name());
+            let instances = status.resources.instances(resource.base_name());
             instances.map(|(_, history)| history).any(promoted)
         });
         let (first, _) = holders.next()?;
@@ -120,8 +120,7 @@ impl<'c> Cluster<'c> {
 
     /// Checks that a cleanup can apply to this resource, which may no longer be in the cluster file.
     pub fn check_cleanup(self, resource: &ResourceId) -> Result<(), RefusedChange> {
-        let mut histories = self.nodes.values().flat_map(|node| node.resources.keys());
-        if histories.any(|id| id.base_name() == resource.as_str()) { Ok(()) } else { self.check_resource(resource) }
+        if self.nodes.knows(resource) { Ok(()) } else { self.check_resource(resource) }
     }
 }
 
@@ -205,7 +204,7 @@ impl Cib {
             return Err(format!("a quorum must first store that {resource} may run on {target}"));
         }
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
-        let history = status.resources.entry(resource.clone()).or_default();
+        let history = status.resources.get_or_default(resource);
         // A resource that a probe finds running is adopted: it is stopped with the definition of the probe.
         if name.brings_up() || *name == OperationName::Reload || history.running_definition().is_none() {
             let before = history.started.replace(Definition::of(operation));
@@ -268,10 +267,14 @@ impl Cib {
         self.status.calls += 1;
         let call = self.status.calls;
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
-        let history = status.resources.entry(report.resource.clone()).or_default();
+        let history = status.resources.get_or_default(&report.resource);
         // An order that is no longer pending had timed out at the DC, and that failure was counted.
         history.released = false;
         let pending = report.order.and_then(|order| history.pending.remove(&order));
+        if history.pending.is_empty() {
+            // This frees more memory than the rest of the history has.
+            history.pending.clear();
+        }
         let is_down = report.name == OperationName::Stop || report.outcome == Outcome::NotRunning;
         if is_down && !counts && (stopped_by_hand || pending.as_ref().is_some_and(|pending| pending.doubted)) {
             // Without this result, a recorded migration shows that the service may run here. Otherwise a probe must.
@@ -338,24 +341,23 @@ impl Cib {
         };
         let unmanaged = resource.map(|_| self.cluster().adoptable_instances(node)).unwrap_or_default();
         let mut cleaned = self.status.fenced_for.cleanup(wanted.as_deref(), node);
+        let is_meant =
+            |id: &ResourceId| wanted.as_ref().is_none_or(|all| all.iter().any(|it| it.as_str() == id.base_name()));
         let mut sent = Vec::new();
         for (name, status) in self.status.nodes.iter_mut() {
             if node.is_some_and(|node| node != name) {
                 continue;
             }
-            for (resource, history) in &mut status.resources {
-                let meant = |wanted: &Vec<ResourceId>| wanted.iter().any(|name| name.as_str() == resource.base_name());
-                if wanted.as_ref().is_none_or(meant) {
-                    sent.extend(history.has_sent().then(|| resource.clone()));
-                    cleaned |= history.clear_results(resource);
-                    // An operator may have restarted it by hand, so the probe adopts it as the cluster file defines it.
-                    // Only the daemon can start a changed program or container.
-                    let agent = self.definitions.resources.get(resource.base_name());
-                    history.started.take_if(|started| {
-                        let is_adopted = !started.agent.is_inline() || agent == Some(&started.agent);
-                        is_adopted && unmanaged.contains(&(name.clone(), resource.clone()))
-                    });
-                }
+            for (resource, history) in status.resources.select_mut(|id, _| is_meant(id)) {
+                sent.extend(history.has_sent().then(|| resource.clone()));
+                cleaned |= history.clear_results(resource);
+                // An operator may have restarted it by hand, so the probe adopts it as the cluster file defines it.
+                // Only the daemon can start a changed program or container.
+                let agent = self.definitions.resources.get(resource.base_name());
+                history.started.take_if(|started| {
+                    let is_adopted = !started.agent.is_inline() || agent == Some(&started.agent);
+                    is_adopted && unmanaged.contains(&(name.clone(), resource.clone()))
+                });
             }
         }
         self.recheck_resources(&sent);
@@ -404,6 +406,7 @@ impl History {
                 old.slot() != slot || stop_failed && old.report.name == OperationName::Demote && old.is_failure();
             is_kept && !(ends_monitors && old.report.interval.is_some()) && !old.is_unconfirmed()
         });
+        self.records.reserve_exact(1);
         self.records.push(record);
         match self.activity() {
             // The service that failed is still running.

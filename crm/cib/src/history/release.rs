@@ -18,7 +18,12 @@ impl Cluster<'_> {
 
     /// Returns the services that are not managed, of those with the selected histories.
     pub fn unmanaged_services(self, is_selected: fn(&History) -> bool) -> Vec<(NodeId, ResourceId)> {
-        let all = self.nodes.iter().flat_map(|(node, status)| status.resources.iter().map(move |it| (node, it)));
+        let has_some = |node| !self.definitions.possibly_unmanaged().is_empty() || self.is_in_maintenance(node);
+        let all = self
+            .nodes
+            .iter()
+            .filter(|(node, _)| has_some(node))
+            .flat_map(|(node, status)| status.resources.iter().map(move |it| (node, it)));
         let unmanaged = all.filter(|(node, (id, history))| is_selected(history) && self.is_unmanaged(node, id));
         unmanaged.map(|(node, (id, _))| (node.clone(), id.clone())).collect()
     }
@@ -35,7 +40,9 @@ impl Cluster<'_> {
 
     /// Returns `true` for a configured resource that the cluster does not manage on this node.
     pub fn is_unmanaged(self, node: &NodeId, id: &ResourceId) -> bool {
-        self.definitions.resources.contains_key(id.base_name()) && !self.is_managed(node, id)
+        (self.definitions.possibly_unmanaged().contains(id.base_name()) || self.is_in_maintenance(node))
+            && self.definitions.resources.contains_key(id.base_name())
+            && !self.is_managed(node, id)
     }
 }
 

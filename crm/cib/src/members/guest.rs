@@ -91,7 +91,7 @@ impl Cib {
     /// `false` if the node is lost instead.
     pub(crate) fn end_emptied_guest(&mut self, node: &NodeId, turns: &mut Vec<MemberChange>) -> bool {
         let is_fenced = self.status.fencing.open.values().any(|request| request.target == *node);
-        let mut histories = self.status.nodes.get(node).into_iter().flat_map(|status| status.resources.values());
+        let mut histories = self.status.nodes.get(node).into_iter().flat_map(|it| &it.resources).map(|(_, it)| it);
         let is_empty = histories.all(|history| history.activity() == Activity::Inactive && history.pending.is_empty());
         let is_expected =
             is_empty && !is_fenced && self.cluster().is_stopping_guest(node) && self.cluster().runs_nothing(node);

@@ -54,7 +54,7 @@ impl Cluster<'_> {
     #[must_use]
     pub fn runs_nothing_except(self, name: &NodeId, unmanaged: &BTreeSet<ResourceId>) -> bool {
         let Some(node) = self.nodes.get(name) else { return true };
-        if node.resources.values().any(|history| !history.pending.is_empty()) {
+        if node.is_busy() {
             return false;
         }
         // Neither end of a live migration may leave before the service has arrived.
@@ -71,7 +71,7 @@ impl Cluster<'_> {
             self.definitions.resources.keys().filter(|resource| self.is_managed_except(name, resource, unmanaged));
         managed.all(|resource| {
             // Each instance of a unique clone has its own history.
-            let mut known = node.resources.iter().filter(|(id, _)| id.base_name() == resource.as_str()).peekable();
+            let mut known = node.resources.instances(resource.as_str()).peekable();
             let asked = known.peek().is_some() || !self.definitions.is_probed(resource, name);
             let stopped = |(id, history): (&ResourceId, &History)| match history.activity() {
                 Activity::Inactive if !history.has_just_sent() => true,
@@ -225,7 +225,7 @@ impl Cib {
         let knows = status.has_said_goodbye || status.leaving && self.config.is_remote(name);
         let is_empty = status.emptied == Some(incarnation) && !status.resources.values().any(History::may_run);
         let has_left =
-            knows && (is_empty || self.cluster().runs_nothing_except(name, &self.definitions.possibly_unmanaged()));
+            knows && (is_empty || self.cluster().runs_nothing_except(name, self.definitions.possibly_unmanaged()));
         // Resources that were started before the node became vote-only may still run there.
         let left = self.cluster().possibly_running(name);
         let idle = left.is_empty() || is_empty;

@@ -6,6 +6,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, btree_map};
 use std::ops::{Deref, DerefMut};
 
+/// Node, and the name and history of a primitive or one of its instances there.
+pub type InstanceHistory<'n> = (&'n NodeId, &'n ResourceId, &'n History);
+
 /// Status of every configured node, by name.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
@@ -44,10 +47,7 @@ impl Nodes {
     /// Returns the incarnation of a node, if it is online.
     #[must_use]
     pub fn online_incarnation(&self, node: &NodeId) -> Option<membership::Incarnation> {
-        match self.0.get(node)?.state {
-            NodeState::Online { incarnation } => Some(incarnation),
-            NodeState::Unseen | NodeState::Lost { .. } | NodeState::Offline => None,
-        }
+        self.0.get(node)?.online_incarnation()
     }
 
     /// Returns the incarnation of a node, if it is online or lost.
@@ -83,8 +83,33 @@ impl Nodes {
         resource: &ResourceId,
         node: &NodeId,
     ) -> impl Iterator<Item = (&ResourceId, &History)> {
-        let histories = self.0.get(node).into_iter().flat_map(|status| &status.resources);
-        let base = resource.base_name().to_owned();
-        histories.filter(move |(id, _)| id.base_name() == base)
+        self.0.get(node).into_iter().flat_map(|status| status.resources.instances(resource.base_name()))
+    }
+
+    /// Returns the histories of a resource and its instances on all nodes. `base` has no instance number.
+    pub fn histories_of(&self, base: &str) -> impl Iterator<Item = InstanceHistory<'_>> {
+        self.0.iter().flat_map(move |(node, it)| it.resources.instances(base).map(move |(id, it)| (node, id, it)))
+    }
+
+    /// Returns [`Nodes::histories_of`] for all resources.
+    #[must_use]
+    pub fn histories_by_resource(&self) -> BTreeMap<&str, Vec<InstanceHistory<'_>>> {
+        let all = self
+            .0
+            .iter()
+            .flat_map(|(node, it)| it.resources.iter().map(move |(id, it)| (id.base_name(), (node, id, it))));
+        let mut all = Vec::from_iter(all);
+        all.sort_by_key(|(name, _)| *name);
+        all.chunk_by(|one, other| one.0 == other.0).map(|own| (own[0].0, own.iter().map(|it| it.1).collect())).collect()
+    }
+
+    /// Returns `true` if any node has a history of a resource or its instances.
+    pub(crate) fn knows(&self, base: &ResourceId) -> bool {
+        self.histories_of(base.as_str()).next().is_some()
+    }
+
+    /// Returns the nodes that are online.
+    pub fn online(&self) -> impl Iterator<Item = (&NodeId, &NodeStatus)> + Clone {
+        self.0.iter().filter(|(_, it)| matches!(it.state, NodeState::Online { .. }))
     }
 }

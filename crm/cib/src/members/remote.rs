@@ -206,9 +206,10 @@ impl Nodes {
 
     /// Removes orders that will never have a result. Returns `true` if there were any.
     fn drop_orders(&mut self, node: &NodeId, orders: &BTreeSet<OrderId>) -> bool {
-        let histories = self.get_mut(node).into_iter().flat_map(|status| status.resources.values_mut());
+        let histories =
+            self.get_mut(node).into_iter().flat_map(|status| status.resources.select_mut(|_, it| it.is_eventful()));
         let mut dropped = false;
-        for history in histories {
+        for (_, history) in histories {
             let before = history.pending.len();
             history.pending.retain(|order, _| !orders.contains(order));
             dropped |= history.pending.len() < before;
@@ -306,7 +307,7 @@ impl Cib {
         if !self.config.is_remote(node) {
             return None;
         }
-        let took_orders = self.votes().takes_orders(node);
+        let took_orders = !matches!(change, RemoteChange::Report { .. }) && self.votes().takes_orders(node);
         let mut turns = Vec::new();
         match change {
             RemoteChange::Connected { member, session } => {
@@ -329,7 +330,7 @@ impl Cib {
                 }
             }
             RemoteChange::Emptied(incarnation) => {
-                let is_empty = self.cluster().runs_nothing_except(node, &self.definitions.possibly_unmanaged());
+                let is_empty = self.cluster().runs_nothing_except(node, self.definitions.possibly_unmanaged());
                 if self.online_incarnation(node) != Some(*incarnation) || !self.status.nodes[node].leaving || !is_empty
                 {
                     return None;

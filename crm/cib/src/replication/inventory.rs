@@ -57,7 +57,7 @@ pub(crate) fn add(
         cib.create_version(view);
     }
     let Some(status) = cib.status.nodes.get_mut(node) else { return false };
-    let history = status.resources.entry(resource).or_default();
+    let history = status.resources.get_or_default(&resource);
     if !history.may_run() {
         history.reset_for_probe(cib.status.calls.max(1));
     }

@@ -2,11 +2,11 @@
 //! daemon. Until a probe has confirmed the state, a service counts as it was before. Otherwise the scheduler would stop
 //! or move other services in the meantime, only to restore them after the probe.
 
-use crate::{Activity, Cib, Generation, History, NodeState, NodeStatus, OperationRecord, RecordSlot};
+use crate::{Activity, Cib, Generation, History, NodeState, NodeStatus, OperationRecord, RecordSlot, ResourceMap};
 use config::{NodeId, OperationName, ResourceId};
 use resource_agents::{ActionReport, Outcome};
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 /// Call number of records that no probe has confirmed yet. Results have higher numbers.
@@ -58,7 +58,8 @@ impl History {
     }
 
     /// Returns the history for the next incarnation of the daemon; `None` unless the service may run.
-    fn last_known(&self, resource: &ResourceId) -> Option<History> {
+    #[must_use]
+    pub fn last_known(&self, resource: &ResourceId) -> Option<History> {
         let (runs_since, started) = (self.runs_since, self.running_definition().cloned());
         if let Some(record) = self.last_known_record(resource) {
             return Some(History { records: vec![record], runs_since, started, ..History::default() });
@@ -101,7 +102,12 @@ impl NodeStatus {
     #[must_use]
     pub fn last_known(&self) -> NodeStatus {
         let known = |(id, history): (&ResourceId, &History)| Some((id.clone(), history.last_known(id)?));
-        let resources: BTreeMap<ResourceId, History> = self.resources.iter().filter_map(known).collect();
+        self.last_known_with(self.resources.iter().filter_map(known).collect())
+    }
+
+    /// Like [`NodeStatus::last_known`], given the results of [`History::last_known`].
+    #[must_use]
+    pub fn last_known_with(&self, resources: ResourceMap<History>) -> NodeStatus {
         if self.leaving && resources.is_empty() {
             return NodeStatus::default();
         }

@@ -37,6 +37,9 @@ impl Nodes {
         renames: &Renames,
         configured: &Config,
     ) {
+        if !self.keys().any(|node| old.is_remote(node)) {
+            return;
+        }
         let recorded: BTreeSet<ResourceId> = self.values().flat_map(|it| it.resources.keys()).cloned().collect();
         for resource in old.resources.keys() {
             let name = renames.get(resource).unwrap_or(resource);
@@ -61,7 +64,7 @@ impl Nodes {
 impl NodeStatus {
     /// Requires a probe of a resource, whatever the constraints say, unless its state is known.
     fn require_probe(&mut self, resource: &ResourceId) {
-        let history = self.resources.entry(resource.clone()).or_default();
+        let history = self.resources.get_or_default(resource);
         if history.activity() == Activity::Unknown {
             history.runs_since = history.runs_since.max(1);
         }

@@ -25,6 +25,12 @@ pub(crate) struct NodeTable {
     pub(crate) reporting: Vec<Option<NodeIx>>,
 }
 
+/// Returns `true` if the scheduler may read a node attribute although the configuration does not name it.
+#[must_use]
+pub fn is_special_attribute(name: &str) -> bool {
+    name.starts_with('#') || name.starts_with("master-") || ["standby", "maintenance", "site-name"].contains(&name)
+}
+
 /// Reads the nodes.
 pub(crate) fn read(situation: &Situation, options: &ClusterOptions, warnings: &mut Vec<String>) -> NodeTable {
     let context = RuleContext { now_ms: situation.now_ms, ..RuleContext::default() };

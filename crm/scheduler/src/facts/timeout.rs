@@ -19,7 +19,7 @@ pub(crate) fn timeout_ms(facts: &Facts<'_>, resource: ResourceIx, name: &str, in
 }
 
 fn advised_timeout_ms(facts: &Facts<'_>, resource: &Resource<'_>, name: &str) -> u64 {
-    let mut agents = facts.situation.configuration.advised_timeouts.iter();
-    let agent = agents.find(|advised| resource.agent.as_deref() == Some(&advised.agent));
-    agent.and_then(|advised| advised.timeouts.get(name)).copied().unwrap_or(0)
+    let all = &facts.situation.configuration.advised_timeouts;
+    let found = resource.agent.as_deref().and_then(|agent| all.binary_search_by(|it| it.agent.cmp(agent)).ok());
+    found.and_then(|at| all[at].timeouts.get(name)).copied().unwrap_or(0)
 }

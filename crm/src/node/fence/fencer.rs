@@ -79,7 +79,12 @@ impl LocalFencer {
             open: open.collect(),
             on_calls: on_calls.map(|(call, _)| call).collect(),
             candidates: if may_fence { members } else { Vec::new() },
-            online: cib.status.nodes.keys().filter_map(|it| Some((it.clone(), cib.online_incarnation(it)?))).collect(),
+            online: cib
+                .status
+                .nodes
+                .iter()
+                .filter_map(|(name, it)| Some((name.clone(), it.online_incarnation()?)))
+                .collect(),
             is_syncing: synced.is_none() && member.view().is_some_and(|view| !lost.any(|node| view.contains(node))),
             ended: targets()
                 .filter(|node| returns.is_restarting(node) || cib.status.nodes.is_off(node))

@@ -123,9 +123,8 @@ fn describe_blockers(member: &Member, now: Moment, left: WorkLeft) -> String {
     }
     let cib = member.cib();
     let activity = crate::summary::cluster_activity(cib, &summary_context(member, now, left)).to_string();
-    let histories = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
-    let histories = histories.flat_map(|(node, status)| status.resources.iter().map(move |(id, of)| (node, id, of)));
-    let calls = histories.flat_map(|(node, id, of)| of.pending.values().map(move |call| (node, id, call.key)));
+    let calls =
+        cib.status.nodes.online().flat_map(|(node, it)| it.pending().map(move |(id, _, it)| (node, id, it.key)));
     let calls: Vec<String> = calls
         .take(MAX_NAMED)
         .map(|(node, id, key)| event_text::describe_call(key.name, key.interval, id, node))

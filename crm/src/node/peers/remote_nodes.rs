@@ -13,9 +13,9 @@ use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::image::{ImageNames, image_names};
 use api::{Attribute, AttributeTarget, HostReport};
 use cib::{ChangeNews, Cib, CibChange, RemoteChange, RemoteSession};
-use config::{AgentRef, Config, Job, NodeId, Service};
+use config::{AgentRef, Config, Job, NodeId, ResourceId, Service};
 use fencing::watchdog::watchdog_of;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -39,6 +39,8 @@ pub(crate) struct RemoteNodes {
     file: Option<(Arc<Config>, String)>,
     /// Container images in that file.
     image_names: ImageNames,
+    /// Services that may be unmanaged.
+    unmanaged: BTreeSet<ResourceId>,
 }
 
 /// Connection to a remote node.
@@ -47,11 +49,13 @@ struct RemoteLink {
     session: RemoteSession,
     /// Time at which this member reports the loss of the connection, unless the node returns.
     lost_at: Option<Instant>,
+    /// `true` if this member no longer waits for the node to return.
+    is_over: bool,
     /// Time before which the connection is not reported: the node was just fenced, so it is probably about to end.
     silent_until: Option<Instant>,
     /// View in which this connection was last reported.
     reported: Option<u64>,
-    /// Last notice, without what it says about orders and reports.
+    /// Last notice, without orders, reports, and the lists that are the same for all nodes.
     notice: Option<ViewNotice>,
     /// Number of the last report that was confirmed.
     recorded: u64,
@@ -117,15 +121,16 @@ impl RemoteNodes {
         if self.clients.is_empty() {
             return effects;
         }
+        let relay = |client, response: ControlResponse| {
+            let (node, client) = self.clients[&client].clone();
+            let response = Box::new(response.without_secrets());
+            Effect::ToRemote { node, message: Box::new(ToRemote::Reply { client, response }) }
+        };
         let address = |effect: Effect| match effect {
-            Effect::Reply { client, response } => match self.clients.get(&client) {
-                Some((node, client)) => {
-                    let response = Box::new(response.without_secrets());
-                    let message = Box::new(ToRemote::Reply { client: *client, response });
-                    Effect::ToRemote { node: node.clone(), message }
-                }
-                None => Effect::Reply { client, response },
-            },
+            Effect::Reply { client, response } if self.clients.contains_key(&client) => relay(client, response),
+            Effect::Summarize(client, source) if self.clients.contains_key(&client) => {
+                relay(client, source.to_response())
+            }
             other => other,
         };
         effects.into_iter().map(address).collect()
@@ -149,6 +154,7 @@ impl RemoteNodes {
                 let link = RemoteLink {
                     session,
                     lost_at: None,
+                    is_over: false,
                     silent_until: None,
                     reported: None,
                     notice: None,
@@ -167,6 +173,7 @@ impl RemoteNodes {
                     // Only the daemon may have ended: its service manager starts it again at once.
                     let grace = if is_silent { Duration::ZERO } else { token };
                     link.lost_at = Some(now.at + if link.is_restarting { RETURN_TIMEOUT } else { grace });
+                    link.is_over = link.lost_at == Some(now.at);
                 }
                 self.remove_clients(|(of, _)| *of == node)
             }
@@ -300,6 +307,11 @@ impl RemoteNodes {
         self.links.values().flat_map(|link| [link.lost_at, link.silent_until]).flatten().min()
     }
 
+    /// Ends the waits for disconnected nodes whose time is up.
+    pub(crate) fn expire(&mut self, now: Moment) {
+        self.links.values_mut().for_each(|link| link.is_over = link.lost_at.is_some_and(|at| at <= now.at));
+    }
+
     /// Returns `true` while a remote node that has left is still connected: it may not have learnt of that yet.
     pub(crate) fn awaits_end(&self) -> bool {
         self.links.values().any(|link| link.may_end && link.lost_at.is_none())
@@ -307,28 +319,33 @@ impl RemoteNodes {
 
     /// Reports connections that the CIB does not have, and sends remote nodes what has changed for them.
     pub(crate) fn update(&mut self, member: &mut Member, now: Moment) {
-        let Some(counting) = member.controller.view_notice().filter(|_| !self.links.is_empty()) else { return };
+        let Some(counting) = self.links.first_key_value().and_then(|_| member.controller.view_notice()) else { return };
         let view = counting.term.view;
         let cib = member.controller.cib();
         let (me, mut changes, mut messages) = (&member.me, Vec::new(), Vec::new());
         if self.file.as_ref().is_none_or(|(config, _)| !Arc::ptr_eq(config, &cib.config)) {
             self.file = Some((Arc::clone(&cib.config), config::file_for_remote_nodes(&cib.durable.text)));
-            self.image_names = image_names(cib.config.resources.values());
+            let before = std::mem::replace(&mut self.image_names, image_names(cib.config.resources.values()));
+            self.links.values_mut().filter(|_| before != self.image_names).for_each(|link| link.notice = None);
+        }
+        let unmanaged = crate::node::executor::unmanaged_services(cib);
+        if self.unmanaged != unmanaged {
+            self.unmanaged = unmanaged;
+            self.links.values_mut().for_each(|link| link.notice = None);
         }
         self.links.retain(|node, link| {
             let incarnation = link.session.incarnation;
             let status = cib.status.nodes.get(node);
-            let present = cib.online_incarnation(node);
+            let present = status.and_then(cib::NodeStatus::online_incarnation);
             let is_known =
                 present == Some(incarnation) && status.is_some_and(|status| status.connected_to.contains(me));
             let mut change = |change| changes.push(CibChange::Remote { node: node.clone(), change });
-            if let Some(lost_at) = link.lost_at {
-                let is_over = lost_at <= now.at;
+            if link.lost_at.is_some() {
                 // The report of the connection may still be on its way.
-                if is_over {
+                if link.is_over {
                     change(RemoteChange::Disconnected { member: me.clone(), incarnation });
                 }
-                return !is_over;
+                return !link.is_over;
             }
             link.silent_until = link.silent_until.filter(|until| *until > now.at);
             // Another member may have a newer connection already: then this one is about to end.
@@ -355,8 +372,6 @@ impl RemoteNodes {
             let has_key_problem = status.is_some_and(|status| !status.risks.is_empty());
             let mut notice =
                 ViewNotice { watchdog, armed, called_off, has_key_problem, jobs, reboot, ..counting.clone() };
-            notice.unmanaged = crate::node::executor::unmanaged_services(cib);
-            notice.image_names.clone_from(&self.image_names);
             notice.images = status.map(|status| status.images.clone()).unwrap_or_default();
             notice.needs_inventory =
                 cib.durable.inventory_due.contains(node) && cib.cluster().unknown_services(node).next().is_none();
@@ -372,6 +387,7 @@ impl RemoteNodes {
                 link.notice = None;
             } else if link.notice.as_ref() != Some(&notice) {
                 (link.notice, link.recorded) = (Some(notice.clone()), recorded);
+                (notice.unmanaged, notice.image_names) = (self.unmanaged.clone(), self.image_names.clone());
                 send(ToRemote::View(ViewNotice { pending: cib.status.nodes.pending_orders(node), recorded, ..notice }));
             } else if link.recorded != recorded {
                 link.recorded = recorded;

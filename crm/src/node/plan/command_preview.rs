@@ -95,7 +95,10 @@ pub(crate) fn preview_change(
 /// Restores the known state of all resources in a preview of a cleanup. The probes would probably find the same.
 fn restore_known_state(cib: &mut Cib, before: &Cib) {
     for (node, status) in cib.status.nodes.iter_mut() {
-        for (resource, history) in &mut status.resources {
+        for (resource, history) in status
+            .resources
+            .select_mut(|id, it| before.history(node, id) != Some(it) || it.records.iter().any(|it| it.is_failure()))
+        {
             let known = before.history(node, resource);
             let known = known.filter(|known| matches!(known.activity(), Activity::Active | Activity::Inactive));
             known.into_iter().for_each(|known| history.records.clone_from(&known.records));

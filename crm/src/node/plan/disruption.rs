@@ -65,9 +65,8 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
 
 /// Describes the operations whose results the next plan needs.
 fn work_in_progress(cib: &Cib) -> Option<String> {
-    let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
-    let busy =
-        api::join_names(online.filter(|(_, it)| it.resources.values().any(|it| !it.pending.is_empty())).map(|it| it.0));
+    let online = cib.status.nodes.online();
+    let busy = api::join_names(online.filter(|(_, it)| it.is_busy()).map(|it| it.0));
     (!busy.is_empty()).then(|| format!("operations are in progress on {busy}"))
 }
 
@@ -104,7 +103,7 @@ fn exchanged_instances(cib: &Cib, schedule: &Schedule) -> Vec<String> {
 }
 
 fn restored_services(cib: &Cib, schedule: &Schedule) -> BTreeSet<ResourceId> {
-    let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
+    let online = cib.status.nodes.online();
     let active = online.flat_map(|(_, it)| &it.resources).filter(|(_, it)| it.activity() == Activity::Active);
     let roles = BTreeSet::from_iter(active.map(|(id, it)| (id.base_name(), it.is_promoted())));
     let restores = |it: &&Operation| {
@@ -187,7 +186,7 @@ struct Instances<'a> {
 
 fn count_instances<'a>(now: &'a Cib, schedule: &'a Schedule) -> BTreeMap<&'a str, Instances<'a>> {
     let mut all: BTreeMap<&str, Instances<'_>> = BTreeMap::new();
-    for (node, status) in now.status.nodes.iter().filter(|(node, _)| now.online_incarnation(node).is_some()) {
+    for (node, status) in now.status.nodes.online() {
         let running = status.resources.iter().filter(|(_, history)| history.activity() == Activity::Active);
         running.for_each(|(id, _)| all.entry(id.base_name()).or_default().running.push(node));
     }
@@ -257,8 +256,7 @@ fn is_stopping(cib: &Cib, name: &ResourceId, node: &NodeId) -> bool {
 /// stops on one of these nodes. They may run only between two crashes.
 fn unproven_instances(cib: &Cib, name: &ResourceId, stops: &[&NodeId]) -> usize {
     let Some((_, roll_out)) = cib::roll_out_of(cib, name).filter(|(_, it)| it.paused.is_some()) else { return 0 };
-    let all = cib.status.nodes.iter().flat_map(|(node, it)| it.resources.iter().map(move |(id, it)| (node, id, it)));
-    let own = all.filter(|(_, id, _)| id.base_name() == name.as_str());
+    let own = cib.status.nodes.histories_of(name.as_str());
     // A failed start is not repeated.
     let own = own.filter(|(.., it)| {
         it.activity() == Activity::Active || it.setbacks.count > 0 && it.failures.iter().all(|it| !it.fatal)

@@ -12,6 +12,7 @@ use config::{OperationName, ResourceId};
 use resource_agents::{ActionReport, Outcome};
 use scheduler::facts::digest::ParameterChange;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// Maximum number of later transitions in a preview.
@@ -110,8 +111,9 @@ fn forecast(start: &Situation<'_>, first: &Schedule) -> Forecast {
         };
         let is_at_once = later.steps.is_none() && has_jobs == cib.jobs().running().next().is_some();
         for it in [&mut all.whole].into_iter().chain(is_at_once.then_some(&mut all.at_once)) {
-            it.graph =
-                append_graph(std::mem::take(&mut it.graph), later.graph.clone(), |it| it.name != OperationName::Notify);
+            let graph = Arc::make_mut(&mut it.graph);
+            *graph =
+                append_graph(std::mem::take(graph), Graph::clone(&later.graph), |it| it.name != OperationName::Notify);
         }
         next = later;
     }
@@ -176,7 +178,7 @@ fn outages_of_turn(
 /// Lets the starts that are in progress succeed. They have the present definition, whatever a new file says.
 pub(super) fn assume_started(cib: &mut Cib, wall_ms: u64) {
     let online = cib.status.nodes.values_mut().filter(|it| matches!(it.state, NodeState::Online { .. }));
-    for (resource, history) in online.flat_map(|it| &mut it.resources) {
+    for (resource, history) in online.flat_map(|it| it.resources.select_mut(|_, it| it.is_starting())) {
         let start = history.pending.extract_if(.., |_, it| it.key.name == OperationName::Start).next();
         let Some((_, PendingOrder { key, expect, fingerprint, .. })) = start else { continue };
         cib.status.calls += 1;
@@ -205,7 +207,8 @@ fn expected_report(
 }
 
 fn drop_pending(cib: &mut Cib) {
-    cib.status.nodes.values_mut().flat_map(|node| node.resources.values_mut()).for_each(|it| it.pending.clear());
+    let busy = cib.status.nodes.values_mut().flat_map(|node| node.resources.select_mut(|_, it| !it.pending.is_empty()));
+    busy.for_each(|(_, it)| it.pending.clear());
 }
 
 /// Records the expected results of all actions. A plan that looks ahead includes the pending ones.
@@ -218,7 +221,7 @@ pub(super) fn assume_done(cib: &mut Cib, graph: &Graph, wall_ms: u64) {
             ActionKind::Perform { node, operation, fingerprint } => {
                 let resource_agents::Operation { name, interval, expect, .. } = *operation;
                 let Some(status) = cib.status.nodes.get_mut(node) else { continue };
-                let history = status.resources.entry(operation.resource.clone()).or_default();
+                let history = status.resources.get_or_default(&operation.resource);
                 if name.brings_up() || name == OperationName::Reload {
                     history.started = Some(Definition::of(operation));
                 }

@@ -163,7 +163,7 @@ impl Step<'_> {
     /// Returns `true` if no operation of the clone or its dependents is planned or in progress, and no fencing.
     fn is_settled(&self) -> bool {
         let (cib, is_related) = (self.situation.cib, |id: &ResourceId| self.clone.related.contains(id.base_name()));
-        let online = cib.status.nodes.iter().filter(|(node, _)| cib.online_incarnation(node).is_some());
+        let online = cib.status.nodes.online();
         online.flat_map(|(_, it)| &it.resources).all(|(id, it)| it.pending.is_empty() || !is_related(id))
             && !operations(self.schedule).any(|it| is_related(&it.resource))
             && !self

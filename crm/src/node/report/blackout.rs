@@ -27,7 +27,7 @@ impl PossibleBlackout {
     pub(crate) fn proceed(&mut self, member: &mut Member, now: Moment, serving: &mut RunningServices) {
         let Some(cold_start) = member.controller.synced().map(|it| it.cold_start) else { return };
         if self.record.take_if(|_| cold_start != Some(self.term)).is_some() {
-            member.effects.push(Effect::RecordServices(ServicePlaces::new()));
+            member.effects.push(Effect::RecordServices(ServicePlaces::default()));
         }
         if let Some(blackout) = self.record.take_if(|_| member.is_quorate() || self.has_services) {
             let (running, missing): (Vec<_>, Vec<_>) = blackout.services.keys().partition(|it| serving.runs(it));

@@ -11,8 +11,8 @@ use api::event::{Event, IncidentId, InstanceChange, ServiceChange, rename_keys};
 use api::summary::OpenOutage;
 use api::{Attribute, AttributeTarget};
 use cib::{
-    Activity, Blackout, ChangeNews, Cib, CibChange, History, NodeState, OperationRecord, RemoteChange, RemoteReport,
-    ServicePlace, ServicePlaces,
+    Activity, Blackout, ChangeNews, Cib, CibChange, History, InstanceHistory, NodeState, OperationRecord, RemoteChange,
+    RemoteReport, ServicePlace, ServicePlaces,
 };
 use config::written::ResourceKind;
 use config::{AgentRef, NodeId, OperationName, Renames, ResourceId, to_millis};
@@ -29,6 +29,8 @@ const MAX_SILENCE_AGE: Duration = Duration::from_secs(60);
 pub(crate) struct RunningServices {
     /// Resources with running instances.
     running: BTreeMap<ResourceId, Instances>,
+    /// Places of those that provide their service.
+    places: ServicePlaces,
     /// Services that have stopped without an incident since the cluster was idle, with the time and their nodes. If the
     /// planned work fails, their outages begin then.
     interrupted: BTreeMap<ResourceId, (Instant, Vec<NodeId>)>,
@@ -78,10 +80,31 @@ struct Instances {
     started_ms: Option<u64>,
 }
 
+impl Instances {
+    fn place(&self) -> Option<ServicePlace> {
+        self.serving
+            .first()
+            .map(|_| ServicePlace { nodes: self.serving.iter().cloned().collect(), down_since_ms: None })
+    }
+}
+
 impl RunningServices {
+    fn find_places(&self) -> ServicePlaces {
+        self.running.iter().filter_map(|(service, it)| Some((service.clone(), it.place()?))).collect()
+    }
+
+    /// Returns `true` if the updates have led to the same places as a new calculation.
+    pub(crate) fn is_consistent(&self) -> bool {
+        self.places == self.find_places()
+    }
+
     /// Uses the new names of resources, whose services continue.
     pub(crate) fn rename_resources(&mut self, renames: &Renames) {
+        if renames.is_empty() {
+            return;
+        }
         rename_keys(&mut self.running, renames);
+        self.places = self.find_places();
         rename_keys(&mut self.down, renames);
         self.absent = self.absent.iter().map(|it| renames.get(it).unwrap_or(it).clone()).collect();
         rename_keys(&mut self.interrupted, renames);
@@ -94,15 +117,14 @@ impl RunningServices {
 
     /// Returns the services that run or are about to run again, if these have changed since the last call.
     pub(crate) fn take_changed_places(&mut self, now: Moment) -> Option<ServicePlaces> {
-        let place = |service: &ResourceId, nodes, since: Option<&Instant>| {
-            let down_since_ms = since.map(|it| now.wall_ms.saturating_sub(to_millis(now.at - *it)));
-            (service.clone(), ServicePlace { nodes, down_since_ms })
-        };
-        let running = self.running.iter().filter(|(_, it)| !it.serving.is_empty());
-        let running = running.map(|(service, it)| place(service, it.serving.iter().cloned().collect(), None));
-        let down = self.interrupted.iter().map(|(service, (since, nodes))| place(service, nodes.clone(), Some(since)));
-        let down = down.chain(self.down.iter().map(|(service, (since, _))| place(service, Vec::new(), Some(since))));
-        std::mem::take(&mut self.has_changed).then(|| down.chain(running).collect())
+        let mut places = std::mem::take(&mut self.has_changed).then(|| self.places.clone())?;
+        let down = self.interrupted.iter().map(|(service, (since, nodes))| (service, since, nodes.clone()));
+        let down = down.chain(self.down.iter().map(|(service, (since, _))| (service, since, Vec::new())));
+        for (service, since, nodes) in down.filter(|(service, ..)| !self.runs(service)) {
+            let down_since_ms = Some(now.wall_ms.saturating_sub(to_millis(now.at - *since)));
+            places.set(service, Some(ServicePlace { nodes, down_since_ms }));
+        }
+        Some(places)
     }
 
     /// Begins the outages of the services that were lost with all members.
@@ -179,10 +201,13 @@ impl RunningServices {
         self.interrupted.keys().cloned().collect()
     }
 
-    /// Returns the outage of a service that has not ended, by the clock of this node.
-    pub(crate) fn open_outage(&self, now: Moment, service: &ResourceId) -> Option<OpenOutage> {
-        let &(since, incident) = self.down.get(service)?;
-        Some(OpenOutage { down_since_ms: now.wall_ms.saturating_sub(to_millis(now.at - since)), incident })
+    /// Returns the outages that have not ended, by the clock of this node.
+    pub(crate) fn open_outages(&self, now: Moment) -> BTreeMap<ResourceId, OpenOutage> {
+        let outage = |(since, incident)| OpenOutage {
+            down_since_ms: now.wall_ms.saturating_sub(to_millis(now.at.duration_since(since))),
+            incident,
+        };
+        self.down.iter().map(|(service, it)| (service.clone(), outage(*it))).collect()
     }
 
     /// Records when a remote node was last heard, if its connection has ended.
@@ -235,7 +260,7 @@ impl RunningServices {
         event: &mut Event,
     ) {
         let Some(service) = configured_name(report.resource.as_str()) else { return };
-        let instances = running_instances(cib, returns, &service);
+        let instances = running_instances(cib, returns, &service, cib.status.nodes.histories_of(service.as_str()));
         let late = self.late.remove(&(node.clone(), report.resource.clone())).filter(|_| !report.outcome.is_running());
         let (began, is_down) = (subtract_time(late.unwrap_or(now.at), report.elapsed), instances.serving.is_empty());
         let oldest_ms = instances
@@ -280,8 +305,9 @@ impl RunningServices {
 
     /// Adds the changes of all resources to an event after which nodes are lost or back.
     pub(crate) fn compare_services(&mut self, cib: &Cib, now: Moment, returns: &ExpectedReturns, event: &mut Event) {
+        let mut all = cib.status.nodes.histories_by_resource();
         for service in &BTreeSet::from_iter(cib.config.resources.keys().chain(self.running.keys()).cloned()) {
-            let instances = running_instances(cib, returns, service);
+            let instances = running_instances(cib, returns, service, all.remove(service.as_str()).unwrap_or_default());
             let lost =
                 self.running.get(service).into_iter().flat_map(|it| &it.all).filter(|it| !instances.all.contains(it));
             // The service ran until the last of its nodes was lost.
@@ -315,7 +341,10 @@ impl RunningServices {
         event: &mut Event,
     ) {
         let old = self.running.remove(service).unwrap_or_default();
-        self.has_changed |= old.serving != new.serving;
+        if old.serving != new.serving {
+            self.has_changed = true;
+            self.places.set(service, new.place());
+        }
         let (from, to) = (old.all.len(), new.all.len());
         if from != to
             && cib
@@ -383,11 +412,15 @@ fn is_wanted(unwanted: &mut Option<BTreeSet<ResourceId>>, cib: &Cib, now: Moment
         && !unwanted.get_or_insert_with(|| unwanted_services(cib, now.wall_ms)).contains(service)
 }
 
-fn running_instances(cib: &Cib, returns: &ExpectedReturns, service: &ResourceId) -> Instances {
+fn running_instances<'c>(
+    cib: &Cib,
+    returns: &ExpectedReturns,
+    service: &ResourceId,
+    histories: impl IntoIterator<Item = InstanceHistory<'c>>,
+) -> Instances {
     let (mut found, needs_promotion) = (Instances::default(), cib.definitions.promotable_clone(service).is_some());
-    for (node, status) in cib.status.nodes.iter().filter(|(node, _)| is_alive(cib, returns, node)) {
-        let similar = status.resources.range(service.clone()..).take_while(|(id, _)| may_be_instance(id, service));
-        for (_, history) in similar.filter(|(id, it)| id.base_name() == service.as_str() && is_running(cib, id, it)) {
+    for (node, id, history) in histories {
+        if is_running(cib, id, history) && is_alive(cib, returns, node) {
             found.all.push(node.clone());
             if history.is_promoted() || !needs_promotion {
                 found.serving.insert(node.clone());
@@ -428,9 +461,4 @@ fn is_alive(cib: &Cib, returns: &ExpectedReturns, node: &NodeId) -> bool {
         Some(NodeState::Lost { .. }) => returns.is_restarting(node),
         _ => false,
     }
-}
-
-/// Returns `true` if the name begins with that of the resource, as the names of all its instances do.
-fn may_be_instance(id: &ResourceId, service: &ResourceId) -> bool {
-    id.as_str().starts_with(service.as_str())
 }

@@ -2,13 +2,21 @@
 
 use crate::node::{Effect, Member};
 use api::{Attribute, AttributeTarget};
-use cib::{ChangeNews, LastKnown, NodeStatus};
+use cib::{ChangeNews, History, LastKnown, NodeStatus, ResourceMap, ServiceNames};
 
 /// Status in the last [`Effect::Remember`].
 #[derive(Debug)]
-pub(crate) struct Remembered(pub(crate) LastKnown);
+pub(crate) struct Remembered {
+    known: LastKnown,
+    /// Histories and names from which its services follow; `None` for the status of the previous incarnation.
+    source: Option<(ResourceMap<History>, ServiceNames)>,
+}
 
 impl Remembered {
+    pub(crate) fn new(known: LastKnown) -> Remembered {
+        Remembered { known, source: None }
+    }
+
     /// Updates what the next incarnation of this daemon needs to know, after a change that may concern its node.
     pub(crate) fn remember_change(&mut self, member: &mut Member, news: &ChangeNews) {
         let is_concerned = match news {
@@ -26,21 +34,37 @@ impl Remembered {
 
     /// Like [`Remembered::remember_status`], if the dampened values of this node have changed.
     pub(crate) fn remember_dampened(&mut self, member: &mut Member) {
-        if member.cib().status.nodes.get(&member.me).is_some_and(|own| own.dampened != self.0.node.dampened) {
+        if member.cib().status.nodes.get(&member.me).is_some_and(|own| own.dampened != self.known.node.dampened) {
             self.remember_status(member);
         }
     }
 
     /// Keeps what the next incarnation of this daemon needs to know.
     pub(crate) fn remember_status(&mut self, member: &mut Member) {
-        let known = member.cib().status.nodes.get(&member.me).map(NodeStatus::last_known).unwrap_or_default();
-        let known = LastKnown {
-            node: member.cib().durable.service_names.by_service(known),
-            evidence: member.controller.evidence(),
-        };
-        if known != self.0 {
-            self.0.clone_from(&known);
+        let (cib, absent) = (member.cib(), NodeStatus::default());
+        let (own, names) = (cib.status.nodes.get(&member.me).unwrap_or(&absent), &cib.durable.service_names);
+        let source = self.source.replace((own.resources.clone(), names.clone())).filter(|(_, old)| old == names);
+        let (seen, mut services) =
+            source.map(|(seen, _)| (seen, self.known.node.resources.clone())).unwrap_or_default();
+        for id in own.resources.differences(&seen) {
+            let service = names.service_of(id);
+            let history = own.resources.get(id).and_then(|it| it.last_known(&service));
+            if services.get(&service) != history.as_ref() {
+                services.set(&service, history);
+            }
+        }
+        let known = LastKnown { node: own.last_known_with(services), evidence: member.controller.evidence() };
+        if known != self.known {
+            self.known.clone_from(&known);
             member.effects.push(Effect::Remember(Box::new(known)));
         }
+    }
+
+    /// Returns `true` if the updates have led to the same services as a new calculation.
+    pub(crate) fn is_consistent(&self) -> bool {
+        self.source.clone().is_none_or(|(resources, names)| {
+            names.by_service(NodeStatus { resources, ..NodeStatus::default() }.last_known()).resources
+                == self.known.node.resources
+        })
     }
 }

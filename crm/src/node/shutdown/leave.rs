@@ -99,9 +99,7 @@ impl LeaveProgress {
                     && announced
                     && cib.cluster().runs_nothing_except(&member.me, &unmanaged);
                 // Every order has a timeout, so this ends.
-                let mut histories =
-                    cib.status.nodes.get(&member.me).into_iter().flat_map(|node| node.resources.values());
-                if member.controller.synced().is_some() && histories.any(|history| !history.pending.is_empty()) {
+                if member.is_synced() && cib.status.nodes.get(&member.me).is_some_and(cib::NodeStatus::is_busy) {
                     *deadline = (*deadline).max(now.at + STOP_GRACE);
                 }
                 *is_held = empty && member.clients.hold.is_some();

@@ -52,9 +52,8 @@ impl ShutdownStall {
         plans: &PlanCache,
         dc_state: Option<&DcState>,
     ) {
-        let own = member.cib().status.nodes.get(&member.me).map(|node| &node.resources);
-        let at_work = own.into_iter().flatten().any(|(_, history)| !history.pending.is_empty());
-        let Some(deadline) = leave.emptying_deadline().filter(|_| !at_work && !member.stopped) else {
+        let at_work = || member.cib().status.nodes.get(&member.me).is_some_and(cib::NodeStatus::is_busy);
+        let Some(deadline) = leave.emptying_deadline().filter(|_| !at_work() && !member.stopped) else {
             *self = ShutdownStall::No;
             return;
         };
@@ -74,7 +73,7 @@ impl ShutdownStall {
             *self = ShutdownStall::Asked;
             return request_reasons(member, now, dc_state);
         }
-        let reasons = leave_blockers(member, plans.schedule());
+        let reasons = leave_blockers(member, plans.schedule().map(AsRef::as_ref));
         let left = deadline.saturating_duration_since(now.at).as_secs();
         let text = format!("{reasons}. In {left} s, {} leaves anyway and may be fenced", member.me);
         if !member.is_synced() {

@@ -2,9 +2,10 @@
 
 use super::THREE;
 use super::cluster::{Cluster, file, node, service, target_role};
-use crate::node::Input;
-use crate::shell::ClientId;
+use crate::node::{Effect, Input};
+use crate::shell::{ClientId, Moment};
 use api::control::{ControlRequest, ControlResponse};
+use api::{Attribute, AttributeTarget};
 use config::TargetRole;
 use std::collections::BTreeMap;
 
@@ -75,4 +76,41 @@ fn no_plan_is_made_because_somebody_looks() {
             alone["alpha"]
         );
     }
+}
+
+#[test]
+fn only_attributes_that_a_plan_can_read_cause_one() {
+    let users =
+        "[[location]]\nresource = 'web'\nrule = '#uname eq beta and (link eq down or disk eq full)'\nscore = -1\n";
+    let mut cluster = Cluster::started(THREE, &(service("web") + users));
+    let outdated = format!("{}data", api::OUTDATED_COPY);
+    let read = ["link", "disk", "master-web", "#health-cpu", "site-name", &outdated];
+    for name in read.into_iter().chain(["load", "links"]) {
+        for subject in [AttributeTarget::Transient { node: node("beta") }, AttributeTarget::Node { node: node("beta") }]
+        {
+            let before = cluster.nodes[&cluster.dc()].plan_count();
+            let attribute = Attribute { subject, name: name.to_owned(), value: Some("1".to_owned()) };
+            cluster.ask("beta", ControlRequest::SetAttribute { attribute });
+            cluster.run();
+            assert_eq!(cluster.nodes[&cluster.dc()].plan_count() > before, read.contains(&name), "{name}");
+            assert_eq!(cluster.summary("gamma").activity, api::summary::ClusterActivity::Idle);
+        }
+    }
+}
+
+#[test]
+fn a_summary_is_reused_only_for_the_same_state_in_the_same_second() {
+    let mut cluster = Cluster::started(THREE, &service("web"));
+    let source = |cluster: &mut Cluster, wall_ms| {
+        cluster.summary("beta");
+        let request = Input::Request { client: ClientId(1), request: ControlRequest::Status };
+        let effects = cluster.nodes.get_mut("beta").unwrap().step(Moment { wall_ms, ..cluster.now }, request);
+        effects.into_iter().find_map(|it| if let Effect::Summarize(_, it) = it { Some(it) } else { None }).unwrap()
+    };
+    let second = cluster.now.wall_ms / 1000 * 1000;
+    let first = source(&mut cluster, second);
+    assert!(first.is_valid_for(&source(&mut cluster, second + 999)));
+    assert!(!first.is_valid_for(&source(&mut cluster, second + 1000)));
+    cluster.ask("beta", target_role("web", TargetRole::Stopped));
+    assert!(!first.is_valid_for(&source(&mut cluster, second)));
 }

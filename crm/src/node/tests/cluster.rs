@@ -484,6 +484,7 @@ impl Cluster {
                 }
             }
             Effect::RecordServices(_) => {}
+            Effect::Summarize(client, source) => self.replies.push((name.clone(), client, source.to_response())),
             Effect::Remember(known) => {
                 self.remembered.insert(name.clone(), *known);
             }

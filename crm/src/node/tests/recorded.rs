@@ -278,7 +278,7 @@ fn record() -> String {
         CibChange::Outage(["web".parse().unwrap()].into()),
         CibChange::Blackout(cib::Blackout {
             since_ms: 1,
-            services: [("web".parse().unwrap(), Default::default())].into(),
+            services: [("web".parse().unwrap(), Default::default())].into_iter().collect(),
         }),
         CibChange::RollOuts {
             base: cib::Generation::default(),

@@ -465,8 +465,22 @@ fn a_dc_with_a_backlog_does_not_give_up_on_results() {
         effects.iter().any(|effect| matches!(effect, Effect::Multicast(bytes) if is_result(bytes)))
     };
     let dc = cluster.nodes.get_mut(&dc).expect("the DC runs");
-    assert!(!gives_up(dc.step_with_backlog(late, Input::Wake)));
+    assert!(!gives_up(dc.step(late, Input::RingRisks(Vec::new()))));
     assert!(gives_up(dc.step(late, Input::Wake)));
+}
+
+#[test]
+fn a_member_with_a_backlog_waits_for_the_return_of_a_remote_node() {
+    let mut cluster = with_far();
+    let (member, mut now) = (cluster.nodes.get_mut("beta").expect("it runs"), cluster.now);
+    member.step(now, Input::Remote { node: node("far"), event: RemoteEvent::Disconnected { is_silent: false } });
+    now.at += Duration::from_secs(60);
+    let gives_up = |effects: Vec<Effect>| {
+        let is_loss = |bytes| format!("{:?}", Message::decode(bytes)).contains("Disconnected");
+        effects.iter().any(|effect| matches!(effect, Effect::Multicast(bytes) if is_loss(bytes)))
+    };
+    assert!(!gives_up(member.step(now, Input::RingRisks(Vec::new()))));
+    assert!(gives_up(member.step(now, Input::Wake)));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 /// External crates that a pure package may use, because they do no I/O.
-const PURE_OUTSIDE: [&str; 25] = [
+const PURE_OUTSIDE: [&str; 26] = [
     "aes",
     "base64",
     "bincode",
@@ -23,6 +23,7 @@ const PURE_OUTSIDE: [&str; 25] = [
     "regex-lite",
     "roxmltree",
     "schemars",
+    "self_cell",
     "serde",
     "serde_json",
     "sha1",

@@ -60,7 +60,7 @@ pub enum Service {
     /// A program in the foreground (`run`).
     Program(Program),
     /// A container (`image`).
-    Container(Container),
+    Container(Box<Container>),
     /// An IP address that moves with its services (`agent = "address"`).
     Address(ServiceAddress),
 }

@@ -78,8 +78,9 @@ fn parse_and_check(text: &str, is_stored: bool) -> ParsedFile {
         report.error(0..0, message, None);
         return ParsedFile { config: None, problems: report.finish(), parameters: Vec::new() };
     }
-    let mended = syntax::remove_invalid(text, &mut report);
-    let (root, _) = DeTable::parse_recoverable(&mended);
+    let (root, errors) = DeTable::parse_recoverable(text);
+    let mended = errors.first().map(|_| syntax::remove_invalid(text, &mut report));
+    let root = mended.as_ref().map_or(root, |it| DeTable::parse_recoverable(it).0);
     let mut draft = ConfigDraft::read(root.get_ref(), &mut report);
     check::check(&draft.config, &draft.spots, &mut report);
     draft.config.beyond = report.finish_unsupported();

@@ -92,29 +92,33 @@ impl Configuration {
         rules
     }
 
-    /// Returns the node attributes that rules, scores and colocations name.
+    /// Returns the conditions of all rules, including nested ones.
     #[must_use]
-    pub fn used_attributes(&self) -> BTreeSet<String> {
+    pub fn conditions(&self) -> Vec<&Condition> {
         let of_nodes = self.nodes.iter().flat_map(|it| set_rules(&it.attributes).chain(set_rules(&it.utilization)));
         let of_sets = self.set_rules().into_iter().chain(of_nodes).map(|(_, rule)| rule);
-        let mut rules = Vec::from_iter(of_sets.chain(self.constraints.rules()));
-        let mut names =
-            BTreeSet::from_iter(self.constraints.colocations.iter().filter_map(|it| it.node_attribute.clone()));
-        for rule in self.constraints.locations.iter().flat_map(Location::rules) {
-            if let RuleScore::Attribute(name) = &rule.score {
-                names.insert(name.clone());
-            }
-        }
+        let (mut rules, mut all) = (Vec::from_iter(of_sets.chain(self.constraints.rules())), Vec::new());
         while let Some(rule) = rules.pop() {
             for condition in &rule.conditions {
                 match condition {
-                    Condition::Attribute { attribute, .. } => drop(names.insert(attribute.clone())),
                     Condition::Rule(inner) => rules.push(inner),
-                    Condition::Date { .. } | Condition::Resource { .. } | Condition::Operation { .. } => {}
+                    other => all.push(other),
                 }
             }
         }
-        names
+        all
+    }
+
+    /// Returns the node attributes that rules, scores and colocations name.
+    #[must_use]
+    pub fn used_attributes(&self) -> BTreeSet<String> {
+        let tested = self.conditions().into_iter();
+        let tested = tested
+            .filter_map(|it| if let Condition::Attribute { attribute, .. } = it { Some(attribute) } else { None });
+        let rules = self.constraints.locations.iter().flat_map(Location::rules);
+        let scores = rules.filter_map(|it| if let RuleScore::Attribute(name) = &it.score { Some(name) } else { None });
+        let compared = self.constraints.colocations.iter().flat_map(|it| &it.node_attribute);
+        tested.chain(scores).chain(compared).cloned().collect()
     }
 
     /// Returns every name that a constraint can use: all kinds of resources with their contents, templates, and tags.

@@ -87,6 +87,8 @@ pub(crate) enum ControllerOutput {
     Reserve(Arc<Config>),
     /// The check of ring settings by all members has ended.
     Asked,
+    /// This member is behind the ring.
+    Behind(NodeId),
     /// The DC reported its remaining work.
     Planned,
     /// A member stored a version of the durable content.
@@ -468,6 +470,9 @@ impl Controller {
             (ControllerPhase::Synced(_), Message::Receipt { to, counter, .. }) => {
                 let answer = (to == self.me).then(|| self.acknowledge.record_receipt(counter, from));
                 self.push_responses(answer.flatten());
+            }
+            (_, Message::Behind { .. }) => {
+                self.outputs.extend((*from != self.me).then(|| ControllerOutput::Behind(from.clone())))
             }
             // Two members excluded the same late member, or an exclusion made a snapshot unnecessary.
             (ControllerPhase::Synced(_), Message::Exclude { .. } | Message::Snapshot { .. }) => {}

@@ -18,5 +18,6 @@ pub mod shell;
 mod summary;
 mod transition;
 
+pub use message::keeps_leases;
 #[doc(hidden)]
 pub use message::recode;

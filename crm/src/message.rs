@@ -7,7 +7,7 @@
 
 use crate::host_check::{CheckId, CheckStep};
 use api::Revision;
-use cib::{CibChange, Generation, Lineage, NodeStatus};
+use cib::{CibChange, Generation, Lineage, NodeStatus, RemoteChange, RemoteReport};
 use config::{NodeId, ResourceId};
 use membership::RingId;
 use membership::codec::{self, as_json};
@@ -118,6 +118,8 @@ pub(crate) enum Message {
     Incidents { ring: RingId, to: NodeId, json: String },
     /// The sender has applied change number `counter` of the member `to`; see [`CibChange::needs_receipt_of`].
     Receipt { ring: RingId, to: NodeId, counter: u64 },
+    /// The sender applies messages more slowly than they arrive.
+    Behind { ring: RingId },
 }
 
 /// Step of a daemon's restart. The member itself sends all but the first.
@@ -252,6 +254,7 @@ impl Message {
             | Message::Restart { ring, .. }
             | Message::HostCheck { ring, .. }
             | Message::Incidents { ring, .. }
+            | Message::Behind { ring }
             | Message::Receipt { ring, .. } => ring,
         }
     }
@@ -264,4 +267,32 @@ impl Message {
 #[doc(hidden)]
 pub fn recode(bytes: &[u8]) -> Result<bytes::Bytes, String> {
     Message::decode(bytes).and_then(|message| message.encode()).map_err(|error| error.to_string())
+}
+
+/// Returns `true` if a message cannot change quorum, the incarnation of a node, or requests for fencing. A member may
+/// renew leases before it has applied such a message.
+#[must_use]
+pub fn keeps_leases(bytes: &[u8]) -> bool {
+    match Message::decode(bytes) {
+        Ok(Message::Change {
+            change: CibChange::Remote { change: RemoteChange::Report { report, .. }, .. }, ..
+        }) => {
+            matches!(report.report, RemoteReport::Result { .. })
+        }
+        Ok(Message::Change { change, .. }) => matches!(
+            change,
+            CibChange::Record { .. }
+                | CibChange::Note { .. }
+                | CibChange::Risks { .. }
+                | CibChange::Forget { .. }
+                | CibChange::ClearFailures { .. }
+        ),
+        other => matches!(
+            other,
+            Ok(Message::Order { .. }
+                | Message::CancelMonitor { .. }
+                | Message::Planned { .. }
+                | Message::Behind { .. })
+        ),
+    }
 }

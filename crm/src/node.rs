@@ -21,6 +21,7 @@ mod interface;
 mod jobs;
 mod member;
 mod metadata;
+mod pacing;
 mod peers;
 mod plan;
 mod plan_cache;
@@ -218,6 +219,7 @@ impl Node {
         let parts = [
             self.dc_state.as_ref().and_then(DcState::deadline),
             self.member.clients.deadline(),
+            self.member.pacing.deadline(),
             self.leave.deadline(),
             self.stall.deadline(),
             self.risks.deadline(),
@@ -227,6 +229,12 @@ impl Node {
             self.remote.deadline(&self.member),
         ];
         parts.into_iter().flatten().min()
+    }
+
+    /// Returns `true` if further operations depend on [`Input::Strained`].
+    #[must_use]
+    pub fn is_pacing(&self) -> bool {
+        self.executor.is_pacing()
     }
 
     /// Returns the name of this node.
@@ -419,7 +427,8 @@ impl Node {
                 self.watchdog.armed = armed;
                 self.member.moved = true;
             }
-            Input::Strained => self.executor.step(&mut self.member, now, resource_agents::Input::Strained),
+            Input::Strained(time) => self.executor.step(&mut self.member, now, resource_agents::Input::Strained(time)),
+            Input::Behind => self.member.controller.report_behind(),
             Input::Stored(generation) => {
                 self.member.moved |= self.risks.record_stored(generation);
                 self.member.controller.on_stored(generation);
@@ -618,6 +627,7 @@ impl Node {
                 }
             }
             ControllerOutput::Synced(turns) => self.on_synced(now, &turns),
+            ControllerOutput::Behind(node) => self.member.pacing.record_report(now.at, node),
             ControllerOutput::Quorum => self.on_quorum(now),
             ControllerOutput::Reserve(config) => self.ring.reserve(&mut self.member, config),
             ControllerOutput::Asked | ControllerOutput::Planned | ControllerOutput::Joined => self.member.moved = true,
@@ -663,7 +673,7 @@ impl Node {
                 }
                 self.announcer.announce_news(&mut self.member, now, &self.returns, origin, &news);
                 self.alerts.on_change(&mut self.member, now, &news);
-                self.announcer.schedule_doubled_check(&self.member, &news);
+                self.announcer.schedule_checks(&self.member, &news);
                 self.last_known.remember_change(&mut self.member, &news);
                 self.remote.suspend_ended(&self.member, now, change, &news);
                 if matches!(&news, ChangeNews::Forced(_)) {
@@ -746,6 +756,7 @@ impl Node {
         self.fencer.update(&mut self.member, now, &self.returns);
         self.watchdog.report(&mut self.member);
         self.agents.read(&mut self.member);
+        self.member.pacing.proceed(now.at);
         self.act_as_dc(now);
         let member = &mut self.member;
         self.reboots.proceed(member, now, self.dc_state.as_ref().filter(|dc| dc.is_idle()).map(|dc| dc.plans));

@@ -21,16 +21,17 @@ mod orders;
 mod pause;
 mod removed;
 mod restart;
+mod settings;
 mod status;
 mod takeover;
 mod unprobed;
 mod validation;
 
 pub(crate) use call::build_single_call;
-pub(crate) use configuration::{settings_at, unmanaged_at};
 pub(crate) use dependency::{depends_on, unwanted_services};
 pub(crate) use instances::{CloneState, Instance, outdated_unmanaged, read_clones};
 pub(crate) use later::append_graph;
+pub(crate) use settings::{Settings, settings_at, unmanaged_at};
 pub use validation::Validation;
 pub(crate) use validation::needs_validation;
 
@@ -84,18 +85,17 @@ impl Situation<'_> {
     /// elsewhere.
     #[must_use]
     pub fn for_scheduler(&self) -> input::Situation {
-        let configuration = configuration::active_configuration(self);
-        let agents =
-            self.cib.definitions.resources.iter().map(|(name, agent)| (name.as_str(), Arc::new(agent.clone())));
-        let agents = agents.collect();
-        let status = status::node_statuses(self, &agents);
+        self.with_settings(&settings_at(self.cib, self.wall_ms))
+    }
+
+    fn with_settings(&self, settings: &Settings) -> input::Situation {
         let input = input::Situation {
             now_ms: i64::try_from(self.wall_ms).unwrap_or(i64::MAX),
             quorate: self.quorum.keeps_services(),
             never_quorate: false,
             dc: self.dc.map(ToString::to_string),
-            configuration: Arc::new(configuration),
-            status,
+            configuration: configuration::active_configuration(self, settings),
+            status: status::node_statuses(self),
             tickets: site_tickets(self.cib),
             roll_outs: roll_out_progress(self.cib),
         };
@@ -109,8 +109,9 @@ impl Situation<'_> {
 /// # Errors
 /// [`UnsafePlan`] if the audit rejects actions (a bug in paceline) and no others remain.
 pub fn schedule(situation: &Situation<'_>) -> Result<Schedule, UnsafePlan> {
-    let input = situation.for_scheduler();
-    let facts = scheduler::facts::read(&input);
+    let settings = settings_at(situation.cib, situation.wall_ms);
+    let input = situation.with_settings(&settings);
+    let facts = scheduler::facts::read_with(&input, settings.facts());
     let answer = scheduler::plan_facts(&facts);
     let Some(input) = guest::with_ending_in_standby(situation.cib, &input, &answer) else {
         return complete_schedule(situation, &facts, answer);

@@ -2,15 +2,17 @@
 
 mod derive;
 mod misplaced;
+mod resource;
 mod risks;
+mod rows;
 mod source;
+mod suspects;
 mod wanted;
 
-use derive::agent_error;
-pub(crate) use derive::{
-    SummaryContext, cluster_activity, duplicated_resources, is_disabled, is_duplicated, is_managed,
-};
+pub(crate) use derive::{SummaryContext, cluster_activity, is_disabled, is_managed};
 pub(crate) use misplaced::{leave_obstacles, misplaced_resources};
+use resource::agent_error;
 pub(crate) use risks::cluster_risks;
 pub use source::SummarySource;
+pub(crate) use suspects::{duplicated_resources, duplicates};
 pub(crate) use wanted::fixed_clone_max;

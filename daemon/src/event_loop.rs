@@ -2,6 +2,7 @@
 
 use crate::addresses::Addresses;
 use crate::arbiter::ArbiterClient;
+use crate::backlog::Backlog;
 use crate::before_joining::{StartupEnd, StartupPhase};
 use crate::blackout::ServicesFile;
 use crate::config_history::ConfigHistory;
@@ -37,10 +38,8 @@ use crm::shell::{ClientId, StopKind};
 use fencing::sbd::MessageType;
 use membership::{Incarnation, RingId};
 use membership_io::{RingEvent, RingThreadStatus};
-use resource_agents_io::watch_pressure;
 use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Once};
+use std::sync::Once;
 use std::time::{Duration, Instant, SystemTime};
 use tokio::sync::mpsc;
 
@@ -122,15 +121,9 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
     failures.record_start();
 
     let (ring_sender, ring_events) = mpsc::unbounded_channel();
-    let backlog = Arc::new(AtomicUsize::new(0));
-    let ring = ring::start(&node, local, incarnation, {
-        let backlog = backlog.clone();
-        Box::new(move |event| {
-            backlog.fetch_add(1, Ordering::Relaxed);
-            // Sending fails only when the daemon ends.
-            let _ = ring_sender.send(event);
-        })
-    })?;
+    // Sending fails only when the daemon ends.
+    let ring =
+        ring::start(&node, local, incarnation, Box::new(move |it| drop(ring_sender.send((Instant::now(), it)))))?;
 
     let (disk_sender, disk_events) = mpsc::unbounded_channel();
     let (keys_directory, consumed) = (local.keys_directory.clone(), Once::new());
@@ -140,18 +133,15 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         }
         let _ = disk_sender.send(written);
     })?;
-    let (strained_sender, strained) = mpsc::unbounded_channel();
-    watch_pressure(&strained_sender);
+    let (lease_sender, leases) = mpsc::unbounded_channel();
     let (pulse, pulses) = mpsc::unbounded_channel();
     let (answers_sender, answers) = mpsc::unbounded_channel();
     let (ring_status_sender, ring_status) = mpsc::unbounded_channel();
     let (remote_sender, remote) = mpsc::unbounded_channel();
     let mut inbox = Inbox {
         arbiter: ArbiterClient::new(local, incarnation),
-        ring: ring_events,
-        backlog,
+        ring: Backlog::new(ring_events, leases),
         host: host_events,
-        strained,
         answers,
         disk: disk_events,
         addresses,
@@ -164,7 +154,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
     let events = EventStore::start(&local.state_directory)?;
     let incidents = incidents::start(events.reader(), host.inputs.clone())?;
     let mut daemon = EventLoop {
-        remote: RemoteConnections::new(local, &node, remote_sender),
+        remote: RemoteConnections::new(local, &node, remote_sender, lease_sender),
         guests: GuestCredentials::new(local),
         node,
         ring: RingDriver::new(ring),
@@ -222,10 +212,12 @@ impl EventLoop {
             self.host.apply_config(&self.node.cib().config);
             self.remote.apply_config(&self.node);
             self.notify_manager();
+            let mut behind = None;
             let input = match inbox.next_event(self.deadline(), &mut self.ring.reserving).await {
                 NextEvent::Input(input) => Some(input),
-                NextEvent::Ring(event) => {
-                    if inbox.backlog.fetch_sub(1, Ordering::Relaxed) > RING_BACKLOG {
+                NextEvent::Ring(sent, event) => {
+                    behind = inbox.ring.is_report_due(sent, Instant::now()).then_some(Input::Behind);
+                    if inbox.ring.len() > RING_BACKLOG {
                         bail!("stopping: this node is {RING_BACKLOG} messages behind its ring; is it overloaded?");
                     }
                     match &event {
@@ -280,7 +272,8 @@ impl EventLoop {
             }
             self.check_ring();
             let stalled = self.writes.check_write(Instant::now()).map(Input::from);
-            for input in input.into_iter().chain(stalled).chain(self.update_watchdog()) {
+            let strained = self.node.is_pacing().then(|| self.host.run_queue.check()).flatten().map(Input::Strained);
+            for input in [strained, input, behind, stalled, self.update_watchdog()].into_iter().flatten() {
                 if let Some(end) = self.step(input)? {
                     return Ok(end);
                 }

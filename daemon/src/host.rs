@@ -14,13 +14,18 @@ use config::{Config, ResourceId};
 use crm::shell::{ClientId, Moment, StopKind};
 use nix::unistd::AccessFlags;
 use resource_agents::InvocationResult;
-use resource_agents_io::{InvocationRecords, Runner, RunnerOptions, ServiceOptions, Services};
+use resource_agents_io::{
+    InvocationRecords, RunQueue, Runner, RunnerOptions, ServiceOptions, Services, watch_pressure,
+};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
-use std::time::{Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio::sync::{Notify, mpsc};
+
+/// Priority of the event loop. Leases and watchdogs depend on it, so it must not wait behind agents and services.
+const EVENT_LOOP_NICE: i32 = -10;
 
 /// Parts that act on this host. `K` identifies an invocation, and `I` is the input of the node.
 pub(crate) struct Host<K, I> {
@@ -29,6 +34,7 @@ pub(crate) struct Host<K, I> {
     /// Environment variables of all agents.
     pub(crate) agent_env: BTreeMap<String, String>,
     pub(crate) clients: Clients,
+    pub(crate) run_queue: RunQueue,
     permissions: SocketPermissions,
     pub(crate) watchdog: WatchdogDriver,
     pub(crate) manager: ServiceManager,
@@ -41,6 +47,8 @@ pub(crate) struct HostEvents<K, I> {
     pub(crate) results: mpsc::UnboundedReceiver<(K, InvocationResult)>,
     /// Resources that use no agent, and whose service may have changed.
     pub(crate) changed: mpsc::UnboundedReceiver<ResourceId>,
+    /// Times for which the host is short of CPU time, memory or disk throughput.
+    pub(crate) strained: mpsc::UnboundedReceiver<Duration>,
     pub(crate) clients: mpsc::Receiver<ClientEvent>,
     /// Notified when the watchdog thread has replied.
     pub(crate) watchdog_news: Arc<Notify>,
@@ -67,7 +75,14 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
         let (result_sender, results) = mpsc::unbounded_channel();
         let (changed_sender, changed) = mpsc::unbounded_channel();
         let (input_sender, inputs) = mpsc::unbounded_channel();
+        let (strained_sender, strained) = mpsc::unbounded_channel();
+        watch_pressure(&strained_sender);
+        if local.realtime {
+            // Without the permission, the thread keeps its normal priority.
+            let _ = membership_io::set_nice(EVENT_LOOP_NICE);
+        }
         let events = HostEvents {
+            strained,
             results,
             changed,
             clients,
@@ -88,6 +103,7 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
             invocations: Runner::new(runner, result_sender.clone()),
             services: Services::new(services, result_sender, changed_sender),
             clients: Clients::new(),
+            run_queue: RunQueue::default(),
             permissions,
             watchdog: WatchdogDriver::new(Arc::clone(&events.watchdog_news)),
             manager: ServiceManager::detect(),

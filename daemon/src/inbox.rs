@@ -2,6 +2,7 @@
 
 use crate::addresses::Addresses;
 use crate::arbiter::ArbiterClient;
+use crate::backlog::{Backlog, Queued};
 use crate::control::ClientEvent;
 use crate::disk::StoreResult;
 use crate::host::HostEvents;
@@ -9,8 +10,6 @@ use crate::remote::ConnectionEvent;
 use crm::node::{Input, InvocationKey, SchedulerResult};
 use membership::RingId;
 use membership_io::{ReservedSockets, RingThreadStatus, SpawnError};
-use std::sync::Arc;
-use std::sync::atomic::AtomicUsize;
 use std::time::Instant;
 use tokio::sync::mpsc;
 
@@ -20,11 +19,8 @@ const CLIENT_PRIORITY_INTERVAL: u32 = 16;
 /// Sources of events for the node.
 pub(crate) struct Inbox {
     pub(crate) arbiter: ArbiterClient,
-    pub(crate) ring: mpsc::UnboundedReceiver<membership_io::RingEvent>,
-    pub(crate) backlog: Arc<AtomicUsize>,
+    pub(crate) ring: Backlog<ConnectionEvent>,
     pub(crate) host: HostEvents<InvocationKey, Input>,
-    /// Notifications that the host is short of CPU time, memory or disk throughput.
-    pub(crate) strained: mpsc::UnboundedReceiver<()>,
     pub(crate) answers: mpsc::UnboundedReceiver<SchedulerResult>,
     pub(crate) disk: mpsc::UnboundedReceiver<StoreResult>,
     pub(crate) addresses: Addresses,
@@ -41,7 +37,8 @@ pub(crate) struct Inbox {
 /// Event that [`Inbox::next_event`] returns to the event loop.
 pub(crate) enum NextEvent {
     Input(Input),
-    Ring(membership_io::RingEvent),
+    /// Event of the ring, with the time since which it has waited.
+    Ring(Instant, membership_io::RingEvent),
     Client(ClientEvent),
     Remote(ConnectionEvent),
     /// The state of the watchdog device has changed.
@@ -59,7 +56,7 @@ pub(crate) enum NextEvent {
 }
 
 impl Inbox {
-    /// Waits for the next event. From `deadline` on, returns [`Input::Wake`] if there is no other.
+    /// Waits for the next event. From `deadline` on, returns [`Input::Wake`] if only clients wait.
     pub(crate) async fn next_event(
         &mut self,
         deadline: Instant,
@@ -77,17 +74,20 @@ impl Inbox {
             // These are rare, and the watchdog depends on them: high load must not cause a reset.
             Some(ring) = self.pulses.recv() => NextEvent::Pulse(ring),
             () = self.host.watchdog_news.notified() => NextEvent::Watchdog,
-            Some(event) = self.ring.recv() => NextEvent::Ring(event),
+            // An operation must not time out while its result waits.
             Some((key, finished)) = self.host.results.recv() => {
                 NextEvent::Input(Input::InvocationDone { key, finished })
             }
+            next = self.ring.next() => match next {
+                Queued::Ring(sent, event) => NextEvent::Ring(sent, event),
+                Queued::Lease(request) => NextEvent::Remote(request),
+            },
             Some(resource) = self.host.changed.recv() => NextEvent::Input(Input::ServiceChanged(resource)),
-            Some(()) = self.strained.recv() => NextEvent::Input(Input::Strained),
+            Some(time) = self.host.strained.recv() => NextEvent::Input(Input::Strained(time)),
             Some(answered) = self.answers.recv() => NextEvent::Input(Input::Answered(Box::new(answered))),
             Some(written) = self.disk.recv() => NextEvent::Input(written.into()),
             Some(event) = self.remote.recv() => NextEvent::Remote(event),
             input = self.arbiter.next_input() => NextEvent::Input(input),
-            Some(event) = self.host.clients.recv() => NextEvent::Client(event),
             Some(reserved) = reserving.recv() => NextEvent::Reserved(reserved),
             () = self.addresses.wait_for_change() => NextEvent::Addresses,
             Some(status) = self.ring_status.recv() => NextEvent::RingStatus(Box::new(status)),
@@ -96,6 +96,7 @@ impl Inbox {
             _ = self.host.hangup.recv() => NextEvent::Keys,
             _ = self.host.interrupt.recv() => NextEvent::Input(Input::Shutdown),
             () = tokio::time::sleep_until(deadline.into()) => NextEvent::Input(Input::Wake),
+            Some(event) = self.host.clients.recv() => NextEvent::Client(event),
         }
     }
 }

@@ -7,6 +7,7 @@
 mod access;
 mod addresses;
 mod arbiter;
+mod backlog;
 mod before_joining;
 mod blackout;
 mod boot;

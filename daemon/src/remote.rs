@@ -29,7 +29,6 @@ use crm::shell::StopKind;
 use members::{MemberConnections, MemberEvent};
 use membership::{Incarnation, Release};
 use resource_agents::InvocationId;
-use resource_agents_io::watch_pressure;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
@@ -72,9 +71,7 @@ pub async fn run(
     let keys = keys::StoredKeys::new(&local.keys_directory, &local.node, &durable)?;
     let expires = keys.load(&durable)?.certificate_details().expires;
     let (host, mut events) = Host::start(local, &config).await?;
-    let (strained_sender, mut strained) = mpsc::unbounded_channel();
     let (member_sender, mut member_events) = mpsc::unbounded_channel();
-    watch_pressure(&strained_sender);
     let inputs = host.inputs.clone();
     let mut images =
         ImageChecks::start(local.container_prefix.clone(), move |it| drop(inputs.send(RemoteInput::Images(it))))?;
@@ -122,7 +119,7 @@ pub async fn run(
             Some(event) = member_events.recv() => Some(daemon.convert_member_event(event)),
             Some((id, finished)) = events.results.recv() => Some(RemoteInput::InvocationDone(id, finished)),
             Some(resource) = events.changed.recv() => Some(RemoteInput::ServiceChanged(resource)),
-            Some(()) = strained.recv() => Some(RemoteInput::Strained),
+            Some(time) = events.strained.recv() => Some(RemoteInput::Strained(time)),
             Some(event) = events.clients.recv() => daemon.on_client_event(event),
             () = addresses.wait_for_change() => Some(RemoteInput::Addresses(addresses.last_check().local)),
             () = events.watchdog_news.notified() => None,
@@ -265,7 +262,10 @@ impl RemoteDaemon {
 
     /// Runs one step of the node and the requested actions. Returns `Some` if the node stops.
     fn step(&mut self, input: RemoteInput) -> Result<Option<Stop>> {
-        for effect in self.node.step(current_moment(), input) {
+        let strained = self.node.is_pacing().then(|| self.host.run_queue.check()).flatten().map(RemoteInput::Strained);
+        for effect in
+            Vec::from_iter(strained.into_iter().chain([input]).flat_map(|it| self.node.step(current_moment(), it)))
+        {
             match effect {
                 RemoteEffect::Send(member, message) => self.send(&member, message),
                 RemoteEffect::CheckWatchdog(member, id, path) => {

@@ -10,6 +10,7 @@ use std::io::{self, Read};
 use std::process::Stdio;
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
+use std::time::{Duration, Instant};
 use tokio::io::AsyncWriteExt;
 use tokio::process::Command;
 use tokio::sync::Semaphore;
@@ -21,6 +22,12 @@ const MAX_MEMORY: u64 = 256 << 20;
 
 /// Maximum CPU time of a process, in seconds.
 const MAX_CPU_TIME: u64 = 60;
+
+/// Time from which a request has used much memory.
+const LARGE_REQUEST: Duration = Duration::from_millis(20);
+
+/// Time without further requests after which this memory is released.
+const QUIET_TIME: Duration = Duration::from_secs(5);
 
 /// Request to the scheduler, and the queue for replies to the client that waits for it.
 type Question = (SchedulerRequest, Option<WeakSender<ClientReply>>);
@@ -101,11 +108,18 @@ impl SchedulerThreads {
 }
 
 fn run_requests(questions: &Receiver<Question>, answers: &UnboundedSender<SchedulerResult>) {
-    for (question, client) in questions {
+    let mut was_large = false;
+    loop {
+        let next = questions.recv_timeout(QUIET_TIME).or_else(|_| {
+            std::mem::take(&mut was_large).then(membership_io::release_free_memory);
+            questions.recv()
+        });
+        let (Ok((question, client)), began) = (next, Instant::now()) else { return };
         // The client may have left.
         if client.is_none_or(|client| client.upgrade().is_some()) && answers.send(question.process()).is_err() {
             return;
         }
+        was_large |= began.elapsed() >= LARGE_REQUEST;
     }
 }
 

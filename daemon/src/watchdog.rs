@@ -181,6 +181,8 @@ fn start_thread(news: Arc<Notify>) -> std::io::Result<WatchdogThread> {
 
 /// Handles requests until the daemon ends. An armed device then stays armed.
 fn handle_requests(tasks: &Receiver<WatchdogRequest>, is_busy: &AtomicBool, answer: impl Fn(WatchdogReply)) {
+    // Without the permission, the thread keeps its normal priority.
+    let _ = membership_io::set_nice(membership_io::HEARTBEAT_NICE);
     let mut device: Option<Device> = None;
     for task in tasks {
         match task {

@@ -135,7 +135,7 @@ impl Bundle {
         inner.meta.extend(meta);
         crate::merge::merge(&mut inner.meta);
         let container = Container { engine, agent, is_replicated: true, ..self.container.clone() };
-        let kind = ResourceKind::Primitive(Some(AgentRef::Service(Service::Container(container))));
+        let kind = ResourceKind::Primitive(Some(AgentRef::Service(Service::Container(Box::new(container)))));
         Some(config::replicated(Resource { id: self.id.clone(), kind, ..inner }, instances))
     }
 }

@@ -46,22 +46,19 @@ type Verdict = (Outcome, Option<String>, Vec<LogLine>);
 /// Timeout for a killed invocation to exit. Then the executor no longer waits for it.
 const KILL_GRACE: Duration = Duration::from_secs(3);
 
-/// Number of invocations that orders may run in addition to [`ExecutorOptions::parallel_invocations`]. The cluster
-/// measures the time of an order from its delivery. An order that waits for a slot would seem to hang, and a node with
-/// a hanging stop is fenced. So orders do not wait for monitors or for each other, except starts on an overloaded host.
-/// This limit only protects against a faulty DC.
+/// Number of invocations that orders may run in addition to [`ExecutorOptions::parallel_invocations`]. This limit only
+/// protects against a faulty DC.
 const MAX_EXTRA_ORDERS: usize = 64;
 
-/// On an overloaded host, starts wait while this many times [`ExecutorOptions::parallel_invocations`] invocations are
-/// running. The factor is above 1 because most starts use little processor time.
-const OVERLOAD_FACTOR: usize = 2;
+/// Starts, stops and probes are paced while this many times [`ExecutorOptions::parallel_invocations`] invocations are
+/// running, so that they do not make each other time out. The factor is above 1 because most use little processor time.
+const PACING_FACTOR: usize = 2;
 
-/// Time for which a host counts as overloaded after a notification. Notifications arrive every two seconds.
-const OVERLOAD_TIME: Duration = Duration::from_secs(3);
+/// Time between two paced orders, in which the host can report an overload.
+const MIN_ORDER_GAP: Duration = Duration::from_millis(10);
 
-/// Maximum delay of a start on an overloaded host, measured from its arrival or from the end of the last order. The
-/// cluster measures the time of a start in the same way, and allows for this delay.
-const MAX_START_DELAY: Duration = Duration::from_secs(5);
+/// Maximum time between two paced orders on an overloaded host. The cluster allows for this delay.
+pub const MAX_ORDER_GAP: Duration = Duration::from_secs(5);
 
 /// Number of resources from which monitors that are almost due run together, so that the daemon wakes up less often.
 const MANY_RESOURCES: usize = 100;
@@ -93,9 +90,9 @@ pub enum Input {
     },
     /// The state of a service may have changed: its recurring monitors run now instead of after their interval.
     ServiceChanged(ResourceId),
-    /// The host is short of processor time, memory or disk bandwidth. For the next three seconds, starts are delayed
-    /// while many invocations run. The cluster allows for this delay.
-    Strained,
+    /// The host is short of processor time, memory or disk bandwidth. For this time, starts, stops and probes wait
+    /// while many invocations run.
+    Strained(Duration),
     /// The time of [`Executor::deadline`] has come.
     Wake,
 }
@@ -129,7 +126,7 @@ pub struct ExecutorOptions {
     /// `OCF_ROOT`; scripts are in `OCF_ROOT/resource.d/PROVIDER/TYPE` (default `/usr/lib/ocf`).
     pub ocf_root: std::path::PathBuf,
     /// Number of invocation slots: recurring monitors wait while this many invocations run (peer: node-action-limit, 2
-    /// x cores). Orders do not wait for these slots, except starts on an overloaded host.
+    /// x cores). Orders do not wait for these slots.
     pub parallel_invocations: usize,
 }
 
@@ -145,8 +142,8 @@ pub struct Executor {
     own_addresses: BTreeSet<IpAddr>,
     /// Time until which the host counts as overloaded.
     strained_until: Option<Instant>,
-    /// Time at which the last invocation for an order ended.
-    last_answer: Option<Instant>,
+    /// Time at which the last paced order began.
+    last_paced: Option<Instant>,
     last_invocation: u64,
 }
 
@@ -193,7 +190,7 @@ impl Executor {
             answered: AnsweredOrders::default(),
             own_addresses: BTreeSet::new(),
             strained_until: None,
-            last_answer: None,
+            last_paced: None,
             last_invocation: 0,
         }
     }
@@ -236,7 +233,7 @@ impl Executor {
             Input::ServiceChanged(resource) => {
                 self.queues.open(&resource).monitors.values_mut().for_each(|monitor| monitor.run_soon(now));
             }
-            Input::Strained => self.strained_until = Some(now + OVERLOAD_TIME),
+            Input::Strained(time) => self.strained_until = self.strained_until.max(Some(now + time)),
             Input::Wake => {}
         }
         self.give_up_overdue(now, &mut out);
@@ -282,11 +279,16 @@ impl Executor {
         orders
     }
 
-    /// Returns the time until which the waiting start of a queue may be delayed because of overload.
+    /// Returns `true` if further starts, stops and probes depend on [`Input::Strained`].
+    #[must_use]
+    pub fn is_pacing(&self) -> bool {
+        self.running.len() >= self.slots() * PACING_FACTOR
+    }
+
+    /// Returns the time until which the order of a queue waits, unless an invocation ends.
     fn delayed_until(&self, queue: &Queue) -> Option<Instant> {
-        let since = queue.lone_start()?;
-        let since = self.last_answer.map_or(since, |last| last.max(since));
-        Some((since + MAX_START_DELAY).min(self.strained_until?))
+        let last = self.last_paced.filter(|_| self.is_pacing() && queue.is_paced())?;
+        Some(self.strained_until.unwrap_or(last).clamp(last + MIN_ORDER_GAP, last + MAX_ORDER_GAP))
     }
 
     fn slots(&self) -> usize {
@@ -395,9 +397,6 @@ impl Executor {
     ) {
         let RunningInvocation { operation, purpose, .. } = running;
         self.queues.open(&operation.resource).running = None;
-        if matches!(purpose, InvocationPurpose::Order(_) | InvocationPurpose::FailedStop(..)) {
-            self.last_answer = Some(now);
-        }
         let (outcome, reason) = call::verdict(&operation, finished);
         let verdict = (outcome, reason, call::failure_log(&operation, finished, outcome));
         match purpose {
@@ -464,11 +463,9 @@ impl Executor {
 
     /// Starts the invocations that may run now: orders before recurring monitors, and the longest waiting first.
     fn start_due_invocations(&mut self, now: Instant, out: &mut Vec<Output>) {
-        self.strained_until = self.strained_until.filter(|until| *until > now);
         let early = self.queues.all().len() >= MANY_RESOURCES;
         loop {
-            let full = self.strained_until.is_some() && self.running.len() >= self.slots() * OVERLOAD_FACTOR;
-            let is_held = |queue: &Queue| full && self.delayed_until(queue).is_some_and(|until| until > now);
+            let is_held = |queue: &Queue| self.delayed_until(queue).is_some_and(|until| until > now);
             let able = self.queues.candidates().filter(|(_, queue)| !is_held(queue));
             let next = able.filter_map(|(name, queue)| Some((queue.next_invocation(now, early)?, name))).min();
             let Some((next, resource)) = next.map(|(next, name)| (next, name.clone())) else { return };
@@ -480,6 +477,7 @@ impl Executor {
                 return;
             }
             let queue = self.queues.open(&resource);
+            self.last_paced = queue.is_paced().then_some(now).or(self.last_paced);
             let (purpose, operation) = match next {
                 NextInvocation::Order { .. } => {
                     let waiting =

@@ -5,7 +5,7 @@ use crate::invocation::Invocation;
 use crate::ocf;
 use crate::operation::Operation;
 use crate::outcome::Outcome;
-use config::{Container, OperationName, ResourceId, Service};
+use config::{OperationName, ResourceId, Service};
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
@@ -58,13 +58,9 @@ pub enum ServiceAction {
 /// # Errors
 /// Fails for actions other than start, stop and monitor, unless an agent in a container runs them.
 pub(crate) fn service_task(service: &Service, operation: &Operation) -> Result<ServiceTask, NotRunnable> {
-    let agent = match service {
-        Service::Container(Container { agent: Some((provider, kind)), .. }) => {
-            let call = ocf::invocation(Path::new(OCF_ROOT_IN_IMAGE), provider, kind, operation);
-            Some(call.map_err(NotRunnable::not_configured)?)
-        }
-        _ => None,
-    };
+    let agent = if let Service::Container(container) = service { container.agent.as_ref() } else { None };
+    let agent = agent.map(|(provider, kind)| ocf::invocation(Path::new(OCF_ROOT_IN_IMAGE), provider, kind, operation));
+    let agent = agent.transpose().map_err(NotRunnable::not_configured)?;
     let action = match operation.name {
         OperationName::Start => ServiceAction::Start,
         OperationName::Stop => ServiceAction::Stop,
@@ -89,7 +85,7 @@ pub(crate) fn service_task(service: &Service, operation: &Operation) -> Result<S
     };
     let (resource, timeout) = (operation.resource.clone(), operation.timeout);
     let service = match (service, resource.instance_number()) {
-        (Service::Container(container), Some(number)) => Service::Container(container.replica(number)),
+        (Service::Container(container), Some(number)) => Service::Container(Box::new(container.replica(number))),
         _ => service.clone(),
     };
     Ok(ServiceTask { resource, service, action, timeout, agent, expect: operation.expect, is_unmanaged: false })

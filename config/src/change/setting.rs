@@ -167,7 +167,7 @@ pub(super) fn service(of: &AgentRef) -> Fields {
         }
         AgentRef::Service(Service::Container(container)) => {
             let Container { engine, image, run, ports, mounts, env, check, options, address, agent, is_replicated: _ } =
-                container;
+                &**container;
             fields.set("engine", engine.as_str());
             fields.set("image", image);
             fields.set_some("address", address.as_ref());

@@ -3,7 +3,7 @@
 
 use super::Check;
 use crate::address::Address;
-use crate::agent::{AgentRef, Container, Service};
+use crate::agent::{AgentRef, Service};
 use crate::cluster::Config;
 use crate::id::ResourceId;
 use crate::written::{Configuration, Resource};
@@ -133,7 +133,8 @@ impl Check<'_, '_, '_> {
 fn moves_address(agent: &AgentRef) -> bool {
     match agent {
         AgentRef::Ocf { kind, .. } => ADDRESS_AGENTS.contains(&kind.as_str()),
-        AgentRef::Service(Service::Address(_) | Service::Container(Container { address: Some(_), .. })) => true,
+        AgentRef::Service(Service::Address(_)) => true,
+        AgentRef::Service(Service::Container(it)) if it.address.is_some() => true,
         _ => false,
     }
 }

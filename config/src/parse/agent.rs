@@ -45,7 +45,7 @@ pub(super) fn read(id: &str, fields: &Fields<'_>, file: &Fields<'_>, report: &mu
     check_exclusive(fields, report);
     check_dependent(fields, report);
     if fields.has("image") {
-        return AgentRef::Service(Service::Container(read_container(fields, report)));
+        return AgentRef::Service(Service::Container(Box::new(read_container(fields, report))));
     }
     if fields.has("run") {
         return AgentRef::Service(Service::Program(read_program(fields)));

@@ -2,6 +2,7 @@
 
 pub(crate) mod advice;
 pub(crate) mod definitions;
+pub(crate) mod memo;
 pub(crate) mod proposed_file;
 pub(crate) mod relocation;
 pub(crate) mod removed;

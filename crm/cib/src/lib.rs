@@ -29,6 +29,7 @@ pub use fence::power_on::PowerOn;
 pub use fence::unstable::Losses;
 pub use file::advice::AgentAdvice;
 pub use file::definitions::Definitions;
+pub use file::memo::Memo;
 pub use file::proposed_file::ProposedFile;
 pub use file::removed::RemovedResources;
 pub use file::service_name::ServiceNames;

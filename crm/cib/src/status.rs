@@ -183,7 +183,7 @@ pub struct History {
     pub records: Vec<OperationRecord>,
     /// Last failure since failures were cleared, even if a later operation succeeded.
     #[serde(default)]
-    pub last_failure: Option<OperationRecord>,
+    pub last_failure: Option<Box<OperationRecord>>,
     /// Reason why the last notification of the running service failed, if it did.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notification_error: Option<String>,

@@ -39,7 +39,7 @@ pub fn remove_violations(situation: &Situation, facts: &Facts<'_>, mut schedule:
     let mut refused = Vec::new();
     let places: BTreeMap<u32, usize> = schedule.actions.iter().enumerate().map(|(at, it)| (it.id, at)).collect();
     let mut gone: BTreeSet<usize> = BTreeSet::new();
-    let whole = schedule.actions.clone();
+    let mut whole = Vec::new();
     for _ in 0..MAX_AUDITS {
         let found = audit(situation, &schedule);
         if found.is_empty() {
@@ -47,6 +47,9 @@ pub fn remove_violations(situation: &Situation, facts: &Facts<'_>, mut schedule:
                 mark_removed(&mut schedule, &whole, &gone);
             }
             return SafeSchedule { schedule, refused };
+        }
+        if refused.is_empty() {
+            whole.clone_from(&schedule.actions);
         }
         let before = gone.len();
         let named: Vec<usize> = found.iter().filter_map(|it| places.get(&it.action?).copied()).collect();

@@ -41,6 +41,7 @@ pub use sets::Texts;
 use smallvec::{SmallVec, smallvec};
 use std::collections::BTreeMap;
 use std::ops::Index;
+use std::sync::Arc;
 pub use table::Table;
 use ticket::TicketFacts;
 
@@ -60,7 +61,7 @@ pub struct Facts<'a> {
     pub tops: Vec<ResourceIx>,
     /// Resources, tags and templates by the names that constraints use. Includes members of groups and children of
     /// clones.
-    pub names: BTreeMap<String, NameTarget>,
+    pub names: Arc<BTreeMap<String, NameTarget>>,
     /// Tickets by name.
     pub tickets: BTreeMap<String, TicketFacts>,
     /// Failure counts by resource and node.
@@ -231,6 +232,37 @@ impl Facts<'_> {
 /// Reads the nodes, resources, tickets and histories of a situation, and interprets them.
 #[must_use]
 pub fn read(situation: &Situation) -> Facts<'_> {
+    let mut facts = read_settings(situation);
+    history::apply(&mut facts);
+    facts
+}
+
+/// Like [`read`], without the state of resources.
+#[must_use]
+pub fn read_settings(situation: &Situation) -> Facts<'_> {
+    let mut facts = read_nodes(situation);
+    tree::build(&mut facts);
+    facts
+}
+
+/// Like [`read`], but takes the resources and their ids from `settings` if these share the configuration. They must
+/// be a result of [`read_settings`], for a time at which all rules had the same results.
+#[must_use]
+pub fn read_with<'a>(situation: &'a Situation, settings: &Facts<'a>) -> Facts<'a> {
+    if !Arc::ptr_eq(&situation.configuration, &settings.situation.configuration) {
+        return read(situation);
+    }
+    let Facts { options, resources, tops, names, unfencing, recheck_ms, mut warnings, .. } = settings.clone();
+    let mut facts = Facts { resources, tops, names, unfencing, recheck_ms, ..read_nodes(situation) };
+    facts.options.fencing_possible = options.fencing_possible;
+    warnings.retain(|it| !facts.warnings.contains(it));
+    facts.warnings.extend(warnings);
+    history::apply(&mut facts);
+    facts
+}
+
+/// Reads the options, nodes and tickets.
+fn read_nodes(situation: &Situation) -> Facts<'_> {
     let mut warnings = Vec::new();
     let options = ClusterOptions::read(situation, &mut warnings);
     let nodes = nodes::read(situation, &options, &mut warnings);
@@ -241,7 +273,7 @@ pub fn read(situation: &Situation) -> Facts<'_> {
         nodes: nodes.nodes,
         resources: Vec::new(),
         tops: Vec::new(),
-        names: BTreeMap::new(),
+        names: Arc::default(),
         tickets: ticket::read(situation),
         failures: Failures::default(),
         dc: None,
@@ -257,7 +289,5 @@ pub fn read(situation: &Situation) -> Facts<'_> {
     facts.recheck_at(sets::next_change_ms(&configuration.operation_defaults, situation.now_ms));
     let of_constraints = configuration.constraints.rules().filter_map(|rule| next_change_ms(rule, situation.now_ms));
     facts.recheck_at(of_constraints.min());
-    tree::build(&mut facts);
-    history::apply(&mut facts);
     facts
 }

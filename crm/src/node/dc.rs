@@ -311,7 +311,7 @@ impl DcState {
     /// Handles a change of the CIB.
     pub(crate) fn on_change(&mut self, member: &mut Member, now: Moment, news: &ChangeNews) {
         match news {
-            ChangeNews::Recorded { node, report } => self.overdue.clear_deadline(node, report, now.at),
+            ChangeNews::Recorded { node, report } => self.overdue.clear_deadline(node, report),
             ChangeNews::Configured(renames) if !renames.is_empty() => self.overdue.track_orders(member.cib(), now.at),
             _ => {}
         }
@@ -468,11 +468,14 @@ impl DcState {
 
     fn send_ready(&mut self, member: &mut Member, now: Moment) {
         let (view, term, orders) = (self.view, self.order_term(member), &mut self.orders);
-        let commands = self.engine.start_ready(member.controller.cib(), &mut || DcState::next_order_id(term, orders));
+        let commands = self
+            .engine
+            .start_ready(member.cib(), member.pacing.orders_left(), &mut || DcState::next_order_id(term, orders));
         let known = member.controller.cib().status.calls;
         for command in commands {
             match command {
                 TransitionCommand::Order(id, operation, fingerprint) => {
+                    member.pacing.count_order();
                     member.controller.send_order(id, operation, fingerprint)
                 }
                 TransitionCommand::ClearFailures(node, resource) => {

@@ -26,6 +26,10 @@ impl LocalExecutor {
         LocalExecutor { executor, local_addresses: BTreeSet::new(), monitored }
     }
 
+    pub(crate) fn is_pacing(&self) -> bool {
+        self.executor.is_pacing()
+    }
+
     pub(crate) fn deadline(&self) -> Option<Instant> {
         self.executor.deadline()
     }

@@ -4,6 +4,7 @@
 pub(super) mod clients;
 pub(super) mod journal;
 
+use super::pacing::Pacing;
 use super::plan::scheduler_request::{OpenRequests, RequestSubject, Requester};
 use super::plan::what_if::unsynced_refusal;
 use super::{Effect, PartOutput, SchedulerRequest, event_text};
@@ -39,6 +40,7 @@ pub(crate) struct Member {
     pub(crate) controller: Controller,
     pub(crate) journal: Journal,
     pub(crate) clients: Clients,
+    pub(crate) pacing: Pacing,
     /// Open requests to the scheduler.
     pub(crate) questions: OpenRequests,
     /// Time of the first synchronised quorate view. The wait for nodes not yet seen (`dc-deadtime`) starts then.
@@ -62,6 +64,7 @@ impl Member {
             controller,
             journal: Journal::new(events),
             clients: Clients::default(),
+            pacing: Pacing::default(),
             questions: OpenRequests::default(),
             first_quorate: None,
             is_leaving: false,
@@ -331,6 +334,7 @@ pub(crate) fn summary_context(member: &Member, now: Moment, left: WorkLeft) -> S
         left,
         waiting: member.unseen_wait_end(now).map(|until| until - now.at),
         is_cold_start: member.introduction_wait_end(now).is_some(),
+        behind: member.pacing.members_behind(),
         awaited: member.controller.awaited_members(),
         wall_ms: now.wall_ms,
     }

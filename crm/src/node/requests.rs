@@ -160,14 +160,17 @@ impl Node {
     }
 
     fn summarize(&mut self, now: Moment, client: ClientId) {
-        let source = SummarySource {
+        self.member.effects.push(Effect::Summarize(client, Box::new(self.summary_source(now))));
+    }
+
+    pub(super) fn summary_source(&self, now: Moment) -> SummarySource {
+        SummarySource {
             context: super::member::summary_context(&self.member, now, self.member.work_left()),
             own_risks: self.own_risks(),
             outages: self.announcer.serving.open_outages(now),
             cib: self.cib().clone(),
             schedule: self.plans.schedule().filter(|_| self.is_synced()).cloned(),
-        };
-        self.member.effects.push(Effect::Summarize(client, Box::new(source)));
+        }
     }
 }
 

@@ -21,6 +21,7 @@ mod leaving;
 mod loops;
 mod network_return;
 mod operators;
+mod overload;
 mod parameters;
 mod places;
 mod previews;

@@ -64,15 +64,19 @@ pub(super) fn reachable(
 /// Returns the primitives that the operator keeps from serving: they are disabled, lack their ticket, or need such a
 /// resource. Unlike [`Schedule::intended`](crate::schedule::Schedule::intended), this needs no plan.
 pub(crate) fn unwanted_services(cib: &Cib, wall_ms: u64) -> BTreeSet<ResourceId> {
+    // A failover waits for this, and only the DC is sure to have resolved the settings.
+    if cib.durable.overrides.target_roles.is_empty() && !cib.definitions.may_disable_resources() {
+        return BTreeSet::new();
+    }
     let settings = super::settings_at(cib, wall_ms);
-    let facts = &scheduler::facts::read(&settings);
-    let constraints = scheduler::constraint::resolve(facts);
+    let facts = settings.facts();
     let is_held = |it: &ResourceIx| {
         facts.options.stop_all_resources
             || matches!(facts[*it].meta.target_role, Some(Role::Stopped | Role::Unpromoted))
     };
-    let tickets = constraints.tickets.iter().filter(|it| cib.has_ticket(&it.ticket).is_none_or(|it| it.standby));
     let mut next = Vec::from_iter(facts.all_resources().filter(|it| facts[*it].is_primitive()).filter(is_held));
+    let constraints = scheduler::constraint::resolve(facts);
+    let tickets = constraints.tickets.iter().filter(|it| cib.has_ticket(&it.ticket).is_none_or(|it| it.standby));
     next.extend(tickets.flat_map(|it| facts.primitives(it.resource)));
     let colocations =
         constraints.colocations.iter().filter(|it| it.score.is_mandatory()).map(|it| (it.primary, it.dependent));
@@ -82,11 +86,12 @@ pub(crate) fn unwanted_services(cib: &Cib, wall_ms: u64) -> BTreeSet<ResourceId>
         .filter(|it| (it.kind, it.symmetry) == (OrderKind::Mandatory, OrderSymmetry::Symmetric));
     let groups = facts.all_resources().filter(|&it| !facts[it].is_clone());
     let members = groups.flat_map(|it| facts[it].children.windows(2)).map(|it| (it[0], it[1]));
-    let needs: Vec<_> = colocations.chain(orders.map(|it| (it.first, it.then))).chain(members).collect();
+    let needs: BTreeSet<_> = colocations.chain(orders.map(|it| (it.first, it.then))).chain(members).collect();
     let mut found = BTreeSet::new();
     while let Some(part) = next.pop() {
         for primary in facts.ancestors(part).filter(|it| found.insert(*it)) {
-            next.extend(needs.iter().filter(|it| it.0 == primary).flat_map(|it| facts.primitives(it.1)));
+            let own = needs.range((primary, ResourceIx::new(0))..).take_while(|it| it.0 == primary);
+            next.extend(own.flat_map(|it| facts.primitives(it.1)));
         }
     }
     found.into_iter().filter_map(|it| configured_name(&facts[it].id)).collect()

@@ -146,7 +146,7 @@ fn read_instances(state: &mut CloneState, cib: &Cib, facts: &Facts<'_>, clone: R
             }
             let is_counted =
                 |it: &&OperationRecord| history.failures.iter().any(|counted| counted.last_wall_ms == it.wall_ms);
-            let Some(failure) = history.last_failure.as_ref().filter(is_counted) else { continue };
+            let Some(failure) = history.last_failure.as_deref().filter(is_counted) else { continue };
             let is_outdated = |&it: &ResourceIx| {
                 facts.failures.get(it, at).is_some_and(|it| it.clear.is_some())
                     || scheduler::required_change(facts, it, at).is_changed()

@@ -7,7 +7,6 @@ use resource_agents::Operation;
 use scheduler::execute::simulate_transition;
 use scheduler::facts::Facts;
 use scheduler::schedule::Schedule;
-use std::sync::Arc;
 
 /// Appends the actions of a later transition. They wait for the operations of the first one for which `is_awaited`
 /// returns `true`.
@@ -29,7 +28,7 @@ pub(super) fn plan_after_stops(situation: &Situation<'_>, facts: &Facts<'_>, fir
     let cib = situation.cib.without_removed();
     let after = Situation { cib: &cib, ..*situation };
     let mut input = simulate_transition(facts, first);
-    input.configuration = Arc::new(configuration::active_configuration(&after));
+    input.configuration = configuration::active_configuration(&after, &super::settings_at(&cib, after.wall_ms));
     for node in &mut input.status {
         node.resources
             .retain(|history| ResourceId::try_from(history.id.clone()).is_ok_and(|id| !situation.cib.is_stopping(&id)));

@@ -52,7 +52,7 @@ pub(super) fn build_graph(situation: &Situation<'_>, facts: &Facts<'_>, mut sche
 
     let SafeSchedule { mut schedule, refused } = remove_violations(facts.situation, facts, schedule);
     let (kinds, causes) = if refused.is_empty() { (kinds, causes) } else { convert(&schedule) };
-    let takeovers = Takeovers::find(situation.cib, facts, &kinds);
+    let takeovers = if refused.is_empty() { takeovers } else { Takeovers::find(situation.cib, facts, &kinds) };
     schedule.warnings.extend(takeovers.warnings(&kinds));
     let held = hold::find_held_actions(situation, facts, &schedule, &kinds, &takeovers);
     let mut places: Vec<Option<u32>> = Vec::with_capacity(kinds.len());

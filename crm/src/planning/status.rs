@@ -10,7 +10,7 @@
 //! | remote            | like a member; in maintenance mode while it does not run orders |
 
 use super::{Situation, unmanaged_at};
-use cib::{History, NodeState, NodeStatus, OperationKey, OperationRecord, PendingOrder};
+use cib::{AgentAdvice, Cib, History, NodeState, NodeStatus, OperationKey, OperationRecord, PendingOrder, ResourceMap};
 use config::{AgentRef, NodeId, OperationName, ResourceId};
 use resource_agents::{ActionReport, Outcome};
 use scheduler::facts::digest;
@@ -20,21 +20,57 @@ use scheduler::situation::{
     sort_operations,
 };
 use std::collections::BTreeMap;
+use std::ptr;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Agent of each configured primitive, by the primitive's name.
-pub(super) type Agents<'a> = BTreeMap<&'a str, Arc<AgentRef>>;
+/// Histories as last converted for each online node.
+#[derive(Default)]
+struct Converted {
+    advice: AgentAdvice,
+    /// Histories in the CIB, and the results of those for which [`is_plain`] held.
+    nodes: BTreeMap<NodeId, (ResourceMap<History>, Vec<PlainResult>)>,
+}
+
+type PlainResult = Option<Arc<ResourceHistory>>;
+
+/// Returns `true` if the input for a history on an online node depends only on the cluster file and the advice.
+fn is_plain(cib: &Cib, id: &ResourceId, history: &History) -> bool {
+    history.failures.is_empty()
+        && !cib.status.is_restart_due(id, history)
+        && !cib.status.fenced_for.0.contains_key(id.base_name())
+        && cib::roll_out_of(cib, id).is_none()
+        && !cib.durable.roll_outs.values().any(|it| it.adds(id.base_name()))
+}
+
+/// Converts the plain histories that have changed.
+fn convert_changes(situation: &Situation<'_>, last: Option<Arc<Converted>>) -> Arc<Converted> {
+    let cib = situation.cib;
+    let last = last.filter(|it| it.advice == cib.status.advice).unwrap_or_default();
+    let nodes = cib.status.nodes.online().map(|(node, status)| {
+        let mut known = last.nodes.get(node).into_iter().flat_map(|(old, results)| old.iter().zip(results)).peekable();
+        let results = status.resources.iter().map(|(id, history)| {
+            // Copies of the CIB share the histories that have not changed.
+            let mut earlier = std::iter::from_fn(|| known.next_if(|(it, _)| ptr::eq(it.1, history) || it.0 <= id));
+            let same = earlier.find(|(it, _)| ptr::eq(it.1, history)).and_then(|(_, result)| result.clone());
+            is_plain(cib, id, history).then(|| same.unwrap_or_else(|| resource_history(situation, node, id, history)))
+        });
+        (node.clone(), (status.resources.clone(), results.collect()))
+    });
+    Arc::new(Converted { advice: cib.status.advice.clone(), nodes: nodes.collect() })
+}
 
 /// Returns the status of all nodes, except vote-only nodes and those not seen yet.
-pub(super) fn node_statuses(situation: &Situation<'_>, agents: &Agents<'_>) -> Vec<input::NodeStatus> {
+pub(super) fn node_statuses(situation: &Situation<'_>) -> Vec<input::NodeStatus> {
+    let converted = situation.cib.definitions.memo.update(|last| convert_changes(situation, last));
+    let plain = |node| converted.nodes.get(node).map_or(&[][..], |it| &it.1);
     let nodes = situation.cib.status.nodes.iter().filter(|(name, _)| !situation.cib.cluster().is_vote_only(name));
-    nodes.filter_map(|(name, status)| node_status(situation, agents, name, status)).collect()
+    nodes.filter_map(|(name, status)| node_status(situation, plain(name), name, status)).collect()
 }
 
 fn node_status(
     situation: &Situation<'_>,
-    agents: &Agents<'_>,
+    plain: &[PlainResult],
     name: &NodeId,
     status: &NodeStatus,
 ) -> Option<input::NodeStatus> {
@@ -64,7 +100,7 @@ fn node_status(
                 node.terminate =
                     incarnation.is_some() && open.any(|it| it.target == *name && it.incarnation == incarnation);
                 node.attributes = transient_attributes(situation, name, status);
-                let histories = status.resources.iter();
+                let histories = status.resources.eventful();
                 node.failures = histories.flat_map(|(id, it)| failure_records(situation, name, id, it)).collect();
             } else if situation
                 .cib
@@ -75,9 +111,11 @@ fn node_status(
                 let values = vec![attribute_value("maintenance", "true")];
                 node.attributes = vec![AttributeSet { id: "left".to_owned(), values, ..AttributeSet::default() }];
             }
-            let known = status.resources.iter();
-            node.resources =
-                known.map(|(id, history)| Arc::new(resource_history(situation, agents, name, id, history))).collect();
+            let convert = |(at, (id, history))| match plain.get(at) {
+                Some(Some(known)) => Arc::clone(known),
+                _ => resource_history(situation, name, id, history),
+            };
+            node.resources = status.resources.iter().enumerate().map(convert).collect();
             Some(node)
         }
     }
@@ -143,11 +181,10 @@ fn interval_ms(key: OperationKey) -> u64 {
 
 fn resource_history(
     situation: &Situation<'_>,
-    agents: &Agents<'_>,
     node: &NodeId,
     id: &ResourceId,
     history: &History,
-) -> ResourceHistory {
+) -> Arc<ResourceHistory> {
     let count = history.records.len() + usize::from(history.last_failure.is_some()) + history.pending.len();
     let mut operations = Vec::with_capacity(count);
     let (restart_digest, reloadable) = reload_parameters(situation, history).unzip();
@@ -185,15 +222,15 @@ fn resource_history(
     }
     operations.extend(history.pending.values().map(pending_operation));
     sort_operations(&mut operations);
-    ResourceHistory {
+    Arc::new(ResourceHistory {
         id: id.to_string(),
-        agent: started_agent(agents, id, history),
+        agent: started_agent(situation.cib, id, history),
         restart: super::restart::restart_reason(situation, node, id, history),
         over_fencing_limit: situation.cib.fencing().is_spared(id, node),
         unconfirmed: history.ran_when_last_known(),
         operations,
         ..ResourceHistory::default()
-    }
+    })
 }
 
 /// Returns the fingerprint of the start parameters that require a restart when changed, and the names of the reloadable
@@ -207,10 +244,10 @@ fn reload_parameters(situation: &Situation<'_>, history: &History) -> Option<(St
 }
 
 /// Returns the agent with which a resource was started. Changed command lines are detected in [`super::restart`].
-fn started_agent(agents: &Agents<'_>, id: &ResourceId, history: &History) -> Arc<AgentRef> {
-    let written = agents.get(id.base_name()).cloned();
-    let Some(started) = &history.started else { return written.unwrap_or_default() };
-    written.filter(|written| written.is_same(&started.agent)).unwrap_or_else(|| Arc::new(started.agent.clone()))
+fn started_agent(cib: &Cib, id: &ResourceId, history: &History) -> Arc<AgentRef> {
+    let started = history.started.as_ref().map(|it| &it.agent);
+    let written = cib.definitions.resources.get(id.base_name()).filter(|it| started.is_none_or(|old| it.is_same(old)));
+    Arc::new(written.or(started).cloned().unwrap_or_default())
 }
 
 fn finished_operation(record: &OperationRecord) -> OperationHistory {

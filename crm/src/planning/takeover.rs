@@ -55,7 +55,7 @@ impl<'s> Takeovers<'s> {
         let is_cloned = |id: &ResourceId| facts.resource_named(id.as_str()).and_then(|at| facts.clone_of(at)).is_some();
         let former = cib.cluster().former_definitions(&cib.durable);
         let histories = cib.status.nodes.iter().flat_map(|(node, it)| it.resources.iter().map(move |it| (node, it)));
-        let services = histories.filter_map(|(node, (resource, history))| {
+        let services = histories.take_while(|_| !kinds.is_empty()).filter_map(|(node, (resource, history))| {
             let started = history.running_definition()?;
             // While a removed resource or a former clone stops, the facts have its definition from an earlier file.
             let is_former = former.contains(resource.base_name());

@@ -25,8 +25,8 @@ pub enum RemoteInput {
     InvocationDone(InvocationId, InvocationResult),
     /// The state of a service without an agent may have changed: it is checked at once.
     ServiceChanged(ResourceId),
-    /// The host is short of resources: fewer invocations start at once.
-    Strained,
+    /// The host is short of resources: fewer invocations start at once for this time.
+    Strained(std::time::Duration),
     /// The addresses of this host. No agent may remove them.
     Addresses(BTreeSet<IpAddr>),
     /// This watchdog was armed; `None` if it was disarmed.

@@ -120,7 +120,7 @@ impl RemoteNode {
             RemoteInput::ServiceChanged(resource) => {
                 self.step_executor(now, resource_agents::Input::ServiceChanged(resource));
             }
-            RemoteInput::Strained => self.step_executor(now, resource_agents::Input::Strained),
+            RemoteInput::Strained(time) => self.step_executor(now, resource_agents::Input::Strained(time)),
             RemoteInput::Addresses(own) => self.executor.protect_addresses(own),
             RemoteInput::Watchdog(armed) => self.armed = armed,
             RemoteInput::KeyProblem(problem) => self.key_problem = problem,
@@ -152,6 +152,12 @@ impl RemoteNode {
     pub fn deadline(&self) -> Option<Instant> {
         let lease = self.lease_timeout().and_then(|timeout| self.lease.next_request(timeout));
         self.executor.deadline().into_iter().chain(self.leave_by).chain(lease).min()
+    }
+
+    /// Returns `true` if further operations depend on [`RemoteInput::Strained`].
+    #[must_use]
+    pub fn is_pacing(&self) -> bool {
+        self.executor.is_pacing()
     }
 
     /// Returns the name of this node.

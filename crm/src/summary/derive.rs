@@ -1,6 +1,6 @@
 //! Derives a [`Summary`] from the CIB, the view and the last schedule.
 
-use super::wanted::wanted_instances;
+use super::rows::summarize_resources;
 use crate::controller::WorkLeft;
 use crate::planning::settings_at;
 use crate::schedule::Schedule;
@@ -8,21 +8,15 @@ use api::join_names;
 use api::risk::Risk;
 use api::summary::{
     ClusterActivity, FailureSummary, FencingSummary, InstanceSummary, JobSummary, NodeCondition, NodeSummary,
-    OverrideSummary, ResourceCondition, ResourceSummary, RollOutSummary, Summary,
+    OverrideSummary, ResourceSummary, RollOutSummary, Summary,
 };
-use cib::{
-    ActiveOverride, Activity, BlockedResource, Cib, History, InstanceHistory, NodeState, RECOVERY_TIME, RollOut,
-    RollOutStage,
-};
-use config::{
-    AgentRef, Job, NodeId, NodeMode, OnFail, OperationName, ResourceId, Role, RollOutFailure, Service, TargetRole,
-    Ticket,
-};
+use cib::{ActiveOverride, Cib, History, NodeState, RECOVERY_TIME, RollOut, RollOutStage};
+use config::{Job, NodeId, NodeMode, OnFail, OperationName, ResourceId, Role, RollOutFailure, TargetRole, Ticket};
 use membership::{Quorum, View};
-use resource_agents::{ActionReport, Outcome};
-use scheduler::facts::{self, Facts};
+use resource_agents::ActionReport;
+use scheduler::facts::Facts;
 use scheduler::situation::InstanceId;
-use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// Data for a summary that the CIB does not contain.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,6 +35,8 @@ pub(crate) struct SummaryContext {
     pub(crate) waiting: Option<std::time::Duration>,
     /// Set while a cluster that has just started listens for nodes with a newer state.
     pub(crate) is_cold_start: bool,
+    /// Members for which the DC slows down.
+    pub(crate) behind: Vec<NodeId>,
     /// Members that synchronisation is waiting for.
     pub(crate) awaited: Vec<NodeId>,
     /// Wall clock, milliseconds since 1970, for rules.
@@ -62,47 +58,20 @@ pub(crate) fn is_managed(now: &Facts<'_>, node: &NodeId, resource: &ResourceId) 
     now.resource_named(resource.as_str()).is_some_and(|at| now[at].managed) && !is_in_maintenance(now, node)
 }
 
-/// Returns the resources that run on several nodes although they may run on only one, with these nodes.
-pub(crate) fn duplicated_resources(cib: &Cib) -> BTreeMap<ResourceId, Vec<NodeId>> {
-    let all = cib.status.nodes.online().flat_map(|(node, it)| it.resources.iter().map(move |(id, it)| (id, node, it)));
-    let mut places = Vec::from_iter(all.filter(|(.., history)| history.activity() == Activity::Active));
-    places.sort_by_key(|(id, ..)| *id);
-    let shared = places.chunk_by(|one, other| one.0 == other.0).filter(|it| it.len() > 1);
-    let wrong = shared.filter(|it| !cib.definitions.may_run_everywhere(it[0].0));
-    wrong.map(|it| (it[0].0.clone(), it.iter().map(|(_, node, _)| (*node).clone()).collect())).collect()
-}
-
-/// Returns `true` if this resource runs on several nodes although it may run on only one.
-pub(crate) fn is_duplicated(cib: &Cib, resource: &ResourceId) -> bool {
-    let histories = cib.status.nodes.online().filter_map(|(_, it)| it.resources.get(resource));
-    histories.filter(|it| it.activity() == Activity::Active).nth(1).is_some()
-        && !cib.definitions.may_run_everywhere(resource)
-}
-
 /// Returns the summary from the perspective of one node.
-pub(crate) fn summarize(cib: &Cib, schedule: Option<&Schedule>, risks: Vec<Risk>, context: &SummaryContext) -> Summary {
+pub(crate) fn summarize(
+    cib: &Cib,
+    schedule: Option<&Arc<Schedule>>,
+    risks: Vec<Risk>,
+    context: &SummaryContext,
+) -> Summary {
     let roll = cib.votes().roll();
     let nobody = roll.settled.tally(|_| false, false);
     let quorate = context.quorum.as_ref().is_some_and(|quorum| quorum.quorate);
     let nobody = || Quorum { expected: nobody.expected, needed: nobody.needed, ..Quorum::default() };
-    let blocked = cib.fencing().blocked_by_limit();
-    let resources = shown_primitives(&cib.config);
-    let (known, clones) = (cib.status.nodes.histories_by_resource(), cib.definitions.clones());
     let settings = settings_at(cib, context.wall_ms);
-    let (now, primaries) = (&facts::read(&settings), colocation_primaries(cib));
-    let resources: Vec<ResourceSummary> = resources
-        .filter_map(|(name, group)| {
-            let clone = clones.get(name.as_str()).and_then(|clone| ResourceId::new(&clone.id).ok());
-            let known = known.get(name.as_str()).map(Vec::as_slice).unwrap_or_default();
-            let mut resource = summarize_resource(cib, now, name, clone, known, &blocked, schedule, quorate)?;
-            resource.group = group;
-            resource.since_ms = state_since(cib, resource.state, known);
-            let names = [Some(name), resource.group.as_ref(), resource.clone.as_ref()];
-            resource.with =
-                names.iter().flatten().filter_map(|it| primaries.get(it.as_str())).flatten().cloned().collect();
-            Some(resource)
-        })
-        .collect();
+    let (now, resources) = (settings.facts(), summarize_resources(cib, &settings, schedule, quorate));
+    let schedule = schedule.map(|it| &**it);
     let roll_outs = cib.durable.roll_outs.iter().filter(|(_, it)| it.is_running());
     let shown =
         cib.durable.roll_outs.iter().filter(|(_, it)| it.stage != RollOutStage::Ended || it.rolled_back.is_some());
@@ -130,20 +99,6 @@ pub(crate) fn summarize(cib: &Cib, schedule: Option<&Schedule>, risks: Vec<Risk>
         failures: failures(cib, now, schedule, context.wall_ms),
         risks,
     }
-}
-
-/// Returns the primitives in the order of the file, but the members of each group in their start order. Each has
-/// the name of its group.
-fn shown_primitives(config: &config::Config) -> impl Iterator<Item = (&ResourceId, Option<ResourceId>)> {
-    let primitives = config.resource_order.iter().filter(|name| config.resources.contains_key(*name));
-    let lines: BTreeMap<&str, usize> = primitives.map(ResourceId::as_str).zip(0..).collect();
-    let mut tops = Vec::from_iter(config.written.resources.iter().map(|top| top.with_contents()));
-    tops.sort_by_cached_key(|parts| parts.iter().filter_map(|it| lines.get(it.id.as_str()).copied()).min());
-    tops.into_iter().flat_map(move |parts| {
-        let group = parts.iter().find(|it| matches!(it.kind, config::written::ResourceKind::Group(_)));
-        let group = group.and_then(|it| ResourceId::new(&it.id).ok());
-        parts.into_iter().filter_map(move |it| Some((config.resources.get_key_value(it.id.as_str())?.0, group.clone())))
-    })
 }
 
 /// Describes the restart of a node's daemon, with what it waits for.
@@ -184,6 +139,9 @@ pub(crate) fn cluster_activity(cib: &Cib, context: &SummaryContext) -> ClusterAc
     let mut parts = Vec::new();
     if let WorkLeft::Actions(actions @ 1..) = context.left {
         parts.push(api::format_count(actions, "action") + " to go");
+        parts.extend(
+            context.behind.first().map(|_| format!("slowed down by the load on {}", join_names(&context.behind))),
+        );
     }
     if pending > 0 {
         parts.push(format!("waiting for {}", api::format_count(pending, "result")));
@@ -263,113 +221,6 @@ fn summarize_node(cib: &Cib, now: &Facts<'_>, name: &NodeId, schedule: Option<&S
     summary(NodeCondition::Standby, Some(note))
 }
 
-/// State of a resource, or of one of its instances, on one node.
-struct KnownInstance<'a> {
-    node: &'a NodeId,
-    state: NodeState,
-    history: &'a History,
-    activity: Activity,
-    /// Last report, if it is a failed monitor with `on-fail = "ignore"`.
-    ignored: Option<&'a ActionReport>,
-}
-
-impl<'a> KnownInstance<'a> {
-    fn new(
-        cib: &Cib,
-        name: &ResourceId,
-        node: &'a NodeId,
-        state: NodeState,
-        history: &'a History,
-    ) -> KnownInstance<'a> {
-        let last = history.records.iter().max_by_key(|record| record.call).filter(|record| {
-            let report = &record.report;
-            report.interval.is_some() && record.is_failure() && cib.cluster().ignores_failure(name, report)
-        });
-        // The cluster treats the resource as running, and so does the summary.
-        let activity = if last.is_some() { Activity::Active } else { history.activity() };
-        KnownInstance { node, state, history, activity, ignored: last.map(|record| &record.report) }
-    }
-
-    fn is_online(&self) -> bool {
-        matches!(self.state, NodeState::Online { .. })
-    }
-
-    fn is_lost(&self) -> bool {
-        matches!(self.state, NodeState::Lost { .. })
-    }
-
-    /// Returns `true` if the resource runs on the node, or may run there.
-    fn is_active(&self) -> bool {
-        matches!(self.activity, Activity::Active | Activity::Doubtful) || self.is_being_probed()
-    }
-
-    /// Returns `true` if the resource may run on the node, and a new probe is due.
-    fn is_being_probed(&self) -> bool {
-        self.history.ran_when_last_known()
-    }
-
-    /// Returns the last report if it says that the resource is degraded.
-    fn degraded_report(&self) -> Option<&'a ActionReport> {
-        let last = self.history.records.iter().max_by_key(|record| record.call)?;
-        let degraded = matches!(last.report.outcome, Outcome::Degraded | Outcome::DegradedPromoted);
-        degraded.then_some(&last.report)
-    }
-}
-
-/// Returns the state of a resource on all nodes together.
-fn resource_state(places: &[KnownInstance<'_>]) -> ResourceCondition {
-    let here = || places.iter().filter(|place| place.is_online());
-    let pending = |name| here().any(|place| place.history.pending.values().any(|order| order.key.name == name));
-    let starting = here().any(|place| place.history.is_starting());
-    let is = |activity| here().any(|place| place.activity == activity);
-    let lost = places.iter().any(|place| place.is_lost() && place.is_active());
-    if starting {
-        ResourceCondition::Starting
-    } else if pending(OperationName::Stop) {
-        ResourceCondition::Stopping
-    } else if here().any(|place| place.degraded_report().or(place.ignored).is_some()) {
-        ResourceCondition::Degraded
-    } else if is(Activity::Active) {
-        ResourceCondition::Started
-    } else if is(Activity::Doubtful) {
-        ResourceCondition::Failed
-    } else if lost {
-        ResourceCondition::Blocked
-    } else if !is(Activity::Inactive) || here().any(KnownInstance::is_being_probed) {
-        ResourceCondition::Unknown
-    } else if here().any(|place| place.history.failure_count() > 0) {
-        ResourceCondition::Failed
-    } else {
-        ResourceCondition::Stopped
-    }
-}
-
-fn summarize_instance(
-    cib: &Cib,
-    schedule: Option<&Schedule>,
-    known: &InstanceHistory<'_>,
-    place: &KnownInstance<'_>,
-) -> Option<InstanceSummary> {
-    let &(node, id, history) = Some(known).filter(|_| place.is_active() || place.history.is_starting())?;
-    let state = resource_state(std::slice::from_ref(place));
-    Some(InstanceSummary {
-        node: node.clone(),
-        number: id.instance_number(),
-        state,
-        promoted: history.is_promoted() && history.pending.values().all(|it| it.key.name != OperationName::Demote),
-        since_ms: state_since(cib, state, std::slice::from_ref(known)),
-        image: match history.running_definition().map(|it| &it.agent) {
-            Some(AgentRef::Service(Service::Container(it))) => Some(it.image.clone()),
-            _ => None,
-        },
-        unmonitored: history.records.iter().all(|it| it.report.interval.is_none())
-            && !cib.cluster().is_managed(node, id),
-        outdated: cib.durable.roll_outs.values().any(|it| it.is_outdated(id, node))
-            || cib.status.is_restart_due(id, history)
-            || schedule.is_some_and(|it| it.outdated.contains(&(node.clone(), id.clone()))),
-    })
-}
-
 fn summarize_roll_out(
     now: &Facts<'_>,
     resources: &[ResourceSummary],
@@ -392,240 +243,12 @@ fn summarize_roll_out(
     }
 }
 
-/// Returns the primaries of mandatory colocations, by the name of the dependent.
-fn colocation_primaries(cib: &Cib) -> BTreeMap<&str, Vec<ResourceId>> {
-    let mut all: BTreeMap<&str, Vec<ResourceId>> = BTreeMap::new();
-    for it in cib.config.written.constraints.colocations.iter().filter(|it| it.score.is_mandatory()) {
-        all.entry(&it.dependent).or_default().extend(ResourceId::new(&it.primary));
-    }
-    all
-}
-
-fn summarize_resource(
-    cib: &Cib,
-    now: &Facts<'_>,
-    name: &ResourceId,
-    clone: Option<ResourceId>,
-    known: &[InstanceHistory<'_>],
-    blocked: &[BlockedResource<'_>],
-    schedule: Option<&Schedule>,
-    quorate: bool,
-) -> Option<ResourceSummary> {
-    let agent = cib.config.resources.get(name)?;
-    let places: Vec<KnownInstance<'_>> = known
-        .iter()
-        .map(|&(node, _, history)| KnownInstance::new(cib, name, node, cib.status.nodes[node].state, history))
-        .collect();
-    let mut active: Vec<NodeId> =
-        places.iter().filter(|place| place.is_active()).map(|place| place.node.clone()).collect();
-    active.dedup();
-    let is_promoted = |place: &&KnownInstance<'_>| place.history.is_promoted() && place.activity != Activity::Inactive;
-    let mut promoted: Vec<NodeId> = places.iter().filter(is_promoted).map(|place| place.node.clone()).collect();
-    promoted.dedup();
-    let blocked = blocked.iter().find(|blocked| blocked.resource.base_name() == name.as_str());
-    let wanted = wanted_instances(cib, now, name, schedule);
-    Some(ResourceSummary {
-        lacks_promoted: promoted.is_empty()
-            && schedule.is_some_and(|it| it.unpromoted.contains_key(name))
-            && wanted.promoted > 0,
-        instances: known
-            .iter()
-            .zip(&places)
-            .filter_map(|(known, place)| summarize_instance(cib, schedule, known, place))
-            .collect(),
-        wanted,
-        planned: schedule.and_then(|it| it.placement.get(name)).cloned().unwrap_or_default(),
-        outage: None,
-        address: if let AgentRef::Service(Service::Address(it)) = agent { Some(it.to_string()) } else { None },
-        unit: if let AgentRef::Service(Service::Unit(it)) = agent { Some(it.clone()) } else { None },
-        with: Vec::new(),
-        line: cib.config.resource_lines.get(name).copied(),
-        name: name.clone(),
-        group: None,
-        clone,
-        agent: agent.to_string(),
-        state: if blocked.is_some() { ResourceCondition::Blocked } else { resource_state(&places) },
-        since_ms: None,
-        managed: match active.as_slice() {
-            [] => cib.config.nodes.keys().any(|node| is_managed(now, node, name)),
-            places => places.iter().all(|node| is_managed(now, node, name)),
-        },
-        disabled: is_disabled(now, name),
-        intended: active.is_empty() && schedule.is_some_and(|schedule| schedule.intended.contains(name)),
-        note: match blocked {
-            Some(blocked) => Some(cib::describe_blocked(blocked)),
-            None => left_running_note(cib, &active)
-                .or_else(|| not_recovered_note(cib, name, &places))
-                .or_else(|| withheld_note(cib, name))
-                .or_else(|| placement_note(name, &places, &active, &promoted, schedule, quorate))
-                .or_else(|| status_remark(cib, now, &places)),
-        },
-        nodes: active,
-        promoted,
-        service: Some(cib.durable.service_names.service_of(name)).filter(|service| service != name),
-    })
-}
-
-/// Returns the time since which a resource has this state, in milliseconds since 1970. `None` if the CIB does not have
-/// it: after a restart of the daemon, a probe has replaced the result of the start.
-fn state_since(cib: &Cib, state: ResourceCondition, known: &[InstanceHistory<'_>]) -> Option<u64> {
-    let online = known.iter().filter(|(node, ..)| cib.online_incarnation(node).is_some());
-    let histories = online.map(|(.., history)| *history);
-    match state {
-        ResourceCondition::Started | ResourceCondition::Degraded => {
-            histories.filter(|history| history.activity() == Activity::Active).filter_map(History::changed_ms).max()
-        }
-        ResourceCondition::Stopped => histories.filter_map(History::changed_ms).max(),
-        ResourceCondition::Failed => histories.filter_map(|it| Some(it.last_failure.as_ref()?.wall_ms)).max(),
-        ResourceCondition::Blocked => {
-            let lost =
-                known.iter().filter(|(node, ..)| matches!(cib.status.nodes[*node].state, NodeState::Lost { .. }));
-            let lost: Vec<&NodeId> = lost.map(|(node, ..)| *node).collect();
-            let requests = cib.status.fencing.open.values().filter(|request| lost.contains(&&request.target));
-            requests.map(|request| request.wall_ms).max()
-        }
-        ResourceCondition::Starting | ResourceCondition::Stopping | ResourceCondition::Unknown => None,
-    }
-}
-
-/// Explains why a new member of a cloned group does not run in all instances.
-fn withheld_note(cib: &Cib, name: &ResourceId) -> Option<String> {
-    let (clone, it) = cib::roll_out_of(cib, name).filter(|_| cib::is_joining(cib, name))?;
-    Some(format!("is new, and {}", it.describe(clone)))
-}
-
-/// Explains that a resource was left running on a node that left cleanly, and what to do if that node is off.
-fn left_running_note(cib: &Cib, active: &[NodeId]) -> Option<String> {
-    let left = |node: &&NodeId| {
-        let status = cib.status.nodes.get(*node);
-        status.is_some_and(|status| status.leaving && matches!(status.state, NodeState::Lost { .. }))
-    };
-    let node = active.iter().find(left)?;
-    Some(format!(
-        "was left running when {node} left, and is not started elsewhere; if {node} is off: paceline fencing confirm \
-         {node}"
-    ))
-}
-
-/// Explains why a failure is not recovered: `on-fail = "block"`, or a failed stop while fencing is disabled.
-fn not_recovered_note(cib: &Cib, name: &ResourceId, places: &[KnownInstance<'_>]) -> Option<String> {
-    places.iter().filter(|place| place.is_online()).find_map(|place| {
-        let last =
-            place.history.records.iter().filter(|record| record.is_failure()).max_by_key(|record| record.call)?;
-        let on_fail = cib.cluster().reported_options(name, &last.report).on_fail;
-        let is_blocked = on_fail == Some(OnFail::Block);
-        let (operation, node, outcome) = (last.report.name.as_str(), place.node, last.report.outcome);
-        if last.report.name == OperationName::Stop && on_fail.is_none() && !cib.config.properties.fencing_enabled {
-            return Some(format!(
-                "its stop failed on {node} ({outcome}): it may still run there, and fencing is disabled; to retry \
-                 after fixing the cause: paceline resource cleanup {name}"
-            ));
-        }
-        is_blocked.then(|| {
-            format!(
-                "its {operation} failed on {node} ({outcome}); `on-fail = \"block\"` blocks it until: paceline \
-                 resource cleanup {name}"
-            )
-        })
-    })
-}
-
-/// Explains why a resource is not in its target state.
-fn placement_note(
-    name: &ResourceId,
-    places: &[KnownInstance<'_>],
-    active: &[NodeId],
-    promoted: &[NodeId],
-    schedule: Option<&Schedule>,
-    quorate: bool,
-) -> Option<String> {
-    let wanted = schedule?.placement.get(name)?;
-    if wanted.is_empty() || schedule?.intended.contains(name) {
-        let mut why = vec![crate::schedule::format_reasons(schedule?, name)];
-        let mut unable: Vec<(String, Vec<&NodeId>)> = Vec::new();
-        for (node, text) in places.iter().filter_map(|place| Some((place.node, agent_error(place.history)?))) {
-            match unable.iter_mut().find(|(known, _)| *known == text) {
-                Some((_, nodes)) => nodes.push(node),
-                None => unable.push((text, vec![node])),
-            }
-        }
-        why.extend(unable.into_iter().map(|(text, nodes)| format!("on {}: {text}", join_names(nodes))));
-        return Some(why.join("; "));
-    }
-    if let Some(stay) = schedule?.staying.get(name) {
-        return Some(stay.because.clone());
-    }
-    if let Some(pause) = schedule?.pauses.iter().find(|pause| pause.resource.base_name() == name.as_str()) {
-        let (node, failures, length) = (&pause.node, pause.failures, config::format_duration(pause.length));
-        return Some(format!(
-            "failed {failures} times in a row on {node}; next attempt {length} after the last failure"
-        ));
-    }
-    let missing: Vec<&NodeId> = wanted.iter().map(|place| &place.node).filter(|node| !active.contains(node)).collect();
-    let too_many = active.iter().any(|node| wanted.iter().all(|place| place.node != *node));
-    if !missing.is_empty() || too_many {
-        let to = join_names(wanted.iter().map(|place| &place.node));
-        let lost = places.iter().find(|place| place.is_lost() && active.contains(place.node));
-        return Some(match lost {
-            _ if !quorate && !missing.is_empty() => format!("will run on {to} once there is quorum"),
-            Some(place) if !missing.is_empty() => {
-                format!("starts on {} once {} is confirmed off", join_names(missing), place.node)
-            }
-            Some(KnownInstance { node, .. }) => {
-                format!(
-                    "{node} was lost, and it may still run there; when {node} is off: paceline fencing confirm {node}"
-                )
-            }
-            None => schedule?.blocked_starts.get(name).cloned().unwrap_or_else(|| format!("will run on {to}")),
-        });
-    }
-    let to: Vec<&NodeId> = wanted.iter().filter(|place| place.promoted).map(|place| &place.node).collect();
-    let differs = to.len() != promoted.len() || to.iter().any(|node| !promoted.contains(node));
-    match (differs, to.is_empty()) {
-        (true, false) => Some(format!("will be promoted on {}", join_names(to))),
-        (true, true) => Some("will be demoted".to_owned()),
-        (false, true) => schedule?.unpromoted.get(name).map(|why| format!("not promoted on any node: {why}")),
-        (false, false) => None,
-    }
-}
-
-/// Returns a remark about a resource that is in its target state, for example that it is degraded.
-fn status_remark(cib: &Cib, now: &Facts<'_>, places: &[KnownInstance<'_>]) -> Option<String> {
-    let text = |report: &ActionReport| report.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
-    let mut active = places.iter().filter(|place| place.is_active());
-    active.find_map(|place| {
-        let node = place.node;
-        match (place.ignored, place.degraded_report()) {
-            _ if place.is_lost() && is_in_maintenance(now, node) => Some(format!(
-                "{node} was lost in maintenance mode, so it is not fenced; to recover its resources elsewhere: {}",
-                end_maintenance(cib, node)
-            )),
-            _ if is_in_maintenance(now, node) => Some(format!("{node} is in maintenance mode: monitoring is off")),
-            (Some(report), _) => Some(format!(
-                "its monitor fails on {node} and is ignored (`on-fail = \"ignore\"`): {}{}",
-                report.outcome,
-                text(report)
-            )),
-            (None, Some(report)) => Some(format!("degraded on {node}{}", text(report))),
-            (None, None) => None,
-        }
-    })
-}
-
 /// Returns the instruction that ends the maintenance mode of a node.
 pub(super) fn end_maintenance(cib: &Cib, node: &NodeId) -> String {
     match cib.config.properties.maintenance_mode {
         true => "paceline property set maintenance-mode=false".to_owned(),
         false => format!("paceline node online {node}"),
     }
-}
-
-/// Returns the last error if it means that the agent cannot run on the node at all.
-pub(super) fn agent_error(history: &History) -> Option<String> {
-    let last = history.records.iter().max_by_key(|record| record.call)?;
-    let report = Some(&last.report).filter(|it| it.outcome.is_agent_error())?;
-    let reason = report.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
-    Some(format!("{}{reason}", report.outcome))
 }
 
 fn open_fencing(cib: &Cib, context: &SummaryContext) -> Vec<FencingSummary> {

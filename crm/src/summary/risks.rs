@@ -1,7 +1,7 @@
 //! Risks that follow from the CIB, in addition to those that the nodes report of their hosts.
 
 use super::derive::describe_override;
-use super::duplicated_resources;
+use super::suspects::{duplicates, find_suspects};
 use api::image::{describe_difference, missing_image};
 use api::join_names;
 use api::risk::{Risk, RiskKind};
@@ -9,6 +9,7 @@ use api::summary::{OverrideSummary, quorum_warning};
 use cib::{Activity, Cib, History, NodeState};
 use config::{NodeId, OperationName, ResourceId, format_duration};
 use membership::Quorum;
+use std::collections::BTreeSet;
 
 /// Returns all risks of the cluster. `own` are those of this host, which the CIB may not have yet.
 pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Risk>, wall_ms: u64) -> Vec<Risk> {
@@ -65,10 +66,11 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
         risks.extend(next_failure_risk(cib, arbiter));
     }
     risks.append(&mut own);
-    add_node_risks(cib, &mut risks);
+    let suspects = find_suspects(cib);
+    add_node_risks(cib, &suspects, &mut risks);
     risks.extend(cib.fencing().unstable_risks());
     add_fencing_risks(cib, &mut risks);
-    add_agent_risks(cib, &mut risks);
+    add_agent_risks(cib, &suspects, &mut risks);
     add_notification_risks(cib, &mut risks);
     add_image_risks(cib, &mut risks);
     for (disk, node) in cib.durable.attributes.outdated_copies() {
@@ -81,14 +83,14 @@ pub(crate) fn cluster_risks(cib: &Cib, quorum: Option<&Quorum>, mut own: Vec<Ris
                 .with_remedy(format!("drbdadm status {disk}")),
         );
     }
-    for (name, nodes) in duplicated_resources(cib) {
+    for (name, nodes) in suspects.iter().filter_map(|id| Some((id, duplicates(cib, id)?))) {
         let text = format!(
             "{name} runs on {}, but may only run once. If the cluster does not stop it, stop it on all nodes except \
              one; then",
             join_names(nodes)
         );
         risks.push(
-            Risk::new(RiskKind::RunsTwice, &name, text)
+            Risk::new(RiskKind::RunsTwice, name, text)
                 .with_remedy(format!("paceline resource cleanup {}", name.base_name())),
         );
     }
@@ -200,7 +202,7 @@ fn next_failure_risk(cib: &Cib, arbiter: bool) -> Option<Risk> {
     Some(Risk::new(RiskKind::Quorum, "next-failure", text))
 }
 
-fn add_node_risks(cib: &Cib, risks: &mut Vec<Risk>) {
+fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Risk>) {
     for (node, status) in &cib.status.nodes {
         if cib.online_incarnation(node).is_some() && !cib.votes().takes_orders(node) {
             let text = format!(
@@ -210,10 +212,9 @@ fn add_node_risks(cib: &Cib, risks: &mut Vec<Risk>) {
             );
             risks.push(Risk::new(RiskKind::Link, node, text));
         }
-        let left = status.resources.values().any(|history| history.activity() != Activity::Inactive);
         if matches!(status.state, NodeState::Lost { .. })
             && !status.leaving
-            && left
+            && status.resources.values().any(|history| history.activity() != Activity::Inactive)
             && cib.status.fencing.open.values().all(|it| it.target != *node)
             && cib.cluster().is_in_maintenance(node)
         {
@@ -228,7 +229,7 @@ fn add_node_risks(cib: &Cib, risks: &mut Vec<Risk>) {
             let failed = history.last_failure.as_ref().is_some_and(|it| it.report.name == OperationName::Stop);
             cib.is_stopping(id) && cib.cluster().is_managed(node, id) && !failed
         };
-        let running = status.resources.iter().filter(|(id, history)| {
+        let running = suspects.iter().filter_map(|id| Some((id, status.resources.get(id)?))).filter(|(id, history)| {
             matches!(history.activity(), Activity::Active | Activity::Doubtful)
                 && !cib.config.resources.contains_key(id.base_name())
                 && !is_stopping(id, history)
@@ -302,7 +303,7 @@ fn add_fencing_risks(cib: &Cib, risks: &mut Vec<Risk>) {
 
 /// Adds the running resources that cannot fail over to a node, because their agent does not work there. A node may have
 /// reported the cause itself.
-fn add_agent_risks(cib: &Cib, risks: &mut Vec<Risk>) {
+fn add_agent_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Risk>) {
     if !cib.config.properties.symmetric_cluster {
         return;
     }
@@ -310,7 +311,7 @@ fn add_agent_risks(cib: &Cib, risks: &mut Vec<Risk>) {
         cib.status.nodes.histories_of(id.base_name()).any(|(.., it)| it.activity() == Activity::Active)
     };
     for (node, status) in cib.status.nodes.online() {
-        let unable = status.resources.iter().filter_map(|(id, history)| Some((id, super::agent_error(history)?)));
+        let unable = suspects.iter().filter_map(|id| Some((id, super::agent_error(status.resources.get(id)?)?)));
         // If the resource runs nowhere, its own line has the reason.
         for (id, why) in unable.filter(|(id, _)| runs(id) && !cib.cluster().is_banned(id, node)) {
             let text = format!("{id} cannot fail over to {node}: {why}. When this is fixed");

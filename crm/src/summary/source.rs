@@ -27,7 +27,7 @@ impl SummarySource {
     pub fn to_response(&self) -> ControlResponse {
         let SummarySource { context, own_risks, outages, cib, schedule } = self;
         let risks = cluster_risks(cib, context.quorum.as_ref(), own_risks.clone(), context.wall_ms);
-        let mut summary = summarize(cib, schedule.as_deref(), risks, context);
+        let mut summary = summarize(cib, schedule.as_ref(), risks, context);
         summary.resources.iter_mut().for_each(|it| it.outage = outages.get(&it.name).cloned());
         ControlResponse::Summary(Box::new(summary))
     }

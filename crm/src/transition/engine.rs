@@ -18,6 +18,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
+/// Maximum number of orders that are sent, but not delivered. Other messages of the DC wait behind them.
+const MAX_UNDELIVERED: usize = 128;
+
 /// Message that the engine wants to send to the members.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum TransitionCommand {
@@ -130,8 +133,13 @@ impl Engine {
         commands.collect()
     }
 
-    /// Starts all actions that are ready. `next` returns a new order id.
-    pub(crate) fn start_ready(&mut self, cib: &Cib, next: &mut impl FnMut() -> OrderId) -> Vec<TransitionCommand> {
+    /// Starts the actions that are ready, with at most `max_orders` orders. `next` returns a new order id.
+    pub(crate) fn start_ready(
+        &mut self,
+        cib: &Cib,
+        max_orders: usize,
+        next: &mut impl FnMut() -> OrderId,
+    ) -> Vec<TransitionCommand> {
         let limit = match cib.config.properties.batch_limit {
             0 => usize::MAX,
             limit => usize::try_from(limit).unwrap_or(usize::MAX),
@@ -144,9 +152,9 @@ impl Engine {
                 per_node.saturating_sub(earlier.count())
             });
         }
-        let mut commands = Vec::new();
+        let (mut commands, most) = (Vec::new(), MAX_UNDELIVERED.min(self.orders_said.len().saturating_add(max_orders)));
         // An action that is done already may make others ready, so repeat until none is left.
-        while let Some(action) = self.stages.next_ready(limit) {
+        while let Some(action) = self.stages.next_ready(limit, self.orders_said.len() < most) {
             self.start_action(action, cib, next, &mut commands);
         }
         commands

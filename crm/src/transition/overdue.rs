@@ -3,7 +3,7 @@
 
 use cib::{Cib, CibChange};
 use config::{NodeId, OperationName, ResourceId};
-use resource_agents::{ActionReport, Operation, OrderId, Outcome, STOP_CHECK_TIME};
+use resource_agents::{ActionReport, MAX_ORDER_GAP, Operation, OrderId, Outcome, STOP_CHECK_TIME};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
@@ -17,29 +17,18 @@ fn report_timeout(name: OperationName, timeout: Duration) -> Duration {
     timeout + GRACE + ask
 }
 
+/// Returns the time for which an order may wait behind this number of others on an overloaded host.
+fn max_wait(others: usize) -> Duration {
+    MAX_ORDER_GAP * u32::try_from(others).unwrap_or(u32::MAX)
+}
+
 /// Identifies an order to a node. Order ids may repeat: the DCs of two partitions may have used the same one.
 type OrderKey = (ResourceId, OrderId);
-
-/// Time at which an order is given up.
-#[derive(Clone, Copy, Debug)]
-struct OrderDeadline {
-    at: Instant,
-    /// New time limit that starts when the node reports the result of another order. Set for operations that may be
-    /// queued: a node under load does not start everything at once.
-    after_others: Option<Duration>,
-}
-
-impl OrderDeadline {
-    fn for_operation(name: OperationName, timeout: Duration, now: Instant) -> OrderDeadline {
-        let allowed = report_timeout(name, timeout);
-        OrderDeadline { at: now + allowed, after_others: name.brings_up().then_some(allowed) }
-    }
-}
 
 /// Deadlines of all orders in progress. Only the DC keeps them; a new DC restarts them.
 #[derive(Debug, Default)]
 pub(crate) struct OrderDeadlines {
-    by_node: BTreeMap<NodeId, BTreeMap<OrderKey, OrderDeadline>>,
+    by_node: BTreeMap<NodeId, BTreeMap<OrderKey, Instant>>,
     by_time: BTreeSet<(Instant, NodeId, OrderKey)>,
 }
 
@@ -47,39 +36,35 @@ impl OrderDeadlines {
     /// Sets deadlines for the orders in progress on all members, when this node becomes DC.
     pub(crate) fn track_orders(&mut self, cib: &Cib, now: Instant) {
         for (name, node) in cib.status.nodes.online() {
+            let others = node.pending().skip(1).count();
             for (resource, order, pending) in node.pending() {
-                let deadline = OrderDeadline::for_operation(pending.key.name, pending.timeout, now);
+                let deadline = now + report_timeout(pending.key.name, pending.timeout) + max_wait(others);
                 self.set(name, (resource.clone(), order), Some(deadline));
             }
         }
     }
 
-    fn set(&mut self, node: &NodeId, order: OrderKey, deadline: Option<OrderDeadline>) {
+    fn set(&mut self, node: &NodeId, order: OrderKey, deadline: Option<Instant>) {
         let own = self.by_node.entry(node.clone()).or_default();
         if let Some(old) = own.remove(&order) {
-            self.by_time.remove(&(old.at, node.clone(), order.clone()));
+            self.by_time.remove(&(old, node.clone(), order.clone()));
         }
         if let Some(new) = deadline {
-            self.by_time.insert((new.at, node.clone(), order.clone()));
+            self.by_time.insert((new, node.clone(), order.clone()));
             own.insert(order, new);
         }
     }
 
     /// Sets the deadline of a delivered order.
     pub(crate) fn start_deadline(&mut self, order: OrderId, operation: &Operation, now: Instant) {
-        let deadline = OrderDeadline::for_operation(operation.name, operation.timeout, now);
+        let others = self.by_node.get(&operation.node).map_or(0, BTreeMap::len);
+        let deadline = now + report_timeout(operation.name, operation.timeout) + max_wait(others);
         self.set(&operation.node, (operation.resource.clone(), order), Some(deadline));
     }
 
-    /// Removes the deadline of an order with a result, and extends those of orders that may be queued on the same node.
-    pub(crate) fn clear_deadline(&mut self, node: &NodeId, report: &ActionReport, now: Instant) {
-        let Some(order) = report.order else { return };
-        self.set(node, (report.resource.clone(), order), None);
-        for (order, old) in self.by_node[node].clone() {
-            if let Some(more) = old.after_others {
-                self.set(node, order, Some(OrderDeadline { at: old.at.max(now + more), ..old }));
-            }
-        }
+    /// Removes the deadline of an order with a result.
+    pub(crate) fn clear_deadline(&mut self, node: &NodeId, report: &ActionReport) {
+        report.order.into_iter().for_each(|order| self.set(node, (report.resource.clone(), order), None));
     }
 
     /// Returns the next deadline.
@@ -99,7 +84,7 @@ impl OrderDeadlines {
                 return None;
             };
             // Until this result is delivered, wait for another grace period.
-            self.set(&node, in_flight, Some(OrderDeadline { at: now + GRACE, after_others: None }));
+            self.set(&node, in_flight, Some(now + GRACE));
             let reason = Some(format!("{node} did not reply in time"));
             Some(CibChange::Record {
                 node,

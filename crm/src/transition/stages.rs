@@ -125,9 +125,11 @@ impl Stages {
         self.lanes.iter_mut().for_each(|lane| lane.limit = lane.node.as_ref().map_or(lane.limit, &limit));
     }
 
-    /// Returns the first action that can start, unless `limit` actions are in progress.
-    pub(super) fn next_ready(&self, limit: usize) -> Option<usize> {
-        let free = self.lanes.iter().filter(|lane| self.begun < limit && lane.begun < lane.limit);
+    /// Returns the first action that can start, unless `limit` actions are in progress. It calls a resource agent
+    /// only with `may_order`.
+    pub(super) fn next_ready(&self, limit: usize, may_order: bool) -> Option<usize> {
+        let free = if may_order { &self.lanes[..] } else { self.lanes.get(..1)? };
+        let free = free.iter().filter(|lane| self.begun < limit && lane.begun < lane.limit);
         free.filter_map(|lane| lane.ready.first().copied()).min()
     }
 
@@ -197,7 +199,7 @@ mod tests {
     }
 
     fn begin_all(stages: &mut Stages, limit: usize) -> Vec<usize> {
-        std::iter::from_fn(|| stages.next_ready(limit).inspect(|place| stages.begin_action(*place))).collect()
+        std::iter::from_fn(|| stages.next_ready(limit, true).inspect(|place| stages.begin_action(*place))).collect()
     }
 
     #[test]

@@ -8,7 +8,7 @@ use std::pin::pin;
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, split};
 use tokio::sync::mpsc;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout_at};
 
 /// Application protocol that both sides must support.
 pub const PROTOCOL: &[u8] = b"paceline-remote/1";
@@ -24,6 +24,12 @@ pub const MAX_FROM_REMOTE: usize = 256 * 1024;
 
 /// Maximum length of the first message in each direction, in bytes. The CIB stores that of the remote node.
 pub const MAX_GREETING: usize = 1024;
+
+/// Time between two heartbeats. It does not depend on `token`, because the two sides change that at different times.
+const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(333);
+
+/// Delay of a timer that shows that this thread was not running.
+const OWN_DELAY: Duration = Duration::from_millis(100);
 
 /// End of a connection.
 #[derive(Debug, PartialEq, Eq)]
@@ -41,6 +47,16 @@ impl From<io::Error> for ConnectionEnd {
             _ => ConnectionEnd::Closed(error.to_string()),
         }
     }
+}
+
+/// Waits for a read or write for `limit`, and once more if this side was not running at the end of that time.
+async fn wait_for_peer<T>(limit: Duration, work: impl Future<Output = io::Result<T>>) -> Result<T, ConnectionEnd> {
+    let (mut work, end) = (pin!(work), Instant::now() + limit);
+    let result = match timeout_at(end, &mut work).await {
+        Err(_) if end.elapsed() > OWN_DELAY => timeout_at(Instant::now() + limit, work).await,
+        result => result,
+    };
+    Ok(result.map_err(|_| ConnectionEnd::Silent)??)
 }
 
 /// Sends a message.
@@ -61,11 +77,11 @@ pub async fn send<T: Serialize>(stream: &mut (impl AsyncWrite + Unpin), message:
 /// `max_bytes`.
 pub async fn receive<T: DeserializeOwned>(
     stream: &mut (impl AsyncRead + Unpin),
-    limit: Duration,
+    limit: impl Fn() -> Duration,
     max_bytes: usize,
 ) -> Result<T, ConnectionEnd> {
     loop {
-        let length = timeout(limit, stream.read_u32()).await.map_err(|_| ConnectionEnd::Silent)??;
+        let length = wait_for_peer(limit(), stream.read_u32()).await?;
         let length = usize::try_from(length).unwrap_or(usize::MAX);
         if length > max_bytes {
             return Err(ConnectionEnd::Closed(format!("a message of {length} bytes is too long")));
@@ -75,7 +91,7 @@ pub async fn receive<T: DeserializeOwned>(
             while body.len() < length {
                 // Memory grows only with the data that arrives.
                 let mut rest = (&mut *stream).take((length - body.len()) as u64);
-                if timeout(limit, rest.read_buf(&mut body)).await.map_err(|_| ConnectionEnd::Silent)?? == 0 {
+                if wait_for_peer(limit(), rest.read_buf(&mut body)).await? == 0 {
                     return Err(io::Error::from(io::ErrorKind::UnexpectedEof).into());
                 }
             }
@@ -89,14 +105,14 @@ pub async fn receive<T: DeserializeOwned>(
 pub async fn run<T: Serialize, R: DeserializeOwned, F: Future<Output = ()>>(
     stream: impl AsyncRead + AsyncWrite,
     outbox: &mut mpsc::UnboundedReceiver<T>,
-    limit: Duration,
+    limit: impl Fn() -> Duration,
     max_bytes: usize,
     mut receiver: impl FnMut(R) -> F,
 ) -> ConnectionEnd {
     let (mut reader, mut writer) = split(stream);
     let read = async {
         loop {
-            match receive(&mut reader, limit, max_bytes).await {
+            match receive(&mut reader, &limit, max_bytes).await {
                 Ok(message) => receiver(message).await,
                 Err(end) => return end,
             }
@@ -106,22 +122,20 @@ pub async fn run<T: Serialize, R: DeserializeOwned, F: Future<Output = ()>>(
         loop {
             let written = tokio::select! {
                 message = outbox.recv() => match message {
-                    Some(message) => timeout(limit, send(&mut writer, &message)).await,
+                    Some(message) => wait_for_peer(limit(), send(&mut writer, &message)).await,
                     None => {
                         // The other side sees the end even if this fails.
-                        let _ = timeout(limit, writer.shutdown()).await;
+                        let _ = wait_for_peer(limit(), writer.shutdown()).await;
                         return ConnectionEnd::Closed("closed by this node".to_owned());
                     }
                 },
-                () = sleep(limit / 3) => timeout(limit, async {
+                () = sleep(HEARTBEAT_INTERVAL) => wait_for_peer(limit(), async {
                     writer.write_u32(0).await?;
                     writer.flush().await
                 }).await,
             };
-            match written {
-                Ok(Ok(())) => {}
-                Ok(Err(error)) => return error.into(),
-                Err(_) => return ConnectionEnd::Silent,
+            if let Err(end) = written {
+                return end;
             }
         }
     };
@@ -137,11 +151,23 @@ mod tests {
     use super::*;
 
     #[tokio::test]
+    async fn a_delay_of_this_side_is_no_silence_of_the_other() {
+        let (mut one, mut other) = tokio::io::duplex(64);
+        let late = async {
+            std::thread::sleep(8 * OWN_DELAY);
+            sleep(Duration::from_millis(5)).await;
+            send(&mut other, &7_u32).await.unwrap();
+        };
+        let (received, ()) = tokio::join!(biased; receive::<u32>(&mut one, || 5 * OWN_DELAY, MAX_GREETING), late);
+        assert_eq!(received, Ok(7));
+    }
+
+    #[tokio::test]
     async fn messages_arrive_and_silence_ends_the_connection() {
         let (one, mut other) = tokio::io::duplex(64);
         let (outbox, mut queue) = mpsc::unbounded_channel();
         outbox.send("x".repeat(1000)).unwrap();
-        let limit = Duration::from_secs(1);
+        let limit = || Duration::from_secs(1);
         let mut received: Vec<u32> = Vec::new();
         let talk = async {
             let text: String = receive(&mut other, limit, MAX_GREETING).await.unwrap();

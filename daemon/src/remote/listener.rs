@@ -35,6 +35,9 @@ const REPORT_PAUSE: Duration = Duration::from_millis(1);
 /// Minimum pause after a request of a remote node's client. Its reply may be large, and waits in memory.
 const REQUEST_PAUSE: Duration = Duration::from_millis(10);
 
+/// Maximum number of messages of a remote node that wait, while its connection is still read.
+const READ_AHEAD: usize = 64;
+
 /// Pause before the next attempt to listen at an address.
 const BIND_PAUSE: Duration = Duration::from_secs(2);
 
@@ -45,7 +48,7 @@ pub struct ConnectionEvent(NodeId, u64, Change);
 #[derive(Debug)]
 enum Change {
     Opened(RemoteSession, Certificate, mpsc::UnboundedSender<ToRemote>),
-    /// A message arrived. The connection reads the next one when the sender is dropped.
+    /// A message arrived. The connection passes on the next one when the sender is dropped.
     Received(Box<FromRemote>, oneshot::Sender<Infallible>),
     Ended {
         is_silent: bool,
@@ -67,6 +70,7 @@ pub struct RemoteConnections {
     bind: Option<SocketAddr>,
     settings: watch::Sender<Settings>,
     events: mpsc::UnboundedSender<ConnectionEvent>,
+    leases: mpsc::UnboundedSender<ConnectionEvent>,
     /// Addresses in the cluster file at which this member listens.
     listening: Vec<String>,
     /// Thread that listens there.
@@ -78,8 +82,13 @@ pub struct RemoteConnections {
 }
 
 impl RemoteConnections {
-    /// Creates the connections of a member. Their events are sent to `events`.
-    pub fn new(local: &LocalConfig, node: &Node, events: mpsc::UnboundedSender<ConnectionEvent>) -> RemoteConnections {
+    /// Creates the connections of a member. Their events are sent to `events`, except requests for `leases`.
+    pub fn new(
+        local: &LocalConfig,
+        node: &Node,
+        events: mpsc::UnboundedSender<ConnectionEvent>,
+        leases: mpsc::UnboundedSender<ConnectionEvent>,
+    ) -> RemoteConnections {
         let (config, revoked) = (&node.cib().config, &node.cib().durable.revoked);
         let settings = Settings { config: Arc::clone(config), revoked: keys::decode_fingerprints(revoked.keys()) };
         let mut connections = RemoteConnections {
@@ -88,6 +97,7 @@ impl RemoteConnections {
             bind: local.bind,
             settings: watch::channel(settings).0,
             events,
+            leases,
             listening: Vec::new(),
             thread: None,
             certificates: BTreeMap::new(),
@@ -130,6 +140,7 @@ impl RemoteConnections {
             keys: self.keys.clone(),
             settings: self.settings.subscribe(),
             events: self.events.clone(),
+            leases: self.leases.clone(),
         });
         let bind = self.bind.map(|bind| SocketAddr::new(bind.ip(), bind.port().saturating_add(PORT_OFFSET)));
         let thread = match ConnectionThread::start() {
@@ -180,6 +191,7 @@ struct Shared {
     keys: PathBuf,
     settings: watch::Receiver<Settings>,
     events: mpsc::UnboundedSender<ConnectionEvent>,
+    leases: mpsc::UnboundedSender<ConnectionEvent>,
 }
 
 /// Accepts connections at an address, or at `bind` if the host does not have the address, until its thread ends.
@@ -257,7 +269,7 @@ fn check_certificates(
 async fn serve(stream: TcpStream, shared: &Shared, place: Place) -> Result<(), String> {
     let mut settings = shared.settings.clone();
     let Settings { config, revoked } = settings.borrow_and_update().clone();
-    let limit = silence_limit(config.cluster.token);
+    let limit = || silence_limit(shared.settings.borrow().config.cluster.token);
     let directory = shared.keys.clone();
     // Without this, small messages would wait for the confirmation of earlier ones.
     stream.set_nodelay(true).map_err(|error| error.to_string())?;
@@ -268,7 +280,7 @@ async fn serve(stream: TcpStream, shared: &Shared, place: Place) -> Result<(), S
         let identity = identity.with_revoked(revoked);
         let acceptor = TlsAcceptor::from(Arc::new(tls::server_config_with_guests(&identity, PROTOCOL)?));
         let mut stream = acceptor.accept(stream).await.map_err(|error| error.to_string())?;
-        let session: RemoteSession = connection::receive(&mut stream, HANDSHAKE_TIMEOUT, MAX_GREETING)
+        let session: RemoteSession = connection::receive(&mut stream, || HANDSHAKE_TIMEOUT, MAX_GREETING)
             .await
             .map_err(|end| format!("it sent no valid greeting: {end:?}"))?;
         Ok::<_, String>((stream, session, identity))
@@ -299,18 +311,27 @@ async fn serve(stream: TcpStream, shared: &Shared, place: Place) -> Result<(), S
         }
         std::future::pending().await
     };
-    let receive = |message: FromRemote| {
-        let (is_request, began) = (matches!(message, FromRemote::Request { .. }), Instant::now());
-        let (sender, handled) = oneshot::channel();
-        tell(Change::Received(Box::new(message), sender));
-        async move {
+    let pass_on = async |mut queue: mpsc::Receiver<FromRemote>, to: mpsc::UnboundedSender<ConnectionEvent>| {
+        while let Some(message) = queue.recv().await {
+            let (is_request, began) = (matches!(message, FromRemote::Request { .. }), Instant::now());
+            let (sender, handled) = oneshot::channel();
+            let _ = to.send(ConnectionEvent(node.clone(), number, Change::Received(Box::new(message), sender)));
             let _ = handled.await;
             // Requests of one node get at most half of this member's time.
             sleep(if is_request { began.elapsed().max(REQUEST_PAUSE) } else { REPORT_PAUSE }).await;
         }
     };
+    let [(leases, lease_queue), (others, queue)] = [(); 2].map(|()| mpsc::channel(READ_AHEAD));
+    let receive = move |message| {
+        let queue = if matches!(message, FromRemote::Renew(_)) { leases.clone() } else { others.clone() };
+        async move { drop(queue.send(message).await) }
+    };
+    let run = async {
+        let connection = connection::run(stream, &mut outbox, limit, MAX_FROM_REMOTE, receive);
+        tokio::join!(connection, pass_on(lease_queue, shared.leases.clone()), pass_on(queue, shared.events.clone())).0
+    };
     let end = tokio::select! {
-        end = connection::run(stream, &mut outbox, limit, MAX_FROM_REMOTE, receive) => end,
+        end = run => end,
         reason = refused => ConnectionEnd::Closed(reason),
     };
     tracing::info!("{node} is no longer connected to this member: {end:?}");

@@ -13,7 +13,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::TcpStream;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio::task::AbortHandle;
 use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsConnector;
@@ -42,6 +42,8 @@ pub struct MemberConnections {
     session: RemoteSession,
     events: mpsc::UnboundedSender<MemberEvent>,
     tasks: BTreeMap<NodeId, (Vec<String>, AbortHandle)>,
+    /// Time without data after which a connection ends.
+    limit: watch::Sender<Duration>,
     thread: ConnectionThread,
 }
 
@@ -52,7 +54,14 @@ impl MemberConnections {
         session: RemoteSession,
         events: mpsc::UnboundedSender<MemberEvent>,
     ) -> std::io::Result<MemberConnections> {
-        Ok(MemberConnections { keys, session, events, tasks: BTreeMap::new(), thread: ConnectionThread::start()? })
+        Ok(MemberConnections {
+            keys,
+            session,
+            events,
+            tasks: BTreeMap::new(),
+            limit: watch::Sender::default(),
+            thread: ConnectionThread::start()?,
+        })
     }
 
     /// Replaces all connections.
@@ -64,7 +73,7 @@ impl MemberConnections {
 
     /// Connects to the members in the cluster file, and disconnects from all others.
     pub fn apply_config(&mut self, config: &Config) {
-        let limit = silence_limit(config.cluster.token);
+        self.limit.send_replace(silence_limit(config.cluster.token));
         let members = config.ring_nodes().map(|node| {
             let addresses = node.addresses.iter().filter_map(|text| Address::parse(text).ok());
             let addresses = addresses.map(|address| remote_address(&address, config.cluster.port));
@@ -88,7 +97,7 @@ impl MemberConnections {
                     addresses: addresses.clone(),
                     keys: self.keys.clone(),
                     session: self.session.clone(),
-                    limit,
+                    limit: self.limit.subscribe(),
                     events: self.events.clone(),
                 };
                 (addresses, self.thread.spawn(task.run()))
@@ -102,7 +111,7 @@ struct MemberTask {
     addresses: Vec<String>,
     keys: PathBuf,
     session: RemoteSession,
-    limit: Duration,
+    limit: watch::Receiver<Duration>,
     events: mpsc::UnboundedSender<MemberEvent>,
 }
 
@@ -148,7 +157,7 @@ impl MemberTask {
             })?;
             connection::send(&mut stream, &self.session).await.map_err(|error| error.to_string())?;
             let answer: Result<(), String> =
-                connection::receive(&mut stream, CONNECT_TIMEOUT, connection::MAX_GREETING)
+                connection::receive(&mut stream, || CONNECT_TIMEOUT, connection::MAX_GREETING)
                     .await
                     .map_err(|end| format!("{end:?}"))?;
             answer.map(|()| stream)
@@ -163,7 +172,8 @@ impl MemberTask {
             tell(MemberEvent::Received(self.member.clone(), message));
             async {}
         };
-        let end = connection::run(stream, &mut outbox, self.limit, connection::MAX_FROM_MEMBER, receive).await;
+        let end =
+            connection::run(stream, &mut outbox, || *self.limit.borrow(), connection::MAX_FROM_MEMBER, receive).await;
         tell(MemberEvent::Disconnected(self.member.clone()));
         Ok(end)
     }

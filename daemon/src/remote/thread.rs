@@ -1,7 +1,7 @@
 //! Thread for the connections between members and remote nodes. It has a high priority and does nothing else, so that
 //! heartbeats continue while the node or its host is busy. Otherwise a healthy remote node would be fenced.
 
-use membership_io::set_nice;
+use membership_io::{HEARTBEAT_NICE, set_nice};
 use std::convert::Infallible;
 use std::io;
 use tokio::runtime::{Builder, Handle};
@@ -23,7 +23,7 @@ impl ConnectionThread {
         let thread = ConnectionThread { runtime: runtime.handle().clone(), _alive: alive };
         std::thread::Builder::new().name("connections".to_owned()).spawn(move || {
             // Without the permission, the thread keeps its normal priority.
-            let _ = set_nice();
+            let _ = set_nice(HEARTBEAT_NICE);
             runtime.block_on(dropped)
         })?;
         Ok(thread)

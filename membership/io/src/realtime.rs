@@ -4,14 +4,16 @@
 //! low for the token timeout. Only the calling thread gets SCHED_RR, not the threads and processes that it starts.
 //! Memory is locked only if the limit on locked memory cannot make allocations fail, and only pages that are in use.
 
-use nix::sys::mman::{MlockAllFlags, mlockall};
+use nix::sys::mman::{MlockAllFlags, mlockall, munlockall};
 use nix::sys::resource::{RLIM_INFINITY, Resource, getrlimit};
 use std::fs;
 use std::io;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 const PRIORITY: libc::c_int = 50;
-const NICE: libc::c_int = -20;
+/// Nice value of threads that send heartbeats: the highest ordinary priority.
+pub const HEARTBEAT_NICE: i32 = -20;
 /// Limit on locked memory, in bytes, that the daemon never reaches.
 const AMPLE_LOCK_LIMIT: u64 = 4 << 30;
 /// Minimum safe token timeout without real-time scheduling: gaps of 200 ms occur on busy hosts.
@@ -19,11 +21,14 @@ const SAFE_TOKEN: Duration = Duration::from_millis(500);
 /// Bit of CAP_IPC_LOCK. With this capability, the limit on locked memory does not apply.
 const CAP_IPC_LOCK: u64 = 1 << 14;
 
+/// Set once the memory of this process is locked.
+static IS_LOCKED: AtomicBool = AtomicBool::new(false);
+
 /// Raises this thread's priority and locks memory. Returns the scheduling policy, and a warning if necessary.
 pub(crate) fn raise_priority(token: Duration) -> (&'static str, Option<String>) {
     lock_memory();
-    let Err(refused) = set_round_robin() else { return ("SCHED_RR 50", None) };
-    if set_nice().is_ok() {
+    let Err(refused) = set_policy(libc::SCHED_RR, PRIORITY) else { return ("SCHED_RR 50", None) };
+    if set_nice(HEARTBEAT_NICE).is_ok() {
         let warning = format!(
             "token = {} ms is too short without real-time scheduling (SCHED_RR: {refused}); \
              set LimitRTPRIO=50 in the daemon's systemd unit, or token to {} ms or more",
@@ -40,25 +45,26 @@ pub(crate) fn raise_priority(token: Duration) -> (&'static str, Option<String>) 
     ("ordinary", Some(warning))
 }
 
-/// Sets SCHED_RR for the calling thread only.
+/// Sets the policy of the calling thread only. Threads and processes that it starts get the normal priority.
 #[allow(unsafe_code)]
-fn set_round_robin() -> io::Result<()> {
-    let wanted = libc::sched_param { sched_priority: PRIORITY };
+fn set_policy(policy: libc::c_int, sched_priority: libc::c_int) -> io::Result<()> {
+    let wanted = libc::sched_param { sched_priority };
     // SAFETY: 0 is the calling thread on Linux, and `wanted` outlives the call.
-    match unsafe { libc::sched_setscheduler(0, libc::SCHED_RR | libc::SCHED_RESET_ON_FORK, &raw const wanted) } {
+    match unsafe { libc::sched_setscheduler(0, policy | libc::SCHED_RESET_ON_FORK, &raw const wanted) } {
         0 => Ok(()),
         _ => Err(io::Error::last_os_error()),
     }
 }
 
-/// Sets the highest ordinary priority for the calling thread only (on Linux, each thread has its own nice value).
+/// Sets the nice value for the calling thread only (on Linux, each thread has its own).
 ///
 /// # Errors
 /// Fails if the process lacks the permission.
 #[allow(unsafe_code)]
-pub fn set_nice() -> io::Result<()> {
+pub fn set_nice(nice: i32) -> io::Result<()> {
+    set_policy(libc::SCHED_OTHER, 0)?;
     // SAFETY: plain numbers; 0 is the calling thread on Linux.
-    match unsafe { libc::setpriority(libc::PRIO_PROCESS, 0, NICE) } {
+    match unsafe { libc::setpriority(libc::PRIO_PROCESS, 0, nice) } {
         0 => Ok(()),
         _ => Err(io::Error::last_os_error()),
     }
@@ -73,7 +79,22 @@ fn lock_memory() {
         // MCL_ONFAULT locks pages only when they are first used. Unused parts of thread stacks take no memory.
         let on_fault = MlockAllFlags::from_bits_retain(libc::MCL_ONFAULT);
         // If locking fails, the ring still works as long as the host does not swap.
-        let _ = mlockall(MlockAllFlags::MCL_CURRENT | MlockAllFlags::MCL_FUTURE | on_fault);
+        let locked = mlockall(MlockAllFlags::MCL_CURRENT | MlockAllFlags::MCL_FUTURE | on_fault);
+        IS_LOCKED.store(locked.is_ok(), Ordering::Relaxed);
+    }
+}
+
+/// Returns free memory to the kernel, which takes locked pages back only while they are unlocked.
+#[allow(unsafe_code)]
+pub fn release_free_memory() {
+    let was_locked = IS_LOCKED.load(Ordering::Relaxed) && munlockall().is_ok();
+    // SAFETY: takes a plain number, and is thread-safe.
+    #[cfg(target_env = "gnu")]
+    unsafe {
+        libc::malloc_trim(0);
+    }
+    if was_locked {
+        lock_memory();
     }
 }
 

@@ -16,7 +16,7 @@ pub mod watchdog;
 
 pub use leftover::{InvocationRecords, LeftoverError};
 pub use piped::PipedProcess;
-pub use pressure::watch_pressure;
+pub use pressure::{RunQueue, watch_pressure};
 pub use process::{Runner, RunnerOptions, run};
 pub use service::{
     EscapedProcesses, NetworkManager, ProcessIdentity, ServiceOptions, Services, docker_wrapper, image_command,

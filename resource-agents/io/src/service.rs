@@ -117,6 +117,8 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
         tokio::spawn(async move {
             let begun = Instant::now();
             let exit = tokio::select! {
+                // After a delay of this daemon, a task may be complete although its time is up.
+                biased;
                 (outcome, why) = shared.run_task(&task) => Exit::Reported(outcome, why),
                 () = sleep(task.timeout) => Exit::TimedOut,
                 Ok(()) = given_up => Exit::Cancelled,

@@ -168,7 +168,7 @@ async fn containers_are_judged_by_their_processes() {
 }
 
 async fn is_started_watched_and_stopped(world: &World) {
-    let service = Service::Container(world.container());
+    let service = Service::Container(Box::new(world.container()));
     let mut node = world.node();
     assert_eq!(node.ask(&service, ServiceAction::Check).await, (Outcome::NotRunning, String::new()));
     assert_eq!(node.ask(&service, ServiceAction::Start).await, (Outcome::Ok, String::new()));
@@ -199,7 +199,7 @@ async fn is_started_watched_and_stopped(world: &World) {
 }
 
 async fn whatever_was_left_behind_is_replaced(world: &World) {
-    let service = Service::Container(world.container());
+    let service = Service::Container(Box::new(world.container()));
     let (own, image) = (container_name(), world.image.clone());
     let mut node = world.node();
     // First as after a power failure, then as after a manual stop.
@@ -212,7 +212,7 @@ async fn whatever_was_left_behind_is_replaced(world: &World) {
     // A container that was started manually and ignores SIGTERM is recognized and stopped in time.
     let deaf = "trap '' TERM; while :; do sleep 0.1; done";
     world.call(&["run", "-d", "--name", &own, "--network=none", &image, "/bin/sh", "-c", deaf]).unwrap();
-    let plain = Service::Container(Container { check: None, ..world.container() });
+    let plain = Service::Container(Box::new(Container { check: None, ..world.container() }));
     assert_eq!(node.ask(&plain, ServiceAction::Check).await, (Outcome::Ok, String::new()));
     let main = world.main();
     let stopped = node.ask_within(&plain, ServiceAction::Stop, Duration::from_secs(4)).await;
@@ -222,20 +222,21 @@ async fn whatever_was_left_behind_is_replaced(world: &World) {
 
 async fn what_cannot_run_says_why(world: &World) {
     let mut node = world.node();
-    let absent = Service::Container(Container { image: "localhost/nowhere:1".to_owned(), ..world.container() });
+    let absent =
+        Service::Container(Box::new(Container { image: "localhost/nowhere:1".to_owned(), ..world.container() }));
     for action in [ServiceAction::Check, ServiceAction::Start] {
         let (outcome, why) = node.ask(&absent, action).await;
         assert_eq!(outcome, Outcome::NotInstalled, "{why}");
         assert!(why.contains("localhost/nowhere:1 is not on this node"), "{why}");
     }
-    let brief = Service::Container(Container { run: Some("exit 126".to_owned()), ..world.container() });
+    let brief = Service::Container(Box::new(Container { run: Some("exit 126".to_owned()), ..world.container() }));
     let (outcome, why) = node.ask(&brief, ServiceAction::Start).await;
     assert_eq!(outcome, Outcome::Error, "{why}");
     assert_eq!(node.ask(&brief, ServiceAction::Stop).await, (Outcome::Ok, String::new()));
 }
 
 async fn an_engine_that_hangs_does_not_prevent_a_stop(world: &World) {
-    let service = Service::Container(world.container());
+    let service = Service::Container(Box::new(world.container()));
     let mut node = world.node();
     assert_eq!(node.ask(&service, ServiceAction::Start).await, (Outcome::Ok, String::new()));
     let main = world.main();
@@ -264,7 +265,7 @@ async fn an_engine_that_hangs_does_not_prevent_a_stop(world: &World) {
 }
 
 async fn a_start_that_is_cut_short_leaves_nothing(world: &World) {
-    let service = Service::Container(world.container());
+    let service = Service::Container(Box::new(world.container()));
     let mut node = world.node();
     for limit in (100..=400).step_by(50) {
         let (outcome, _) = node.ask_within(&service, ServiceAction::Start, Duration::from_millis(limit)).await;

@@ -2,6 +2,7 @@
 
 use crate::invocation::InvocationId;
 use crate::operation::{Operation, OrderId};
+use config::OperationName;
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
@@ -65,7 +66,7 @@ impl RecurringMonitor {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum NextInvocation {
     /// The first waiting order.
-    Order { since: Instant },
+    Order { since: Instant, order: OrderId },
     /// A recurring monitor with an order that waits for its next result.
     Asked { since: Instant, interval: Duration },
     /// Any other recurring monitor.
@@ -128,7 +129,7 @@ impl Queue {
             return None;
         }
         if let Some(first) = self.waiting.front() {
-            return Some(NextInvocation::Order { since: first.since });
+            return Some(NextInvocation::Order { since: first.since, order: first.order });
         }
         let due = self.monitors.iter().filter_map(|(interval, monitor)| {
             let until = if early { now + *interval / EARLY_DIVISOR } else { now };
@@ -143,11 +144,12 @@ impl Queue {
         due.min()
     }
 
-    /// Returns the arrival time of a waiting order that starts the service, if nothing else is waiting or running.
-    pub(super) fn lone_start(&self) -> Option<Instant> {
-        let [first] = self.waiting.as_slices().0 else { return None };
-        let is_lone = self.running.is_none() && self.waiting.len() == 1 && first.operation.name.brings_up();
-        is_lone.then_some(first.since)
+    /// Returns `true` if a start, stop or probe waits, and nothing else waits or runs.
+    pub(super) fn is_paced(&self) -> bool {
+        let alone = self.waiting.front().filter(|_| self.running.is_none() && self.waiting.len() == 1);
+        alone
+            .map(|it| &it.operation)
+            .is_some_and(|it| it.name.brings_up() || it.name == OperationName::Stop || it.is_probe())
     }
 
     /// Returns the time at which the next invocation could start.

@@ -305,35 +305,34 @@ fn no_order_waits_for_a_monitor_under_way_that_nobody_waits_for() {
 }
 
 #[test]
-fn a_strained_machine_starts_less_at_once_and_stops_as_ever() {
+fn orders_are_paced_by_what_the_host_can_take() {
     let mut scenario = Scenario::new(1);
-    assert_eq!(scenario.step(Input::Strained), [""; 0]);
     assert_eq!(scenario.perform(1, start("a")), ["start 1 a start"]);
     assert_eq!(scenario.perform(2, start("b")), ["start 2 b start"]);
-    assert_eq!(scenario.perform(3, start("c")), [""; 0]);
-    assert_eq!(scenario.perform(4, stop("d")), ["start 3 d stop"]);
-    assert_eq!(scenario.exits(3, 0), ["report 4 d stop ok"]);
-    assert_eq!(scenario.exits(1, 0), ["report 1 a start ok", "start 4 c start"]);
-    assert_eq!(scenario.perform(5, start("e")), [""; 0]);
-    assert_eq!(scenario.sleep(OVERLOAD_TIME), ["start 5 e start"], "the overload has ended");
-    scenario.step(Input::Strained);
-    assert_eq!(scenario.perform(6, start("f")), [""; 0]);
-    assert_eq!(scenario.perform(7, stop("f")), ["start 6 f start"], "a stop ends the delay");
-    assert_eq!(scenario.perform(8, start("g")), [""; 0]);
-    scenario.now += 2 * SECOND;
-    assert_eq!(scenario.step(Input::Strained), [""; 0]);
-    assert_eq!(scenario.sleep(3 * SECOND), ["start 7 g start"], "the delay is shorter than the cluster's deadline");
+    for (order, operation) in (3..).zip([start("c"), probe("d"), stop("e"), start("f"), start("g"), start("h")]) {
+        assert_eq!(scenario.perform(order, operation), [""; 0]);
+    }
+    assert_eq!(scenario.exits(1, 0), ["report 1 a start ok", "start 3 c start"]);
+    assert_eq!(scenario.sleep(MIN_ORDER_GAP), ["start 4 d monitor"], "the host has reported no overload");
+    assert_eq!(scenario.step(Input::Strained(MAX_ORDER_GAP + SECOND)), [""; 0]);
+    assert_eq!(scenario.step(Input::Strained(SECOND)), [""; 0]);
+    assert_eq!(scenario.executor.deadline(), Some(scenario.now + MAX_ORDER_GAP));
+    assert_eq!(scenario.sleep(MAX_ORDER_GAP), ["start 5 e stop"], "only one, before the cluster's deadline");
+    assert_eq!(scenario.perform(9, stop("h")), ["start 6 h start"], "a second order ends the delay");
+    assert_eq!(scenario.sleep(SECOND), ["start 7 f start"], "the overload has ended");
 }
 
 #[test]
 fn the_invocations_of_orders_are_bounded_too() {
     let mut scenario = Scenario::new(1);
     let most = 1 + MAX_EXTRA_ORDERS as u64;
+    let first_timeout = scenario.now + TIMEOUT + REPORT_GRACE;
     for order in 1..=most {
         assert_eq!(scenario.perform(order, stop(&format!("r{order}"))), [format!("start {order} r{order} stop")]);
+        scenario.now += MIN_ORDER_GAP;
     }
     assert_eq!(scenario.perform(most + 1, stop("last")), [""; 0]);
-    assert_eq!(scenario.executor.deadline(), Some(scenario.now + TIMEOUT + REPORT_GRACE), "only overdue invocations");
+    assert_eq!(scenario.executor.deadline(), Some(first_timeout), "only overdue invocations");
     assert_eq!(scenario.exits(1, 0), ["report 1 r1 stop ok".to_owned(), format!("start {} last stop", most + 1)]);
 }
 

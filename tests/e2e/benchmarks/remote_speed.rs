@@ -2,10 +2,10 @@
 //! node, and loss of the DC. Then measures Pacemaker with the same hosts, agent, fence device and token timeout.
 //!
 //! ```text
-//! e2e remote [--no-peer] [--token=SECONDS] NODES...
+//! e2e remote [--no-peer] [--token=SECONDS] NODES[xRESOURCES]...
 //! ```
 //!
-//! The hosts share the processors of one machine. With too many of them, they miss their heartbeats, and are fenced.
+//! The hosts share the processors of one machine. `4x250` means four remote nodes with 250 resources each.
 
 mod peer;
 
@@ -19,7 +19,12 @@ use std::path::Path;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-const RESOURCES_PER_NODE: usize = 10;
+/// Number of remote nodes, and of the resources on each.
+#[derive(Clone, Copy)]
+struct Size {
+    count: usize,
+    each: usize,
+}
 
 /// Time for which the idle cost is measured.
 const IDLE: Duration = Duration::from_secs(10);
@@ -45,7 +50,7 @@ const AGENT_PATH: &str = "resource.d/bench/File";
 /// Cluster manager that is measured.
 trait Manager {
     /// Starts the hosts of the members, with the configuration but without daemons.
-    fn prepare(&self, count: usize) -> Result<Hosts, String>;
+    fn prepare(&self, size: Size) -> Result<Hosts, String>;
     /// Returns the command of the daemon on a remote node.
     fn remote_daemon(&self, node: &str) -> String;
     /// Returns the units of a member.
@@ -71,14 +76,15 @@ pub fn run(words: impl Iterator<Item = String>) -> ExitCode {
         counts = vec!["10".to_owned(), "50".to_owned()];
     }
     let measured = counts.iter().try_for_each(|count| {
-        let Ok(count @ 4..=200) = count.parse() else {
-            return Err(format!("the number of remote nodes must be 4 to 200, not {count}"));
+        let (nodes, each) = count.split_once('x').unwrap_or((count, "10"));
+        let (Ok(count @ 4..=200), Ok(each)) = (nodes.parse(), each.parse()) else {
+            return Err(format!("expected 4 to 200 remote nodes, as in 50 or 4x250, not {count}"));
         };
-        println!("{count} remote nodes, paceline:");
-        let ours = measure(&Paceline { token }, count)?;
+        println!("{count} remote nodes with {} resources, paceline:", count * each);
+        let ours = measure(&Paceline { token }, Size { count, each })?;
         if peer {
             println!("{count} remote nodes, Pacemaker:");
-            match measure(&peer::Pacemaker { token }, count) {
+            match measure(&peer::Pacemaker { token }, Size { count, each }) {
                 Ok(theirs) => (0..STEPS.len()).for_each(|at| {
                     println!("  {}: paceline is {:.1} times as fast", STEPS[at], theirs[at].div_duration_f64(ours[at]));
                 }),
@@ -95,9 +101,9 @@ fn address(at: usize) -> String {
 }
 
 /// Returns the resources, each with its own node and the next one. They are probed only there, and monitored hourly.
-fn resources(count: usize) -> impl Iterator<Item = (String, [(usize, u32); 2])> {
+fn resources(Size { count, each }: Size) -> impl Iterator<Item = (String, [(usize, u32); 2])> {
     (0..count).flat_map(move |at| {
-        (0..RESOURCES_PER_NODE).map(move |number| (format!("s{at}-{number}"), [(at, 100), ((at + 1) % count, 1)]))
+        (0..each).map(move |number| (format!("s{at}-{number}"), [(at, 100), ((at + 1) % count, 1)]))
     })
 }
 
@@ -119,14 +125,14 @@ struct Paceline {
 }
 
 impl Manager for Paceline {
-    fn prepare(&self, count: usize) -> Result<Hosts, String> {
-        let names: Vec<String> = (0..count).map(|at| format!("r{at}")).collect();
+    fn prepare(&self, size: Size) -> Result<Hosts, String> {
+        let names: Vec<String> = (0..size.count).map(|at| format!("r{at}")).collect();
         let mut text =
             format!("[fencing.far]\nagent = 'fence_hosts'\nparams.directory = '@DIRECTORY@'\nnodes = {names:?}\n");
         for (at, name) in names.iter().enumerate() {
             let _ = writeln!(text, "[nodes.{name}]\naddresses = ['{}']\nrole = 'remote'", address(at));
         }
-        for (name, nodes) in resources(count) {
+        for (name, nodes) in resources(size) {
             let _ = writeln!(text, "[resources.{name}]\nagent = 'ocf:bench:File'\nmonitor = '1h'");
             for (node, score) in nodes {
                 let place = format!("node = 'r{node}'\nscore = {score}\ndiscovery = 'exclusive'");
@@ -165,8 +171,8 @@ impl Manager for Paceline {
 }
 
 /// Waits until the resources of the remote node `home` run on the remote node `at`.
-fn wait_for_resources(hosts: &Hosts, began: Instant, home: usize, at: usize) -> Result<(), String> {
-    for number in 0..RESOURCES_PER_NODE {
+fn wait_for_resources(hosts: &Hosts, began: Instant, each: usize, home: usize, at: usize) -> Result<(), String> {
+    for number in 0..each {
         while !hosts.directory.join(format!("services/r{at}/s{home}-{number}")).exists() {
             if !hosts.is_on(&format!("r{at}")) {
                 return Err(format!("r{at} was fenced although it was healthy"));
@@ -212,8 +218,8 @@ fn print_idle_cost(hosts: &Hosts, member: &str, count: usize) -> Result<(), Stri
 }
 
 /// Returns the time of each of the [`STEPS`].
-fn measure(manager: &dyn Manager, count: usize) -> Result<[Duration; 3], String> {
-    let mut hosts = manager.prepare(count)?;
+fn measure(manager: &dyn Manager, size @ Size { count, each }: Size) -> Result<[Duration; 3], String> {
+    let mut hosts = manager.prepare(size)?;
     write_program(&hosts.directory.join("ocf").join(AGENT_PATH), AGENT)?;
     for (at, node) in (0..count).map(|at| (at, format!("r{at}"))) {
         let script = format!(
@@ -233,15 +239,27 @@ fn measure(manager: &dyn Manager, count: usize) -> Result<[Duration; 3], String>
     let start = format!("systemctl start --no-block {}", manager.units());
     let cold = timed(0, &|began| {
         NODES.iter().try_for_each(|node| hosts.run(node, &["sh", "-c", &start]).map(drop))?;
-        (0..count).try_for_each(|at| wait_for_resources(&hosts, began, at, at))
+        (0..count).try_for_each(|at| wait_for_resources(&hosts, began, each, at, at))
     })?;
     let dc = manager.wait_until_idle(&hosts)?;
     print_idle_cost(&hosts, NODES.into_iter().find(|node| *node != dc).unwrap_or_default(), count)?;
-    let one = timed(1, &|began| hosts.cut_power("r0").and_then(|()| wait_for_resources(&hosts, began, 0, 1)))?;
-    let dc = manager.wait_until_idle(&hosts)?;
+    println!("  memory of the DC: {} MiB", usage(&hosts, &dc)?.1 / 1024);
+    if let Some(fenced) =
+        (0..count).map(|at| format!("r{at}")).chain(NODES.map(str::to_owned)).find(|it| !hosts.is_on(it))
+    {
+        return Err(format!("{fenced} was fenced although it was healthy"));
+    }
+    // The time since the last heartbeat differs from loss to loss.
+    let mut losses = Vec::new();
+    for at in [0, 4, 6, 8].into_iter().filter(|at| at + 1 < count) {
+        let cut = || hosts.cut_power(&format!("r{at}"));
+        losses.push(timed(1, &|began| cut().and_then(|()| wait_for_resources(&hosts, began, each, at, at + 1)))?);
+        manager.wait_until_idle(&hosts)?;
+    }
+    let (one, dc) = (losses.iter().sum::<Duration>().div_f64(losses.len() as f64), manager.wait_until_idle(&hosts)?);
     let both = timed(2, &|began| {
         [dc.as_str(), "r2"].iter().try_for_each(|node| hosts.cut_power(node))?;
-        wait_for_resources(&hosts, began, 2, 3)
+        wait_for_resources(&hosts, began, each, 2, 3)
     })?;
     Ok([cold, one, both])
 }

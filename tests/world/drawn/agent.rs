@@ -8,7 +8,7 @@ use crate::services::{AgentCall, CallResult, FailureRates, ServiceAction, draw_s
 use crate::trace::note;
 use crate::world::World;
 use cluster_files::{Action, Call, Place};
-use config::{Container, Program, Service};
+use config::Service;
 use crm::node::InvocationKey;
 use resource_agents::{Exit, Invocation, Outcome, ServiceTask};
 use std::collections::BTreeMap;
@@ -29,9 +29,8 @@ impl World {
     /// Runs a task for a service without an agent.
     pub(crate) fn start_drawn_task(&mut self, at: usize, key: InvocationKey, task: &ServiceTask) {
         let (id, params) = match &task.service {
-            Service::Program(Program { env, .. }) | Service::Container(Container { env, .. }) => {
-                (env["id"].clone(), env.clone())
-            }
+            Service::Program(it) => (it.env["id"].clone(), it.env.clone()),
+            Service::Container(it) => (it.env["id"].clone(), it.env.clone()),
             Service::Unit(unit) => {
                 let name = unit.strip_prefix("drawn-").and_then(|it| it.strip_suffix(".service"));
                 (name.unwrap_or(unit).to_owned(), BTreeMap::new())

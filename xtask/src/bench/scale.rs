@@ -120,6 +120,8 @@ fn measure(programs: &Path, size: usize, options: &ScaleOptions) -> Result<Figur
     }
     figures.push(("slowest of ten status in a row, ms", slowest.as_secs_f64() * 1e3));
     figures.push(("memory of the largest daemon, MiB", daemons.largest_mib()));
+    idle(6)?;
+    figures.push(("the same at rest, MiB", daemons.largest_mib()));
     ensure!(cluster.count_views()? == views, "the view has changed with {size} resources");
     Ok(figures)
 }

@@ -243,6 +243,7 @@ fn read_primitive(
 pub(super) fn add_default_monitor(resource: &mut Resource) {
     let interval = resource.agent().and_then(AgentRef::default_monitor);
     if let Some(interval) = interval.filter(|_| !resource.operations.iter().any(|it| it.monitors(Role::Started))) {
+        resource.operations.reserve_exact(1);
         resource.operations.push(Operation::monitor(format!("{}.monitor", resource.id), interval));
     }
     resource.parts_mut().into_iter().for_each(add_default_monitor);

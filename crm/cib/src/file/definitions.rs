@@ -1,6 +1,7 @@
 //! Structure and options of resources according to the cluster file: the group and the clone around a primitive.
 
-use config::written::{AttributeSet, Resource, ResourceKind, certainly_applies, possible_values};
+use crate::Memo;
+use config::written::{AttributeSet, Condition, Resource, ResourceKind, certainly_applies, possible_values};
 use config::{
     AgentRef, Config, Discovery, Location, LocationPreference, LocationSubject, MetaAttributes, NodeId, Requires,
     ResourceId,
@@ -24,6 +25,10 @@ pub struct Definitions {
     pub(crate) has_migration: bool,
     /// Node attributes that the cluster file uses.
     attributes: Arc<BTreeSet<String>>,
+    /// `true` if a rule depends on the time.
+    pub has_dates: bool,
+    /// Last results that were derived with these definitions.
+    pub memo: Memo,
 }
 
 impl Deref for Definitions {
@@ -53,6 +58,8 @@ impl Definitions {
         let has_migration = has_option(&config, |it| it.allow_migrate == Some(true));
         let attributes = Arc::new(config.written.used_attributes());
         let indexed = Definitions {
+            has_dates: config.written.conditions().iter().any(|it| matches!(it, Condition::Date { .. })),
+            memo: Memo::default(),
             config,
             tops,
             discoveries: Arc::new(discoveries),
@@ -271,6 +278,14 @@ impl Definitions {
                 .possible_values(&around, |meta| meta.maintenance)
                 .iter()
                 .any(|maintenance| *maintenance != Some(true))
+    }
+
+    /// Returns `true` if options or tickets in the cluster file may keep a resource stopped or unpromoted.
+    #[must_use]
+    pub fn may_disable_resources(&self) -> bool {
+        has_option(self, |it| it.target_role.is_some())
+            || !self.written.constraints.tickets.is_empty()
+            || self.written.properties.iter().any(|set| set.values.stop_all_resources.is_some())
     }
 
     /// Returns the OCF agents of the cluster file.

@@ -135,7 +135,9 @@ impl Cib {
 
     /// Updates `definitions` after a change of the cluster file or of the removed resources.
     pub(crate) fn update_definitions(&mut self) {
-        self.definitions = Definitions::new(Arc::clone(&self.config));
+        if !Arc::ptr_eq(&self.definitions, &self.config) {
+            self.definitions = Definitions::new(Arc::clone(&self.config));
+        }
         if !self.cluster().stops_removed_resources() {
             return;
         }

@@ -96,7 +96,11 @@ impl NodeStatus {
     fn name_resources(&mut self, name: &dyn Fn(&ResourceId) -> ResourceId) {
         for (id, history) in &std::mem::take(&mut self.resources) {
             let mut history = history.clone();
-            history.records.iter_mut().chain(&mut history.last_failure).for_each(|record| record.name_resource(name));
+            history
+                .records
+                .iter_mut()
+                .chain(history.last_failure.as_deref_mut())
+                .for_each(|record| record.name_resource(name));
             self.resources.set(&name(id), Some(history));
         }
         self.arrivals = self.arrivals.iter().map(name).collect();

@@ -396,7 +396,7 @@ impl History {
             return;
         }
         if record.is_failure() {
-            self.last_failure = Some(record.clone());
+            self.last_failure = Some(Box::new(record.clone()));
         }
         let (slot, ends_monitors) = (record.slot(), key.name.ends_monitors());
         // A service that could neither be demoted nor stopped may still be promoted, which only both records show.

@@ -103,6 +103,13 @@ impl Nodes {
         all.chunk_by(|one, other| one.0 == other.0).map(|own| (own[0].0, own.iter().map(|it| it.1).collect())).collect()
     }
 
+    /// Returns the resources and instances whose history differs on any node.
+    pub fn differences<'n>(&'n self, other: &'n Nodes) -> impl Iterator<Item = &'n ResourceId> {
+        let both = self.0.iter().filter_map(|(node, it)| Some(it.resources.differences(&other.get(node)?.resources)));
+        let only = |one: &'n Nodes, other: &'n Nodes| one.0.iter().filter(|(node, _)| !other.contains_key(*node));
+        both.flatten().chain(only(self, other).chain(only(other, self)).flat_map(|(_, it)| it.resources.keys()))
+    }
+
     /// Returns `true` if any node has a history of a resource or its instances.
     pub(crate) fn knows(&self, base: &ResourceId) -> bool {
         self.histories_of(base.as_str()).next().is_some()

@@ -29,11 +29,14 @@ pub(crate) fn plan(plan: &mut Plan<'_, '_>) {
     if !plan.facts.options.startup_probes {
         return;
     }
+    // With hundreds of nodes, most pairs of a node and a primitive are excluded.
+    let limit = |top| plan.probe_limits.exclusive.get(&top).filter(|_| plan.facts[top].is_primitive()).cloned();
+    let tops = Vec::from_iter(plan.facts.tops.iter().map(|&top| (top, limit(top))));
     for node in plan.facts.all_nodes() {
         if !is_probed(plan, node) {
             continue;
         }
-        for &top in &plan.facts.tops {
+        for &(top, _) in tops.iter().filter(|(_, only)| only.as_ref().is_none_or(|it| it.contains(&node))) {
             probe_resource(plan, top, node);
         }
     }

@@ -201,7 +201,7 @@ pub(crate) fn add_one<'a>(
     facts.recheck_at(sets::next_change_ms(written.params.iter().chain(&written.utilization), facts.situation.now_ms));
     let at = register(facts, resource);
     if place.instance.is_some() && !facts.names.contains_key(&written.id) {
-        facts.names.insert(written.id.clone(), NameTarget::Resource(at));
+        Arc::make_mut(&mut facts.names).insert(written.id.clone(), NameTarget::Resource(at));
     }
     at
 }
@@ -253,7 +253,7 @@ pub(crate) fn new_resource<'a>(
 /// Adds a resource to the list and to the index by name.
 pub(crate) fn register<'a>(facts: &mut Facts<'a>, resource: Resource<'a>) -> ResourceIx {
     let at = ResourceIx::new(facts.resources.len());
-    facts.names.entry(resource.id.clone()).or_insert(NameTarget::Resource(at));
+    Arc::make_mut(&mut facts.names).entry(resource.id.clone()).or_insert(NameTarget::Resource(at));
     facts.resources.push(resource);
     at
 }
@@ -287,7 +287,7 @@ fn add_list_names(facts: &mut Facts<'_>) {
         lists.push((tag.id.clone(), members));
     }
     for (name, members) in lists {
-        facts.names.entry(name).or_insert(NameTarget::Several(members));
+        Arc::make_mut(&mut facts.names).entry(name).or_insert(NameTarget::Several(members));
     }
 }
 

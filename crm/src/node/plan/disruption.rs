@@ -209,7 +209,7 @@ fn count_instances<'a>(now: &'a Cib, schedule: &'a Schedule) -> BTreeMap<&'a str
 /// Returns the losses that outlast a plan. Those that the cluster file or an override asks for do not count.
 fn outages(now: &Cib, after: &Situation<'_>, schedule: &Schedule, leaving: &BTreeSet<&NodeId>) -> Vec<Outage> {
     let (all, settings) = (count_instances(now, schedule), planning::settings_at(after.cib, after.wall_ms));
-    let facts = &scheduler::facts::read(&settings);
+    let facts = settings.facts();
     let outage = |name: &ResourceId| {
         let Instances { running, stops, starts, is_demoted } = all.get(name.as_str())?;
         let left = (running.len() + starts).saturating_sub(stops.len());

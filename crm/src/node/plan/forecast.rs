@@ -167,9 +167,7 @@ fn outages_of_turn(
         }
     }
     let settings = planning::settings_at(cib, situation.wall_ms);
-    if let Some(because) =
-        turn.first().and_then(|_| too_few(cib, &scheduler::facts::read(&settings), name, others.len()))
-    {
+    if let Some(because) = turn.first().and_then(|_| too_few(cib, settings.facts(), name, others.len())) {
         add(name, OutageKind::TooFew, &because);
     }
     outages

@@ -24,6 +24,8 @@ pub(crate) struct Announcer {
     blocked: Vec<(ResourceId, NodeId)>,
     /// Set when the resources that run on more than one node may have changed, so that these must be determined again.
     suspect: bool,
+    /// Set when resources may have become blocked.
+    may_block: bool,
 }
 
 impl Announcer {
@@ -34,7 +36,7 @@ impl Announcer {
         returns: &ExpectedReturns,
         turns: &[MemberChange],
     ) {
-        self.suspect = true;
+        (self.suspect, self.may_block) = (true, true);
         announce_member_changes(member, now, returns, turns, None);
         let Some(synced) = member.controller.synced() else { return };
         let dc = synced.dc.clone();
@@ -113,15 +115,17 @@ impl Announcer {
         member.add_event(event);
     }
 
-    /// Schedules a check for resources that run on more than one node, if a change may affect them.
-    pub(crate) fn schedule_doubled_check(&mut self, member: &Member, news: &ChangeNews) {
+    /// Schedules the checks for resources that are blocked or run on more than one node, if a change may affect them.
+    pub(crate) fn schedule_checks(&mut self, member: &Member, news: &ChangeNews) {
         let suspect = match news {
             ChangeNews::Recorded { report, .. } => {
-                self.doubled.contains(&report.resource) || crate::summary::is_duplicated(member.cib(), &report.resource)
+                self.doubled.contains(&report.resource)
+                    || crate::summary::duplicates(member.cib(), &report.resource).is_some()
             }
             _ => !self.doubled.is_empty() || matches!(news, ChangeNews::Configured(_)),
         };
         self.suspect |= suspect;
+        self.may_block |= !matches!(news, ChangeNews::Recorded { report, .. } if report.outcome == report.expect);
     }
 
     /// Returns `true` if it was reported that this resource runs on more than one node.
@@ -146,6 +150,9 @@ impl Announcer {
 
     /// Reports, once, that a resource is blocked because `fencing-limit` or quorum prevents fencing of its node.
     pub(crate) fn announce_blocked(&mut self, member: &mut Member, now: Moment) {
+        if !std::mem::take(&mut self.may_block) && self.blocked.is_empty() {
+            return;
+        }
         let blocked = member.cib().fencing().blocked_by_limit();
         let key_of = |it: &BlockedResource<'_>| (it.resource.clone(), it.node.clone());
         let fresh = blocked.iter().filter(|it| !self.blocked.contains(&key_of(it)));

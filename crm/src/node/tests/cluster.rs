@@ -926,6 +926,7 @@ impl Cluster {
     }
 
     pub(super) fn summary(&mut self, name: &str) -> api::summary::Summary {
+        assert_eq!(self.nodes[name].find_outdated_cache(self.now), None);
         match self.ask(name, ControlRequest::Status) {
             ControlResponse::Summary(summary) => *summary,
             other => panic!("{other:?}"),

@@ -330,6 +330,7 @@ fn record() -> String {
     let cancel =
         Message::CancelMonitor { ring: ring.clone(), node: node("alpha"), resource: resource("web"), interval };
     cluster.say(dc.as_str(), &cancel.encode().unwrap());
+    cluster.say("alpha", &Message::Behind { ring: ring.clone() }.encode().unwrap());
     cluster.say("alpha", &Message::Exclude { ring, nodes: [gamma].into() }.encode().unwrap());
     while cluster.deliver() {}
     write_record(&text, &cluster.record)

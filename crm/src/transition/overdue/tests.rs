@@ -49,27 +49,14 @@ fn orders_of_one_number_on_two_nodes_each_have_their_time() {
 
 #[test]
 #[expect(clippy::disallowed_methods, reason = "any instant will do as the beginning")]
-fn a_start_that_waits_its_turn_on_a_strained_machine_is_not_given_up_while_others_are_answered() {
+fn an_order_has_time_to_wait_behind_earlier_ones() {
     let now = Instant::now();
     let mut cib = cib();
     let (waiting, other) = (start("alpha"), Operation { name: OperationName::Stop, ..start("alpha") });
     cib.record_order(OrderId(5), &waiting, None, QUORATE).unwrap();
     let mut overdue = OrderDeadlines::default();
+    overdue.start_deadline(OrderId(4), &other, now);
     overdue.start_deadline(OrderId(5), &waiting, now);
-    overdue.start_deadline(OrderId(6), &other, now);
-    let later = now + waiting.timeout;
-    let report = ActionReport {
-        order: Some(OrderId(6)),
-        resource: other.resource,
-        name: other.name,
-        interval: None,
-        outcome: Outcome::Ok,
-        expect: Outcome::Ok,
-        reason: None,
-        elapsed: waiting.timeout,
-        log: Vec::new(),
-    };
-    overdue.clear_deadline(&other.node, &report, later);
     assert!(overdue.expire(&cib, now + waiting.timeout + GRACE, 0).is_empty());
-    assert_eq!(overdue.expire(&cib, later + waiting.timeout + GRACE, 0).len(), 1, "not for ever");
+    assert_eq!(overdue.expire(&cib, now + waiting.timeout + GRACE + MAX_ORDER_GAP, 0).len(), 1, "not for ever");
 }

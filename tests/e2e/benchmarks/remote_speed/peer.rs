@@ -1,6 +1,6 @@
 //! Pacemaker with `pacemaker-remoted`, for the benchmark of remote nodes.
 
-use super::{Manager, address, prepare_member, resources, write_program};
+use super::{Manager, Size, address, prepare_member, resources, write_program};
 use crate::harness::hosts::{Hosts, NODES};
 use crate::harness::pacemaker::{CONFIG_FILE, corosync_config, install_config};
 use crate::harness::programs::run;
@@ -32,7 +32,7 @@ fn pairs(id: &str, pairs: &[(&str, &str)]) -> String {
 }
 
 /// Returns the CIB, with `directory` as that of the hosts.
-fn cib(count: usize, directory: &str) -> String {
+fn cib(size @ Size { count, .. }: Size, directory: &str) -> String {
     let nodes = NODES.iter().map(|node| (*node).to_owned()).chain((0..count).map(|at| format!("r{at}")));
     let device = pairs("power", &[("directory", directory), ("pcmk_host_list", &nodes.collect::<Vec<_>>().join(" "))]);
     let mut primitives = format!(
@@ -48,7 +48,7 @@ fn cib(count: usize, directory: &str) -> String {
         );
     }
     let mut locations = String::new();
-    for (name, nodes) in resources(count) {
+    for (name, nodes) in resources(size) {
         let monitor = format!("<operations><op id='{name}-m' name='monitor' interval='1h'/></operations>");
         let _ =
             write!(primitives, "<primitive id='{name}' class='ocf' provider='bench' type='File'>{monitor}</primitive>");
@@ -68,7 +68,7 @@ fn cib(count: usize, directory: &str) -> String {
 }
 
 impl Manager for Pacemaker {
-    fn prepare(&self, count: usize) -> Result<Hosts, String> {
+    fn prepare(&self, size: Size) -> Result<Hosts, String> {
         let hosts = Hosts::with_systemd("remote-peer", "", |machine| {
             prepare_member(machine)?;
             install_config(machine)?;
@@ -82,7 +82,7 @@ impl Manager for Pacemaker {
         // The package cannot be installed next to that of the members.
         let unpack = "apt-get download -qq pacemaker-remote; dpkg-deb -x pacemaker-remote_*.deb peer";
         run("sh", &["-ec", &format!("cd {directory}; {unpack}; printf {KEY} >authkey")])?;
-        std::fs::write(hosts.directory.join("cib.xml"), cib(count, &directory)).map_err(|error| error.to_string())?;
+        std::fs::write(hosts.directory.join("cib.xml"), cib(size, &directory)).map_err(|error| error.to_string())?;
         let install = format!(
             "cd {directory}; install -D -m 644 authkey /etc/pacemaker/authkey\n\
              install -o hacluster -g haclient -m 600 cib.xml /var/lib/pacemaker/cib"

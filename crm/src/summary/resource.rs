@@ -1,0 +1,338 @@
+//! Summary of one resource: its state, its instances, and the reason if it is not as it should be.
+
+use super::derive::{end_maintenance, is_disabled, is_in_maintenance, is_managed};
+use super::wanted::wanted_instances;
+use crate::schedule::Schedule;
+use api::join_names;
+use api::summary::{InstanceSummary, ResourceCondition, ResourceSummary};
+use cib::{Activity, BlockedResource, Cib, History, InstanceHistory, NodeState};
+use config::{AgentRef, NodeId, OnFail, OperationName, ResourceId, Service};
+use resource_agents::{ActionReport, Outcome};
+use scheduler::facts::Facts;
+
+/// State of a resource, or of one of its instances, on one node.
+struct KnownInstance<'a> {
+    node: &'a NodeId,
+    state: NodeState,
+    history: &'a History,
+    activity: Activity,
+    /// Last report, if it is a failed monitor with `on-fail = "ignore"`.
+    ignored: Option<&'a ActionReport>,
+}
+
+impl<'a> KnownInstance<'a> {
+    fn new(
+        cib: &Cib,
+        name: &ResourceId,
+        node: &'a NodeId,
+        state: NodeState,
+        history: &'a History,
+    ) -> KnownInstance<'a> {
+        let last = history.records.iter().max_by_key(|record| record.call).filter(|record| {
+            let report = &record.report;
+            report.interval.is_some() && record.is_failure() && cib.cluster().ignores_failure(name, report)
+        });
+        // The cluster treats the resource as running, and so does the summary.
+        let activity = if last.is_some() { Activity::Active } else { history.activity() };
+        KnownInstance { node, state, history, activity, ignored: last.map(|record| &record.report) }
+    }
+
+    fn is_online(&self) -> bool {
+        matches!(self.state, NodeState::Online { .. })
+    }
+
+    fn is_lost(&self) -> bool {
+        matches!(self.state, NodeState::Lost { .. })
+    }
+
+    /// Returns `true` if the resource runs on the node, or may run there.
+    fn is_active(&self) -> bool {
+        matches!(self.activity, Activity::Active | Activity::Doubtful) || self.is_being_probed()
+    }
+
+    /// Returns `true` if the resource may run on the node, and a new probe is due.
+    fn is_being_probed(&self) -> bool {
+        self.history.ran_when_last_known()
+    }
+
+    /// Returns the last report if it says that the resource is degraded.
+    fn degraded_report(&self) -> Option<&'a ActionReport> {
+        let last = self.history.records.iter().max_by_key(|record| record.call)?;
+        let degraded = matches!(last.report.outcome, Outcome::Degraded | Outcome::DegradedPromoted);
+        degraded.then_some(&last.report)
+    }
+}
+
+/// Returns the state of a resource on all nodes together.
+fn resource_state(places: &[KnownInstance<'_>]) -> ResourceCondition {
+    let here = || places.iter().filter(|place| place.is_online());
+    let pending = |name| here().any(|place| place.history.pending.values().any(|order| order.key.name == name));
+    let starting = here().any(|place| place.history.is_starting());
+    let is = |activity| here().any(|place| place.activity == activity);
+    let lost = places.iter().any(|place| place.is_lost() && place.is_active());
+    if starting {
+        ResourceCondition::Starting
+    } else if pending(OperationName::Stop) {
+        ResourceCondition::Stopping
+    } else if here().any(|place| place.degraded_report().or(place.ignored).is_some()) {
+        ResourceCondition::Degraded
+    } else if is(Activity::Active) {
+        ResourceCondition::Started
+    } else if is(Activity::Doubtful) {
+        ResourceCondition::Failed
+    } else if lost {
+        ResourceCondition::Blocked
+    } else if !is(Activity::Inactive) || here().any(KnownInstance::is_being_probed) {
+        ResourceCondition::Unknown
+    } else if here().any(|place| place.history.failure_count() > 0) {
+        ResourceCondition::Failed
+    } else {
+        ResourceCondition::Stopped
+    }
+}
+
+fn summarize_instance(
+    cib: &Cib,
+    schedule: Option<&Schedule>,
+    known: &InstanceHistory<'_>,
+    place: &KnownInstance<'_>,
+) -> Option<InstanceSummary> {
+    let &(node, id, history) = Some(known).filter(|_| place.is_active() || place.history.is_starting())?;
+    let state = resource_state(std::slice::from_ref(place));
+    Some(InstanceSummary {
+        node: node.clone(),
+        number: id.instance_number(),
+        state,
+        promoted: history.is_promoted() && history.pending.values().all(|it| it.key.name != OperationName::Demote),
+        since_ms: state_since(cib, state, std::slice::from_ref(known)),
+        image: match history.running_definition().map(|it| &it.agent) {
+            Some(AgentRef::Service(Service::Container(it))) => Some(it.image.clone()),
+            _ => None,
+        },
+        unmonitored: history.records.iter().all(|it| it.report.interval.is_none())
+            && !cib.cluster().is_managed(node, id),
+        outdated: cib.durable.roll_outs.values().any(|it| it.is_outdated(id, node))
+            || cib.status.is_restart_due(id, history)
+            || schedule.is_some_and(|it| it.outdated.contains(&(node.clone(), id.clone()))),
+    })
+}
+
+/// Returns the summary of a primitive, without its relations to others. `known` are all its histories.
+pub(super) fn summarize_resource(
+    cib: &Cib,
+    now: &Facts<'_>,
+    name: &ResourceId,
+    known: &[InstanceHistory<'_>],
+    blocked: &[BlockedResource<'_>],
+    schedule: Option<&Schedule>,
+    quorate: bool,
+) -> ResourceSummary {
+    let agent = &cib.config.resources[name];
+    let places: Vec<KnownInstance<'_>> = known
+        .iter()
+        .map(|&(node, _, history)| KnownInstance::new(cib, name, node, cib.status.nodes[node].state, history))
+        .collect();
+    let mut active: Vec<NodeId> =
+        places.iter().filter(|place| place.is_active()).map(|place| place.node.clone()).collect();
+    active.dedup();
+    let is_promoted = |place: &&KnownInstance<'_>| place.history.is_promoted() && place.activity != Activity::Inactive;
+    let mut promoted: Vec<NodeId> = places.iter().filter(is_promoted).map(|place| place.node.clone()).collect();
+    promoted.dedup();
+    let blocked = blocked.iter().find(|blocked| blocked.resource.base_name() == name.as_str());
+    let state = if blocked.is_some() { ResourceCondition::Blocked } else { resource_state(&places) };
+    let wanted = wanted_instances(cib, now, name, schedule);
+    ResourceSummary {
+        lacks_promoted: promoted.is_empty()
+            && schedule.is_some_and(|it| it.unpromoted.contains_key(name))
+            && wanted.promoted > 0,
+        instances: known
+            .iter()
+            .zip(&places)
+            .filter_map(|(known, place)| summarize_instance(cib, schedule, known, place))
+            .collect(),
+        wanted,
+        planned: schedule.and_then(|it| it.placement.get(name)).cloned().unwrap_or_default(),
+        outage: None,
+        address: if let AgentRef::Service(Service::Address(it)) = agent { Some(it.to_string()) } else { None },
+        unit: if let AgentRef::Service(Service::Unit(it)) = agent { Some(it.clone()) } else { None },
+        with: Vec::new(),
+        line: cib.config.resource_lines.get(name).copied(),
+        name: name.clone(),
+        group: None,
+        clone: None,
+        agent: agent.to_string(),
+        state,
+        since_ms: state_since(cib, state, known),
+        managed: match active.as_slice() {
+            [] => cib.config.nodes.keys().any(|node| is_managed(now, node, name)),
+            places => places.iter().all(|node| is_managed(now, node, name)),
+        },
+        disabled: is_disabled(now, name),
+        intended: active.is_empty() && schedule.is_some_and(|schedule| schedule.intended.contains(name)),
+        note: match blocked {
+            Some(blocked) => Some(cib::describe_blocked(blocked)),
+            None => left_running_note(cib, &active)
+                .or_else(|| not_recovered_note(cib, name, &places))
+                .or_else(|| withheld_note(cib, name))
+                .or_else(|| placement_note(name, &places, &active, &promoted, schedule, quorate))
+                .or_else(|| status_remark(cib, now, &places)),
+        },
+        nodes: active,
+        promoted,
+        service: Some(cib.durable.service_names.service_of(name)).filter(|service| service != name),
+    }
+}
+
+/// Returns the time since which a resource has this state, in milliseconds since 1970. `None` if the CIB does not have
+/// it: after a restart of the daemon, a probe has replaced the result of the start.
+fn state_since(cib: &Cib, state: ResourceCondition, known: &[InstanceHistory<'_>]) -> Option<u64> {
+    let online = known.iter().filter(|(node, ..)| cib.online_incarnation(node).is_some());
+    let histories = online.map(|(.., history)| *history);
+    match state {
+        ResourceCondition::Started | ResourceCondition::Degraded => {
+            histories.filter(|history| history.activity() == Activity::Active).filter_map(History::changed_ms).max()
+        }
+        ResourceCondition::Stopped => histories.filter_map(History::changed_ms).max(),
+        ResourceCondition::Failed => histories.filter_map(|it| Some(it.last_failure.as_ref()?.wall_ms)).max(),
+        ResourceCondition::Blocked => {
+            let lost =
+                known.iter().filter(|(node, ..)| matches!(cib.status.nodes[*node].state, NodeState::Lost { .. }));
+            let lost: Vec<&NodeId> = lost.map(|(node, ..)| *node).collect();
+            let requests = cib.status.fencing.open.values().filter(|request| lost.contains(&&request.target));
+            requests.map(|request| request.wall_ms).max()
+        }
+        ResourceCondition::Starting | ResourceCondition::Stopping | ResourceCondition::Unknown => None,
+    }
+}
+
+/// Explains why a new member of a cloned group does not run in all instances.
+fn withheld_note(cib: &Cib, name: &ResourceId) -> Option<String> {
+    let (clone, it) = cib::roll_out_of(cib, name).filter(|_| cib::is_joining(cib, name))?;
+    Some(format!("is new, and {}", it.describe(clone)))
+}
+
+/// Explains that a resource was left running on a node that left cleanly, and what to do if that node is off.
+fn left_running_note(cib: &Cib, active: &[NodeId]) -> Option<String> {
+    let left = |node: &&NodeId| {
+        let status = cib.status.nodes.get(*node);
+        status.is_some_and(|status| status.leaving && matches!(status.state, NodeState::Lost { .. }))
+    };
+    let node = active.iter().find(left)?;
+    Some(format!(
+        "was left running when {node} left, and is not started elsewhere; if {node} is off: paceline fencing confirm \
+         {node}"
+    ))
+}
+
+/// Explains why a failure is not recovered: `on-fail = "block"`, or a failed stop while fencing is disabled.
+fn not_recovered_note(cib: &Cib, name: &ResourceId, places: &[KnownInstance<'_>]) -> Option<String> {
+    places.iter().filter(|place| place.is_online()).find_map(|place| {
+        let last =
+            place.history.records.iter().filter(|record| record.is_failure()).max_by_key(|record| record.call)?;
+        let on_fail = cib.cluster().reported_options(name, &last.report).on_fail;
+        let is_blocked = on_fail == Some(OnFail::Block);
+        let (operation, node, outcome) = (last.report.name.as_str(), place.node, last.report.outcome);
+        if last.report.name == OperationName::Stop && on_fail.is_none() && !cib.config.properties.fencing_enabled {
+            return Some(format!(
+                "its stop failed on {node} ({outcome}): it may still run there, and fencing is disabled; to retry \
+                 after fixing the cause: paceline resource cleanup {name}"
+            ));
+        }
+        is_blocked.then(|| {
+            format!(
+                "its {operation} failed on {node} ({outcome}); `on-fail = \"block\"` blocks it until: paceline \
+                 resource cleanup {name}"
+            )
+        })
+    })
+}
+
+/// Explains why a resource is not in its target state.
+fn placement_note(
+    name: &ResourceId,
+    places: &[KnownInstance<'_>],
+    active: &[NodeId],
+    promoted: &[NodeId],
+    schedule: Option<&Schedule>,
+    quorate: bool,
+) -> Option<String> {
+    let wanted = schedule?.placement.get(name)?;
+    if wanted.is_empty() || schedule?.intended.contains(name) {
+        let mut why = vec![crate::schedule::format_reasons(schedule?, name)];
+        let mut unable: Vec<(String, Vec<&NodeId>)> = Vec::new();
+        for (node, text) in places.iter().filter_map(|place| Some((place.node, agent_error(place.history)?))) {
+            match unable.iter_mut().find(|(known, _)| *known == text) {
+                Some((_, nodes)) => nodes.push(node),
+                None => unable.push((text, vec![node])),
+            }
+        }
+        why.extend(unable.into_iter().map(|(text, nodes)| format!("on {}: {text}", join_names(nodes))));
+        return Some(why.join("; "));
+    }
+    if let Some(stay) = schedule?.staying.get(name) {
+        return Some(stay.because.clone());
+    }
+    if let Some(pause) = schedule?.pauses.iter().find(|pause| pause.resource.base_name() == name.as_str()) {
+        let (node, failures, length) = (&pause.node, pause.failures, config::format_duration(pause.length));
+        return Some(format!(
+            "failed {failures} times in a row on {node}; next attempt {length} after the last failure"
+        ));
+    }
+    let missing: Vec<&NodeId> = wanted.iter().map(|place| &place.node).filter(|node| !active.contains(node)).collect();
+    let too_many = active.iter().any(|node| wanted.iter().all(|place| place.node != *node));
+    if !missing.is_empty() || too_many {
+        let to = join_names(wanted.iter().map(|place| &place.node));
+        let lost = places.iter().find(|place| place.is_lost() && active.contains(place.node));
+        return Some(match lost {
+            _ if !quorate && !missing.is_empty() => format!("will run on {to} once there is quorum"),
+            Some(place) if !missing.is_empty() => {
+                format!("starts on {} once {} is confirmed off", join_names(missing), place.node)
+            }
+            Some(KnownInstance { node, .. }) => {
+                format!(
+                    "{node} was lost, and it may still run there; when {node} is off: paceline fencing confirm {node}"
+                )
+            }
+            None => schedule?.blocked_starts.get(name).cloned().unwrap_or_else(|| format!("will run on {to}")),
+        });
+    }
+    let to: Vec<&NodeId> = wanted.iter().filter(|place| place.promoted).map(|place| &place.node).collect();
+    let differs = to.len() != promoted.len() || to.iter().any(|node| !promoted.contains(node));
+    match (differs, to.is_empty()) {
+        (true, false) => Some(format!("will be promoted on {}", join_names(to))),
+        (true, true) => Some("will be demoted".to_owned()),
+        (false, true) => schedule?.unpromoted.get(name).map(|why| format!("not promoted on any node: {why}")),
+        (false, false) => None,
+    }
+}
+
+/// Returns a remark about a resource that is in its target state, for example that it is degraded.
+fn status_remark(cib: &Cib, now: &Facts<'_>, places: &[KnownInstance<'_>]) -> Option<String> {
+    let text = |report: &ActionReport| report.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
+    let mut active = places.iter().filter(|place| place.is_active());
+    active.find_map(|place| {
+        let node = place.node;
+        match (place.ignored, place.degraded_report()) {
+            _ if place.is_lost() && is_in_maintenance(now, node) => Some(format!(
+                "{node} was lost in maintenance mode, so it is not fenced; to recover its resources elsewhere: {}",
+                end_maintenance(cib, node)
+            )),
+            _ if is_in_maintenance(now, node) => Some(format!("{node} is in maintenance mode: monitoring is off")),
+            (Some(report), _) => Some(format!(
+                "its monitor fails on {node} and is ignored (`on-fail = \"ignore\"`): {}{}",
+                report.outcome,
+                text(report)
+            )),
+            (None, Some(report)) => Some(format!("degraded on {node}{}", text(report))),
+            (None, None) => None,
+        }
+    })
+}
+
+/// Returns the last error if it means that the agent cannot run on the node at all.
+pub(super) fn agent_error(history: &History) -> Option<String> {
+    let last = history.records.iter().max_by_key(|record| record.call)?;
+    let report = Some(&last.report).filter(|it| it.outcome.is_agent_error())?;
+    let reason = report.reason.as_ref().map(|reason| format!(" ({reason})")).unwrap_or_default();
+    Some(format!("{}{reason}", report.outcome))
+}

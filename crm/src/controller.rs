@@ -471,6 +471,7 @@ impl Controller {
                 let answer = (to == self.me).then(|| self.acknowledge.record_receipt(counter, from));
                 self.push_responses(answer.flatten());
             }
+            // This node reads its own report when it is outdated.
             (_, Message::Behind { .. }) => {
                 self.outputs.extend((*from != self.me).then(|| ControllerOutput::Behind(from.clone())))
             }

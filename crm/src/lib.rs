@@ -18,6 +18,6 @@ pub mod shell;
 mod summary;
 mod transition;
 
-pub use message::keeps_leases;
 #[doc(hidden)]
 pub use message::recode;
+pub use message::{behind_report, keeps_leases};

@@ -283,6 +283,9 @@ pub fn keeps_leases(bytes: &[u8]) -> bool {
             change,
             CibChange::Record { .. }
                 | CibChange::Note { .. }
+                | CibChange::Dampen { .. }
+                | CibChange::Cleanup { .. }
+                | CibChange::Restart(_)
                 | CibChange::Risks { .. }
                 | CibChange::Forget { .. }
                 | CibChange::ClearFailures { .. }
@@ -292,7 +295,15 @@ pub fn keeps_leases(bytes: &[u8]) -> bool {
             Ok(Message::Order { .. }
                 | Message::CancelMonitor { .. }
                 | Message::Planned { .. }
-                | Message::Behind { .. })
+                | Message::Behind { .. }
+                | Message::Receipt { .. }
+                | Message::PrivateAttributes { .. })
         ),
     }
+}
+
+/// Returns the message that this member is behind the ring. The ring's thread sends it, because the node has no time.
+#[must_use]
+pub fn behind_report(ring: RingId) -> bytes::Bytes {
+    Message::Behind { ring }.encode().expect("the message is short")
 }

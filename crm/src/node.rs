@@ -408,12 +408,18 @@ impl Node {
                 }
                 outputs.into_iter().for_each(|output| self.on_controller(now, output));
             }
-            Input::Request { client, request } => self.handle_request(now, client, request),
+            Input::Request { client, request } => self
+                .member
+                .pacing
+                .admit(client, request)
+                .into_iter()
+                .for_each(|it| self.handle_request(now, client, it)),
             Input::ClientKnown { client, user } => self.member.clients.record_user(client, user),
             Input::ClientGone(client) => {
                 self.member.moved |= self.member.clients.hold.take_if(|(holder, _)| *holder == client).is_some();
                 self.member.clients.remove_client(client);
                 self.member.questions.remove_client(client);
+                self.member.pacing.remove_client(client);
                 self.member.journal.remove_follower(client);
                 self.member.controller.forget_client(client);
                 self.host_checks.remove_client(client);
@@ -428,7 +434,6 @@ impl Node {
                 self.member.moved = true;
             }
             Input::Strained(time) => self.executor.step(&mut self.member, now, resource_agents::Input::Strained(time)),
-            Input::Behind => self.member.controller.report_behind(),
             Input::Stored(generation) => {
                 self.member.moved |= self.risks.record_stored(generation);
                 self.member.controller.on_stored(generation);
@@ -483,6 +488,7 @@ impl Node {
             (Requester::Dc, ResultContent::Schedule(schedule)) => {
                 if let Some(dc_state) = &mut self.dc_state {
                     dc_state.on_plan(&mut self.member, now, answered.number, schedule);
+                    dc_state.engine.prefer_recoveries(|it| self.announcer.serving.is_down(it));
                 }
                 self.resume_summaries(now);
             }
@@ -756,7 +762,9 @@ impl Node {
         self.fencer.update(&mut self.member, now, &self.returns);
         self.watchdog.report(&mut self.member);
         self.agents.read(&mut self.member);
-        self.member.pacing.proceed(now.at);
+        for (client, request) in self.member.pacing.proceed(now.at) {
+            self.handle_request(now, client, request);
+        }
         self.act_as_dc(now);
         let member = &mut self.member;
         self.reboots.proceed(member, now, self.dc_state.as_ref().filter(|dc| dc.is_idle()).map(|dc| dc.plans));

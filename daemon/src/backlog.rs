@@ -5,8 +5,9 @@
 
 use membership_io::RingEvent;
 use std::collections::VecDeque;
+use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
-use tokio::sync::mpsc::UnboundedReceiver;
+use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 
 /// A node is behind if this many events wait, the first one for this time.
 const BEHIND: (usize, Duration) = (64, Duration::from_millis(200));
@@ -16,25 +17,51 @@ const REPORT_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Entry of a [`Backlog`].
 pub(crate) enum Queued<L> {
-    /// Event, with the time at which the ring thread has sent it.
-    Ring(Instant, RingEvent),
+    Ring(Arc<RingEvent>),
     Lease(L),
+}
+
+/// Side of the ring's thread, which also notices if the node is behind during one long step.
+pub(crate) struct BacklogSender {
+    events: UnboundedSender<Arc<RingEvent>>,
+    /// Times of the events that still wait, oldest first.
+    waiting: VecDeque<(Instant, Weak<RingEvent>)>,
+    next_report: Instant,
+}
+
+impl BacklogSender {
+    /// Adds an event. Returns a message for the ring if the node is behind.
+    pub(crate) fn send(&mut self, now: Instant, event: RingEvent) -> Option<bytes::Bytes> {
+        let handled = self.waiting.iter().take_while(|(_, it)| it.strong_count() == 0).count();
+        self.waiting.drain(..handled);
+        let is_due = self.waiting.len() >= BEHIND.0 && now >= self.next_report.max(self.waiting[0].0 + BEHIND.1);
+        let report = match &event {
+            RingEvent::Deliver(it) if is_due => Some(crm::behind_report(it.ring.clone())),
+            _ => None,
+        };
+        let event = Arc::new(event);
+        self.waiting.push_back((now, Arc::downgrade(&event)));
+        // Sending fails only when the daemon ends.
+        let _ = self.events.send(event);
+        report.inspect(|_| self.next_report = now + REPORT_INTERVAL)
+    }
 }
 
 /// Queue of the events of the ring, and of the requests for leases (`L`).
 pub(crate) struct Backlog<L> {
-    ring: UnboundedReceiver<(Instant, RingEvent)>,
+    ring: UnboundedReceiver<Arc<RingEvent>>,
     leases: UnboundedReceiver<L>,
     /// Entries that come before those in the channels.
     first: VecDeque<Queued<L>>,
     /// Events that follow `first`, and that a request for a lease may pass.
     harmless: VecDeque<Queued<L>>,
-    next_report: Instant,
 }
 
 impl<L> Backlog<L> {
-    pub(crate) fn new(ring: UnboundedReceiver<(Instant, RingEvent)>, leases: UnboundedReceiver<L>) -> Backlog<L> {
-        Backlog { ring, leases, first: VecDeque::new(), harmless: VecDeque::new(), next_report: Instant::now() }
+    pub(crate) fn new(leases: UnboundedReceiver<L>) -> (BacklogSender, Backlog<L>) {
+        let (events, ring) = unbounded_channel();
+        let sender = BacklogSender { events, waiting: VecDeque::new(), next_report: Instant::now() };
+        (sender, Backlog { ring, leases, first: VecDeque::new(), harmless: VecDeque::new() })
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -54,29 +81,20 @@ impl<L> Backlog<L> {
             }
             tokio::select! {
                 Some(lease) = self.leases.recv() => self.add_lease(lease),
-                Some((sent, event)) = self.ring.recv() => return Queued::Ring(sent, event),
+                Some(event) = self.ring.recv() => return Queued::Ring(event),
             }
         }
     }
 
     fn add_lease(&mut self, lease: L) {
-        while let Ok((sent, event)) = self.ring.try_recv() {
-            let may_pass = matches!(&event, RingEvent::Deliver(it) if crm::keeps_leases(&it.payload));
-            self.harmless.push_back(Queued::Ring(sent, event));
+        while let Ok(event) = self.ring.try_recv() {
+            let may_pass = matches!(&*event, RingEvent::Deliver(it) if crm::keeps_leases(&it.payload));
+            self.harmless.push_back(Queued::Ring(event));
             if !may_pass {
                 self.first.append(&mut self.harmless);
             }
         }
         self.first.push_back(Queued::Lease(lease));
-    }
-
-    /// Returns `true` if the node must report that it is behind, when it handles an event of this time.
-    pub(crate) fn is_report_due(&mut self, sent: Instant, now: Instant) -> bool {
-        let is_due = self.len() >= BEHIND.0 && now >= self.next_report.max(sent + BEHIND.1);
-        if is_due {
-            self.next_report = now + REPORT_INTERVAL;
-        }
-        is_due
     }
 }
 
@@ -84,7 +102,6 @@ impl<L> Backlog<L> {
 mod tests {
     use super::*;
     use membership::{Configuration, Delivery, Incarnation, RingId};
-    use tokio::sync::mpsc::unbounded_channel;
 
     /// `Message::Behind` and `Message::Exclude` in the view 1/a.
     const HARMLESS: &[u8] = b"\x10\x01\x01a";
@@ -105,21 +122,20 @@ mod tests {
 
     #[tokio::test]
     async fn a_lease_waits_only_for_events_that_can_end_it() {
-        let ((ring, events), (leases, requests)) = (unbounded_channel(), unbounded_channel());
-        let (mut backlog, sent) = (Backlog::new(events, requests), Instant::now());
-        for seq in 1..100 {
-            ring.send((sent, delivery(seq, if seq == 2 { DECISIVE } else { HARMLESS }))).unwrap();
+        let (leases, requests) = unbounded_channel();
+        let ((mut ring, mut backlog), began) = (Backlog::new(requests), Instant::now());
+        for seq in 1..70 {
+            assert_eq!(ring.send(began, delivery(seq, if seq == 2 { DECISIVE } else { HARMLESS })), None);
         }
-        leases.send(0).unwrap();
-        for expected in [1, 2, 0, 3, 4] {
-            match backlog.next().await {
-                Queued::Ring(_, RingEvent::Deliver(Delivery { seq, .. })) | Queued::Lease(seq) => {
-                    assert_eq!(seq, expected)
-                }
-                Queued::Ring(..) => unreachable!(),
-            }
+        let mut reports = |millis| ring.send(began + Duration::from_millis(millis), delivery(99, HARMLESS)).is_some();
+        assert_eq!([199, 200, 299, 300].map(&mut reports), [false, true, false, true]);
+        leases.send(()).unwrap();
+        for seq in [1, 2, 0].into_iter().chain(3..20) {
+            assert!(match backlog.next().await {
+                Queued::Ring(event) => matches!(&*event, RingEvent::Deliver(it) if it.seq == seq),
+                Queued::Lease(()) => seq == 0,
+            });
         }
-        let reports = [199, 200, 299, 300].map(|it| backlog.is_report_due(sent, sent + Duration::from_millis(it)));
-        assert_eq!(reports, [false, true, false, true]);
+        assert!(!reports(1000), "the node has caught up");
     }
 }

@@ -120,10 +120,9 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
     };
     failures.record_start();
 
-    let (ring_sender, ring_events) = mpsc::unbounded_channel();
-    // Sending fails only when the daemon ends.
-    let ring =
-        ring::start(&node, local, incarnation, Box::new(move |it| drop(ring_sender.send((Instant::now(), it)))))?;
+    let (lease_sender, leases) = mpsc::unbounded_channel();
+    let (ring_sender, backlog) = Backlog::new(leases);
+    let ring = ring::start(&node, local, incarnation, ring_sender)?;
 
     let (disk_sender, disk_events) = mpsc::unbounded_channel();
     let (keys_directory, consumed) = (local.keys_directory.clone(), Once::new());
@@ -133,14 +132,13 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         }
         let _ = disk_sender.send(written);
     })?;
-    let (lease_sender, leases) = mpsc::unbounded_channel();
     let (pulse, pulses) = mpsc::unbounded_channel();
     let (answers_sender, answers) = mpsc::unbounded_channel();
     let (ring_status_sender, ring_status) = mpsc::unbounded_channel();
     let (remote_sender, remote) = mpsc::unbounded_channel();
     let mut inbox = Inbox {
         arbiter: ArbiterClient::new(local, incarnation),
-        ring: Backlog::new(ring_events, leases),
+        ring: backlog,
         host: host_events,
         answers,
         disk: disk_events,
@@ -212,11 +210,9 @@ impl EventLoop {
             self.host.apply_config(&self.node.cib().config);
             self.remote.apply_config(&self.node);
             self.notify_manager();
-            let mut behind = None;
             let input = match inbox.next_event(self.deadline(), &mut self.ring.reserving).await {
                 NextEvent::Input(input) => Some(input),
-                NextEvent::Ring(sent, event) => {
-                    behind = inbox.ring.is_report_due(sent, Instant::now()).then_some(Input::Behind);
+                NextEvent::Ring(event) => {
                     if inbox.ring.len() > RING_BACKLOG {
                         bail!("stopping: this node is {RING_BACKLOG} messages behind its ring; is it overloaded?");
                     }
@@ -273,7 +269,7 @@ impl EventLoop {
             self.check_ring();
             let stalled = self.writes.check_write(Instant::now()).map(Input::from);
             let strained = self.node.is_pacing().then(|| self.host.run_queue.check()).flatten().map(Input::Strained);
-            for input in [strained, input, behind, stalled, self.update_watchdog()].into_iter().flatten() {
+            for input in [strained, input, stalled, self.update_watchdog()].into_iter().flatten() {
                 if let Some(end) = self.step(input)? {
                     return Ok(end);
                 }

@@ -10,6 +10,7 @@ use crate::remote::ConnectionEvent;
 use crm::node::{Input, InvocationKey, SchedulerResult};
 use membership::RingId;
 use membership_io::{ReservedSockets, RingThreadStatus, SpawnError};
+use std::sync::Arc;
 use std::time::Instant;
 use tokio::sync::mpsc;
 
@@ -37,8 +38,7 @@ pub(crate) struct Inbox {
 /// Event that [`Inbox::next_event`] returns to the event loop.
 pub(crate) enum NextEvent {
     Input(Input),
-    /// Event of the ring, with the time since which it has waited.
-    Ring(Instant, membership_io::RingEvent),
+    Ring(membership_io::RingEvent),
     Client(ClientEvent),
     Remote(ConnectionEvent),
     /// The state of the watchdog device has changed.
@@ -79,7 +79,7 @@ impl Inbox {
                 NextEvent::Input(Input::InvocationDone { key, finished })
             }
             next = self.ring.next() => match next {
-                Queued::Ring(sent, event) => NextEvent::Ring(sent, event),
+                Queued::Ring(event) => NextEvent::Ring(Arc::into_inner(event).expect("the sender keeps a weak pointer")),
                 Queued::Lease(request) => NextEvent::Remote(request),
             },
             Some(resource) = self.host.changed.recv() => NextEvent::Input(Input::ServiceChanged(resource)),

@@ -1,5 +1,6 @@
 //! Starts the ring thread with the settings of this node, passes requests to it, and converts its events.
 
+use crate::backlog::BacklogSender;
 use crate::keys;
 use crate::local::LocalConfig;
 use anyhow::{Context, Result, bail};
@@ -11,7 +12,9 @@ use membership_io::{
     AddressCheck, LinkEvent, MissingAddress, ReservedSockets, RingHandle, RingSettings, RingThread, SocketSource,
     SpawnError,
 };
+use std::cell::RefCell;
 use std::collections::{BTreeSet, VecDeque};
+use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 
@@ -125,7 +128,7 @@ pub(crate) fn start(
     node: &Node,
     local: &LocalConfig,
     incarnation: Incarnation,
-    on_event: Box<dyn Fn(membership_io::RingEvent) + Send>,
+    events: BacklogSender,
 ) -> Result<RingHandle> {
     let config = &node.cib().config;
     let identity = keys::load(&local.keys_directory, &local.node, &node.cib().durable)?;
@@ -142,7 +145,16 @@ pub(crate) fn start(
         realtime: local.realtime,
         seed: fastrand::u64(..),
     };
-    RingThread::spawn(options, on_event).context("cannot start the ring")
+    let (events, started) = (RefCell::new(events), Arc::new(OnceLock::<Box<dyn Fn(Bytes) + Send + Sync>>::new()));
+    let own = Arc::clone(&started);
+    let on_event = move |event| {
+        if let Some(report) = events.borrow_mut().send(Instant::now(), event) {
+            own.get().into_iter().for_each(|send| send(report.clone()));
+        }
+    };
+    let handle = RingThread::spawn(options, Box::new(on_event)).context("cannot start the ring")?;
+    started.get_or_init(|| Box::new(handle.lossy_sender()));
+    Ok(handle)
 }
 
 /// Returns the ring's settings from the cluster file. `protocol` is the active protocol version.

@@ -39,7 +39,7 @@ impl StepMonitor {
             Input::InvocationDone { .. } => "the result of an agent",
             Input::ServiceChanged(_) => "a service change",
             Input::Remote { .. } => "a remote node",
-            Input::Strained(_) | Input::Behind | Input::Watchdog { .. } => "an overload or watchdog notification",
+            Input::Strained(_) | Input::Watchdog { .. } => "an overload or watchdog notification",
             Input::Stored(_) | Input::StoreFailed { .. } => "a result of the disk thread",
             Input::Shutdown => "a request to leave",
             Input::Wake => "a deadline",

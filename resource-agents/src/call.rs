@@ -187,6 +187,7 @@ mod tests {
             params: [("password".to_owned(), "hunter2".to_owned())].into(),
             node: NodeId::new("alpha").unwrap(),
             expect: Outcome::Ok,
+            is_recovery: false,
             meta: std::collections::BTreeMap::new(),
         }
     }

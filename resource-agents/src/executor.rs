@@ -29,7 +29,7 @@ use crate::task::ServiceTask;
 use answered::AnsweredOrders;
 use config::{OperationName, ResourceId};
 use failed_stop::{FailedStop, ProgressMap};
-use queue::{NextInvocation, Queue};
+use queue::{Lane, NextInvocation, Queue};
 use queues::Queues;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -50,7 +50,7 @@ const KILL_GRACE: Duration = Duration::from_secs(3);
 /// protects against a faulty DC.
 const MAX_EXTRA_ORDERS: usize = 64;
 
-/// Starts, stops and probes are paced while this many times [`ExecutorOptions::parallel_invocations`] invocations are
+/// The orders of a [`Lane`] are paced while this many times [`ExecutorOptions::parallel_invocations`] of them are
 /// running, so that they do not make each other time out. The factor is above 1 because most use little processor time.
 const PACING_FACTOR: usize = 2;
 
@@ -142,8 +142,8 @@ pub struct Executor {
     own_addresses: BTreeSet<IpAddr>,
     /// Time until which the host counts as overloaded.
     strained_until: Option<Instant>,
-    /// Time at which the last paced order began.
-    last_paced: Option<Instant>,
+    /// Time at which the last order of each lane began.
+    last_paced: BTreeMap<Lane, Instant>,
     last_invocation: u64,
 }
 
@@ -190,7 +190,7 @@ impl Executor {
             answered: AnsweredOrders::default(),
             own_addresses: BTreeSet::new(),
             strained_until: None,
-            last_paced: None,
+            last_paced: BTreeMap::new(),
             last_invocation: 0,
         }
     }
@@ -287,8 +287,13 @@ impl Executor {
 
     /// Returns the time until which the order of a queue waits, unless an invocation ends.
     fn delayed_until(&self, queue: &Queue) -> Option<Instant> {
-        let last = self.last_paced.filter(|_| self.is_pacing() && queue.is_paced())?;
-        Some(self.strained_until.unwrap_or(last).clamp(last + MIN_ORDER_GAP, last + MAX_ORDER_GAP))
+        let lane = queue.lane()?;
+        self.running
+            .values()
+            .filter(|it| Lane::of(&it.operation) == Some(lane))
+            .nth(self.slots() * PACING_FACTOR - 1)?;
+        let [earliest, latest] = self.last_paced.get(&lane).map(|&it| [it + MIN_ORDER_GAP, it + MAX_ORDER_GAP])?;
+        Some(if lane == Lane::Stop { latest } else { self.strained_until.unwrap_or(earliest).clamp(earliest, latest) })
     }
 
     fn slots(&self) -> usize {
@@ -477,7 +482,7 @@ impl Executor {
                 return;
             }
             let queue = self.queues.open(&resource);
-            self.last_paced = queue.is_paced().then_some(now).or(self.last_paced);
+            self.last_paced.extend(queue.lane().map(|lane| (lane, now)));
             let (purpose, operation) = match next {
                 NextInvocation::Order { .. } => {
                     let waiting =

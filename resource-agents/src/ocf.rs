@@ -167,6 +167,7 @@ mod tests {
             params: params.iter().map(|(n, v)| ((*n).to_owned(), (*v).to_owned())).collect(),
             node: NodeId::new("alpha").unwrap(),
             expect: Outcome::Ok,
+            is_recovery: false,
             meta: BTreeMap::new(),
         }
     }

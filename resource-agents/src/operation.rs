@@ -31,6 +31,9 @@ pub struct Operation {
     /// `clone`, `clone_max`, `notify_type`, `notify_start_uname`, `migrate_source`, `role`, ... They are not part of
     /// the digest of the definition.
     pub meta: BTreeMap<String, String>,
+    /// `true` if a service that is down waits for this operation, which therefore passes others.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_recovery: bool,
 }
 
 impl Operation {

@@ -60,6 +60,7 @@ pub(crate) fn start(place: &str) -> Operation {
         params: BTreeMap::new(),
         node: node(place),
         expect: Outcome::Ok,
+        is_recovery: false,
         meta: BTreeMap::new(),
     }
 }

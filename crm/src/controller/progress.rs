@@ -90,14 +90,6 @@ impl Controller {
         self.multicast(&Message::Planned { ring, outlook });
     }
 
-    /// Reports that this node is behind the ring. It would read its own message too late.
-    pub(crate) fn report_behind(&mut self) {
-        if let Some(ring) = self.ring() {
-            self.multicast(&Message::Behind { ring });
-            self.outputs.push(ControllerOutput::Behind(self.me.clone()));
-        }
-    }
-
     pub(super) fn on_planned(&mut self, from: &NodeId, outlook: Outlook) {
         let ControllerPhase::Synced(synced) = &mut self.phase else { return };
         if synced.dc == *from {

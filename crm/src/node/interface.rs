@@ -177,8 +177,6 @@ pub enum Input {
     ServiceChanged(ResourceId),
     /// The host of this node is short of resources: the node must start fewer invocations at once for this time.
     Strained(Duration),
-    /// Many events of the ring have waited long for this node. Repeated every 100 ms while that lasts.
-    Behind,
     /// The watchdog that resets this node was armed or disarmed.
     Watchdog {
         /// Timeout of the watchdog; `None` if it is disarmed.

@@ -126,6 +126,7 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             params: definition.params,
             node: node.clone(),
             expect: Outcome::from_code(action.expected.exit_code()),
+            is_recovery: false,
             meta: self.notices.agent_metadata(self.facts, at, action),
         };
         Ok((operation, fingerprint))

@@ -8,7 +8,7 @@
 use super::OwedNotifications;
 use super::last_notifications::LastNotifications;
 use super::stages::Stages;
-use crate::schedule::{ActionId, ActionKind, Graph};
+use crate::schedule::{ActionId, ActionKind, Graph, performed};
 use cib::{ChangeNews, Cib, CibChange};
 use config::{NodeId, ResourceId};
 use fencing::{OnAttempt, OnCall};
@@ -83,6 +83,22 @@ impl Engine {
         self.graph = graph.into();
         self.stages = Stages::new(&self.graph);
         self.orders.clear();
+    }
+
+    /// Lets the operations of services that are down pass other work, with all that they wait for.
+    pub(crate) fn prefer_recoveries(&mut self, is_down: impl Fn(&ResourceId) -> bool) {
+        let own = self
+            .graph
+            .actions
+            .iter()
+            .filter(|it| performed(&it.kind).is_some_and(|it| it.interval.is_none() && is_down(&it.resource)));
+        let mut next = Vec::from_iter(own.map(|it| it.id));
+        while let Some(place) = next.pop().map(|it| it.0 as usize) {
+            if !self.stages.is_recovery(place) {
+                self.stages.mark_recovery(place);
+                next.extend(&self.graph.actions[place].after);
+            }
+        }
     }
 
     /// Drops the graph.
@@ -180,7 +196,8 @@ impl Engine {
                     self.orders.insert(id, (action.id, operation.expect));
                     self.orders_said.insert(id);
                     self.last.record_order(id, operation);
-                    commands.push(TransitionCommand::Order(id, operation.clone(), fingerprint.clone()));
+                    let operation = Operation { is_recovery: self.stages.is_recovery(place), ..operation.clone() };
+                    commands.push(TransitionCommand::Order(id, operation, fingerprint.clone()));
                 }
             },
             ActionKind::ClearFailures { node, resource } => {

@@ -31,16 +31,20 @@ struct StagedAction {
     lane: usize,
     /// `false` for marks, which are not included in the number of waiting actions.
     counts: bool,
+    /// `false` for a recovery, which comes before other actions that are ready.
+    can_wait: bool,
 }
 
 /// Actions on one node, of which only a limited number runs at once. The first lane contains all actions that call no
 /// resource agent.
 #[derive(Debug)]
 struct Lane {
-    /// Actions that only wait for a free slot in the lane.
-    ready: BTreeSet<usize>,
+    /// Actions that only wait for a free slot in the lane, by [`StagedAction::can_wait`] and index.
+    ready: BTreeSet<(bool, usize)>,
     begun: usize,
     limit: usize,
+    /// Additional slots for recoveries, because slow operations may have taken all others.
+    reserve: usize,
     node: Option<NodeId>,
 }
 
@@ -58,7 +62,7 @@ pub(super) struct Stages {
 impl Stages {
     /// Creates the initial state, in which all actions are waiting.
     pub(super) fn new(graph: &Graph) -> Stages {
-        let lane = |node, limit| Lane { ready: BTreeSet::new(), begun: 0, limit, node };
+        let lane = |node, limit| Lane { ready: BTreeSet::new(), begun: 0, limit, reserve: MAX_PER_NODE, node };
         let mut lanes = vec![lane(None, usize::MAX)];
         let mut nodes: BTreeMap<&NodeId, usize> = BTreeMap::new();
         let mut entries = Vec::with_capacity(graph.actions.len());
@@ -76,7 +80,14 @@ impl Stages {
                 | ActionKind::Mark { .. } => 0,
             };
             let counts = !matches!(action.kind, ActionKind::Mark { .. });
-            entries.push(StagedAction { stage: Stage::Waiting, awaited: 0, next: Vec::new(), lane, counts });
+            entries.push(StagedAction {
+                stage: Stage::Waiting,
+                awaited: 0,
+                next: Vec::new(),
+                lane,
+                counts,
+                can_wait: true,
+            });
         }
         for (place, action) in graph.actions.iter().enumerate() {
             for before in &action.after {
@@ -90,7 +101,7 @@ impl Stages {
             }
         }
         for (place, entry) in entries.iter().enumerate().filter(|(_, entry)| entry.awaited == 0) {
-            lanes[entry.lane].ready.insert(place);
+            lanes[entry.lane].ready.insert((true, place));
         }
         let waiting = entries.iter().filter(|entry| entry.counts).count();
         Stages { entries, lanes, begun: 0, done: 0, waiting }
@@ -120,17 +131,33 @@ impl Stages {
         self.entries[place].stage == Stage::Begun
     }
 
+    pub(super) fn is_recovery(&self, place: usize) -> bool {
+        !self.entries[place].can_wait
+    }
+
+    pub(super) fn mark_recovery(&mut self, place: usize) {
+        self.entries[place].can_wait = false;
+        let ready = &mut self.lanes[self.entries[place].lane].ready;
+        if ready.remove(&(true, place)) {
+            ready.insert((false, place));
+        }
+    }
+
     /// Sets the maximum number of actions in progress for each node.
     pub(super) fn limit_nodes(&mut self, limit: impl Fn(&NodeId) -> usize) {
-        self.lanes.iter_mut().for_each(|lane| lane.limit = lane.node.as_ref().map_or(lane.limit, &limit));
+        self.lanes
+            .iter_mut()
+            .for_each(|lane| (lane.limit, lane.reserve) = (lane.node.as_ref().map_or(lane.limit, &limit), 0));
     }
 
     /// Returns the first action that can start, unless `limit` actions are in progress. It calls a resource agent
     /// only with `may_order`.
     pub(super) fn next_ready(&self, limit: usize, may_order: bool) -> Option<usize> {
-        let free = if may_order { &self.lanes[..] } else { self.lanes.get(..1)? };
-        let free = free.iter().filter(|lane| self.begun < limit && lane.begun < lane.limit);
-        free.filter_map(|lane| lane.ready.first().copied()).min()
+        let lanes = if may_order { &self.lanes[..] } else { self.lanes.get(..1)? };
+        let has_slot =
+            |lane: &Lane, can_wait| lane.begun.saturating_sub(if can_wait { 0 } else { lane.reserve }) < lane.limit;
+        let first = lanes.iter().filter_map(|lane| lane.ready.first().filter(|it| has_slot(lane, it.0)));
+        first.min().filter(|_| self.begun < limit).map(|(_, place)| *place)
     }
 
     /// Marks an action as started.
@@ -161,14 +188,14 @@ impl Stages {
             let Some(awaited) = entry.awaited.checked_sub(1) else { continue };
             entry.awaited = awaited;
             if awaited == 0 && entry.stage == Stage::Waiting {
-                self.lanes[entry.lane].ready.insert(next);
+                self.lanes[entry.lane].ready.insert((entry.can_wait, next));
             }
         }
     }
 
     fn leave_waiting(&mut self, place: usize) {
         let entry = &self.entries[place];
-        self.lanes[entry.lane].ready.remove(&place);
+        self.lanes[entry.lane].ready.remove(&(entry.can_wait, place));
         self.waiting -= usize::from(entry.counts);
     }
 }

@@ -131,11 +131,19 @@ impl Mailbox {
 
     /// Queues a message for the ring.
     pub(crate) fn multicast(&self, message: Bytes) -> Result<(), MulticastError> {
+        self.push_message(self.lock(), message)
+    }
+
+    /// Queues a message if that is possible at once.
+    pub(crate) fn try_multicast(&self, message: Bytes) {
+        let _ = self.inner.try_lock().map(|inner| self.push_message(inner, message));
+    }
+
+    fn push_message(&self, mut inner: MutexGuard<'_, Inner>, message: Bytes) -> Result<(), MulticastError> {
         let len = message.len();
         if len > MAX_MESSAGE {
             return Err(MulticastError::TooLong(len));
         }
-        let mut inner = self.lock();
         if inner.ended {
             return Err(MulticastError::Ended);
         }

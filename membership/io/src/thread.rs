@@ -254,6 +254,12 @@ impl RingHandle {
         self.mailbox.multicast(message)
     }
 
+    /// Returns a function like [`RingHandle::multicast`] for `on_event`. It drops a message instead of waiting.
+    pub fn lossy_sender(&self) -> impl Fn(bytes::Bytes) + Send + Sync + use<> {
+        let mailbox = Arc::clone(&self.mailbox);
+        move |message| mailbox.try_multicast(message)
+    }
+
     /// Applies new settings. The view changes only if a member was removed. New connections replace the old ones
     /// without interruption, and old addresses of this node stay open until no peer uses them. Blocks while resolving
     /// this node's own addresses that are not in `reserved`.

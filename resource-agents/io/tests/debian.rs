@@ -33,6 +33,7 @@ fn dummy(name: OperationName, params: &[(&str, &str)]) -> Operation {
         params: params.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect(),
         node: NodeId::new("alpha").unwrap(),
         expect: Outcome::Ok,
+        is_recovery: false,
         meta: [].into(),
     }
 }

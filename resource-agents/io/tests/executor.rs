@@ -74,6 +74,7 @@ impl Node {
 fn service(name: OperationName, check: &str, pid: &Path) -> Operation {
     let pid = pid.display();
     Operation {
+        is_recovery: false,
         resource: ResourceId::new("service").unwrap(),
         agent: AgentRef::Command(CommandLines {
             // The service runs in the background and keeps the output of the start command open.

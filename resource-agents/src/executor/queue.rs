@@ -24,6 +24,26 @@ pub(super) struct Queue {
     pub(super) monitors: BTreeMap<Duration, RecurringMonitor>,
 }
 
+/// Kind of paced operations. They wait only for others of their kind.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Lane {
+    /// Starts, stops and probes that a service with an outage waits for.
+    Recovery,
+    /// Other stops. A timeout would fence the node, so these never rely on a host that seems idle.
+    Stop,
+    /// Other starts and probes.
+    Start,
+}
+
+impl Lane {
+    pub(super) fn of(operation: &Operation) -> Option<Lane> {
+        let is_start = operation.name.brings_up() || operation.is_probe();
+        let lane =
+            if is_start { Lane::Start } else { (operation.name == OperationName::Stop).then_some(Lane::Stop)? };
+        Some(if operation.is_recovery { Lane::Recovery } else { lane })
+    }
+}
+
 /// An order that has not started.
 #[derive(Debug)]
 pub(super) struct WaitingOrder {
@@ -144,12 +164,9 @@ impl Queue {
         due.min()
     }
 
-    /// Returns `true` if a start, stop or probe waits, and nothing else waits or runs.
-    pub(super) fn is_paced(&self) -> bool {
-        let alone = self.waiting.front().filter(|_| self.running.is_none() && self.waiting.len() == 1);
-        alone
-            .map(|it| &it.operation)
-            .is_some_and(|it| it.name.brings_up() || it.name == OperationName::Stop || it.is_probe())
+    /// Returns the lane of the waiting order, if it is paced, and nothing else waits or runs.
+    pub(super) fn lane(&self) -> Option<Lane> {
+        Lane::of(&self.waiting.front().filter(|_| self.running.is_none() && self.waiting.len() == 1)?.operation)
     }
 
     /// Returns the time at which the next invocation could start.

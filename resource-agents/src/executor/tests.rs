@@ -76,6 +76,7 @@ fn operation(resource: &str, name: OperationName, interval: Option<Duration>) ->
         params: BTreeMap::new(),
         node: NodeId::new("alpha").unwrap(),
         expect: Outcome::Ok,
+        is_recovery: false,
         meta: BTreeMap::new(),
     }
 }
@@ -309,7 +310,7 @@ fn orders_are_paced_by_what_the_host_can_take() {
     let mut scenario = Scenario::new(1);
     assert_eq!(scenario.perform(1, start("a")), ["start 1 a start"]);
     assert_eq!(scenario.perform(2, start("b")), ["start 2 b start"]);
-    for (order, operation) in (3..).zip([start("c"), probe("d"), stop("e"), start("f"), start("g"), start("h")]) {
+    for (order, operation) in (3..).zip([start("c"), probe("d"), start("e"), start("f"), start("g"), start("h")]) {
         assert_eq!(scenario.perform(order, operation), [""; 0]);
     }
     assert_eq!(scenario.exits(1, 0), ["report 1 a start ok", "start 3 c start"]);
@@ -317,9 +318,14 @@ fn orders_are_paced_by_what_the_host_can_take() {
     assert_eq!(scenario.step(Input::Strained(MAX_ORDER_GAP + SECOND)), [""; 0]);
     assert_eq!(scenario.step(Input::Strained(SECOND)), [""; 0]);
     assert_eq!(scenario.executor.deadline(), Some(scenario.now + MAX_ORDER_GAP));
-    assert_eq!(scenario.sleep(MAX_ORDER_GAP), ["start 5 e stop"], "only one, before the cluster's deadline");
+    assert_eq!(scenario.sleep(MAX_ORDER_GAP), ["start 5 e start"], "only one, before the cluster's deadline");
     assert_eq!(scenario.perform(9, stop("h")), ["start 6 h start"], "a second order ends the delay");
     assert_eq!(scenario.sleep(SECOND), ["start 7 f start"], "the overload has ended");
+    assert_eq!(scenario.perform(10, Operation { is_recovery: true, ..start("i") }), ["start 8 i start"]);
+    assert_eq!(scenario.perform(11, stop("j")), ["start 9 j stop"]);
+    assert_eq!(scenario.perform(12, stop("k")), ["start 10 k stop"]);
+    assert_eq!(scenario.perform(13, stop("l")), [""; 0]);
+    assert_eq!(scenario.sleep(MIN_ORDER_GAP), ["start 11 g start"], "stops are paced without overload too");
 }
 
 #[test]
@@ -328,12 +334,12 @@ fn the_invocations_of_orders_are_bounded_too() {
     let most = 1 + MAX_EXTRA_ORDERS as u64;
     let first_timeout = scenario.now + TIMEOUT + REPORT_GRACE;
     for order in 1..=most {
-        assert_eq!(scenario.perform(order, stop(&format!("r{order}"))), [format!("start {order} r{order} stop")]);
+        assert_eq!(scenario.perform(order, start(&format!("r{order}"))), [format!("start {order} r{order} start")]);
         scenario.now += MIN_ORDER_GAP;
     }
-    assert_eq!(scenario.perform(most + 1, stop("last")), [""; 0]);
+    assert_eq!(scenario.perform(most + 1, start("last")), [""; 0]);
     assert_eq!(scenario.executor.deadline(), Some(first_timeout), "only overdue invocations");
-    assert_eq!(scenario.exits(1, 0), ["report 1 r1 stop ok".to_owned(), format!("start {} last stop", most + 1)]);
+    assert_eq!(scenario.exits(1, 0), ["report 1 r1 start ok".to_owned(), format!("start {} last start", most + 1)]);
 }
 
 #[test]

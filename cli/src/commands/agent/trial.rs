@@ -89,6 +89,7 @@ fn run_operation(
         params: params.clone(),
         node: NodeId::new("localhost").map_err(|error| bug(&error))?,
         expect: Outcome::Ok,
+        is_recovery: false,
         meta: BTreeMap::new(),
     };
     let invocation = match prepare_operation(&ocf_root(), &operation) {

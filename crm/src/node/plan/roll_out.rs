@@ -115,7 +115,11 @@ impl Step<'_> {
             Stage::Ended if now.rolled_back.is_some() => now.clone(),
             Stage::Ended => self.wait_for(now, LATE_FAILURE_MS)?,
             Stage::New if let Some(turn) = self.free_turn() => self.restart(&RollOut { turn, ..self.begin(now) }),
-            Stage::Restarting if let Some(next) = self.with_replacement(now) => next,
+            Stage::Restarting
+                if let Some(next) = self.with_replacement(now).or_else(|| self.with_late_successor(now)) =>
+            {
+                next
+            }
             Stage::Observing if !starting.is_disjoint(&now.updated) => now.with_stage(Stage::Restarting),
             Stage::Waiting | Stage::Emptying | Stage::Observing if let Some(next) = self.after_first_promotion(now) => {
                 next
@@ -209,6 +213,15 @@ impl Step<'_> {
         let spare = starts.difference(&now.updated).find(is_spare)?;
         let turn: BTreeSet<InstanceId> = now.turn.iter().filter(|id| *id != gone).chain([spare]).cloned().collect();
         Some(RollOut { turn, ..now.clone() }.with_turn_updated())
+    }
+
+    /// Returns the state in which the promoted role moves away, if it has got a successor while its restart waited.
+    fn with_late_successor(&self, now: &RollOut) -> Option<RollOut> {
+        let mut due = self.outdated().filter(|(id, it)| now.turn.contains(id) && it.change == ParameterChange::Restart);
+        let (_, primary) = due.find(|(_, it)| it.is_promoted && it.is_managed).filter(|_| now.obstacle.is_some())?;
+        let mut next = now.clone();
+        next.bans.insert((self.name.clone(), primary.node.clone()));
+        Some(self.without_harmful_bans(next)).filter(|it| it.bans.len() > now.bans.len())
     }
 
     /// Returns the state that waits for a successor, if the roll-out began before any instance offered promotion.

@@ -115,6 +115,11 @@ impl RunningServices {
         self.running.get(service).is_some_and(|it| !it.serving.is_empty())
     }
 
+    /// Returns `true` if the service of an instance has an outage.
+    pub(crate) fn is_down(&self, instance: &ResourceId) -> bool {
+        self.down.contains_key(instance.base_name())
+    }
+
     /// Returns the services that run or are about to run again, if these have changed since the last call.
     pub(crate) fn take_changed_places(&mut self, now: Moment) -> Option<ServicePlaces> {
         let mut places = std::mem::take(&mut self.has_changed).then(|| self.places.clone())?;

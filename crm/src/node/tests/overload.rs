@@ -1,28 +1,51 @@
 //! An overloaded member slows the cluster down, but does not stop it.
 
 use super::THREE;
-use super::cluster::{Cluster, apply, file, node, service};
-use crate::node::Input;
+use super::cluster::{Cluster, apply, file, resource, service};
+use api::control::ControlRequest;
 use api::summary::ClusterActivity;
 use std::time::Duration;
 
+fn services() -> String {
+    (0..30).map(|it| service(&format!("web{it}"))).collect()
+}
+
+fn report_behind(cluster: &mut Cluster) {
+    cluster.say("gamma", &crate::behind_report(cluster.nodes["gamma"].view().unwrap().ring.clone()));
+    cluster.settle();
+}
+
 #[test]
-fn the_dc_slows_down_while_a_member_is_behind() {
-    for slow in ["alpha", "gamma"] {
-        let mut cluster = Cluster::idle(THREE, "");
-        let services: String = (0..30).map(|it| service(&format!("web{it}"))).collect();
-        cluster.step(&node(slow), Input::Behind);
-        cluster.request("beta", apply(&file(THREE, &services)));
-        for _ in 0..10 {
-            cluster.step(&node(slow), Input::Behind);
-            cluster.pass(Duration::from_millis(100));
-        }
-        assert_eq!(cluster.ordered("beta", ""), 44);
-        let ClusterActivity::Busy(text) = cluster.summary("beta").activity else { panic!("the cluster is idle") };
-        assert!(text.contains(&format!("actions to go, slowed down by the load on {slow}")), "{text}");
-        cluster.run();
-        assert_eq!((cluster.summary("beta").activity, cluster.running.len()), (ClusterActivity::Idle, 30));
+fn orders_and_clients_slow_down_while_a_member_is_behind() {
+    let mut cluster = Cluster::idle(THREE, "");
+    report_behind(&mut cluster);
+    cluster.request("beta", apply(&file(THREE, &services())));
+    for _ in 0..10 {
+        report_behind(&mut cluster);
+        cluster.pass(Duration::from_millis(100));
     }
+    assert_eq!(cluster.ordered("beta", ""), 22);
+    let ClusterActivity::Busy(text) = cluster.summary("beta").activity else { panic!("the cluster is idle") };
+    assert!(text.contains("actions to go, slowed down by the load on gamma"), "{text}");
+    cluster.request("beta", ControlRequest::Cleanup { resource: Some(resource("web0")), node: None });
+    assert_eq!(cluster.next_message(), None);
+    cluster.run();
+    cluster.answer();
+    assert_eq!((cluster.summary("beta").activity, cluster.running.len()), (ClusterActivity::Idle, 30));
+}
+
+#[test]
+fn a_failover_passes_the_probes_of_other_resources() {
+    let mut cluster = Cluster::idle(THREE, &service("vip"));
+    let lost = cluster.place("vip").unwrap();
+    let others = Vec::from_iter((0..60).map(|it| format!("web{it}")));
+    cluster.hanging.extend(others.iter().map(|it| format!("check {it}")));
+    let rest: String = others.iter().map(|it| service(it)).collect();
+    cluster.ask("beta", apply(&file(THREE, &(rest + &service("vip")))));
+    cluster.lose(&lost);
+    cluster.pass(Duration::from_secs(5));
+    assert!(cluster.invocations.len() > 30, "the probes hang");
+    assert!(cluster.place("vip").is_some_and(|it| it != lost), "{}", cluster.last_events(20));
 }
 
 #[test]

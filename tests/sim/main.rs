@@ -90,7 +90,8 @@ const FAILED_ANSWER_SEEDS: &[u64] = &[
     880_002_926,
 ];
 /// Seeds that once failed with planned work.
-const FAILED_PLANNED_SEEDS: [u64; 27] = [
+const FAILED_PLANNED_SEEDS: [u64; 28] = [
+    900_000_035,
     841_000_010,
     820_002_792,
     821_000_272,

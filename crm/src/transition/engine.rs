@@ -7,7 +7,7 @@
 
 use super::OwedNotifications;
 use super::last_notifications::LastNotifications;
-use super::stages::Stages;
+use super::stages::{MAX_PER_NODE, Stages};
 use crate::schedule::{ActionId, ActionKind, Graph, performed};
 use cib::{ChangeNews, Cib, CibChange};
 use config::{NodeId, ResourceId};
@@ -160,13 +160,16 @@ impl Engine {
             0 => usize::MAX,
             limit => usize::try_from(limit).unwrap_or(usize::MAX),
         };
-        if let per_node @ 1.. = cib.config.properties.node_action_limit as usize {
-            // Orders of aborted transitions may still run.
-            self.stages.limit_nodes(|node| {
-                let pending = cib.status.nodes.get(node).into_iter().flat_map(cib::NodeStatus::pending);
-                let earlier = pending.filter(|(_, id, _)| !self.orders.contains_key(id));
-                per_node.saturating_sub(earlier.count())
-            });
+        // Orders of aborted transitions may still run.
+        let earlier = |node: &NodeId| {
+            let pending = cib.status.nodes.get(node).into_iter().flat_map(cib::NodeStatus::pending);
+            pending.filter(|(_, id, _)| !self.orders.contains_key(id)).count()
+        };
+        match cib.config.properties.node_action_limit as usize {
+            // Their results lead to the next graph, so one count is enough. If all hang, other work still proceeds.
+            0 if self.stages.has_begun() => {}
+            0 => self.stages.limit_nodes(|node| MAX_PER_NODE.saturating_sub(earlier(node)).max(1), MAX_PER_NODE),
+            per_node => self.stages.limit_nodes(|node| per_node.saturating_sub(earlier(node)), 0),
         }
         let (mut commands, most) = (Vec::new(), MAX_UNDELIVERED.min(self.orders_said.len().saturating_add(max_orders)));
         // An action that is done already may make others ready, so repeat until none is left.

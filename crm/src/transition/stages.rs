@@ -6,7 +6,7 @@ use config::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Default limit of concurrent orders for one node, so that none waits long in its executor.
-const MAX_PER_NODE: usize = 16;
+pub(super) const MAX_PER_NODE: usize = 16;
 
 /// Progress of an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -131,6 +131,11 @@ impl Stages {
         self.entries[place].stage == Stage::Begun
     }
 
+    /// Returns `true` if any action has started.
+    pub(super) fn has_begun(&self) -> bool {
+        self.begun + self.done > 0
+    }
+
     pub(super) fn is_recovery(&self, place: usize) -> bool {
         !self.entries[place].can_wait
     }
@@ -143,11 +148,11 @@ impl Stages {
         }
     }
 
-    /// Sets the maximum number of actions in progress for each node.
-    pub(super) fn limit_nodes(&mut self, limit: impl Fn(&NodeId) -> usize) {
+    /// Sets the maximum number of actions in progress for each node, and the `reserve` for recoveries.
+    pub(super) fn limit_nodes(&mut self, limit: impl Fn(&NodeId) -> usize, reserve: usize) {
         self.lanes
             .iter_mut()
-            .for_each(|lane| (lane.limit, lane.reserve) = (lane.node.as_ref().map_or(lane.limit, &limit), 0));
+            .for_each(|lane| (lane.limit, lane.reserve) = (lane.node.as_ref().map_or(lane.limit, &limit), reserve));
     }
 
     /// Returns the first action that can start, unless `limit` actions are in progress. It calls a resource agent

@@ -44,7 +44,7 @@ fn a_failover_passes_the_probes_of_other_resources() {
     cluster.ask("beta", apply(&file(THREE, &(rest + &service("vip")))));
     cluster.lose(&lost);
     cluster.pass(Duration::from_secs(5));
-    assert!(cluster.invocations.len() > 30, "the probes hang");
+    assert!((32..48).contains(&cluster.invocations.len()), "new plans must count the probes that hang");
     assert!(cluster.place("vip").is_some_and(|it| it != lost), "{}", cluster.last_events(20));
 }
 

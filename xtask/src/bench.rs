@@ -34,7 +34,7 @@ pub struct BenchOptions {
 #[derive(Subcommand)]
 enum Benchmark {
     /// Measure many remote nodes under three members (as root), and compare with Pacemaker
-    #[command(after_help = "[NODES]... [--token=SECONDS] [--no-peer]")]
+    #[command(after_help = "[NODES[xRESOURCES]]... [--token=SECONDS] [--no-peer]")]
     Remote(Forwarded),
     /// Measure the ring in network namespaces (as root), and corosync with encryption if it is installed
     Ring(RingOptions),

@@ -236,7 +236,9 @@ fn measure(manager: &dyn Manager, size @ Size { count, each }: Size) -> Result<[
         Ok::<_, String>(began.elapsed())
     };
     NODES.iter().try_for_each(|node| hosts.run(node, &["touch", "/run/begun"]).map(drop))?;
-    let start = format!("systemctl start --no-block {}", manager.units());
+    // The hosts may still be booting.
+    let start =
+        format!("for try in $(seq 50); do systemctl start --no-block {} && break; sleep 0.1; done", manager.units());
     let cold = timed(0, &|began| {
         NODES.iter().try_for_each(|node| hosts.run(node, &["sh", "-c", &start]).map(drop))?;
         (0..count).try_for_each(|at| wait_for_resources(&hosts, began, each, at, at))

@@ -381,6 +381,8 @@ fn check_cost_growth() -> Result<(), Failed> {
         let (mut few, mut many) = (u64::MAX, u64::MAX);
         let may = |few: u64| few * SIZE_RATIO as u64 * MAX_COST_RATIO;
         for _ in 0..MAX_MEASUREMENTS {
+            // A repeated plan would reuse the conversion of its input.
+            (small.cib.definitions.memo, large.cib.definitions.memo) = Default::default();
             few = few.min(plan_time_us(&small)?);
             many = many.min(plan_time_us(&large)?);
             if many < may(few) {

@@ -73,10 +73,15 @@ fn contains_password(text: &[u8]) -> bool {
 fn leaking_files(directory: &Path, written: bool, found: &mut Vec<String>) -> std::io::Result<()> {
     for entry in fs::read_dir(directory)? {
         let path = entry?.path();
-        let about = fs::symlink_metadata(&path)?;
+        let read = |about: fs::Metadata| Ok((if about.is_file() { fs::read(&path)? } else { Vec::new() }, about));
+        let (content, about) = match fs::symlink_metadata(&path).and_then(read) {
+            // The daemons rename and delete their temporary files.
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => continue,
+            other => other?,
+        };
         if about.is_dir() {
             leaking_files(&path, written, found)?;
-        } else if about.is_file() && contains_password(&fs::read(&path)?) {
+        } else if contains_password(&content) {
             let mode = about.permissions().mode() & 0o777;
             let is_version = path.parent().is_some_and(|directory| directory.ends_with(VERSIONS));
             let is_known = is_version || CLUSTER_FILES.iter().any(|name| path.ends_with(name));

@@ -180,3 +180,13 @@ fn constraints_that_cannot_be_applied_are_a_risk_on_every_member() {
         assert!(cluster.logged(name, EventKind::Alert).iter().any(|text| text == risk), "{name} did not announce it");
     }
 }
+
+#[test]
+fn a_second_copy_is_a_risk_although_earlier_summaries_had_none() {
+    let mut cluster = Cluster::idle(THREE, &(service("web") + "multiple-active = 'block'\n"));
+    assert_eq!(shown(&mut cluster, "alpha", RiskKind::RunsTwice).len(), 0);
+    cluster.running.extend(THREE.iter().map(|it| (node(it), "web".to_owned())));
+    cluster.ask("alpha", ControlRequest::Cleanup { resource: None, node: None });
+    cluster.run();
+    assert_eq!(shown(&mut cluster, "alpha", RiskKind::RunsTwice).len(), 1);
+}

@@ -52,7 +52,7 @@ pub struct Constraint {
 }
 
 /// Place of a constraint in the file.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 enum ConstraintPlace {
     /// In the table of a resource: section, resource, option, and the other resource or the node.
     Short(&'static str, String, &'static str, String),
@@ -225,6 +225,11 @@ impl Editor {
         match &constraint.place {
             ConstraintPlace::Row(at) => self.remove_row(constraint.list, *at),
             ConstraintPlace::Short(section, owner, key, other) => {
+                // `with-promoted` stands for two constraints. The other one gets a table of its own.
+                let is_other = |it: &Constraint| it.place == constraint.place && it.list != constraint.list;
+                if let Some(kept) = self.constraints().into_iter().find(is_other) {
+                    self.add_row(kept.list, kept.row);
+                }
                 let Some(table) = self.table_mut(section, owner) else { return };
                 if *key == "prefer" {
                     set_pairs(table, key, [(other.as_str(), "")]);
@@ -258,6 +263,13 @@ fn short_constraints(section: &'static str, owner: &str, table: &dyn TableLike) 
     }
     for other in text_list(table.get("after")) {
         add("order", "after", &other, vec![("first", text(&other)), ("then", text(owner))]);
+    }
+    for other in text_list(table.get("with-promoted")) {
+        let options = vec![("dependent", text(owner)), ("primary", text(&other)), ("primary-role", text("promoted"))];
+        add("colocation", "with-promoted", &other, options);
+        let mut options = vec![("first", text(&other)), ("first-action", text("promote"))];
+        options.extend([("then", text(owner)), ("then-action", text("start"))]);
+        add("order", "with-promoted", &other, options);
     }
     found
 }

@@ -8,6 +8,9 @@ use crate::table::{remove_row, remove_text, rows, rows_mut, set_value, text_list
 use crate::words::CommandWords;
 use toml_edit::{Item, TableLike, Value};
 
+/// Short forms of constraints that name another resource.
+const SHORT_RELATIONS: [&str; 3] = ["with", "after", "with-promoted"];
+
 impl Editor {
     /// Deletes a resource, group, clone or tag, and everything that requires it: its clone, its constraints,
     /// its jobs, and groups and tags that become empty.
@@ -48,8 +51,9 @@ impl Editor {
         for section in RESOURCE_SECTIONS {
             for owner in self.names(section) {
                 if let Some(table) = self.table_mut(section, &owner) {
-                    remove_text(table, "with", name);
-                    remove_text(table, "after", name);
+                    for key in SHORT_RELATIONS {
+                        remove_text(table, key, name);
+                    }
                 }
             }
         }
@@ -92,7 +96,7 @@ impl Editor {
         for section in RESOURCE_SECTIONS {
             for owner in self.names(section) {
                 let Some(table) = self.table_mut(section, &owner) else { continue };
-                ["with", "after"].iter().for_each(|key| rename_text(table, key, old, new));
+                SHORT_RELATIONS.iter().for_each(|key| rename_text(table, key, old, new));
             }
         }
         for list in CONSTRAINT_LISTS {

@@ -496,3 +496,14 @@ fn a_guest_follows_its_renamed_resource() {
     let text = format!("{FILE}\n[nodes.vm]\naddresses = [\"10.0.0.99\"]\nrole = \"remote\"\nguest-of = \"db\"\n");
     assert!(apply_to(&text, FileChange::RenameResource(words("db data"))).contains("guest-of = \"data\""));
 }
+
+#[test]
+fn one_half_of_with_promoted_stays_when_the_other_is_deleted() {
+    let file = FILE.replace("after = \"db\"", "with-promoted = \"db\"")
+        + "[clones.dbs]\nresource = \"db\"\npromotable = true\n";
+    let mut editor = Editor::parse(&file).expect("the file is valid");
+    let sentences = |editor: &Editor| Vec::from_iter(editor.constraints().into_iter().map(|it| it.sentence));
+    let before = sentences(&editor);
+    editor.delete_constraints(&words("colocation-web-db")).expect("it exists");
+    assert_eq!(sentences(&editor), [before[2].clone(), before[1].clone()]);
+}

@@ -259,7 +259,7 @@ pub(crate) static SET: Section = Section {
     later: &[],
 };
 
-const SHORT_FORMS: [Opt; 4] = [
+const SHORT_FORMS: [Opt; 5] = [
     Opt::new(
         "prefer",
         ValueKind::Scores,
@@ -285,6 +285,13 @@ const SHORT_FORMS: [Opt; 4] = [
         "This resource runs only on the node of these resources or groups. Short for \
          `[[colocation]]`.",
     ),
+    Opt::new(
+        "with-promoted",
+        ValueKind::Names(ReferenceKind::Resource),
+        OptionDefault::Unset("none"),
+        "This resource runs only with the promoted instance of these clones. It starts after the promotion, and stops \
+         before the demotion. Short for a `[[colocation]]` and an `[[order]]`.",
+    ),
 ];
 
 const AGENT: Opt = Opt::new(
@@ -292,7 +299,8 @@ const AGENT: Opt = Opt::new(
     ValueKind::Text,
     OptionDefault::Unset("none; alternatives are `run`, `image`, or `start` with `stop` and `check`"),
     "Agent of the resource: `\"ocf:PROVIDER:TYPE\"`, such as `\"ocf:heartbeat:pgsql\"`; a systemd unit, \
-     `\"systemd:UNIT\"`, such as `\"systemd:nginx\"` or `\"systemd:backup.timer\"`; or `\"address\"`, a virtual IP \
+     `\"systemd:UNIT\"`, such as `\"systemd:nginx\"` or `\"systemd:backup.timer\"`; `\"postgresql\"`, a \
+     [replicated database](postgresql.md); or `\"address\"`, a virtual IP \
      address (`params = { ip = \"10.0.0.50\" }`). With `image`: an OCF agent in the image, which runs inside the \
      container.",
 )
@@ -453,6 +461,7 @@ pub(crate) static RESOURCE: Section = Section {
         SHORT_FORMS[1],
         SHORT_FORMS[2],
         SHORT_FORMS[3],
+        SHORT_FORMS[4],
     ],
     shared: META,
     later: &[
@@ -488,6 +497,7 @@ pub(crate) static CLONE: Section = Section {
         SHORT_FORMS[1],
         SHORT_FORMS[2],
         SHORT_FORMS[3],
+        SHORT_FORMS[4],
         INSTANCES[0],
         INSTANCES[1],
         INSTANCES[2],
@@ -617,6 +627,7 @@ pub(crate) static GROUP: Section = Section {
         SHORT_FORMS[1],
         SHORT_FORMS[2],
         SHORT_FORMS[3],
+        SHORT_FORMS[4],
     ],
     shared: META,
     later: &[("clone", "option to clone a group in its own table: add [clones.NAME] with resource = \"...\"")],

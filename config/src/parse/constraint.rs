@@ -1,4 +1,4 @@
-//! Parser of `[[location]]`, `[[colocation]]`, `[[order]]`, `[[ticket]]`, and of `prefer`, `avoid`, `with`, `after`.
+//! Parser of `[[location]]`, `[[colocation]]`, `[[order]]`, `[[ticket]]`, and of their short forms, such as `after`.
 
 use super::fields::Fields;
 use super::value::Located;
@@ -83,24 +83,30 @@ impl Drafts {
             };
             self.locations.push((node.span.clone(), location));
         }
-        for other in fields.texts("with") {
-            let colocation = Colocation {
-                id: origin_id("with", other, report),
-                score: Score::MANDATORY,
-                dependent: of.to_owned(),
-                primary: other.value.to_owned(),
-                ..Colocation::default()
-            };
-            self.colocations.push((other.span.clone(), colocation));
+        for (word, primary_role) in [("with", None), ("with-promoted", Some(Role::Promoted))] {
+            for other in fields.texts(word) {
+                let colocation = Colocation {
+                    id: origin_id(word, other, report),
+                    score: Score::MANDATORY,
+                    dependent: of.to_owned(),
+                    primary: other.value.to_owned(),
+                    primary_role,
+                    ..Colocation::default()
+                };
+                self.colocations.push((other.span.clone(), colocation));
+            }
         }
-        for other in fields.texts("after") {
-            let order = OrderConstraint {
-                id: origin_id("after", other, report),
-                first: other.value.to_owned(),
-                then: of.to_owned(),
-                ..OrderConstraint::default()
-            };
-            self.orders.push((other.span.clone(), order));
+        for (word, first_action) in [("after", OrderAction::Start), ("with-promoted", OrderAction::Promote)] {
+            for other in fields.texts(word) {
+                let order = OrderConstraint {
+                    id: origin_id(word, other, report),
+                    first: other.value.to_owned(),
+                    first_action,
+                    then: of.to_owned(),
+                    ..OrderConstraint::default()
+                };
+                self.orders.push((other.span.clone(), order));
+            }
         }
     }
 }

@@ -77,7 +77,7 @@ impl Intent {
             if rng.u32(0..4) == 0 {
                 unit.after.insert(other.name.clone(), role);
             }
-            if rng.u32(0..8) == 0 && unit.with.is_empty() {
+            if rng.u32(0..8) < (if role == Role::Promoted { 5 } else { 1 }) && unit.with.is_empty() {
                 unit.with.insert(other.name.clone(), role);
             }
             if rng.u32(0..8) == 0 {

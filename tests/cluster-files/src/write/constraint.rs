@@ -10,10 +10,16 @@ use crate::table::{inline, quoted};
 impl Writer<'_> {
     pub(super) fn write_constraints(&mut self) {
         for unit in &self.intent.units {
-            for (first, role) in &unit.after {
+            let is_short = |(name, _): &(&String, &Role)| {
+                [unit.with.get(*name), unit.after.get(*name)] == [Some(&Role::Promoted); 2]
+            };
+            for (primary, _) in unit.with.iter().filter(is_short) {
+                self.file.table(&unit_table(unit)).add("with-promoted", quoted(primary));
+            }
+            for (first, role) in unit.after.iter().filter(|it| !is_short(it)) {
                 self.write_order(unit, first, *role);
             }
-            for (primary, role) in &unit.with {
+            for (primary, role) in unit.with.iter().filter(|it| !is_short(it)) {
                 self.write_colocation(unit, primary, *role);
             }
             for (first, kind) in &unit.loosely_after {

@@ -22,6 +22,7 @@ mod pause;
 mod removed;
 mod restart;
 mod settings;
+mod slow_instances;
 mod status;
 mod takeover;
 mod unprobed;

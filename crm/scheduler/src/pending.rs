@@ -22,11 +22,17 @@ use crate::situation::OperationStatus;
 use config::OperationName;
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Instances, by clone and node, for whose operations neither the other instances wait, nor the resources that depend
+/// on the promoted role.
+pub type PassedInstances = BTreeSet<(ResourceIx, NodeIx)>;
+
 /// Operation without a result.
 struct PendingOperation {
     resource: ResourceIx,
     node: NodeIx,
     operation: OperationName,
+    /// `true` for one of the [`PassedInstances`].
+    is_passed: bool,
 }
 
 impl PendingOperation {
@@ -57,13 +63,14 @@ pub fn waiting_actions(
     facts: &Facts<'_>,
     actions: &[ScheduledAction],
     answering: &BTreeSet<&str>,
+    passed: &PassedInstances,
 ) -> BTreeMap<usize, String> {
-    let orders = pending_operations(facts, answering);
+    let orders = pending_operations(facts, answering, passed);
     if orders.is_empty() {
         return BTreeMap::new();
     }
-    let same: BTreeMap<&str, &PendingOperation> =
-        orders.iter().rev().map(|order| (facts[order.resource].base.as_str(), order)).collect();
+    let mut same: BTreeMap<&str, Vec<&PendingOperation>> = BTreeMap::new();
+    orders.iter().for_each(|order| same.entry(&facts[order.resource].base).or_default().push(order));
     let related = related_primitives(facts, &constraint::resolve(facts), &orders);
     let by_id: BTreeMap<&str, ResourceIx> =
         facts.all_resources().map(|resource| (facts[resource].id.as_str(), resource)).collect();
@@ -72,7 +79,8 @@ pub fn waiting_actions(
             return None;
         }
         let resource = *by_id.get(action.resource.as_deref()?)?;
-        if let Some(order) = same.get(facts[resource].base.as_str()) {
+        let delays = |it: &&&PendingOperation| !it.is_passed || action.node.as_ref() == Some(&facts[it.node].name);
+        if let Some(order) = same.get(facts[resource].base.as_str()).into_iter().flatten().find(delays) {
             return Some(order.describe(facts));
         }
         let here =
@@ -84,13 +92,23 @@ pub fn waiting_actions(
     actions.iter().enumerate().filter_map(|(at, action)| Some((at, because(action)?))).collect()
 }
 
-fn pending_operations(facts: &Facts<'_>, answering: &BTreeSet<&str>) -> Vec<PendingOperation> {
+fn pending_operations(
+    facts: &Facts<'_>,
+    answering: &BTreeSet<&str>,
+    passed: &PassedInstances,
+) -> Vec<PendingOperation> {
     let mut orders = Vec::new();
     for resource in facts.all_resources().filter(|resource| facts[*resource].is_primitive()) {
         for (node, history) in &facts[resource].history {
             let pending = history.operations.iter().filter(|it| it.status == OperationStatus::Pending);
             let pending = pending.filter(|_| answering.contains(facts[*node].name.as_str()));
-            orders.extend(pending.map(|it| PendingOperation { resource, node: *node, operation: it.name }));
+            let is_passed = || facts.clone_of(resource).is_some_and(|clone| passed.contains(&(clone, *node)));
+            orders.extend(pending.map(|it| PendingOperation {
+                resource,
+                node: *node,
+                operation: it.name,
+                is_passed: is_passed(),
+            }));
         }
     }
     orders
@@ -124,6 +142,10 @@ fn related_primitives(
             let on = (side_by_side && facts[it.then].meta.interleave).then_some(order.node);
             let needed = if it.symmetry == OrderSymmetry::Inverse { it.then } else { it.first };
             if it.enough.is_some() && order.is_counted_by(it.first_task) && is_meant(needed) {
+                continue;
+            }
+            let own_task = if is_meant(it.first) { it.first_task } else { it.then_task };
+            if order.is_passed && matches!(own_task, Task::Promote | Task::Demote) {
                 continue;
             }
             match (is_meant(it.first), is_meant(it.then)) {

@@ -25,7 +25,7 @@ pub(super) struct CallBuilder<'c, 'a> {
     by_id: BTreeMap<&'c str, ResourceIx>,
     /// Name of each resource in histories, by resource index.
     recorded: Vec<Option<ResourceId>>,
-    notices: NotificationData,
+    pub(super) notices: NotificationData,
     /// Instances that the schedule starts or reloads, with their nodes.
     redefined: BTreeSet<(Option<String>, Option<String>)>,
 }

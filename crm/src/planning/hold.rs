@@ -62,8 +62,9 @@ pub(super) fn find_held_actions<'k>(
     schedule: &answer::Schedule,
     kinds: &'k [Result<ActionKind, String>],
     takeovers: &Takeovers<'k>,
+    passed: &pending::PassedInstances,
 ) -> HeldActions {
-    let waiting = pending::waiting_actions(facts, &schedule.actions, &reporting_members(situation, kinds));
+    let waiting = pending::waiting_actions(facts, &schedule.actions, &reporting_members(situation, kinds), passed);
     let mut actions = BTreeSet::new();
     let mut words = BTreeSet::new();
     let pauses = pause::planned_pauses(situation, facts, &schedule.actions, kinds);

@@ -6,6 +6,7 @@
 use config::{OperationName, Options};
 use scheduler::facts::Facts;
 use scheduler::index::ResourceIx;
+use scheduler::pending::PassedInstances;
 use scheduler::role::Role;
 use scheduler::schedule::{ExpectedResult, Schedule, ScheduledAction};
 use std::collections::BTreeMap;
@@ -64,6 +65,16 @@ impl NotificationData {
         let available = nodes.map(|node| node.name.as_str()).collect::<Vec<_>>().join(" ");
         let all = facts.nodes.iter().map(|node| node.name.as_str()).collect::<Vec<_>>().join(" ");
         NotificationData { of, available, all }
+    }
+
+    /// Removes instances from all lists. They get no notifications, so no agent may wait for them.
+    pub(super) fn leave_out(&mut self, facts: &Facts<'_>, passed: &PassedInstances) {
+        for (clone, node) in passed {
+            for list in self.of.get_mut(clone).into_iter().flat_map(BTreeMap::values_mut) {
+                let all = list.resources.drain(..).zip(list.nodes.drain(..));
+                (list.resources, list.nodes) = all.filter(|(_, on)| *on != facts[*node].name).unzip();
+            }
+        }
     }
 
     /// Returns the metadata for the agent of an action.

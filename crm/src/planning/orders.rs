@@ -2,13 +2,13 @@
 //! without reading the configuration.
 //!
 //! Orders that only a running cluster needs are added before the audit. After it, actions are only left out: those that
-//! must wait (see [`super::hold`]), with all that depend on them.
+//! must wait (see [`super::hold`]), with all that depend on them. Only [`slow_instances`] removes orders.
 
 use super::call::CallBuilder;
 use super::edge::add_order;
 use super::hold::{self, HeldActions};
 use super::takeover::{Takeovers, operations};
-use super::{Situation, removed};
+use super::{Situation, removed, slow_instances};
 use crate::schedule::{Action, ActionId, ActionKind, Graph, configured_name};
 use cib::{Cib, NodeState};
 use config::{NodeId, OperationName};
@@ -35,8 +35,10 @@ pub(super) struct AuditedPlan {
 
 /// Completes the orders of a schedule, audits it, and converts it.
 pub(super) fn build_graph(situation: &Situation<'_>, facts: &Facts<'_>, mut schedule: answer::Schedule) -> AuditedPlan {
+    let passed = slow_instances::find_passed(situation, facts, &schedule.actions);
     let convert = |schedule: &answer::Schedule| {
-        let calls = CallBuilder::new(situation, facts, schedule);
+        let mut calls = CallBuilder::new(situation, facts, schedule);
+        calls.notices.leave_out(facts, &passed);
         let convert = |it| (convert_action(situation, facts, &calls, it), action_reason(situation.cib, &calls, it));
         schedule.actions.iter().map(convert).unzip::<_, _, Vec<_>, Vec<_>>()
     };
@@ -54,7 +56,8 @@ pub(super) fn build_graph(situation: &Situation<'_>, facts: &Facts<'_>, mut sche
     let (kinds, causes) = if refused.is_empty() { (kinds, causes) } else { convert(&schedule) };
     let takeovers = if refused.is_empty() { takeovers } else { Takeovers::find(situation.cib, facts, &kinds) };
     schedule.warnings.extend(takeovers.warnings(&kinds));
-    let held = hold::find_held_actions(situation, facts, &schedule, &kinds, &takeovers);
+    slow_instances::remove_orders(facts, &passed, &mut schedule.actions);
+    let held = hold::find_held_actions(situation, facts, &schedule, &kinds, &takeovers, &passed);
     let mut places: Vec<Option<u32>> = Vec::with_capacity(kinds.len());
     let mut count = 0;
     for (at, kind) in kinds.iter().enumerate() {

@@ -357,3 +357,64 @@ fn a_standby_that_keeps_failing_does_not_delay_the_promotion_of_another() {
     assert_eq!(cluster.promoted, [(node("beta"), "many".to_owned())].into(), "{}", cluster.last_events(60));
     assert!(cluster.ordered("beta", "start many on gamma") < 12);
 }
+
+/// Returns a cluster with its primary on alpha, in which an operation of the standby on gamma takes minutes.
+fn with_slow_standby(options: &str, operation: &str) -> Cluster {
+    let slow = "operations = [{ name = \"start\", timeout = \"9m\" }, { name = \"stop\", timeout = \"9m\" },";
+    let clone = PROMOTABLE.replace("notify = true", options).replace("operations = [", slow);
+    let mut cluster =
+        Cluster::idle(THREE, &format!("{clone}{}with-promoted = \"all\"\n", super::cluster::service("vip")));
+    cluster.set_attribute("alpha", "master-many", Some("1000"));
+    cluster.set_attribute("beta", "master-many", Some("500"));
+    cluster.rest("alpha");
+    cluster.hanging.insert(format!("{operation} many on gamma"));
+    cluster.running.remove(&(node("gamma"), "many".to_owned()));
+    cluster.pass(Duration::from_secs(12));
+    cluster
+}
+
+#[test]
+fn a_slow_standby_does_not_delay_the_recovery_of_the_primary() {
+    for (options, operation) in [("", "start"), ("", "stop"), ("notify = true", "start"), ("notify = true", "stop")] {
+        let mut cluster = with_slow_standby(options, operation);
+        // The second failure needs the new monitor.
+        for _ in 0..2 {
+            cluster.running.remove(&(node("alpha"), "many".to_owned()));
+            cluster.promoted.clear();
+            cluster.pass(Duration::from_secs(13));
+            assert_eq!(promoted(&cluster), ["alpha"], "{options} {operation}\n{}", cluster.last_events(40));
+            assert_eq!(places(&cluster, "vip"), ["alpha"]);
+        }
+        let active = cluster.calls["promote many on alpha"].get("OCF_RESKEY_CRM_meta_notify_active_uname");
+        assert!(active.is_none_or(|it| !it.contains("gamma")), "{active:?}");
+        cluster.hanging.clear();
+        cluster.rest("alpha");
+        assert_eq!(places(&cluster, "many"), THREE);
+    }
+}
+
+#[test]
+fn a_failover_waits_for_a_start_only_if_the_agent_may_need_that_instance() {
+    for (options, expected) in [("", &["beta"][..]), ("notify = true", &[]), ("ordered = true", &[])] {
+        let mut cluster = with_slow_standby(options, "start");
+        cluster.lose("alpha");
+        cluster.pass(Duration::from_secs(10));
+        assert_eq!(promoted(&cluster), expected, "{options}\n{}", cluster.last_events(40));
+        assert_eq!(places(&cluster, "vip"), expected);
+    }
+}
+
+#[test]
+fn the_first_promotion_waits_for_all_starts_unless_the_instance_declines() {
+    let rest = PROMOTABLE.replace("notify = true", "") + &super::cluster::service("db") + "after = \"all\"\n";
+    let mut cluster = Cluster::new(THREE, &file(THREE, &rest));
+    cluster.hanging.insert("start many on gamma".to_owned());
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(5));
+    for (name, score, expected) in [("alpha", "10", &[][..]), ("gamma", "-1", &["alpha"])] {
+        cluster.set_attribute(name, "master-many", Some(score));
+        cluster.pass(Duration::from_secs(2));
+        assert_eq!(promoted(&cluster), expected, "{}", cluster.last_events(40));
+        assert_eq!(cluster.place("db"), None, "it starts after all instances");
+    }
+}

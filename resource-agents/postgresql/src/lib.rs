@@ -1,0 +1,34 @@
+//! Decisions of the agent `postgresql`. Its I/O is in `cli/src/postgresql`.
+//!
+//! # Why a promotion loses no acknowledged write
+//!
+//! A quorum of the cluster stores a [`Record`], which names the last primary and its synchronous standbys. Always:
+//!
+//! 1. The recorded primary has every acknowledged write.
+//! 2. If the record has standbys, one of them has every acknowledged write, on the recorded timeline.
+//! 3. Only one node ever writes to a timeline. Of two logs that end on one timeline, the longer contains the other.
+//!
+//! The cluster begins a promotion only when the old primary is demoted or fenced. Positions that are read after that
+//! therefore include all that their instances have ever confirmed. [`compare`] needs the position of the recorded
+//! primary (1), or those of all recorded standbys (2). It names the instance with the longest of these logs (3). The
+//! candidate fetches what it lacks from there, and so has every acknowledged write.
+//!
+//! Before it accepts writes, the candidate records itself, without standbys and with an unused timeline. This keeps all
+//! three statements true, even if it fails at once. [`Synchronous`] then adds and removes standbys in steps that keep
+//! (2) true. Only instances whose log has left the history of the running, recorded primary are rewound. By (1), they
+//! discard no acknowledged write.
+//!
+//! `model.rs` checks all sequences of these steps and of faults, up to a size.
+
+mod comparison;
+#[cfg(test)]
+mod model;
+mod position;
+mod synchronous;
+
+pub use comparison::{Comparison, Data, Record, compare};
+pub use position::{History, Lsn, Position};
+pub use synchronous::{Progress, Step, Synchronous};
+
+/// Names of nodes.
+pub type Nodes = std::collections::BTreeSet<config::NodeId>;

@@ -1,0 +1,110 @@
+//! Positions in the write-ahead log (WAL), and histories of timelines.
+
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+/// Log sequence number: a byte offset in the WAL.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Lsn(pub u64);
+
+impl Lsn {
+    /// Parses PostgreSQL's notation, such as `1/A0000D8`.
+    #[must_use]
+    pub fn parse(text: &str) -> Option<Lsn> {
+        let (high, low) = text.split_once('/')?;
+        let half = |digits| u32::from_str_radix(digits, 16).ok().map(u64::from);
+        Some(Lsn(half(high)? << 32 | half(low)?))
+    }
+}
+
+/// End of a log. Each promotion begins a higher timeline.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Position {
+    /// Timeline of the last byte.
+    pub timeline: u32,
+    /// Offset after the last byte.
+    pub lsn: Lsn,
+}
+
+impl Position {
+    /// Returns `true` if a log with this end certainly contains one with the `other`.
+    #[must_use]
+    pub fn contains(self, other: Position) -> bool {
+        self.timeline == other.timeline && self.lsn >= other.lsn
+    }
+
+    /// Returns the start of the segment with this file name; `None` for other files. `size` is in bytes.
+    #[must_use]
+    pub fn of_segment(name: &str, size: u64) -> Option<Position> {
+        let part = |at: usize| u32::from_str_radix(name.get(at..at + 8).filter(|_| name.len() == 24)?, 16).ok();
+        let lsn = (u64::from(part(8)?) << 32).checked_add(u64::from(part(16)?).checked_mul(size)?)?;
+        Some(Position { timeline: part(0)?, lsn: Lsn(lsn) })
+    }
+}
+
+impl fmt::Display for Position {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:X}/{:X} on timeline {}", self.lsn.0 >> 32, self.lsn.0 as u32, self.timeline)
+    }
+}
+
+/// Ends of all timelines of one log, oldest first.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct History(Vec<Position>);
+
+impl History {
+    /// Parses the file `TIMELINE.history` of a log with this end.
+    #[must_use]
+    pub fn parse(file: &str, end: Position) -> History {
+        let earlier = file.lines().filter_map(|line| {
+            let mut words = line.split_whitespace();
+            Some(Position { timeline: words.next()?.parse().ok()?, lsn: Lsn::parse(words.next()?)? })
+        });
+        History(earlier.chain([end]).collect())
+    }
+
+    /// Returns the timeline that has the byte at this offset, or else the last one.
+    #[must_use]
+    pub fn timeline_at(&self, lsn: Lsn) -> u32 {
+        self.0.iter().find(|end| end.lsn > lsn).or(self.0.last()).map_or(0, |end| end.timeline)
+    }
+
+    /// Returns the offset at which this log leaves the `primary`; `None` if that contains it.
+    #[must_use]
+    pub fn fork_from(&self, primary: &History) -> Option<Lsn> {
+        let end = *self.0.last()?;
+        let common = self.0.iter().zip(&primary.0).take_while(|(own, other)| own.timeline == other.timeline).last();
+        let fork = common.map_or(Lsn(0), |(own, other)| own.lsn.min(other.lsn));
+        (!primary.0.iter().any(|it| it.contains(end))).then_some(fork)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn at(timeline: u32, lsn: u64) -> Position {
+        Position { timeline, lsn: Lsn(lsn) }
+    }
+
+    #[test]
+    fn a_log_forks_where_the_first_of_the_two_leaves_their_last_common_timeline() {
+        let primary = History::parse("1\t0/10\tno recovery target specified\n\n2\t0/20\tno\n", at(4, 0x30));
+        for (file, end, fork) in [
+            ("", at(1, 0x10), None),
+            ("", at(1, 0x11), Some(0x10)),
+            ("1 0/10", at(2, 0x25), Some(0x20)),
+            ("1 0/10\n2 0/18", at(3, 0x19), Some(0x18)),
+            ("1 0/10\n2 0/20", at(4, 0x21), None),
+        ] {
+            assert_eq!(History::parse(file, end).fork_from(&primary), fork.map(Lsn), "{end}");
+        }
+    }
+
+    #[test]
+    fn names_of_segments_are_positions() {
+        let start = Position::of_segment("0000000A00000001000000FE", 16 << 20).map(|it| it.to_string());
+        assert_eq!(start.as_deref(), Some("1/FE000000 on timeline 10"));
+        assert_eq!(Position::of_segment("0000000A00000001000000FE.partial", 16 << 20), None);
+    }
+}

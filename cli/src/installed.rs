@@ -201,7 +201,8 @@ fn new_warning(text: &str, span: Range<usize>, message: String, hint: &str) -> P
 
 /// Returns the installed agents, by class.
 pub(crate) fn installed_agents() -> Result<BTreeMap<&'static str, Vec<String>>, scan::ScanError> {
-    let ocf = scan::ocf_agents(&ocf_root())?.iter().map(ToString::to_string).collect();
+    let mut ocf = Vec::from(config::OWN_AGENTS.map(str::to_owned));
+    ocf.extend(scan::ocf_agents(&ocf_root())?.iter().map(ToString::to_string));
     let others = scan::fence_agents(&fence_directories())?.into_iter();
     let fence = fencing::agent::BUILTIN_AGENTS.map(str::to_owned).into_iter().chain(others).collect();
     Ok([("resources", ocf), ("fence devices", fence)].into())

@@ -18,6 +18,7 @@ mod monitor;
 mod output;
 mod overview;
 mod picture;
+mod postgresql;
 mod render;
 mod report;
 mod reserved;
@@ -42,6 +43,12 @@ fn main() -> ExitCode {
         && command == "fence-agent"
     {
         return ExitCode::from(fence_agent::run(&name.to_string_lossy()));
+    }
+    if let [command, name, action] = &words[..]
+        && command == resource_agents::ocf::OWN_COMMAND
+        && name == postgresql::AGENT
+    {
+        return ExitCode::from(postgresql::run(&action.to_string_lossy()));
     }
     // DRBD calls `paceline drbd HANDLER`. The exit statuses of other commands have another meaning for it.
     if let [command, name] = &words[..]

@@ -49,7 +49,9 @@ pub mod written;
 
 pub use access::{Access, AccessRole, Principal};
 pub use address::{Address, AddressError};
-pub use agent::{AgentRef, CommandLines, Container, Engine, Program, Service, ServiceAddress};
+pub use agent::{
+    AgentRef, CommandLines, Container, Engine, OWN_AGENTS, OWN_PROVIDER, Program, Service, ServiceAddress, is_own_agent,
+};
 pub use alert::{Alert, AlertKind, AlertProgram, WEBHOOK_COMMAND};
 pub use arbiter::{Algorithm, Arbiter, format_fingerprint, parse_fingerprint};
 pub use change::{describe_rename, diff};

@@ -2,6 +2,7 @@
 
 mod derive;
 mod misplaced;
+mod replication;
 mod resource;
 mod risks;
 mod rows;

@@ -238,7 +238,7 @@ pub fn modification_times(directories: &[PathBuf]) -> Vec<Option<SystemTime>> {
 /// Returns the files that must exist for this agent.
 fn files(agent: &AgentRef, ocf_root: &Path) -> Vec<PathBuf> {
     match agent {
-        AgentRef::Ocf { provider, kind } => vec![ocf_root.join("resource.d").join(provider).join(kind)],
+        AgentRef::Ocf { provider, kind } => Vec::from_iter(resource_agents::ocf::script_path(ocf_root, provider, kind)),
         AgentRef::Command(lines) => {
             [&lines.start, &lines.stop, &lines.check].into_iter().filter_map(|line| program(line)).collect()
         }

@@ -71,7 +71,7 @@ fn default_realtime() -> bool {
 impl LocalConfig {
     /// Returns the configured directories of fence agents, and that of `paceline`, which contains the built-in ones.
     pub fn all_fence_directories(&self) -> Vec<PathBuf> {
-        let own = crate::tools::find_program().and_then(|program| program.parent().map(PathBuf::from));
+        let own = resource_agents_io::find_own_program().and_then(|program| program.parent().map(PathBuf::from));
         self.fence_agent_directories.iter().cloned().chain(own).collect()
     }
 

@@ -11,9 +11,6 @@ use std::io;
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 
-/// Name of the program that the links point to.
-const PROGRAM: &str = "paceline";
-
 /// Search path after the directory of links. Agents expect the `sbin` directories.
 const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
@@ -29,7 +26,8 @@ const EXTRA_PROGRAMS: [&str; 4] = ["clvmd", "cmirrord", "lvmconf", "sm-notify"];
 /// # Errors
 /// Fails if `paceline` is neither next to this program nor in [`PATH`], or if the links cannot be created.
 pub(crate) fn create_tools(state: &Path, socket: &Path) -> Result<BTreeMap<String, String>, String> {
-    let program = find_program().ok_or_else(|| format!("{PROGRAM} is neither next to this program nor in {PATH}"))?;
+    let program = resource_agents_io::find_own_program()
+        .ok_or_else(|| format!("the program `paceline` is neither next to this one nor in {PATH}"))?;
     let make = |name: &str, links: BTreeMap<String, PathBuf>| {
         let directory = state.join(name);
         update_links(&directory, &links).map_err(|error| format!("cannot create {}: {error}", directory.display()))?;
@@ -52,14 +50,6 @@ pub(crate) fn create_tools(state: &Path, socket: &Path) -> Result<BTreeMap<Strin
         ("PACELINE_SOCKET".to_owned(), socket.display().to_string()),
     ]
     .into())
-}
-
-/// Returns the path of `paceline`.
-pub(crate) fn find_program() -> Option<PathBuf> {
-    let own = std::env::current_exe().ok();
-    let beside = own.as_deref().and_then(Path::parent).map(|directory| directory.join(PROGRAM));
-    let usual = PATH.split(':').map(|directory| Path::new(directory).join(PROGRAM));
-    beside.into_iter().chain(usual).find(|path| path.is_file())
 }
 
 /// Returns links from Pacemaker's commands to `program`.

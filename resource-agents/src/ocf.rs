@@ -33,10 +33,16 @@ pub const VALIDATE_ALL: &str = "validate-all";
 /// Timeout for [`VALIDATE_ALL`]. An operator waits for it.
 const VALIDATE_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// Returns the path of an OCF agent.
+/// Program that contains the [`config::OWN_AGENTS`].
+pub const OWN_PROGRAM: &str = "paceline";
+
+/// First argument of that program for these agents. Their name and the action follow.
+pub const OWN_COMMAND: &str = "resource-agent";
+
+/// Returns the path of an OCF agent; `None` if it is part of [`OWN_PROGRAM`].
 #[must_use]
-pub fn script_path(ocf_root: &Path, provider: &str, kind: &str) -> PathBuf {
-    ocf_root.join("resource.d").join(provider).join(kind)
+pub fn script_path(ocf_root: &Path, provider: &str, kind: &str) -> Option<PathBuf> {
+    (!config::is_own_agent(provider, kind)).then(|| ocf_root.join("resource.d").join(provider).join(kind))
 }
 
 /// Returns the invocation that performs `operation` with the agent `ocf:PROVIDER:KIND`.
@@ -77,8 +83,7 @@ pub fn invocation(ocf_root: &Path, provider: &str, kind: &str, operation: &Opera
         let level = operation.params.get(CHECK_LEVEL).map_or("0", String::as_str);
         env.insert(CHECK_LEVEL.to_owned(), level.to_owned());
     }
-    let invocation =
-        agent_invocation(script_path(ocf_root, provider, kind), operation.name.as_str(), env, operation.timeout);
+    let invocation = agent_invocation((ocf_root, provider, kind), operation.name.as_str(), env, operation.timeout);
     Ok(Invocation { lasting: leftover_policy(operation), ..invocation })
 }
 
@@ -92,11 +97,11 @@ pub fn validate_invocation(
     kind: &str,
     start: &Operation,
 ) -> Result<Invocation, String> {
-    let Invocation { program, mut env, .. } = invocation(ocf_root, provider, kind, start)?;
+    let Invocation { mut env, .. } = invocation(ocf_root, provider, kind, start)?;
     env.insert("OCF_RESKEY_CRM_meta_name".to_owned(), VALIDATE_ALL.to_owned());
     // In OCF 1.1, this level includes the checks of the host.
     env.insert(CHECK_LEVEL.to_owned(), "10".to_owned());
-    Ok(agent_invocation(program, VALIDATE_ALL, env, VALIDATE_TIMEOUT))
+    Ok(agent_invocation((ocf_root, provider, kind), VALIDATE_ALL, env, VALIDATE_TIMEOUT))
 }
 
 /// Returns the policy for processes that an agent leaves running. Some agents start their server only when they promote
@@ -122,15 +127,24 @@ fn leftover_policy(operation: &Operation) -> LeftoverPolicy {
 #[must_use]
 pub fn meta_data_invocation(ocf_root: &Path, provider: &str, kind: &str) -> Invocation {
     agent_invocation(
-        script_path(ocf_root, provider, kind),
+        (ocf_root, provider, kind),
         "meta-data",
         base_environment(ocf_root, provider, kind, "meta-data"),
         META_DATA_TIMEOUT,
     )
 }
 
-fn agent_invocation(program: PathBuf, action: &str, env: BTreeMap<String, String>, timeout: Duration) -> Invocation {
-    Invocation { env, ..Invocation::new(program, vec![action.to_owned()], timeout) }
+fn agent_invocation(
+    (ocf_root, provider, kind): (&Path, &str, &str),
+    action: &str,
+    env: BTreeMap<String, String>,
+    timeout: Duration,
+) -> Invocation {
+    let (program, arguments) = match script_path(ocf_root, provider, kind) {
+        Some(script) => (script, vec![action]),
+        None => (OWN_PROGRAM.into(), vec![OWN_COMMAND, kind, action]),
+    };
+    Invocation { env, ..Invocation::new(program, arguments.into_iter().map(str::to_owned).collect(), timeout) }
 }
 
 fn base_environment(ocf_root: &Path, provider: &str, kind: &str, instance: &str) -> BTreeMap<String, String> {

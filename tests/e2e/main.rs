@@ -2,8 +2,8 @@
 //!
 //! One program with several modes. Called as `fence_hosts`, it is the fence agent of the test hosts, and as
 //! `drawn/Service` the agent of random cluster files. With `host-init` it is the first process of a test host. With
-//! `chaos` it injects random faults, with `remote`, `speed`, `stacks` or `status` it measures. Otherwise it runs the
-//! tests.
+//! `chaos` it injects random faults, with `postgresql`, `remote`, `speed`, `stacks` or `status` it measures. Otherwise
+//! it runs the tests.
 
 // These tests use real clocks, sockets and processes, and print results.
 #![allow(clippy::disallowed_methods, clippy::disallowed_types, clippy::print_stdout, clippy::print_stderr)]
@@ -14,6 +14,7 @@ mod guides;
 mod harness;
 mod interfaces;
 mod nodes;
+mod postgresql;
 mod random;
 mod services;
 
@@ -30,6 +31,7 @@ use nodes::{
     addresses, arbiter, blackout, change, daemon_restart, disk, failover, joining, pause, reboot, recovery, releases,
     remote, remote_hosts, ring, terms,
 };
+use postgresql::{faults, guide};
 use random::{chaos, drawn};
 use services::{
     agent_calls, agents, broker, calls, database, drbd, jobs, network_managers as managers, ocf_contract, ownership,
@@ -50,6 +52,10 @@ fn main() -> ExitCode {
         Some("host-init") => return init::run(arguments.collect()),
         Some(runner::RUN_ONE) => {
             return runner::run_one(&[untimed_tests(), timed_tests()].concat(), &arguments.next().unwrap_or_default());
+        }
+        Some("postgresql") => return runner::exit_code(postgresql::bench::run()),
+        Some("chaos") if std::env::args().any(|it| it == "--postgresql") => {
+            return runner::exit_code(postgresql::random::run(&Vec::from_iter(arguments)));
         }
         Some("chaos") => return chaos::run(arguments),
         Some("remote") => return remote_speed::run(arguments),
@@ -122,6 +128,21 @@ fn untimed_tests() -> Vec<Test> {
         ("agents: results of Pacemaker's commands", Needs::Root(calls::FILES), calls::compare),
         ("agents: options of the installed agents", Needs::Files(agent_calls::FILES), agent_calls::supported),
         ("agents: PostgreSQL replication with PAF", Needs::Long(replication::FILES), replication::promotes),
+        ("postgresql: switchover and failover", Needs::Root(postgresql::FILES), faults::failover),
+        ("postgresql: the guide", Needs::Long(postgresql::FILES), guide::new_database),
+        ("postgresql: an existing database", Needs::Long(postgresql::FILES), guide::existing_database),
+        ("postgresql: faults of hosts", Needs::Long(postgresql::FILES), || faults::of_hosts("")),
+        ("postgresql: faults of instances", Needs::Long(postgresql::FILES), || faults::of_instances("")),
+        ("postgresql: a forced promotion", Needs::Long(postgresql::FILES), faults::forced),
+        ("postgresql: two instances", Needs::Long(postgresql::FILES), faults::two_instances),
+        ("postgresql: random faults", Needs::Long(postgresql::FILES), || postgresql::random::run(&[])),
+        ("postgresql 18: faults of hosts", Needs::Long(postgresql::FILES_18), || {
+            faults::with_version_18(faults::of_hosts)
+        }),
+        ("postgresql 18: faults of instances", Needs::Long(postgresql::FILES_18), || {
+            faults::with_version_18(faults::of_instances)
+        }),
+        ("Debian 13: faults of PostgreSQL's hosts", Needs::Debian13(postgresql::FILES), || faults::of_hosts("")),
         ("agents: validate-all", Needs::Nothing, ocf_contract::validation),
         ("agents: dampened attributes", Needs::Nothing, ocf_contract::dampening),
         ("agents: updated metadata", Needs::Nothing, ocf_contract::updated_agent),

@@ -33,6 +33,8 @@ pub struct BenchOptions {
 
 #[derive(Subcommand)]
 enum Benchmark {
+    /// Measure the write outages of PostgreSQL (as root), and compare with Patroni
+    Postgresql(Forwarded),
     /// Measure many remote nodes under three members (as root), and compare with Pacemaker
     #[command(after_help = "[NODES[xRESOURCES]]... [--token=SECONDS] [--no-peer]")]
     Remote(Forwarded),
@@ -92,6 +94,10 @@ trait System {
 /// Runs a benchmark. Returns `true` if all measurements succeeded and no limit was exceeded.
 pub fn run(options: &BenchOptions) -> Result<bool> {
     match &options.what {
+        Benchmark::Postgresql(words) => {
+            packages::install_missing(true);
+            words.bench("postgresql")
+        }
         Benchmark::Remote(words) => words.bench("remote"),
         Benchmark::Ring(options) => bench_ring(options),
         Benchmark::Scale(options) => scale::run(options),

@@ -46,7 +46,9 @@ enum XtaskCommand {
         [--nodes N] [--token MS] [--seconds N] [--loss PERCENT] [--saturated] [--rounds N] [--views N]")]
     Soak(Forwarded),
     /// Cause random failures and run operator commands in a cluster of real daemons
-    #[command(after_help = "[--minutes N] [--nodes 3|5] [--seed S] [--files]")]
+    #[command(
+        after_help = "[--minutes N] [--nodes 3|5] [--seed S] [--files] | --postgresql [--minutes N] [--seed S] [--version-18]"
+    )]
     Chaos(Forwarded),
     /// Test every decoder with mutated input
     #[command(after_help = "[--target NAME] [--minutes N] [--seed S] [--keep] | --target NAME --input FILE")]

@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 /// Package, possible paths of a file that it contains, and the subject of the tests that need it.
 type Package = (&'static str, &'static str, &'static str);
 
-const NEEDED: [Package; 33] = [
+const NEEDED: [Package; 34] = [
     ("libpam-systemd", "/usr/share/pam-configs/systemd", "login sessions"),
     ("openssh-server", "/usr/sbin/sshd", "`--cluster`, and a virtual machine"),
     ("iproute2", "/usr/sbin/ip /sbin/ip /bin/ip", "network namespaces"),
@@ -29,6 +29,7 @@ const NEEDED: [Package; 33] = [
     ("openssl", "/usr/bin/openssl", "Redfish boards"),
     ("systemd-container", "/usr/bin/systemd-nspawn", "a host with its own systemd"),
     ("postgresql-15", "/usr/lib/postgresql/15/bin/postgres", "a real database"),
+    ("python3-psycopg2", "/usr/lib/python3/dist-packages/psycopg2", "a client of that database"),
     ("drbd-utils", "/usr/lib/ocf/resource.d/linbit/drbd", "cluster files with DRBD"),
     ("kmod", "/usr/sbin/modprobe /sbin/modprobe", "managed file systems"),
     ("psmisc", "/usr/bin/fuser", "managed file systems"),
@@ -43,7 +44,10 @@ const NEEDED: [Package; 33] = [
 ];
 
 /// Packages for tests that only run with `--all`.
-const NEEDED_FOR_ALL: [Package; 22] = [
+const NEEDED_FOR_ALL: [Package; 25] = [
+    ("python3-etcd", "/usr/lib/python3/dist-packages/etcd", "Patroni"),
+    ("etcd-server", "/usr/bin/etcd", "Patroni"),
+    ("patroni", "/usr/bin/patroni", "Patroni"),
     ("python3-boto3", "/usr/lib/python3/dist-packages/boto3", "fencing in AWS"),
     ("rpm", "/usr/bin/rpmbuild", "the RPM"),
     ("gnupg", "/usr/bin/gpg", "the apt repository"),

@@ -8,7 +8,7 @@ use crate::failure::Failure;
 use crate::installed::{fence_directories, installed_agents, ocf_root};
 use crate::output::Style;
 use crate::render::text::{max_width, wrap};
-use config::{AgentRef, format_duration};
+use config::{AgentRef, OWN_AGENTS, OWN_PROVIDER, format_duration};
 use fencing::agent::BUILTIN_AGENTS;
 use resource_agents::Metadata;
 use resource_agents::metadata::{AgentParameter, ParameterKind};
@@ -74,6 +74,9 @@ pub(crate) fn run(command: &AgentCommand, context: &Context<'_>) -> Result<(), F
         }
         AgentCommand::Test { agent, params, how } => {
             let metadata = read_metadata(agent)?;
+            if OWN_AGENTS.contains(&agent.as_str()) {
+                return Err(Failure::refused(format!("cannot test {agent}: it only works in a cluster")));
+            }
             let ["ocf", provider, kind] = agent.split(':').collect::<Vec<_>>()[..] else {
                 let message = format!("cannot test {agent}: it is a fence agent");
                 return Err(Failure::refused(message).hint("see: paceline fencing test --help"));
@@ -88,6 +91,9 @@ fn read_metadata(agent: &str) -> Result<Metadata, Failure> {
     let parts: Vec<&str> = agent.split(':').collect();
     let invocation = match parts.as_slice() {
         ["ocf", provider, kind] => resource_agents::ocf::meta_data_invocation(&ocf_root(), provider, kind),
+        [name] if OWN_AGENTS.contains(name) => {
+            resource_agents::ocf::meta_data_invocation(&ocf_root(), OWN_PROVIDER, name)
+        }
         [name] if name.starts_with("fence_") || BUILTIN_AGENTS.contains(name) => {
             fencing::agent::metadata_invocation(name, &fence_directories())
         }

@@ -268,7 +268,16 @@ pub(crate) fn group_members(resources: &[ResourceSummary]) -> Vec<&ResourceSumma
 
 /// Returns the nodes with instances of a clone, such as "alpha (promoted), beta, gamma".
 fn instances(resource: &ResourceSummary) -> String {
-    let role = |node: &NodeId| if resource.promoted.contains(node) { " (promoted)" } else { "" };
+    let role = |node: &NodeId| match resource
+        .instances
+        .iter()
+        .filter(|it| it.node == *node)
+        .find_map(|it| it.replication.as_ref())
+    {
+        Some(replication) => format!(" ({replication})"),
+        None if resource.promoted.contains(node) => " (promoted)".to_owned(),
+        None => String::new(),
+    };
     resource.nodes.iter().map(|node| format!("{node}{}", role(node))).collect::<Vec<_>>().join(", ")
 }
 

@@ -67,6 +67,7 @@ fn resource(name: &str, group: Option<&str>, state: ResourceCondition, nodes: &[
         instances: nodes
             .iter()
             .map(|name| InstanceSummary {
+                replication: None,
                 node: node(name),
                 number: None,
                 state,

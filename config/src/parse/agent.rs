@@ -2,7 +2,9 @@
 
 use super::fields::Fields;
 use super::value::Located;
-use crate::agent::{AgentRef, CommandLines, Container, Engine, Program, Service, ServiceAddress};
+use crate::agent::{
+    AgentRef, CommandLines, Container, Engine, OWN_AGENTS, OWN_PROVIDER, Program, Service, ServiceAddress,
+};
 use crate::nearest::nearest_name;
 use crate::option::{GROUP, SET, TEMPLATE};
 use crate::report::Report;
@@ -276,6 +278,7 @@ fn parse_agent(text: &Located<&str>, report: &mut Report<'_>) -> AgentRef {
     let parts: Vec<&str> = text.value.splitn(4, ':').collect();
     let is_path = |name: &str| name.split('/').all(|part| part.is_empty() || is_plain(part));
     let unsupported = match parts.as_slice() {
+        [name] if OWN_AGENTS.contains(name) => return AgentRef::new("ocf", Some(OWN_PROVIDER), name),
         ["ocf", "pacemaker", "remote"] => {
             let hint = "add [nodes.NAME] with role = \"remote\"".to_owned();
             report.error(text.span.clone(), "a remote node needs no connection resource".to_owned(), Some(hint));
@@ -332,7 +335,7 @@ fn agent_error(text: &str, parts: &[&str]) -> (String, String) {
         }
         "systemd" => (format!("{text:?} is not a valid unit name"), "write \"systemd:nginx\"".to_owned()),
         _ => {
-            let near = nearest_name(class, ["ocf", "command", "systemd", "address", "service", "lsb"])
+            let near = nearest_name(class, ["ocf", "command", "systemd", "address", "postgresql", "service", "lsb"])
                 .map(|word| format!("did you mean \"{word}\"? "));
             let hint = "write \"ocf:PROVIDER:TYPE\", \"systemd:UNIT\", \"address\" or \"command\"";
             (format!("{text:?} is not an agent"), format!("{}{hint}", near.unwrap_or_default()))

@@ -2,6 +2,7 @@
 
 use crate::RefusedChange;
 use crate::control::Refusal;
+use crate::replication::{REPLICATION, Replication};
 use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -89,6 +90,12 @@ impl Attribute {
         !matches!(self.subject, AttributeTarget::Transient { .. })
     }
 
+    /// Returns `true` for a measurement that changes all the time, and therefore causes no event or alert.
+    #[must_use]
+    pub fn is_measurement(&self) -> bool {
+        self.name.starts_with(crate::replication::REPLICATION_LAG)
+    }
+
     /// Refuses reserved names, and names and values that are too long or have invalid characters.
     pub fn check_format(&self) -> Result<(), RefusedChange> {
         let refuse = |message: String| Err(RefusedChange::new(Refusal::Invalid, message, None));
@@ -169,6 +176,12 @@ impl fmt::Display for Attribute {
             AttributeTarget::Cluster => write!(f, "cluster: ")?,
             AttributeTarget::NodeUtilization { node } => write!(f, "utilization of {node}: ")?,
             AttributeTarget::ResourceUtilization { resource } => write!(f, "utilization of {resource}: ")?,
+        }
+        if let Some((service, value)) = name.strip_prefix(REPLICATION).zip(value.as_ref()) {
+            return match serde_json::from_str::<Replication>(value) {
+                Ok(replication) => write!(f, "{service} reports: {replication}"),
+                Err(_) => write!(f, "the primary of {service} has recorded its standbys"),
+            };
         }
         match value {
             // Events are shown to all roles.

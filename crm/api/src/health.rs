@@ -1,5 +1,6 @@
 //! Health of the cluster, and the problems that determine it.
 
+use crate::replication::ReplicationState;
 use crate::risk::RiskKind;
 use crate::summary::{NodeCondition, ResourceCondition, ResourceSummary, Summary, quorum_warning};
 
@@ -62,6 +63,14 @@ pub fn is_down(resource: &ResourceSummary) -> bool {
         }
         ResourceCondition::Failed | ResourceCondition::Blocked => true,
         ResourceCondition::Stopped if resource.note.is_some() => true,
+        _ if resource
+            .instances
+            .iter()
+            .flat_map(|it| &it.replication)
+            .any(|it| it.state == ReplicationState::Blocked) =>
+        {
+            true
+        }
         _ => resource.lacks_promoted || resource.outage.is_some() && resource.missing() > 0,
     }
 }

@@ -21,6 +21,7 @@ mod override_edit;
 mod readiness;
 mod reboot;
 mod refused_change;
+pub mod replication;
 mod revision;
 pub mod risk;
 pub mod summary;

@@ -182,6 +182,8 @@ pub enum RiskKind {
     Resource,
     /// A resource runs more often than allowed.
     RunsTwice,
+    /// A standby of a database does not replicate, or none can be promoted.
+    Replication,
     /// A kind that was added in a later release.
     #[serde(other)]
     Other,
@@ -189,7 +191,7 @@ pub enum RiskKind {
 
 impl RiskKind {
     /// All kinds that this release knows.
-    pub const ALL: [RiskKind; 20] = [
+    pub const ALL: [RiskKind; 21] = [
         RiskKind::Address,
         RiskKind::Alert,
         RiskKind::Arbiter,
@@ -210,6 +212,7 @@ impl RiskKind {
         RiskKind::Quorum,
         RiskKind::Resource,
         RiskKind::RunsTwice,
+        RiskKind::Replication,
     ];
 
     /// Returns the name of the kind in metrics and documents.
@@ -236,6 +239,7 @@ impl RiskKind {
             RiskKind::Quorum => "quorum",
             RiskKind::Resource => "resource",
             RiskKind::RunsTwice => "runs-twice",
+            RiskKind::Replication => "replication",
             RiskKind::Other => "other",
         }
     }

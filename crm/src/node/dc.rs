@@ -333,6 +333,11 @@ impl DcState {
                 name,
                 ..
             }) if !member.cib().definitions.reads_attribute(name) => Progress::Foreseen,
+            ChangeNews::Noted(Attribute { subject: AttributeTarget::Cluster, name, .. })
+                if name.starts_with(api::replication::REPLICATION) =>
+            {
+                Progress::Foreseen
+            }
             _ => self.engine.handle_news(news),
         };
         self.handle_progress(member, now, progress, false);

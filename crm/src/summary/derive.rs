@@ -70,7 +70,8 @@ pub(crate) fn summarize(
     let quorate = context.quorum.as_ref().is_some_and(|quorum| quorum.quorate);
     let nobody = || Quorum { expected: nobody.expected, needed: nobody.needed, ..Quorum::default() };
     let settings = settings_at(cib, context.wall_ms);
-    let (now, resources) = (settings.facts(), summarize_resources(cib, &settings, schedule, quorate));
+    let (now, mut resources) = (settings.facts(), summarize_resources(cib, &settings, schedule, quorate));
+    super::replication::add_replication(cib, &mut resources);
     let schedule = schedule.map(|it| &**it);
     let roll_outs = cib.durable.roll_outs.iter().filter(|(_, it)| it.is_running());
     let shown =

@@ -101,6 +101,7 @@ fn summarize_instance(
     let state = resource_state(std::slice::from_ref(place));
     Some(InstanceSummary {
         node: node.clone(),
+        replication: None,
         number: id.instance_number(),
         state,
         promoted: history.is_promoted() && history.pending.values().all(|it| it.key.name != OperationName::Demote),

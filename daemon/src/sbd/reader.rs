@@ -85,7 +85,7 @@ struct ReaderThread {
 
 /// Starts the process that opens the disk.
 fn start_disk_process() -> Result<PipedProcess, String> {
-    let program = crate::tools::find_program().ok_or("cannot find the program `paceline`")?;
+    let program = resource_agents_io::find_own_program().ok_or("cannot find the program `paceline`")?;
     let process = PipedProcess::spawn(Command::new(&program).args(["fence-agent", PROGRAM]));
     process.map_err(|error| format!("cannot run {}: {error}", program.display()))
 }

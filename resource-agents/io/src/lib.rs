@@ -18,6 +18,7 @@ pub use leftover::{InvocationRecords, LeftoverError};
 pub use piped::PipedProcess;
 pub use pressure::{RunQueue, watch_pressure};
 pub use process::{Runner, RunnerOptions, run};
+pub use program::find_own_program;
 pub use service::{
     EscapedProcesses, NetworkManager, ProcessIdentity, ServiceOptions, Services, docker_wrapper, image_command,
     program_directories,

@@ -1,6 +1,7 @@
 //! Starts the program of an invocation: finds the file, sets the environment and explains errors.
 
 use nix::errno::Errno;
+use resource_agents::ocf::OWN_PROGRAM;
 use resource_agents::{Invocation, LeftoverPolicy, StartError};
 use std::collections::BTreeMap;
 use std::io;
@@ -54,6 +55,14 @@ pub(crate) fn start_program(invocation: &Invocation, base: &BTreeMap<String, Str
     }
 }
 
+/// Returns the path of `paceline`: next to the running program, or else in the usual directories.
+#[must_use]
+pub fn find_own_program() -> Option<PathBuf> {
+    let beside = std::env::current_exe().ok().map(|running| running.with_file_name(OWN_PROGRAM));
+    let usual = DEFAULT_PATH.split(':').map(|directory| Path::new(directory).join(OWN_PROGRAM));
+    beside.into_iter().chain(usual).find(|path| path.is_file())
+}
+
 /// Returns `program` itself if it is an absolute path, otherwise the first file with this name in `search`.
 fn find_program(program: &Path, search: &[PathBuf]) -> Result<PathBuf, StartError> {
     if program.is_absolute() {
@@ -64,6 +73,7 @@ fn find_program(program: &Path, search: &[PathBuf]) -> Result<PathBuf, StartErro
         return Err(StartError::Other(format!("{} is neither an absolute path nor a file name", program.display())));
     }
     let found = search.iter().map(|directory| directory.join(program)).find(|path| path.exists());
+    let found = found.or_else(|| find_own_program().filter(|_| program == Path::new(OWN_PROGRAM)));
     found.ok_or_else(|| {
         let places: Vec<String> = search.iter().map(|directory| directory.display().to_string()).collect();
         StartError::Missing(format!("no program {} in {}", program.display(), places.join(", ")))

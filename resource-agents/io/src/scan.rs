@@ -141,7 +141,7 @@ pub fn installed_metadata<'a>(ocf_root: &Path, agents: BTreeSet<&'a AgentRef>) -
     let invocations = agents.into_iter().filter_map(|agent| {
         let AgentRef::Ocf { provider, kind } = agent else { return None };
         ocf::script_path(ocf_root, provider, kind)
-            .exists()
+            .is_none_or(|script| script.exists())
             .then(|| (agent, ocf::meta_data_invocation(ocf_root, provider, kind)))
     });
     let invocations: Vec<_> = invocations.collect();

@@ -503,9 +503,14 @@ impl Hosts {
         self.start(node)
     }
 
+    /// Returns `true` if a host is off, and not about to boot.
+    pub fn has_ended(&self, node: &str) -> bool {
+        self.supervisors.get(node).is_some_and(JoinHandle::is_finished)
+    }
+
     /// Boots a host again that has shut down for a reboot. Returns `false` if it still runs.
     pub fn finish_reboot(&mut self, node: &str) -> Result<bool, String> {
-        let has_ended = self.supervisors.get(node).is_some_and(JoinHandle::is_finished);
+        let has_ended = self.has_ended(node);
         if has_ended {
             self.start(node)?;
         }

@@ -87,6 +87,15 @@ pub fn read_parts(page: &str) -> Vec<Part> {
     parts
 }
 
+/// Repeats the commands with the prompt `each#` for all hosts.
+pub fn for_each_host(page: &str, nodes: &[&str]) -> String {
+    let lines = page.lines().flat_map(|line| match line.strip_prefix("each# ") {
+        Some(command) => nodes.iter().map(|node| format!("{node}# {command}")).collect(),
+        None => vec![line.to_owned()],
+    });
+    lines.collect::<Vec<_>>().join("\n")
+}
+
 /// Adds the fence agent and the working directory to a host. The cluster starts nginx, so
 /// systemd must not do so.
 pub fn write_files(machine: &SystemdHost, directory: &str) -> Result<(), String> {

@@ -127,6 +127,11 @@ pub fn run_one(tests: &[Test], name: &str) -> ExitCode {
         [(_, _, test)] => test(),
         ref found => Err(format!("{} tests have the name {name:?} instead of one", found.len())),
     };
+    exit_code(result)
+}
+
+/// Prints the error of a test, and returns the exit code for its result.
+pub fn exit_code(result: Result<(), String>) -> ExitCode {
     match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {

@@ -1,6 +1,7 @@
 //! Instances of a primitive: those that exist, and those that are planned.
 
 use super::ResourceCondition;
+use crate::replication::Replication;
 use config::NodeId;
 use serde::{Deserialize, Serialize};
 
@@ -27,6 +28,9 @@ pub struct InstanceSummary {
     /// `true` if the instance is unmanaged and has no monitor, as in maintenance mode. Its state may be old.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub unmonitored: bool,
+    /// Role and lag, if the agent reports them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replication: Option<Replication>,
 }
 
 /// Target node of one instance.

@@ -8,6 +8,7 @@
 //! in orders and their results, and in the status that members send each other or keep for their next incarnation.
 
 use crate::{Cib, NodeStatus, OperationRecord, Status};
+use api::replication::REPLICATION;
 use config::{Config, Renames, ResourceId};
 use resource_agents::Operation;
 use serde::{Deserialize, Serialize};
@@ -228,6 +229,11 @@ impl Cib {
         for attributes in temporary.chain(self.durable.attributes.nodes.values_mut()).filter(|_| !ended.is_empty()) {
             let named = std::mem::take(attributes).into_iter();
             attributes.extend(named.map(|(name, value)| (ended.attribute_of_resource(&name).into_owned(), value)));
+        }
+        for (resource, service) in &ended.0 {
+            let cluster = &mut self.durable.attributes.cluster;
+            let record = cluster.remove(&format!("{REPLICATION}{service}"));
+            cluster.extend(record.map(|it| (format!("{REPLICATION}{resource}"), it)));
         }
         !ended.is_empty()
     }

@@ -86,7 +86,7 @@ impl Alerts {
                 let about = vec![("desc", desc), ("rc", "1".to_owned()), ("task", FENCING_TASK.to_owned())];
                 self.queue_alerts(member, now, AlertKind::Fencing, target, about);
             }
-            ChangeNews::Noted(attribute) if member.is_dc() => {
+            ChangeNews::Noted(attribute) if member.is_dc() && !attribute.is_measurement() => {
                 let (AttributeTarget::Transient { node } | AttributeTarget::Node { node }) = &attribute.subject else {
                     return;
                 };

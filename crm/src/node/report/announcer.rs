@@ -72,6 +72,9 @@ impl Announcer {
         origin: &ChangeOrigin,
         news: &ChangeNews,
     ) {
+        if matches!(news, ChangeNews::Noted(attribute) if attribute.is_measurement()) {
+            return;
+        }
         self.serving.record_cause(member.cib(), now, news);
         if let ChangeNews::Remote { turns, .. } = news
             && !turns.is_empty()

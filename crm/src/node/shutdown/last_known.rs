@@ -23,6 +23,7 @@ impl Remembered {
             ChangeNews::Recorded { node, .. } | ChangeNews::Forgotten { node, .. } | ChangeNews::Leaving(node) => {
                 *node == member.me
             }
+            ChangeNews::Noted(attribute) if attribute.is_measurement() => false,
             ChangeNews::Noted(Attribute { subject: AttributeTarget::Transient { node }, .. }) => *node == member.me,
             ChangeNews::Cleaned { .. } | ChangeNews::Fenced { .. } | ChangeNews::Remote { .. } => true,
             _ => false,

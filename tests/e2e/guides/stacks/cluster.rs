@@ -7,7 +7,7 @@ use super::{GUIDE, section};
 use crate::guides::documents;
 use crate::harness::debian_13;
 use crate::harness::hosts::SERVICE;
-use crate::harness::page::{HOME, Part, read_parts};
+use crate::harness::page::{HOME, Part, for_each_host, read_parts};
 use std::fs;
 use std::time::Instant;
 
@@ -105,13 +105,9 @@ impl Cluster {
         self.hosts.shell(node, &debian_13::adapt(&self.manager.adapt(script)))
     }
 
-    /// Runs the commands of a section, and compares their output with it. The prompt `each#` stands for all hosts.
+    /// Runs the commands of a section, and compares their output with it.
     fn run_page(&self, page: &str) -> Result<(), String> {
-        let lines = page.lines().flat_map(|line| match line.strip_prefix("each# ") {
-            Some(command) => self.hosts.nodes().iter().map(|node| format!("{node}# {command}")).collect(),
-            None => vec![line.to_owned()],
-        });
-        for part in read_parts(&lines.collect::<Vec<_>>().join("\n")) {
+        for part in read_parts(&for_each_host(page, self.hosts.nodes())) {
             if let Part::Command { node, step } = part {
                 println!("{node}# {}", self.manager.adapt(&step.command));
                 let result = self.shell(node, &format!("exec 2>&1; cd {HOME} && {}", step.command));

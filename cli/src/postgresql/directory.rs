@@ -1,0 +1,131 @@
+//! Files of the data directory, and those of the agent next to it.
+
+use super::Result;
+use super::query::ROLE;
+use super::server::STANDBY_SIGNAL;
+use super::settings::{Settings, cannot};
+use postgresql::{Lsn, Position};
+use std::fs::{self, DirBuilder, File};
+use std::io::{ErrorKind, Write};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::path::{Path, PathBuf};
+
+/// File of the agent that exists while a rewind has left the data unusable.
+pub(super) const REWINDING: &str = "rewinding";
+
+/// Content of a data directory whose server does not run.
+pub(super) enum Content {
+    Empty,
+    /// A rewind was interrupted.
+    Damaged,
+    Database(Control),
+}
+
+/// Values of the control file.
+pub(super) struct Control {
+    pub(super) system: u64,
+    /// `true` after a shutdown with a checkpoint.
+    pub(super) is_clean: bool,
+    pub(super) is_crashed_primary: bool,
+    /// Position up to which the data files may have changes. The log can be longer.
+    pub(super) applied: Position,
+    /// Size of a WAL segment, in bytes.
+    pub(super) segment_size: u64,
+}
+
+pub(super) fn inspect(settings: &Settings) -> Result<Content> {
+    match fs::read_dir(&settings.data).map(|mut entries| entries.next().is_none()) {
+        Err(error) if error.kind() != ErrorKind::NotFound => Err(cannot("read", &settings.data)(error)),
+        Err(_) | Ok(true) => Ok(Content::Empty),
+        Ok(false) if settings.work.join(REWINDING).exists() => Ok(Content::Damaged),
+        Ok(false) => read_control(settings).map(Content::Database),
+    }
+}
+
+pub(super) fn read_control(settings: &Settings) -> Result<Control> {
+    let text = settings.run_on(&settings.data, "pg_controldata", &[""; 0])?;
+    let value = |name: &str| text.lines().find_map(|line| Some(line.strip_prefix(name)?.strip_prefix(':')?.trim()));
+    let position =
+        |timeline, lsn| Some(Position { timeline: value(timeline)?.parse().ok()?, lsn: Lsn::parse(value(lsn)?)? });
+    let read = || {
+        let state = value("Database cluster state")?;
+        let mut checkpoint = position("Latest checkpoint's TimeLineID", "Latest checkpoint location")?;
+        // That is the start of its record.
+        checkpoint.lsn.0 += 1;
+        // A new copy has the state of its source.
+        let is_copy = [STANDBY_SIGNAL, "backup_label"].iter().any(|name| settings.data.join(name).exists());
+        Some(Control {
+            system: value("Database system identifier")?.parse().ok()?,
+            is_clean: state.starts_with("shut down"),
+            is_crashed_primary: !is_copy && matches!(state, "in production" | "shutting down" | "in crash recovery"),
+            applied: checkpoint
+                .max(position("Min recovery ending loc's timeline", "Minimum recovery ending location")?),
+            segment_size: value("Bytes per WAL segment")?.parse().ok()?,
+        })
+    };
+    read()
+        .filter(|_| !text.contains("WARNING"))
+        .ok_or_else(|| "the control file is damaged, or belongs to another version".to_owned())
+}
+
+/// Creates the directory of the agent, with the password for other instances.
+pub(super) fn prepare_work(settings: &Settings) -> Result {
+    DirBuilder::new().recursive(true).mode(0o700).create(&settings.work).map_err(cannot("create", &settings.work))?;
+    let password = settings.password.replace('\\', "\\\\").replace(':', "\\:");
+    replace_file(&settings.work.join("pgpass"), &format!("*:*:*:{ROLE}:{password}\n")).map(drop)
+}
+
+/// Replaces a file in one step. Returns `false` if it already had this text.
+pub(super) fn replace_file(path: &Path, text: &str) -> Result<bool> {
+    if fs::read_to_string(path).is_ok_and(|old| old == text) {
+        return Ok(false);
+    }
+    let new = path.with_added_extension("new");
+    let file = File::options().write(true).create(true).truncate(true).mode(0o600).open(&new);
+    let written = file.and_then(|mut file| file.write_all(text.as_bytes())).and_then(|()| fs::rename(&new, path));
+    written.map(|()| true).map_err(cannot("write", path))
+}
+
+/// Makes a file or directory, and its name, survive a power failure.
+pub(super) fn sync(path: &Path) -> Result {
+    path.ancestors().take(2).try_for_each(|it| File::open(it)?.sync_all()).map_err(cannot("write", path))
+}
+
+/// Returns the names in a directory, sorted.
+pub(super) fn names_in(directory: &Path) -> Vec<String> {
+    let entries = fs::read_dir(directory).into_iter().flatten().flatten();
+    let mut names = Vec::from_iter(entries.filter_map(|it| it.file_name().into_string().ok()));
+    names.sort();
+    names
+}
+
+fn history_path(settings: &Settings, timeline: u32) -> PathBuf {
+    settings.data.join(format!("pg_wal/{timeline:08X}.history"))
+}
+
+/// Returns the text of a timeline's history; empty if there is none.
+pub(super) fn history_file(settings: &Settings, timeline: u32) -> String {
+    fs::read_to_string(history_path(settings, timeline)).unwrap_or_default()
+}
+
+/// Returns the timelines that have a history file, lowest first.
+pub(super) fn known_timelines(settings: &Settings) -> Vec<u32> {
+    let names = names_in(&settings.data.join("pg_wal"));
+    names.iter().filter_map(|name| u32::from_str_radix(name.strip_suffix(".history")?, 16).ok()).collect()
+}
+
+/// Keeps the next promotion from using these timelines: the server takes the first one without a history file.
+pub(super) fn skip_timelines(settings: &Settings, timelines: std::ops::Range<u32>) -> Result {
+    let mut missing = timelines.map(|it| history_path(settings, it)).filter(|path| !path.exists());
+    missing.try_for_each(|path| replace_file(&path, "").and_then(|_| sync(&path)))
+}
+
+/// Makes the server start as a standby. It would refuse to follow a skipped timeline that is the newest one.
+pub(super) fn prepare_standby(settings: &Settings) -> Result {
+    let newest = known_timelines(settings).into_iter().rev().map(|it| history_path(settings, it));
+    for path in newest.take_while(|path| path.metadata().is_ok_and(|it| it.len() == 0)) {
+        fs::remove_file(&path).map_err(cannot("delete", &path))?;
+    }
+    let signal = settings.data.join(STANDBY_SIGNAL);
+    replace_file(&signal, "").and_then(|_| sync(&signal))
+}

@@ -1,0 +1,163 @@
+//! Promotion of a standby. Its score was only an offer: it compares again, with positions that are read after the
+//! cluster has ended the old primary.
+
+use super::peers::{FORCE, Report};
+use super::primary::Primary;
+use super::query::{self, State};
+use super::requests::Caller;
+use super::standby::Standby;
+use super::supervisor::Instance;
+use super::{Result, directory, server};
+use api::join_names;
+use api::replication::ReplicationState;
+use postgresql::{Comparison, Data, Nodes, Position, Record, Synchronous, compare};
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+/// Time for running instances to report that the comparison does not need. One with a longer log would be rewound.
+const REPORT_TIMEOUT: Duration = Duration::from_millis(500);
+
+/// Time without progress after which a promotion fails.
+const STALL_TIMEOUT: Duration = Duration::from_secs(6);
+
+pub(super) struct Promotion {
+    caller: Caller,
+    /// Data of this instance, and the time of its last change.
+    progress: (Option<Data>, Instant),
+}
+
+impl Promotion {
+    pub(super) fn begin(it: &mut Instance, caller: Caller) -> Promotion {
+        it.report.promotion = Some(fastrand::u64(..));
+        // The others read their positions while this instance does. The next step tries again.
+        let _ = it.peers.publish(&it.report, it.score, None);
+        Promotion { caller, progress: (None, Instant::now()) }
+    }
+
+    pub(super) fn end(self, it: &mut Instance) -> Caller {
+        it.report.promotion = None;
+        self.caller
+    }
+
+    /// Promotes the server once it has every acknowledged write. It must follow a step of the `standby`.
+    pub(super) fn step(&mut self, it: &mut Instance, standby: &Standby) -> Result<Option<Primary>> {
+        if it.report.data.is_some() && self.progress.0 != it.report.data {
+            self.progress = (it.report.data, Instant::now());
+        }
+        let waited = self.progress.1.elapsed();
+        let is_due = |other: &Report| {
+            matches!(other.replication.state, ReplicationState::Standby | ReplicationState::Waiting)
+                && !is_fresh(it, other)
+        };
+        if waited < REPORT_TIMEOUT && it.cluster.reports.values().any(is_due) {
+            return Ok(None);
+        }
+        let why = match (compare_reports(it), it.report.data.zip(standby.state.as_ref())) {
+            (Ok(Comparison::Complete(source, needed)), Some((Data::Log { system, end }, state)))
+                if end.contains(needed) && (source == it.settings.node || has_system(it, &source, system)) =>
+            {
+                let record = new_record(it, system, Position { lsn: state.lsn, ..end });
+                match it.peers.store(&record) {
+                    Ok(()) => return promote(it, record).map(Some),
+                    Err(why) => format!("cannot record the promotion: {why}"),
+                }
+            }
+            (_, None) => "the server does not report its position".to_owned(),
+            (Ok(Comparison::Complete(source, _)), _) => format!("cannot fetch the last writes from {source}"),
+            (Ok(_), _) => "instances that may have the last writes do not report".to_owned(),
+            (Err(why), _) => why,
+        };
+        if waited > STALL_TIMEOUT || it.failure.is_some() { Err(why) } else { Ok(None) }
+    }
+}
+
+fn has_system(it: &Instance, node: &config::NodeId, own: u64) -> bool {
+    matches!(it.cluster.reports[node].data, Some(Data::Log { system, .. }) if system == own)
+}
+
+/// Returns `false` for a report from before the promotion of this instance.
+fn is_fresh(it: &Instance, report: &Report) -> bool {
+    it.report.promotion.is_none_or(|number| report.seen.contains(&number))
+}
+
+fn end_of(report: &Report) -> Option<Position> {
+    if let Some(Data::Log { end, .. }) = report.data { Some(end) } else { None }
+}
+
+/// Compares the reports of all instances. If that has no result, a forced promotion uses the data of this one.
+pub(super) fn compare_reports(it: &mut Instance) -> Result<Comparison> {
+    let all = if it.cluster.record.is_none() { it.peers.possible_nodes()? } else { Nodes::new() };
+    let me = &it.settings.node;
+    let reports = it.cluster.reports.iter().filter(|(_, other)| is_fresh(it, other)).chain([(me, &it.report)]);
+    let known = BTreeMap::from_iter(reports.filter_map(|(node, report)| Some((node.clone(), report.data?))));
+    let is_first = it.cluster.reports.values().all(|other| other.data == Some(Data::Empty));
+    Ok(match (compare(it.cluster.record.as_ref(), &known, &all), it.report.data.filter(|_| it.cluster.is_forced)) {
+        (Comparison::Wait(_) | Comparison::Conflict(_), Some(Data::Log { end, .. })) => {
+            Comparison::Complete(me.clone(), end)
+        }
+        (Comparison::Wait(_), Some(Data::Empty)) if is_first => Comparison::Create(me.clone()),
+        (comparison, _) => comparison,
+    })
+}
+
+/// Says why no instance is promoted, and what forcing would lose. Only the instance with the longest log does so.
+pub(super) fn describe_obstacle(it: &Instance, comparison: &Comparison, state: Option<&State>) -> Option<String> {
+    let (me, name, end) = (&it.settings.node, &it.settings.name, end_of(&it.report));
+    let is_better = |(node, other): (_, &Report)| other.data.is_some() && (end_of(other), me) > (end, node);
+    if it.report.data.is_none() || it.cluster.reports.iter().any(is_better) {
+        return None;
+    }
+    let cause = match comparison {
+        Comparison::Wait(sets) => {
+            let sets = sets.iter().map(|nodes| join_names(nodes).replace(", ", " and "));
+            format!(
+                "it waits for the data on {}, which may have more acknowledged writes",
+                Vec::from_iter(sets).join(", or on ")
+            )
+        }
+        Comparison::Conflict(nodes) => {
+            format!("the data on {} was created or promoted outside of the cluster", join_names(nodes))
+        }
+        Comparison::Complete(..) | Comparison::Create(_) => return None,
+    };
+    let commit =
+        state.and_then(|it| it.last_commit.as_ref()).map(|time| format!(" (last commit: {time})")).unwrap_or_default();
+    let loss = match (comparison, end) {
+        (Comparison::Conflict(_), _) => "all writes that only other nodes have".to_owned(),
+        (_, Some(end)) => format!("all writes after {end}{commit}"),
+        (_, None) => "everything, and creates an empty database".to_owned(),
+    };
+    Some(format!(
+        "is not promoted: {cause}. Forcing it loses {loss}. To force it: paceline node attribute {me} {FORCE}{name} true"
+    ))
+}
+
+/// Returns the record for a promotion at this position, with a timeline that no other node may have used.
+fn new_record(it: &Instance, system: u64, reached: Position) -> Record {
+    let me = &it.settings.node;
+    // An earlier attempt of this node has used its timeline only if the history file exists.
+    let recorded = it.cluster.record.iter().filter(|old| old.system == system).map(|old| {
+        old.timeline - u32::from(old.primary == *me && old.reached.timeline < old.timeline && !it.cluster.is_forced)
+    });
+    let reported = it.cluster.reports.values().filter_map(end_of).map(|end| end.timeline);
+    let used =
+        recorded.chain(reported).chain(directory::known_timelines(&it.settings)).fold(reached.timeline, u32::max);
+    Record { system, primary: me.clone(), timeline: used + 1, reached, standbys: Nodes::new() }
+}
+
+fn promote(it: &mut Instance, record: Record) -> Result<Primary> {
+    let settings = &it.settings;
+    let followers = it.cluster.reports.iter().filter(|(_, other)| end_of(other).is_some());
+    let followers = Some(Nodes::from_iter(followers.map(|it| it.0.clone()))).filter(|it| !it.is_empty());
+    let configured = followers.unwrap_or_else(|| [settings.node.clone()].into());
+    server::log(settings, &format!("promoting after {}", record.reached));
+    server::configure(settings, None, &configured)?;
+    directory::skip_timelines(settings, record.reached.timeline + 1..record.timeline)?;
+    let start = it.sessions.promote()?;
+    // Only a new role or password needs this, and the standbys report if they cannot log in.
+    if let Err(why) = it.sessions.create_role() {
+        server::log(settings, &format!("cannot update the role {}: {why}", query::ROLE));
+    }
+    // The server also skips the timelines in an archive.
+    Ok(Primary::new(it, Synchronous::new(Record { timeline: start.timeline, ..record }, configured), start.lsn))
+}

@@ -1,0 +1,191 @@
+//! SQL of the agent.
+
+use super::peers::Endpoint;
+use super::psql::Psql;
+use super::settings::Settings;
+use super::{Result, server};
+use postgresql::{History, Lsn, Position};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use std::time::Duration;
+
+/// Role with which the instances connect to each other.
+pub(super) const ROLE: &str = "paceline";
+
+/// Timeout of a query that only reads.
+const TIMEOUT: Option<Duration> = Some(Duration::from_secs(5));
+
+/// Returns the parameters for a connection to another instance. It ends within seconds when that host is lost.
+pub(super) fn connection_string(settings: &Settings, Endpoint { host, port }: &Endpoint, application: &str) -> String {
+    format!(
+        "host='{}' port={port} user={ROLE} passfile='{}/pgpass' dbname=postgres application_name='{application}' connect_timeout=2 \
+         keepalives_idle=2 keepalives_interval=1 keepalives_count=3",
+        host.replace(['\'', '\\', '\n'], ""),
+        settings.work.display()
+    )
+}
+
+/// Returns these parameters for anything but the replication of this instance.
+pub(super) fn tool_connection(settings: &Settings, endpoint: &Endpoint) -> String {
+    connection_string(settings, endpoint, &format!("agent on {}", settings.node))
+}
+
+fn local_connection(settings: &Settings) -> Result<String> {
+    let directory = server::socket_directory(settings).ok_or("the server accepts no connections yet")?;
+    Ok(format!("host='{directory}' port={} dbname=postgres application_name='agent of paceline'", settings.port))
+}
+
+fn parse<T: DeserializeOwned>(line: Option<&String>) -> Result<T> {
+    serde_json::from_str(line.map_or("", String::as_str))
+        .map_err(|error| format!("unexpected reply of the server: {error}"))
+}
+
+/// Returns `true` if the server replies at all, even by refusing a client.
+pub(super) fn replies(settings: &Settings) -> bool {
+    local_connection(settings).map_or(true, |connection| {
+        let status = settings.command("pg_isready").args(["--quiet", "--dbname", &connection]).status();
+        status.is_ok_and(|it| matches!(it.code(), Some(0 | 1)))
+    })
+}
+
+/// State of a running server.
+#[derive(Debug, Deserialize)]
+pub(super) struct State {
+    pub(super) is_standby: bool,
+    /// Settings of the agent that `ALTER SYSTEM` has replaced.
+    pub(super) overridden: Vec<String>,
+    /// Settings with which acknowledged writes can be lost.
+    pub(super) unsafe_settings: Option<String>,
+    pub(super) standby_names: String,
+    pub(super) senders: Vec<Sender>,
+    /// Timeline that a standby receives now.
+    pub(super) received_timeline: Option<u32>,
+    /// `true` if a standby has replayed all its WAL, and gets no more.
+    pub(super) lacks_wal: bool,
+    /// End of the received WAL. After a start, this is `None` until all WAL on the disk is replayed, and then too low.
+    pub(super) received: Option<Lsn>,
+    pub(super) is_paused: bool,
+    /// Time of the last replayed commit.
+    pub(super) last_commit: Option<String>,
+    /// End of the flushed WAL of a primary, or the replayed WAL of a standby. It is read after all other fields.
+    #[serde(skip)]
+    pub(super) lsn: Lsn,
+}
+
+/// Connection of a standby to this server.
+#[derive(Debug, Deserialize)]
+pub(super) struct Sender {
+    pub(super) name: String,
+    pub(super) is_streaming: bool,
+    pub(super) may_confirm: bool,
+    pub(super) flushed: Option<Lsn>,
+    pub(super) replayed: Option<Lsn>,
+}
+
+/// Sessions on the server of this instance.
+pub(super) struct Sessions {
+    settings: Settings,
+    /// An ordinary session, and one for commands of the replication protocol.
+    open: [Option<Psql>; 2],
+}
+
+impl Sessions {
+    pub(super) fn new(settings: Settings) -> Sessions {
+        Sessions { settings, open: [None, None] }
+    }
+
+    fn run_in(&mut self, is_replication: bool, script: &str, timeout: Option<Duration>) -> Result<Vec<String>> {
+        let (place, option) =
+            (&mut self.open[usize::from(is_replication)], if is_replication { " replication=database" } else { "" });
+        let mut psql = place
+            .take()
+            .map_or_else(|| Psql::start(&self.settings, &(local_connection(&self.settings)? + option)), Ok)?;
+        psql.run(script, timeout).inspect(|_| *place = Some(psql))
+    }
+
+    pub(super) fn run(&mut self, script: &str) -> Result<Vec<String>> {
+        self.run_in(false, script, TIMEOUT)
+    }
+
+    /// Ends the session of [`Sessions::read_end`], which monitoring tools would take for a standby.
+    pub(super) fn close_replication(&mut self) {
+        self.open[1] = None;
+    }
+
+    pub(super) fn read_state(&mut self) -> Result<State> {
+        let rows = self.run(include_str!("state.sql"))?;
+        Ok(State { lsn: parse(rows.get(1))?, ..parse(rows.first())? })
+    }
+
+    /// Returns the system identifier and the end of the log: the later of the replayed and the received WAL.
+    pub(super) fn read_end(&mut self) -> Result<(u64, Position)> {
+        parse_identity(&self.run_in(true, IDENTIFY, TIMEOUT)?.concat())
+    }
+
+    /// Promotes the server, which first replays all its WAL. Returns the start of the new timeline.
+    pub(super) fn promote(&mut self) -> Result<Position> {
+        // `pg_promote(true)` checks only ten times per second.
+        let script = "SELECT pg_promote(false) WHERE pg_is_in_recovery();
+            DO 'BEGIN WHILE pg_is_in_recovery() LOOP PERFORM pg_sleep(0.002); END LOOP; END';";
+        // The replay can cancel the query.
+        (0..3).find_map(|_| self.run_in(false, script, None).ok()).map_or_else(|| self.run(script), Ok)?;
+        let timeline = self.read_end()?.1.timeline;
+        self.close_replication();
+        let file = super::directory::history_file(&self.settings, timeline);
+        let fork = file.lines().rev().find_map(|line| Lsn::parse(line.split_whitespace().nth(1)?));
+        Ok(Position { timeline, lsn: fork.ok_or("the new timeline has no history")? })
+    }
+
+    /// Creates or updates [`ROLE`], with the rights that a rewind needs.
+    pub(super) fn create_role(&mut self) -> Result {
+        let password = self.settings.password.replace('\\', "\\\\").replace('\'', "''");
+        self.run(&include_str!("role.sql").replace(":password", &format!("E'{password}'"))).map(drop)
+    }
+}
+
+/// Command of the replication protocol for [`parse_identity`].
+const IDENTIFY: &str = "IDENTIFY_SYSTEM;";
+
+fn parse_identity(row: &str) -> Result<(u64, Position)> {
+    let mut fields = row.split('|');
+    let mut read = || {
+        Some((
+            fields.next()?.parse().ok()?,
+            Position { timeline: fields.next()?.parse().ok()?, lsn: Lsn::parse(fields.next()?)? },
+        ))
+    };
+    read().ok_or_else(|| format!("unexpected reply of the server: {row}"))
+}
+
+/// Log of a running primary.
+pub(super) struct PrimaryLog {
+    pub(super) system: u64,
+    pub(super) timeline: u32,
+    pub(super) history: History,
+    /// Start of its oldest segment.
+    pub(super) oldest: Lsn,
+}
+
+/// Reads the log of the primary, over both kinds of connections that a standby needs.
+pub(super) fn read_primary_log(settings: &Settings, endpoint: &Endpoint) -> Result<PrimaryLog> {
+    let connection = tool_connection(settings, endpoint);
+    let (system, end) = parse_identity(
+        &Psql::start(settings, &format!("{connection} replication=true"))?.run(IDENTIFY, TIMEOUT)?.concat(),
+    )?;
+    let script = format!(
+        "SELECT json_build_array(pg_is_in_recovery(), encode(pg_read_binary_file('pg_wal/{:08X}.history'), 'escape'),
+             pg_size_bytes(current_setting('wal_segment_size')), '00000000' || min(substr(name, 9) COLLATE \"C\"))
+         FROM pg_ls_dir('pg_wal', true, false) name WHERE length(name) = 24;",
+        end.timeline
+    );
+    let (is_standby, file, size, oldest): (bool, String, u64, String) =
+        parse(Psql::start(settings, &connection)?.run(&script, TIMEOUT)?.first())?;
+    let oldest = Position::of_segment(&oldest, size).filter(|_| !is_standby).ok_or("it is no primary")?.lsn;
+    Ok(PrimaryLog { system, timeline: end.timeline, history: History::parse(&file, end), oldest })
+}
+
+/// Makes this or an `other` instance write a checkpoint, and waits for its end.
+pub(super) fn request_checkpoint(settings: &Settings, other: Option<&Endpoint>) -> Result {
+    let connection = other.map_or_else(|| local_connection(settings), |it| Ok(tool_connection(settings, it)))?;
+    Psql::start(settings, &connection)?.run("CHECKPOINT;", None).map(drop)
+}

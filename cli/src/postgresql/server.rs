@@ -1,0 +1,170 @@
+//! Processes of the server, and the settings that the agent passes to it.
+
+use super::peers::Endpoint;
+use super::settings::{Settings, cannot, error_in, output};
+use super::{Result, directory, query};
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+use postgresql::Nodes;
+use std::fs;
+use std::io::{BufRead, BufReader, Read};
+use std::os::unix::net::UnixDatagram;
+use std::os::unix::process::CommandExt;
+use std::process::{Command, Stdio};
+use std::thread::{self, JoinHandle};
+use std::time::{Duration, Instant};
+
+/// File in the data directory with which the server starts as a standby.
+pub(super) const STANDBY_SIGNAL: &str = "standby.signal";
+
+/// File in the data directory that describes the running server.
+const PID_FILE: &str = "postmaster.pid";
+
+/// Settings that the operator's files can replace.
+const DEFAULTS: &str = "listen_addresses = '*'
+wal_keep_size = 1GB
+wal_sender_timeout = 5s
+wal_receiver_timeout = 5s
+wal_receiver_status_interval = 1s
+wal_retrieve_retry_interval = 1s";
+
+/// Time for processes to end after a signal that they do not delay.
+const EXIT_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Maximum length of a message in the log, in bytes.
+const MAX_LINE: u64 = 8192;
+
+/// Writes a line to the log of the host.
+pub(super) fn log(settings: &Settings, line: &str) {
+    let _ = UnixDatagram::unbound().and_then(|socket| {
+        socket.set_write_timeout(Some(Duration::from_millis(100)))?;
+        socket.send_to(format!("<30>{}: {line}", settings.name).as_bytes(), "/dev/log")
+    });
+}
+
+/// Returns the value of `synchronous_standby_names` for these standbys.
+pub(super) fn standby_names(standbys: &Nodes) -> String {
+    let names = api::join_names(standbys.iter().map(|node| format!("\"{node}\"")));
+    if names.is_empty() { names } else { format!("ANY 1 ({names})") }
+}
+
+/// Writes the main configuration file, which includes that of the operator. A running server reloads it.
+pub(super) fn configure(settings: &Settings, upstream: Option<&Endpoint>, standbys: &Nodes) -> Result {
+    let upstream =
+        upstream.map(|it| query::connection_string(settings, it, settings.node.as_str()).replace('\'', "''"));
+    let text = format!(
+        "# Written by paceline. Change the included file instead.\n{DEFAULTS}\ninclude '{}/postgresql.conf'\n\
+         primary_conninfo = '{}'\nprimary_slot_name = ''\nsynchronous_standby_names = '{}'\n",
+        settings.config.display(),
+        upstream.unwrap_or_default(),
+        standby_names(standbys)
+    );
+    if directory::replace_file(&settings.work.join("postgresql.conf"), &text)? {
+        reload(settings);
+    }
+    Ok(())
+}
+
+/// Makes the server read its configuration. A standby then tries to connect at once.
+pub(super) fn reload(settings: &Settings) {
+    let _ = postmaster(settings).map(|pid| kill(pid, Signal::SIGHUP));
+}
+
+fn server_command(settings: &Settings, first: &[&str]) -> Command {
+    // After a reboot, another process can have the ID in this file.
+    if processes(settings).is_empty() {
+        let _ = fs::remove_file(settings.data.join(PID_FILE));
+    }
+    let mut command = settings.command("postgres");
+    command.args(first).arg("-D").arg(&settings.config).args([
+        format!("--config-file={}/postgresql.conf", settings.work.display()),
+        format!("--data-directory={}", settings.data.display()),
+        format!("--port={}", settings.port),
+    ]);
+    command.args(["--hot-standby=on", "--wal-log-hints=on", "--recovery-target-timeline=latest"]);
+    command
+}
+
+/// Starts the server as a standby. The thread ends with it, and returns its last error.
+pub(super) fn start(settings: &Settings, on_exit: impl FnOnce() + Send + 'static) -> Result<JoinHandle<String>> {
+    directory::prepare_standby(settings)?;
+    let child = server_command(settings, &[]).process_group(0).stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
+    let (mut child, settings) = (child.map_err(cannot("start", &settings.data))?, settings.clone());
+    let mut pipe = BufReader::new(child.stderr.take().expect("it is piped"));
+    let reader = thread::spawn(move || {
+        let (mut error, mut bytes) = (None, Vec::new());
+        while pipe.by_ref().take(MAX_LINE).read_until(b'\n', &mut bytes).is_ok_and(|length| length > 0) {
+            let line = String::from_utf8_lossy(&bytes);
+            log(&settings, line.trim_end());
+            // The server refuses clients with such messages while it starts or stops.
+            error = error_in(&line).filter(|it| !it.starts_with("the database system is")).map(str::to_owned).or(error);
+            bytes.clear();
+        }
+        error
+    });
+    Ok(thread::spawn(move || {
+        let status = child.wait().map_or_else(|error| error.to_string(), |status| status.to_string());
+        on_exit();
+        reader.join().ok().flatten().unwrap_or(status)
+    }))
+}
+
+/// Completes the crash recovery without clients. This appends to the log, so it is only for the former primary of the
+/// timeline, and for a log that is rewound afterwards.
+pub(super) fn recover(settings: &Settings) -> Result {
+    let _ = fs::remove_file(settings.data.join(STANDBY_SIGNAL));
+    // The checkpoint must not delete the segments that a rewind reads.
+    output(server_command(settings, &["--single"]).args(["--wal-keep-size=100TB", "template1"])).map(drop)
+}
+
+fn belongs_to_server(settings: &Settings, pid: Pid) -> bool {
+    fs::read_to_string(format!("/proc/{pid}/comm"))
+        .is_ok_and(|name| matches!(name.trim_end(), "postgres" | "postmaster"))
+        && fs::read_link(format!("/proc/{pid}/cwd")).is_ok_and(|directory| directory == settings.data)
+}
+
+/// Returns all processes of the server, even if the postmaster has ended.
+pub(super) fn processes(settings: &Settings) -> Vec<Pid> {
+    let all = fs::read_dir("/proc").into_iter().flatten().filter_map(|it| it.ok()?.file_name().to_str()?.parse().ok());
+    all.map(Pid::from_raw).filter(|pid| belongs_to_server(settings, *pid)).collect()
+}
+
+fn pid_file_line(settings: &Settings, at: usize) -> Option<String> {
+    fs::read_to_string(settings.data.join(PID_FILE)).ok()?.lines().nth(at).map(|line| line.trim().to_owned())
+}
+
+/// Returns the main process of the server, if it runs.
+pub(super) fn postmaster(settings: &Settings) -> Option<Pid> {
+    pid_file_line(settings, 0)?.parse().ok().map(Pid::from_raw).filter(|pid| belongs_to_server(settings, *pid))
+}
+
+/// Returns the directory of the server's socket, once it accepts connections.
+pub(super) fn socket_directory(settings: &Settings) -> Option<String> {
+    pid_file_line(settings, 7).filter(|state| state == "ready").and(pid_file_line(settings, 4))
+}
+
+/// Ends the server, if possible with a checkpoint that its standbys receive.
+pub(super) fn shut_down(settings: &Settings, clean_timeout: Duration) -> Result {
+    let ends_within = |timeout| {
+        let (began, mut left) = (Instant::now(), processes(settings));
+        while !left.is_empty() && began.elapsed() < timeout {
+            thread::sleep(Duration::from_millis(3));
+            left.retain(|pid| belongs_to_server(settings, *pid));
+        }
+        processes(settings).is_empty()
+    };
+    let signal_all = |signal| processes(settings).into_iter().for_each(|pid| _ = kill(pid, signal));
+    signal_all(Signal::SIGCONT);
+    if postmaster(settings).is_some_and(|pid| kill(pid, Signal::SIGINT).is_ok()) {
+        let (began, mut has_checkpoint) = (Instant::now(), false);
+        // After its checkpoint, the server would wait for the slowest standby.
+        while !ends_within(Duration::from_millis(400)) && !has_checkpoint && began.elapsed() < clean_timeout {
+            has_checkpoint = directory::read_control(settings).is_ok_and(|it| it.is_clean);
+        }
+    }
+    let has_ended = [Signal::SIGQUIT, Signal::SIGKILL, Signal::SIGKILL].into_iter().any(|signal| {
+        signal_all(signal);
+        ends_within(EXIT_TIMEOUT)
+    });
+    has_ended.then_some(()).ok_or_else(|| "the server cannot be killed; its disk may hang".to_owned())
+}

@@ -1,0 +1,42 @@
+//! Roles, lags and problems that the agents of replicated services report.
+
+use api::replication::{Lags, REPLICATION, REPLICATION_LAG, Replication, ReplicationState};
+use api::risk::{Risk, RiskKind};
+use api::summary::ResourceSummary;
+use cib::{Activity, Cib};
+use config::{NodeId, ResourceId};
+use serde::de::DeserializeOwned;
+
+/// Returns the values of the attributes with this prefix, for the instances that run.
+fn reports<'c, T: DeserializeOwned>(
+    cib: &'c Cib,
+    prefix: &'c str,
+) -> impl Iterator<Item = (ResourceId, &'c NodeId, T)> {
+    let all = cib.status.nodes.online().flat_map(|(node, it)| it.attributes.iter().map(move |it| (node, it)));
+    all.filter_map(move |(node, (name, value))| {
+        let resource = cib.durable.service_names.resource_of(&ResourceId::new(name.strip_prefix(prefix)?).ok()?);
+        cib.history(node, &resource).filter(|it| it.activity() == Activity::Active || it.is_starting())?;
+        Some((resource, node, serde_json::from_str(value).ok()?))
+    })
+}
+
+/// Adds the reports to the instances.
+pub(super) fn add_replication(cib: &Cib, rows: &mut [ResourceSummary]) {
+    let lags = Vec::from_iter(reports::<Lags>(cib, REPLICATION_LAG));
+    for (resource, node, mut report) in reports::<Replication>(cib, REPLICATION) {
+        let measured = lags.iter().find(|it| it.0 == resource && report.state == ReplicationState::Standby);
+        report.lag_bytes = measured.and_then(|(.., lags)| lags.get(node).copied());
+        let mut instances = rows.iter_mut().filter(|it| it.name == resource).flat_map(|it| &mut it.instances);
+        if let Some(instance) = instances.find(|it| it.node == *node) {
+            instance.replication = Some(report);
+        }
+    }
+}
+
+/// Returns a risk for each reported problem.
+pub(super) fn replication_risks(cib: &Cib) -> impl Iterator<Item = Risk> {
+    reports::<Replication>(cib, REPLICATION).filter_map(|(resource, node, report)| {
+        let subject = format!("{resource} on {node}");
+        Some(Risk::new(RiskKind::Replication, &subject, format!("{subject} {}", report.problem?)))
+    })
+}

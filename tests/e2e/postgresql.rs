@@ -1,0 +1,10 @@
+//! The agent `postgresql` on hosts with systemd, with a client that writes all the time.
+
+pub mod bench;
+mod database;
+pub mod faults;
+pub mod guide;
+pub mod random;
+mod writer;
+
+pub use database::{FILES, FILES_18};

@@ -1,0 +1,36 @@
+# Starts etcd and Patroni on this host, with synchronous replication and otherwise Patroni's defaults.
+set -e
+ip=$(ip -4 -brief address show eth0 | grep -o '10.77.0.[123]')
+install -d -o postgres /run/postgresql
+cat >/etc/default/etcd <<END
+ETCD_LISTEN_PEER_URLS=http://$ip:2380
+ETCD_INITIAL_ADVERTISE_PEER_URLS=http://$ip:2380
+ETCD_LISTEN_CLIENT_URLS=http://$ip:2379
+ETCD_ADVERTISE_CLIENT_URLS=http://$ip:2379
+ETCD_INITIAL_CLUSTER=alpha=http://10.77.0.1:2380,beta=http://10.77.0.2:2380,gamma=http://10.77.0.3:2380
+END
+cat >/etc/patroni/config.yml <<END
+scope: shop
+name: $(hostname)
+etcd3: {hosts: "10.77.0.1:2379,10.77.0.2:2379,10.77.0.3:2379"}
+restapi: {listen: "$ip:8008", connect_address: "$ip:8008"}
+bootstrap:
+  initdb: [data-checksums]
+  dcs:
+    synchronous_mode: true
+    postgresql:
+      use_pg_rewind: true
+      pg_hba: ["local all,replication all peer", "host all,replication all samenet scram-sha-256"]
+postgresql:
+  listen: "*:5432"
+  connect_address: $ip:5432
+  use_unix_socket: true
+  data_dir: /var/lib/postgresql/patroni
+  bin_dir: /usr/lib/postgresql/15/bin
+  basebackup: {checkpoint: fast}
+  authentication:
+    replication: {username: replicator, password: secret}
+    superuser: {username: postgres, password: secret}
+  parameters: {unix_socket_directories: /run/postgresql}
+END
+systemctl start --no-block etcd patroni

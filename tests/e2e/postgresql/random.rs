@@ -1,0 +1,135 @@
+//! Random faults under writes. Up to three overlap, and then the cluster must recover without an operator.
+//!
+//! ```text
+//! e2e chaos --postgresql [--minutes N] [--seed N] [--version-18]
+//! ```
+
+use super::database::{Database, others, version_18, wait_for};
+use super::writer::EACH_HOST;
+use crate::harness::hosts::NODES;
+use fastrand::Rng;
+use std::collections::{BTreeMap, BTreeSet};
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Fault {
+    PowerCut,
+    /// Power cut of any set of hosts, of which only some return at once.
+    PowerCuts,
+    /// Such power cuts while a standby lags.
+    PowerCutsWithLag,
+    Partition,
+    Lag,
+    KilledProcess,
+    Switchover,
+    InterruptedRewind,
+    Reboot,
+}
+
+/// Arguments of `pkill`.
+const PROCESSES: [&str; 6] = [
+    "-x postgres",
+    "-o -x postgres",
+    "-f 'postgres: wa[l]'",
+    "-f 'postgres: checkpointe[r]'",
+    "-f 'postgresql supervis[e]'",
+    "-x pacelined",
+];
+
+/// Runs the test with these options.
+pub fn run(words: &[String]) -> Result<(), String> {
+    let (mut seconds, mut seed, mut options, mut words) = (180, fastrand::u64(..), String::new(), words.iter());
+    while let Some(word) = words.next() {
+        let mut number = || words.next().and_then(|it| it.parse::<u64>().ok()).ok_or(format!("{word} needs a number"));
+        match word.as_str() {
+            "--minutes" => seconds = number()? * 60,
+            "--seed" => seed = number()?,
+            "--postgresql" => {}
+            "--version-18" => options = version_18()?,
+            _ => return Err(format!("unknown option {word}")),
+        }
+    }
+    println!("seed {seed}");
+    Database::test(&options, EACH_HOST, |db| {
+        let (began, mut rng, mut counts) = (Instant::now(), Rng::with_seed(seed), BTreeMap::new());
+        while began.elapsed().as_secs() < seconds {
+            db.step(&format!("at {} s", began.elapsed().as_secs()), |db, primary| {
+                run_round(db, primary, &mut rng, &mut counts)
+            })?;
+        }
+        println!("{counts:?}\n{} writes in {:.0?}, none lost", db.writer.count(), began.elapsed());
+        Ok(())
+    })
+}
+
+fn run_round(
+    db: &mut Database,
+    primary: &'static str,
+    rng: &mut Rng,
+    counts: &mut BTreeMap<Fault, u32>,
+) -> Result<(), String> {
+    use Fault::{
+        InterruptedRewind, KilledProcess, Lag, Partition, PowerCut, PowerCuts, PowerCutsWithLag, Reboot, Switchover,
+    };
+    db.advance_log(primary, 1)?;
+    let mut may_fence = false;
+    for at in 0..rng.u8(1..=3) {
+        let all = [
+            PowerCut,
+            PowerCuts,
+            PowerCutsWithLag,
+            Partition,
+            Lag,
+            KilledProcess,
+            KilledProcess,
+            Switchover,
+            InterruptedRewind,
+            Reboot,
+        ];
+        // The last two need a healthy cluster.
+        let fault = all[rng.usize(..all.len() - if at == 0 { 0 } else { 2 })];
+        let node = if rng.bool() { primary } else { NODES[rng.usize(..3)] };
+        let some = Vec::from_iter(NODES.into_iter().filter(|it| *it == node || rng.bool()));
+        let process = PROCESSES[rng.usize(..PROCESSES.len())];
+        println!("  {fault:?} ({node}; {some:?}; {process})");
+        may_fence |= !matches!(fault, Lag | KilledProcess | Switchover)
+            || fault == KilledProcess && process.contains("pacelined");
+        let mut has_happened = true;
+        match fault {
+            PowerCut => db.hosts.cut_power(node)?,
+            PowerCuts | PowerCutsWithLag => {
+                if fault == PowerCutsWithLag {
+                    db.stall(others(primary)[rng.usize(..2)])?;
+                    sleep(Duration::from_millis(rng.u64(500..7000)));
+                }
+                db.cut_power(&some)?;
+                NODES.iter().try_for_each(|it| db.drop_packets(it, None))?;
+                some.iter().filter(|it| **it != node).try_for_each(|it| db.hosts.boot(it))?;
+                sleep(Duration::from_millis(rng.u64(..9000)));
+            }
+            // The client still reaches all hosts.
+            Partition => db.drop_packets(node, Some("iif eth0 ip saddr 10.77.0.1-10.77.0.3"))?,
+            Lag => db.stall(others(primary)[rng.usize(..2)])?,
+            KilledProcess => has_happened = db.shell(node, &format!("pkill -KILL {process}")).is_ok(),
+            Switchover => has_happened = db.paceline(&format!("resource move db {}", others(node)[0])).is_ok(),
+            InterruptedRewind => has_happened = db.lose(primary).and_then(|()| db.interrupt_rewind(primary))?,
+            Reboot => db.reboot().and_then(|()| db.settle()).map(drop)?,
+        }
+        *counts.entry(fault).or_default() += u32::from(has_happened);
+        sleep(Duration::from_millis(rng.u64(..3000)));
+    }
+    NODES.iter().try_for_each(|it| db.drop_packets(it, None))?;
+    let (mut booted, mut healthy) = (BTreeSet::new(), 0);
+    // A fault can take seconds to show.
+    wait_for("the recovery", || {
+        for node in NODES {
+            if db.hosts.has_ended(node) && db.hosts.boot(node).is_ok() {
+                booted.insert(node);
+            }
+        }
+        healthy = db.healthy_primary().map_or(0, |_| healthy + 1);
+        (healthy > 8).then_some(())
+    })?;
+    if may_fence || booted.is_empty() { Ok(()) } else { Err(format!("{booted:?} were fenced")) }
+}

@@ -4,6 +4,7 @@
 //! waits for a rewind or a copy, and the instances need no notifications.
 
 mod directory;
+mod offer;
 mod peers;
 mod primary;
 mod promotion;
@@ -15,6 +16,7 @@ mod server;
 mod settings;
 mod standby;
 mod supervisor;
+mod wal;
 
 use nix::sys::signal::{Signal, killpg};
 use requests::{Reply, Request};
@@ -51,7 +53,7 @@ fn run_action(action: &str, settings: Settings) -> Reply {
     settings.access_files_as_owner();
     let timeout = settings.timeout;
     let reply = match action {
-        "validate-all" => settings.check_choice().and_then(|()| settings.check()).map(|()| (Outcome::Ok, None)),
+        "validate-all" => settings.check().map(|()| (Outcome::Ok, None)),
         SUPERVISE => supervisor::run(settings).map(|()| (Outcome::Ok, None)),
         "start" => settings
             .check()

@@ -11,6 +11,7 @@ mod heuristic;
 mod operation;
 mod order_loop;
 mod pair;
+mod postgresql;
 mod promotion;
 mod quorum;
 mod reference;
@@ -61,6 +62,7 @@ pub(crate) fn check(config: &Config, spots: &Positions, report: &mut Report<'_>)
     check.check_watchdogs();
     check.check_order_loops();
     check.check_promotions();
+    check.check_databases();
     check.check_colocations();
     check.check_placement();
     check.check_stickiness();

@@ -7,7 +7,7 @@ use crate::failure::Failure;
 use crate::render::time::wall_ms;
 pub(super) use api::ExpectedResult;
 use api::control::EventQuery;
-use api::summary::{ResourceSummary, Summary};
+use api::summary::{ClusterActivity, ResourceSummary, Summary};
 use std::time::{Duration, Instant};
 
 /// Timeout for the local node to join the cluster.
@@ -75,9 +75,15 @@ fn await_promotions(
     is_enough: impl Fn(&Summary) -> bool,
 ) -> Result<Summary, Failure> {
     let mut waiting: Option<(Client, Instant)> = None;
+    let began = Instant::now();
     loop {
         client.wait_idle(WAIT_TIMEOUT)?;
         let status = client.request_status()?;
+        // A score can arrive between these two requests.
+        let is_promoting = |it: &ResourceSummary| it.wanted.promoted > 0 && status.activity != ClusterActivity::Idle;
+        if status.resources.iter().any(is_promoting) && !is_enough(&status) && began.elapsed() < WAIT_TIMEOUT {
+            continue;
+        }
         let is_new = |it: &&ResourceSummary| {
             it.since_ms.is_some_and(|since| wall_ms() < since + config::to_millis(PROMOTION_TIMEOUT))
         };

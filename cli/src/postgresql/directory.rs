@@ -18,6 +18,8 @@ pub(super) enum Content {
     Empty,
     /// A rewind was interrupted.
     Damaged,
+    /// Files that are no database.
+    Other,
     Database(Control),
 }
 
@@ -27,6 +29,8 @@ pub(super) struct Control {
     /// `true` after a shutdown with a checkpoint.
     pub(super) is_clean: bool,
     pub(super) is_crashed_primary: bool,
+    /// Start of the last checkpoint record.
+    pub(super) checkpoint: Lsn,
     /// Position up to which the data files may have changes. The log can be longer.
     pub(super) applied: Position,
     /// Size of a WAL segment, in bytes.
@@ -38,6 +42,7 @@ pub(super) fn inspect(settings: &Settings) -> Result<Content> {
         Err(error) if error.kind() != ErrorKind::NotFound => Err(cannot("read", &settings.data)(error)),
         Err(_) | Ok(true) => Ok(Content::Empty),
         Ok(false) if settings.work.join(REWINDING).exists() => Ok(Content::Damaged),
+        Ok(false) if !settings.data.join("PG_VERSION").exists() => Ok(Content::Other),
         Ok(false) => read_control(settings).map(Content::Database),
     }
 }
@@ -49,16 +54,15 @@ pub(super) fn read_control(settings: &Settings) -> Result<Control> {
         |timeline, lsn| Some(Position { timeline: value(timeline)?.parse().ok()?, lsn: Lsn::parse(value(lsn)?)? });
     let read = || {
         let state = value("Database cluster state")?;
-        let mut checkpoint = position("Latest checkpoint's TimeLineID", "Latest checkpoint location")?;
-        // That is the start of its record.
-        checkpoint.lsn.0 += 1;
+        let checkpoint = position("Latest checkpoint's TimeLineID", "Latest checkpoint location")?;
         // A new copy has the state of its source.
         let is_copy = [STANDBY_SIGNAL, "backup_label"].iter().any(|name| settings.data.join(name).exists());
         Some(Control {
             system: value("Database system identifier")?.parse().ok()?,
             is_clean: state.starts_with("shut down"),
             is_crashed_primary: !is_copy && matches!(state, "in production" | "shutting down" | "in crash recovery"),
-            applied: checkpoint
+            checkpoint: checkpoint.lsn,
+            applied: Position { lsn: Lsn(checkpoint.lsn.0 + 1), ..checkpoint }
                 .max(position("Min recovery ending loc's timeline", "Minimum recovery ending location")?),
             segment_size: value("Bytes per WAL segment")?.parse().ok()?,
         })

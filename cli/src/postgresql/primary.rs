@@ -2,7 +2,7 @@
 
 use super::query::{self, State};
 use super::supervisor::{GRACE, Instance};
-use super::{Result, server, standby};
+use super::{Result, offer, server};
 use api::replication::{Lags, ReplicationState};
 use postgresql::{Lsn, Progress, Step, Synchronous};
 use std::thread::{self, JoinHandle};
@@ -30,7 +30,7 @@ pub(super) struct Primary {
 
 impl Primary {
     pub(super) fn new(it: &mut Instance, synchronous: Synchronous, start: Lsn) -> Primary {
-        (it.report.data, it.report.seen, it.score) = (None, [].into(), Some(standby::SCORE + 1));
+        (it.report.data, it.report.seen, it.score) = (None, [].into(), Some(offer::SCORE + 1));
         it.set_state(ReplicationState::Primary, None);
         Primary {
             synchronous,

@@ -52,11 +52,13 @@ impl Promotion {
         if waited < REPORT_TIMEOUT && it.cluster.reports.values().any(is_due) {
             return Ok(None);
         }
-        let why = match (compare_reports(it), it.report.data.zip(standby.state.as_ref())) {
-            (Ok(Comparison::Complete(source, needed)), Some((Data::Log { system, end }, state)))
+        let why = match (compare_reports(it), it.report.data) {
+            (Ok(Comparison::Complete(source, needed)), Some(Data::Log { system, end }))
                 if end.contains(needed) && (source == it.settings.node || has_system(it, &source, system)) =>
             {
-                let record = new_record(it, system, Position { lsn: state.lsn, ..end });
+                // The received WAL can end with a part of a record, which a restart discards.
+                let lsn = standby.state.as_ref().map_or(end.lsn, |state| state.lsn);
+                let record = new_record(it, system, Position { lsn, ..end });
                 match it.peers.store(&record) {
                     Ok(()) => return promote(it, record).map(Some),
                     Err(why) => format!("cannot record the promotion: {why}"),
@@ -103,11 +105,25 @@ pub(super) fn compare_reports(it: &mut Instance) -> Result<Comparison> {
 /// Says why no instance is promoted, and what forcing would lose. Only the instance with the longest log does so.
 pub(super) fn describe_obstacle(it: &Instance, comparison: &Comparison, state: Option<&State>) -> Option<String> {
     let (me, name, end) = (&it.settings.node, &it.settings.name, end_of(&it.report));
-    let is_better = |(node, other): (_, &Report)| other.data.is_some() && (end_of(other), me) > (end, node);
+    let is_better = |(node, other): (_, &Report)| {
+        if other.data.is_some() { (end_of(other), me) > (end, node) } else { end.is_none() }
+    };
     if it.report.data.is_none() || it.cluster.reports.iter().any(is_better) {
         return None;
     }
     let cause = match comparison {
+        Comparison::Wait(sets)
+            if end.is_none()
+                && sets.iter().flatten().all(|node| node == me || it.cluster.reports.contains_key(node)) =>
+        {
+            format!(
+                "the cluster has recorded a database with this name, but {} is empty. Check `datadir` and its disk",
+                it.settings.data.display()
+            )
+        }
+        Comparison::Conflict(nodes) if it.cluster.record.is_none() => {
+            format!("{} have different databases. Keep one, and rename the other directories", join_names(nodes))
+        }
         Comparison::Wait(sets) => {
             let sets = sets.iter().map(|nodes| join_names(nodes).replace(", ", " and "));
             format!(
@@ -116,7 +132,7 @@ pub(super) fn describe_obstacle(it: &Instance, comparison: &Comparison, state: O
             )
         }
         Comparison::Conflict(nodes) => {
-            format!("the data on {} was created or promoted outside of the cluster", join_names(nodes))
+            format!("the data on {} was promoted outside of the cluster", join_names(nodes))
         }
         Comparison::Complete(..) | Comparison::Create(_) => return None,
     };

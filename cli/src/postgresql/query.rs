@@ -124,16 +124,18 @@ impl Sessions {
 
     /// Promotes the server, which first replays all its WAL. Returns the start of the new timeline.
     pub(super) fn promote(&mut self) -> Result<Position> {
-        // `pg_promote(true)` checks only ten times per second.
-        let script = "SELECT pg_promote(false) WHERE pg_is_in_recovery();
-            DO 'BEGIN WHILE pg_is_in_recovery() LOOP PERFORM pg_sleep(0.002); END LOOP; END';";
-        // The replay can cancel the query.
-        (0..3).find_map(|_| self.run_in(false, script, None).ok()).map_or_else(|| self.run(script), Ok)?;
+        // With its own wait, it would check only ten times per second.
+        self.settings.run_on(&self.settings.data, "pg_ctl", &["promote", "--no-wait"])?;
+        let script = "DO 'BEGIN WHILE pg_is_in_recovery() LOOP PERFORM pg_sleep(0.002); END LOOP; END';";
+        // The server may accept no connections yet, or cancel the query for its replay.
+        while self.run_in(false, script, None).is_err() {
+            server::postmaster(&self.settings).ok_or("the server has ended during its promotion")?;
+            std::thread::sleep(Duration::from_millis(50));
+        }
         let timeline = self.read_end()?.1.timeline;
         self.close_replication();
         let file = super::directory::history_file(&self.settings, timeline);
-        let fork = file.lines().rev().find_map(|line| Lsn::parse(line.split_whitespace().nth(1)?));
-        Ok(Position { timeline, lsn: fork.ok_or("the new timeline has no history")? })
+        Ok(Position { timeline, lsn: History::start_of_last(&file) })
     }
 
     /// Creates or updates [`ROLE`], with the rights that a rewind needs.

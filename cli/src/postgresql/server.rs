@@ -10,6 +10,7 @@ use std::fs;
 use std::io::{BufRead, BufReader, Read};
 use std::os::unix::net::UnixDatagram;
 use std::os::unix::process::CommandExt;
+use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
@@ -76,12 +77,17 @@ fn server_command(settings: &Settings, first: &[&str]) -> Command {
         let _ = fs::remove_file(settings.data.join(PID_FILE));
     }
     let mut command = settings.command("postgres");
-    command.args(first).arg("-D").arg(&settings.config).args([
+    command.current_dir(&settings.data).args(first).arg("-D").arg(&settings.config).args([
         format!("--config-file={}/postgresql.conf", settings.work.display()),
-        format!("--data-directory={}", settings.data.display()),
+        data_option(settings),
         format!("--port={}", settings.port),
     ]);
-    command.args(["--hot-standby=on", "--wal-log-hints=on", "--recovery-target-timeline=latest"]);
+    command.args([
+        "--hot-standby=on",
+        "--wal-log-hints=on",
+        "--recovery-target-timeline=latest",
+        "--recovery-min-apply-delay=0",
+    ]);
     command
 }
 
@@ -92,15 +98,17 @@ pub(super) fn start(settings: &Settings, on_exit: impl FnOnce() + Send + 'static
     let (mut child, settings) = (child.map_err(cannot("start", &settings.data))?, settings.clone());
     let mut pipe = BufReader::new(child.stderr.take().expect("it is piped"));
     let reader = thread::spawn(move || {
-        let (mut error, mut bytes) = (None, Vec::new());
+        let (mut error, mut is_port_used, mut bytes) = (None, false, Vec::new());
         while pipe.by_ref().take(MAX_LINE).read_until(b'\n', &mut bytes).is_ok_and(|length| length > 0) {
             let line = String::from_utf8_lossy(&bytes);
             log(&settings, line.trim_end());
             // The server refuses clients with such messages while it starts or stops.
             error = error_in(&line).filter(|it| !it.starts_with("the database system is")).map(str::to_owned).or(error);
+            // The fatal error that follows does not name the port.
+            is_port_used |= line.contains("Address already in use");
             bytes.clear();
         }
-        error
+        is_port_used.then(|| format!("another server uses the port {}", settings.port)).or(error)
     });
     Ok(thread::spawn(move || {
         let status = child.wait().map_or_else(|error| error.to_string(), |status| status.to_string());
@@ -117,16 +125,27 @@ pub(super) fn recover(settings: &Settings) -> Result {
     output(server_command(settings, &["--single"]).args(["--wal-keep-size=100TB", "template1"])).map(drop)
 }
 
-fn belongs_to_server(settings: &Settings, pid: Pid) -> bool {
-    fs::read_to_string(format!("/proc/{pid}/comm"))
-        .is_ok_and(|name| matches!(name.trim_end(), "postgres" | "postmaster"))
-        && fs::read_link(format!("/proc/{pid}/cwd")).is_ok_and(|directory| directory == settings.data)
+fn data_option(settings: &Settings) -> String {
+    format!("--data-directory={}", settings.data.display())
 }
 
-/// Returns all processes of the server, even if the postmaster has ended.
+/// Returns the data directory of a process of any server.
+fn directory_of(pid: Pid) -> Option<PathBuf> {
+    let name = fs::read_to_string(format!("/proc/{pid}/comm")).ok()?;
+    matches!(name.trim_end(), "postgres" | "postmaster" | "setpriv")
+        .then(|| fs::read_link(format!("/proc/{pid}/cwd")).ok())?
+}
+
+/// Returns all processes of the server, even if the postmaster has ended, or its directory was renamed.
 pub(super) fn processes(settings: &Settings) -> Vec<Pid> {
     let all = fs::read_dir("/proc").into_iter().flatten().filter_map(|it| it.ok()?.file_name().to_str()?.parse().ok());
-    all.map(Pid::from_raw).filter(|pid| belongs_to_server(settings, *pid)).collect()
+    let all = Vec::from_iter(all.map(Pid::from_raw).filter_map(|pid| Some((pid, directory_of(pid)?))));
+    let is_main = |pid: Pid| {
+        fs::read_to_string(format!("/proc/{pid}/cmdline"))
+            .is_ok_and(|line| line.split('\0').any(|it| it == data_option(settings)))
+    };
+    let used = Vec::from_iter(all.iter().filter(|it| is_main(it.0)).map(|it| &it.1).chain([&settings.data]));
+    all.iter().filter(|it| used.contains(&&it.1)).map(|it| it.0).collect()
 }
 
 fn pid_file_line(settings: &Settings, at: usize) -> Option<String> {
@@ -135,7 +154,11 @@ fn pid_file_line(settings: &Settings, at: usize) -> Option<String> {
 
 /// Returns the main process of the server, if it runs.
 pub(super) fn postmaster(settings: &Settings) -> Option<Pid> {
-    pid_file_line(settings, 0)?.parse().ok().map(Pid::from_raw).filter(|pid| belongs_to_server(settings, *pid))
+    pid_file_line(settings, 0)?
+        .parse()
+        .ok()
+        .map(Pid::from_raw)
+        .filter(|pid| directory_of(*pid).as_ref() == Some(&settings.data))
 }
 
 /// Returns the directory of the server's socket, once it accepts connections.
@@ -149,7 +172,7 @@ pub(super) fn shut_down(settings: &Settings, clean_timeout: Duration) -> Result 
         let (began, mut left) = (Instant::now(), processes(settings));
         while !left.is_empty() && began.elapsed() < timeout {
             thread::sleep(Duration::from_millis(3));
-            left.retain(|pid| belongs_to_server(settings, *pid));
+            left.retain(|pid| directory_of(*pid).is_some());
         }
         processes(settings).is_empty()
     };

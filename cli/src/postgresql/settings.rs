@@ -84,13 +84,11 @@ impl Settings {
         })
     }
 
-    /// Checks the options of the clone, and this host.
+    /// Checks that this host can run the instance.
     pub(super) fn check(&self) -> Result {
-        if parameter("CRM_meta_promoted_max").is_none_or(|most| most != "1") || self.name.contains(':') {
-            return Err(format!(
-                "it needs a [clones.NAME] with resource = {:?} and promotable = true, with one instance on each node and one primary",
-                self.name
-            ));
+        let file = self.config.join("postgresql.conf");
+        if self.config != self.data {
+            fs::File::open(&file).map_err(cannot("read", &file))?;
         }
         let version = output(self.command("postgres").arg("--version"));
         let version = version.map_err(|why| format!("{why}; install PostgreSQL, or set `bindir`"))?;
@@ -108,18 +106,6 @@ impl Settings {
         }
         if fs::metadata(&self.data).is_ok_and(|it| it.dev() != around.dev()) {
             return Err(format!("{} is a mount point; use a directory inside of it", self.data.display()));
-        }
-        Ok(())
-    }
-
-    /// Checks that an operator has decided what happens when the only standby fails.
-    pub(super) fn check_choice(&self) -> Result {
-        if matches!(parameter("CRM_meta_clone_max").as_deref(), Some("1" | "2"))
-            && parameter("without_standby").is_none()
-        {
-            return Err("with fewer than three instances, set `without_standby`: \"wait\" stops writes until a standby is back; \
-                 \"continue\" loses them if the disk of the primary then fails"
-                .to_owned());
         }
         Ok(())
     }

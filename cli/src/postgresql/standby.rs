@@ -1,26 +1,18 @@
 //! Steps of an instance that is no primary: it follows one, repairs its data, or compares it with that of the others.
 
 use super::directory::{self, Content};
-use super::peers::{Endpoint, FORCE};
+use super::offer::Offer;
+use super::peers::{Endpoint, FORCE, Report};
 use super::promotion::{compare_reports, describe_obstacle};
 use super::query::{self, State};
 use super::repair::Repair;
 use super::supervisor::{GRACE, Instance};
-use super::{Result, server};
+use super::{Result, server, wal};
 use api::replication::ReplicationState;
 use postgresql::{Comparison, Data, History, Lsn, Position};
 use std::sync::{Arc, OnceLock};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
-
-/// Promotion score of a standby. That of the primary is higher.
-pub(super) const SCORE: u32 = 1000;
-
-/// Bytes of received WAL that cost a point of the score until they are replayed.
-const BYTES_PER_POINT: u64 = 256 << 20;
-
-/// Time for which a standby keeps its score after the end of the primary, while the others report their positions.
-const SCORE_GRACE: Duration = Duration::from_secs(2);
 
 /// Time in which a standby usually connects. Until then it retries without a pause, and later the cause is examined.
 const CONNECT_TIME: Duration = Duration::from_millis(500);
@@ -41,6 +33,8 @@ enum Phase {
 
 pub(super) struct Standby {
     phase: Phase,
+    /// Time of the last start of the server.
+    started: Instant,
     /// Instance from which the server gets its WAL.
     upstream: Option<Endpoint>,
     /// Upstream and timeline of the running primary at the last step, and the time since which the server can use them.
@@ -51,8 +45,9 @@ pub(super) struct Standby {
     replicated: Instant,
     /// Position at which the server has waited for a primary that it can reach, and since when.
     stuck: Option<(Position, Instant)>,
-    /// Last time at which the instance could be promoted.
-    eligible: Option<Instant>,
+    offer: Offer,
+    /// End of the log when it was last read from the disk.
+    scanned: Option<Position>,
     /// State of the server in the present step.
     pub(super) state: Option<State>,
 }
@@ -62,12 +57,14 @@ impl Standby {
         let now = Instant::now();
         Standby {
             phase: Phase::Stopped,
+            started: now,
             upstream: None,
             following: ((None, None), now),
             setback: None,
             replicated: now,
             stuck: None,
-            eligible: None,
+            offer: Offer::default(),
+            scanned: None,
             state: None,
         }
     }
@@ -91,20 +88,26 @@ impl Standby {
         let has_leader = leader.is_some() && it.report.promotion.is_none();
         let result = self.follow(it, leader.filter(|_| has_leader)).and_then(|()| self.advance(it));
         let is_streaming = self.is_streaming(it);
-        let mut problem = result.err().map(|why| format!("does not replicate: {why}"));
-        let record = it.cluster.record.as_ref();
-        let mut is_eligible = record.is_some_and(|record| {
-            let reports = |node| it.cluster.reports.contains_key(node) || *node == it.settings.node;
-            record.standbys.contains(&it.settings.node)
-                && (has_leader || is_streaming && record.standbys.iter().all(reports))
-        });
-        if !has_leader && (!is_streaming || it.report.promotion.is_some()) {
-            match self.compare(it) {
-                Ok(is_complete) => is_eligible = is_complete,
-                Err(why) => problem = problem.or(Some(why)),
-            }
+        let is_starting = matches!(self.phase, Phase::Starting(_)) && self.setback.is_none();
+        let mut problem = result
+            .err()
+            .map(|why| format!("{}: {why}", if is_starting { "is not ready" } else { "does not replicate" }));
+        let mut is_eligible =
+            Some(it.cluster.record.as_ref().is_some_and(|record| record.standbys.contains(&it.settings.node)));
+        if !has_leader && self.must_report(it) {
+            let is_complete =
+                self.compare(it).map_err(|why| problem = problem.take().filter(|_| !is_starting).or(Some(why)))
+                    == Ok(true);
+            is_eligible = (is_complete || !are_standbys_ready(it)).then_some(is_complete);
+        } else if self.state.is_none() {
+            is_eligible = None;
         }
-        self.offer_promotion(it, is_eligible);
+        if it.failure.is_some() || matches!(self.phase, Phase::Stopped | Phase::Repairing(..)) {
+            is_eligible = Some(false);
+        }
+        if it.report.promotion.is_none() {
+            it.score = self.offer.update(is_eligible, self.state.as_ref());
+        }
         let state = match &self.phase {
             Phase::Repairing(repair, _) => repair.state(),
             Phase::Starting(_) => ReplicationState::Starting,
@@ -120,28 +123,19 @@ impl Standby {
     /// Returns `true` if the server receives the WAL of the primary. Its daemon may restart meanwhile.
     fn is_streaming(&self, it: &Instance) -> bool {
         it.cluster.record.as_ref().zip(self.state.as_ref()).is_some_and(|(record, state)| {
-            let is_standby = |(_, other): (_, &super::peers::Report)| {
+            let is_standby = |(_, other): (_, &Report)| {
                 Some(&other.endpoint) == self.upstream.as_ref() && !other.replication.state.is_primary()
             };
             state.received_timeline == Some(record.timeline) && !it.cluster.reports.iter().any(is_standby)
         })
     }
 
-    fn offer_promotion(&mut self, it: &mut Instance, is_eligible: bool) {
-        if is_eligible && self.state.is_some() {
-            self.eligible = Some(Instant::now());
-        } else if !is_eligible && it.cluster.primary().is_some()
-            || it.failure.is_some()
-            || !matches!(self.phase, Phase::Running)
-        {
-            self.eligible = None;
-        }
-        let delay = self
-            .state
-            .as_ref()
-            .map_or(0, |it| it.received.unwrap_or_default().0.saturating_sub(it.lsn.0) / BYTES_PER_POINT);
-        let is_offered = self.eligible.is_some_and(|at| at.elapsed() < SCORE_GRACE || it.report.promotion.is_some());
-        it.score = is_offered.then(|| SCORE - delay.min(SCORE.into()) as u32);
+    /// Returns `true` if a comparison needs the position of this instance. If only the daemon of the primary is
+    /// missing, the position changes all the time.
+    fn must_report(&self, it: &Instance) -> bool {
+        !it.report.seen.is_empty()
+            || it.report.promotion.is_some()
+            || it.cluster.primary().is_none() && !(self.is_streaming(it) && are_standbys_ready(it))
     }
 
     /// Makes the server follow this instance; without one, the same as before.
@@ -174,7 +168,6 @@ impl Standby {
                 if server::postmaster(&it.settings).and(server::socket_directory(&it.settings)).is_some() =>
             {
                 self.following.1 = Instant::now();
-                it.on_started();
                 Phase::Running
             }
             phase => phase,
@@ -184,8 +177,13 @@ impl Standby {
             Phase::Stopped if self.setback.as_ref().is_none_or(|(_, at, pause)| at.elapsed() > *pause) => {
                 self.start(it)?
             }
+            Phase::Starting(_) if self.must_report(it) && self.started.elapsed() > CONNECT_TIME * 2 => {
+                let control = directory::read_control(&it.settings)?;
+                self.scanned = wal::read_end(&it.settings, &control, self.scanned);
+                it.report.data = self.scanned.map(|end| Data::Log { system: control.system, end });
+            }
             // A server that has forked from the primary may wait for WAL that no longer exists.
-            Phase::Starting(_) if self.following.1.elapsed() > GRACE => {
+            Phase::Starting(_) if self.started.elapsed() > GRACE => {
                 let control = directory::read_control(&it.settings)?;
                 let repair = self.find_repair(it, control.system, control.applied, false)?;
                 repair.map_or(Ok(()), |repair| self.begin(it, repair))?;
@@ -196,7 +194,9 @@ impl Standby {
             (Phase::Repairing(repair, _), None) => Err(format!("{} is running", repair.name())),
             (Phase::Repairing(repair, _), Some((why, ..))) => Err(format!("{} is running, after {why}", repair.name())),
             (_, Some((why, ..))) => Err(why.clone()),
-            (Phase::Starting(_), None) => Err(format!("the server is still recovering. {log}")),
+            (Phase::Starting(_), None) => {
+                Err(format!("the server recovers, or waits for the end of a large transaction on the primary. {log}"))
+            }
             _ => Ok(()),
         }
     }
@@ -229,6 +229,12 @@ impl Standby {
                 read_primary(it)?;
                 Some(Repair::Copy(primary.clone(), None))
             }
+            (Content::Other, _) => {
+                return Err(format!(
+                    "{} is neither empty nor a data directory; check `datadir`",
+                    it.settings.data.display()
+                ));
+            }
             (Content::Damaged, None) => {
                 return Err("pg_rewind was interrupted, and there is no primary to copy".to_owned());
             }
@@ -249,7 +255,8 @@ impl Standby {
             return self.begin(it, repair);
         }
         self.phase = Phase::Starting(server::start(&it.settings, it.waker())?);
-        self.following.1 = Instant::now();
+        (self.started, self.scanned) = (Instant::now(), None);
+        it.on_started();
         Ok(())
     }
 
@@ -262,10 +269,11 @@ impl Standby {
         if is_new && lacks_wal && self.upstream.is_some() {
             server::reload(&it.settings);
         }
-        if !it.report.seen.is_empty()
-            || it.report.promotion.is_some()
-            || !is_streaming && it.cluster.primary().is_none()
-        {
+        // A paused standby would never reach the timeline of a new primary, whose writes wait for it.
+        if is_paused && !is_streaming && it.cluster.primary().is_some() {
+            it.sessions.run("SELECT pg_wal_replay_resume();")?;
+        }
+        if self.must_report(it) {
             let (system, end) = it.sessions.read_end()?;
             it.report.data = knows_end.then_some(Data::Log { system, end });
         } else if !is_streaming && !is_new {
@@ -279,6 +287,9 @@ impl Standby {
         match (is_paused, !is_streaming && it.cluster.primary().is_some()) {
             (true, _) => {
                 Err("the replay is paused. To continue it, run there: SELECT pg_wal_replay_resume()".to_owned())
+            }
+            _ if self.offer.stalled_for() > STUCK_TIMEOUT => {
+                Err(format!("the replay stands still. See there: journalctl -t {}", it.settings.name))
             }
             (_, true) => Err(format!("the server receives no WAL. See there: journalctl -t {}", it.settings.name)),
             _ => Ok(()),
@@ -320,6 +331,17 @@ impl Standby {
         }
         Ok(false)
     }
+}
+
+/// Returns `true` if the other recorded standbys can report their positions at once.
+fn are_standbys_ready(it: &Instance) -> bool {
+    let is_ready = |other: &Report| {
+        matches!(other.replication.state, ReplicationState::Standby | ReplicationState::Waiting)
+            && other.data != Some(Data::Empty)
+    };
+    let mut others =
+        it.cluster.record.iter().flat_map(|record| &record.standbys).filter(|node| **node != it.settings.node);
+    others.all(|node| it.cluster.reports.get(node).is_some_and(is_ready))
 }
 
 /// Reads the log of the primary, and checks that it is the recorded one.

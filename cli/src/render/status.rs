@@ -268,17 +268,19 @@ pub(crate) fn group_members(resources: &[ResourceSummary]) -> Vec<&ResourceSumma
 
 /// Returns the nodes with instances of a clone, such as "alpha (promoted), beta, gamma".
 fn instances(resource: &ResourceSummary) -> String {
-    let role = |node: &NodeId| match resource
-        .instances
-        .iter()
-        .filter(|it| it.node == *node)
-        .find_map(|it| it.replication.as_ref())
-    {
-        Some(replication) => format!(" ({replication})"),
-        None if resource.promoted.contains(node) => " (promoted)".to_owned(),
-        None => String::new(),
+    let describe = |node: &NodeId| {
+        let own = resource.instances.iter().find(|it| it.node == *node);
+        match own.map(|it| (it.state, &it.replication)) {
+            Some((state @ (ResourceCondition::Starting | ResourceCondition::Stopping), _)) => {
+                format!("{node} ({state})")
+            }
+            Some((_, Some(replication))) => format!("{node} ({replication})"),
+            _ if resource.promoted.contains(node) => format!("{node} (promoted)"),
+            _ => node.to_string(),
+        }
     };
-    resource.nodes.iter().map(|node| format!("{node}{}", role(node))).collect::<Vec<_>>().join(", ")
+    let nodes = resource.nodes.iter().chain(resource.instances.iter().map(|it| &it.node));
+    join_names(std::collections::BTreeSet::from_iter(nodes).into_iter().map(describe))
 }
 
 /// Returns the node on which a resource runs, or the number of nodes.

@@ -22,6 +22,9 @@ impl<'c> Check<'c, '_, '_> {
         let mut asked = PromotedNames { several: collect_aliases(written), found: Vec::new() };
         self.collect_promoted(&mut asked);
         self.check_role_monitors(&known);
+        // `with-promoted` stands for two constraints.
+        asked.found.sort_by_key(|(_, span)| span.start);
+        asked.found.dedup();
         for (name, span) in asked.found {
             let Some(clone) = known.get(name) else { continue };
             let follows = |order: &OrderConstraint| order.then == name && order.then_action.needs_promotable();

@@ -24,15 +24,23 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Instances, by clone and node, for whose operations neither the other instances wait, nor the resources that depend
 /// on the promoted role.
-pub type PassedInstances = BTreeSet<(ResourceIx, NodeIx)>;
+pub type PassedInstances = BTreeMap<(ResourceIx, NodeIx), Passing>;
+
+/// Actions of other instances that pass a slow one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Passing {
+    /// All actions.
+    All,
+    /// All but the promotion, for which the agent may need the slow instance.
+    ExceptPromotion,
+}
 
 /// Operation without a result.
 struct PendingOperation {
     resource: ResourceIx,
     node: NodeIx,
     operation: OperationName,
-    /// `true` for one of the [`PassedInstances`].
-    is_passed: bool,
+    passing: Option<Passing>,
 }
 
 impl PendingOperation {
@@ -79,7 +87,10 @@ pub fn waiting_actions(
             return None;
         }
         let resource = *by_id.get(action.resource.as_deref()?)?;
-        let delays = |it: &&&PendingOperation| !it.is_passed || action.node.as_ref() == Some(&facts[it.node].name);
+        let delays = |it: &&&PendingOperation| {
+            it.passing.is_none_or(|it| it == Passing::ExceptPromotion && action.is_operation(OperationName::Promote))
+                || action.node.as_ref() == Some(&facts[it.node].name)
+        };
         if let Some(order) = same.get(facts[resource].base.as_str()).into_iter().flatten().find(delays) {
             return Some(order.describe(facts));
         }
@@ -102,12 +113,12 @@ fn pending_operations(
         for (node, history) in &facts[resource].history {
             let pending = history.operations.iter().filter(|it| it.status == OperationStatus::Pending);
             let pending = pending.filter(|_| answering.contains(facts[*node].name.as_str()));
-            let is_passed = || facts.clone_of(resource).is_some_and(|clone| passed.contains(&(clone, *node)));
+            let passing = || passed.get(&(facts.clone_of(resource)?, *node)).copied();
             orders.extend(pending.map(|it| PendingOperation {
                 resource,
                 node: *node,
                 operation: it.name,
-                is_passed: is_passed(),
+                passing: passing(),
             }));
         }
     }
@@ -145,7 +156,7 @@ fn related_primitives(
                 continue;
             }
             let own_task = if is_meant(it.first) { it.first_task } else { it.then_task };
-            if order.is_passed && matches!(own_task, Task::Promote | Task::Demote) {
+            if order.passing.is_some() && matches!(own_task, Task::Promote | Task::Demote) {
                 continue;
             }
             match (is_meant(it.first), is_meant(it.then)) {

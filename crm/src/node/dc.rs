@@ -259,7 +259,7 @@ impl DcState {
     /// Sends the notifications to clone instances that are left over from aborted transitions, as far as they are due.
     fn send_owed(&mut self, member: &mut Member) {
         let (term, orders) = (self.order_term(member), &mut self.orders);
-        for command in self.engine.send_owed(&mut || DcState::next_order_id(term, orders)) {
+        for command in self.engine.send_owed(member.cib(), &mut || DcState::next_order_id(term, orders)) {
             if let TransitionCommand::Order(id, operation, fingerprint) = command {
                 member.controller.send_order(id, operation, fingerprint);
             }

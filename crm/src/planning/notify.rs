@@ -69,7 +69,7 @@ impl NotificationData {
 
     /// Removes instances from all lists. They get no notifications, so no agent may wait for them.
     pub(super) fn leave_out(&mut self, facts: &Facts<'_>, passed: &PassedInstances) {
-        for (clone, node) in passed {
+        for (clone, node) in passed.keys() {
             for list in self.of.get_mut(clone).into_iter().flat_map(BTreeMap::values_mut) {
                 let all = list.resources.drain(..).zip(list.nodes.drain(..));
                 (list.resources, list.nodes) = all.filter(|(_, on)| *on != facts[*node].name).unzip();

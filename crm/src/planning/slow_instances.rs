@@ -16,7 +16,7 @@ use config::{NodeId, OperationName, ResourceId};
 use resource_agents::Outcome;
 use scheduler::facts::Facts;
 use scheduler::index::ResourceIx;
-use scheduler::pending::PassedInstances;
+use scheduler::pending::{PassedInstances, Passing};
 use scheduler::schedule::ScheduledAction;
 use std::collections::BTreeSet;
 
@@ -85,7 +85,8 @@ pub(super) fn find_passed(
         let meta = &facts[clone].meta;
         if !meta.ordered && meta.promoted_max == 1 && !meta.globally_unique {
             let nodes = passed_nodes(situation, facts, actions, clone).into_iter();
-            passed.extend(nodes.filter_map(|node| Some((clone, facts.node_named(node.as_str())?))));
+            passed
+                .extend(nodes.filter_map(|(node, passing)| Some(((clone, facts.node_named(node.as_str())?), passing))));
         }
     }
     passed
@@ -96,7 +97,7 @@ fn passed_nodes<'c>(
     facts: &Facts<'_>,
     actions: &[ScheduledAction],
     clone: ResourceIx,
-) -> Vec<&'c NodeId> {
+) -> Vec<(&'c NodeId, Passing)> {
     use OperationName::{Demote, Promote, Start, Stop};
     let (Ok(name), meta) = (ResourceId::new(&facts[clone].id), &facts[clone].meta) else { return Vec::new() };
     let own = Vec::from_iter(actions.iter().filter(|it| instance_of(facts, clone, it).is_some()));
@@ -114,23 +115,27 @@ fn passed_nodes<'c>(
     let others = |one: &'c NodeId| all.iter().filter(move |it| it.node != one);
     let is_recovered = |it: &Instance<'c>| it.is_failed_primary(wall_ms) && !others(it.node).any(Instance::is_promoted);
     let chosen = all.iter().find(|it| it.has(Promote));
-    let is_passed = |slow: &&Instance<'c>| {
+    let passing = |slow: &Instance<'c>| {
         let is_busy = slow.pending().any(|it| it.name != OperationName::Notify);
         let declines = || cib::promotion_offer(cib, &name, slow.node) == Some(false);
         // Another instance may need its place among `clone-max`.
         let makes_way = slow.has(Stop)
             && meta.clone_max < all.len() as i64
             && others(slow.node).any(|it| it.has(Start) && !is_recovered(it));
-        slow.stays_unpromoted()
-            && !makes_way
-            && match chosen {
-                Some(it) if slow.has(Start) && meta.notify => is_busy && is_recovered(it),
-                Some(it) if slow.has(Start) => is_recovered(it) || it.ran_before(slow) || declines(),
-                Some(it) => is_busy && (!meta.notify || slow.has(Stop) || is_recovered(it)),
-                None => is_busy && others(slow.node).any(|it| is_recovered(it) || it.is_promoted() && !it.has(Demote)),
-            }
+        let is_needless = match chosen {
+            Some(it) if slow.has(Start) && meta.notify => is_busy && is_recovered(it),
+            Some(it) if slow.has(Start) => is_recovered(it) || it.ran_before(slow) || declines(),
+            Some(it) => is_busy && (!meta.notify || slow.has(Stop) || is_recovered(it)),
+            None => is_busy && others(slow.node).any(|it| is_recovered(it) || it.is_promoted() && !it.has(Demote)),
+        };
+        match is_needless {
+            _ if makes_way || !slow.stays_unpromoted() => None,
+            true => Some(Passing::All),
+            // After its restart, the failed instance may have the best score again.
+            false => (is_busy && others(slow.node).any(is_recovered)).then_some(Passing::ExceptPromotion),
+        }
     };
-    all.iter().filter(is_passed).map(|it| it.node).collect()
+    all.iter().filter_map(|it| Some((it.node, passing(it)?))).collect()
 }
 
 /// Returns the instance of a clone to which an action belongs.
@@ -141,7 +146,7 @@ fn instance_of(facts: &Facts<'_>, clone: ResourceIx, action: &ScheduledAction) -
 /// Lets the steps of each clone end without its passed instances. Other resources that wait for the start or stop of
 /// all instances still do so.
 pub(super) fn remove_orders(facts: &Facts<'_>, passed: &PassedInstances, actions: &mut [ScheduledAction]) {
-    for &(clone, node) in passed {
+    for &(clone, node) in passed.keys() {
         let here = actions.iter().filter(|it| it.node.as_ref() == Some(&facts[node].name));
         let instances = BTreeSet::from_iter(here.filter_map(|it| instance_of(facts, clone, it)));
         let slow = actions.iter().filter(|it| instance_of(facts, clone, it).is_some_and(|it| instances.contains(&it)));

@@ -137,8 +137,8 @@ impl Engine {
     }
 
     /// Sends the leftover notifications that are due. The DC does this before it requests a new plan.
-    pub(crate) fn send_owed(&mut self, next: &mut impl FnMut() -> OrderId) -> Vec<TransitionCommand> {
-        let due = self.owed.take_due().into_iter();
+    pub(crate) fn send_owed(&mut self, cib: &Cib, next: &mut impl FnMut() -> OrderId) -> Vec<TransitionCommand> {
+        let due = self.owed.take_due(cib).into_iter();
         let commands = due.map(|(operation, fingerprint)| {
             let id = next();
             self.orders_said.insert(id);

@@ -5,6 +5,7 @@
 //! are sent once these actions have results, before the next plan is made.
 
 use crate::schedule::{Action, ActionId, ActionKind, Graph};
+use cib::{Activity, Cib};
 use config::{NodeId, OperationName, ResourceId};
 use resource_agents::{Operation, OrderId};
 use std::collections::BTreeSet;
@@ -51,6 +52,33 @@ fn listed_instances<'o>(operation: &'o Operation, about: &str) -> Vec<(&'o str, 
 
 fn base_name(instance: &str) -> &str {
     instance.split_once(':').map_or(instance, |(base, _)| base)
+}
+
+/// Removes the instances from the lists of a late notification that later transitions have stopped or demoted. Returns
+/// `None` if its recipient is one of them.
+fn without_ended(mut operation: Operation, cib: &Cib) -> Option<Operation> {
+    let name = operation.resource.clone();
+    let has_ended = |node: &str, as_promoted: bool| {
+        let mut all = cib.status.nodes.histories_of(name.base_name()).filter(|it| it.0.as_str() == node);
+        !all.any(|(.., it)| {
+            (it.activity() != Activity::Inactive || it.is_starting()) && (!as_promoted || it.is_promoted())
+        })
+    };
+    for list in ["active", "unpromoted", "slave", "promoted", "master"] {
+        // Agents subtract the actions of the same transition themselves.
+        let announced = ["stop", "demote"].map(|about| listed_instances(&operation, about)).concat();
+        let mut kept = listed_instances(&operation, list);
+        kept.retain(|it| announced.contains(it) || !has_ended(it.1, matches!(list, "promoted" | "master")));
+        operation.meta.extend(list_entries(list, kept));
+    }
+    (!has_ended(operation.node.as_str(), false)).then_some(operation)
+}
+
+/// Returns the metadata for a list of instances with their nodes. An empty list is one space, as in Pacemaker.
+fn list_entries(list: &str, instances: Vec<(&str, &str)>) -> [(String, String); 2] {
+    let (resources, nodes): (Vec<_>, Vec<_>) = instances.into_iter().unzip();
+    [("resource", resources), ("uname", nodes)]
+        .map(|(what, words)| (format!("notify_{list}_{what}"), format!("{:1}", words.join(" "))))
 }
 
 impl OwedNotifications {
@@ -100,11 +128,12 @@ impl OwedNotifications {
     }
 
     /// Removes and returns the notifications that can be sent now.
-    pub(super) fn take_due(&mut self) -> Vec<(Operation, String)> {
+    pub(super) fn take_due(&mut self, cib: &Cib) -> Vec<(Operation, String)> {
         let is_due = |notice: &PendingNotification| notice.steps.iter().all(|step| step.order.is_none());
         let (due, later) = std::mem::take(&mut self.notices).into_iter().partition(is_due);
         self.notices = later;
-        due.into_iter().map(PendingNotification::into_call).collect()
+        let calls = due.into_iter().map(PendingNotification::into_call);
+        calls.filter_map(|(operation, fingerprint)| Some((without_ended(operation, cib)?, fingerprint))).collect()
     }
 
     /// Records the order with which a notification was sent.
@@ -140,14 +169,9 @@ impl PendingNotification {
         let done = |(id, on): &(&str, &str)| {
             steps.iter().any(|step| step.resource.base_name() == base_name(id) && step.node.as_str() == *on)
         };
-        let named: Vec<(String, String)> = listed_instances(&operation, &about)
-            .into_iter()
-            .filter(done)
-            .map(|(id, on)| (id.to_owned(), on.to_owned()))
-            .collect();
-        let (resources, nodes): (Vec<String>, Vec<String>) = named.into_iter().unzip();
-        operation.meta.insert(format!("notify_{about}_resource"), resources.join(" "));
-        operation.meta.insert(format!("notify_{about}_uname"), nodes.join(" "));
+        operation
+            .meta
+            .extend(list_entries(&about, listed_instances(&operation, &about).into_iter().filter(done).collect()));
         (operation, fingerprint)
     }
 }

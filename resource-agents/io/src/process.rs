@@ -235,6 +235,9 @@ async fn run_recorded(
         invocation.env.insert(name.to_owned(), mark.to_owned());
         marked(mark);
     }
+    if invocation.program == std::path::Path::new(resource_agents::ocf::OWN_PROGRAM) && invocation.search.is_empty() {
+        invocation.program = crate::find_own_program().unwrap_or(invocation.program);
+    }
     let (lasting, timeout) = (invocation.lasting.clone(), invocation.timeout);
     let identify = |resource| {
         let notes = options.notes.as_ref()?;

@@ -73,7 +73,6 @@ fn find_program(program: &Path, search: &[PathBuf]) -> Result<PathBuf, StartErro
         return Err(StartError::Other(format!("{} is neither an absolute path nor a file name", program.display())));
     }
     let found = search.iter().map(|directory| directory.join(program)).find(|path| path.exists());
-    let found = found.or_else(|| find_own_program().filter(|_| program == Path::new(OWN_PROGRAM)));
     found.ok_or_else(|| {
         let places: Vec<String> = search.iter().map(|directory| directory.display().to_string()).collect();
         StartError::Missing(format!("no program {} in {}", program.display(), places.join(", ")))

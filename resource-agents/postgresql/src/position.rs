@@ -17,6 +17,12 @@ impl Lsn {
     }
 }
 
+impl fmt::Display for Lsn {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:X}/{:X}", self.0 >> 32, self.0 as u32)
+    }
+}
+
 /// End of a log. Each promotion begins a higher timeline.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Position {
@@ -44,7 +50,7 @@ impl Position {
 
 impl fmt::Display for Position {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:X}/{:X} on timeline {}", self.lsn.0 >> 32, self.lsn.0 as u32, self.timeline)
+        write!(f, "{} on timeline {}", self.lsn, self.timeline)
     }
 }
 
@@ -63,6 +69,18 @@ impl History {
         History(earlier.chain([end]).collect())
     }
 
+    /// Returns the offset at which the timeline of this history file begins.
+    #[must_use]
+    pub fn start_of_last(file: &str) -> Lsn {
+        History::parse(file, Position::default()).0.iter().map(|end| end.lsn).max().unwrap_or_default()
+    }
+
+    /// Returns `true` if this log contains one with that end.
+    #[must_use]
+    pub fn contains(&self, end: Position) -> bool {
+        self.0.iter().any(|it| it.contains(end))
+    }
+
     /// Returns the timeline that has the byte at this offset, or else the last one.
     #[must_use]
     pub fn timeline_at(&self, lsn: Lsn) -> u32 {
@@ -75,7 +93,7 @@ impl History {
         let end = *self.0.last()?;
         let common = self.0.iter().zip(&primary.0).take_while(|(own, other)| own.timeline == other.timeline).last();
         let fork = common.map_or(Lsn(0), |(own, other)| own.lsn.min(other.lsn));
-        (!primary.0.iter().any(|it| it.contains(end))).then_some(fork)
+        (!primary.contains(end)).then_some(fork)
     }
 }
 

@@ -499,6 +499,8 @@ impl Hosts {
 
     /// Restores a host's power and boots it.
     pub fn boot(&mut self, node: &str) -> Result<(), String> {
+        // A real host has this count of crashes in `/run`.
+        let _ = fs::remove_file(self.directory.join("bundle").join(node).join("failed-lives"));
         self.connect(node)?;
         self.start(node)
     }

@@ -99,6 +99,34 @@ pub fn of_instances(options: &str) -> Result<(), String> {
             db.lose(primary).and_then(|()| db.hosts.boot(primary))?;
             db.settle().and_then(|_| db.shell(primary, &format!("ls {DATA}.replaced-*/PG_VERSION"))).map(drop)
         })?;
+        db.step("a node in standby keeps no process", |db, primary| {
+            db.paceline(&format!("node standby {primary} --wait"))?;
+            db.shell(primary, "sleep 1; ! pgrep -a -u postgres")?;
+            db.paceline(&format!("node online {primary}")).map(drop)
+        })?;
+        db.step("the directory of the primary is renamed", |db, primary| {
+            db.shell(primary, &format!("mv {DATA} {DATA}.old"))?;
+            db.await_status(&format!("{primary} (standby"))?;
+            db.shell(primary, &format!("rm -r {DATA}.old")).map(drop)
+        })?;
+        db.step("a standby whose replay hangs", |db, primary| {
+            let standby = NODES.into_iter().find(|it| *it != primary).expect("there are three");
+            db.shell(standby, "pkill -STOP -f 'postgres: startu[p]'; sleep 3")?;
+            db.lose(primary).and_then(|()| db.hosts.boot(primary)).and_then(|()| db.await_writes())?;
+            db.shell(standby, "pkill -CONT -x postgres").map(drop)
+        })?;
+        db.step("standbys that accept no connections", |db, primary| {
+            let savepoints = "SAVEPOINT s; INSERT INTO t VALUES (0); ".repeat(200);
+            db.shell(primary, &format!("systemd-run --uid postgres psql -h /run/postgresql,/tmp -c 'BEGIN; {savepoints} SELECT pg_sleep(99)'; sleep 1"))?;
+            db.sql(primary, "CHECKPOINT; CHECKPOINT").and_then(|_| db.await_writes())?;
+            for standby in others(primary) {
+                db.sql(standby, "CHECKPOINT").and_then(|_| db.shell(standby, "pkill -KILL -x postgres"))?;
+                db.await_status(&format!("! pg on {standby} is not ready"))?;
+            }
+            db.stall(others(primary)[0]).and_then(|()| db.await_writes())?;
+            db.lose(primary).and_then(|()| db.drop_packets(others(primary)[0], None))?;
+            db.await_writes().and_then(|()| db.hosts.boot(primary))
+        })?;
         db.step("a primary with an empty disk", |db, primary| {
             db.shell(primary, &format!("pkill -KILL -x postgres; rm -r {DATA}")).map(drop)
         })

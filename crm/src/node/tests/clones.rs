@@ -418,3 +418,26 @@ fn the_first_promotion_waits_for_all_starts_unless_the_instance_declines() {
         assert_eq!(cluster.place("db"), None, "it starts after all instances");
     }
 }
+
+#[test]
+fn a_failed_primary_restarts_while_the_promotion_of_another_waits_for_a_slow_standby() {
+    let mut cluster = with_slow_standby("notify = true", "start");
+    cluster.hanging.insert("stop many on alpha".to_owned());
+    cluster.running.remove(&(node("alpha"), "many".to_owned()));
+    cluster.promoted.clear();
+    cluster.pass(Duration::from_secs(11));
+    cluster.set_attribute("alpha", "master-many", None);
+    cluster.hanging.remove("stop many on alpha");
+    cluster.pass(Duration::from_secs(2));
+    assert!(places(&cluster, "many").contains(&"alpha".to_owned()), "{}", cluster.last_events(40));
+    assert!(promoted(&cluster).is_empty());
+    // The late notification about the slow start must not name alpha as promoted.
+    cluster.set_attribute("beta", "master-many", None);
+    cluster.hanging.clear();
+    cluster.rest("alpha");
+    let last = &cluster.calls["notify many on beta"];
+    assert_eq!(
+        ["start", "promoted"].map(|it| &last[&format!("OCF_RESKEY_CRM_meta_notify_{it}_uname")]),
+        ["gamma", " "]
+    );
+}

@@ -1,0 +1,92 @@
+//! Checks the clone around the agent `postgresql`, whose safety needs a single primary.
+
+use super::Check;
+use crate::agent::{AgentRef, OWN_PROVIDER};
+use crate::constraint::LocationPreference;
+use crate::meta::MetaAttributes;
+use crate::position::ConfigPart;
+use crate::written::{Resource, ResourceKind, certainly_applies, possible_values};
+
+impl Check<'_, '_, '_> {
+    pub(super) fn check_databases(&mut self) {
+        let (written, agent) = (&self.config.written, AgentRef::new("ocf", Some(OWN_PROVIDER), "postgresql"));
+        for (name, _) in self.config.resources.iter().filter(|it| *it.1 == agent) {
+            let Some(around) = written.chain(name.as_str()) else { continue };
+            let is_always = |holds: fn(&MetaAttributes) -> Option<bool>, default| {
+                possible_values(written, &around[..1], holds).into_iter().all(|it| it.unwrap_or(default))
+            };
+            let has_choice = around
+                .iter()
+                .flat_map(|it| &it.params)
+                .flat_map(|it| &it.values)
+                .any(|it| it.name == "without_standby");
+            let (message, hint) = if !matches!(around[0].kind, ResourceKind::Clone(_))
+                || !is_always(|it| it.promotable, false)
+            {
+                (
+                    "needs a promotable clone",
+                    format!("write [clones.NAME] with resource = \"{name}\" and promotable = true"),
+                )
+            } else if !(is_always(|it| Some(it.promoted_max? <= 1), true)
+                && is_always(|it| Some(it.clone_node_max? <= 1), true)
+                && is_always(|it| Some(!it.globally_unique?), true))
+            {
+                (
+                    "can only have one primary, and one instance on each node",
+                    "remove `promoted-max`, `clone-node-max` and `globally-unique`".to_owned(),
+                )
+            } else if !has_choice
+                && (self.count_allowed_nodes(&around) < 3 || !is_always(|it| Some(it.clone_max? >= 3), true))
+            {
+                let hint = "with \"wait\", writes stop until a standby is back; with \"continue\", they are lost if the \
+                            disk of the primary then fails";
+                ("has fewer than three instances, so it needs the parameter `without_standby`", hint.to_owned())
+            } else {
+                continue;
+            };
+            self.report.error(
+                self.spots.position(&ConfigPart::Resource(name.clone())),
+                format!("`{name}` {message}"),
+                Some(hint),
+            );
+        }
+    }
+
+    /// Returns the number of members that the cluster file does not certainly ban a resource from.
+    fn count_allowed_nodes(&self, around: &[&Resource]) -> usize {
+        let locations = self.config.written.constraints.locations.iter();
+        let own = locations.filter(|it| it.role.is_none() && certainly_applies(&it.subject, around));
+        let is_banned = |node: &str| {
+            own.clone().any(
+                |it| matches!(&it.preference, LocationPreference::Node(it) if it.node == node && it.score.is_never()),
+            )
+        };
+        self.config.ring_nodes().filter(|node| !node.is_vote_only() && !is_banned(node.name.as_str())).count()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_database_needs_one_primary_and_a_choice_for_two_instances() {
+        let nodes = String::from_iter((1..4).map(|at| format!("nodes.n{at}.addresses = [\"10.0.0.{at}\"]\n")));
+        let file = format!(
+            "cluster.name = \"x\"\n{nodes}resources.pg.agent = \"postgresql\"\n[clones.db]\nresource = \"pg\"\n"
+        );
+        for (options, expected) in [
+            ("", Some("needs a promotable clone")),
+            ("promotable = true", None),
+            ("promotable = true\npromoted-max = 2", Some("one primary")),
+            ("promotable = true\nclone-max = 2", Some("without_standby")),
+            ("promotable = true\navoid = \"n3\"", Some("without_standby")),
+            ("promotable = true\navoid = \"n3\"\nparams.without_standby = \"wait\"", None),
+        ] {
+            let problems = crate::parse(&format!("{file}{options}")).problems;
+            let error = problems.iter().find(|it| it.severity == crate::Severity::Error).map(|it| &it.message);
+            assert!(
+                expected.map_or(error.is_none(), |text| error.is_some_and(|it| it.contains(text))),
+                "{options}: {error:?}"
+            );
+        }
+    }
+}

@@ -4,6 +4,7 @@
 //! waits for a rewind or a copy, and the instances need no notifications.
 
 mod directory;
+mod limits;
 mod offer;
 mod peers;
 mod primary;

@@ -1,6 +1,7 @@
 //! Files of the data directory, and those of the agent next to it.
 
 use super::Result;
+use super::limits::LIMITS;
 use super::query::ROLE;
 use super::server::STANDBY_SIGNAL;
 use super::settings::{Settings, cannot};
@@ -33,6 +34,8 @@ pub(super) struct Control {
     pub(super) checkpoint: Lsn,
     /// Position up to which the data files may have changes. The log can be longer.
     pub(super) applied: Position,
+    /// Values of the [`LIMITS`] on the primary.
+    pub(super) limits: Vec<(&'static str, u32)>,
     /// Size of a WAL segment, in bytes.
     pub(super) segment_size: u64,
 }
@@ -64,6 +67,7 @@ pub(super) fn read_control(settings: &Settings) -> Result<Control> {
             checkpoint: checkpoint.lsn,
             applied: Position { lsn: Lsn(checkpoint.lsn.0 + 1), ..checkpoint }
                 .max(position("Min recovery ending loc's timeline", "Minimum recovery ending location")?),
+            limits: LIMITS.iter().filter_map(|(name, label)| Some((*name, value(label)?.parse().ok()?))).collect(),
             segment_size: value("Bytes per WAL segment")?.parse().ok()?,
         })
     };

@@ -178,7 +178,11 @@ impl Peers {
 
     /// Returns `true` if the cluster certainly manages this instance now.
     pub(super) fn is_managed(&mut self) -> bool {
-        self.call(Client::request_status).is_ok_and(|summary| self.own_row(&summary).is_some_and(|it| it.managed))
+        let Ok(summary) = self.call(Client::request_status) else { return false };
+        let paused =
+            Vec::from_iter(summary.nodes.iter().filter(|it| it.state == NodeCondition::Maintenance).map(|it| &it.name));
+        // One node in maintenance mode makes the whole row unmanaged.
+        !paused.contains(&&self.node) && self.own_row(&summary).is_some_and(|it| it.managed || !paused.is_empty())
     }
 
     /// Returns the nodes that get an instance, and those that may get one when they are online.

@@ -23,7 +23,7 @@ pub(super) struct Primary {
     start: Lsn,
     /// End of the log at the last step.
     last_end: Lsn,
-    /// Last time at which a standby streamed.
+    /// Last time at which a standby could confirm writes.
     replicated: Instant,
     pub(super) lags: Lags,
 }
@@ -63,6 +63,10 @@ impl Primary {
                 ReplicationState::Primary,
                 Some("has the only copy of new writes, and cannot fail over until a standby replicates".to_owned()),
             ),
+            Ok(state) if is_alone && state.standby_names != server::standby_names(&self.synchronous.configured) => (
+                ReplicationState::Blocked,
+                Some("accepts no writes, because its configuration files have errors".to_owned()),
+            ),
             Ok(_) if is_alone => (
                 ReplicationState::Blocked,
                 Some("accepts no writes until a standby replicates (`without_standby`)".to_owned()),
@@ -81,6 +85,9 @@ impl Primary {
             it.cluster.record.as_ref().filter(|it| it.system == record.system && it.timeline > record.timeline)
         {
             return Err(it.failure.insert(format!("{} was promoted later", later.primary)).clone());
+        }
+        if state.standby_names != server::standby_names(configured) {
+            server::reload(&it.settings);
         }
         if !state.overridden.is_empty() {
             (self.synchronous, self.needs_checkpoint) = (Synchronous::new(record.clone(), configured.clone()), true);
@@ -102,11 +109,14 @@ impl Primary {
             }
             match self.synchronous.next_step(&progress, it.settings.continues_alone && is_last) {
                 Some(Step::Store) => self.must_store = true,
-                Some(Step::Configure) => progress.is_applied = false,
+                Some(Step::Configure) => {
+                    progress.is_applied = false;
+                    self.replicated = if progress.streaming.is_empty() { self.replicated } else { Instant::now() };
+                }
                 None => break,
             }
         }
-        if !progress.streaming.is_empty() {
+        if state.senders.iter().any(|it| it.may_confirm && progress.streaming.contains_key(it.name.as_str())) {
             self.replicated = Instant::now();
         }
         it.reset_overridden(state)

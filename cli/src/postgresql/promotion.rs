@@ -60,7 +60,7 @@ impl Promotion {
                 let lsn = standby.state.as_ref().map_or(end.lsn, |state| state.lsn);
                 let record = new_record(it, system, Position { lsn, ..end });
                 match it.peers.store(&record) {
-                    Ok(()) => return promote(it, record).map(Some),
+                    Ok(()) => return promote(it, record, standby).map(Some),
                     Err(why) => format!("cannot record the promotion: {why}"),
                 }
             }
@@ -161,7 +161,7 @@ fn new_record(it: &Instance, system: u64, reached: Position) -> Record {
     Record { system, primary: me.clone(), timeline: used + 1, reached, standbys: Nodes::new() }
 }
 
-fn promote(it: &mut Instance, record: Record) -> Result<Primary> {
+fn promote(it: &mut Instance, record: Record, standby: &Standby) -> Result<Primary> {
     let settings = &it.settings;
     let followers = it.cluster.reports.iter().filter(|(_, other)| end_of(other).is_some());
     let followers = Some(Nodes::from_iter(followers.map(|it| it.0.clone()))).filter(|it| !it.is_empty());
@@ -174,6 +174,22 @@ fn promote(it: &mut Instance, record: Record) -> Result<Primary> {
     if let Err(why) = it.sessions.create_role() {
         server::log(settings, &format!("cannot update the role {}: {why}", query::ROLE));
     }
-    // The server also skips the timelines in an archive.
+    if !standby.raised.is_empty() {
+        restart_primary(it)?;
+    }
     Ok(Primary::new(it, Synchronous::new(Record { timeline: start.timeline, ..record }, configured), start.lsn))
+}
+
+/// Restarts the new primary with the limits of its configuration. Only a primary can lower them.
+fn restart_primary(it: &mut Instance) -> Result {
+    server::shut_down(&it.settings, it.settings.timeout)?;
+    let server = server::start(&it.settings, &[], it.waker())?;
+    while server::socket_directory(&it.settings).is_none() {
+        if server.is_finished() {
+            return Err(server.join().unwrap_or_default());
+        }
+        std::thread::sleep(Duration::from_millis(10));
+    }
+    it.on_started();
+    Ok(())
 }

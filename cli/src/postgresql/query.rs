@@ -57,6 +57,8 @@ pub(super) struct State {
     /// Settings with which acknowledged writes can be lost.
     pub(super) unsafe_settings: Option<String>,
     pub(super) standby_names: String,
+    /// Value of `primary_conninfo`.
+    pub(super) upstream: String,
     pub(super) senders: Vec<Sender>,
     /// Timeline that a standby receives now.
     pub(super) received_timeline: Option<u32>,
@@ -164,7 +166,7 @@ pub(super) struct PrimaryLog {
     pub(super) system: u64,
     pub(super) timeline: u32,
     pub(super) history: History,
-    /// Start of its oldest segment.
+    /// Offset from which it has all segments.
     pub(super) oldest: Lsn,
 }
 
@@ -176,14 +178,15 @@ pub(super) fn read_primary_log(settings: &Settings, endpoint: &Endpoint) -> Resu
     )?;
     let script = format!(
         "SELECT json_build_array(pg_is_in_recovery(), encode(pg_read_binary_file('pg_wal/{:08X}.history'), 'escape'),
-             pg_size_bytes(current_setting('wal_segment_size')), '00000000' || min(substr(name, 9) COLLATE \"C\"))
+             pg_size_bytes(current_setting('wal_segment_size')), array_agg(name))
          FROM pg_ls_dir('pg_wal', true, false) name WHERE length(name) = 24;",
         end.timeline
     );
-    let (is_standby, file, size, oldest): (bool, String, u64, String) =
+    let (is_standby, file, size, names): (bool, String, u64, Vec<String>) =
         parse(Psql::start(settings, &connection)?.run(&script, TIMEOUT)?.first())?;
-    let oldest = Position::of_segment(&oldest, size).filter(|_| !is_standby).ok_or("it is no primary")?.lsn;
-    Ok(PrimaryLog { system, timeline: end.timeline, history: History::parse(&file, end), oldest })
+    let history = Some(History::parse(&file, end)).filter(|_| !is_standby).ok_or("it is no primary")?;
+    let oldest = history.oldest_in(&names.iter().filter_map(|name| Position::of_segment(name, size)).collect(), size);
+    Ok(PrimaryLog { system, timeline: end.timeline, history, oldest })
 }
 
 /// Makes this or an `other` instance write a checkpoint, and waits for its end.

@@ -25,6 +25,8 @@ pub(super) enum Repair {
     Create,
     /// Completes the crash recovery of a primary.
     Recover,
+    /// Only stops the server, which then starts with other settings.
+    Restart,
     /// Returns to the offset at which the log left that of the primary.
     Rewind(Endpoint, Lsn),
     /// Replaces the data with a copy of the primary. Has the offset at which the logs forked, if they did.
@@ -34,7 +36,7 @@ pub(super) enum Repair {
 impl Repair {
     pub(super) fn state(&self) -> ReplicationState {
         match self {
-            Repair::Create | Repair::Recover => ReplicationState::Starting,
+            Repair::Create | Repair::Recover | Repair::Restart => ReplicationState::Starting,
             Repair::Rewind(..) => ReplicationState::Rewinding,
             Repair::Copy(..) => ReplicationState::Copying,
         }
@@ -44,6 +46,7 @@ impl Repair {
     pub(super) fn name(&self) -> &'static str {
         match self {
             Repair::Create => "initdb",
+            Repair::Restart => "a restart",
             Repair::Recover => "the crash recovery",
             Repair::Rewind(..) => "pg_rewind",
             Repair::Copy(..) => "pg_basebackup",
@@ -54,15 +57,15 @@ impl Repair {
         server::shut_down(settings, Duration::from_secs(600))?;
         match self {
             Repair::Create => replace_data(settings, |new| create(settings, new)),
+            Repair::Restart => Ok(()),
             Repair::Recover => server::recover(settings),
             Repair::Rewind(primary, fork) => rewind(settings, primary, *fork),
             Repair::Copy(primary, fork) => replace_data(settings, |new| {
                 let source = query::tool_connection(settings, primary);
-                settings.run_on(
-                    new,
-                    "pg_basebackup",
-                    &["--checkpoint=fast", "--no-manifest", "--no-password", "--dbname", &source],
-                )?;
+                let options = ["--checkpoint=fast", "--no-manifest", "--no-password", "--dbname", &source];
+                let with_remedy =
+                    |why: String| why.replace("is not empty", "is not empty; move the files of this tablespace away");
+                settings.run_on(new, "pg_basebackup", &options).map_err(with_remedy)?;
                 fork.map_or(Ok(()), |fork| keep_discarded(settings, fork))
             }),
         }

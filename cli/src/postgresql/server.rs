@@ -49,15 +49,19 @@ pub(super) fn standby_names(standbys: &Nodes) -> String {
     if names.is_empty() { names } else { format!("ANY 1 ({names})") }
 }
 
-/// Writes the main configuration file, which includes that of the operator. A running server reloads it.
+/// Returns the value of `primary_conninfo` for this instance to follow.
+pub(super) fn upstream_setting(settings: &Settings, upstream: Option<&Endpoint>) -> String {
+    upstream.map(|it| query::connection_string(settings, it, settings.node.as_str())).unwrap_or_default()
+}
+
+/// Writes the main configuration file, which includes that of the operator. A server that starts can miss the
+/// change, so callers compare its settings later.
 pub(super) fn configure(settings: &Settings, upstream: Option<&Endpoint>, standbys: &Nodes) -> Result {
-    let upstream =
-        upstream.map(|it| query::connection_string(settings, it, settings.node.as_str()).replace('\'', "''"));
     let text = format!(
         "# Written by paceline. Change the included file instead.\n{DEFAULTS}\ninclude '{}/postgresql.conf'\n\
          primary_conninfo = '{}'\nprimary_slot_name = ''\nsynchronous_standby_names = '{}'\n",
         settings.config.display(),
-        upstream.unwrap_or_default(),
+        upstream_setting(settings, upstream).replace('\'', "''"),
         standby_names(standbys)
     );
     if directory::replace_file(&settings.work.join("postgresql.conf"), &text)? {
@@ -71,7 +75,8 @@ pub(super) fn reload(settings: &Settings) {
     let _ = postmaster(settings).map(|pid| kill(pid, Signal::SIGHUP));
 }
 
-fn server_command(settings: &Settings, first: &[&str]) -> Command {
+/// Returns the command `postgres` for this instance, after the options that must come `first`.
+pub(super) fn command(settings: &Settings, first: &[&str]) -> Command {
     // After a reboot, another process can have the ID in this file.
     if processes(settings).is_empty() {
         let _ = fs::remove_file(settings.data.join(PID_FILE));
@@ -88,13 +93,19 @@ fn server_command(settings: &Settings, first: &[&str]) -> Command {
         "--recovery-target-timeline=latest",
         "--recovery-min-apply-delay=0",
     ]);
+    // A standby would follow the timeline that a test of a backup has left in the archive.
+    command.arg("--restore-command=");
     command
 }
 
-/// Starts the server as a standby. The thread ends with it, and returns its last error.
-pub(super) fn start(settings: &Settings, on_exit: impl FnOnce() + Send + 'static) -> Result<JoinHandle<String>> {
-    directory::prepare_standby(settings)?;
-    let child = server_command(settings, &[]).process_group(0).stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
+/// Starts the server. The thread ends with it, and returns its last error.
+pub(super) fn start(
+    settings: &Settings,
+    options: &[String],
+    on_exit: impl FnOnce() + Send + 'static,
+) -> Result<JoinHandle<String>> {
+    let child =
+        command(settings, &[]).args(options).process_group(0).stdout(Stdio::null()).stderr(Stdio::piped()).spawn();
     let (mut child, settings) = (child.map_err(cannot("start", &settings.data))?, settings.clone());
     let mut pipe = BufReader::new(child.stderr.take().expect("it is piped"));
     let reader = thread::spawn(move || {
@@ -122,7 +133,7 @@ pub(super) fn start(settings: &Settings, on_exit: impl FnOnce() + Send + 'static
 pub(super) fn recover(settings: &Settings) -> Result {
     let _ = fs::remove_file(settings.data.join(STANDBY_SIGNAL));
     // The checkpoint must not delete the segments that a rewind reads.
-    output(server_command(settings, &["--single"]).args(["--wal-keep-size=100TB", "template1"])).map(drop)
+    output(command(settings, &["--single"]).args(["--wal-keep-size=100TB", "template1"])).map(drop)
 }
 
 fn data_option(settings: &Settings) -> String {

@@ -7,7 +7,7 @@ use super::promotion::{compare_reports, describe_obstacle};
 use super::query::{self, State};
 use super::repair::Repair;
 use super::supervisor::{GRACE, Instance};
-use super::{Result, server, wal};
+use super::{Result, limits, server, wal};
 use api::replication::ReplicationState;
 use postgresql::{Comparison, Data, History, Lsn, Position};
 use std::sync::{Arc, OnceLock};
@@ -46,6 +46,8 @@ pub(super) struct Standby {
     /// Position at which the server has waited for a primary that it can reach, and since when.
     stuck: Option<(Position, Instant)>,
     offer: Offer,
+    /// Options with which the server has higher [`limits`] than in its configuration.
+    pub(super) raised: Vec<String>,
     /// End of the log when it was last read from the disk.
     scanned: Option<Position>,
     /// State of the server in the present step.
@@ -65,6 +67,7 @@ impl Standby {
             stuck: None,
             offer: Offer::default(),
             scanned: None,
+            raised: Vec::new(),
             state: None,
         }
     }
@@ -101,6 +104,10 @@ impl Standby {
             is_eligible = (is_complete || !are_standbys_ready(it)).then_some(is_complete);
         } else if self.state.is_none() {
             is_eligible = None;
+        }
+        if is_streaming && has_leader && is_eligible == Some(false) {
+            problem
+                .get_or_insert_with(|| "has not caught up with the primary, so it cannot be promoted yet".to_owned());
         }
         if it.failure.is_some() || matches!(self.phase, Phase::Stopped | Phase::Repairing(..)) {
             is_eligible = Some(false);
@@ -254,7 +261,9 @@ impl Standby {
         if let Some(repair) = repair {
             return self.begin(it, repair);
         }
-        self.phase = Phase::Starting(server::start(&it.settings, it.waker())?);
+        directory::prepare_standby(&it.settings)?;
+        self.raised = if self.setback.is_some() { limits::raised_options(&it.settings) } else { Vec::new() };
+        self.phase = Phase::Starting(server::start(&it.settings, &self.raised, it.waker())?);
         (self.started, self.scanned) = (Instant::now(), None);
         it.on_started();
         Ok(())
@@ -264,10 +273,18 @@ impl Standby {
         let state = self.state.insert(it.read_state(true)?);
         it.reset_overridden(state)?;
         let (lacks_wal, is_paused, replayed) = (state.lacks_wal, state.is_paused, state.lsn);
+        let is_configured = state.upstream == server::upstream_setting(&it.settings, self.upstream.as_ref());
         let knows_end = (lacks_wal || state.received.is_some()) && state.overridden.is_empty();
         let (is_new, is_streaming) = (self.following.1.elapsed() < CONNECT_TIME, self.is_streaming(it));
-        if is_new && lacks_wal && self.upstream.is_some() {
+        if !is_configured || is_new && lacks_wal && self.upstream.is_some() {
             server::reload(&it.settings);
+        }
+        if is_paused && limits::are_too_low(&it.settings, &mut it.sessions) {
+            self.pause(
+                it,
+                "it must restart, because the primary has higher limits, such as `max_connections`".to_owned(),
+            );
+            return self.begin(it, Repair::Restart);
         }
         // A paused standby would never reach the timeline of a new primary, whose writes wait for it.
         if is_paused && !is_streaming && it.cluster.primary().is_some() {
@@ -276,6 +293,11 @@ impl Standby {
         if self.must_report(it) {
             let (system, end) = it.sessions.read_end()?;
             it.report.data = knows_end.then_some(Data::Log { system, end });
+        } else if !is_configured {
+            return Err(format!(
+                "the server does not accept its configuration files. See there: journalctl -t {}",
+                it.settings.name
+            ));
         } else if !is_streaming && !is_new {
             let (system, end) = it.sessions.read_end()?;
             // A record that was received in part needs no rewind.

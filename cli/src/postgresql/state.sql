@@ -11,6 +11,7 @@ SELECT jsonb_build_object(
         FROM unnest(ARRAY['fsync', 'synchronous_commit']) name
         WHERE current_setting(name) NOT IN ('on', 'remote_apply')),
     'standby_names', current_setting('synchronous_standby_names'),
+    'upstream', current_setting('primary_conninfo'),
     'senders', ARRAY(
         SELECT jsonb_build_object(
             'name', application_name,

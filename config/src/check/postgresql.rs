@@ -79,7 +79,7 @@ mod tests {
             ("promotable = true\npromoted-max = 2", Some("one primary")),
             ("promotable = true\nclone-max = 2", Some("without_standby")),
             ("promotable = true\navoid = \"n3\"", Some("without_standby")),
-            ("promotable = true\navoid = \"n3\"\nparams.without_standby = \"wait\"", None),
+            ("promotable = true\navoid = \"n3\"\n[resources.pg.params]\nwithout_standby = \"wait\"", None),
         ] {
             let problems = crate::parse(&format!("{file}{options}")).problems;
             let error = problems.iter().find(|it| it.severity == crate::Severity::Error).map(|it| &it.message);

@@ -1,6 +1,7 @@
 //! Positions in the write-ahead log (WAL), and histories of timelines.
 
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::fmt;
 
 /// Log sequence number: a byte offset in the WAL.
@@ -81,6 +82,16 @@ impl History {
         self.0.iter().any(|it| it.contains(end))
     }
 
+    /// Returns the offset from which these segments have the whole log. Older ones can remain before a gap.
+    #[must_use]
+    pub fn oldest_in(&self, segments: &BTreeSet<Position>, size: u64) -> Lsn {
+        let count = self.0.last().map_or(0, |end| end.lsn.0.div_ceil(size));
+        // A new timeline begins with a copy of the segment in which it forks.
+        let segment =
+            |number| Position { timeline: self.timeline_at(Lsn((number + 1) * size - 1)), lsn: Lsn(number * size) };
+        Lsn((0..count).rfind(|&number| !segments.contains(&segment(number))).map_or(0, |missing| (missing + 1) * size))
+    }
+
     /// Returns the timeline that has the byte at this offset, or else the last one.
     #[must_use]
     pub fn timeline_at(&self, lsn: Lsn) -> u32 {
@@ -117,6 +128,15 @@ mod tests {
         ] {
             assert_eq!(History::parse(file, end).fork_from(&primary), fork.map(Lsn), "{end}");
         }
+    }
+
+    #[test]
+    fn segments_before_a_gap_do_not_count() {
+        let history = History::parse("1 0/18", at(2, 0x35));
+        let mut segments = BTreeSet::from([at(1, 0), at(1, 0x10), at(2, 0x20), at(2, 0x30), at(2, 0x40)]);
+        assert_eq!(history.oldest_in(&segments, 0x10), Lsn(0x20));
+        segments.insert(at(2, 0x10));
+        assert_eq!(history.oldest_in(&segments, 0x10), Lsn(0));
     }
 
     #[test]

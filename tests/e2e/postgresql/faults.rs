@@ -84,7 +84,23 @@ pub fn of_instances(options: &str) -> Result<(), String> {
                 .then_some(())
                 .ok_or("the primary has restarted".to_owned())
         })?;
-        db.step("restart of the instances", |db, _| db.paceline("resource restart db --wait").map(drop))?;
+        let set_limit = |db: &Database, node, limit| {
+            db.shell(node, &format!("echo max_connections = {limit} >>{DATA}/postgresql.conf")).map(drop)
+        };
+        db.step("a primary with a higher limit", |db, primary| {
+            set_limit(db, primary, 120)?;
+            switchover(db, primary).and_then(|()| db.settle())?;
+            db.paceline(&format!("resource move db {primary} --wait"))?;
+            others(primary).iter().try_for_each(|it| {
+                wait_for("the limit", || db.sql(it, "SHOW max_connections").ok().filter(|it| it == "120")).map(drop)
+            })
+        })?;
+        db.step("restart of the instances with a lower limit", |db, _| {
+            NODES.into_iter().try_for_each(|node| set_limit(db, node, 50))?;
+            db.paceline("resource restart db --wait")?;
+            let limit = db.sql(db.settle()?, "SHOW max_connections")?;
+            (limit == "50").then_some(()).ok_or(limit)
+        })?;
         db.step("a standby that misses too much", |db, primary| {
             let standby = others(primary)[0];
             db.stall(standby)?;

@@ -1,8 +1,10 @@
 # Starts etcd and Patroni on this host, with synchronous replication and otherwise Patroni's defaults.
 set -e
 ip=$(ip -4 -brief address show eth0 | grep -o '10.77.0.[123]')
+name=$(echo alpha beta gamma | cut -d" " -f"${ip##*.}")
 install -d -o postgres /run/postgresql
 cat >/etc/default/etcd <<END
+ETCD_NAME=$name
 ETCD_LISTEN_PEER_URLS=http://$ip:2380
 ETCD_INITIAL_ADVERTISE_PEER_URLS=http://$ip:2380
 ETCD_LISTEN_CLIENT_URLS=http://$ip:2379
@@ -11,7 +13,7 @@ ETCD_INITIAL_CLUSTER=alpha=http://10.77.0.1:2380,beta=http://10.77.0.2:2380,gamm
 END
 cat >/etc/patroni/config.yml <<END
 scope: shop
-name: $(hostname)
+name: $name
 etcd3: {hosts: "10.77.0.1:2379,10.77.0.2:2379,10.77.0.3:2379"}
 restapi: {listen: "$ip:8008", connect_address: "$ip:8008"}
 bootstrap:

@@ -42,6 +42,7 @@ mod ring;
 mod run_options;
 mod sandbox;
 mod scope;
+mod secret;
 mod settle;
 mod simulate;
 mod source;
@@ -51,6 +52,7 @@ mod ticket;
 mod validate;
 mod wait;
 
+pub(crate) use secret::expect_no_secrets;
 pub(crate) use source::running_situation;
 
 use crate::client::{Client, DaemonOptions};
@@ -161,6 +163,9 @@ enum Command {
     /// Show scheduled jobs and their last runs, or run one now
     #[command(subcommand)]
     Job(job::JobCommand),
+    /// Store passwords and keys in the cluster, encrypted
+    #[command(subcommand)]
+    Secret(secret::SecretCommand),
     /// Manage tags, which are names for lists of resources
     #[command(subcommand)]
     Tag(tag::TagCommand),
@@ -277,6 +282,7 @@ pub(crate) fn run(line: CommandLine, output: &Output) -> Result<u8, Failure> {
         Command::Property(command) => property::run(command, &context),
         Command::Alert(command) => alert::run(command, &context),
         Command::Job(command) => job::run(command, &context),
+        Command::Secret(command) => secret::run(command, &context),
         Command::Tag(command) => tag::run(command, &context),
         Command::Ticket(command) => ticket::run(command, &context),
         Command::Fencing(command) => fencing::run(command, &context),

@@ -95,5 +95,6 @@ fn stop(settings: &Settings, clean_timeout: Duration) -> Result<Reply> {
     server::shut_down(settings, clean_timeout)?;
     // A failed stop would get the node fenced. Promotions do not rely on old reports.
     let _ = peers::Peers::new(settings).withdraw();
+    let _ = settings::as_daemon(|| std::fs::remove_file(settings.password_file()));
     Ok((Outcome::Ok, None))
 }

@@ -1,4 +1,4 @@
-//! Names of nodes, resources, fence devices, alerts and jobs.
+//! Names of nodes, resources, fence devices, alerts, jobs and secrets.
 //!
 //! The name is the only identifier in protocols, logs and commands; there are no numeric IDs. A name has 1 to 64
 //! characters of `A-Z a-z 0-9 . _ -` and starts with a letter or digit, so it is safe in file names, environment
@@ -150,6 +150,10 @@ name! {
 name! {
     /// Name of a job, as in `[jobs.NAME]`.
     JobId, check
+}
+name! {
+    /// Name of a secret that the cluster stores, as in `${secret:NAME}`.
+    SecretId, check
 }
 
 impl ResourceId {

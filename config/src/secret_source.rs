@@ -1,6 +1,7 @@
-//! Values stored outside of the cluster file: `password = "${file:/etc/paceline/bmc.secret}"`. The file, the cluster
-//! state and all output contain the reference. Only the program that needs the value receives it.
+//! Values stored outside of the cluster file: `password = "${secret:bmc}"`. The file, the definitions of services
+//! and all output contain the reference. Only the program that needs the value receives it.
 
+use crate::id::SecretId;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
@@ -13,6 +14,8 @@ pub enum SecretSource {
     Credential(String),
     /// `${command:LINE}`: output of a command line for `/bin/sh`, without the final line break.
     Command(String),
+    /// `${secret:NAME}`: a secret that the cluster stores.
+    Stored(SecretId),
 }
 
 /// Reason why a reference is invalid, for the end of a sentence.
@@ -41,6 +44,9 @@ impl SecretSource {
             "credential" => Ok(SecretSource::Credential(place.to_owned())),
             "command" if place.trim().is_empty() => Err(SourceError("the command is missing")),
             "command" => Ok(SecretSource::Command(place.to_owned())),
+            "secret" => SecretId::new(place)
+                .map(SecretSource::Stored)
+                .map_err(|_| SourceError("the name of a secret has 1 to 64 letters, digits, '.', '_' or '-'")),
             _ => return None,
         })
     }
@@ -48,7 +54,7 @@ impl SecretSource {
     /// Returns `true` if a longer text contains a reference, which would not be resolved.
     pub(crate) fn contains_reference(value: &str) -> bool {
         SecretSource::parse(value).is_none()
-            && ["${file:", "${credential:", "${command:"].iter().any(|it| value.contains(it))
+            && ["${file:", "${credential:", "${command:", "${secret:"].iter().any(|it| value.contains(it))
     }
 
     /// Returns `true` if a value is only a reference, which may be shown to everyone.
@@ -64,6 +70,7 @@ impl fmt::Display for SecretSource {
             SecretSource::File(path) => write!(f, "${{file:{}}}", path.display()),
             SecretSource::Credential(name) => write!(f, "${{credential:{name}}}"),
             SecretSource::Command(line) => write!(f, "${{command:{line}}}"),
+            SecretSource::Stored(name) => write!(f, "${{secret:{name}}}"),
         }
     }
 }
@@ -73,15 +80,19 @@ mod tests {
     use super::SecretSource;
 
     #[test]
-    fn only_whole_values_of_three_kinds_are_references() {
-        for text in ["${file:/etc/paceline/bmc}", "${credential:bmc}", "${command:pass show bmc | head -1}"] {
+    fn only_whole_values_of_known_kinds_are_references() {
+        for text in
+            ["${file:/etc/paceline/bmc}", "${credential:bmc}", "${command:pass show bmc | head -1}", "${secret:a}"]
+        {
             let source = SecretSource::parse(text).expect("has the form of a reference").expect("is a valid reference");
             assert_eq!(source.to_string(), text);
         }
         for text in ["secret", "", "${PATH}", "${PORT:-80}", "x${file:/a}", "${file:/a}x", "${env:A}", "$file:/a"] {
             assert_eq!(SecretSource::parse(text), None, "{text}");
         }
-        for text in ["${file:bmc}", "${file:}", "${credential:../shadow}", "${credential:}", "${command: }"] {
+        for text in
+            ["${file:bmc}", "${file:}", "${credential:../shadow}", "${credential:}", "${command: }", "${secret:a/b}"]
+        {
             assert!(SecretSource::parse(text).is_some_and(|source| source.is_err()), "{text}");
         }
     }

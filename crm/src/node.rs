@@ -594,7 +594,7 @@ impl Node {
                 self.executor.perform(&mut self.member, now, order, operation);
             }
             ControllerOutput::Relay { node, position, command } => {
-                self.remote.relay_command(&mut self.member, &node, position, command)
+                self.remote.relay_command(&mut self.member, now, &node, position, command)
             }
             ControllerOutput::Cancel(resource, interval) => {
                 self.executor.step(&mut self.member, now, resource_agents::Input::CancelMonitor { resource, interval });

@@ -20,12 +20,14 @@ mod jobs;
 mod lease;
 mod node;
 mod reboot;
+mod secrets;
 mod services;
 
 pub(crate) use ballot::Ballot;
 pub use cib::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
 pub use interface::{RemoteEffect, RemoteInput};
 pub use node::{LEAVE_TIMEOUT, RemoteNode, RemoteOptions};
+pub use secrets::SecretOffer;
 pub use services::ServiceDefinitions;
 
 use crate::host_check::CheckId;
@@ -84,6 +86,8 @@ pub enum ToRemote {
     Restart,
     /// Request to check that the host has this watchdog, before a cluster file is applied.
     CheckWatchdog(CheckId, PathBuf),
+    /// Secrets in this version of the CIB. They precede the commands that need them.
+    Secrets(cib::Generation, SecretOffer),
 }
 
 /// State of a member's view.

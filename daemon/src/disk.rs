@@ -6,6 +6,7 @@
 use crate::Misconfigured;
 use crate::config_history::ConfigHistory;
 use crate::dropped::DroppedChanges;
+use crate::secrets::HostKey;
 use anyhow::{Context, Result, bail};
 use cib::{Durable, Generation};
 use crm::node::Input;
@@ -22,6 +23,9 @@ use std::time::{Duration, Instant};
 
 const FILE: &str = "cib.json";
 const DAMAGED: &str = "cib.damaged.json";
+
+/// Field of a [`Durable`] that the file has in encrypted form.
+const SECRETS: &str = "secrets";
 
 /// Room for other files than the CIB, such as the ring number, in bytes.
 const MIN_ROOM: u64 = 4096;
@@ -57,7 +61,7 @@ pub struct Damaged(String);
 ///
 /// # Errors
 /// Fails if the file cannot be read, is from another release, or is [`Damaged`].
-pub fn read_state(directory: &Path) -> Result<Option<Durable>> {
+pub fn read_state(directory: &Path, key: &HostKey) -> Result<Option<Durable>> {
     let path = directory.join(FILE);
     let bytes = match fs::read(&path) {
         Ok(bytes) => bytes,
@@ -65,7 +69,7 @@ pub fn read_state(directory: &Path) -> Result<Option<Durable>> {
         Err(error) => return Err(error).with_context(|| format!("cannot read {}", path.display())),
     };
     let damaged = |cause: &dyn fmt::Display| Damaged(format!("{} is damaged: {cause}", path.display()));
-    let stored: Stored = serde_json::from_slice(&bytes).map_err(|error| damaged(&error))?;
+    let mut stored: Stored = serde_json::from_slice(&bytes).map_err(|error| damaged(&error))?;
     if !VERSIONS.contains(stored.format) {
         bail!(Misconfigured(format!(
             "{} uses protocol {}, and release {} supports {VERSIONS}: install the release that wrote the file",
@@ -76,6 +80,12 @@ pub fn read_state(directory: &Path) -> Result<Option<Durable>> {
     }
     if checksum(&stored.durable) != stored.checksum {
         bail!(damaged(&"the checksum is wrong"));
+    }
+    if let Some(sealed) = stored.durable.get(SECRETS).and_then(Value::as_str) {
+        let hint = "Restore the key. If other nodes have the state, you can instead delete";
+        let secrets =
+            key.open(sealed).map_err(|error| Misconfigured(format!("{error:#}. {hint} {}", path.display())))?;
+        stored.durable[SECRETS] = serde_json::to_value(secrets)?;
     }
     let unreadable = || Misconfigured(format!("{} was written by a release that this one cannot read", path.display()));
     serde_json::from_value(stored.durable).map(Some).with_context(unreadable)
@@ -102,6 +112,7 @@ pub fn check_room(directory: &Path) -> Result<()> {
 #[derive(Debug)]
 pub struct StateDirectory {
     path: PathBuf,
+    key: HostKey,
     // Held until the daemon ends.
     _lock: File,
 }
@@ -111,7 +122,7 @@ impl StateDirectory {
     ///
     /// # Errors
     /// Fails if the directory cannot be created, or if another daemon uses it.
-    pub fn open(path: &Path) -> Result<StateDirectory> {
+    pub fn open(path: &Path, keys_directory: &Path) -> Result<StateDirectory> {
         fs::create_dir_all(path).with_context(|| format!("cannot create the state directory {}", path.display()))?;
         let lock_path = path.join("lock");
         let lock = OpenOptions::new()
@@ -122,7 +133,7 @@ impl StateDirectory {
             .open(&lock_path)
             .with_context(|| format!("cannot open {}", lock_path.display()))?;
         match lock.try_lock() {
-            Ok(()) => Ok(StateDirectory { path: path.to_owned(), _lock: lock }),
+            Ok(()) => Ok(StateDirectory { path: path.to_owned(), key: HostKey::new(keys_directory), _lock: lock }),
             Err(fs::TryLockError::WouldBlock) => {
                 bail!("another pacelined already uses the state directory {}; stop it first", path.display())
             }
@@ -137,7 +148,7 @@ impl StateDirectory {
     /// # Errors
     /// Fails as [`read_state`] does.
     pub fn load(&self) -> Result<Option<Durable>> {
-        read_state(&self.path)
+        read_state(&self.path, &self.key)
     }
 
     /// Renames a damaged file, so that the node has no state. Returns the new path.
@@ -155,7 +166,10 @@ impl StateDirectory {
     /// # Errors
     /// Fails if the file cannot be written.
     pub fn store(&self, durable: &Durable) -> Result<()> {
-        let content = serde_json::to_value(durable).context("cannot encode the configuration")?;
+        let mut content = serde_json::to_value(durable).context("cannot encode the configuration")?;
+        if !durable.secrets.is_empty() {
+            content[SECRETS] = self.key.seal(&durable.secrets)?.into();
+        }
         let stored = Stored { format: durable.protocol, checksum: checksum(&content), durable: content };
         let path = self.path.join(FILE);
         let last = self.load().ok().flatten();
@@ -307,7 +321,7 @@ mod tests {
     fn what_was_stored_is_found_again() {
         let dir = scratch("round-trip");
         let (tell, receiver) = channel();
-        let state = StateDirectory::open(&dir).unwrap();
+        let state = StateDirectory::open(&dir, &dir).unwrap();
         assert!(state.load().unwrap().is_none());
         let writer = state.into_writer(move |written| tell.send(written).unwrap()).unwrap();
         let stamped = Durable { generation: Generation::new(4, 0), ..durable(2) };
@@ -320,7 +334,7 @@ mod tests {
         }
         drop(writer);
         assert!(receiver.recv().is_err(), "the disk thread ends with its writer");
-        let again = StateDirectory::open(&dir).unwrap();
+        let again = StateDirectory::open(&dir, &dir).unwrap();
         assert_eq!(again.load().unwrap().unwrap(), stamped);
         std::fs::remove_dir_all(&dir).unwrap();
     }
@@ -344,10 +358,27 @@ mod tests {
     }
 
     #[test]
+    fn secrets_are_in_no_file_and_need_the_key_of_the_host() {
+        let dir = scratch("secrets");
+        let state = StateDirectory::open(&dir, &dir).unwrap();
+        let secrets = config::SecretValues::from([("db".parse().unwrap(), config::SecretValue::new("hidden"))]);
+        let dropped = Durable { secrets: secrets.into(), revision: api::Revision(5), ..Durable::first(String::new()) };
+        let next = Durable { secrets: dropped.secrets.clone(), ..durable(1) };
+        [&dropped, &next].into_iter().for_each(|it| state.store(it).unwrap());
+        assert_eq!(state.load().unwrap(), Some(next));
+        for file in [dir.join("cib.json"), super::DroppedChanges::new(&dir).files()[0].with_extension("json")] {
+            assert!(!std::fs::read_to_string(file).unwrap().contains("hidden"));
+        }
+        std::fs::remove_file(dir.join("secrets.key")).unwrap();
+        assert!(state.load().unwrap_err().is::<Misconfigured>());
+        std::fs::remove_dir_all(&dir).unwrap();
+    }
+
+    #[test]
     fn a_second_daemon_is_refused() {
         let dir = scratch("lock");
-        let _first = StateDirectory::open(&dir).unwrap();
-        let message = format!("{:#}", StateDirectory::open(&dir).unwrap_err());
+        let _first = StateDirectory::open(&dir, &dir).unwrap();
+        let message = format!("{:#}", StateDirectory::open(&dir, &dir).unwrap_err());
         assert!(message.contains("already uses"), "{message}");
         std::fs::remove_dir_all(&dir).unwrap();
     }
@@ -355,7 +386,7 @@ mod tests {
     #[test]
     fn a_cluster_file_that_only_the_history_has_is_archived() {
         let dir = scratch("only-history");
-        let state = StateDirectory::open(&dir).unwrap();
+        let state = StateDirectory::open(&dir, &dir).unwrap();
         let version =
             |revision, text: &str| Durable { revision: api::Revision(revision), text: text.to_owned(), ..durable(7) };
         for (next, dropped) in [(version(4, "# newer"), 0), (version(3, "# lost"), 0), (version(2, "# older"), 1)] {
@@ -371,7 +402,7 @@ mod tests {
     #[test]
     fn the_file_of_the_first_release_stays_the_same() {
         let dir = scratch("first-release");
-        let state = StateDirectory::open(&dir).unwrap();
+        let state = StateDirectory::open(&dir, &dir).unwrap();
         let first = include_str!("disk/7.json").trim_end();
         std::fs::write(dir.join("cib.json"), first).unwrap();
         let durable = state.load().unwrap().unwrap();
@@ -385,7 +416,7 @@ mod tests {
     #[test]
     fn files_of_other_releases_are_read() {
         let dir = scratch("releases");
-        let state = StateDirectory::open(&dir).unwrap();
+        let state = StateDirectory::open(&dir, &dir).unwrap();
         state.store(&durable(7)).unwrap();
         let path = dir.join("cib.json");
         let mut stored: super::Stored = serde_json::from_str(&std::fs::read_to_string(&path).unwrap()).unwrap();
@@ -401,7 +432,7 @@ mod tests {
     #[test]
     fn a_damaged_file_is_distinguished_from_one_of_another_release() {
         let dir = scratch("damage");
-        let state = StateDirectory::open(&dir).unwrap();
+        let state = StateDirectory::open(&dir, &dir).unwrap();
         state.store(&durable(7)).unwrap();
         let path = dir.join("cib.json");
         let changed = std::fs::read_to_string(&path).unwrap().replace("version 7", "version 8");

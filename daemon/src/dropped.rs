@@ -26,6 +26,7 @@ impl DroppedChanges {
     }
 
     /// Keeps `last` if it has changes that `next` lacks: its cluster file as `NAME.toml`, and all of it as `NAME.json`.
+    /// Values of stored secrets are not kept.
     ///
     /// # Errors
     /// Fails if the files are not on the disk. `last` must not be replaced then.
@@ -34,6 +35,7 @@ impl DroppedChanges {
         if changes.is_empty() {
             return Ok(());
         }
+        let last = last.clone().without_secret_values();
         let head: String = changes.iter().map(|it| format!("{PREFIX}{}\n", resource_agents::single_line(it))).collect();
         fs::create_dir_all(&self.0)?;
         for (extension, content) in [("json", last.to_json()), ("toml", head + &last.text)] {

@@ -26,7 +26,7 @@ use crate::sbd::SbdDisks;
 use crate::scheduler::SchedulerThreads;
 use crate::steps::StepMonitor;
 use crate::summaries::SummaryThread;
-use crate::{incidents, keys, power, report, start_state};
+use crate::{incidents, keys, power, report, secrets, start_state};
 use anyhow::{Result, bail};
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::event::EventKind;
@@ -39,7 +39,7 @@ use fencing::sbd::MessageType;
 use membership::{Incarnation, RingId};
 use membership_io::{RingEvent, RingThreadStatus};
 use std::collections::BTreeSet;
-use std::sync::Once;
+use std::sync::{Arc, Once};
 use std::time::{Duration, Instant, SystemTime};
 use tokio::sync::mpsc;
 
@@ -81,6 +81,8 @@ struct EventLoop {
     disks: SbdDisks,
     remote: RemoteConnections,
     guests: GuestCredentials,
+    /// Secrets that invocations get.
+    secrets: Arc<config::SecretValues>,
     /// Channel for heartbeats from the ring thread.
     pulse: mpsc::UnboundedSender<Option<RingId>>,
     /// Set if the status line for the service manager may have changed.
@@ -154,6 +156,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
     let mut daemon = EventLoop {
         remote: RemoteConnections::new(local, &node, remote_sender, lease_sender),
         guests: GuestCredentials::new(local),
+        secrets: Arc::default(),
         node,
         ring: RingDriver::new(ring),
         scheduler: SchedulerThreads::start(&answers_sender)?,
@@ -359,6 +362,10 @@ impl EventLoop {
                 self.reply_from_history(client, move |versions| versions.show_version(revision));
                 None
             }
+            ClientEvent::Request(client, ControlRequest::ExportSecrets { key }) => {
+                self.host.reply(client, secrets::export(&self.node.cib().durable.secrets, &key));
+                None
+            }
             // The ring thread replies to the client directly, without the node.
             ClientEvent::Request(client, ControlRequest::Ring) => {
                 if let Some(answers) = self.reply_queue(client) {
@@ -487,6 +494,10 @@ impl EventLoop {
 
     /// Runs one action. Returns `Some` if the node stops.
     fn run_effect(&mut self, effect: Effect) -> Result<Option<RunEnd>> {
+        if !Arc::ptr_eq(&self.secrets, &self.node.cib().durable.secrets) {
+            self.secrets = Arc::clone(&self.node.cib().durable.secrets);
+            resource_agents_io::provide_secrets(&self.secrets);
+        }
         match effect {
             Effect::Multicast(message) => self.ring.multicast(message),
             Effect::Reserve(config) => self.ring.reserve(&config, self.node.cib().durable.protocol),

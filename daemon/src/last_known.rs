@@ -71,7 +71,12 @@ pub struct LastKnownFile(PathBuf);
 impl LastKnownFile {
     /// Returns the file next to this control socket.
     pub fn new(control_socket: &Path) -> LastKnownFile {
-        LastKnownFile(control_socket.with_file_name("last-known.json"))
+        LastKnownFile::named(control_socket, "last-known.json")
+    }
+
+    /// Returns another file of this kind.
+    pub fn named(control_socket: &Path, name: &str) -> LastKnownFile {
+        LastKnownFile(control_socket.with_file_name(name))
     }
 
     /// Returns what the previous incarnation knew. Without a readable file, the services are probed as after a boot.

@@ -41,6 +41,7 @@ mod ring;
 mod ring_risks;
 mod sbd;
 mod scheduler;
+mod secrets;
 mod start_state;
 mod steps;
 mod summaries;
@@ -180,7 +181,7 @@ fn check(arguments: &Arguments) -> Result<()> {
 
 fn run_node(arguments: &Arguments) -> Result<RunEnd> {
     let local = arguments.load_local_file()?;
-    let state = disk::StateDirectory::open(&local.state_directory)?;
+    let state = disk::StateDirectory::open(&local.state_directory, &local.keys_directory)?;
     let StartState { durable, founding } = StartState::load(&local, &state)?;
     let incarnation = Incarnation(fastrand::u64(..));
     if let Some(config) = config::parse_stored(&durable.text).config.filter(|config| config.is_remote(&local.node)) {

@@ -19,6 +19,7 @@ use crate::image_checks::ImageChecks;
 use crate::installed_program::check_installed_program;
 use crate::last_known::LastKnownFile;
 use crate::local::LocalConfig;
+use crate::secrets::RemoteSecretsFile;
 use crate::{Misconfigured, keys, power};
 use anyhow::{Context, Result, bail};
 use api::control::{ControlRequest, ControlResponse, Refusal};
@@ -43,6 +44,7 @@ type Stop = (String, StopKind);
 /// Parts that run the actions of a remote node.
 struct RemoteDaemon {
     node: RemoteNode,
+    secrets: RemoteSecretsFile,
     config: Arc<Config>,
     durable: Durable,
     disk: std::sync::mpsc::Sender<Durable>,
@@ -77,6 +79,7 @@ pub async fn run(
         ImageChecks::start(local.container_prefix.clone(), move |it| drop(inputs.send(RemoteInput::Images(it))))?;
     let session = RemoteSession { incarnation, boot: boot_id(), release: Release::current() };
     let mut daemon = RemoteDaemon {
+        secrets: RemoteSecretsFile::new(local),
         last_known: LastKnownFile::new(&local.control_socket),
         host,
         keys,
@@ -91,6 +94,7 @@ pub async fn run(
         config,
     };
     let mut addresses = Addresses::new(local, &daemon.config)?;
+    daemon.step(RemoteInput::Secrets(daemon.secrets.read()))?;
     daemon.apply_config();
     daemon.host.manager.report_ready();
     let mut key_checks = tokio::time::interval(keys::CHECK_INTERVAL);
@@ -279,6 +283,10 @@ impl RemoteDaemon {
                 RemoteEffect::Reply(client, response) => self.host.reply(client, response),
                 RemoteEffect::File(text) => self.store_file(text)?,
                 RemoteEffect::Remember(services) => self.last_known.write(&services)?,
+                RemoteEffect::Secrets(secrets) => {
+                    resource_agents_io::provide_secrets(&secrets);
+                    self.secrets.write(&secrets);
+                }
                 RemoteEffect::Disarm => self.host.watchdog.disarm(),
                 RemoteEffect::CheckProgram => {
                     let check =

@@ -5,6 +5,7 @@ use crate::Misconfigured;
 use crate::config_history::ConfigHistory;
 use crate::disk::{self, Damaged, StateDirectory};
 use crate::local::LocalConfig;
+use crate::secrets::HostKey;
 use anyhow::{Context, Result};
 use api::{Founding, FoundingMark};
 use cib::{Durable, Generation};
@@ -53,7 +54,7 @@ impl StartState {
     /// # Errors
     /// Fails as [`StartState::load`] does.
     pub fn read(local: &LocalConfig) -> Result<StartState> {
-        match disk::read_state(&local.state_directory) {
+        match disk::read_state(&local.state_directory, &HostKey::new(&local.keys_directory)) {
             Err(error) if error.is::<Damaged>() => StartState::without_state(local),
             stored => StartState::from_stored(local, stored?),
         }
@@ -66,11 +67,13 @@ impl StartState {
                 if durable.generation == Generation::default() { read_mark(&local.keys_directory)? } else { None };
             return Ok(StartState { durable, founding: mark.map(|mark| mark.founding) });
         }
-        let Some(FoundingMark { founding, revoked, removed }) = read_mark(&local.keys_directory)? else {
+        let Some(FoundingMark { founding, revoked, removed, secrets }) = read_mark(&local.keys_directory)? else {
             return StartState::without_state(local);
         };
         let removals = removed.into_iter().map(|(node, (term, index))| (node, Generation { term, index }));
-        let durable = Durable { revoked, ..Durable::first(read_cluster_file(local)?).with_removals(removals) };
+        let secrets = secrets.map(|sealed| HostKey::new(&local.keys_directory).open(&sealed)).transpose();
+        let secrets = secrets.map_err(|error| Misconfigured(format!("{error:#}")))?.unwrap_or_default().into();
+        let durable = Durable { revoked, secrets, ..Durable::first(read_cluster_file(local)?).with_removals(removals) };
         Ok(StartState { durable, founding: Some(founding) })
     }
 
@@ -134,13 +137,13 @@ mod tests {
                      state-directory = \"state\"\n";
         fs::write(dir.join("local.toml"), local).unwrap();
         let local = LocalConfig::load(&dir.join("local.toml")).unwrap();
-        let state = StateDirectory::open(&local.state_directory).unwrap();
+        let state = StateDirectory::open(&local.state_directory, &local.keys_directory).unwrap();
         let load = || StartState::load(&local, &state).unwrap();
         assert!(load().founding.is_none());
 
         let revoked = [("sha256:00".to_owned(), local.node.clone())].into();
         let removed = [(config::NodeId::new("gone").unwrap(), Default::default())].into();
-        let mark = FoundingMark { founding: Founding::Restore, revoked, removed };
+        let mark = FoundingMark { founding: Founding::Restore, revoked, removed, secrets: None };
         let path = dir.join("keys").join(FoundingMark::FILE);
         fs::write(&path, mark.to_json()).unwrap();
         let StartState { mut durable, founding } = load();

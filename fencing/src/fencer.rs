@@ -87,6 +87,8 @@ pub struct Situation {
 pub enum Input {
     /// The configuration of the cluster changed.
     Configured(Arc<Config>),
+    /// A secret of these devices has a new value.
+    SecretChanged(BTreeSet<DeviceId>),
     /// The state of the cluster changed.
     Situation(Situation),
     /// An invocation of the fencer ended.
@@ -228,6 +230,10 @@ impl Fencer {
             Input::Configured(config) => {
                 self.descriptions.update_agents(&config);
                 self.config = Some(config);
+                self.restart_checks(now, &mut out);
+            }
+            Input::SecretChanged(devices) => {
+                self.checks.end_login_pauses(&devices);
                 self.restart_checks(now, &mut out);
             }
             Input::Situation(Situation { open, candidates, online, is_syncing, ended, wrong, doubtful, on_calls }) => {

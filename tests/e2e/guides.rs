@@ -1,5 +1,6 @@
 //! Tests that run the commands in the documents.
 
+pub mod ansible;
 pub mod documents;
 pub mod operations;
 pub mod package;

@@ -17,4 +17,5 @@ pub mod outages;
 pub mod risks;
 pub mod secrets;
 pub mod security;
+pub mod stored_secrets;
 pub mod terminal;

@@ -20,12 +20,12 @@ mod services;
 
 use benchmarks::{remote_speed, speed, status};
 use fencing::{devices, emulators, ipmi, port, redfish, sbd, two_nodes, watchdogs};
-use guides::{documents, operations, package, pcs, quickstart, stacks, takeover};
+use guides::{ansible, documents, operations, package, pcs, quickstart, stacks, takeover};
 use harness::runner::{self, Needs, Test};
 use harness::{boards, echo, fence, init, page};
 use interfaces::{
     access, alerts, api, command, command_errors, console, conventions, edit, explain, incident, input, monitoring,
-    operator, outages, risks, secrets, security, terminal,
+    operator, outages, risks, secrets, security, stored_secrets, terminal,
 };
 use nodes::{
     addresses, arbiter, blackout, change, daemon_restart, disk, failover, joining, pause, reboot, recovery, releases,
@@ -100,6 +100,10 @@ fn untimed_tests() -> Vec<Test> {
         ("hosts: a database whose host fails", Needs::Root(database::FILES), database::lost),
         ("hosts: the password of a fence device", Needs::Root(&["/usr/sbin/nft"]), secrets::kept),
         ("hosts: a password that is not in the cluster file", Needs::Root(&["/usr/sbin/nft"]), secrets::referred),
+        ("secrets: only where they are needed", Needs::Long(systemd::FILES), stored_secrets::confined),
+        ("secrets: backup and restore", Needs::Nothing, stored_secrets::restored),
+        ("ansible: two runs on empty hosts", Needs::Long(ansible::FILES), ansible::two_runs),
+        ("ansible: changes and lost hosts", Needs::Long(ansible::FILES), ansible::later_runs),
         ("fencing: two implementations of IPMI", Needs::Files(ipmi::FILES), ipmi::faults),
         ("fencing: IPMI replies that are late or repeated", Needs::Files(ipmi::FILES), ipmi::late_replies),
         ("fencing: faults of a Redfish board", Needs::Files(redfish::FILES), redfish::faults),

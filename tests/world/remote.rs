@@ -460,7 +460,7 @@ impl World {
             // The operators of these worlds add no watchdog.
             RemoteEffect::CheckWatchdog(..) | RemoteEffect::Log(_) => {}
             // No resource of these worlds is without an agent, and no client is on the remote node.
-            RemoteEffect::Do(..) | RemoteEffect::Reply(..) | RemoteEffect::File(_) => {}
+            RemoteEffect::Do(..) | RemoteEffect::Reply(..) | RemoteEffect::File(_) | RemoteEffect::Secrets(_) => {}
         }
     }
 

@@ -6,7 +6,8 @@ use std::process::{Command, Stdio};
 /// Package, possible paths of a file that it contains, and the subject of the tests that need it.
 type Package = (&'static str, &'static str, &'static str);
 
-const NEEDED: [Package; 34] = [
+const NEEDED: [Package; 35] = [
+    ("ansible-core", "/usr/bin/ansible-playbook", "the Ansible role"),
     ("libpam-systemd", "/usr/share/pam-configs/systemd", "login sessions"),
     ("openssh-server", "/usr/sbin/sshd", "`--cluster`, and a virtual machine"),
     ("iproute2", "/usr/sbin/ip /sbin/ip /bin/ip", "network namespaces"),

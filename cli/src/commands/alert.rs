@@ -90,6 +90,9 @@ fn test_alert(name: &str, how: RunOptions, context: &Context<'_>) -> Result<(), 
         return context
             .end_dry_run(&format!("send {} to the alert {name}", api::format_count(recipients.len(), "test event")));
     }
+    if config::secrets_named(alert.env.values().chain(recipients)).next().is_some() {
+        resource_agents_io::provide_secrets(&super::secret::request_values(&mut client)?);
+    }
     let mut failed = Vec::new();
     for recipient in recipients {
         let call = api::alert::alert_invocation(alert, recipient, &variables, &fence_directories());

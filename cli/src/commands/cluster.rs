@@ -75,7 +75,7 @@ pub(crate) enum ClusterCommand {
     /// Remove this host from its cluster permanently, and delete its files
     #[command(mut_args(always_waits))]
     Destroy(unit::Destroy),
-    /// Back up the cluster file, the certificate authority and the revocations to one file
+    /// Back up the cluster file, the secrets, the certificate authority and the revocations to one file
     #[command(mut_args(always_waits))]
     Backup(backup::Backup),
     /// Set up this host as an existing node of the cluster, from a backup
@@ -183,8 +183,9 @@ fn create_cluster(what: &str, machine: &HostOptions, context: &Context<'_>) -> R
     Ok(())
 }
 
-/// Refuses a cluster file with settings that this version does not support.
+/// Refuses a cluster file with settings that this version, or a new cluster, does not support.
 fn check_support(config: &Config) -> Result<(), Failure> {
+    super::expect_no_secrets(config)?;
     let Some(first) = config.beyond.first() else { return Ok(()) };
     let message = format!("no cluster was created: unsupported in this version: {first}");
     Err(Failure::refused(message).hint("remove everything that the warnings above name from the file"))

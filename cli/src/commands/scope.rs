@@ -81,6 +81,7 @@ const SCOPES: [(Scope, &[&str]); 4] = [
             "quorum",
             "resource",
             "ring",
+            "secret",
             "simulate",
             "status",
             "tag",

@@ -94,6 +94,8 @@ fn find_faults(device: &Device, installed: &[String], depth: AgentCheck) -> Vec<
         return faults;
     };
     let objections = match depth {
+        // Only the members have these values. They test the device before a file is applied.
+        _ if config::secrets_named(device.params.values()).next().is_some() => Vec::new(),
         // The agent would repeat an error that its metadata shows.
         AgentCheck::Parameters if faults.iter().all(|fault| fault.severity != Severity::Error) => {
             validation_errors(device, &description, node)

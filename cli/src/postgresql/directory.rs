@@ -4,11 +4,11 @@ use super::Result;
 use super::limits::LIMITS;
 use super::query::ROLE;
 use super::server::STANDBY_SIGNAL;
-use super::settings::{Settings, cannot};
+use super::settings::{Settings, as_daemon, cannot};
 use postgresql::{Lsn, Position};
 use std::fs::{self, DirBuilder, File};
 use std::io::{ErrorKind, Write};
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
+use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, chown};
 use std::path::{Path, PathBuf};
 
 /// File of the agent that exists while a rewind has left the data unusable.
@@ -76,11 +76,20 @@ pub(super) fn read_control(settings: &Settings) -> Result<Control> {
         .ok_or_else(|| "the control file is damaged, or belongs to another version".to_owned())
 }
 
-/// Creates the directory of the agent, with the password for other instances.
+/// Creates the directory of the agent, and the file with the password for other instances.
 pub(super) fn prepare_work(settings: &Settings) -> Result {
     DirBuilder::new().recursive(true).mode(0o700).create(&settings.work).map_err(cannot("create", &settings.work))?;
     let password = settings.password.replace('\\', "\\\\").replace(':', "\\:");
-    replace_file(&settings.work.join("pgpass"), &format!("*:*:*:{ROLE}:{password}\n")).map(drop)
+    let file = settings.password_file();
+    as_daemon(|| {
+        DirBuilder::new()
+            .recursive(true)
+            .mode(0o711)
+            .create(file.with_file_name(""))
+            .map_err(cannot("create", &file))?;
+        replace_file(&file, &format!("*:*:*:{ROLE}:{password}\n"))?;
+        chown(&file, Some(settings.owner.uid.as_raw()), None).map_err(cannot("write", &file))
+    })
 }
 
 /// Replaces a file in one step. Returns `false` if it already had this text.

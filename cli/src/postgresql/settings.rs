@@ -31,7 +31,7 @@ pub(super) struct Settings {
     pub(super) password: String,
     /// `true` if writes do not wait while there is no standby.
     pub(super) continues_alone: bool,
-    owner: User,
+    pub(super) owner: User,
     /// Timeout of the present action.
     pub(super) timeout: Duration,
 }
@@ -82,6 +82,13 @@ impl Settings {
                 parameter("CRM_meta_timeout").and_then(|it| it.parse().ok()).unwrap_or(20_000),
             ),
         })
+    }
+
+    /// Returns the file from which PostgreSQL reads the password for other instances. It is in memory, except in a
+    /// sandbox without `root`.
+    pub(super) fn password_file(&self) -> PathBuf {
+        let directory = if geteuid().is_root() { Path::new("/run/paceline-postgresql") } else { &self.work };
+        directory.join(format!("{}.{}.pgpass", self.node, self.name))
     }
 
     /// Checks that this host can run the instance.

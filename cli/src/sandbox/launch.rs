@@ -81,6 +81,7 @@ pub(crate) fn up(
         addresses,
     };
     let (text, notes) = start_options.text.adapt_to(layout, &description.seats)?;
+    config::parse_stored(&text).config.iter().try_for_each(crate::commands::expect_no_secrets)?;
     check(&text)?;
     if start_options.dry_run {
         return Ok(StartedSandbox { description, notes, summary: None });

@@ -20,7 +20,7 @@ use crate::{
     Attribute, Attributes, Author, ConfigBase, ForcedQuorum, HostReport, OverrideEdit, Readiness, Revision,
     text_checksum,
 };
-use config::{JobId, NodeMode, OperationName, Problem, QuorumOptions, ResourceId};
+use config::{JobId, NodeMode, OperationName, Problem, QuorumOptions, ResourceId, SecretId, SecretValue};
 use fencing::{FencingPurpose, FencingRequest, HistoryEntry};
 use membership::Quorum;
 use resource_agents::Outcome;
@@ -193,6 +193,27 @@ pub enum ControlRequest {
     Revocations,
     /// Reloads the keys in this node's key directory.
     ReloadKeys,
+    /// Returns the names and users of the secrets.
+    #[schemars(extend("get" = "secrets"))]
+    Secrets,
+    /// Stores a secret. The response comes once a quorum of nodes has stored it. No service restarts.
+    SetSecret {
+        /// Name of the secret.
+        name: SecretId,
+        /// New value.
+        value: SecretValue,
+    },
+    /// Deletes a secret that is not in use. The response comes once a quorum of nodes has stored this.
+    DeleteSecret {
+        /// Name of the secret.
+        name: SecretId,
+    },
+    /// Returns all secrets in encrypted form, for a backup.
+    #[schemars(extend("post" = "exported-secrets"))]
+    ExportSecrets {
+        /// Key for the encryption: 32 bytes in base64.
+        key: SecretValue,
+    },
     /// Returns all attributes that were set.
     #[schemars(extend("get" = "attributes"))]
     Attributes,
@@ -447,6 +468,16 @@ pub enum ControlResponse {
         /// Readiness of each node for fencing.
         #[serde(default)]
         readiness: Vec<Readiness>,
+    },
+    /// Response to [`ControlRequest::Secrets`].
+    Secrets {
+        /// Secrets, sorted by name.
+        secrets: Vec<crate::SecretReport>,
+    },
+    /// Response to [`ControlRequest::ExportSecrets`].
+    ExportedSecrets {
+        /// Encrypted names and values.
+        sealed: String,
     },
     /// Response to [`ControlRequest::Attributes`].
     Attributes {

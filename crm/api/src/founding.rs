@@ -25,6 +25,9 @@ pub struct FoundingMark {
     /// Nodes that stay out, each with the term and the index of the version that removed it.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub removed: BTreeMap<NodeId, (membership::Term, u64)>,
+    /// Secrets of a restored cluster, encrypted with the key for secrets of the host or the backup.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub secrets: Option<String>,
 }
 
 impl FoundingMark {

@@ -24,6 +24,7 @@ mod refused_change;
 pub mod replication;
 mod revision;
 pub mod risk;
+mod secret;
 pub mod summary;
 mod text;
 
@@ -40,4 +41,5 @@ pub use readiness::{DeviceAnswer, DeviceReadiness, Readiness};
 pub use reboot::{RebootStage, RebootTurn, Reboots};
 pub use refused_change::RefusedChange;
 pub use revision::{ConfigBase, Revision, text_checksum};
+pub use secret::SecretReport;
 pub use text::{format_count, join_names};

@@ -5,7 +5,7 @@ use crate::history::record::is_failure;
 use crate::replication::unprobed;
 use crate::{
     ChangeCounter, Cib, CibChange, Cluster, DeviceChange, History, JobChange, MemberChange, NodeState, Nodes,
-    ProposedFile, roll_out,
+    ProposedFile, roll_out, secret,
 };
 use api::control::{Refusal, Revocation};
 use api::{Attribute, Author, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange, TicketEdit};
@@ -62,6 +62,8 @@ pub enum ChangeNews {
     Overridden(OverrideEdit),
     /// An attribute was set or deleted.
     Noted(Attribute),
+    /// A secret was set or deleted.
+    Secret(config::SecretId),
     /// An operation ended.
     Recorded {
         /// Node that ran the operation.
@@ -352,6 +354,7 @@ impl Cib {
             }
             CibChange::Forget { node, resource, known } => Ok(self.status.nodes.delete_history(node, resource, *known)),
             CibChange::Revoke(revocation) => self.revoke(revocation, context),
+            CibChange::Secret(name, value) => secret::change_secret(self, name, value.as_ref(), context),
             CibChange::Upgrade { version } => self.activate_protocol(*version, context),
             CibChange::Reboots { before, after } => self.update_reboots(before, after, context),
             CibChange::RollOuts { base, after } => Ok(roll_out::update_roll_outs(self, *base, after, context)),
@@ -486,6 +489,7 @@ impl Cib {
         if config.cluster.name != now.cluster.name {
             return refuse("this version cannot rename a running cluster".to_owned(), stopped);
         }
+        secret::check_references(self, config)?;
         self.cluster().may_remove_nodes(config)?;
         self.cluster().may_change_roles(config)?;
         self.may_change_guests(config)?;
@@ -599,7 +603,7 @@ fn is_logged(news: &ChangeNews) -> bool {
     match news {
         ChangeNews::Overridden(edit) => !matches!(edit, OverrideEdit::EndMove { .. }),
         ChangeNews::Noted(attribute) => attribute.is_durable(),
-        other => matches!(other, ChangeNews::Configured(_) | ChangeNews::Forced(_)),
+        other => matches!(other, ChangeNews::Configured(_) | ChangeNews::Forced(_) | ChangeNews::Secret(_)),
     }
 }
 

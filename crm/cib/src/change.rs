@@ -5,7 +5,7 @@ use api::control::Revocation;
 use api::image::FoundImages;
 use api::risk::Risk;
 use api::{Attribute, AttributeTarget, Author, ConfigBase, ForcedQuorum, OverrideEdit, Reboots};
-use config::{AgentRef, JobId, NodeId, ResourceId};
+use config::{AgentRef, JobId, NodeId, ResourceId, SecretId, SecretValue};
 use fencing::{DeviceCheck, FencingAttempt, FencingPurpose, OffReport, OnAttempt, UnfencingMode};
 use membership::Incarnation;
 use resource_agents::{ActionReport, Advice};
@@ -247,6 +247,8 @@ pub enum CibChange {
         /// New value, or the end of its delay.
         change: crate::Dampening,
     },
+    /// Sets a secret, or with `None` deletes it. Durable.
+    Secret(SecretId, Option<SecretValue>),
 }
 
 /// News of a fence device, other than checks and attempts to fence a node.
@@ -286,6 +288,8 @@ pub enum DurableChange<'c> {
     Reboots(&'c Reboots),
     /// Changed state of a job.
     Job(&'c JobId, &'c JobChange),
+    /// Secret that was set or deleted.
+    Secret(&'c SecretId, Option<&'c SecretValue>),
 }
 
 impl CibChange {
@@ -331,6 +335,7 @@ impl CibChange {
             CibChange::Upgrade { version } => Some(DurableChange::Protocol(*version)),
             CibChange::Reboots { after, .. } => Some(DurableChange::Reboots(after)),
             CibChange::Job { job, change } => Some(DurableChange::Job(job, change)),
+            CibChange::Secret(name, value) => Some(DurableChange::Secret(name, value.as_ref())),
             CibChange::Record { .. }
             | CibChange::Cleanup { .. }
             | CibChange::Restart(_)

@@ -195,6 +195,7 @@ impl Cib {
                 | CibChange::Granted(_)
                 | CibChange::Count { .. }
                 | CibChange::ForceQuorum(_)
+                | CibChange::Secret(..)
                 | CibChange::Revoke(_)
                 | CibChange::Upgrade { .. }
                 | CibChange::Reboots { .. }

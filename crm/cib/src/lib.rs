@@ -17,6 +17,7 @@ mod reboot;
 mod replication;
 mod resource_map;
 mod roll_out;
+mod secret;
 mod status;
 
 pub use active_override::ActiveOverride;
@@ -54,13 +55,14 @@ pub use resource_map::ResourceMap;
 pub use roll_out::{
     RollOut, RollOutObstacle, RollOutStage, RollOuts, is_joining, is_withheld, resume_roll_outs, roll_out_of,
 };
+pub use secret::{check_secret, secret_reports};
 pub use status::{
     Activity, ChangeCounter, Definition, FailureCount, FencingStatus, History, NodeState, NodeStatus, OperationKey,
     OperationRecord, PendingOrder, RecordSlot, Status,
 };
 
 use api::{Attributes, Author, ForcedQuorum, Reboots, Revision};
-use config::{Config, JobId, NodeId, Overrides, Problem, ResourceId};
+use config::{Config, JobId, NodeId, Overrides, Problem, ResourceId, SecretValues};
 use membership::VoterRoll;
 use parts::FencingMut;
 use serde::{Deserialize, Serialize};
@@ -94,6 +96,9 @@ pub struct Durable {
     /// Permanent attributes, set by agents and operators.
     #[serde(default)]
     pub attributes: Attributes,
+    /// Values for the references `${secret:NAME}`. They must not reach a disk or a client in this form.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub secrets: Arc<SecretValues>,
     /// Number of each node, for agents that identify nodes by number.
     #[serde(default)]
     pub numbers: NodeNumbers,
@@ -164,6 +169,7 @@ impl Durable {
             author: None,
             overrides: Overrides::default(),
             attributes: Attributes::default(),
+            secrets: Arc::default(),
             numbers: NodeNumbers::default(),
             roll: None,
             forced: None,
@@ -208,7 +214,7 @@ pub struct Cib {
     pub status: Status,
 }
 
-/// Parts of a [`Cib`] from which the others follow.
+/// Parts of a [`Cib`] from which the others follow. Plans need only the names of secrets.
 #[derive(Serialize, Deserialize)]
 struct CibParts {
     durable: Durable,
@@ -217,7 +223,7 @@ struct CibParts {
 
 impl From<Cib> for CibParts {
     fn from(cib: Cib) -> CibParts {
-        CibParts { durable: cib.durable, status: cib.status }
+        CibParts { durable: cib.durable.without_secret_values(), status: cib.status }
     }
 }
 

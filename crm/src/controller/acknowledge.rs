@@ -53,6 +53,7 @@ fn has_effect(cib: &Cib, wanted: DurableChange<'_>) -> bool {
         DurableChange::File(text) => cib.durable.text == text,
         DurableChange::Override(edit) => !edit.apply_to(&mut cib.durable.overrides.clone()),
         DurableChange::Attribute(note) => cib.attribute(&note.subject, &note.name) == note.value.as_deref(),
+        DurableChange::Secret(name, value) => cib.durable.secrets.get(name) == value,
         DurableChange::Votes(nodes) => cib.votes().roll().latest().nodes() == *nodes,
         DurableChange::Quorum(forced) => cib.durable.forced.as_ref() == Some(forced),
         DurableChange::Protocol(version) => cib.durable.protocol >= version,

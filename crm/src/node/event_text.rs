@@ -256,6 +256,10 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
         ChangeNews::Counting(nodes) => {
             (EventKind::Quorum, None, format!("change of the voting nodes requested: {}", join_names(nodes)))
         }
+        ChangeNews::Secret(name) => {
+            let verb = if cib.durable.secrets.contains_key(name) { "set" } else { "deleted" };
+            (EventKind::Configuration, None, format!("the secret {name} was {verb} (from {origin})"))
+        }
         ChangeNews::Revoked(revocation) => {
             let text =
                 format!("the certificate {} of {} is revoked (from {origin})", revocation.certificate, revocation.node);

@@ -27,6 +27,7 @@ impl Node {
             | ControlRequest::RecordRing
             | ControlRequest::ReloadKeys
             | ControlRequest::EndAgent { .. }
+            | ControlRequest::ExportSecrets { .. }
             | ControlRequest::StoredEvents
             | ControlRequest::Versions
             | ControlRequest::Version { .. } => Err(RefusedChange::new(
@@ -39,6 +40,8 @@ impl Node {
             | ControlRequest::Restart { .. }
             | ControlRequest::Fence { .. }
             | ControlRequest::ConfirmFenced { .. }
+            | ControlRequest::SetSecret { .. }
+            | ControlRequest::DeleteSecret { .. }
             | ControlRequest::RunJob { .. }
             | ControlRequest::ResetJob { .. }
             | ControlRequest::SuspendJob { .. }
@@ -90,6 +93,9 @@ impl Node {
             }
             ControlRequest::Revocations => queries::revocations_response(member).map(Some),
             ControlRequest::Attributes => Ok(Some(queries::attributes_response(member))),
+            ControlRequest::Secrets => {
+                Ok(Some(ControlResponse::Secrets { secrets: cib::secret_reports(member.cib()) }))
+            }
             ControlRequest::Nodes => queries::nodes_response(member).map(Some),
             ControlRequest::Operations { node, resource } => {
                 queries::operations_response(member, node.as_ref(), resource.as_ref()).map(Some)

@@ -37,6 +37,7 @@ mod replication;
 mod restarts;
 mod risks;
 mod roll_outs;
+mod secrets;
 mod services;
 mod tickets;
 mod underway;

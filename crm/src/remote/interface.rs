@@ -5,7 +5,7 @@ use crate::host_check::CheckId;
 use crate::shell::{ClientId, StopKind};
 use api::control::{ControlRequest, ControlResponse};
 use api::image::FoundImages;
-use config::{NodeId, ResourceId};
+use config::{NodeId, ResourceId, SecretValues};
 use fencing::watchdog::Watchdog;
 use resource_agents::{Invocation, InvocationId, InvocationResult, ServiceTask};
 use std::collections::BTreeSet;
@@ -35,6 +35,8 @@ pub enum RemoteInput {
     KeyProblem(Option<String>),
     /// The container images of this host have changed.
     Images(FoundImages),
+    /// Last [`RemoteEffect::Secrets`] of the previous daemon.
+    Secrets(SecretValues),
     /// A local client sent a request.
     Request(ClientId, ControlRequest),
     /// A local client disconnected.
@@ -70,6 +72,8 @@ pub enum RemoteEffect {
     File(String),
     /// Keep these definitions for the next daemon, until the host boots.
     Remember(ServiceDefinitions),
+    /// Give these secrets to later invocations, and keep them for the next daemon, until the host boots.
+    Secrets(SecretValues),
     /// Check the installed program, and reply with [`RemoteInput::ProgramChecked`].
     CheckProgram,
     /// Check that this watchdog exists, and send the member [`FromRemote::WatchdogChecked`].

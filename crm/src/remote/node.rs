@@ -3,6 +3,7 @@
 use super::jobs::RemoteJobs;
 use super::lease::Lease;
 use super::reboot::{OwnReboot, PREPARATION};
+use super::secrets::RemoteSecrets;
 use super::services::{RemoteServices, ServiceDefinitions};
 use super::{
     Ballot, FromRemote, NumberedReport, RemoteCommand, RemoteEffect, RemoteInput, RemoteReport, ToRemote, ViewNotice,
@@ -44,6 +45,7 @@ pub struct RemoteNode {
     options: RemoteOptions,
     executor: Executor,
     services: RemoteServices,
+    secrets: RemoteSecrets,
     ballot: Ballot,
     /// Reports that members with enough votes have not recorded.
     reports: VecDeque<RemoteReport>,
@@ -81,6 +83,7 @@ impl RemoteNode {
             executor: Executor::new(options.executor.clone()),
             services: RemoteServices::new(std::mem::take(&mut options.services)),
             options,
+            secrets: RemoteSecrets::default(),
             ballot: Ballot::default(),
             reports: VecDeque::new(),
             deleted: 0,
@@ -125,6 +128,10 @@ impl RemoteNode {
             RemoteInput::Watchdog(armed) => self.armed = armed,
             RemoteInput::KeyProblem(problem) => self.key_problem = problem,
             RemoteInput::Images(images) => self.images = images,
+            RemoteInput::Secrets(values) => {
+                let offer = values.into_iter().map(|(name, value)| (name, Some(value))).collect();
+                self.effects.extend(self.secrets.record(cib::Generation::default(), offer).map(RemoteEffect::Secrets));
+            }
             RemoteInput::Request(client, request) => self.forward_request(now, client, request),
             RemoteInput::ClientGone(client) => {
                 self.waiting.retain(|waiting| *waiting != client);
@@ -262,6 +269,9 @@ impl RemoteNode {
                 self.ballot.record_command(member, term, position, command);
                 self.run_commands(now);
             }
+            ToRemote::Secrets(generation, offer) => {
+                self.effects.extend(self.secrets.record(generation, offer).map(RemoteEffect::Secrets));
+            }
             ToRemote::Recorded(number) => {
                 if let Some(Some(notice)) = self.ballot.members.get_mut(&member) {
                     notice.recorded = number;
@@ -298,6 +308,9 @@ impl RemoteNode {
 
     fn remove_member(&mut self, member: &NodeId) {
         self.ballot.remove_member(member);
+        if self.ballot.members.is_empty() {
+            self.secrets.reset_versions();
+        }
         let lost: Vec<ClientId> = self.clients.iter().filter(|(_, to)| *to == member).map(|(id, _)| *id).collect();
         for client in lost {
             self.clients.remove(&client);

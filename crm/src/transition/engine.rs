@@ -338,6 +338,7 @@ impl Engine {
             | ChangeNews::SwitchedOn(_)
             | ChangeNews::Granted(_)
             | ChangeNews::Counting(_)
+            | ChangeNews::Secret(_)
             | ChangeNews::Revoked(_)
             | ChangeNews::Upgraded(_)
             | ChangeNews::Job(..) => Progress::Foreseen,
@@ -397,6 +398,7 @@ impl Engine {
             | CibChange::Granted(_)
             | CibChange::Count { .. }
             | CibChange::ForceQuorum(_)
+            | CibChange::Secret(..)
             | CibChange::Revoke(_)
             | CibChange::Upgrade { .. }
             | CibChange::Reboots { .. }

@@ -64,6 +64,11 @@ struct RunningCheck {
 }
 
 impl Checks {
+    /// Ends the pauses after refused logins to these devices.
+    pub(super) fn end_login_pauses(&mut self, devices: &BTreeSet<DeviceId>) {
+        self.refused.retain(|(_, device), _| !devices.contains(device));
+    }
+
     /// Returns the devices with a running check.
     fn devices_in_check(&self) -> impl Iterator<Item = &DeviceId> {
         self.paths.iter().filter(|(_, path)| path.asking.is_some()).map(|((_, device), _)| device)

@@ -10,6 +10,7 @@ mod process;
 mod program;
 pub mod scan;
 mod secret;
+mod secret_key;
 mod service;
 mod tail;
 pub mod watchdog;
@@ -19,6 +20,8 @@ pub use piped::PipedProcess;
 pub use pressure::{RunQueue, watch_pressure};
 pub use process::{Runner, RunnerOptions, run};
 pub use program::find_own_program;
+pub use secret::provide_secrets;
+pub use secret_key::SecretKey;
 pub use service::{
     EscapedProcesses, NetworkManager, ProcessIdentity, ServiceOptions, Services, docker_wrapper, image_command,
     program_directories,

@@ -1,8 +1,8 @@
-//! Replaces references to secrets in the cluster file when a program is started. No other part of the daemon sees the
-//! secrets: neither the executor, nor its state, nor the log.
+//! Replaces references to secrets in the cluster file when a program is started. The executor, its state and the log
+//! have only the references.
 
 use crate::process::run_with_secrets;
-use config::SecretSource;
+use config::{SecretId, SecretSource, SecretValue, SecretValues};
 use resource_agents::{Exit, Invocation, redact_values};
 use std::collections::BTreeMap;
 use std::io::{self, Read};
@@ -74,6 +74,10 @@ impl Secrets {
         let mut secrets = Vec::new();
         for value in values {
             let Some(Ok(source)) = SecretSource::parse(value) else { continue };
+            if let SecretSource::Stored(name) = &source {
+                secrets.extend(crate::process::lock(&STORED).get(name)?.iter().map(|it| it.expose().to_owned()));
+                continue;
+            }
             let last = crate::process::lock(&LAST_VALUES).get(&source.to_string()).cloned();
             secrets.push(match last {
                 Some(secret) => secret,
@@ -89,6 +93,24 @@ impl Secrets {
     }
 }
 
+/// Secrets that the cluster stores: the present value, and then earlier ones, which running services may still print.
+static STORED: Mutex<BTreeMap<SecretId, Vec<SecretValue>>> = Mutex::new(BTreeMap::new());
+
+/// Maximum number of values of one stored secret.
+const MAX_VALUES: usize = 8;
+
+/// Sets the values of the references `${secret:NAME}`, for all programs that this process starts from now on.
+pub fn provide_secrets(secrets: &SecretValues) {
+    let mut stored = crate::process::lock(&STORED);
+    stored.retain(|name, _| secrets.contains_key(name));
+    for (name, value) in secrets {
+        let values = stored.entry(name.clone()).or_default();
+        values.retain(|it| it != value);
+        values.insert(0, value.clone());
+        values.truncate(MAX_VALUES);
+    }
+}
+
 /// Last known values of secrets, by the references in the cluster file.
 static LAST_VALUES: Mutex<BTreeMap<String, String>> = Mutex::new(BTreeMap::new());
 
@@ -100,6 +122,7 @@ const MAX_REMEMBERED: usize = 1024;
 async fn read_secret(source: &SecretSource, end: Instant) -> Result<String, String> {
     let name = source.to_string();
     match read_source(source, end.saturating_duration_since(Instant::now())).await {
+        Ok(secret) if matches!(source, SecretSource::Stored(_)) => Ok(secret),
         Ok(secret) => {
             let mut last = LAST_VALUES.lock().unwrap_or_else(PoisonError::into_inner);
             if last.len() < MAX_REMEMBERED || last.contains_key(&name) {
@@ -127,6 +150,10 @@ async fn read_source(source: &SecretSource, limit: Duration) -> Result<String, S
             None => Err("systemd passed no credentials to this process; set LoadCredential= in its unit".to_owned()),
         },
         SecretSource::Command(line) => run_command(line, limit).await,
+        SecretSource::Stored(name) => {
+            let value = crate::process::lock(&STORED).get(name).map(|values| values[0].expose().to_owned());
+            return value.ok_or_else(|| "the cluster has not provided it; see: paceline secret list".to_owned());
+        }
     };
     let text = text?;
     let secret = text.strip_suffix('\n').map_or(text.as_str(), |text| text.strip_suffix('\r').unwrap_or(text));

@@ -1,5 +1,5 @@
-//! `paceline cluster backup` and `restore`: the cluster file, the authority that signs the keys of nodes, and the
-//! revocations and removals, in one file. With it, any host can replace any node.
+//! `paceline cluster backup` and `restore`: the cluster file, the authority that signs the keys of nodes, the
+//! revocations and removals, and the encrypted secrets, in one file. With it, any host can replace any node.
 
 use super::machine::HostOptions;
 use super::{create_private_dir, write_private_file};
@@ -9,10 +9,13 @@ use crate::commands::Context;
 use crate::commands::new_file::{confirm_path, write_atomically};
 use crate::commands::question::{Subject, host_name};
 use crate::commands::run_options::RunOptions;
+use crate::commands::secret::request_values;
 use crate::failure::Failure;
 use api::control::{ControlRequest, ControlResponse};
 use api::{Founding, FoundingMark};
+use config::SecretValues;
 use membership_io::{Authority, CertificateRole};
+use resource_agents_io::SecretKey;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -29,6 +32,10 @@ pub(crate) struct Backup {
     /// Directory of the cluster's certificate authority
     #[arg(long, value_name = "DIR", default_value = "/etc/paceline/ca")]
     ca: PathBuf,
+    /// File with the key that encrypts the secrets in the backup; a missing file is created. Required if the cluster
+    /// has secrets
+    #[arg(long, value_name = "FILE")]
+    key: Option<PathBuf>,
     #[command(flatten)]
     how: RunOptions,
 }
@@ -40,6 +47,12 @@ pub(crate) struct Restore {
     /// Keep the key of the certificate authority on this host; one host of the cluster needs it to invite others
     #[arg(long)]
     with_authority: bool,
+    /// File with the key that decrypts the secrets in the backup
+    #[arg(long, value_name = "FILE")]
+    key: Option<PathBuf>,
+    /// Skip the secrets in the backup: other nodes still have them, or you set them again
+    #[arg(long, conflicts_with = "key")]
+    without_secrets: bool,
     #[command(flatten)]
     machine: HostOptions,
 }
@@ -52,17 +65,20 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
     })?;
     let mut client = context.connect()?;
     let (text, _) = client.request_config_text()?;
-    let mark = match client.request(&ControlRequest::Revocations, REPLY_TIMEOUT)? {
+    let mut mark = match client.request(&ControlRequest::Revocations, REPLY_TIMEOUT)? {
         ControlResponse::Revocations { revoked, removed } => {
-            FoundingMark { founding: Founding::Restore, revoked, removed }
+            FoundingMark { founding: Founding::Restore, revoked, removed, secrets: None }
         }
         other => return Err(Failure::unexpected(&other)),
     };
+    let secrets = request_values(&mut client)?;
+    check_key(args, &secrets)?;
     let shown = args.file.display();
     confirm_path(&args.file, args.how, &mut client)?;
     if args.how.dry_run {
         return context.end_dry_run(&format!("write a backup to {shown}"));
     }
+    mark.secrets = args.key.as_deref().map(|key| seal_secrets(key, &secrets)).transpose()?.flatten();
     write_atomically(&args.file, |path| {
         let mut archive = Writer::create(path, "paceline-backup")?;
         archive.add(CLUSTER_FILE, text.as_bytes())?;
@@ -77,19 +93,56 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
          cluster and read its passwords: keep it in a safe place that is not on a node.\nOn a new host: paceline \
          cluster restore {shown} --name NODE\n"
     ));
+    if let Some(key) = args.key.as_deref().filter(|_| !secrets.is_empty()).map(Path::display) {
+        context.output.line(&format!("To restore the secrets, add --key {key}. Keep this key apart from the backup."));
+    }
     Ok(())
 }
 
+/// Fails unless the secrets can be encrypted with the given key.
+fn check_key(args: &Backup, secrets: &SecretValues) -> Result<(), Failure> {
+    let place = |path: &Path| {
+        path.canonicalize().ok().or_else(|| Some(path.with_file_name(".").canonicalize().ok()?.join(path.file_name()?)))
+    };
+    match &args.key {
+        None if secrets.is_empty() => Ok(()),
+        None => Err(Failure::usage("nothing was backed up: the secrets of the cluster need a key")
+            .hint("add --key FILE; a missing file is created")),
+        Some(key) if place(key).is_none() => Err(Failure::cannot("write", key, "its directory does not exist")),
+        Some(key) if place(key) == place(&args.file) => Err(Failure::usage("the backup would replace its own key")),
+        Some(key) if key.exists() => SecretKey::load(key).map(drop).map_err(|error| Failure::cannot("use", key, error)),
+        Some(_) => Ok(()),
+    }
+}
+
+/// Encrypts the secrets, if there are any, with the key in this file. Creates a missing file.
+fn seal_secrets(key: &Path, secrets: &SecretValues) -> Result<Option<String>, Failure> {
+    let key = SecretKey::load_or_create(key).map_err(|error| Failure::cannot("use", key, error))?;
+    Ok((!secrets.is_empty()).then(|| key.seal(secrets)))
+}
+
+/// Decrypts the secrets of a backup, if they are wanted.
+fn open_secrets(args: &Restore, sealed: Option<String>) -> Result<Option<SecretValues>, Failure> {
+    let Some(sealed) = sealed.filter(|_| !args.without_secrets) else { return Ok(None) };
+    let path = args.key.as_deref().ok_or_else(|| {
+        Failure::usage("this host was not changed: the secrets in the backup need their key")
+            .hint("add --key FILE; if other nodes still run, or the key is lost: --without-secrets")
+    })?;
+    let secrets = SecretKey::load(path).and_then(|key| key.open(&sealed));
+    secrets.map(Some).map_err(|error| Failure::cannot("decrypt the secrets with", path, error))
+}
+
 pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failure> {
-    let Restore { file, with_authority, machine } = args;
+    let Restore { file, with_authority, machine, .. } = args;
     machine.expect_fresh()?;
     let files = read_backup(file)?;
     let text = &files[CLUSTER_FILE];
     let config = config::parse(text)
         .config
         .ok_or_else(|| Failure::refused(format!("this version cannot read the cluster file in {}", file.display())))?;
-    let mark: FoundingMark = serde_json::from_str(&files[FoundingMark::FILE])
+    let mut mark: FoundingMark = serde_json::from_str(&files[FoundingMark::FILE])
         .map_err(|error| Failure::cannot("read the revoked certificates in", file, error))?;
+    let secrets = open_secrets(args, mark.secrets.take())?;
     machine.check_host(config.cluster.port, context)?;
     let node = machine.name()?;
     if !config.nodes.contains_key(&node) {
@@ -113,6 +166,11 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
         );
         let subject = Subject { host: host_name(), cluster: Some(config.cluster.name.clone()) };
         subject.confirm_by_text(&danger, "the name of the node", node.as_str(), "this host was not changed")?;
+    }
+    if let Some(secrets) = secrets.filter(|_| !config.is_remote(&node)) {
+        let keys = machine.directory.join("keys");
+        create_private_dir(&keys)?;
+        mark.secrets = seal_secrets(&keys.join(SecretKey::FILE), &secrets)?;
     }
     create_private_dir(&machine.directory)?;
     let directory = machine.directory.join("ca");

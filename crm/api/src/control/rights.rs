@@ -22,7 +22,7 @@ pub enum Right {
     ForceQuorum,
     /// Stop, restart, reboot and upgrade nodes.
     Leave,
-    /// Change the cluster file.
+    /// Change the cluster file and its secrets.
     Configure,
     /// Replace or revoke certificates.
     Keys,
@@ -74,7 +74,7 @@ impl Right {
             Right::Fence => "fence nodes, and confirm that they are off",
             Right::ForceQuorum => "force quorum",
             Right::Leave => "stop, restart, reboot and upgrade nodes",
-            Right::Configure => "change the cluster file",
+            Right::Configure => "change the cluster file, and set, delete and back up secrets",
             Right::Keys => "replace and revoke certificates",
             Right::Agents => "set attributes, and run agents for a test",
         }
@@ -100,6 +100,7 @@ impl ControlRequest {
             | ControlRequest::Versions
             | ControlRequest::Version { .. }
             | ControlRequest::Situation
+            | ControlRequest::Secrets
             | ControlRequest::Plan { .. }
             | ControlRequest::Preview { .. }
             | ControlRequest::Revocations
@@ -123,6 +124,9 @@ impl ControlRequest {
             | ControlRequest::SetPrivateAttribute { .. }
             | ControlRequest::SetDampenedAttribute { .. }
             | ControlRequest::EndAgent { .. } => Right::Agents,
+            ControlRequest::SetSecret { .. }
+            | ControlRequest::DeleteSecret { .. }
+            | ControlRequest::ExportSecrets { .. } => Right::Configure,
             // A check runs the fence agents of the file.
             ControlRequest::Apply { .. } | ControlRequest::ApplyOffline { .. } | ControlRequest::CheckHosts { .. } => {
                 Right::Configure

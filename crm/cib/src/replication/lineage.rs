@@ -115,6 +115,8 @@ impl Durable {
         if !is_file_only && self.attributes != winner.attributes {
             missing.push("permanent attributes differ".to_owned());
         }
+        let differing = self.secrets.iter().filter(|(name, value)| winner.secrets.get(*name) != Some(value));
+        missing.extend(differing.map(|(name, _)| format!("the secret {name} differs")));
         missing
     }
 }

@@ -9,7 +9,7 @@ use crate::shell::{ClientId, Moment};
 use api::control::{ControlRequest, ControlResponse, Refusal, Revocation};
 use api::{Attribute, AttributeTarget, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange};
 use cib::{CibChange, DampenedValue, Dampening, DeviceChange, JobChange};
-use config::{JobId, NodeId, ResourceId};
+use config::{JobId, NodeId, ResourceId, SecretId, SecretValue};
 use fencing::FencingPurpose;
 use std::collections::BTreeSet;
 
@@ -28,6 +28,8 @@ pub(crate) fn checked_change(member: &Member, now: Moment, client: ClientId, req
         ControlRequest::Fence { node, purpose } => fence(member, now, node, purpose),
         ControlRequest::SwitchOn { node } => switch_on(member, node),
         ControlRequest::ConfirmFenced { node } => confirm_fenced(member, now, node),
+        ControlRequest::SetSecret { name, value } => change_secret(member, name, Some(value)),
+        ControlRequest::DeleteSecret { name } => change_secret(member, name, None),
         ControlRequest::RunJob { job } => run_job(member, now, client, job),
         ControlRequest::ResetJob { job } => change_job(member, job, JobChange::Reset),
         ControlRequest::SuspendJob { job, suspended } => change_job(member, job, JobChange::Suspend(suspended)),
@@ -37,6 +39,12 @@ pub(crate) fn checked_change(member: &Member, now: Moment, client: ClientId, req
             None,
         )),
     }
+}
+
+fn change_secret(member: &Member, name: SecretId, value: Option<SecretValue>) -> Checked {
+    member.check_quorate_change(&format!("the secret {name} was not changed"))?;
+    cib::check_secret(member.cib(), &name, value.as_ref())?;
+    Ok(CibChange::Secret(name, value))
 }
 
 fn run_job(member: &Member, now: Moment, client: ClientId, job: JobId) -> Checked {

@@ -21,6 +21,13 @@ pub(crate) fn request(member: &mut Member, now: Moment, client: ClientId, reques
         return Ok(Some(ControlResponse::Preview(Preview { awaited_jobs, jobs, ..Preview::default() })));
     }
     let subject = find_subject(member, now, client, request)?;
+    // A secret causes no actions.
+    if let RequestSubject::Change { change, .. } = &subject
+        && let CibChange::Secret(name, value) = &**change
+    {
+        let changed = cib::check_secret(member.cib(), name, value.as_ref())?;
+        return Ok(Some(ControlResponse::done(member.revision(), changed)));
+    }
     member.request_for_client(now, client, subject)
 }
 

@@ -4,7 +4,7 @@ use super::daemon_grace::ExpectedReturns;
 use crate::node::{Effect, InvocationKey, Member, PartOutput};
 use crate::shell::Moment;
 use cib::{CibChange, DeviceChange};
-use config::{Config, NodeId};
+use config::{Config, NodeId, SecretId, SecretValues, secrets_named};
 use fencing::{Fencer, OnCall, POWER_DOWN_TIME, Situation, UnfencingMode};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -15,6 +15,7 @@ use std::time::Instant;
 pub(crate) struct LocalFencer {
     fencer: Fencer,
     config: Option<Arc<Config>>,
+    secrets: Arc<SecretValues>,
     situation: Situation,
     /// Time at which each recent confirmation is overdue. Every member keeps it, because any of them may be lost.
     overdue_at: BTreeMap<u64, Instant>,
@@ -29,6 +30,7 @@ impl LocalFencer {
         LocalFencer {
             fencer,
             config: None,
+            secrets: Arc::default(),
             situation: Situation::default(),
             overdue_at: BTreeMap::new(),
             disproved: BTreeSet::new(),
@@ -48,6 +50,13 @@ impl LocalFencer {
         if self.config.as_ref().is_none_or(|known| !Arc::ptr_eq(known, config)) {
             self.config = Some(Arc::clone(config));
             inputs.push(fencing::Input::Configured(Arc::clone(config)));
+        }
+        let before = std::mem::replace(&mut self.secrets, Arc::clone(&cib.durable.secrets));
+        if before != self.secrets {
+            let is_new = |name: SecretId| before.get(&name) != self.secrets.get(&name);
+            let devices = config.devices.values().filter(|it| secrets_named(it.params.values()).any(is_new));
+            let devices: BTreeSet<_> = devices.map(|it| it.name.clone()).collect();
+            inputs.extend((!devices.is_empty()).then_some(fencing::Input::SecretChanged(devices)));
         }
         let synced = member.controller.synced();
         let opponent = synced.and_then(|synced| synced.quorum.opponent.as_ref());

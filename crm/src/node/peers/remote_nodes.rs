@@ -6,14 +6,14 @@ use crate::host_check::CheckStep;
 use crate::message::RestartStep;
 use crate::node::fence::daemon_grace::RETURN_TIMEOUT;
 use crate::node::{Effect, Input, Member, RemoteEvent};
-use crate::planning::unmanaged_at;
+use crate::planning::{secret_access, unmanaged_at};
 use crate::remote::{FromRemote, RemoteCommand, RemoteRun, ToRemote, ViewNotice, silence_limit};
 use crate::shell::{ClientId, Moment};
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::image::{ImageNames, image_names};
 use api::{Attribute, AttributeTarget, HostReport};
 use cib::{ChangeNews, Cib, CibChange, RemoteChange, RemoteSession};
-use config::{AgentRef, Config, Job, NodeId, ResourceId, Service};
+use config::{AgentRef, Config, Job, NodeId, ResourceId, SecretId, SecretValues, Service};
 use fencing::watchdog::watchdog_of;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -61,6 +61,8 @@ struct RemoteLink {
     recorded: u64,
     /// Cluster file that the node has.
     file: Option<Arc<Config>>,
+    /// Secrets at the time of the last offer, and the names whose values it had.
+    secrets: (Arc<SecretValues>, BTreeSet<SecretId>),
     /// View in which this member has reported that the leaving node runs nothing, while that holds.
     emptied_in: Option<u64>,
     /// `true` if the node was notified that it has left.
@@ -70,6 +72,17 @@ struct RemoteLink {
 }
 
 impl RemoteLink {
+    /// Returns the message with the values of the `allowed` secrets, unless the node has them.
+    fn offer_secrets(&mut self, cib: &Cib, allowed: &BTreeSet<SecretId>) -> Option<ToRemote> {
+        let all = &cib.durable.secrets;
+        if self.secrets.0 == *all && allowed.is_subset(&self.secrets.1) {
+            return None;
+        }
+        self.secrets = (Arc::clone(all), allowed.clone());
+        let offer = all.iter().map(|(name, value)| (name.clone(), allowed.contains(name).then(|| value.clone())));
+        Some(ToRemote::Secrets(cib.durable.generation, offer.collect()))
+    }
+
     /// Returns `true` if this member may renew the lease of the node.
     fn may_keep_running(&self, member: &Member, node: &NodeId) -> bool {
         let cib = member.cib();
@@ -160,6 +173,7 @@ impl RemoteNodes {
                     notice: None,
                     recorded: 0,
                     file: None,
+                    secrets: Default::default(),
                     emptied_in: None,
                     may_end: false,
                     is_restarting: false,
@@ -271,8 +285,26 @@ impl RemoteNodes {
     }
 
     /// Passes on a command that the ring has delivered.
-    pub(crate) fn relay_command(&self, member: &mut Member, node: &NodeId, position: u64, command: RemoteCommand) {
+    pub(crate) fn relay_command(
+        &mut self,
+        member: &mut Member,
+        now: Moment,
+        node: &NodeId,
+        position: u64,
+        command: RemoteCommand,
+    ) {
         let Some(term) = member.controller.term() else { return };
+        let cib = member.cib();
+        if let RemoteCommand::Perform { operation, .. } = &command
+            && let Some(link) = self.links.get_mut(node).filter(|_| !cib.durable.secrets.is_empty())
+        {
+            let mut allowed = secret_access(cib, now.wall_ms).allowed.get(node).cloned().unwrap_or_default();
+            // The DC may have planned a start just before a ban.
+            if operation.name.brings_up() {
+                allowed.extend(cib::Definition::of(operation).secrets());
+            }
+            link.offer_secrets(cib, &allowed).into_iter().for_each(|offer| self.send(member, node, offer));
+        }
         self.send(member, node, ToRemote::Command { term, position, command });
     }
 
@@ -333,6 +365,7 @@ impl RemoteNodes {
             self.unmanaged = unmanaged;
             self.links.values_mut().for_each(|link| link.notice = None);
         }
+        let access = (!cib.durable.secrets.is_empty()).then(|| secret_access(cib, now.wall_ms));
         self.links.retain(|node, link| {
             let incarnation = link.session.incarnation;
             let status = cib.status.nodes.get(node);
@@ -364,6 +397,11 @@ impl RemoteNodes {
                 change(RemoteChange::Connected { member: me.clone(), session: link.session.clone() });
             }
             let mut send = |message| messages.push((node.clone(), message));
+            // Without quorum, the constraints and the values may be out of date.
+            if counting.quorate {
+                let allowed = access.as_ref().and_then(|it| it.allowed.get(node));
+                link.offer_secrets(cib, allowed.unwrap_or(&BTreeSet::new())).into_iter().for_each(&mut send);
+            }
             let recorded = cib.status.nodes.last_remote_report(node, incarnation);
             let watchdog = watchdog_of(&cib.config, node).filter(|_| !cib.cluster().is_in_maintenance(node));
             let armed = cib.status.fencing.armed.get(node).filter(|(by, _)| *by == incarnation).map(|(_, it)| *it);

@@ -112,6 +112,7 @@ impl Alerts {
             | ChangeNews::Granted(_)
             | ChangeNews::Counting(_)
             | ChangeNews::Forced(_)
+            | ChangeNews::Secret(_)
             | ChangeNews::Revoked(_)
             | ChangeNews::Upgraded(_)
             | ChangeNews::Reboots

@@ -43,6 +43,8 @@ pub(super) struct RemoteHosts {
     starts: u64,
     /// Last [`RemoteEffect::Remember`] of each host since its boot.
     pub(super) remembered: BTreeMap<NodeId, ServiceDefinitions>,
+    /// Last [`RemoteEffect::Secrets`] of each host.
+    pub(super) secrets: BTreeMap<NodeId, config::SecretValues>,
     /// `true` while the resource of the [guest](super::guests) runs.
     pub(super) is_guest_on: bool,
 }
@@ -198,6 +200,7 @@ impl Cluster {
                     }
                 }
                 RemoteEffect::Reply(client, response) => self.replies.push((name.clone(), client, response)),
+                RemoteEffect::Secrets(values) => drop(self.remote.secrets.insert(name.clone(), values)),
                 RemoteEffect::Remember(services) => drop(self.remote.remembered.insert(name.clone(), services)),
                 RemoteEffect::File(_)
                 | RemoteEffect::Disarm
@@ -224,7 +227,7 @@ pub(super) fn far() -> String {
 }
 
 /// Returns a cluster in which the remote node `far` runs `web`.
-fn with_far() -> Cluster {
+pub(super) fn with_far() -> Cluster {
     with_tables(&far())
 }
 

@@ -1,0 +1,105 @@
+//! Secrets that the cluster stores: their values, and the references `${secret:NAME}` in the cluster file.
+
+use crate::written::{AttributeSet, Resource};
+use crate::{AgentRef, AlertId, Config, DeviceId, ResourceId, SecretId, SecretSource, Service};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+/// Maximum size of a stored secret, in bytes.
+pub const MAX_SECRET: usize = 16 * 1024;
+
+/// Value of a secret.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct SecretValue(String);
+
+/// Values of secrets, by their names.
+pub type SecretValues = BTreeMap<SecretId, SecretValue>;
+
+impl SecretValue {
+    /// Wraps a text, so that `Debug` does not show it.
+    #[must_use]
+    pub fn new(text: impl Into<String>) -> SecretValue {
+        SecretValue(text.into())
+    }
+
+    /// Returns the text.
+    #[must_use]
+    pub fn expose(&self) -> &str {
+        &self.0
+    }
+}
+
+impl fmt::Debug for SecretValue {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("***")
+    }
+}
+
+/// Part of the cluster file that refers to a secret.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum SecretUser {
+    /// Resource, group or clone.
+    Resource(ResourceId),
+    /// Fence device.
+    Device(DeviceId),
+    /// Alert.
+    Alert(AlertId),
+}
+
+impl fmt::Display for SecretUser {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            SecretUser::Resource(name) => write!(f, "resource {name}"),
+            SecretUser::Device(name) => write!(f, "fence device {name}"),
+            SecretUser::Alert(name) => write!(f, "alert {name}"),
+        }
+    }
+}
+
+/// Returns the stored secrets to which these values refer.
+pub fn secrets_named(values: impl IntoIterator<Item = impl AsRef<str>>) -> impl Iterator<Item = SecretId> {
+    values.into_iter().filter_map(|value| match SecretSource::parse(value.as_ref())? {
+        Ok(SecretSource::Stored(name)) => Some(name),
+        _ => None,
+    })
+}
+
+/// Returns the stored secrets to which these parameters refer, whatever their rules.
+pub fn secrets_in_sets<'s>(sets: impl IntoIterator<Item = &'s AttributeSet>) -> impl Iterator<Item = SecretId> {
+    secrets_named(sets.into_iter().flat_map(|set| &set.values).flat_map(|it| &it.value))
+}
+
+impl AgentRef {
+    /// Returns the stored secrets in the environment of a program or container.
+    pub fn secrets(&self) -> impl Iterator<Item = SecretId> {
+        let env = match self {
+            AgentRef::Service(Service::Program(it)) => Some(&it.env),
+            AgentRef::Service(Service::Container(it)) => Some(&it.env),
+            _ => None,
+        };
+        secrets_named(env.into_iter().flat_map(BTreeMap::values))
+    }
+}
+
+impl Config {
+    /// Returns all references to stored secrets.
+    #[must_use]
+    pub fn secret_uses(&self) -> BTreeSet<(SecretId, SecretUser)> {
+        let mut uses = BTreeSet::new();
+        for part in self.written.resources.iter().flat_map(Resource::with_contents) {
+            let sets = part.params.iter().chain(part.operations.iter().flat_map(|it| &it.params));
+            let names = secrets_in_sets(sets).chain(part.agent().into_iter().flat_map(AgentRef::secrets));
+            uses.extend(names.filter_map(|it| Some((it, SecretUser::Resource(ResourceId::new(&part.id).ok()?)))));
+        }
+        for (name, device) in &self.devices {
+            uses.extend(secrets_named(device.params.values()).map(|it| (it, SecretUser::Device(name.clone()))));
+        }
+        for (name, alert) in &self.alerts {
+            let names = secrets_named(alert.env.values().chain(&alert.recipients));
+            uses.extend(names.map(|it| (it, SecretUser::Alert(name.clone()))));
+        }
+        uses
+    }
+}

@@ -1,0 +1,96 @@
+//! Stored secrets: their durability, their references, and the remote nodes that receive them.
+
+use super::THREE;
+use super::cluster::{Cluster, apply, file, node, refusal, service};
+use super::remote::{far, with_far};
+use api::control::ControlRequest;
+use config::SecretValue;
+
+fn set(name: &str, value: &str) -> ControlRequest {
+    ControlRequest::SetSecret { name: name.parse().unwrap(), value: SecretValue::new(value) }
+}
+
+fn with_secret() -> String {
+    service("many") + "params.password = \"${secret:key}\"\n"
+}
+
+#[test]
+fn a_secret_is_acknowledged_only_when_a_quorum_has_stored_it() {
+    let mut cluster = Cluster::idle(THREE, "");
+    cluster.lose("gamma");
+    cluster.rest("alpha");
+    cluster.replies.clear();
+    cluster.request("alpha", set("key", "hidden"));
+    while cluster.deliver() {}
+    assert!(cluster.replies.is_empty(), "{:?}", cluster.replies);
+    cluster.settle();
+    assert_eq!(cluster.answer().http_status(), 200);
+    THREE[..2].iter().for_each(|name| cluster.power_off(name));
+    cluster.boot_all();
+    cluster.rest("gamma");
+    assert_eq!(cluster.disks[&node("gamma")].secrets["key"].expose(), "hidden");
+    assert!(!cluster.change("gamma", set("key", "hidden")));
+    let cib = cluster.nodes[&node("gamma")].cib();
+    assert!(!format!("{cib:?}{}", serde_json::to_string(cib).unwrap()).contains("hidden"));
+}
+
+#[test]
+fn a_secret_exists_as_long_as_a_service_needs_it() {
+    let delete = || ControlRequest::DeleteSecret { name: "key".parse().unwrap() };
+    for next in [String::new(), service("many")] {
+        let mut cluster = Cluster::idle(THREE, "");
+        assert!(
+            refusal(cluster.ask("alpha", apply(&file(THREE, &with_secret())))).contains("key, which does not exist")
+        );
+        cluster.change("alpha", set("key", "hidden"));
+        cluster.change_file("alpha", &with_secret());
+        cluster.hanging.insert("stop many".to_owned());
+        cluster.change_file("alpha", &next);
+        assert!(refusal(cluster.ask("beta", delete())).contains("in use by resource many"));
+        cluster.hanging.clear();
+        cluster.rest("alpha");
+        assert!(cluster.change("beta", delete()));
+        assert!(refusal(cluster.ask("beta", delete())).contains("there is no secret"));
+    }
+}
+
+#[test]
+fn invalid_and_too_many_secrets_are_refused() {
+    let (mut cluster, long) = (Cluster::idle(THREE, ""), "x".repeat(config::MAX_SECRET));
+    (0..15).for_each(|number| assert!(cluster.change("alpha", set(&format!("s{number}"), &long))));
+    for (value, why) in [("", "empty"), ("a\0", "control"), (&format!("{long}x"), "longer"), (&long, "together")] {
+        assert!(format!("{:?}", cluster.ask("alpha", set("key", value))).contains(why), "{why}");
+    }
+}
+
+#[test]
+fn a_remote_node_receives_only_the_secrets_of_resources_that_it_may_run() {
+    let location = |name: &str, rest: &str| format!("[[location]]\nresource = \"{name}\"\n{rest}\n");
+    let ban = |name| location(name, "node = \"far\"\nscore = \"never\"");
+    let clone = "[clones.all]\nresource = \"many\"\n";
+    for (limit, is_allowed) in [
+        ("prefer.beta = 100\n".to_owned(), true),
+        (ban("db"), true),
+        (clone.to_owned(), true),
+        (clone.to_owned() + &ban("all"), false),
+        (ban("many"), false),
+        (format!("with = \"db\"\n{}", ban("db")), false),
+        (format!("[groups.g]\nmembers = [\"db\", \"many\"]\n{}", ban("db")), false),
+        (location("many", "rule = \"#kind eq remote\"\nscore = \"never\""), false),
+        (location("many", "node = \"beta\"\nscore = 1\ndiscovery = \"exclusive\""), false),
+        ("prefer.beta = 1\n[properties]\nsymmetric-cluster = false\n".to_owned(), false),
+    ] {
+        let mut cluster = with_far();
+        cluster.change("alpha", set("key", "old"));
+        cluster.change("alpha", set("other", "hidden"));
+        // A hostile node claims to run the service.
+        if limit == ban("many") {
+            cluster.running.insert((node("far"), "many".to_owned()));
+        }
+        cluster.change_file("alpha", &format!("{}{}{}{limit}", far(), service("db"), with_secret()));
+        cluster.change("beta", set("key", "new"));
+        cluster.change_file("alpha", &far());
+        let values = Vec::from_iter(cluster.remote.secrets[&node("far")].values().map(SecretValue::expose));
+        assert_eq!(values, [if is_allowed { "new" } else { "${secret:key}" }, "${secret:other}"], "{limit}");
+    }
+}

@@ -5,9 +5,12 @@ mod clusters;
 mod connection;
 mod find;
 mod follow;
+mod query;
 
+pub(crate) use connection::declare_operator;
 pub(crate) use find::DaemonOptions;
 pub(crate) use follow::{News, follow_cluster};
+pub(crate) use query::{Collected, NodeLog};
 
 use crate::failure::Failure;
 use crate::report::Report;

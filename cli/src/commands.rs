@@ -25,17 +25,20 @@ mod hints;
 mod incident;
 mod job;
 mod link;
+mod logs;
 mod metrics;
 mod monitor;
 mod new_file;
 mod node;
 mod outage;
 mod pcs;
+mod period;
 mod plan;
 mod pointer;
 mod property;
 mod question;
 mod quorum;
+mod records;
 mod report;
 mod resource;
 mod ring;
@@ -184,6 +187,14 @@ enum Command {
     /// Show the network links to other nodes
     #[command(subcommand)]
     Link(link::LinkCommand),
+    /// Show the output of a resource or job, from the nodes where it runs or has failed
+    ///
+    /// With --since or --until, or if the resource runs nowhere, all nodes are read. Secrets are masked.
+    Logs(logs::Args),
+    /// Show the changes that operators have requested: time, user, host, command and result
+    Audit(records::Args),
+    /// List the last decisions of the cluster, for `explain --decision` and `simulate --decision`
+    Decisions(records::Args),
     /// Show events
     Events(events::Args),
     /// Show failures: what happened on all nodes, and how long each service was down
@@ -192,7 +203,8 @@ enum Command {
     Incident(incident::Args),
     /// Collect data for support in one file, without passwords
     ///
-    /// The file contains names and addresses of hosts, and the log of this node only.
+    /// The file contains names and addresses of hosts, the logs of all daemons and of failed resources, the requests of
+    /// operators, and the last decisions. Without --since, it covers 24 hours.
     Report(report::Args),
     /// Show, compare or restore cluster files, or convert a CIB from Pacemaker
     #[command(subcommand)]
@@ -289,6 +301,9 @@ pub(crate) fn run(line: CommandLine, output: &Output) -> Result<u8, Failure> {
         Command::Quorum(command) => quorum::run(&command, &context),
         Command::Ring(command) => ring::run(&command, &context),
         Command::Link(command) => link::run(&command, &context),
+        Command::Logs(args) => logs::run(&args, &context),
+        Command::Audit(args) => records::run_audit(&args, &context),
+        Command::Decisions(args) => records::run_decisions(&args, &context),
         Command::Events(args) => events::run(&args, &context),
         Command::Incident(args) => incident::run(&args, &context),
         Command::Report(args) => report::run(&args, &context),

@@ -59,6 +59,7 @@ fn main() -> ExitCode {
     if words.len() == 1 && words[0] == config::WEBHOOK_COMMAND {
         return ExitCode::from(webhook::run());
     }
+    client::declare_operator();
     let line = commands::CommandLine::read();
     let output = output::Output::new();
     match line.and_then(|line| commands::run(line, &output)) {

@@ -9,6 +9,7 @@ use crate::archive::{MAX_ARCHIVE_SIZE, unpack};
 use crate::failure::Failure;
 use api::control::{ControlRequest, ControlResponse};
 use api::event::Event;
+use api::query::DecisionId;
 use std::collections::{BTreeMap, VecDeque};
 use std::fs::File;
 use std::io::{self, Read};
@@ -30,6 +31,15 @@ pub(crate) const REPLY_FILES: [(&str, ControlRequest); 10] = [
 
 /// File with the events, one in each line.
 pub(crate) const EVENTS_FILE: &str = "events.jsonl";
+
+/// Files with the requests of operators, and with the list of decisions.
+pub(crate) const AUDIT_FILE: &str = "audit.json";
+pub(crate) const DECISIONS_FILE: &str = "decisions.json";
+
+/// Returns the name of the file with the input of a decision.
+pub(crate) fn decision_file(id: &DecisionId) -> String {
+    format!("decision-{id}.json")
+}
 
 /// Contents of a report, or only the events of a node.
 #[derive(Debug)]
@@ -81,13 +91,19 @@ impl Report {
         }
         let name = REPLY_FILES.iter().find(|(_, question)| question == request).map(|(name, _)| *name);
         let answer = name.and_then(|name| self.files.get(name)).and_then(|text| serde_json::from_slice(text).ok());
-        let answer = answer.ok_or_else(|| {
-            Failure::refused(format!("{} does not contain this information", self.path.display())).hint(
-                "a report contains status, events, incident, fencing, quorum, ring and config; other commands need a \
-                 daemon",
-            )
-        })?;
-        Ok([answer].into())
+        Ok([answer.ok_or_else(|| self.missing())?].into())
+    }
+
+    /// Returns the content of a file in the report.
+    pub(crate) fn file(&self, name: &str) -> Result<&[u8], Failure> {
+        self.files.get(name).map(Vec::as_slice).ok_or_else(|| self.missing())
+    }
+
+    fn missing(&self) -> Failure {
+        Failure::refused(format!("{} does not contain this information", self.path.display())).hint(
+            "a report contains status, events, incident, audit, decisions, fencing, quorum, ring and config, and logs \
+             as text files; other commands need a daemon",
+        )
     }
 
     /// Returns the events. Lines that are not valid, for example after a power failure, are skipped.

@@ -125,7 +125,9 @@ fn url_password(url: &str) -> Option<&str> {
 /// Returns a value with `***` instead of the secrets that [`secrets_in_line`] finds.
 #[must_use]
 pub fn mask_line(text: &str) -> String {
-    secrets_in_line(text).iter().fold(text.to_owned(), |text, secret| text.replace(secret, "***"))
+    // Each replacement of an asterisk or of nothing would multiply the length.
+    let secrets = secrets_in_line(text).into_iter().filter(|secret| secret.contains(|c| c != '*'));
+    secrets.fold(text.to_owned(), |text, secret| text.replace(secret, "***"))
 }
 
 /// Returns the part of a URL after the host. In the address of a webhook, it is as secret as a password.

@@ -25,12 +25,13 @@ mod view_start;
 
 use crate::host_check::{CheckId, CheckStep};
 use crate::message::{Message, MessageError, RestartStep, ViewProgress};
+use crate::query::AddressedMessage;
 use crate::remote::{RemoteCommand, ViewNotice};
 use crate::shell::ClientId;
 use acknowledge::PendingResponses;
+use api::audit::AuditRecord;
 use api::control::ControlResponse;
 use api::event::EventKind;
-use api::incident::missed::AddressedMessage;
 use api::{Founding, Revision};
 use cib::{
     Applied, ChangeNews, ChangeOrigin, Cib, CibChange, Durable, Evidence, Generation, ProposedFile, is_manual_order,
@@ -101,8 +102,10 @@ pub(crate) enum ControllerOutput {
     Restart(NodeId, RestartStep),
     /// This member has sent a message of a check of the hosts.
     HostCheck(NodeId, CheckId, CheckStep),
-    /// This member has sent a request or reply about missed incidents to this node, as JSON.
-    Incidents(NodeId, String),
+    /// This node has sent a query or its reply, as JSON.
+    Query(NodeId, String),
+    /// Another member has received a request of an operator.
+    Audit(Box<AuditRecord>),
     /// Send this response to a client.
     Answer(ClientId, ControlResponse),
     /// Log an event: kind, subject and text.
@@ -464,8 +467,11 @@ impl Controller {
             (ControllerPhase::Synced(_), Message::HostCheck { id, step, .. }) => {
                 self.outputs.push(ControllerOutput::HostCheck(from.clone(), id, step));
             }
-            (ControllerPhase::Synced(_), Message::Incidents { to, json, .. }) => {
-                self.outputs.extend((to == self.me).then(|| ControllerOutput::Incidents(from.clone(), json)));
+            (ControllerPhase::Synced(_), Message::Audit { record, .. }) => {
+                self.outputs.extend((*from != self.me).then_some(ControllerOutput::Audit(record)));
+            }
+            (ControllerPhase::Synced(_), Message::Query { to, json, .. }) => {
+                self.outputs.extend((to == self.me).then(|| ControllerOutput::Query(from.clone(), json)));
             }
             (ControllerPhase::Synced(_), Message::Receipt { to, counter, .. }) => {
                 let answer = (to == self.me).then(|| self.acknowledge.record_receipt(counter, from));
@@ -576,10 +582,19 @@ impl Controller {
         }
     }
 
-    /// Sends a request or reply about missed incidents.
-    pub(crate) fn send_incidents(&mut self, AddressedMessage { to, json }: AddressedMessage) {
+    /// Sends a query or its reply. One to this node does not pass the ring.
+    pub(crate) fn send_query(&mut self, AddressedMessage { to, json }: AddressedMessage) {
+        if to == self.me {
+            self.outputs.push(ControllerOutput::Query(to, json));
+        } else if let Some(ring) = self.ring() {
+            self.multicast(&Message::Query { ring, to, json });
+        }
+    }
+
+    /// Sends the other members a copy of the record of an operator's request.
+    pub(crate) fn send_audit(&mut self, record: Box<AuditRecord>) {
         if let Some(ring) = self.ring() {
-            self.multicast(&Message::Incidents { ring, to, json });
+            self.multicast(&Message::Audit { ring, record });
         }
     }
 

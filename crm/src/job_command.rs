@@ -3,7 +3,7 @@
 use api::JobEnd;
 use cib::MAX_JOB_OUTPUT;
 use config::{Job, NodeId, mask_line, secrets_in_line};
-use resource_agents::{Exit, Invocation, InvocationResult, LeftoverPolicy, reason_of, redact_values};
+use resource_agents::{CallOutput, Exit, Invocation, InvocationResult, LeftoverPolicy, reason_of, redact_values};
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -48,6 +48,12 @@ pub(crate) fn job_end(job: Option<&Job>, finished: &InvocationResult, sent: Opti
         }
     });
     JobEnd { wall_ms, failure, output: last_output(finished) }
+}
+
+/// Returns the output of a run for the journal.
+pub(crate) fn job_output(job: &Job, finished: &InvocationResult) -> Option<CallOutput> {
+    let [stdout, stderr] = [&finished.stdout, &finished.stderr].map(|it| redact_values(it, secrets_in_line(&job.run)));
+    CallOutput::new(job.name.as_str(), &stdout, &stderr)
 }
 
 /// Returns the end of a run whose command never started.

@@ -11,6 +11,7 @@ mod job_command;
 mod message;
 pub mod node;
 pub mod planning;
+pub mod query;
 mod reboot_command;
 pub mod remote;
 pub mod schedule;

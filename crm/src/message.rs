@@ -7,6 +7,7 @@
 
 use crate::host_check::{CheckId, CheckStep};
 use api::Revision;
+use api::audit::AuditRecord;
 use cib::{CibChange, Generation, Lineage, NodeStatus, RemoteChange, RemoteReport};
 use config::{NodeId, ResourceId};
 use membership::RingId;
@@ -114,12 +115,18 @@ pub(crate) enum Message {
         #[serde(with = "as_json")]
         step: CheckStep,
     },
-    /// Request or reply about missed incidents. It can be long, so only the member `to` parses it.
-    Incidents { ring: RingId, to: NodeId, json: String },
+    /// Query or its reply; see [`crate::query`]. It can be long, so only the member `to` parses it.
+    Query { ring: RingId, to: NodeId, json: String },
     /// The sender has applied change number `counter` of the member `to`; see [`CibChange::needs_receipt_of`].
     Receipt { ring: RingId, to: NodeId, counter: u64 },
     /// The sender applies messages more slowly than they arrive.
     Behind { ring: RingId },
+    /// Request of an operator to the sender. The other members keep a copy, which outlasts the sender.
+    Audit {
+        ring: RingId,
+        #[serde(with = "as_json")]
+        record: Box<AuditRecord>,
+    },
 }
 
 /// Step of a daemon's restart. The member itself sends all but the first.
@@ -253,7 +260,8 @@ impl Message {
             | Message::PrivateAttributes { ring, .. }
             | Message::Restart { ring, .. }
             | Message::HostCheck { ring, .. }
-            | Message::Incidents { ring, .. }
+            | Message::Query { ring, .. }
+            | Message::Audit { ring, .. }
             | Message::Behind { ring }
             | Message::Receipt { ring, .. } => ring,
         }
@@ -296,6 +304,8 @@ pub fn keeps_leases(bytes: &[u8]) -> bool {
                 | Message::CancelMonitor { .. }
                 | Message::Planned { .. }
                 | Message::Behind { .. }
+                | Message::Query { .. }
+                | Message::Audit { .. }
                 | Message::Receipt { .. }
                 | Message::PrivateAttributes { .. })
         ),

@@ -38,11 +38,13 @@ use crate::host_check::{CheckStep, OpenChecks};
 use crate::shell::{ClientId, Moment};
 use crate::transition::OwedNotifications;
 use api::event::EventKind;
+use api::query::QueryReply;
 use api::risk::Risk;
 use cib::{Applied, ChangeNews, ChangeOrigin, Cib, CibChange, Generation, MemberChange};
 use client::host_check;
 use client::manual_operation::DebugCalls;
 use client::missed_incidents::MissedIncidents;
+use client::node_queries::NodeQueries;
 use config::{NodeId, ResourceId};
 use dc::DcState;
 use executor::LocalExecutor;
@@ -107,6 +109,7 @@ pub struct Node {
     /// Resources that rules made unmanaged when this node's ring started to leave.
     unmanaged: BTreeSet<ResourceId>,
     plans: PlanCache,
+    queries: NodeQueries,
     reboots: RebootProgress,
     remote: RemoteNodes,
     restarts: DaemonRestarts,
@@ -160,6 +163,7 @@ impl Node {
             leave: LeaveProgress::default(),
             unmanaged: BTreeSet::new(),
             plans: PlanCache::default(),
+            queries: NodeQueries::default(),
             reboots: RebootProgress::new(options.boot),
             remote: RemoteNodes::default(),
             restarts: DaemonRestarts::default(),
@@ -209,8 +213,13 @@ impl Node {
             return None;
         }
         let own = [self.member.controller.deadline(), self.executor.deadline(), self.fencer.deadline()];
-        let waits =
-            [self.returns.deadline(), self.restarts.deadline(), self.host_checks.deadline(), self.incidents.deadline()];
+        let waits = [
+            self.returns.deadline(),
+            self.restarts.deadline(),
+            self.host_checks.deadline(),
+            self.incidents.deadline(),
+            self.queries.deadline(),
+        ];
         own.into_iter().chain(waits).chain([self.introductions.deadline(), self.follow_up_deadline()]).flatten().min()
     }
 
@@ -393,7 +402,8 @@ impl Node {
             Input::Reserved(able) => self.member.controller.send_consent(able),
             Input::ProgramChecked(checked) => daemon_restart::send_restart_result(&mut self.member, checked),
             Input::HostChecked(id, report) => self.member.controller.send_host_check(id, CheckStep::Report(report)),
-            Input::IncidentsRead(reply) => self.member.controller.send_incidents(reply),
+            Input::QueryRead(reply) => self.member.controller.send_query(reply),
+            Input::Audit(record) => self.member.controller.send_audit(record),
             Input::RebootFailed(why) => {
                 let problem = format!("{} does not reboot: {why}", self.member.me);
                 reboot::stop_reboots(&mut self.member, problem);
@@ -424,6 +434,7 @@ impl Node {
                 self.member.controller.forget_client(client);
                 self.host_checks.remove_client(client);
                 self.restarts.remove_client(client);
+                self.queries.remove_client(client);
             }
             Input::InvocationDone { key, finished } => self.on_invocation_done(now, key, finished),
             Input::ServiceChanged(resource) => {
@@ -487,7 +498,7 @@ impl Node {
         match (requester, answered.content) {
             (Requester::Dc, ResultContent::Schedule(schedule)) => {
                 if let Some(dc_state) = &mut self.dc_state {
-                    dc_state.on_plan(&mut self.member, now, answered.number, schedule);
+                    dc_state.on_plan(&mut self.member, now, answered.number, schedule, answered.input);
                     dc_state.engine.prefer_recoveries(|it| self.announcer.serving.is_down(it));
                 }
                 self.resume_summaries(now);
@@ -540,7 +551,8 @@ impl Node {
         }
         self.restarts.expire(&mut self.member, now);
         self.introductions.send_due(&mut self.member, now);
-        self.incidents.expire(&mut self.member, now.at);
+        self.incidents.expire(&mut self.member, &mut self.queries, now.at);
+        self.queries.proceed(&mut self.member, &self.remote, now.at);
         host_check::reply_to_clients(&mut self.member, &mut self.host_checks, now);
         self.member.moved |= self.follow_up_deadline().is_some_and(|deadline| deadline <= now.at);
     }
@@ -559,11 +571,9 @@ impl Node {
                 resource_agents::Output::Kill(id) => {
                     self.member.effects.push(Effect::Kill(InvocationKey::Executor(id)))
                 }
+                resource_agents::Output::Log(output) => self.member.effects.push(Effect::Log(output)),
                 resource_agents::Output::Report(report) => {
                     self.calls.on_report(&mut self.member, &report);
-                    self.member
-                        .effects
-                        .extend(report.log.iter().map(|it| Effect::Log(it.format_for_daemon(&report.resource))));
                     let (node, incarnation) = (self.member.me.clone(), self.member.controller.incarnation());
                     self.member.controller.submit_change(CibChange::Record {
                         node,
@@ -647,7 +657,15 @@ impl Node {
             ControllerOutput::HostCheck(from, id, step) => {
                 host_check::on_step(&mut self.member, &mut self.host_checks, now, from, id, step)
             }
-            ControllerOutput::Incidents(from, json) => self.incidents.on_message(&mut self.member, now.at, from, &json),
+            ControllerOutput::Query(from, json) => {
+                if let Some((id, QueryReply::Incidents(reply))) =
+                    self.queries.on_message(&mut self.member, &from, &json)
+                {
+                    self.incidents.on_reply(now.at, &from, id, reply, json.len());
+                    self.incidents.expire(&mut self.member, &mut self.queries, now.at);
+                }
+            }
+            ControllerOutput::Audit(record) => self.member.effects.push(Effect::KeepAudit(record)),
             ControllerOutput::Answer(client, response) => self.member.reply(client, response),
             ControllerOutput::Event(kind, subject, text) => self.member.record_event(now, kind, subject, text),
             ControllerOutput::Stop(reason) => self.member.stop(now, reason),
@@ -716,6 +734,7 @@ impl Node {
         self.member.moved = true;
         self.jobs.begin_view(&self.member, now);
         self.host_checks.begin_view(now.at);
+        self.queries.begin_view(&self.member);
         if turns.iter().any(|turn| matches!(turn, MemberChange::Doubted(_))) {
             // They may be booting to join, so the wait for unseen nodes begins again.
             self.member.first_quorate = None;

@@ -31,6 +31,7 @@ pub use secrets::SecretOffer;
 pub use services::ServiceDefinitions;
 
 use crate::host_check::CheckId;
+use crate::query::QueryTask;
 use api::control::{ControlRequest, ControlResponse};
 use api::image::{FoundImages, ImageNames};
 use cib::RemoteReboot;
@@ -78,6 +79,8 @@ pub enum ToRemote {
         /// Content of the reply.
         response: Box<ControlResponse>,
     },
+    /// Query for something that the remote node has stored.
+    Query(Box<QueryTask>),
     /// Part of the active cluster file that remote nodes need.
     File(String),
     /// Reply to [`FromRemote::Renew`]: the member has quorum, and no fencing of the node is requested.
@@ -205,6 +208,8 @@ pub enum FromRemote {
         /// Content of the request.
         request: Box<ControlRequest>,
     },
+    /// Reply to [`ToRemote::Query`], as JSON.
+    QueryReply(String),
     /// This local client has disconnected.
     ClientGone(u64),
     /// Request with this number to renew the lease.

@@ -27,6 +27,8 @@ const METRICS_USER: &str = "paceline-metrics";
 pub struct Caller {
     /// User name, or the numeric ID if there is no name.
     pub user: String,
+    /// User who has logged in, if that is another one, as with `sudo`.
+    pub login: Option<String>,
     groups: Vec<String>,
     /// `true` for `root` and for the user that runs this daemon.
     is_owner: bool,
@@ -37,16 +39,19 @@ impl Caller {
     pub fn from_credentials(credentials: &UCred) -> Caller {
         let uid = Uid::from_raw(credentials.uid());
         let is_owner = uid.is_root() || uid == geteuid();
-        let known = User::from_uid(uid).ok().flatten();
-        let user = known.as_ref().map_or_else(|| uid.to_string(), |user| user.name.clone());
+        let name = |uid| User::from_uid(uid).ok().flatten().map_or_else(|| uid.to_string(), |user| user.name);
+        let login = credentials.pid().and_then(|pid| std::fs::read_to_string(format!("/proc/{pid}/loginuid")).ok());
+        // Processes without a login have the highest number.
+        let login = login.and_then(|it| it.parse().ok()).filter(|it| ![u32::MAX, uid.as_raw()].contains(it));
+        let (user, login) = (name(uid), login.map(Uid::from_raw).map(name));
         if is_owner {
-            return Caller { user, groups: Vec::new(), is_owner };
+            return Caller { user, login, groups: Vec::new(), is_owner };
         }
         let first = Gid::from_raw(credentials.gid());
         let all = CString::new(user.as_str()).ok().and_then(|name| getgrouplist(&name, first).ok());
         let groups = all.unwrap_or_else(|| vec![first]).into_iter();
         let groups = groups.filter_map(|group| Some(Group::from_gid(group).ok()??.name)).collect();
-        Caller { user, groups, is_owner }
+        Caller { user, login, groups, is_owner }
     }
 
     /// Returns `true` if the user has any of the roles viewer, operator and admin.
@@ -161,6 +166,7 @@ mod tests {
         };
         let caller = |user: &str, group: &str, is_owner| Caller {
             user: user.to_owned(),
+            login: None,
             groups: vec![group.to_owned()],
             is_owner,
         };

@@ -86,6 +86,7 @@ impl StartupPhase<'_> {
                             Some(event) = clients.recv() => match event {
                                 ClientEvent::Connected(client, its) => drop(waiting.insert(client, its)),
                                 ClientEvent::Gone(client) => drop(waiting.remove(&client)),
+                                ClientEvent::Audit(_) => {}
                                 ClientEvent::Request(client, request) => {
                                     let is_lost = addresses.all_missing() == Some(true);
                                     let response = match request {

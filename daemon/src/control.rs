@@ -3,8 +3,10 @@
 //! The node never waits for a client: if a client does not read its replies, its connection is closed.
 
 use crate::access::{Caller, MAX_PREVIEW};
+use crate::audit::AuditStore;
 use crate::places::Places;
 use anyhow::{Context, Result, bail};
+use api::audit::{AuditRecord, CLAIM_HEADER, ClientClaim};
 use api::control::{ControlRequest, ControlResponse, MAX_REQUEST, Refusal};
 use bytes::Bytes;
 use config::Access;
@@ -100,6 +102,8 @@ pub enum ClientEvent {
     Connected(ClientId, Client),
     /// The client sent a request.
     Request(ClientId, ControlRequest),
+    /// A request of an operator, or its result, was recorded.
+    Audit(Box<AuditRecord>),
     /// The client disconnected.
     Gone(ClientId),
 }
@@ -126,7 +130,12 @@ pub async fn listen(path: &Path) -> Result<UnixListener> {
 }
 
 /// Accepts clients until the daemon ends.
-pub async fn serve_clients(listener: UnixListener, inbox: mpsc::Sender<ClientEvent>, access: watch::Receiver<Access>) {
+pub async fn serve_clients(
+    listener: UnixListener,
+    inbox: mpsc::Sender<ClientEvent>,
+    access: watch::Receiver<Access>,
+    audit: AuditStore,
+) {
     let mut next = 0;
     let (places, strangers) = (Places::default(), Arc::new(Semaphore::new(MAX_UNAUTHORIZED)));
     loop {
@@ -143,6 +152,7 @@ pub async fn serve_clients(listener: UnixListener, inbox: mpsc::Sender<ClientEve
         next += 1;
         let client = ClientId(next);
         let (inbox, access, strangers) = (inbox.clone(), access.clone(), Arc::clone(&strangers));
+        let audit = audit.clone();
         tokio::spawn(async move {
             let _place = place;
             let Ok(caller) = spawn_blocking(move || Caller::from_credentials(&credentials)).await else { return };
@@ -161,7 +171,8 @@ pub async fn serve_clients(listener: UnixListener, inbox: mpsc::Sender<ClientEve
             if inbox.send(ClientEvent::Connected(client, its)).await.is_err() {
                 return;
             }
-            let session = Session { client, caller, access, inbox: inbox.clone(), queue: Arc::new(Mutex::new(queue)) };
+            let session =
+                Session { client, caller, access, audit, inbox: inbox.clone(), queue: Arc::new(Mutex::new(queue)) };
             Arc::new(session).serve(stream, closed).await;
             // Sending fails only when the daemon ends.
             let _ = inbox.send(ClientEvent::Gone(client)).await;
@@ -185,6 +196,7 @@ async fn refuse_request(
 struct Session {
     client: ClientId,
     caller: Caller,
+    audit: AuditStore,
     access: watch::Receiver<Access>,
     inbox: mpsc::Sender<ClientEvent>,
     /// Replies of the node. The event loop holds the only sender: dropping it closes the connection.
@@ -210,6 +222,7 @@ impl Session {
 
     async fn reply(self: Arc<Session>, request: Request<Incoming>) -> io::Result<Response<ReplyBody>> {
         let limit = if self.caller.is_admin(&self.access.borrow()) { MAX_REQUEST } else { MAX_USER_REQUEST };
+        let claim = request.headers().get(CLAIM_HEADER).map(|it| ClientClaim::from_header(it.as_bytes()));
         let request = match read_request(request, limit).await {
             Ok(request) => request,
             Err(refusal) => return refuse(refusal),
@@ -219,14 +232,28 @@ impl Session {
         }
         let has_events = request.has_events();
         let mut queue = Arc::clone(&self.queue).lock_owned().await;
+        let record = self.audit.describe(&self.caller, claim.unwrap_or_default(), &request);
+        self.keep_record(record.clone()).await;
         let sent = self.inbox.send(ClientEvent::Request(self.client, request)).await;
         sent.map_err(|_| io::ErrorKind::ConnectionReset)?;
         let first = queue.recv().await.ok_or(io::ErrorKind::ConnectionReset)?;
+        if let ClientReply::One(response) = &first {
+            self.keep_record(record.map(|it| it.with_result(response))).await;
+        }
         let status = if let ClientReply::One(response) = &first { response.http_status() } else { 200 };
         if has_events && status == 200 {
             return reply(status, "text/event-stream", self.events(queue, first));
         }
         reply_with_json(status, self.encode(first).await?)
+    }
+
+    /// Stores the record of a request, and passes it on for the other members.
+    async fn keep_record(&self, record: Option<AuditRecord>) {
+        if let Some(record) = record.map(Box::new) {
+            self.audit.keep(record.clone());
+            // Sending fails only when the daemon ends.
+            let _ = self.inbox.send(ClientEvent::Audit(record)).await;
+        }
     }
 
     /// Returns the body of a response with events, which ends with [`ControlResponse::EventsEnd`].

@@ -8,6 +8,7 @@ use crate::blackout::ServicesFile;
 use crate::config_history::ConfigHistory;
 use crate::control::{ClientEvent, ClientReply};
 use crate::crash_backoff::FailureRecord;
+use crate::decisions::DecisionWriter;
 use crate::disk::{StateDirectory, StoreResult, WriteMonitor};
 use crate::dropped::DroppedChanges;
 use crate::events::EventStore;
@@ -19,6 +20,7 @@ use crate::installed_program::check_installed_program;
 use crate::journal::Journal;
 use crate::last_known::LastKnownLog;
 use crate::local::LocalConfig;
+use crate::queries::Queries;
 use crate::remote::RemoteConnections;
 use crate::ring::{self, RingDriver};
 use crate::ring_risks::find_risks;
@@ -26,11 +28,10 @@ use crate::sbd::SbdDisks;
 use crate::scheduler::SchedulerThreads;
 use crate::steps::StepMonitor;
 use crate::summaries::SummaryThread;
-use crate::{incidents, keys, power, report, secrets, start_state};
+use crate::{keys, power, report, secrets, start_state};
 use anyhow::{Result, bail};
 use api::control::{ControlRequest, ControlResponse, Refusal};
 use api::event::EventKind;
-use api::incident::missed::IncidentRequest;
 use api::risk::Risk;
 use cib::{Durable, Generation};
 use crm::node::{Effect, Input, InvocationKey, Node};
@@ -61,7 +62,8 @@ struct EventLoop {
     last_known: LastKnownLog,
     services: ServicesFile,
     events: EventStore,
-    incidents: std::sync::mpsc::SyncSender<IncidentRequest>,
+    queries: Queries,
+    decisions: DecisionWriter,
     journal: Journal,
     /// History of the cluster file.
     versions: ConfigHistory,
@@ -152,7 +154,7 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
     };
     let keys = keys::StoredKeys::new(&local.keys_directory, &local.node, &node.cib().durable)?;
     let events = EventStore::start(&local.state_directory)?;
-    let incidents = incidents::start(events.reader(), host.inputs.clone())?;
+    let queries = Queries::start(local, host.audit.clone(), Some(events.reader()))?;
     let mut daemon = EventLoop {
         remote: RemoteConnections::new(local, &node, remote_sender, lease_sender),
         guests: GuestCredentials::new(local),
@@ -165,7 +167,8 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         last_known: LastKnownLog::new(&local.control_socket),
         services: ServicesFile::start(&local.state_directory)?,
         events,
-        incidents,
+        queries,
+        decisions: DecisionWriter::start(&local.state_directory)?,
         journal: Journal::detect(),
         versions: ConfigHistory::new(&local.state_directory),
         dropped: (DroppedChanges::new(&local.state_directory), 0),
@@ -311,7 +314,7 @@ impl EventLoop {
             while !clients.is_empty() {
                 match inbox.host.clients.recv().await {
                     Some(ClientEvent::Gone(client)) => drop(clients.remove(&client)),
-                    Some(ClientEvent::Connected(..) | ClientEvent::Request(..)) => {}
+                    Some(ClientEvent::Connected(..) | ClientEvent::Request(..) | ClientEvent::Audit(_)) => {}
                     None => return,
                 }
             }
@@ -406,6 +409,7 @@ impl EventLoop {
                 None
             }
             ClientEvent::Request(client, request) => Some(Input::Request { client, request }),
+            ClientEvent::Audit(record) => Some(Input::Audit(record)),
             ClientEvent::Gone(client) => {
                 self.host.clients.remove(&client);
                 Some(Input::ClientGone(client))
@@ -523,8 +527,9 @@ impl EventLoop {
                 self.host_checks
                     .check_needs(*needs, validation, move |report| drop(results.send(Input::HostChecked(id, report))));
             }
-            // If the queue is full, the requester tries another member.
-            Effect::ReadIncidents(request) => drop(self.incidents.try_send(request)),
+            Effect::Query(task) => self.queries.read(task, &self.host.inputs, Input::QueryRead),
+            Effect::KeepAudit(record) => self.host.audit.keep(record),
+            Effect::KeepDecision(decision, input) => self.decisions.keep(decision, input),
             Effect::Reboot => {
                 let reboot =
                     power::reboot_host(self.host.manager.is_present(), self.keys.problem(&self.node.cib().durable));
@@ -535,7 +540,7 @@ impl EventLoop {
                 self.scheduler.send_request(*question, client)?;
             }
             Effect::Start { key, invocation } => self.host.invocations.start(key, invocation),
-            Effect::Log(line) => tracing::info!("{line}"),
+            Effect::Log(output) => self.queries.write_output(output),
             Effect::Do { key, task } => self.host.services.start_task(key, task),
             Effect::Terminate(key, grace) => self.host.invocations.terminate(&key, grace),
             Effect::Kill(key) => self.host.kill(&key),

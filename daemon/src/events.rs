@@ -5,14 +5,14 @@
 //! of the control socket. Writes are not synced: a power failure can lose the last events of this node.
 
 use crate::control::{ClientReply, encode};
+use crate::line_files::{LineFiles, LineText};
 use anyhow::{Context, Result};
 use api::control::ControlResponse;
 use api::event::Event;
 use serde::de::IgnoredAny;
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
-use std::os::unix::fs::OpenOptionsExt;
-use std::path::{Path, PathBuf};
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom};
+use std::path::Path;
 use std::sync::mpsc::{Receiver, Sender, SyncSender, TrySendError, channel, sync_channel};
 use std::time::Duration;
 use tokio::sync::mpsc;
@@ -36,13 +36,10 @@ const BLOCK_SIZE: usize = 64 * 1024;
 /// Timeout for replies of the events thread, so that a disk that hangs does not block its users.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Content of both event files, older file first.
-type EventText = Box<dyn Read + Send>;
-
 enum EventTask {
     Keep(Event),
     SendAll(mpsc::Sender<ClientReply>),
-    Open(Sender<EventText>),
+    Open(Sender<LineText>),
     Flush(Sender<()>),
 }
 
@@ -60,7 +57,7 @@ impl EventStore {
     /// Fails if the thread cannot be started.
     pub fn start(directory: &Path) -> Result<EventStore> {
         let (tasks, queue) = sync_channel(QUEUE);
-        let files = EventFiles { directory: directory.to_owned(), file: None, size: 0, failed: false };
+        let files = EventFiles::new(directory);
         let thread = std::thread::Builder::new().name("events".into());
         thread.spawn(move || files.run_tasks(&queue)).context("cannot start the thread that stores events")?;
         Ok(EventStore { tasks, dropping: false })
@@ -130,23 +127,20 @@ fn read_end(path: &Path, text: &mut Vec<u8>) -> io::Result<()> {
     file.take(MAX_OLD_BYTES).read_to_end(text).map(drop)
 }
 
-struct EventFiles {
-    directory: PathBuf,
-    file: Option<File>,
-    /// Size in bytes of the newer event file.
-    size: u64,
-    /// Set while writes fail, which is logged once.
-    failed: bool,
-}
+struct EventFiles(LineFiles);
 
 impl EventFiles {
+    fn new(directory: &Path) -> EventFiles {
+        EventFiles(LineFiles::new([PREVIOUS, FILE].map(|name| directory.join(name)), MAX_FILE_SIZE))
+    }
+
     fn run_tasks(mut self, queue: &Receiver<EventTask>) {
         for task in queue {
             match task {
                 EventTask::Keep(event) => self.keep(event),
                 EventTask::SendAll(answers) => self.send_all(answers),
                 // Sending fails if the reader has timed out.
-                EventTask::Open(give) => drop(give.send(self.open_files())),
+                EventTask::Open(give) => drop(give.send(self.0.open())),
                 EventTask::Flush(done) => drop(done.send(())),
             }
         }
@@ -154,56 +148,12 @@ impl EventFiles {
 
     fn keep(&mut self, event: Event) {
         let line = encode(&ControlResponse::Event(event)).expect("an event can be written as JSON");
-        match self.write(&line) {
-            Ok(()) => self.failed = false,
-            Err(error) => {
-                // Reopen the file for the next event, to detect an incomplete line.
-                self.file = None;
-                if !std::mem::replace(&mut self.failed, true) {
-                    let directory = self.directory.display();
-                    tracing::warn!("events are not stored: cannot write to {directory}: {error}; is the disk full?");
-                }
-            }
-        }
-    }
-
-    fn write(&mut self, line: &[u8]) -> io::Result<()> {
-        let path = self.directory.join(FILE);
-        if self.file.is_some() && self.size + line.len() as u64 > MAX_FILE_SIZE {
-            self.file = None;
-            fs::rename(&path, self.directory.join(PREVIOUS))?;
-        }
-        if self.file.is_none() {
-            let mut file = OpenOptions::new().create(true).read(true).append(true).mode(0o600).open(&path)?;
-            self.size = file.metadata()?.len();
-            if self.size > 0 {
-                let mut end = [0];
-                file.seek(SeekFrom::End(-1))?;
-                file.read_exact(&mut end)?;
-                // An incomplete last line must not damage the next event.
-                if end != *b"\n" {
-                    file.write_all(b"\n")?;
-                }
-            }
-            self.file = Some(file);
-        }
-        if let Some(file) = &mut self.file {
-            file.write_all(line)?;
-            self.size += line.len() as u64;
-        }
-        Ok(())
-    }
-
-    /// Opens both event files, limited to their present size.
-    fn open_files(&self) -> EventText {
-        let open = |name| File::open(self.directory.join(name)).and_then(|file| Ok((file.metadata()?.len(), file)));
-        let files: Vec<(u64, File)> = [PREVIOUS, FILE].into_iter().filter_map(|name| open(name).ok()).collect();
-        files.into_iter().fold(Box::new(io::empty()), |before, (size, file)| Box::new(before.chain(file.take(size))))
+        self.0.append(&line, "events");
     }
 
     /// Sends all stored events from another thread, because the client may be slow.
     fn send_all(&self, answers: mpsc::Sender<ClientReply>) {
-        let text = self.open_files();
+        let text = self.0.open();
         let sent = std::thread::Builder::new().name("old events".into()).spawn(move || {
             // The client may have disconnected.
             let _ = send_blocks(BufReader::new(text), &answers);
@@ -234,6 +184,9 @@ fn send_blocks(mut reader: impl BufRead, answers: &mpsc::Sender<ClientReply>) ->
 mod tests {
     use super::*;
     use api::event::EventKind;
+    use std::fs::{self, OpenOptions};
+    use std::io::Write;
+    use std::path::PathBuf;
 
     fn scratch(name: &str) -> PathBuf {
         let directory = std::env::temp_dir().join(format!("paceline-events-{name}-{}", std::process::id()));
@@ -286,7 +239,7 @@ mod tests {
     #[test]
     fn the_files_stay_bounded_and_the_newest_events_are_there() {
         let directory = scratch("bounded");
-        let mut files = EventFiles { directory: directory.clone(), file: None, size: 0, failed: false };
+        let mut files = EventFiles::new(&directory);
         let text = "x".repeat(64 * 1024);
         let count = 3 * MAX_FILE_SIZE / text.len() as u64;
         for number in 0..count {

@@ -2,6 +2,7 @@
 //! manager and signals.
 
 use crate::access::SocketPermissions;
+use crate::audit::AuditStore;
 use crate::before_joining::Clients;
 use crate::control::{self, ClientEvent, ClientReply};
 use crate::installed_program::is_in_sandbox;
@@ -34,6 +35,7 @@ pub(crate) struct Host<K, I> {
     /// Environment variables of all agents.
     pub(crate) agent_env: BTreeMap<String, String>,
     pub(crate) clients: Clients,
+    pub(crate) audit: AuditStore,
     pub(crate) run_queue: RunQueue,
     permissions: SocketPermissions,
     pub(crate) watchdog: WatchdogDriver,
@@ -71,7 +73,8 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
         }
         let (client_sender, clients) = mpsc::channel(1024);
         let permissions = SocketPermissions::new(&local.control_socket, config);
-        tokio::spawn(control::serve_clients(listener, client_sender, permissions.access()));
+        let audit = AuditStore::start(local)?;
+        tokio::spawn(control::serve_clients(listener, client_sender, permissions.access(), audit.clone()));
         let (result_sender, results) = mpsc::unbounded_channel();
         let (changed_sender, changed) = mpsc::unbounded_channel();
         let (input_sender, inputs) = mpsc::unbounded_channel();
@@ -103,6 +106,7 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
             invocations: Runner::new(runner, result_sender.clone()),
             services: Services::new(services, result_sender, changed_sender),
             clients: Clients::new(),
+            audit,
             run_queue: RunQueue::default(),
             permissions,
             watchdog: WatchdogDriver::new(Arc::clone(&events.watchdog_news)),

@@ -5,7 +5,6 @@ mod connection;
 mod handshakes;
 mod listener;
 mod members;
-mod thread;
 
 pub use listener::{ConnectionEvent, RemoteConnections};
 
@@ -19,6 +18,7 @@ use crate::image_checks::ImageChecks;
 use crate::installed_program::check_installed_program;
 use crate::last_known::LastKnownFile;
 use crate::local::LocalConfig;
+use crate::queries::Queries;
 use crate::secrets::RemoteSecretsFile;
 use crate::{Misconfigured, keys, power};
 use anyhow::{Context, Result, bail};
@@ -49,6 +49,7 @@ struct RemoteDaemon {
     durable: Durable,
     disk: std::sync::mpsc::Sender<Durable>,
     host: Host<InvocationId, RemoteInput>,
+    queries: Queries,
     connections: MemberConnections,
     /// Queues of the connected members.
     members: BTreeMap<config::NodeId, mpsc::UnboundedSender<FromRemote>>,
@@ -81,6 +82,7 @@ pub async fn run(
     let mut daemon = RemoteDaemon {
         secrets: RemoteSecretsFile::new(local),
         last_known: LastKnownFile::new(&local.control_socket),
+        queries: Queries::start(local, host.audit.clone(), None)?,
         host,
         keys,
         expires,
@@ -250,6 +252,8 @@ impl RemoteDaemon {
                 None
             }
             ClientEvent::Request(client, request) => Some(RemoteInput::Request(client, request)),
+            // Members keep no copies, because a hostile remote node could displace their own records.
+            ClientEvent::Audit(_) => None,
             ClientEvent::Gone(client) => {
                 self.host.clients.remove(&client);
                 Some(RemoteInput::ClientGone(client))
@@ -276,7 +280,8 @@ impl RemoteDaemon {
                     self.send(&member, FromRemote::WatchdogChecked(id, check_watchdog(self.node.name(), &path)));
                 }
                 RemoteEffect::Start(id, invocation) => self.host.invocations.start(id, invocation),
-                RemoteEffect::Log(line) => tracing::info!("{line}"),
+                RemoteEffect::Log(output) => self.queries.write_output(output),
+                RemoteEffect::Query(task) => self.queries.read(task, &self.host.inputs, RemoteInput::QueryRead),
                 RemoteEffect::Do(id, task) => self.host.services.start_task(id, task),
                 RemoteEffect::Terminate(id, grace) => self.host.invocations.terminate(&id, grace),
                 RemoteEffect::Kill(id) => self.host.kill(&id),

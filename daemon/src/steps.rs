@@ -25,7 +25,8 @@ impl StepMonitor {
             Input::Notice(_) | Input::Link { .. } | Input::Warning(_) | Input::Left => "an event of the ring",
             Input::Introduction { .. } | Input::Dismissal { .. } => "the list of members from another node",
             Input::RingRisks(_) => "a check of links and certificates",
-            Input::IncidentsRead(_) => "a reply with old incidents",
+            Input::QueryRead(_) => "the reply to a query",
+            Input::Audit(_) => "the record of a request",
             Input::HostProblems(_) | Input::Images(_) | Input::AgentChanged(_) | Input::HostChecked(..) => {
                 "a check of this host"
             }

@@ -17,14 +17,14 @@
 //! and most agents do not support it. The agent's error message is kept as the reason.
 
 use crate::invocation::{Exit, ExitCodes, Invocation, InvocationResult, StartError};
-use crate::log::{LogLine, parse_output};
+use crate::log::{CallOutput, LogLine, has_own_log_driver, parse_output};
 use crate::operation::Operation;
 use crate::outcome::Outcome;
 use crate::reason::{reason_of, single_line};
 use crate::redact::{redact, redact_values};
 use crate::task::{self, ServiceTask};
 use crate::{command, ocf};
-use config::{AgentRef, OperationName, secrets_in_line};
+use config::{AgentRef, OperationName, Service, secrets_in_line};
 use std::path::Path;
 
 /// Reason why an operation cannot run.
@@ -103,6 +103,21 @@ pub(crate) fn failure_log(operation: &Operation, finished: &InvocationResult, ou
         return Vec::new();
     }
     parse_output(&mask_secrets(operation, &finished.stdout), &mask_secrets(operation, &finished.stderr))
+}
+
+/// Returns the output that the journal must get. It has that of services already, and needs none of routine monitors.
+pub(crate) fn output_to_log(
+    operation: &Operation,
+    finished: &InvocationResult,
+    outcome: Outcome,
+) -> Option<CallOutput> {
+    let is_wanted = match &operation.agent {
+        AgentRef::Service(service) => matches!(service, Service::Container(it) if has_own_log_driver(it)),
+        _ => operation.name != OperationName::Monitor || outcome.needs_log(operation.expect),
+    };
+    let [stdout, stderr] =
+        is_wanted.then(|| [&finished.stdout, &finished.stderr].map(|it| mask_secrets(operation, it)))?;
+    CallOutput::new(operation.resource.as_str(), &stdout, &stderr)
 }
 
 fn mask_secrets(operation: &Operation, text: &str) -> String {

@@ -22,7 +22,7 @@ mod tests;
 
 use crate::call::{self, InvocationOrTask, NotRunnable};
 use crate::invocation::{Exit, Invocation, InvocationId, InvocationResult};
-use crate::log::LogLine;
+use crate::log::{CallOutput, LogLine};
 use crate::operation::{ActionReport, Operation, OrderId};
 use crate::outcome::Outcome;
 use crate::task::ServiceTask;
@@ -118,6 +118,8 @@ pub enum Output {
     Kill(InvocationId),
     /// Send this report to the cluster.
     Report(ActionReport),
+    /// Write this output of an agent to the journal.
+    Log(CallOutput),
 }
 
 /// Settings of an executor.
@@ -403,6 +405,7 @@ impl Executor {
         let RunningInvocation { operation, purpose, .. } = running;
         self.queues.open(&operation.resource).running = None;
         let (outcome, reason) = call::verdict(&operation, finished);
+        out.extend(call::output_to_log(&operation, finished, outcome).map(Output::Log));
         let verdict = (outcome, reason, call::failure_log(&operation, finished, outcome));
         match purpose {
             InvocationPurpose::FailedStop(order, stop) => {

@@ -24,7 +24,7 @@ pub use invocation::{
     Exit, ExitCodes, Invocation, InvocationId, InvocationResult, LeftoverPolicy, OUTPUT_LIMIT, StartError,
     quote_stdin_value,
 };
-pub use log::{LOG_LINES, LogLine, journal_filter, limit_log, log_command};
+pub use log::{CallOutput, LOG_LINES, LogLine, LogSource, LogWriter, first_error, has_own_log_driver, limit_log};
 pub use metadata::Metadata;
 pub use operation::{ActionReport, Operation, OrderId};
 pub use outcome::Outcome;

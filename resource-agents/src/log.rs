@@ -1,14 +1,37 @@
-//! Last lines of output of a failed agent or service, for `paceline status`.
+//! Output of agents and services: its last lines and first error after a failure, and its place in the journal.
 
-use crate::reason::single_line;
-use config::{AgentRef, ResourceId, Service, mask_line};
+use crate::reason::{is_printable, single_line};
+use config::{AgentRef, Container, ResourceId, SecretSource, Service, is_secret, mask_line, secrets_in_line};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// Maximum number of lines for one failure.
 pub const LOG_LINES: usize = 10;
 
 /// Maximum size of these lines in bytes. They are part of the CIB.
 const LOG_BYTES: usize = 1024;
+
+/// Maximum number of lines that are logged for one call of an agent or job, and the length of each in bytes.
+const CALL_LINES: usize = 500;
+const CALL_LINE_BYTES: usize = 1024;
+
+/// Words that mark an error. Most programs write all lines with the same priority.
+const ERROR_WORDS: [&str; 14] = [
+    "cannot",
+    "crit",
+    "critical",
+    "denied",
+    "emerg",
+    "error",
+    "exception",
+    "failed",
+    "fatal",
+    "invalid",
+    "panic",
+    "panicked",
+    "refused",
+    "unable",
+];
 
 /// Priorities of syslog for standard error and standard output, as container engines assign them.
 const ERROR: u8 = 3;
@@ -39,10 +62,47 @@ impl LogLine {
         self.priority <= ERROR
     }
 
-    /// Formats the line for the log of the daemon, in which [`log_command`] finds it.
+    /// Returns the line without control characters, and without the passwords that their context reveals.
     #[must_use]
-    pub fn format_for_daemon(&self, service: &ResourceId) -> String {
-        format!("output of {service}: {}", self.text)
+    pub fn cleaned(priority: u8, text: &str) -> LogLine {
+        let text: String = text.replace('\t', " ").chars().filter(|c| *c == '\n' || is_printable(c)).collect();
+        LogLine { priority, text: mask_line(text.trim_end()) }
+    }
+}
+
+/// Returns the first line that reports an error, by its priority or its words.
+pub fn first_error<'l>(lines: impl IntoIterator<Item = &'l LogLine>) -> Option<&'l LogLine> {
+    let is_error = |word: &str| {
+        let word = word.trim_end_matches('.');
+        ERROR_WORDS.iter().any(|it| word.eq_ignore_ascii_case(it))
+            || word.ends_with("Error")
+            || word.ends_with("Exception")
+    };
+    // A path such as `/var/log/error.log` is one word.
+    let is_gap = |c: char| !c.is_alphanumeric() && !matches!(c, '/' | '.' | '_' | '-');
+    lines.into_iter().find(|line| line.is_error() || line.text.split(is_gap).any(is_error))
+}
+
+/// Output of a call of an agent or job, without secrets.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct CallOutput {
+    /// Name of the service or job.
+    pub name: String,
+    /// Last lines of standard output, then those of standard error.
+    pub lines: Vec<LogLine>,
+}
+
+impl CallOutput {
+    /// Returns the last lines of a call whose known secrets are masked; `None` if it has printed nothing.
+    #[must_use]
+    pub fn new(name: &str, stdout: &str, stderr: &str) -> Option<CallOutput> {
+        let all = stdout.lines().map(|it| (it, INFO)).chain(stderr.lines().map(|it| (it, ERROR)));
+        let last = all.rev().filter(|(line, _)| !line.trim().is_empty()).take(CALL_LINES);
+        let mut lines = Vec::from_iter(
+            last.map(|(line, priority)| LogLine::parse(&line[..line.floor_char_boundary(CALL_LINE_BYTES)], priority)),
+        );
+        lines.reverse();
+        (!lines.is_empty()).then(|| CallOutput { name: name.to_owned(), lines })
     }
 }
 
@@ -65,32 +125,93 @@ pub fn limit_log(lines: impl DoubleEndedIterator<Item = LogLine>) -> Vec<LogLine
     last
 }
 
-/// Returns the options of `journalctl` that select the output of a service, if it writes to the journal.
+/// Returns `true` if the cluster file chooses where the engine stores the output of a container.
 #[must_use]
-pub fn journal_filter<'a>(name: &'a ResourceId, service: &'a Service) -> Option<[&'a str; 2]> {
-    match service {
-        Service::Unit(unit) => Some(["-u", unit]),
-        Service::Program(_) => Some(["-t", name.as_str()]),
-        Service::Container(_) | Service::Address(_) => None,
-    }
+pub fn has_own_log_driver(container: &Container) -> bool {
+    container.options.iter().any(|it| it.starts_with("--log-driver") || it.starts_with("--log-opt"))
 }
 
-/// Returns the command that shows these lines on their node. The recovery of a container deletes its log, so only the
-/// log of the daemon has them.
-#[must_use]
-pub fn log_command(name: &ResourceId, agent: &AgentRef, lines: &[LogLine]) -> Option<String> {
-    if let AgentRef::Service(service) = agent
-        && let Some(filter) = journal_filter(name, service)
-    {
-        // Names of units can contain escapes such as `\x2d`.
-        return Some(format!("journalctl {}", filter.join(" ").replace('\\', r"\\")));
+/// Writer of entries in the journal.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum LogWriter {
+    /// The daemon, and systemd about it.
+    Daemon,
+    /// A unit, and systemd about it.
+    Unit(String),
+    /// The program of this service.
+    Program(ResourceId),
+    /// The container of this service.
+    Container(ResourceId),
+    /// Agents and jobs with this tag of syslog.
+    Calls(String),
+}
+
+/// Entries of the journal that belong together, and the secrets that they may contain.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LogSource {
+    /// Writers of the entries.
+    pub writers: BTreeSet<LogWriter>,
+    /// Values of the secrets, or references to them.
+    pub secrets: BTreeSet<String>,
+}
+
+impl LogSource {
+    /// Adds a service, by the name that its agent knows.
+    pub fn add_service(&mut self, name: &ResourceId, agent: &AgentRef) {
+        let calls = LogWriter::Calls(name.to_string());
+        match agent {
+            // The second tag is that of `ocf_log`.
+            AgentRef::Ocf { kind, .. } => self.writers.extend([calls, LogWriter::Calls(format!("{kind}({name})"))]),
+            AgentRef::Command(it) => {
+                self.writers.insert(calls);
+                self.add_lines([&it.start, &it.stop, &it.check]);
+            }
+            AgentRef::Service(Service::Unit(unit)) => self.writers.extend([LogWriter::Unit(unit.clone())]),
+            AgentRef::Service(Service::Program(it)) => {
+                self.writers.insert(LogWriter::Program(name.clone()));
+                self.secrets.extend(it.env.values().cloned());
+                self.add_lines([&it.run]);
+            }
+            AgentRef::Service(Service::Container(it)) => {
+                self.writers.extend([calls, LogWriter::Container(name.clone())]);
+                self.secrets.extend(it.env.values().cloned());
+                self.add_lines(it.run.iter().chain(&it.options));
+            }
+            AgentRef::Service(Service::Address(_)) | AgentRef::Fencing(_) | AgentRef::Other { .. } => {}
+        }
     }
-    (!lines.is_empty()).then(|| format!("journalctl -t pacelined -g 'output of {name}:'"))
+
+    /// Adds the secrets in a parameter of an agent.
+    pub fn add_parameter(&mut self, name: &str, value: &String) {
+        self.secrets.extend((is_secret(name) || SecretSource::is_reference(value)).then(|| value.clone()));
+        self.add_lines([value]);
+    }
+
+    /// Adds the secrets in command lines or URLs.
+    pub fn add_lines<'l>(&mut self, lines: impl IntoIterator<Item = &'l String>) {
+        self.secrets.extend(lines.into_iter().flat_map(|it| secrets_in_line(it)).map(str::to_owned));
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_first_error_is_found_by_its_words() {
+        for error in ["nginx: [emerg] unknown directive", "KeyError: 'port'", "level=error msg=full", "It failed."] {
+            let lines =
+                ["logs to /var/log/error.log", "0 errors", error, "start failed"].map(|it| LogLine::cleaned(6, it));
+            assert_eq!(first_error(&lines).unwrap().text, error);
+        }
+    }
+
+    #[test]
+    fn a_hostile_line_does_not_grow() {
+        let line = "password=* a://b:@c ".repeat(5);
+        assert_eq!(LogLine::cleaned(6, &line).text, line.trim_end());
+    }
 
     #[test]
     fn the_last_lines_are_kept_with_their_priorities() {

@@ -54,7 +54,7 @@ pub fn single_line(text: &str) -> String {
 }
 
 /// Returns `false` for control characters and for marks that change the direction of text.
-fn is_printable(c: &char) -> bool {
+pub(crate) fn is_printable(c: &char) -> bool {
     !c.is_control() && !matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 

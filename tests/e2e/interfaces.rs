@@ -14,6 +14,7 @@ pub mod input;
 pub mod monitoring;
 pub mod operator;
 pub mod outages;
+pub mod records;
 pub mod risks;
 pub mod secrets;
 pub mod security;

@@ -458,7 +458,10 @@ impl World {
                 self.power_off(at);
                 self.schedule_power_on(at);
             }
-            Effect::ReadIncidents(request) => self.step_node(at, Input::IncidentsRead(request.reply([]))),
+            Effect::Query(task) => {
+                self.step_node(at, Input::QueryRead(task.reply(Err("nothing is stored".to_owned()))))
+            }
+            Effect::KeepAudit(_) | Effect::KeepDecision(..) => {}
             Effect::CheckHost(id, ..) => self.step_node(at, Input::HostChecked(id, HostReport::default())),
             // Simulated connections have no certificates.
             Effect::GuestCredential(_) | Effect::Log(_) => {}

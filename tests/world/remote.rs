@@ -458,7 +458,7 @@ impl World {
             RemoteEffect::Remember(services) => host.services = services,
             RemoteEffect::Disarm => host.watchdog = None,
             // The operators of these worlds add no watchdog.
-            RemoteEffect::CheckWatchdog(..) | RemoteEffect::Log(_) => {}
+            RemoteEffect::CheckWatchdog(..) | RemoteEffect::Log(_) | RemoteEffect::Query(_) => {}
             // No resource of these worlds is without an agent, and no client is on the remote node.
             RemoteEffect::Do(..) | RemoteEffect::Reply(..) | RemoteEffect::File(_) | RemoteEffect::Secrets(_) => {}
         }

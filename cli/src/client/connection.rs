@@ -1,21 +1,45 @@
 //! HTTP connection to a daemon.
 
-use api::control::ControlRequest;
+use api::audit::{CLAIM_HEADER, ClientClaim, mask_command};
+use api::control::{ControlRequest, Right};
 use http_body_util::{BodyExt, Full};
 use hyper::body::{Bytes, Incoming};
 use hyper::client::conn::http1::{SendRequest, handshake};
 use hyper::header::HOST;
 use hyper::{Request, Response};
 use hyper_util::rt::TokioIo;
+use nix::unistd::{User, getuid};
 use std::io;
 use std::os::unix::net::UnixStream;
 use std::pin::Pin;
+use std::sync::OnceLock;
 use std::time::Duration;
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::timeout;
 
 /// Prefix of the objects in a stream of events.
 const EVENT_PREFIX: &[u8] = b"data: ";
+
+/// Set if an operator runs this program, and not an agent.
+static OPERATOR: OnceLock<()> = OnceLock::new();
+
+/// Declares that the requests of this program are those of an operator.
+pub(crate) fn declare_operator() {
+    OPERATOR.get_or_init(|| ());
+}
+
+/// Describes this program for `paceline audit`.
+fn own_claim() -> ClientClaim {
+    let mut words = std::env::args_os().map(|word| word.to_string_lossy().into_owned());
+    let program = words.next().and_then(|path| path.rsplit('/').next().map(str::to_owned));
+    if OPERATOR.get().is_none() {
+        return ClientClaim { is_agent: true, from: None, command: program };
+    }
+    let user = std::env::var("SUDO_USER").ok().or_else(|| Some(User::from_uid(getuid()).ok()??.name));
+    let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
+    let command = Some(mask_command(&Vec::from_iter(program.into_iter().chain(words))));
+    ClientClaim { is_agent: false, from: user.map(|user| format!("{user}@{}", host.trim())), command }
+}
 
 /// Head of a response that may not have arrived yet.
 type ResponseHead = Pin<Box<dyn Future<Output = hyper::Result<Response<Incoming>>> + Send>>;
@@ -55,8 +79,11 @@ impl Connection {
     /// Sends a request. The response to the previous one must be complete.
     pub(super) fn send(&mut self, request: &ControlRequest) -> io::Result<()> {
         let (path, body) = request.to_http();
-        let request = Request::post(path).header(HOST, "localhost").body(Full::new(body.into()));
-        let request = request.map_err(io::Error::other)?;
+        let mut head = Request::post(path).header(HOST, "localhost");
+        if request.required_right() != Right::Read {
+            head = head.header(CLAIM_HEADER, own_claim().to_header());
+        }
+        let request = head.body(Full::new(body.into())).map_err(io::Error::other)?;
         let head = self.runtime.block_on(async {
             if let Some(body) = self.response.body.take() {
                 body.collect().await?;

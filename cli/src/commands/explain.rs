@@ -32,7 +32,7 @@ pub(crate) struct Args {
 
 /// Returns a hidden option with the id of the global `--node`, which selects a daemon. Without it, clap would add the
 /// global option here, next to the `--node` that selects the node to explain.
-fn asked() -> clap::Arg {
+pub(super) fn asked() -> clap::Arg {
     clap::Arg::new("sandbox_node").long("sandbox-node").value_name("NAME").hide(true)
 }
 
@@ -63,7 +63,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         let parts = super::wait::find_parts(&status, resource).unwrap_or_default();
         let names = Vec::from_iter(parts.iter().map(|it| it.name.to_string()));
         status.failures.retain(|it| {
-            !it.log.is_empty()
+            it.log_command.is_some()
                 && names.iter().any(|name| name == it.resource.base_name())
                 && args.node.as_ref().is_none_or(|node| node == it.node.as_str())
         });

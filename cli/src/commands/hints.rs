@@ -32,8 +32,8 @@ const NO_COMMANDS: [&str; 18] = [
 /// Texts that end a command within a sentence.
 const ENDS: [&str; 13] = ["`", "\n", "\"", ";", ",", ")", " (", ". ", ": ", "  ", " and ", " or ", " ..."];
 
-/// Values for placeholders: names, numbers and subcommands.
-const VALUES: [&str; 4] = ["x", "1", "standby", "enable"];
+/// Values for placeholders: names, numbers, subcommands and decisions.
+const VALUES: [&str; 5] = ["x", "1", "standby", "enable", "x-1"];
 
 /// Returns the string literals in Rust code, each with its closing quote.
 fn literals(code: &str) -> Vec<String> {

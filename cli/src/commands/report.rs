@@ -1,26 +1,39 @@
 //! `paceline report`
 
 use super::Context;
+use super::period::PeriodOptions;
 use crate::archive::Writer;
-use crate::client::{Client, REPLY_TIMEOUT};
+use crate::client::{Client, Collected, NodeLog, REPLY_TIMEOUT};
 use crate::failure::{Exit, Failure};
 use crate::render::time::wall_ms;
-use crate::report::{EVENTS_FILE, REPLY_FILES, Secrets};
-use crate::sandbox::layout::Layout;
+use crate::report::{AUDIT_FILE, DECISIONS_FILE, EVENTS_FILE, REPLY_FILES, Secrets, decision_file};
+use api::audit::AuditRecord;
 use api::control::{ControlRequest, ControlResponse};
-use config::NodeId;
+use api::query::{Decision, LogQuery, Period};
+use jiff::Timestamp;
 use serde::Serialize;
 use std::fs;
-use std::io::{self, Read, Seek, SeekFrom};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
-/// Maximum number of lines from the journal.
-const LOG_LINES: &str = "20000";
+/// Length of the period without `--since`, in milliseconds.
+const DEFAULT_PERIOD_MS: u64 = 24 * 3_600_000;
 
-/// Maximum size of the log from a file, in bytes.
-const LOG_BYTES: u64 = 4 * 1024 * 1024;
+/// Maximum number of entries from the log of one daemon, and from those of all together.
+const DAEMON_LINES: usize = 20_000;
+const ALL_DAEMON_LINES: usize = 200_000;
+
+/// Maximum number of entries from the log of a failed resource, of requests, and of decisions.
+const OTHER_LINES: usize = 1000;
+
+/// Maximum number of logs of failed resources.
+const MAX_FAILURES: usize = 50;
+
+/// Maximum number of inputs of decisions, and the size in bytes from which no more are added.
+const MAX_INPUTS: usize = 20;
+const MAX_INPUT_BYTES: usize = 64 * 1024 * 1024;
 
 /// Timeout for replies whose size grows with the cluster.
 const LARGE_REPLY_TIMEOUT: Duration = REPLY_TIMEOUT.saturating_mul(4);
@@ -30,6 +43,8 @@ pub(crate) struct Args {
     /// File to write [default: paceline-report-NODE-TIME.tar.gz in this directory]
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
+    #[command(flatten)]
+    period: PeriodOptions,
     /// State directory of the daemon, used if the daemon does not reply
     #[arg(long = "state-directory", value_name = "DIR", default_value = "/var/lib/paceline")]
     state: PathBuf,
@@ -53,9 +68,11 @@ struct ReportData {
 }
 
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
-    let mut gathered = match context.connect().and_then(|mut client| collect_from_daemon(&mut client)) {
+    let mut period = args.period.period()?;
+    period.since_ms.get_or_insert(period.until_ms.unwrap_or_else(wall_ms).saturating_sub(DEFAULT_PERIOD_MS));
+    let mut gathered = match context.connect().and_then(|mut client| collect_from_daemon(&mut client, period)) {
         Ok(gathered) => gathered,
-        Err(failure) if failure.exit_status() == Exit::NoAnswer => collect_from_disk(&args.state, &failure)?,
+        Err(failure) if failure.exit_status() == Exit::NoAnswer => collect_from_disk(&args.state, period, &failure)?,
         Err(failure) => return Err(failure),
     };
     gathered.texts.push(("about.txt".to_owned(), describe_system(&gathered.node)));
@@ -83,8 +100,8 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Collects data from the daemon, and its log.
-fn collect_from_daemon(client: &mut Client) -> Result<ReportData, Failure> {
+/// Collects data from the daemon, and through it from the other nodes.
+fn collect_from_daemon(client: &mut Client, period: Period) -> Result<ReportData, Failure> {
     let mut gathered = ReportData { secrets: Secrets::from_config(&client.request_config()?), ..ReportData::default() };
     for (name, request) in REPLY_FILES {
         let response = client.request(&request, LARGE_REPLY_TIMEOUT)?.without_secrets();
@@ -100,13 +117,14 @@ fn collect_from_daemon(client: &mut Client) -> Result<ReportData, Failure> {
         gathered.add(name, json_line(&response));
     }
     gathered.add(EVENTS_FILE, client.stored_events()?.iter().map(json_line).collect());
-    let sandbox = Layout::of_socket(client.socket()).zip(NodeId::new(&gathered.node).ok());
-    gathered.add_log(sandbox.map(|(layout, node)| layout.daemon_log(&node)).as_deref());
     match client.request(&ControlRequest::RecordRing, LARGE_REPLY_TIMEOUT)? {
         ControlResponse::Recorded { file } => {
             gathered.add_recordings(Path::new(&file).parent().unwrap_or(Path::new(".")))
         }
         other => gathered.missing.push(format!("recordings of the ring: {}", Failure::unexpected(&other))),
+    }
+    if let Err(failure) = gathered.add_logs(client, period).and_then(|()| gathered.add_records(client, period)) {
+        gathered.missing.push(format!("further logs, requests and decisions: {failure}"));
     }
     Ok(gathered)
 }
@@ -117,7 +135,7 @@ fn json_line(value: &impl Serialize) -> String {
 }
 
 /// Collects data that an unreachable daemon left on the disk, and its log.
-fn collect_from_disk(state: &Path, silence: &Failure) -> Result<ReportData, Failure> {
+fn collect_from_disk(state: &Path, period: Period, silence: &Failure) -> Result<ReportData, Failure> {
     let stored = fs::read_to_string(state.join("cib.json")).map_err(|error| {
         let silence = Failure::no_reply(silence.to_string());
         silence
@@ -133,11 +151,14 @@ fn collect_from_disk(state: &Path, silence: &Failure) -> Result<ReportData, Fail
     };
     let node = fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_owned();
     let mut gathered = ReportData { node, secrets: Secrets::from_config(&config), ..ReportData::default() };
-    gathered.missing.push(format!("replies of the daemon: {silence}"));
+    gathered.missing.push(format!("replies of the daemon, and logs of other nodes: {silence}"));
     gathered.add("cluster.toml", config::mask_secrets(text));
     let kept = ["events.previous.jsonl", EVENTS_FILE].map(|name| fs::read(state.join(name)).unwrap_or_default());
     gathered.add(EVENTS_FILE, String::from_utf8_lossy(&kept.join(&b'\n')).into_owned());
-    gathered.add_log(None);
+    match read_journal(period) {
+        Ok(log) => gathered.add(&format!("{}.log", gathered.node), log),
+        Err(error) => gathered.missing.push(format!("the log of pacelined: {error}")),
+    }
     gathered.add_recordings(&state.join("ring-records"));
     Ok(gathered)
 }
@@ -147,12 +168,57 @@ impl ReportData {
         self.texts.push((name.to_owned(), text));
     }
 
-    /// Adds the log of the daemon from this file, or from the journal.
-    fn add_log(&mut self, file: Option<&Path>) {
-        match file.map_or_else(read_journal, |file| read_end(file).map_err(|error| error.to_string())) {
-            Ok(log) => self.add("pacelined.log", log),
-            Err(error) => self.missing.push(format!("the log of pacelined: {error}")),
+    /// Adds the logs of all daemons, and those of the resources that have failed last.
+    fn add_logs(&mut self, client: &mut Client, period: Period) -> Result<(), Failure> {
+        let mut status = client.request_status()?;
+        status.failures.sort_by_key(|it| std::cmp::Reverse(it.wall_ms));
+        if status.failures.len() > MAX_FAILURES {
+            self.missing.push(format!("logs of resources, except for the last {MAX_FAILURES} failures"));
         }
+        let daemons =
+            status.nodes.iter().map(|it| (&it.name, None, DAEMON_LINES.min(ALL_DAEMON_LINES / status.nodes.len())));
+        let failed =
+            status.failures.iter().take(MAX_FAILURES).map(|it| (&it.node, Some(it.resource.clone()), OTHER_LINES));
+        for (node, resource, count) in daemons.chain(failed) {
+            let name = resource.as_ref().map_or_else(|| format!("{node}.log"), |it| format!("{it}@{node}.log"));
+            match client.read_log(node, LogQuery { resource, period, ..LogQuery::default() }, count) {
+                Ok(log) => {
+                    self.missing
+                        .extend(log.is_cut.then(|| format!("{name} before its last {} entries", log.entries.len())));
+                    self.add(&name, format_log(&log));
+                }
+                Err(failure) if failure.exit_status() == Exit::NoAnswer => return Err(failure),
+                Err(failure) => self.missing.push(format!("{name}: {failure}")),
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the requests of operators, the decisions, and the inputs of the last ones.
+    fn add_records(&mut self, client: &mut Client, period: Period) -> Result<(), Failure> {
+        self.add_list(AUDIT_FILE, &client.collect::<AuditRecord>(period, OTHER_LINES)?);
+        let decisions = client.collect::<Decision>(period, OTHER_LINES)?;
+        self.add_list(DECISIONS_FILE, &decisions);
+        let mut size = 0;
+        for Decision { id, .. } in decisions.records.iter().rev().take(MAX_INPUTS) {
+            match client.decision_input(id, false) {
+                Ok(input) => {
+                    size += input.len();
+                    self.add(&decision_file(id), input);
+                }
+                Err(failure) => self.missing.push(format!("{}: {failure}", decision_file(id))),
+            }
+            if size > MAX_INPUT_BYTES {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    fn add_list(&mut self, name: &str, list: &Collected<impl Serialize>) {
+        self.add(name, json_line(list));
+        self.missing.extend(list.silent.values().map(|why| format!("a part of {name}: {why}")));
+        self.missing.extend(list.is_cut.then(|| format!("{name} before its last {OTHER_LINES} entries")));
     }
 
     /// Adds the recordings of the ring: the present one, and those saved after losses.
@@ -185,22 +251,27 @@ fn write_archive(path: &Path, folder: &str, files: &Files) -> io::Result<()> {
     written
 }
 
-fn read_journal() -> Result<String, String> {
-    let journal = ["-u", "pacelined", "-n", LOG_LINES, "-o", "short-iso-precise", "--no-pager", "-q"];
-    let output = Command::new("journalctl").args(journal).output().map_err(|error| format!("journalctl: {error}"))?;
+/// Reads the log of the daemon. Its unit also has the output of programs, whose secrets only the daemon can mask.
+fn read_journal(period: Period) -> Result<String, String> {
+    let mut command = Command::new("journalctl");
+    command.args(["SYSLOG_IDENTIFIER=pacelined", "+", "UNIT=pacelined.service", "-o", "short-iso-precise", "-q"]);
+    command.args(["--reverse", &format!("--lines={DAEMON_LINES}")]);
+    command.args(period.since_ms.map(|it| format!("--since=@{}", it / 1000)));
+    command.args(period.until_ms.map(|it| format!("--until=@{}", it / 1000 + 1)));
+    let output = command.output().map_err(|error| format!("journalctl: {error}"))?;
     if !output.status.success() {
         return Err(format!("journalctl: {}", String::from_utf8_lossy(&output.stderr).trim()));
     }
-    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    Ok(String::from_utf8_lossy(&output.stdout).split_inclusive('\n').rev().collect())
 }
 
-fn read_end(path: &Path) -> io::Result<String> {
-    let mut file = fs::File::open(path)?;
-    let size = file.metadata()?.len();
-    file.seek(SeekFrom::Start(size.saturating_sub(LOG_BYTES)))?;
-    let mut bytes = Vec::new();
-    file.take(LOG_BYTES).read_to_end(&mut bytes)?;
-    Ok(String::from_utf8_lossy(&bytes).into_owned())
+/// Formats a log with times in UTC, so that the logs of all nodes can be sorted together.
+fn format_log(log: &NodeLog) -> String {
+    let time = |ms: u64| Timestamp::from_millisecond(ms.try_into().unwrap_or(i64::MAX)).unwrap_or(Timestamp::MAX);
+    log.entries
+        .iter()
+        .map(|it| format!("{:.3} <{}> {}: {}\n", time(it.wall_ms), it.priority, it.tag, it.text))
+        .collect()
 }
 
 /// Describes the versions of paceline and of the system.

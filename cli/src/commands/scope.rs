@@ -54,6 +54,7 @@ const SCOPES: [(Scope, &[&str]); 4] = [
         &[
             "alert",
             "apply",
+            "audit",
             "check",
             "cluster backup",
             "cluster keys",
@@ -64,6 +65,7 @@ const SCOPES: [(Scope, &[&str]); 4] = [
             "config",
             "console",
             "constraint",
+            "decisions",
             "doctor",
             "events",
             "explain",
@@ -73,6 +75,7 @@ const SCOPES: [(Scope, &[&str]); 4] = [
             "incident",
             "job",
             "link",
+            "logs",
             "metrics",
             "monitor",
             "node",
@@ -152,7 +155,8 @@ mod tests {
         (
             READS,
             "status, show, list, config, health, doctor, metrics, validate, check, plan, simulate, explain, graph, \
-             describe, failures, relations, history, events, incident, log, diff, ring record, ring replay",
+             describe, failures, relations, history, events, incident, log, diff, ring record, ring replay, logs, \
+             audit, decisions",
         ),
         (
             CHANGES,

@@ -6,6 +6,7 @@ use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use crate::render::time::wall_ms;
 use api::control::{ControlRequest, ControlResponse};
+use api::query::DecisionId;
 use scheduler::check::{with_healthy_agents, with_promotion_offered};
 use scheduler::injection::Injection;
 use scheduler::loss::simulate_until_idle;
@@ -26,6 +27,9 @@ pub(super) struct SituationSource {
     /// Use a saved situation, as JSON; `-` for standard input
     #[arg(long, value_name = "FILE")]
     state: Option<PathBuf>,
+    /// Use the situation in which the cluster has made a decision; `paceline decisions` lists them
+    #[arg(long, value_name = "ID", conflicts_with_all = ["cib", "state", "config"])]
+    decision: Option<DecisionId>,
     /// Use a cluster file instead of the configuration in --cib or --state; alone, it describes an idle cluster with
     /// all nodes online
     #[arg(long, value_name = "FILE")]
@@ -123,7 +127,7 @@ impl SituationSource {
 
     /// Returns `true` if the situation is that of the running cluster.
     pub(super) fn is_running_cluster(&self) -> bool {
-        self.cib.is_none() && self.state.is_none() && self.config.is_none()
+        self.cib.is_none() && self.state.is_none() && self.config.is_none() && self.decision.is_none()
     }
 
     /// Returns the name of the cluster file, if one was given and it is not standard input.
@@ -157,7 +161,11 @@ impl SituationSource {
                 });
             }
             (None, None, None) => {
-                running_situation(&mut context.connect().map_err(|failure| failure.hint(OTHER_SOURCES))?)?
+                let mut client = context.connect().map_err(|failure| failure.hint(OTHER_SOURCES))?;
+                match &self.decision {
+                    Some(id) => past_situation(&mut client, id, context)?,
+                    None => running_situation(&mut client)?,
+                }
             }
         };
         if let Some(now) = now {
@@ -201,6 +209,20 @@ pub(crate) fn running_situation(client: &mut Client) -> Result<Situation, Failur
             .map_err(|error| Failure::refused("cannot read the daemon's situation").because(error)),
         other => Err(Failure::unexpected(&other)),
     }
+}
+
+/// Returns the situation in which a decision was made, with its secrets if the user may see them.
+fn past_situation(client: &mut Client, id: &DecisionId, context: &Context<'_>) -> Result<Situation, Failure> {
+    let text = client.decision_input(id, true).or_else(|_| client.decision_input(id, false));
+    let text =
+        text.map_err(|failure| failure.hint("to list the decisions that can be read now: paceline decisions"))?;
+    if text.contains("\"*\"") || text.contains("***") {
+        context
+            .output
+            .note("masked secrets count as changed parameters, so this may show restarts that did not happen");
+    }
+    serde_json::from_str(&text)
+        .map_err(|error| Failure::refused(format!("this release cannot read the input of {id}")).because(error))
 }
 
 /// Adds the file name to the line numbers in a configuration, except for standard input.

@@ -158,7 +158,7 @@ impl Standby {
 
     /// Takes the server a step towards replication. The error says why it does not replicate.
     fn advance(&mut self, it: &mut Instance) -> Result {
-        let log = format!("See there: journalctl -t {}", it.settings.name);
+        let log = format!("See: paceline logs {}", it.settings.name);
         self.phase = match std::mem::replace(&mut self.phase, Phase::Stopped) {
             Phase::Repairing(repair, result) if result.get().is_some() => {
                 match result.wait() {
@@ -295,7 +295,7 @@ impl Standby {
             it.report.data = knows_end.then_some(Data::Log { system, end });
         } else if !is_configured {
             return Err(format!(
-                "the server does not accept its configuration files. See there: journalctl -t {}",
+                "the server does not accept its configuration files. See: paceline logs {}",
                 it.settings.name
             ));
         } else if !is_streaming && !is_new {
@@ -311,9 +311,9 @@ impl Standby {
                 Err("the replay is paused. To continue it, run there: SELECT pg_wal_replay_resume()".to_owned())
             }
             _ if self.offer.stalled_for() > STUCK_TIMEOUT => {
-                Err(format!("the replay stands still. See there: journalctl -t {}", it.settings.name))
+                Err(format!("the replay stands still. See: paceline logs {}", it.settings.name))
             }
-            (_, true) => Err(format!("the server receives no WAL. See there: journalctl -t {}", it.settings.name)),
+            (_, true) => Err(format!("the server receives no WAL. See: paceline logs {}", it.settings.name)),
             _ => Ok(()),
         }
     }

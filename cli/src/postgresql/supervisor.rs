@@ -75,7 +75,7 @@ impl Instance {
                 Some("the role of the server was changed outside of the cluster".to_owned())
             }
             _ if server::postmaster(settings).is_none() => {
-                Some(format!("the server has ended, or lost its data directory; see: journalctl -t {}", settings.name))
+                Some(format!("the server has ended, or lost its data directory; see: paceline logs {}", settings.name))
             }
             Err(why) if is_silent && self.replied.elapsed() > SERVER_TIMEOUT => Some(why.clone()),
             _ => None,

@@ -331,7 +331,7 @@ pub(crate) fn format_failures(summary: &Summary, clock: &Clock, paint: Paint) ->
             out.push_str(&format!("    | {}\n", paint.text(style, &clean(&line.text))));
         }
         let command = failure.log_command.as_deref().map(clean);
-        out.extend(command.map(|command| format!("    log on {}: {command}\n", failure.node)));
+        out.extend(command.map(|command| format!("    more output: {command}\n")));
         out.push_str(&wrap(
             "    clean up with: ",
             &format!("paceline resource cleanup {}", failure.resource.base_name()),

@@ -45,6 +45,11 @@ impl Clock {
         self.local(wall_ms).strftime("%Y-%m-%d %H:%M").to_string()
     }
 
+    /// Formats a time as "2026-11-02 14:03:07".
+    pub(crate) fn second(&self, wall_ms: u64) -> String {
+        self.local(wall_ms).strftime("%Y-%m-%d %H:%M:%S").to_string()
+    }
+
     /// Formats a date as "2026-11-02"; `None` is today.
     pub(crate) fn day(&self, wall_ms: Option<u64>) -> String {
         self.local(wall_ms.unwrap_or(self.now_ms)).strftime("%Y-%m-%d").to_string()

@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::event::{Event, EventKind};
 use crate::incident::Incident;
+use crate::query::{Query, QueryReply};
 use crate::summary::Summary;
 use crate::{
     Attribute, Attributes, Author, ConfigBase, ForcedQuorum, HostReport, OverrideEdit, Readiness, Revision,
@@ -341,6 +342,15 @@ pub enum ControlRequest {
     /// Returns the incidents that this node missed while its daemon was stopped, from other members.
     #[schemars(extend("get" = "missed-incidents"))]
     MissedIncidents,
+    /// Returns a page of what one node has stored: a log, requests of operators, or decisions. Can be sent to any
+    /// member. The request is refused if that node does not reply within 20 seconds.
+    #[schemars(extend("post" = "page"))]
+    Query {
+        /// Name of the node.
+        node: NodeId,
+        /// Data to return.
+        query: Query,
+    },
     /// Leaves the cluster cleanly: resources move away, then the daemon exits. The response comes after the node has
     /// left.
     Shutdown,
@@ -597,6 +607,11 @@ pub enum ControlResponse {
     Event(Event),
     /// End of the response to [`ControlRequest::StoredEvents`].
     EventsEnd,
+    /// Response to [`ControlRequest::Query`].
+    Page {
+        /// Reply of the node.
+        page: QueryReply,
+    },
     /// Response to [`ControlRequest::MissedIncidents`].
     MissedIncidents {
         /// Incidents, as reported by other members.

@@ -4,6 +4,7 @@
 
 pub mod alert;
 mod attribute;
+pub mod audit;
 mod author;
 pub mod control;
 pub mod event;
@@ -18,6 +19,7 @@ mod job;
 pub mod outages;
 mod outdated_copy;
 mod override_edit;
+pub mod query;
 mod readiness;
 mod reboot;
 mod refused_change;

@@ -271,7 +271,7 @@ pub struct FailureSummary {
     /// Last lines of output of the agent or service at the last failure.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub log: Vec<LogLine>,
-    /// Command that shows the log when it runs on that node.
+    /// Command that shows more of the log.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log_command: Option<String>,
 }

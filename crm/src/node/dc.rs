@@ -1,6 +1,7 @@
 //! Duties of the DC: requests a plan when the state changes, runs the plan, and handles nodes that do not reply.
 
 use super::dampening::{AttributeDelays, queued_releases};
+use super::event_text::describe_decision;
 use super::fence::daemon_grace::ExpectedReturns;
 use super::peers::electorate::ElectorateProposals;
 use super::peers::guests::Guests;
@@ -380,6 +381,7 @@ impl DcState {
         now: Moment,
         question: u64,
         scheduled: Result<Schedule, RefusedChange>,
+        input: Option<Box<SchedulerRequest>>,
     ) {
         // This may be the reply to a request of an earlier view.
         let Some((_, why)) = self.asked.take_if(|(number, _)| *number == question) else { return };
@@ -459,6 +461,8 @@ impl DcState {
         self.spent = None;
         self.begun_at = applied;
         self.busy_since.get_or_insert(now.at);
+        let decision = describe_decision(&member.me, now, &why, &graph);
+        member.effects.extend(input.map(|input| Effect::KeepDecision(decision, input)));
         self.engine.begin_graph(graph);
         member.record_event(now, EventKind::Plan, None, text);
     }

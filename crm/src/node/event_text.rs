@@ -1,7 +1,9 @@
 //! Texts for actions, events and notices.
 
-use crate::schedule::ActionKind;
+use crate::schedule::{ActionKind, Graph};
+use crate::shell::Moment;
 use api::event::{EventDetails, EventKind};
+use api::query::{Decision, DecisionId};
 use api::{AttributeTarget, describe_forced_quorum, join_names};
 use cib::{ChangeNews, Cib, JobChange, format_minute};
 use config::{JobId, NodeId, OperationName, ResourceId, format_duration};
@@ -13,6 +15,30 @@ use std::time::Duration;
 /// Describes an operation: "start web on beta".
 pub(crate) fn describe_operation(operation: &Operation) -> String {
     describe_call(operation.name, operation.interval, &operation.resource, &operation.node)
+}
+
+/// Describes a plan that this node begins to run. It gets its number when it is stored.
+pub(crate) fn describe_decision(me: &NodeId, now: Moment, cause: &str, graph: &Graph) -> Decision {
+    const MAX_ACTIONS: usize = 10;
+    let weight = |kind: &ActionKind| match kind {
+        ActionKind::Perform { operation, .. }
+            if matches!(operation.name, OperationName::Monitor | OperationName::Notify) =>
+        {
+            1
+        }
+        ActionKind::Perform { .. } | ActionKind::Fence { .. } | ActionKind::Unfence { .. } => 2,
+        _ => 0,
+    };
+    let all = graph.actions.iter().map(|it| &it.kind);
+    let highest = all.clone().map(weight).max();
+    let mut shown = all.filter(|it| Some(weight(it)) == highest);
+    Decision {
+        wall_ms: now.wall_ms,
+        id: DecisionId { node: me.clone(), number: 0 },
+        cause: resource_agents::single_line(cause),
+        actions: shown.by_ref().take(MAX_ACTIONS).map(describe_action).collect(),
+        more_actions: shown.count(),
+    }
 }
 
 /// Describes an operation by its parts, for operations that are only known from the CIB.

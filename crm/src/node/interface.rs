@@ -2,20 +2,22 @@
 
 use super::plan::scheduler_request::{SchedulerRequest, SchedulerResult};
 use crate::host_check::{CheckId, HostNeeds, Validation};
+use crate::query::{AddressedMessage, QueryTask};
 use crate::remote::{FromRemote, ToRemote};
 use crate::shell::{ClientId, StopKind};
 use api::HostReport;
+use api::audit::AuditRecord;
 use api::control::{ControlRequest, ControlResponse};
 use api::event::Event;
 use api::image::FoundImages;
-use api::incident::missed::{AddressedMessage, IncidentRequest};
+use api::query::Decision;
 use api::risk::{HostProblem, Risk};
 use bytes::Bytes;
 use cib::{Durable, Generation, LastKnown, RemoteSession};
 use config::{Config, NodeId, ResourceId};
 use fencing::FencerOptions;
 use membership::{Delivery, Incarnation, Notice, Release, RingId, View};
-use resource_agents::{ExecutorOptions, Invocation, InvocationId, InvocationResult, ServiceTask};
+use resource_agents::{CallOutput, ExecutorOptions, Invocation, InvocationId, InvocationResult, ServiceTask};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -135,8 +137,10 @@ pub enum Input {
     AgentChanged(config::AgentRef),
     /// Reply to [`Effect::CheckHost`].
     HostChecked(CheckId, HostReport),
-    /// Reply to [`Effect::ReadIncidents`].
-    IncidentsRead(AddressedMessage),
+    /// Reply to [`Effect::Query`].
+    QueryRead(AddressedMessage),
+    /// The daemon has recorded a request of an operator.
+    Audit(Box<AuditRecord>),
     /// Reply to [`Effect::Reboot`] if the host does not reboot, with the reason.
     RebootFailed(String),
     /// Reply to [`Effect::Ask`].
@@ -200,8 +204,8 @@ pub enum Input {
 /// Action requested by a node. Actions must be run in order.
 #[derive(Clone, Debug)]
 pub enum Effect {
-    /// Write a line to the log of the daemon.
-    Log(String),
+    /// Write the output of an agent or job to the journal.
+    Log(CallOutput),
     /// Send this message over the ring.
     Multicast(Bytes),
     /// Check whether the ring can apply this cluster file, and reserve what it needs until the next `Reserve`, or an
@@ -236,8 +240,12 @@ pub enum Effect {
     GuestCredential(NodeId),
     /// Check whether this host meets these needs, and reply with [`Input::HostChecked`].
     CheckHost(CheckId, Box<HostNeeds>, Option<Box<Validation>>),
-    /// Pass the stored events to [`IncidentRequest::reply`], and reply with [`Input::IncidentsRead`].
-    ReadIncidents(IncidentRequest),
+    /// Read the data for a query, and reply with [`Input::QueryRead`].
+    Query(Box<QueryTask>),
+    /// Store the record of a request that another member has received.
+    KeepAudit(Box<AuditRecord>),
+    /// Give a decision its number, and store it with its input. Nothing waits for the write.
+    KeepDecision(Decision, Box<SchedulerRequest>),
     /// Reboot the host, which first stops the daemon in order.
     Reboot,
     /// Run the scheduler and reply with [`Input::Answered`]. This may take long; the node continues meanwhile.

@@ -2,7 +2,7 @@
 
 use super::clocks::Clocks;
 use super::{Effect, InvocationKey, Member};
-use crate::job_command::{GRACE_PERIOD, Signal, job_end, job_invocation, not_started};
+use crate::job_command::{GRACE_PERIOD, Signal, job_end, job_invocation, job_output, not_started};
 use crate::planning::unmanaged_at;
 use crate::shell::Moment;
 use api::{JobEnd, JobRun};
@@ -181,6 +181,9 @@ impl Jobs {
         let is_it = |own: &OwnRun| matches!(own.progress, RunProgress::Running(running, _) if running == id);
         let Some((job, own)) = self.own.iter_mut().find(|(_, own)| is_it(own)) else { return };
         let RunProgress::Running(_, sent) = own.progress else { return };
+        member
+            .effects
+            .extend(member.cib().config.jobs.get(job).and_then(|it| job_output(it, finished)).map(Effect::Log));
         let end = job_end(member.cib().config.jobs.get(job), finished, sent, now.wall_ms);
         own.progress = RunProgress::Ended(end, None);
     }

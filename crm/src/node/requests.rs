@@ -63,6 +63,9 @@ impl Node {
                     .map(Some)
             }
             ControlRequest::MissedIncidents => self.incidents.request(member, now.at, client),
+            ControlRequest::Query { node, query } => {
+                self.queries.request(member.cib(), now.at, client, self.remote.node_of(client), node, query)
+            }
             ControlRequest::Fencing => Ok(Some(queries::fencing_response(member))),
             ControlRequest::Config => {
                 let durable = &member.cib().durable;

@@ -26,6 +26,7 @@ mod parameters;
 mod places;
 mod previews;
 mod private_attributes;
+mod queries;
 mod quorum;
 mod reboots;
 mod recorded;

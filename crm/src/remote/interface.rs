@@ -2,12 +2,13 @@
 
 use super::{FromRemote, ServiceDefinitions, ToRemote};
 use crate::host_check::CheckId;
+use crate::query::{AddressedMessage, QueryTask};
 use crate::shell::{ClientId, StopKind};
 use api::control::{ControlRequest, ControlResponse};
 use api::image::FoundImages;
 use config::{NodeId, ResourceId, SecretValues};
 use fencing::watchdog::Watchdog;
-use resource_agents::{Invocation, InvocationId, InvocationResult, ServiceTask};
+use resource_agents::{CallOutput, Invocation, InvocationId, InvocationResult, ServiceTask};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 use std::path::PathBuf;
@@ -37,6 +38,8 @@ pub enum RemoteInput {
     Images(FoundImages),
     /// Last [`RemoteEffect::Secrets`] of the previous daemon.
     Secrets(SecretValues),
+    /// Reply to [`RemoteEffect::Query`].
+    QueryRead(AddressedMessage),
     /// A local client sent a request.
     Request(ClientId, ControlRequest),
     /// A local client disconnected.
@@ -54,8 +57,8 @@ pub enum RemoteInput {
 /// Action requested by a remote node.
 #[derive(Clone, Debug)]
 pub enum RemoteEffect {
-    /// Write a line to the log of the daemon.
-    Log(String),
+    /// Write the output of an agent or job to the journal.
+    Log(CallOutput),
     /// Send this message to a member.
     Send(NodeId, FromRemote),
     /// Run an invocation, and reply with [`RemoteInput::InvocationDone`].
@@ -66,6 +69,8 @@ pub enum RemoteEffect {
     Kill(InvocationId),
     /// Send SIGTERM to the processes of an invocation, and kill it if they have not ended after this time.
     Terminate(InvocationId, std::time::Duration),
+    /// Read the data for a query, and reply with [`RemoteInput::QueryRead`].
+    Query(Box<QueryTask>),
     /// Reply to a local client.
     Reply(ClientId, ControlResponse),
     /// Store and apply this part of the cluster file.

@@ -1,7 +1,7 @@
 //! Runs of jobs on a remote node. It starts each run that a member with quorum lists, and never the same one again.
 
 use super::{RemoteEffect, RemoteReport, RemoteRun};
-use crate::job_command::{GRACE_PERIOD, Signal, job_end, job_invocation, not_started};
+use crate::job_command::{GRACE_PERIOD, Signal, job_end, job_invocation, job_output, not_started};
 use api::JobEnd;
 use config::{JobId, NodeId};
 use resource_agents::{InvocationId, InvocationResult};
@@ -79,11 +79,18 @@ impl RemoteJobs {
     }
 
     /// Handles the end of an invocation. Returns `false` if it is not that of a job.
-    pub(super) fn on_done(&mut self, id: InvocationId, finished: &InvocationResult, wall_ms: u64) -> bool {
+    pub(super) fn on_done(
+        &mut self,
+        id: InvocationId,
+        finished: &InvocationResult,
+        wall_ms: u64,
+        effects: &mut Vec<RemoteEffect>,
+    ) -> bool {
         for (run, progress) in self.runs.values_mut() {
             if let Progress::Running(running, sent) = progress
                 && *running == id
             {
+                effects.extend(job_output(&run.job, finished).map(RemoteEffect::Log));
                 *progress = Progress::Ended(job_end(Some(&run.job), finished, *sent, wall_ms));
             }
         }

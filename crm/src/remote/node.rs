@@ -116,7 +116,7 @@ impl RemoteNode {
             RemoteInput::Received(member, message) => self.receive(now, member, message),
             RemoteInput::InvocationDone(PREPARATION, finished) => self.reboot.on_prepared(&self.options.me, &finished),
             RemoteInput::InvocationDone(invocation, finished) => {
-                if !self.jobs.on_done(invocation, &finished, now.wall_ms) {
+                if !self.jobs.on_done(invocation, &finished, now.wall_ms, &mut self.effects) {
                     self.step_executor(now, resource_agents::Input::InvocationDone { invocation, finished });
                 }
             }
@@ -132,6 +132,7 @@ impl RemoteNode {
                 let offer = values.into_iter().map(|(name, value)| (name, Some(value))).collect();
                 self.effects.extend(self.secrets.record(cib::Generation::default(), offer).map(RemoteEffect::Secrets));
             }
+            RemoteInput::QueryRead(it) => self.effects.push(RemoteEffect::Send(it.to, FromRemote::QueryReply(it.json))),
             RemoteInput::Request(client, request) => self.forward_request(now, client, request),
             RemoteInput::ClientGone(client) => {
                 self.waiting.retain(|waiting| *waiting != client);
@@ -301,6 +302,14 @@ impl RemoteNode {
                     self.effects.push(RemoteEffect::Reply(client, response));
                 }
             }
+            // Reading a secret can run a command, which a former member must not order.
+            ToRemote::Query(task) if self.ballot.current_notice(&member).is_some() => {
+                self.effects.push(RemoteEffect::Query(task))
+            }
+            ToRemote::Query(task) => {
+                let refusal = task.reply(Err(format!("{member} is not in the newest view")));
+                self.effects.push(RemoteEffect::Send(member, FromRemote::QueryReply(refusal.json)));
+            }
             ToRemote::CheckWatchdog(id, path) => self.effects.push(RemoteEffect::CheckWatchdog(member, id, path)),
             ToRemote::File(text) => self.effects.push(RemoteEffect::File(text)),
         }
@@ -426,9 +435,8 @@ impl RemoteNode {
                     self.effects.push(RemoteEffect::Do(id, task.with_unmanaged(&self.unmanaged)))
                 }
                 Output::Kill(id) => self.effects.push(RemoteEffect::Kill(id)),
+                Output::Log(output) => self.effects.push(RemoteEffect::Log(output)),
                 Output::Report(report) => {
-                    self.effects
-                        .extend(report.log.iter().map(|it| RemoteEffect::Log(it.format_for_daemon(&report.resource))));
                     let started = self.services.record_result(&report).map(Box::new);
                     self.report(RemoteReport::Result { report, wall_ms: now.wall_ms, started });
                 }

@@ -357,10 +357,11 @@ fn failures(cib: &Cib, now: &Facts<'_>, schedule: Option<&Schedule>, now_ms: u64
             );
             let wall_ms = history.failures.iter().map(|failure| failure.last_wall_ms).max().unwrap_or(0);
             let log = history.last_failure.as_ref().map(|it| it.report.log.clone()).unwrap_or_default();
-            let service = cib.durable.service_names.service_of(resource);
             let definition = cib.definitions.resources.get(resource.base_name());
+            let is_service =
+                matches!(definition, Some(config::AgentRef::Service(it)) if !matches!(it, config::Service::Address(_)));
             failures.push(FailureSummary {
-                log_command: definition.and_then(|it| resource_agents::log_command(&service, it, &log)),
+                log_command: (is_service || !log.is_empty()).then(|| format!("paceline logs {resource} --node {node}")),
                 log,
                 resource: resource.clone(),
                 node: node.clone(),

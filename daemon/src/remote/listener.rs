@@ -2,9 +2,9 @@
 
 use super::connection::{self, ConnectionEnd, MAX_FROM_REMOTE, MAX_GREETING, PORT_OFFSET, PROTOCOL};
 use super::handshakes::{Handshakes, Place};
-use super::thread::ConnectionThread;
 use crate::keys;
 use crate::local::LocalConfig;
+use crate::task_thread::TaskThread;
 use config::{Address, Config, NodeId};
 use crm::node::{Input, Node, RemoteEvent};
 use crm::remote::{FromRemote, RemoteSession, ToRemote, silence_limit};
@@ -74,7 +74,7 @@ pub struct RemoteConnections {
     /// Addresses in the cluster file at which this member listens.
     listening: Vec<String>,
     /// Thread that listens there.
-    thread: Option<ConnectionThread>,
+    thread: Option<TaskThread>,
     /// Last certificate of each remote node.
     pub certificates: BTreeMap<NodeId, Certificate>,
     /// Current connection of each remote node.
@@ -143,7 +143,7 @@ impl RemoteConnections {
             leases: self.leases.clone(),
         });
         let bind = self.bind.map(|bind| SocketAddr::new(bind.ip(), bind.port().saturating_add(PORT_OFFSET)));
-        let thread = match ConnectionThread::start() {
+        let thread = match TaskThread::for_connections() {
             Ok(thread) => self.thread.insert(thread),
             Err(error) => return tracing::error!("cannot listen for remote nodes: {error}"),
         };

@@ -3,7 +3,7 @@
 
 use super::connection::{self, ConnectionEnd, PROTOCOL};
 use super::listener::remote_address;
-use super::thread::ConnectionThread;
+use crate::task_thread::TaskThread;
 use config::{Address, Config, NodeId};
 use crm::remote::{FromRemote, RemoteSession, ToRemote, silence_limit};
 use membership_io::{Identity, tls};
@@ -44,7 +44,7 @@ pub struct MemberConnections {
     tasks: BTreeMap<NodeId, (Vec<String>, AbortHandle)>,
     /// Time without data after which a connection ends.
     limit: watch::Sender<Duration>,
-    thread: ConnectionThread,
+    thread: TaskThread,
 }
 
 impl MemberConnections {
@@ -60,7 +60,7 @@ impl MemberConnections {
             events,
             tasks: BTreeMap::new(),
             limit: watch::Sender::default(),
-            thread: ConnectionThread::start()?,
+            thread: TaskThread::for_connections()?,
         })
     }
 

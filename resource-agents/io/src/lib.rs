@@ -3,6 +3,7 @@
 //! [`Runner`] runs [`resource_agents::Invocation`]s and reports the result of each exactly once. [`run`] runs one
 //! invocation and waits for it. [`scan`] finds installed agents and reads their metadata.
 
+pub mod journal;
 mod leftover;
 mod piped;
 mod pressure;

@@ -22,6 +22,7 @@ mod record;
 mod systemctl;
 mod unit;
 
+pub(crate) use container::container_name;
 pub use container::{image_command, program_directories};
 pub use docker_wrapper::docker_wrapper;
 pub use escaped::EscapedProcesses;
@@ -116,7 +117,7 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
         let (shared, done, under_way) = (self.shared.clone(), self.done.clone(), self.under_way.clone());
         tokio::spawn(async move {
             let begun = Instant::now();
-            let exit = tokio::select! {
+            let mut exit = tokio::select! {
                 // After a delay of this daemon, a task may be complete although its time is up.
                 biased;
                 (outcome, why) = shared.run_task(&task) => Exit::Reported(outcome, why),
@@ -128,10 +129,13 @@ impl<K: Ord + Clone + Send + 'static> Services<K> {
             let elapsed = begun.elapsed();
             let has_failed =
                 exit == Exit::TimedOut || matches!(exit, Exit::Reported(it, _) if it.needs_log(task.expect));
-            let output = if has_failed { shared.last_output(task).await } else { None };
-            let [stdout, stderr] = output.unwrap_or_default();
+            let output = if has_failed { shared.last_output(task, elapsed).await } else { None };
+            let output::LastOutput { text: stdout, first_error } = output.unwrap_or_default();
+            if let (Exit::Reported(_, why), Some(error)) = (&mut exit, first_error) {
+                *why += &format!("{}first error: {error}", if why.is_empty() { "" } else { "; " });
+            }
             // Sending fails only while the daemon is shutting down.
-            let _ = done.send((key, InvocationResult { exit, stdout, stderr, elapsed }));
+            let _ = done.send((key, InvocationResult { exit, stdout, stderr: String::new(), elapsed }));
         });
     }
 

@@ -46,6 +46,7 @@ impl Node {
                 Output::Start { id, invocation } => self.runner.start(id, invocation),
                 Output::Do { task, .. } => panic!("unexpected task: {task:?}"),
                 Output::Kill(id) => self.runner.kill(&id),
+                Output::Log(_) => {}
                 Output::Report(report) => self.reports.push(report),
             }
         }

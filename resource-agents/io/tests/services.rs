@@ -111,7 +111,7 @@ async fn a_program_that_cannot_run_says_why() {
     assert_eq!(outcome, Outcome::NotInstalled, "{why}");
     let (outcome, why) = node.ask(&program("exit 3"), ServiceAction::Start).await;
     assert_eq!(outcome, Outcome::Error);
-    assert!(why.contains("exit status 3") && why.contains("journalctl -t worker"), "{why}");
+    assert!(why.contains("exit status 3"), "{why}");
     let stranger = Program { run: "sleep 9".to_owned(), user: Some("nobody-here".to_owned()), ..Program::default() };
     let (outcome, why) = node.ask(&Service::Program(stranger), ServiceAction::Start).await;
     assert_eq!((outcome, why.as_str()), (Outcome::NotInstalled, "this node has no user nobody-here"));

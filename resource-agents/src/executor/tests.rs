@@ -31,6 +31,7 @@ impl Scenario {
                     format!("start {} {words} {}", id.0, invocation.args[0])
                 }
                 Output::Do { id, task } => format!("{:?} {} {}", task.action, id.0, task.resource),
+                Output::Log(_) => continue,
                 Output::Kill(id) => format!("kill {}", id.0),
                 Output::Report(report) => {
                     let order = report.order.map_or("-".to_owned(), |order| order.0.to_string());
@@ -459,6 +460,7 @@ impl World {
                     );
                 }
                 Output::Do { task, .. } => panic!("unexpected task: {task:?}"),
+                Output::Log(_) => {}
                 Output::Kill(id) => assert!(self.running.contains_key(&id), "killed an invocation that is not running"),
                 Output::Report(report) => {
                     if let Some(order) = report.order {

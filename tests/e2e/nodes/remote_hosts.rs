@@ -13,9 +13,10 @@ pub const FILES: &[&str] = &[systemd_host::NSPAWN, "/usr/sbin/nft", "/usr/bin/op
 
 const TEN_MINUTES: Duration = Duration::from_secs(600);
 
-const NODE: &str = "[nodes.far]\naddresses = [\"10.77.0.5\"]\nrole = \"remote\"\n";
+pub const NODE: &str = "[nodes.far]\naddresses = [\"10.77.0.5\"]\nrole = \"remote\"\n";
 
-const POWER: &str = "[fencing.far]\nagent = \"fence_hosts\"\nnodes = [\"far\"]\nparams.directory = \"@DIRECTORY@\"\n";
+pub const POWER: &str =
+    "[fencing.far]\nagent = \"fence_hosts\"\nnodes = [\"far\"]\nparams.directory = \"@DIRECTORY@\"\n";
 
 /// Service that cannot run on the remote node.
 const INSIDE: &str = "[resources.inside]\nrun = 'touch @DIRECTORY@/inside; sleep 1d'\n\

@@ -1,6 +1,9 @@
-//! Output of failed services in the status, on hosts with a journal.
+//! Output of services in the status and in `paceline logs`, on hosts with a journal.
 
-use crate::harness::hosts::{Hosts, NODES};
+use crate::harness::hosts::{FAR, Hosts, NODES};
+use crate::harness::programs;
+use crate::harness::sandbox::poll_until;
+use crate::nodes::remote_hosts::{NODE, POWER};
 use api::summary::Summary;
 
 const UNIT: &str = "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'echo \"<4>no disk ***\"; sleep 0.3; exit 1'\n";
@@ -16,7 +19,7 @@ esac
 const RESOURCES: [(&str, u8, &str); 4] = [
     ("unit", 4, "agent = 'systemd:broken.service'"),
     ("agent", 3, "agent = 'ocf:test:Broken'\nparams.password = 'hunter2'"),
-    ("program", 6, "run = 'echo no disk $A; sleep 0.3'\ncheck = 'false'\nenv.A = '${file:/etc/key}'"),
+    ("program", 6, "run = 'echo no disk $A; sleep 0.3'\ncheck = 'false'\nenv.A = '${secret:key}'"),
     (
         "container",
         3,
@@ -24,6 +27,15 @@ const RESOURCES: [(&str, u8, &str); 4] = [
         run = 'echo no disk $A >&2'\ncheck = 'false'\nenv.A = 'hunter2'",
     ),
 ];
+
+/// Fails unless a command prints all these texts, and not the password.
+fn expect(hosts: &Hosts, node: &str, line: &str, texts: &[&str]) -> Result<String, String> {
+    let socket = hosts.directory.join("bundle").join(node).join("control.sock");
+    let out = hosts.run(node, &["sh", "-c", &format!("export PACELINE_SOCKET={}; {line}", socket.display())])?;
+    let words = Vec::from_iter(out.split_whitespace()).join(" ");
+    let is_right = texts.iter().all(|text| words.contains(text)) && !out.contains("hunter2");
+    if is_right { Ok(out) } else { Err(format!("`{line}` on {node} must print {texts:?} and no password:\n{out}")) }
+}
 
 /// Each node reports the output without secrets, and the printed command finds it after the recovery.
 pub fn of_failures() -> Result<(), String> {
@@ -36,6 +48,7 @@ pub fn of_failures() -> Result<(), String> {
             .add_start_script("agent", "chmod 600 /etc/key; install -D /etc/agent /usr/lib/ocf/resource.d/test/Broken")
     })?;
     hosts.wait_until_idle("alpha", NODES.len())?;
+    expect(&hosts, "alpha", "paceline secret set key --from-file /etc/key", &[])?;
     let (base, path) = (hosts.paceline("alpha", &["config", "show"])?, hosts.directory.join("broken.toml"));
     for (name, priority, definition) in RESOURCES {
         std::fs::write(&path, format!("{base}\n[resources.{name}]\n{definition}\n")).map_err(|it| it.to_string())?;
@@ -48,14 +61,86 @@ pub fn of_failures() -> Result<(), String> {
             let failure = own.find(|it| it.log.iter().any(|it| (it.priority, &*it.text) == (priority, "no disk ***")));
             let command = failure.and_then(|it| it.log_command.as_ref());
             let command = command.ok_or_else(|| format!("no output of {name} on {node}: {failures:#?}"))?;
-            hosts.run(node, &["sh", "-c", &format!("{command} | grep 'no disk'")])?;
+            expect(&hosts, "beta", command, &[&format!(" {node} "), "no disk ***"])?;
         }
         for words in [&["status"][..], &["explain", name]] {
             let text = hosts.paceline("gamma", words)?;
-            if !text.contains("| no disk ***") || !text.contains("log on beta: journalctl") {
+            if !text.contains("| no disk ***") || !text.contains(&format!("paceline logs {name} --node beta")) {
                 return Err(format!("{words:?} lacks the output:\n{text}"));
             }
         }
     }
     Ok(())
+}
+
+/// A program that prints several pages at its start and a line at its stop, an agent with `ocf_log`, and a job.
+const TALKERS: &str = r#"
+[resources.shop]
+run = 'trap "echo bye; exit" TERM; seq 1500; echo key $A; sleep 1d & wait'
+env.A = '${file:/etc/key}'
+prefer = { far = 100 }
+[resources.agent]
+agent = 'ocf:test:Talker'
+params.word = '${file:/etc/key}'
+[groups.site]
+members = ['shop', 'agent']
+[jobs.backup]
+run = 'echo saved'
+schedule = '0 0 29 2 *'
+with = 'shop'
+"#;
+
+const TALKER: &str = r#"#!/bin/sh
+. /usr/lib/ocf/lib/heartbeat/ocf-shellfuncs
+case $1 in
+start) ocf_log info "logged $OCF_RESKEY_word"; echo printed; touch /run/talker ;;
+stop) rm -f /run/talker ;;
+monitor) test -e /run/talker || exit 7 ;;
+esac
+"#;
+
+/// `paceline logs` shows each line once, also across pages and a move. The status has the error of a real nginx.
+pub fn of_all_nodes() -> Result<(), String> {
+    let hosts = &Hosts::with_systemd("logs", &format!("{NODE}{POWER}{TALKERS}"), |machine| {
+        machine.remove("etc/systemd/system/multi-user.target.wants/nginx.service")?;
+        machine.share(&programs::directory(), &programs::directory());
+        machine.write("etc/nginx/conf.d/typo.conf", "server { lisen 81; }\n")?;
+        machine.write("etc/key", "hunter2")?;
+        machine.write("etc/agent", TALKER)?;
+        machine
+            .add_start_script("agent", "chmod 600 /etc/key; install -D /etc/agent /usr/lib/ocf/resource.d/test/Talker")
+    })?;
+    hosts.wait_until_idle("alpha", NODES.len() + 1)?;
+    expect(hosts, "alpha", "paceline wait site started on far && paceline job run backup --wait", &[])?;
+    expect(hosts, "beta", "paceline logs backup", &["far backup: saved"])?;
+    let all = expect(
+        hosts,
+        "beta",
+        "paceline logs site --since 10m",
+        &["far shop: key ***", "far Talker(agent): INFO: logged ***", "far agent: printed"],
+    )?;
+    expect_all_lines(&all, FAR)?;
+    expect(hosts, "beta", "paceline logs site --until 10m 2>&1", &["no output of site on alpha, beta, far, gamma"])?;
+
+    let path = hosts.directory.join("followed");
+    let followed = || std::fs::read_to_string(&path).unwrap_or_default();
+    expect(hosts, FAR, &format!("paceline logs shop -f -n 1 >{} 2>&1 &", path.display()), &[])?;
+    poll_until(|| Ok(followed().contains("far shop: key ***")), followed)?;
+    hosts.paceline("alpha", &["resource", "move", "site", "gamma", "--keep", "--yes", "--wait"])?;
+    poll_until(|| Ok(["far shop: bye", "gamma shop: key ***"].iter().all(|it| followed().contains(it))), followed)?;
+    expect_all_lines(&followed(), "gamma")?;
+
+    expect(hosts, "alpha", "paceline resource create web systemd:nginx --yes && paceline wait", &[])?;
+    for line in ["paceline status || true", "paceline explain web"] {
+        println!("{}", expect(hosts, "beta", line, &["(exit-code); first error: ", "unknown directive \"lisen\""])?);
+    }
+    let report =
+        "cd /run; paceline report --since 10m --out report.tar.gz && tar -xzvOf report.tar.gz --wildcards '*.log' 2>&1";
+    expect(hosts, "beta", report, &["web@gamma.log", "lisen", "starts as a remote node", "request of root: run-job"])
+        .map(drop)
+}
+
+fn expect_all_lines(log: &str, node: &str) -> Result<(), String> {
+    let numbers = log.lines().filter_map(|line| line.split_once(&format!("{node} shop: "))?.1.parse::<u32>().ok());
+    if numbers.eq(1..=1500) { Ok(()) } else { Err(format!("lines of {node} are missing or repeated:\n{log}")) }
 }

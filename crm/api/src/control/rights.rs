@@ -1,6 +1,7 @@
 //! Roles of `[access]` that requests require, and the secrets hidden from users without full access.
 
 use super::{ControlRequest, ControlResponse, RebootAction};
+use crate::query::Query;
 use crate::{Attribute, AttributeTarget, ConfigBase, OverrideEdit};
 use config::{AccessRole, NodeId, is_secret, mask_line, mask_secrets};
 use serde_json::Value;
@@ -12,6 +13,8 @@ pub enum Right {
     Read,
     /// Change where and when resources run.
     Manage,
+    /// Read the logs of services and daemons, which may contain personal data.
+    Logs,
     /// Write a recording of the ring.
     Record,
     /// Change tickets, which can fence nodes or run a service at two sites.
@@ -32,9 +35,10 @@ pub enum Right {
 
 impl Right {
     /// All rights, lowest role first.
-    pub const ALL: [Right; 10] = [
+    pub const ALL: [Right; 11] = [
         Right::Read,
         Right::Manage,
+        Right::Logs,
         Right::Record,
         Right::Tickets,
         Right::Fence,
@@ -50,7 +54,7 @@ impl Right {
     pub fn role(self) -> AccessRole {
         match self {
             Right::Read => AccessRole::Viewer,
-            Right::Manage | Right::Record => AccessRole::Operator,
+            Right::Manage | Right::Logs | Right::Record => AccessRole::Operator,
             Right::Tickets
             | Right::Fence
             | Right::ForceQuorum
@@ -65,10 +69,11 @@ impl Right {
     #[must_use]
     pub fn description(self) -> &'static str {
         match self {
-            Right::Read => "see everything except secrets, and preview changes",
+            Right::Read => "see everything except secrets and logs, and preview changes",
             Right::Manage => {
                 "move, restart, enable and disable resources, run jobs, clean up failures, put nodes in standby or maintenance mode"
             }
+            Right::Logs => "read the logs of services and daemons",
             Right::Record => "record the ring",
             Right::Tickets => "grant, revoke, activate and suspend tickets",
             Right::Fence => "fence nodes, and confirm that they are off",
@@ -118,6 +123,7 @@ impl ControlRequest {
             | ControlRequest::RunJob { .. }
             | ControlRequest::SuspendJob { .. }
             | ControlRequest::ResetJob { .. } => Right::Manage,
+            ControlRequest::Query { query, .. } => query.required_right(),
             ControlRequest::RecordRing => Right::Record,
             ControlRequest::RunAgent { .. }
             | ControlRequest::SetAttribute { .. }
@@ -171,6 +177,8 @@ impl ControlRequest {
             ),
             ControlRequest::SetPrivateAttribute { node, name, .. }
             | ControlRequest::SetDampenedAttribute { node, name, .. } => may_set(node, name),
+            // The member checks that the resource is not hidden from this node.
+            ControlRequest::Query { query: Query::Log(log), .. } => log.resource.is_some(),
             // It may leave at any time.
             ControlRequest::DryRun { of } => {
                 matches!(&**of, ControlRequest::Leave { nodes, .. } if nodes.iter().eq([&remote.name]))

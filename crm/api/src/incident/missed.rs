@@ -6,6 +6,7 @@
 
 use super::{Incident, incidents};
 use crate::event::{Event, EventKind, IncidentId};
+use crate::query::encoded_size;
 use config::{NodeId, ResourceId};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -84,77 +85,35 @@ impl Presence {
     }
 }
 
-/// Message between two members.
-#[derive(Debug, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum IncidentMessage {
-    /// Content of an [`IncidentRequest`].
-    Request {
-        /// Sequence number.
-        number: u64,
-        /// Requested periods.
-        missed: Vec<Absence>,
-    },
-    /// Reply to a request.
-    Reply(IncidentReply),
-}
-
 /// Incidents that a member reports.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IncidentReply {
-    /// Sequence number of the request.
-    pub number: u64,
     /// Incidents in the requested periods, newest first.
     incidents: Vec<Incident>,
     /// Periods that the sender missed itself.
     missed: Vec<Absence>,
 }
 
-/// Encoded request or reply, with its receiver.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct AddressedMessage {
-    /// Receiver.
-    pub to: NodeId,
-    /// Encoded [`IncidentMessage`].
-    pub json: String,
-}
-
-/// Request of a member for the incidents in some periods.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct IncidentRequest {
-    /// Sender.
-    pub from: NodeId,
-    /// Sequence number among the requests of the sender.
-    pub number: u64,
-    /// Periods that the sender missed.
-    pub missed: Vec<Absence>,
-}
-
-impl IncidentRequest {
-    /// Returns the reply of a node that has these events, oldest first.
+impl IncidentReply {
+    /// Returns the incidents in the periods that a member has `missed`, from these events, oldest first.
     #[must_use]
-    pub fn reply(self, events: impl IntoIterator<Item = Event>) -> AddressedMessage {
+    pub fn new(missed: &[Absence], events: impl IntoIterator<Item = Event>) -> IncidentReply {
         let mut presence = Presence::default();
         let known = incidents(events.into_iter().inspect(|event| presence.record_event(event)));
-        let wanted = known.into_iter().rev().filter(|incident| self.missed.iter().any(|time| time.overlaps(incident)));
+        let wanted = known.into_iter().rev().filter(|incident| missed.iter().any(|time| time.overlaps(incident)));
         let mut room = MAX_REPLY_BYTES;
         let fitting = wanted.map_while(|mut incident| {
             room = room.checked_sub(truncate_incident(&mut incident, MAX_INCIDENT_BYTES.min(room)))?;
             Some(incident)
         });
-        let reply = IncidentReply { number: self.number, incidents: fitting.collect(), missed: presence.absences() };
-        AddressedMessage { to: self.from, json: encode(&IncidentMessage::Reply(reply)) }
+        IncidentReply { incidents: fitting.collect(), missed: presence.absences() }
     }
-}
-
-fn encode(value: &impl Serialize) -> String {
-    serde_json::to_string(value).expect("all keys are strings")
 }
 
 /// Omits steps until an incident has at most `limit` bytes, or no steps. Returns its size in bytes.
 fn truncate_incident(incident: &mut Incident, limit: usize) -> usize {
     loop {
-        let (size, kept) = (encode(incident).len(), incident.steps.len() / 2);
+        let (size, kept) = (encoded_size(incident), incident.steps.len() / 2);
         if size <= limit || incident.steps.is_empty() {
             return size;
         }
@@ -183,12 +142,11 @@ impl IncidentInquiry {
         IncidentInquiry { me, missed, silent: nodes, incidents: Vec::new(), received_bytes: 0 }
     }
 
-    /// Returns the request for a member, or `None` if the inquiry is complete.
-    pub fn request_for(&self, to: NodeId, number: u64) -> Option<AddressedMessage> {
+    /// Returns the periods to request from a member, or `None` if the inquiry is complete.
+    pub fn request_for(&self, to: &NodeId) -> Option<Vec<Absence>> {
         let is_useful = !self.missed.is_empty() && self.received_bytes <= MAX_RECEIVED_BYTES;
         // The client has the incidents of this node already.
-        let missed = if to == self.me { Vec::new() } else { self.missed.clone() };
-        is_useful.then(|| AddressedMessage { to, json: encode(&IncidentMessage::Request { number, missed }) })
+        is_useful.then(|| if *to == self.me { Vec::new() } else { self.missed.clone() })
     }
 
     /// Records a reply that had `size` bytes.
@@ -288,12 +246,9 @@ mod tests {
 
     /// Queries a member that has these events. Returns the number of incidents in its reply.
     fn query(inquiry: &mut IncidentInquiry, name: &str, events: Vec<Event>) -> Option<usize> {
-        let json = inquiry.request_for(node(name), 1)?.json;
-        let Ok(IncidentMessage::Request { number, missed }) = serde_json::from_str(&json) else { panic!("{json}") };
-        let json = IncidentRequest { from: node("beta"), number, missed }.reply(events).json;
-        let Ok(IncidentMessage::Reply(reply)) = serde_json::from_str(&json) else { panic!("{json}") };
-        let count = reply.incidents.len();
-        inquiry.record_reply(&node(name), reply, json.len());
+        let reply = IncidentReply::new(&inquiry.request_for(&node(name))?, events);
+        let (count, size) = (reply.incidents.len(), encoded_size(&reply));
+        inquiry.record_reply(&node(name), reply, size);
         Some(count)
     }
 
@@ -366,7 +321,7 @@ mod tests {
         query(&mut inquiry, "alpha", (1..=9).flat_map(|view| long(view * 10_000)).collect());
         assert!(inquiry.received_bytes <= MAX_REPLY_BYTES + 1000, "{}", inquiry.received_bytes);
         let incident = &inquiry.incidents[0];
-        assert!(encode(incident).len() <= MAX_INCIDENT_BYTES);
+        assert!(encoded_size(incident) <= MAX_INCIDENT_BYTES);
         assert_eq!((incident.id.0, incident.steps.len() + incident.more_steps), (90_000, 3000));
         assert!(!incident.steps.is_empty());
     }
@@ -374,10 +329,8 @@ mod tests {
     #[test]
     fn members_of_other_versions_read_the_same_words() {
         let missed = vec![Absence { from_ms: 1, to_ms: 2 }];
-        let request = IncidentMessage::Request { number: 7, missed: missed.clone() };
-        assert_eq!(encode(&request), r#"{"request":{"number":7,"missed":[{"from_ms":1,"to_ms":2}]}}"#);
-        let reply = IncidentRequest { from: node("beta"), number: 7, missed }.reply(kept(0, &[5])).json;
-        assert!(reply.starts_with(r#"{"reply":{"number":7,"incidents":[{"id":5,"wall_ms":5,"#), "{reply}");
-        assert!(reply.ends_with(r#"],"missed":[{"from_ms":0,"to_ms":100}]}}"#), "{reply}");
+        let reply = serde_json::to_string(&IncidentReply::new(&missed, kept(0, &[5]))).unwrap();
+        assert!(reply.starts_with(r#"{"incidents":[{"id":5,"wall_ms":5,"#), "{reply}");
+        assert!(reply.ends_with(r#"],"missed":[{"from_ms":0,"to_ms":100}]}"#), "{reply}");
     }
 }

@@ -1,10 +1,13 @@
 //! Connects the exchange of [missed incidents](api::incident::missed) to clients and to the ring.
 
+use super::node_queries::NodeQueries;
+use crate::node::Member;
 use crate::node::member::Answer;
-use crate::node::{Effect, Member};
+use crate::query::QueryId;
 use crate::shell::ClientId;
 use api::control::ControlResponse;
-use api::incident::missed::{IncidentInquiry, IncidentMessage, IncidentRequest};
+use api::incident::missed::{IncidentInquiry, IncidentReply};
+use api::query::Query;
 use config::NodeId;
 use std::time::{Duration, Instant};
 
@@ -15,8 +18,8 @@ const TOTAL_TIMEOUT: Duration = Duration::from_secs(4);
 /// Inquiries of this node. One runs at a time, for all clients that wait.
 #[derive(Debug, Default)]
 pub(crate) struct MissedIncidents {
-    /// Sequence number of the last request to a member.
-    number: u64,
+    /// Last query to a member.
+    last: Option<QueryId>,
     open: Option<OpenInquiry>,
 }
 
@@ -34,7 +37,7 @@ struct OpenInquiry {
 
 impl MissedIncidents {
     /// Handles the request of a client.
-    pub(crate) fn request(&mut self, member: &mut Member, now: Instant, client: ClientId) -> Answer {
+    pub(crate) fn request(&mut self, member: &Member, now: Instant, client: ClientId) -> Answer {
         let open = self.open.get_or_insert_with(|| {
             let nodes = member.cib().config.ring_nodes().map(|node| node.name.clone()).collect();
             let inquiry = IncidentInquiry::new(member.me.clone(), nodes);
@@ -44,23 +47,14 @@ impl MissedIncidents {
             OpenInquiry { inquiry, clients: Vec::new(), members, deadline: now, end: now + TOTAL_TIMEOUT }
         });
         open.clients.push(client);
-        self.expire(member, now);
         Ok(None)
     }
 
-    /// Handles a message to this node.
-    pub(crate) fn on_message(&mut self, member: &mut Member, now: Instant, from: NodeId, json: &str) {
-        match (serde_json::from_str(json), &mut self.open) {
-            (Ok(IncidentMessage::Request { number, missed }), _) => {
-                member.effects.push(Effect::ReadIncidents(IncidentRequest { from, number, missed }));
-            }
-            (Ok(IncidentMessage::Reply(reply)), Some(open)) if reply.number == self.number => {
-                open.inquiry.record_reply(&from, reply, json.len());
-                open.deadline = now;
-                self.expire(member, now);
-            }
-            // After a reply that is late or cannot be read, the client learns that its sender may know more.
-            _ => {}
+    /// Handles a reply that had `size` bytes. If it is late, the client learns that its sender may know more.
+    pub(crate) fn on_reply(&mut self, now: Instant, from: &NodeId, id: QueryId, reply: IncidentReply, size: usize) {
+        if let Some(open) = self.open.as_mut().filter(|_| self.last == Some(id)) {
+            open.inquiry.record_reply(from, reply, size);
+            open.deadline = now;
         }
     }
 
@@ -69,12 +63,11 @@ impl MissedIncidents {
     }
 
     /// Sends a request to the next member, or the result to the clients, if the wait for the last member has ended.
-    pub(crate) fn expire(&mut self, member: &mut Member, now: Instant) {
+    pub(crate) fn expire(&mut self, member: &mut Member, queries: &mut NodeQueries, now: Instant) {
         let Some(mut open) = self.open.take_if(|open| open.deadline <= now) else { return };
-        self.number += 1;
         let next = open.members.pop().filter(|_| now < open.end);
-        if let Some(request) = next.and_then(|node| open.inquiry.request_for(node, self.number)) {
-            member.controller.send_incidents(request);
+        if let Some((missed, node)) = next.and_then(|node| Some((open.inquiry.request_for(&node)?, node))) {
+            self.last = Some(queries.send(member, node, Query::Incidents(missed)));
             self.open = Some(OpenInquiry { deadline: open.end.min(now + MEMBER_TIMEOUT), ..open });
             return;
         }

@@ -226,6 +226,10 @@ impl RemoteNodes {
                     outputs.push(ControllerOutput::HostCheck(node, id, report));
                     Vec::new()
                 }
+                FromRemote::QueryReply(json) => {
+                    outputs.push(ControllerOutput::Query(node, json));
+                    Vec::new()
+                }
                 FromRemote::ClientGone(number) => self.remove_clients(|(of, its)| *of == node && *its == number),
             },
         }
@@ -273,8 +277,8 @@ impl RemoteNodes {
         let is_allowed = member.cib().config.nodes.get(node).is_some_and(|it| request.is_allowed_for_remote(it));
         if !is_allowed && !is_address_retry(member.cib(), node, request) {
             let message = format!(
-                "the remote node {node} may only read the status, request the permission to reboot, and set its own \
-                 attributes unless the cluster defines them"
+                "the remote node {node} may only read the status and logs of resources, request the permission to \
+                 reboot, and set its own attributes unless the cluster defines them"
             );
             return Some((Refusal::Forbidden, message));
         }

@@ -146,6 +146,9 @@ pub struct SchedulerResult {
     /// File that was planned, which will probably be applied next.
     #[serde(skip)]
     pub(crate) file: Option<ProposedFile>,
+    /// Request for a plan of the DC that has actions.
+    #[serde(skip)]
+    pub(crate) input: Option<Box<SchedulerRequest>>,
 }
 
 impl SchedulerRequest {
@@ -202,7 +205,12 @@ impl SchedulerRequest {
     #[must_use]
     pub fn refuse(&self, message: String, hint: &str) -> SchedulerResult {
         let refused = RefusedChange::new(Refusal::Unavailable, message, Some(hint));
-        SchedulerResult { number: self.number, content: ResultContent::Response(refusal_response(refused)), file: None }
+        SchedulerResult {
+            number: self.number,
+            content: ResultContent::Response(refusal_response(refused)),
+            file: None,
+            input: None,
+        }
     }
 
     /// Returns `true` if the cluster waits for the result, and not only a client.
@@ -211,10 +219,14 @@ impl SchedulerRequest {
         matches!(self.about, RequestSubject::Plan)
     }
 
-    /// Runs the scheduler. Takes long in a large cluster.
+    /// Returns the input of the scheduler, for `paceline explain`. Takes long in a large cluster.
     #[must_use]
-    pub fn process(self) -> SchedulerResult {
-        let situation = Situation {
+    pub fn scheduler_input(&self) -> impl Serialize + use<> {
+        self.situation().for_scheduler()
+    }
+
+    fn situation(&self) -> Situation<'_> {
+        Situation {
             cib: &self.cib,
             members: &self.members,
             dc: self.dc.as_ref(),
@@ -223,9 +235,17 @@ impl SchedulerRequest {
             waiting_for_nodes: self.waiting_for_nodes,
             is_cold_start: self.is_cold_start,
             looks_ahead: false,
-        };
+        }
+    }
+
+    /// Runs the scheduler. Takes long in a large cluster.
+    #[must_use]
+    pub fn process(mut self) -> SchedulerResult {
+        let is_for_dc = self.is_urgent();
+        let about = std::mem::replace(&mut self.about, RequestSubject::Plan);
+        let situation = self.situation();
         let mut file = None;
-        let content = match self.about {
+        let content = match about {
             RequestSubject::Plan => {
                 ResultContent::Schedule(plan_with_steps(&situation, Pace::Real).map_err(unsafe_refusal))
             }
@@ -254,7 +274,8 @@ impl SchedulerRequest {
                 ResultContent::Change(after.map(|after| CibChange::Reboots { before, after }))
             }
         };
-        SchedulerResult { number: self.number, content, file }
+        let is_decision = is_for_dc && matches!(&content, ResultContent::Schedule(Ok(it)) if !it.graph.is_empty());
+        SchedulerResult { number: self.number, content, file, input: is_decision.then(|| Box::new(self)) }
     }
 }
 

@@ -10,6 +10,8 @@ use crate::remote::RemoteInput;
 use crate::shell::{ClientId, Moment, StopKind};
 use api::control::{ControlRequest, ControlResponse};
 use api::event::{Event, EventKind};
+use api::incident::missed::IncidentReply;
+use api::query::{Query, QueryReply};
 use api::summary::ClusterActivity;
 use api::{Attribute, AttributeTarget, Founding, HostReport, JobRun};
 use bytes::Bytes;
@@ -498,11 +500,17 @@ impl Cluster {
             }
             Effect::Reply { client, response } => self.replies.push((name.clone(), client, response)),
             Effect::Event(event) => self.events.push((name.clone(), event)),
-            Effect::ReadIncidents(request) => {
+            Effect::KeepAudit(_) | Effect::KeepDecision(..) => {}
+            Effect::Query(task) => {
                 let own = self.events.iter().filter(|(node, _)| node == name);
-                let reply = request.reply(own.map(|(_, event)| event.clone()));
+                let reply = task.reply(Ok(match &task.query {
+                    Query::Incidents(missed) => {
+                        QueryReply::Incidents(IncidentReply::new(missed, own.map(|(_, event)| event.clone())))
+                    }
+                    _ => QueryReply::Log(Default::default()),
+                }));
                 if !self.unable.contains_key(name) {
-                    self.step(name, Input::IncidentsRead(reply));
+                    self.step(name, Input::QueryRead(reply));
                 }
             }
             Effect::CheckHost(id, needs, _) => {

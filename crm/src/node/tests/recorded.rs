@@ -330,6 +330,9 @@ fn record() -> String {
     let cancel =
         Message::CancelMonitor { ring: ring.clone(), node: node("alpha"), resource: resource("web"), interval };
     cluster.say(dc.as_str(), &cancel.encode().unwrap());
+    let record = r#"{"wall_ms":7,"node":"alpha","id":7,"user":"root","request":"apply","result":{"applied":7}}"#;
+    let audit = Message::Audit { ring: ring.clone(), record: serde_json::from_str(record).unwrap() };
+    cluster.say("alpha", &audit.encode().unwrap());
     cluster.say("alpha", &Message::Behind { ring: ring.clone() }.encode().unwrap());
     cluster.say("alpha", &Message::Exclude { ring, nodes: [gamma].into() }.encode().unwrap());
     while cluster.deliver() {}

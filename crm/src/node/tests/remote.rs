@@ -206,6 +206,9 @@ impl Cluster {
                 | RemoteEffect::Disarm
                 | RemoteEffect::CheckWatchdog(..)
                 | RemoteEffect::Log(_) => {}
+                // The error shows the test which secrets the node has received.
+                RemoteEffect::Query(task) => self
+                    .step_remote(name, RemoteInput::QueryRead(task.reply(Err(format!("{:?}", task.source.secrets))))),
                 RemoteEffect::CheckProgram => self.step_remote(name, RemoteInput::ProgramChecked(Ok(()))),
                 RemoteEffect::Reboot => self.step_remote(name, RemoteInput::Shutdown),
                 RemoteEffect::Stop(reason, kind) => {
@@ -232,7 +235,7 @@ pub(super) fn with_far() -> Cluster {
 }
 
 /// Like [`with_far`], with these tables instead of [`far`].
-fn with_tables(tables: &str) -> Cluster {
+pub(super) fn with_tables(tables: &str) -> Cluster {
     let web = service("web") + "prefer = { far = 100 }\n";
     let mut cluster = Cluster::new(THREE, &file(THREE, &format!("{tables}{web}{}", service("db"))));
     cluster.boot_remote("far");

@@ -56,6 +56,17 @@ struct ContainerState {
     exit_status: i32,
 }
 
+/// Returns the name of the container of a resource.
+pub(crate) fn container_name(prefix: &str, resource: &ResourceId) -> String {
+    // A colon precedes the number of an instance, but is not allowed in the name of a container.
+    format!("{prefix}{}", resource.as_str().replace(':', "."))
+}
+
+/// Returns `true` if a container writes to the journal. Other logs are deleted with the container at each stop.
+pub(super) fn logs_to_journal(container: &Container) -> bool {
+    !resource_agents::has_own_log_driver(container) && crate::journal::exists()
+}
+
 impl SharedState {
     /// Runs a command of the container engine.
     pub(super) async fn run_engine(
@@ -70,8 +81,7 @@ impl SharedState {
     }
 
     pub(super) fn container_name(&self, resource: &ResourceId) -> String {
-        // A colon precedes the number of an instance, but is not allowed in the name of a container.
-        format!("{}{}", self.options.prefix, resource.as_str().replace(':', "."))
+        container_name(&self.options.prefix, resource)
     }
 
     pub(super) async fn start_container(self: &Arc<SharedState>, task: &ServiceTask, container: &Container) -> Verdict {
@@ -86,6 +96,7 @@ impl SharedState {
         }
         let words = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect::<Vec<String>>();
         let mut args = words(&["run", "--detach", "--pull=never", "--restart=no", "--name", &name]);
+        args.extend(logs_to_journal(container).then(|| "--log-driver=journald".to_owned()));
         args.extend(container.published_ports().map(|port| format!("--publish={port}")));
         args.extend(container.mounts.iter().map(|mount| format!("--volume={mount}")));
         if container.is_replicated {

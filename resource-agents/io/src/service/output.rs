@@ -1,70 +1,85 @@
 //! Reads the last output of a failed service from the journal or from its container engine.
 
+use super::container::logs_to_journal;
 use super::{SharedState, program_directories};
+use crate::journal::{JournalReader, LogMask};
 use crate::process::run;
-use crate::secret::Secrets;
-use config::{Service, secrets_in_line};
-use resource_agents::{Exit, Invocation, LOG_LINES, ServiceTask, journal_filter, redact_values};
-use serde_json::Value;
+use config::{AgentRef, Service};
+use resource_agents::{Exit, Invocation, LOG_LINES, LogLine, LogSource, ServiceAction, ServiceTask, first_error};
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use tokio::time::timeout;
 
 /// Maximum delay of the report of a failure, and thus of the recovery.
 const READ_TIMEOUT: Duration = Duration::from_millis(200);
 
+/// Replaces [`READ_TIMEOUT`] after a failed start, which usually only the output explains.
+const START_READ_TIMEOUT: Duration = Duration::from_millis(900);
+
+/// Maximum number of entries that are searched for the first error.
+const SEARCHED_ENTRIES: usize = 100;
+
+/// Time before a failed check in which an error may be its cause.
+const CAUSE_TIME: Duration = Duration::from_secs(10);
+
+/// Output of a failed service, without secrets.
+#[derive(Default)]
+pub(super) struct LastOutput {
+    /// Last lines, each with its priority as a prefix such as `<3>`.
+    pub(super) text: String,
+    pub(super) first_error: Option<String>,
+}
+
 impl SharedState {
-    /// Returns standard output and standard error without secrets, or `None` if they cannot be read in time.
-    pub(super) async fn last_output(self: Arc<Self>, task: ServiceTask) -> Option<[String; 2]> {
+    /// Returns the output of a task that has failed after `elapsed`, or `None` if it cannot be read in time.
+    pub(super) async fn last_output(self: Arc<Self>, task: ServiceTask, elapsed: Duration) -> Option<LastOutput> {
+        let (limit, period) = match task.action {
+            ServiceAction::Start => (START_READ_TIMEOUT, elapsed),
+            ServiceAction::Stop => (READ_TIMEOUT, elapsed),
+            ServiceAction::Check => (READ_TIMEOUT, elapsed + CAUSE_TIME),
+        };
+        let since_ms = config::to_millis(SystemTime::now().duration_since(UNIX_EPOCH).ok()?.saturating_sub(period));
         // The report does not wait until a slow reader is killed.
-        let reading = tokio::spawn(async move { self.read_output(&task).await });
-        timeout(READ_TIMEOUT, reading).await.ok()?.ok()?
+        let reading = tokio::spawn(async move { self.read_output(&task, since_ms, limit).await });
+        timeout(limit, reading).await.ok()?.ok()?
     }
 
-    async fn read_output(&self, task: &ServiceTask) -> Option<[String; 2]> {
-        let (count, name) = (LOG_LINES.to_string(), self.container_name(&task.resource));
-        let (program, args) = match &task.service {
-            Service::Container(container) => (container.engine.as_str(), vec!["logs", "--tail", &count, &name]),
-            service => {
-                let [option, name] = journal_filter(&task.resource, service)?;
-                ("journalctl", vec![option, name, "-b", "-n", &count, "-ojson", "--output-fields=PRIORITY,MESSAGE"])
+    async fn read_output(&self, task: &ServiceTask, since_ms: u64, limit: Duration) -> Option<LastOutput> {
+        let mut source = LogSource::default();
+        source.add_service(&task.resource, &AgentRef::Service(task.service.clone()));
+        task.agent.iter().flat_map(|it| &it.env).for_each(|(name, value)| source.add_parameter(name, value));
+        let mask = LogMask::read(&source, Instant::now() + limit).await?;
+        // Each line, and whether it may be the cause.
+        let mut lines: Vec<(LogLine, bool)> = Vec::new();
+        match &task.service {
+            Service::Container(container) if !logs_to_journal(container) => {
+                let args = vec!["logs".to_owned(), format!("--tail={LOG_LINES}"), self.container_name(&task.resource)];
+                let reader = Invocation::new(container.engine.as_str(), args, limit);
+                let read = run(Invocation { search: program_directories(), ..reader }, &self.options.runner).await;
+                let read = Some(read).filter(|it| it.exit == Exit::Code(0))?;
+                let all = read.stdout.lines().map(|it| (6, it)).chain(read.stderr.lines().map(|it| (3, it)));
+                lines.extend(all.map(|(priority, it)| (mask.apply(priority, it), task.action == ServiceAction::Start)));
             }
-        };
-        let reader = Invocation::new(program, args.into_iter().map(str::to_owned).collect(), READ_TIMEOUT);
-        let read = run(Invocation { search: program_directories(), ..reader }, &self.options.runner).await;
-        let output = match task.service {
-            _ if read.exit != Exit::Code(0) => return None,
-            Service::Container(_) => [read.stdout, read.stderr],
-            _ => [read.stdout.lines().filter_map(format_entry).collect(), String::new()],
-        };
-        let secrets = secrets_of(task).await?;
-        // The output may contain only some lines of a secret.
-        Some(output.map(|text| redact_values(&text, secrets.iter().flat_map(|it| it.lines()))))
+            _ => {
+                let options = ["--boot".to_owned(), "--reverse".to_owned(), format!("--lines={SEARCHED_ENTRIES}")];
+                let mut reader = JournalReader::start(&source, &self.options.prefix, &options).ok()?;
+                while let Some(entry) = timeout(limit, reader.next_entry()).await.ok()?.ok()?
+                    && (entry.wall_ms >= since_ms || lines.len() < LOG_LINES)
+                {
+                    // The reason of the failure has the result of systemd already.
+                    let may_be_cause = entry.wall_ms >= since_ms && entry.tag != "systemd";
+                    lines.extend(entry.text.lines().rev().map(|it| (mask.apply(entry.priority, it), may_be_cause)));
+                }
+                lines.reverse();
+            }
+        }
+        // Engines mark all of standard error as errors, so only the words count there.
+        let lowest = if matches!(task.service, Service::Container(_)) { 4 } else { 0 };
+        let causes = lines.iter().filter(|(_, may_be_cause)| *may_be_cause);
+        let causes = Vec::from_iter(causes.map(|(it, _)| LogLine { priority: it.priority.max(lowest), ..it.clone() }));
+        Some(LastOutput {
+            text: lines.iter().map(|(it, _)| format!("<{}>{}\n", it.priority, it.text)).collect(),
+            first_error: first_error(&causes).map(|it| it.text.clone()),
+        })
     }
-}
-
-/// Returns the secrets that a service has received, or `None` if one of them cannot be read.
-async fn secrets_of(task: &ServiceTask) -> Option<Vec<String>> {
-    let (env, lines) = match &task.service {
-        Service::Program(it) => (&it.env, vec![&it.run]),
-        Service::Container(it) => (&it.env, it.run.iter().chain(&it.options).collect()),
-        Service::Unit(_) | Service::Address(_) => return Some(Vec::new()),
-    };
-    let values = Vec::from_iter(env.values().chain(task.agent.iter().flat_map(|it| it.env.values())));
-    let mut all = Secrets::last_used(values, Instant::now() + READ_TIMEOUT).await?;
-    all.extend(env.values().cloned());
-    let parts = Vec::from_iter(all.iter().chain(lines).flat_map(|it| secrets_in_line(it)).map(str::to_owned));
-    Some([all, parts].concat())
-}
-
-/// Converts an entry of the journal to lines that begin with its priority, such as `<3>`.
-fn format_entry(json: &str) -> Option<String> {
-    let mut entry: serde_json::Map<String, Value> = serde_json::from_str(json).ok()?;
-    let message = match entry.remove("MESSAGE")? {
-        Value::String(text) => text,
-        // A message with control characters is a list of bytes.
-        bytes => String::from_utf8_lossy(&serde_json::from_value::<Vec<u8>>(bytes).ok()?).into_owned(),
-    };
-    let priority = entry.get("PRIORITY").and_then(Value::as_str).unwrap_or("6");
-    Some(message.lines().map(|line| format!("<{priority}>{line}\n")).collect())
 }

@@ -6,6 +6,7 @@ use super::cgroup::ServiceGroup;
 use super::process_identity::ProcessIdentity;
 use super::record::ServiceRecord;
 use super::{SharedState, Verdict, lock, ok};
+use crate::journal;
 use crate::process::run;
 use crate::secret::Secrets;
 use config::{Program, ResourceId};
@@ -27,9 +28,6 @@ const SETTLE_TIME: Duration = Duration::from_millis(50);
 
 /// Time limit for reading the secrets in a program's environment, see [`Secrets::resolve_env`].
 const SECRET_TIMEOUT: Duration = Duration::from_secs(5);
-
-/// Socket through which the journal receives the output of services. `systemd-cat(1)` uses the same protocol.
-const JOURNAL_SOCKET: &str = "/run/systemd/journal/stdout";
 
 impl SharedState {
     pub(super) async fn start_program(self: &Arc<SharedState>, resource: &ResourceId, program: &Program) -> Verdict {
@@ -74,7 +72,7 @@ impl SharedState {
         sleep(SETTLE_TIME).await;
         let Some(end) = lock(&self.ends).get(resource).cloned() else { return ok() };
         self.end_group(resource, &note, Duration::ZERO).await;
-        (end.outcome, format!("the program ended immediately: {}; see: journalctl -t {resource}", end.how))
+        (end.outcome, format!("the program ended immediately: {}", end.how))
     }
 
     /// Waits for the end of a child in the background, and records and reports it.
@@ -228,9 +226,8 @@ fn spawn_program(
 
 /// Opens standard output and standard error for a program. The journal shows them under the name of the resource.
 fn connect_journal(resource: &ResourceId) -> io::Result<(OwnedFd, OwnedFd)> {
-    let mut stream = UnixStream::connect(JOURNAL_SOCKET)?;
-    // Name, unit, priority (6: info), prefixes of lines may set another priority, and no copies to other logs.
-    write!(stream, "{resource}\n\n6\n1\n0\n0\n0\n")?;
+    let mut stream = UnixStream::connect(journal::SOCKET)?;
+    stream.write_all(journal::stream_header(resource.as_str()).as_bytes())?;
     let out = OwnedFd::from(stream);
     Ok((out.try_clone()?, out))
 }

@@ -1,0 +1,154 @@
+//! Reads a page of a log, and masks its secrets. Logs are in the journal, unless the daemon writes its own to a file,
+//! as in a sandbox. That file then also gets the output of agents and jobs.
+
+use anyhow::{Context, Result};
+use api::query::{FOLLOW_TIME, LogEntry, LogPage, LogQuery, PAGE_BYTES, encoded_size};
+use nix::sys::stat::{SFlag, fstat};
+use resource_agents::{CallOutput, LogSource, LogWriter, single_line};
+use resource_agents_io::journal::{self, JournalReader, LogMask, RawEntry, TOO_LONG};
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom};
+use std::time::Duration;
+use tokio::time::{Instant, sleep, timeout_at};
+
+/// Time for which a page waits for further new entries after the first one.
+const GATHER_TIME: Duration = Duration::from_millis(200);
+
+/// Timeout for reading the secrets.
+const SECRET_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Number of bytes that are read from the end of a file, and the maximum length of an entry in it.
+const FILE_BYTES: u64 = 4 * 1024 * 1024;
+const ENTRY_BYTES: usize = 4096;
+
+/// Start of the lines with the output of a call in a file. The name follows.
+const OUTPUT_PREFIX: &str = "output of ";
+
+fn logs_to_file() -> bool {
+    fstat(io::stderr()).is_ok_and(|it| it.st_mode & SFlag::S_IFMT.bits() == SFlag::S_IFREG.bits())
+}
+
+/// Writes the output of an agent or job where [`read_page`] finds it.
+pub(crate) async fn write_output(output: &CallOutput) {
+    if journal::write(output).await.is_err() || logs_to_file() {
+        output.lines.iter().for_each(|line| tracing::info!("{OUTPUT_PREFIX}{}: {}", output.name, line.text));
+    }
+}
+
+/// Reads a page. `prefix` is that of container names.
+pub(crate) async fn read_page(source: &LogSource, query: &LogQuery, prefix: &str) -> Result<LogPage> {
+    let mut reader = Reader::start(source, query, prefix)?;
+    let (mut page, mut size, mut known_mask) = (LogPage::default(), 0, None);
+    let mut end = Instant::now() + FOLLOW_TIME;
+    while !page.is_full {
+        let entry = match timeout_at(end, reader.next_entry(source, query)).await {
+            Err(_) if query.follow => None,
+            read => read.ok().context("the journal is too slow")?.context("cannot read the log")?,
+        };
+        let Some(entry) = entry.filter(|it| query.follow || Some(it.wall_ms) >= query.period.since_ms) else { break };
+        if !query.period.contains(entry.wall_ms) || query.cursor.as_ref() == Some(&entry.cursor) {
+            continue;
+        }
+        // A node that has never run the service may lack its secrets.
+        if known_mask.is_none() {
+            known_mask = LogMask::read(source, (Instant::now() + SECRET_TIMEOUT).into_std()).await;
+            end = if query.follow { Instant::now() + GATHER_TIME } else { end };
+        }
+        let mask = known_mask.as_ref().context("the log is not shown: a secret that it may contain cannot be read")?;
+        let RawEntry { cursor, wall_ms, tag, priority, text } = entry;
+        let entry = LogEntry { wall_ms, tag: single_line(&tag), priority, text: mask.apply(priority, &text).text };
+        size += encoded_size(&entry);
+        page.entries.push(entry);
+        page.first.get_or_insert_with(|| cursor.clone());
+        (page.last, page.is_full) = (Some(cursor), size >= PAGE_BYTES);
+    }
+    Ok(page)
+}
+
+enum Reader {
+    Journal(JournalReader),
+    /// Entries of the file that were read, the next one last, and the offset after them.
+    File(Vec<RawEntry>, u64),
+    Empty,
+}
+
+impl Reader {
+    fn start(source: &LogSource, query: &LogQuery, prefix: &str) -> Result<Reader> {
+        let is_in_file = |it: &LogWriter| matches!(it, LogWriter::Daemon | LogWriter::Calls(_));
+        if source.writers.is_empty() {
+            return Ok(Reader::Empty);
+        }
+        if logs_to_file()
+            && source.writers.iter().any(is_in_file)
+            && (source.writers.iter().all(is_in_file) || !journal::exists())
+        {
+            let cursor = query.cursor.as_deref().map(str::parse).transpose().context("invalid cursor")?;
+            let mut offset = cursor.filter(|_| query.follow).unwrap_or(0);
+            let entries = if query.follow { Vec::new() } else { read_file(source, &mut offset, cursor)? };
+            return Ok(Reader::File(entries, offset));
+        }
+        anyhow::ensure!(journal::exists(), "the output is not kept, because the host has no systemd journal");
+        // With a filter, `--after-cursor` of some releases skips an entry.
+        let position = match (&query.cursor, query.follow) {
+            (Some(cursor), _) => Some(format!("--cursor={cursor}")),
+            (None, true) => query.period.since_ms.map(|it| format!("--since=@{}", it / 1000)),
+            (None, false) => query.period.until_ms.map(|it| format!("--until=@{}", it / 1000 + 1)),
+        };
+        let direction = if query.follow { "--follow" } else { "--reverse" };
+        let options = Vec::from_iter([direction, "--no-tail"].map(str::to_owned).into_iter().chain(position));
+        Ok(Reader::Journal(JournalReader::start(source, prefix, &options).context("cannot run journalctl")?))
+    }
+
+    async fn next_entry(&mut self, source: &LogSource, query: &LogQuery) -> io::Result<Option<RawEntry>> {
+        match self {
+            Reader::Journal(journal) => journal.next_entry().await,
+            Reader::File(entries, offset) => {
+                while entries.is_empty() && query.follow {
+                    sleep(GATHER_TIME).await;
+                    entries.extend(read_file(source, offset, None)?.into_iter().rev());
+                }
+                Ok(entries.pop())
+            }
+            Reader::Empty if query.follow => std::future::pending().await,
+            Reader::Empty => Ok(None),
+        }
+    }
+}
+
+/// Returns the last entries of the daemon's file between `offset` and `end`, and advances `offset`.
+fn read_file(source: &LogSource, offset: &mut u64, end: Option<u64>) -> io::Result<Vec<RawEntry>> {
+    let mut file = File::open("/proc/self/fd/2")?;
+    let size = file.metadata()?.len();
+    *offset = file.seek(SeekFrom::Start(size.saturating_sub(FILE_BYTES).max(*offset)))?;
+    let mut reader = BufReader::new(file.take(end.unwrap_or(size).saturating_sub(*offset)));
+    let (mut entries, mut line) = (Vec::new(), Vec::new());
+    while reader.read_until(b'\n', &mut line)? > 0 && line.ends_with(b"\n") {
+        entries.extend(parse_line(source, *offset, &String::from_utf8_lossy(&line)));
+        *offset += line.len() as u64;
+        line.clear();
+    }
+    Ok(entries)
+}
+
+/// Parses a line with time, level and text, if it belongs to the source.
+fn parse_line(source: &LogSource, offset: u64, line: &str) -> Option<RawEntry> {
+    let (time, rest) = line.split_once(' ')?;
+    let (level, text) = rest.trim_start().split_once(' ')?;
+    let (tag, text) = if source.writers.contains(&LogWriter::Daemon) {
+        ("pacelined", text)
+    } else {
+        let call = text.strip_prefix(OUTPUT_PREFIX)?.split_once(": ");
+        call.filter(|(name, _)| source.writers.contains(&LogWriter::Calls((*name).to_owned())))?
+    };
+    Some(RawEntry {
+        cursor: offset.to_string(),
+        wall_ms: time.parse::<jiff::Timestamp>().ok()?.as_millisecond().try_into().ok()?,
+        tag: tag.to_owned(),
+        priority: match level {
+            "ERROR" => 3,
+            "WARN" => 4,
+            _ => 6,
+        },
+        text: if text.len() <= ENTRY_BYTES { text } else { TOO_LONG }.to_owned(),
+    })
+}

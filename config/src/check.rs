@@ -17,6 +17,7 @@ mod quorum;
 mod reference;
 mod reserved;
 mod rule_name;
+mod spread;
 mod stickiness;
 mod together;
 mod wiring;
@@ -66,4 +67,5 @@ pub(crate) fn check(config: &Config, spots: &Positions, report: &mut Report<'_>)
     check.check_colocations();
     check.check_placement();
     check.check_stickiness();
+    check.check_spread();
 }

@@ -111,9 +111,7 @@ impl OptionTable {
             let mut others = [&CLUSTER, &QUORUM].into_iter().filter(|_| matches!(self, OptionTable::Properties));
             let header = others.find(|it| it.all().any(|option| option.name == name)).map_or("", |it| it.header);
             let hint = match nearest_name(name, names.iter().copied().chain(peers)) {
-                _ if !header.is_empty() => format!(
-                    "set it in {header} of the cluster file: paceline config draft FILE; then: paceline apply FILE"
-                ),
+                _ if !header.is_empty() => format!("set it in {header} of the cluster file: paceline config edit"),
                 Some(meant) => format!("did you mean {meant}?"),
                 None => format!("valid names: {}", names.join(", ")),
             };

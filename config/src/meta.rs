@@ -23,6 +23,8 @@ options! {
         migration_threshold: Score = "migration-threshold",
         /// `failure-timeout`: time after which old failures are cleared; zero: never.
         failure_timeout: Duration = "failure-timeout",
+        /// `tolerated-failures`: number of monitors in a row that may fail without a recovery.
+        tolerated_failures: i64 = "tolerated-failures",
         /// `critical`: `false` if the resource must not move the resources that it is colocated with.
         critical: bool = "critical",
         /// `requires`: conditions for starting the resource.
@@ -53,6 +55,8 @@ options! {
         min_healthy_time: Duration = "min-healthy-time",
         /// `on-failure`: reaction if an instance fails while a change restarts the clone.
         on_failure: RollOutFailure = "on-failure",
+        /// `spread`: node attribute over whose values the instances are distributed.
+        spread: String = "spread",
         /// `globally-unique`: `true` if each instance of the clone is a separate service.
         globally_unique: bool = "globally-unique",
         /// `interleave`: `true` if orders and colocations with another clone apply per node.

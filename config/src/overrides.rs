@@ -30,6 +30,26 @@ pub struct Overrides {
     /// Tickets granted to this site: `paceline ticket grant TICKET`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub tickets: BTreeMap<String, Ticket>,
+    /// Remaining moves of `paceline resource rebalance`. The first one is in progress.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub rebalance: Vec<PlannedMove>,
+}
+
+/// One move of a rebalance.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, schemars::JsonSchema)]
+pub struct PlannedMove {
+    /// Name of a top-level resource. For a numbered instance, its first primitive with the number.
+    pub resource: ResourceId,
+    /// Node that the resource or instance leaves.
+    pub from: NodeId,
+    /// Destination node.
+    pub to: NodeId,
+}
+
+impl std::fmt::Display for PlannedMove {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "{} from {} to {}", self.resource, self.from, self.to)
+    }
 }
 
 /// A ticket that was granted to this site.

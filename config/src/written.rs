@@ -118,7 +118,23 @@ impl Configuration {
         let rules = self.constraints.locations.iter().flat_map(Location::rules);
         let scores = rules.filter_map(|it| if let RuleScore::Attribute(name) = &it.score { Some(name) } else { None });
         let compared = self.constraints.colocations.iter().flat_map(|it| &it.node_attribute);
-        tested.chain(scores).chain(compared).cloned().collect()
+        let spread = self.resources.iter().flat_map(|it| self.spread_attributes(it));
+        tested.chain(scores).chain(compared).cloned().chain(spread).collect()
+    }
+
+    /// Returns the values that `spread` of a clone may have; none for other resources.
+    #[must_use]
+    pub fn spread_attributes(&self, resource: &Resource) -> Vec<String> {
+        if !matches!(resource.kind, ResourceKind::Clone(_)) {
+            return Vec::new();
+        }
+        possible_values(self, &[resource], |it| it.spread.clone()).into_iter().flatten().collect()
+    }
+
+    /// Returns the members of a tag, or the name itself if it is no tag.
+    #[must_use]
+    pub fn expand_tag(&self, name: &str) -> Vec<String> {
+        self.tags.iter().find(|tag| tag.id == name).map_or_else(|| vec![name.to_owned()], |tag| tag.members.clone())
     }
 
     /// Returns every name that a constraint can use: all kinds of resources with their contents, templates, and tags.

@@ -172,7 +172,7 @@ mod tests {
         };
         let (look, restart, leave) = (
             ControlRequest::Status,
-            ControlRequest::Restart { resource: config::ResourceId::new("web").unwrap() },
+            ControlRequest::Restart { resource: config::ResourceId::new("web").unwrap().into() },
             ControlRequest::Override {
                 edit: OverrideEdit::Ticket { ticket: "t".to_owned(), edit: TicketEdit::Revoke },
             },

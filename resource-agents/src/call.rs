@@ -203,6 +203,7 @@ mod tests {
             node: NodeId::new("alpha").unwrap(),
             expect: Outcome::Ok,
             is_recovery: false,
+            tolerated_failures: None,
             meta: std::collections::BTreeMap::new(),
         }
     }

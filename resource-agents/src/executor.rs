@@ -439,7 +439,11 @@ impl Executor {
     ) {
         let Some(monitor) = self.queues.open(&operation.resource).monitors.get_mut(&interval) else { return };
         let order = monitor.order.take();
-        let changed = monitor.last.replace(verdict.0) != Some(verdict.0);
+        let tolerated = monitor.tolerate(&verdict);
+        let changed = monitor.last != Some(verdict.0);
+        // The result after a tolerated failure is always reported.
+        monitor.last = tolerated.is_none().then_some(verdict.0);
+        let verdict = tolerated.unwrap_or(verdict);
         monitor.schedule_next(now, interval);
         if order.is_some() || changed {
             self.report_outcome(order, operation, verdict, elapsed, out);

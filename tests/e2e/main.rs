@@ -35,7 +35,7 @@ use postgresql::{faults, guide};
 use random::{chaos, drawn};
 use services::{
     agent_calls, agents, broker, calls, database, drbd, jobs, network_managers as managers, ocf_contract, ownership,
-    planned_work, renamed, replicas, replication, site, systemd,
+    planned_work, racks, renamed, replicas, replication, site, systemd,
 };
 use std::process::ExitCode;
 
@@ -225,6 +225,10 @@ fn untimed_tests() -> Vec<Test> {
         ("edit: every command in docs/pcs.md", Needs::Nothing, pcs::every_command),
         ("edit: single commands change the running cluster", Needs::Nothing, edit::commands),
         ("edit: concurrent changes", Needs::Nothing, edit::at_one_time),
+        ("edit: in an editor", Needs::Nothing, edit::in_editor),
+        ("edit: several resources and tags", Needs::Nothing, edit::several_resources),
+        ("racks: loss and rebalance", Needs::Nothing, racks::loss_and_rebalance),
+        ("monitors: tolerated failures", Needs::Nothing, operator::tolerated_failures),
         ("operator: the history of a power cut", Needs::Nothing, operator::history),
         ("incident: reported by a node that was off", Needs::Nothing, incident::reported_by_a_node_that_was_off),
         ("operator: a fencing confirmed by hand", Needs::Nothing, operator::confirmed_by_hand),

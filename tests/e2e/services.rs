@@ -12,6 +12,7 @@ pub mod ocf_contract;
 pub mod output;
 pub mod ownership;
 pub mod planned_work;
+pub mod racks;
 pub mod renamed;
 pub mod replicas;
 pub mod replication;

@@ -232,7 +232,7 @@ impl World {
                 let text = self.drawn.as_ref().map(|drawn| drawn.text().to_owned()).unwrap_or_default();
                 request(ControlRequest::apply(text, None))
             }
-            Step::Restart(name) => request(ControlRequest::Restart { resource: resource(&name) }),
+            Step::Restart(name) => request(ControlRequest::Restart { resource: resource(&name).into() }),
             Step::Disable(name, disables) => {
                 let role = disables.then_some(TargetRole::Stopped);
                 change(OverrideEdit::TargetRole { resource: resource(&name), role })

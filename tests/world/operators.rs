@@ -222,7 +222,7 @@ impl World {
                 (RequestKind::Override, ControlRequest::Override { edit })
             }
             15..=16 => (RequestKind::Other, ControlRequest::Cleanup { resource: None, node: None }),
-            17 => (RequestKind::Other, ControlRequest::Restart { resource: resource_id(some) }),
+            17 => (RequestKind::Other, ControlRequest::Restart { resource: resource_id(some).into() }),
             18 => (RequestKind::Leave, ControlRequest::Shutdown),
             _ => self.draw_fencing_confirmation(one),
         }

@@ -95,7 +95,9 @@ fn test_alert(name: &str, how: RunOptions, context: &Context<'_>) -> Result<(), 
     }
     let mut failed = Vec::new();
     for recipient in recipients {
-        let call = api::alert::alert_invocation(alert, recipient, &variables, &fence_directories());
+        let mut call = api::alert::alert_invocation(alert, recipient, &variables, &fence_directories());
+        // The operator waits for the first error.
+        call.env.remove(api::alert::RETRY_VARIABLE);
         let finished = scan::run_blocking(call).map_err(|error| Failure::refused(error.to_string()))?;
         let to = match url_secret(recipient) {
             _ if recipient.is_empty() => String::new(),

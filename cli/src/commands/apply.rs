@@ -41,17 +41,20 @@ pub(crate) struct Args {
 }
 
 /// Options for applying a cluster file.
-#[derive(clap::Args, Debug)]
-pub(super) struct ApplyOptions {
+#[derive(clap::Args, Clone, Copy, Debug)]
+pub(crate) struct ApplyOptions {
+    /// `true` to show the plan, and to ask before any change.
+    #[arg(skip)]
+    pub(super) shows_plan: bool,
     #[command(flatten)]
-    run: RunOptions,
+    pub(super) run: RunOptions,
     /// Skip the checks of agents, installed software and new fence devices; disable members of groups even if other
     /// members stop with them
     #[arg(long)]
     force: bool,
     /// Print the differences, the actions and the new revision as JSON
     #[arg(long)]
-    json: bool,
+    pub(super) json: bool,
 }
 
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
@@ -120,7 +123,7 @@ pub(super) fn apply_file(
             }));
         }
     };
-    if dry_run && !how.json {
+    if dry_run && !how.json || how.shows_plan {
         context.output.print(&format_plan(&plan.differences, &plan.preview, &plan.stopped, context.output.paint));
     }
     if let Some(expected) = expected {
@@ -142,6 +145,9 @@ pub(super) fn apply_file(
         return Ok(());
     }
     if !yes {
+        if how.shows_plan {
+            Subject::of_daemon(&mut client)?.confirm("", "nothing was changed")?;
+        }
         confirm_removals(&mut client, config)?;
     }
     outage::report_outages(outages, context);
@@ -150,7 +156,10 @@ pub(super) fn apply_file(
     print_json(done.revision, done.changed, done.only_copy);
     file.renew_draft(done.revision, &text, context.output);
     if done.changed {
-        plan.differences.iter().for_each(|difference| context.output.print(&wrap("  ", difference)));
+        plan.differences
+            .iter()
+            .filter(|_| !how.shows_plan)
+            .for_each(|difference| context.output.print(&wrap("  ", difference)));
         context.output.line(&format!(
             "{} is active as configuration {}, and {}",
             file.shown,

@@ -1,5 +1,5 @@
 //! `paceline check [FILE]`: shows where resources run in the running cluster or with a cluster file, and the effect of
-//! losing each node.
+//! losing each node, and all nodes with each value of a `spread` attribute.
 
 use super::Context;
 use super::source::{assume_promotion, now_ms, running_situation, set_file_name};
@@ -8,15 +8,15 @@ use crate::failure::Failure;
 use crate::output::Style;
 use crate::render::text::wrap;
 use api::format_count;
-use config::Config;
+use config::{Config, NodeId};
 use membership::Electorate;
 use scheduler::check::{Finding, findings, missing_resources, with_ideal_attributes};
 use scheduler::facts;
-use scheduler::loss::{EffectKind, Loss, simulate_losses, simulate_until_idle};
+use scheduler::loss::{EffectKind, Loss, simulate_loss, simulate_losses, simulate_until_idle};
 use scheduler::outcome::{Outcome, ResourceOutcome};
 use scheduler::role::Role;
 use scheduler::situation::Situation;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 #[derive(clap::Args, Debug)]
@@ -40,11 +40,13 @@ struct CheckedCluster {
     title: &'static str,
     /// Resources that should run now but do not. Empty for a cluster file, where the findings include them.
     missing: Vec<Finding>,
+    /// Vote-only nodes that are online. The scheduler does not know their state.
+    voters: BTreeSet<NodeId>,
 }
 
 /// Returns the exit status: 1 if the output marks a problem.
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
-    let CheckedCluster { config, rest, title, missing } = match &args.file {
+    let CheckedCluster { config, rest, title, missing, voters } = match &args.file {
         Some(file) => cluster_of_file(file, context)?,
         None => running_cluster(context)?,
     };
@@ -56,10 +58,15 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
     found.extend(import::find_stack_clients(&config.written).into_iter().map(|(_, reason)| reason));
     let electorate = Electorate::from_config(&config);
     // An arbiter votes for the remaining nodes.
-    let may_act = |left: &BTreeSet<&str>| electorate.can_continue(|node| left.contains(node.as_str()), true);
+    let may_act = |left: &BTreeSet<&str>| {
+        electorate.can_continue(|node| left.contains(node.as_str()) || voters.contains(node), true)
+    };
     let mut lost = Vec::new();
     for size in 1..=usize::from(args.losses) {
         lost.extend(simulate_losses(&rest, size, &may_act));
+    }
+    if args.losses > 0 {
+        lost.extend(simulate_domain_losses(&config, &rest, &voters));
     }
     if args.json {
         context.output.json(&serde_json::json!({ "missing": missing, "findings": found, "losses": lost }));
@@ -83,6 +90,26 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<u8, Failure> {
     Ok(u8::from(stops || !missing.is_empty() || !found.is_empty()))
 }
 
+/// Simulates the loss of all nodes that have the same value of an attribute which `spread` names.
+fn simulate_domain_losses(config: &Config, rest: &Situation, voters: &BTreeSet<NodeId>) -> Vec<Loss> {
+    let (written, facts) = (&config.written, facts::read(rest));
+    let online = facts.nodes.iter().filter(|it| it.online).map(|it| (it.name.as_str(), &it.attributes));
+    let online = BTreeMap::from_iter(online.chain(voters.iter().map(|it| (it.as_str(), &config.nodes[it].attributes))));
+    let mut domains: BTreeMap<(String, String), Vec<&str>> = BTreeMap::new();
+    for name in BTreeSet::from_iter(written.resources.iter().flat_map(|it| written.spread_attributes(it))) {
+        for (node, value) in online.iter().filter_map(|(node, attributes)| Some((node, attributes.get(&name)?))) {
+            domains.entry((name.clone(), value.clone())).or_default().push(node);
+        }
+    }
+    let (before, electorate) = (Outcome::from_facts(&facts), Electorate::from_config(config));
+    let simulate = |(domain, lost): (_, Vec<&str>)| {
+        let is_left = |node: &NodeId| online.contains_key(node.as_str()) && !lost.contains(&node.as_str());
+        let quorate = rest.quorate && electorate.can_continue(is_left, true);
+        Loss { domain: Some(domain), ..simulate_loss(rest, &before, &lost, quorate) }
+    };
+    domains.into_iter().map(simulate).collect()
+}
+
 /// Returns the cluster that a file describes, with all nodes online.
 fn cluster_of_file(file: &Path, context: &Context<'_>) -> Result<CheckedCluster, Failure> {
     let mut config = ClusterFile::read(file)?.check(context.output)?.clone();
@@ -91,7 +118,8 @@ fn cluster_of_file(file: &Path, context: &Context<'_>) -> Result<CheckedCluster,
     let started =
         with_ideal_attributes(&assume_promotion(&Situation::just_started(config.written.clone(), now), context));
     let rest = simulate_until_idle(&started).ok_or_else(|| never_idle_failure("the cluster of this file"))?;
-    Ok(CheckedCluster { config, rest, title: "With all nodes", missing: Vec::new() })
+    let voters = vote_only_nodes(&config);
+    Ok(CheckedCluster { config, rest, voters, title: "With all nodes", missing: Vec::new() })
 }
 
 /// Returns the running cluster as the connected daemon sees it: offline nodes stay offline.
@@ -103,7 +131,16 @@ fn running_cluster(context: &Context<'_>) -> Result<CheckedCluster, Failure> {
     let rest = simulate_until_idle(&assume_promotion(&situation, context))
         .ok_or_else(|| never_idle_failure("the running cluster"))?;
     let missing = missing_resources(&rest);
-    Ok(CheckedCluster { config, rest, title: "Present nodes, when the cluster is idle", missing })
+    let mut voters = vote_only_nodes(&config);
+    if !voters.is_empty() {
+        let nodes = client.request_status()?.nodes;
+        voters.retain(|name| nodes.iter().any(|it| it.name == *name && it.state.is_member()));
+    }
+    Ok(CheckedCluster { config, rest, voters, title: "Present nodes, when the cluster is idle", missing })
+}
+
+fn vote_only_nodes(config: &Config) -> BTreeSet<NodeId> {
+    config.nodes.values().filter(|it| it.is_vote_only()).map(|it| it.name.clone()).collect()
 }
 
 fn never_idle_failure(what: &str) -> Failure {
@@ -132,7 +169,11 @@ fn placement(outcome: &Outcome) -> String {
 }
 
 fn format_loss(loss: &Loss, context: &Context<'_>) -> String {
-    let mut text = format!("\n{}", format_heading(&format!("Without {}", loss.nodes.join(" and ")), context));
+    let lost = match &loss.domain {
+        Some((name, value)) => format!("{name} {value} ({})", loss.nodes.join(", ")),
+        None => loss.nodes.join(" and "),
+    };
+    let mut text = format!("\n{}", format_heading(&format!("Without {lost}"), context));
     if !loss.quorate {
         text.push_str("  the remaining nodes have no quorum\n");
     }

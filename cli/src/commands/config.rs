@@ -1,5 +1,6 @@
 //! `paceline config`: the active configuration, earlier ones, and conversion of a CIB from Pacemaker.
 
+mod editor;
 mod history;
 
 pub(super) use history::expect_unchanged;
@@ -8,7 +9,7 @@ use super::Context;
 use super::new_file::{confirm_path, write_atomically};
 use super::run_options::{RunOptions, always_waits};
 use super::source::{cib_failure, read_text};
-use crate::client::REPLY_TIMEOUT;
+use crate::client::{Client, REPLY_TIMEOUT};
 use crate::draft;
 use crate::failure::Failure;
 use crate::installed::remove_unknown_parameters;
@@ -29,6 +30,10 @@ pub(crate) enum ConfigCommand {
         #[arg(long)]
         json: bool,
     },
+    /// Edit the active configuration in `$VISUAL` or `$EDITOR`, see the plan, and apply it
+    ///
+    /// An edit that is not applied stays in a file, for `paceline apply`.
+    Edit(super::apply::ApplyOptions),
     /// Write the active configuration to a file, to be edited and applied
     ///
     /// The file contains its revision: `paceline apply` refuses it if the cluster file was changed in the meantime, and
@@ -66,6 +71,7 @@ pub(crate) fn run(command: &ConfigCommand, context: &Context<'_>) -> Result<(), 
     match command {
         ConfigCommand::Show { json, revision } => show_config(*revision, *json, context),
         ConfigCommand::Draft { file, how } => write_draft(file, *how, context),
+        ConfigCommand::Edit(how) => editor::run(*how, context),
         ConfigCommand::Log(args) => history::show_log(args, context),
         ConfigCommand::Diff(args) => history::show_diff(args, context),
         ConfigCommand::Restore(args) => history::restore_version(args, context),
@@ -81,15 +87,20 @@ fn show_config(revision: Option<Revision>, json: bool, context: &Context<'_>) ->
     Ok(())
 }
 
-fn write_draft(path: &Path, how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
-    let mut client = context.connect()?;
+/// Returns the active configuration as a draft, and its revision.
+fn request_draft(client: &mut Client) -> Result<(String, Revision), Failure> {
     let (text, base) = client.request_config_text()?;
     let revision = base.revision();
     if ::config::is_masked(&text) {
         return Err(Failure::refused("no draft was written: its passwords would be masked")
             .hint("connect to the cluster as an admin, not to a report"));
     }
-    let text = draft::add_base(&text, revision, &text);
+    Ok((draft::add_base(&text, revision, &text), revision))
+}
+
+fn write_draft(path: &Path, how: RunOptions, context: &Context<'_>) -> Result<(), Failure> {
+    let mut client = context.connect()?;
+    let (text, revision) = request_draft(&mut client)?;
     if path == Path::new("-") {
         context.output.print(&text);
         return Ok(());

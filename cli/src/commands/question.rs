@@ -16,6 +16,15 @@ pub(super) fn host_name() -> String {
     std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default().trim().to_owned()
 }
 
+/// Returns `true` if the user agrees to a step that changes nothing; `false` without a terminal.
+pub(super) fn wants_to(question: &str) -> bool {
+    stdin().is_terminal() && {
+        print_error_text(&format!("{question} [Y/n] "));
+        let answer = stdin().lines().next().and_then(Result::ok);
+        answer.is_some_and(|it| matches!(it.trim().to_ascii_lowercase().as_str(), "" | "y" | "yes"))
+    }
+}
+
 /// Host and cluster that a question is about.
 pub(super) struct Subject {
     pub(super) host: String,

@@ -2,6 +2,7 @@
 //! the cluster file are in `resource/change.rs`.
 
 mod change;
+mod rebalance;
 
 use super::edit::{EditOptions, edit_config};
 use super::run_options::{RunOptions, always_waits, never_asks};
@@ -11,12 +12,13 @@ use crate::client::Client;
 use crate::failure::Failure;
 use crate::render;
 use crate::render::time::Clock;
-use api::OverrideEdit;
 use api::control::{CallReport, ControlRequest, ControlResponse, PreviewCommand};
 use api::summary::{ResourceSummary, Summary};
-use config::{NodeId, OperationName, ResourceId, TargetRole};
+use api::{OverrideEdit, ResourceList, join_names};
+use config::{Config, NodeId, OperationName, ResourceId, TargetRole};
 use config_edit::FileChange;
 use resource_agents::Outcome;
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -62,13 +64,23 @@ pub(crate) enum RunningCommand {
     },
     /// Remove all moves and bans of a resource
     Clear(Args),
-    /// Restart a resource
+    /// Move services back to repaired nodes, and restore their spread
     ///
-    /// Resources that depend on it also restart.
-    Restart(Args),
-    /// Enable a resource, so that the cluster starts it
+    /// Shows the moves and asks. The cluster makes them one after the other, and keeps no constraint. Only a mandatory
+    /// stickiness prevents a move.
+    Rebalance(rebalance::Args),
+    /// Restart resources
+    ///
+    /// Resources that depend on them also restart. If one cannot be restarted, none is.
+    Restart {
+        #[command(flatten)]
+        names: Names,
+        #[command(flatten)]
+        how: RunOptions,
+    },
+    /// Enable resources, so that the cluster starts them
     Enable(RoleArgs),
-    /// Stop a resource and keep it stopped
+    /// Stop resources and keep them stopped
     Disable {
         #[command(flatten)]
         args: RoleArgs,
@@ -128,9 +140,28 @@ pub(crate) struct Args {
 }
 
 #[derive(clap::Args, Debug)]
+pub(crate) struct Names {
+    /// Resources, groups or tags
+    #[arg(required = true, value_name = "RESOURCE")]
+    resources: Vec<ResourceId>,
+}
+
+impl Names {
+    fn words(&self) -> Vec<String> {
+        self.resources.iter().map(ToString::to_string).collect()
+    }
+
+    /// Returns each resource once, with the members of tags.
+    fn resolve(&self, config: &Config) -> Vec<ResourceId> {
+        let all = self.resources.iter().flat_map(|it| config.written.expand_tag(it.as_str()));
+        Vec::from_iter(BTreeSet::from_iter(all.filter_map(|it| ResourceId::try_from(it).ok())))
+    }
+}
+
+#[derive(clap::Args, Debug)]
 pub(crate) struct RoleArgs {
-    /// Resource or group
-    resource: ResourceId,
+    #[command(flatten)]
+    names: Names,
     /// Change only `target-role` in this cluster file
     #[arg(short, long, value_name = "FILE", conflicts_with = "wait")]
     file: Option<PathBuf>,
@@ -160,16 +191,14 @@ impl RunOptions {
             let preview = outage::confirm_command(client, intent.clone(), self.yes, context)?;
             let named = requested_names(request, client);
             // Few people expect that the later members of a group stop with a disabled one.
-            if let PreviewCommand::Override(OverrideEdit::TargetRole { resource, role: Some(TargetRole::Stopped) }) =
-                &intent
-                && let Some(group) = client.request_config()?.group_of(resource)
-            {
-                outage::confirm_others(
-                    client,
-                    &preview,
-                    |it| named.iter().any(|name| name == it) || group.chain(it).is_none(),
-                    self.yes,
-                )?;
+            if let PreviewCommand::Override(OverrideEdit::TargetRoles(roles)) = &intent {
+                let config = client.request_config()?;
+                let disabled = roles.iter().filter(|(_, role)| **role == Some(TargetRole::Stopped));
+                let groups: Vec<_> = disabled.filter_map(|(name, _)| config.group_of(name)).collect();
+                let is_accepted = |it: &str| {
+                    named.iter().any(|name| name == it) || groups.iter().all(|group| group.chain(it).is_none())
+                };
+                outage::confirm_others(client, &preview, is_accepted, self.yes)?;
             }
             outage::report_others(&preview, matches!(intent, PreviewCommand::Restart(_)), &named, context);
         }
@@ -177,33 +206,28 @@ impl RunOptions {
     }
 }
 
-/// Returns the name of the resource that a request is about, and of all resources in it.
+/// Returns the names of the resources that a request is about, and of all resources in them.
 fn requested_names(request: &ControlRequest, client: &mut Client) -> Vec<String> {
-    let resource = match request {
-        ControlRequest::Restart { resource } => Some(resource),
-        ControlRequest::Override { edit } => edit.resource(),
-        _ => None,
+    let resources = match request {
+        ControlRequest::Restart { resource } => resource.names().iter().collect(),
+        ControlRequest::Override { edit } => edit.resources(),
+        _ => Vec::new(),
     };
-    let Some((resource, config)) = resource.zip(client.request_config().ok()) else { return Vec::new() };
-    let chain = config.written.chain(resource.as_str()).unwrap_or_default();
-    let parts = chain.last().into_iter().flat_map(|it| it.with_contents());
+    let Ok(config) = client.request_config() else { return Vec::new() };
+    let parts =
+        resources.iter().filter_map(|it| config.written.chain(it.as_str())?.pop()).flat_map(|it| it.with_contents());
     parts.map(|part| part.id.clone()).collect()
 }
 
 pub(crate) fn run(command: ResourceCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
         ResourceCommand::Change(command) => change::run(command, context),
-        ResourceCommand::Running(RunningCommand::Enable(RoleArgs { resource, file: Some(file), how })) => {
-            let how = EditOptions::for_file(file, how);
-            edit_config(|words| FileChange::Enable(words.concat()), vec![resource.to_string()], &how, context)
+        ResourceCommand::Running(RunningCommand::Enable(RoleArgs { names, file: Some(file), how })) => {
+            edit_config(FileChange::Enable, names.words(), &EditOptions::for_file(file, how), context)
         }
         ResourceCommand::Running(RunningCommand::Disable {
-            args: RoleArgs { resource, file: Some(file), how },
-            ..
-        }) => {
-            let words = vec![resource.to_string(), "target-role=stopped".to_owned()];
-            edit_config(FileChange::SetMeta, words, &EditOptions::for_file(file, how), context)
-        }
+            args: RoleArgs { names, file: Some(file), how }, ..
+        }) => edit_config(FileChange::Disable, names.words(), &EditOptions::for_file(file, how), context),
         ResourceCommand::Running(command) => run_on_cluster(command, context),
     }
 }
@@ -238,25 +262,27 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             let edit = OverrideEdit::Move { resource: args.resource, to: None };
             (ControlRequest::Override { edit }, done, args.how, expected)
         }
-        RunningCommand::Restart(args) => {
-            let done = format!("{} is being restarted", args.resource);
-            let expected = ExpectedResult::Restarted(args.resource.clone());
-            (ControlRequest::Restart { resource: args.resource }, done, args.how, expected)
+        RunningCommand::Rebalance(args) => return rebalance::run(&args, &mut client, context),
+        RunningCommand::Restart { names, how } => {
+            let all = names.resolve(&client.request_config()?);
+            let (done, expected) = describe_result(&all, "being restarted", ExpectedResult::Restarted);
+            (ControlRequest::Restart { resource: ResourceList::Several(all) }, done, how, expected)
         }
         RunningCommand::Enable(args) => {
-            let done = format!("{} is enabled", args.resource);
+            let config = client.request_config()?;
+            let all = args.names.resolve(&config);
+            let (done, expected) = describe_result(&all, "enabled", ExpectedResult::Runs);
             // If the cluster file disables the resource, an override must enable it. Otherwise, deleting the override
             // is enough.
-            let config = client.request_config()?;
-            let otherwise = outage::is_disabled_in_file(&config, args.resource.as_str());
-            let expected = ExpectedResult::Runs(args.resource.clone());
-            (role_request(args.resource, otherwise.then_some(TargetRole::Started)), done, args.how, expected)
+            let role = |name: &str| outage::is_disabled_in_file(&config, name).then_some(TargetRole::Started);
+            (role_request(&all, role), done, args.how, expected)
         }
         RunningCommand::Disable { mut args, force } => {
             args.how.yes |= force;
-            let done = format!("{0} is disabled; undo with: paceline resource enable {0}", args.resource);
-            let expected = ExpectedResult::Stopped(args.resource.clone());
-            (role_request(args.resource, Some(TargetRole::Stopped)), done, args.how, expected)
+            let all = args.names.resolve(&client.request_config()?);
+            let state = format!("disabled; undo with: paceline resource enable {}", args.names.words().join(" "));
+            let (done, expected) = describe_result(&all, &state, ExpectedResult::Stopped);
+            (role_request(&all, |_| Some(TargetRole::Stopped)), done, args.how, expected)
         }
         RunningCommand::Cleanup { resource, on: node, how } => {
             let what = resource.as_ref().map_or("all resources".to_owned(), ToString::to_string);
@@ -365,6 +391,17 @@ fn describe_move(now: &Summary, resource: &ResourceId, to: &NodeId) -> String {
     }
 }
 
-fn role_request(resource: ResourceId, role: Option<TargetRole>) -> ControlRequest {
-    ControlRequest::Override { edit: OverrideEdit::TargetRole { resource, role } }
+/// Returns the message for resources that get the same state, and the result that `--wait` expects.
+fn describe_result(
+    all: &[ResourceId],
+    state: &str,
+    each: fn(ResourceId) -> ExpectedResult,
+) -> (String, ExpectedResult) {
+    let verb = if all.len() == 1 { "is" } else { "are" };
+    (format!("{} {verb} {state}", join_names(all)), ExpectedResult::Each(all.iter().cloned().map(each).collect()))
+}
+
+fn role_request(all: &[ResourceId], role: impl Fn(&str) -> Option<TargetRole>) -> ControlRequest {
+    let roles = all.iter().map(|it| (it.clone(), role(it.as_str()))).collect();
+    ControlRequest::Override { edit: OverrideEdit::TargetRoles(roles) }
 }

@@ -151,7 +151,7 @@ mod tests {
         (&[], "monitor, console, api, sandbox machine, sandbox switch, wait"),
         // The result is a new file in a format of its own.
         (&[], "generate completions, generate openapi, generate man, config import, report"),
-        (&["yes", "dry-run", "wait", "json"], "apply, config restore, node attribute, defaults"),
+        (&["yes", "dry-run", "wait", "json"], "apply, config restore, config edit, node attribute, defaults"),
         (
             READS,
             "status, show, list, config, health, doctor, metrics, validate, check, plan, simulate, explain, graph, \
@@ -165,7 +165,7 @@ mod tests {
         ),
         (
             CHANGES,
-            "standby, online, maintenance, move, ban, restart, debug, cleanup, test, run, suspend, resume, reset, \
+            "standby, online, maintenance, move, ban, restart, debug, cleanup, test, run, suspend, resume, reset, rebalance, \
              grant, revoke, activate, fence, off, on, confirm, force, draft, init, invite, join, start, stop, reboot, \
              upgrade, destroy, backup, restore, reload, issue, renew, roll, finish, up, down, kill, cut, heal, loss",
         ),

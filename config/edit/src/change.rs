@@ -23,7 +23,9 @@ pub enum FileChange {
     /// Requested by `resource utilization`.
     SetUtilization(Arguments),
     /// Requested by `resource enable` for a file.
-    Enable(String),
+    Enable(Arguments),
+    /// Requested by `resource disable`.
+    Disable(Arguments),
     /// Requested by `resource manage`.
     Manage(Arguments),
     /// Requested by `resource unmanage`.
@@ -113,7 +115,10 @@ impl Editor {
             FileChange::RenameResource(words) => self.rename_resource(words),
             FileChange::SetMeta(words) => self.set_resource_meta(words),
             FileChange::SetUtilization(words) => self.set_resource_utilization(words),
-            FileChange::Enable(name) => self.enable_resource(name),
+            FileChange::Enable(names) => self.expand_tags(names).iter().try_for_each(|it| self.enable_resource(it)),
+            FileChange::Disable(names) => self.expand_tags(names).into_iter().try_for_each(|name| {
+                self.apply_change(&FileChange::SetMeta(vec![name, "target-role=stopped".to_owned()]))
+            }),
             FileChange::Manage(names) => self.set_managed(names, true),
             FileChange::Unmanage(names) => self.set_managed(names, false),
             FileChange::AddOperation(words) => self.add_operation(words),

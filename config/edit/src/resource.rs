@@ -12,8 +12,16 @@ use toml_edit::{TableLike, Value};
 const AGENTLESS_OPTIONS: [&str; 8] = ["run", "start", "stop", "check", "user", "image", "engine", "monitor"];
 
 /// Options of a container with replicas.
-const REPLICA_OPTIONS: [&str; 7] =
-    ["replicas", "replicas-per-node", "promoted-max", "max-unavailable", "min-healthy-time", "on-failure", "address"];
+const REPLICA_OPTIONS: [&str; 8] = [
+    "replicas",
+    "replicas-per-node",
+    "promoted-max",
+    "max-unavailable",
+    "min-healthy-time",
+    "on-failure",
+    "address",
+    "spread",
+];
 
 const CREATE_USAGE: &str = "resource create NAME AGENT [NAME=VALUE ...] [op OPERATION NAME=VALUE ...] [meta NAME=VALUE ...] \
                       [clone|promotable [NAME=VALUE ...]] [group NAME]";

@@ -9,6 +9,12 @@ const CREATE_USAGE: &str = "tag create TAG RESOURCE ...";
 const UPDATE_USAGE: &str = "tag update TAG [add RESOURCE ...] [remove RESOURCE ...]";
 
 impl Editor {
+    /// Replaces the names of tags with their members. An invalid file has no tags.
+    pub(crate) fn expand_tags(&self, names: &[String]) -> Vec<String> {
+        let written = config::parse_stored(&self.to_string()).config.map(|it| it.written).unwrap_or_default();
+        names.iter().flat_map(|name| written.expand_tag(name)).collect()
+    }
+
     /// Applies `tag create TAG RESOURCE ...` to the file.
     pub(crate) fn create_tag(&mut self, words: &[String]) -> Result {
         let mut words = CommandWords::new(words, CREATE_USAGE);

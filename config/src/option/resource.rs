@@ -56,6 +56,13 @@ pub(crate) const META: &[Opt] = &[
         "Time without a new failure after which old failures are cleared.",
     ),
     Opt::new(
+        "tolerated-failures",
+        ValueKind::Integer { min: 0, max: 100 },
+        OptionDefault::Integer(0),
+        "Number of recurring monitors in a row that may fail or time out without a recovery. The resource is degraded \
+         meanwhile. See [services](services.md#tolerate-failed-monitors).",
+    ),
+    Opt::new(
         "critical",
         ValueKind::Bool,
         OptionDefault::Bool(true),
@@ -169,6 +176,14 @@ const INSTANCES: &[Opt] = &[
         "Whether agents are notified before and after instances start, stop, are promoted or demoted.",
     ),
 ];
+
+const SPREAD: Opt = Opt::new(
+    "spread",
+    ValueKind::Text,
+    OptionDefault::Unset("none"),
+    "Node attribute, such as `\"rack\"`. An instance starts on a node whose value has the fewest instances. Running \
+     instances stay until `resource rebalance`. Each node that may run an instance must have the attribute.",
+);
 
 const MIN_HEALTHY_TIME: Opt = Opt::new(
     "min-healthy-time",
@@ -445,6 +460,7 @@ pub(crate) static RESOURCE: Section = Section {
         INSTANCES[6],
         MIN_HEALTHY_TIME,
         ON_FAILURE,
+        SPREAD,
         MONITOR,
         OPERATIONS,
         Opt::new(
@@ -467,7 +483,6 @@ pub(crate) static RESOURCE: Section = Section {
     later: &[
         ("clone", "option to clone a resource in its own table: add [clones.NAME] with resource = \"...\""),
         ("promotable", "promotable primitives: add [clones.NAME] with resource = \"...\" and promotable = true"),
-        ("spread", "spreading over attributes"),
         ("remote-node", "connections to guests: add [nodes.NAME] with role = \"remote\" and `guest-of`"),
     ],
 };
@@ -507,6 +522,7 @@ pub(crate) static CLONE: Section = Section {
         INSTANCES[6],
         MIN_HEALTHY_TIME,
         ON_FAILURE,
+        SPREAD,
         INSTANCES[7],
         INSTANCES[8],
         INSTANCES[9],

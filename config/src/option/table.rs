@@ -521,7 +521,12 @@ pub(crate) static ALERT: Section = Section {
         )
         .peer("instance_attributes")
         .also_tried(&["params", "options", "environment"]),
-        Opt::new("timeout", duration_between(100, DAY), seconds(30), "Timeout of one call."),
+        Opt::new(
+            "timeout",
+            duration_between(100, DAY),
+            seconds(30),
+            "Timeout of one call. A webhook is retried for this time.",
+        ),
     ],
     shared: &[],
     later: &[],

@@ -16,7 +16,7 @@ use std::net::{IpAddr, Ipv4Addr};
 const COMMAND_LINES: [&str; 3] = ["start", "stop", "check"];
 
 /// Options that are valid only together with one of the options listed for them.
-const DEPENDENT_OPTIONS: [(&str, &[&str]); 13] = [
+const DEPENDENT_OPTIONS: [(&str, &[&str]); 14] = [
     ("user", &["run"]),
     ("env", &["run", "image"]),
     ("ports", &["image"]),
@@ -30,6 +30,7 @@ const DEPENDENT_OPTIONS: [(&str, &[&str]); 13] = [
     ("max-unavailable", &["replicas"]),
     ("min-healthy-time", &["replicas"]),
     ("on-failure", &["replicas"]),
+    ("spread", &["replicas"]),
 ];
 
 /// Options of `podman run` and `docker run` that the cluster sets itself, with the reason.

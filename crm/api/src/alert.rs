@@ -7,6 +7,9 @@ use std::path::PathBuf;
 /// Pacemaker version that alert agents receive in `CRM_alert_version`. Some of them check it.
 pub const PACEMAKER_VERSION: &str = "2.1.5";
 
+/// Environment variable with the time for which a webhook is retried, in milliseconds.
+pub const RETRY_VARIABLE: &str = "PACELINE_RETRY_MS";
+
 /// Event data: names without the prefix `CRM_alert_`, and values.
 pub type Variables = Vec<(&'static str, String)>;
 
@@ -23,7 +26,10 @@ pub fn alert_invocation(alert: &Alert, recipient: &str, variables: &Variables, d
     }
     let (program, args) = match &alert.run {
         AlertProgram::File(path) => (path.as_str(), Vec::new()),
-        AlertProgram::Webhook => (fencing::agent::PROGRAM, vec![WEBHOOK_COMMAND.to_owned()]),
+        AlertProgram::Webhook => {
+            env.insert(RETRY_VARIABLE.to_owned(), alert.timeout.as_millis().to_string());
+            (fencing::agent::PROGRAM, vec![WEBHOOK_COMMAND.to_owned()])
+        }
     };
     Invocation { search: directories.to_vec(), env, ..Invocation::new(program, args, alert.timeout) }
 }

@@ -18,10 +18,10 @@ use crate::incident::Incident;
 use crate::query::{Query, QueryReply};
 use crate::summary::Summary;
 use crate::{
-    Attribute, Attributes, Author, ConfigBase, ForcedQuorum, HostReport, OverrideEdit, Readiness, Revision,
-    text_checksum,
+    Attribute, Attributes, Author, ConfigBase, ForcedQuorum, HostReport, OverrideEdit, Readiness, ResourceList,
+    Revision, text_checksum,
 };
-use config::{JobId, NodeMode, OperationName, Problem, QuorumOptions, ResourceId, SecretId, SecretValue};
+use config::{JobId, NodeMode, OperationName, PlannedMove, Problem, QuorumOptions, ResourceId, SecretId, SecretValue};
 use fencing::{FencingPurpose, FencingRequest, HistoryEntry};
 use membership::Quorum;
 use resource_agents::Outcome;
@@ -253,10 +253,10 @@ pub enum ControlRequest {
         /// Name of the node; `None` for all.
         node: Option<NodeId>,
     },
-    /// Restarts a resource once.
+    /// Restarts resources once: all of them, or none if one is refused.
     Restart {
-        /// Name of the resource.
-        resource: ResourceId,
+        /// Name of the resource, or a list of names.
+        resource: ResourceList,
     },
     /// Fences a node. The response comes as soon as the cluster has recorded the request.
     Fence {
@@ -737,7 +737,7 @@ pub enum PreviewCommand {
     /// Change of an override; see [`ControlRequest::Override`].
     Override(OverrideEdit),
     /// Restart of a resource; see [`ControlRequest::Restart`].
-    Restart(ResourceId),
+    Restart(ResourceList),
     /// Clean departure of these nodes; see [`ControlRequest::Leave`].
     Leave(BTreeSet<NodeId>),
     /// Fencing of a node; see [`ControlRequest::Fence`].
@@ -761,6 +761,9 @@ pub enum PreviewCommand {
         /// Name of the node; `None` for all.
         node: Option<NodeId>,
     },
+    /// Search for moves that improve the placement. To make them, send `moves` of the preview as the override
+    /// `Rebalance`.
+    Rebalance,
 }
 
 /// Expected effects of a change.
@@ -803,6 +806,9 @@ pub struct Preview {
     /// Services that do not run, or have no promoted instance, and would afterwards.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub restored: BTreeSet<ResourceId>,
+    /// Moves of a rebalance, in their order.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub moves: Vec<PlannedMove>,
 }
 
 /// Service that stops, or loses its promoted role, and comes back.

@@ -37,12 +37,19 @@ pub enum ExpectedResult {
     Unused(String),
     /// Resources can stop, as requested, but none fails.
     Less,
+    /// The primitive has one instance for each entry of this sorted list of nodes.
+    Placed(ResourceId, Vec<NodeId>),
+    /// All of these results.
+    Each(Vec<ExpectedResult>),
 }
 
 impl ExpectedResult {
     /// Describes each difference of the status `after` the change from this result.
     #[must_use]
     pub fn differences(&self, before: &Summary, after: &Summary) -> Vec<String> {
+        if let Self::Each(results) = self {
+            return Vec::from_iter(BTreeSet::from_iter(results.iter().flat_map(|it| it.differences(before, after))));
+        }
         let mut all = self.new_failures(before, after);
         all.extend(self.unfinished_roll_outs(before, after));
         // An unmanaged service is meant to outlast its resource.
@@ -73,7 +80,11 @@ impl ExpectedResult {
     /// Returns the only resource, group or clone that matters, if there is one.
     fn subject(&self) -> Option<&ResourceId> {
         match self {
-            Self::Runs(name) | Self::Restarted(name) | Self::RunsOn(name, _) | Self::Stopped(name) => Some(name),
+            Self::Runs(name)
+            | Self::Restarted(name)
+            | Self::RunsOn(name, _)
+            | Self::Stopped(name)
+            | Self::Placed(name, _) => Some(name),
             _ => None,
         }
     }
@@ -173,6 +184,11 @@ impl ExpectedResult {
                 (!now.promoted.contains(to)).then(|| format!("is not promoted on {to}"))
             }
             Self::RunsOn(_, to) => (!nodes.contains(to)).then(|| format!("is on {names}, not on {to}")),
+            Self::Placed(_, planned) => {
+                let mut real = Vec::from_iter(now.instances.iter().map(|it| it.node.clone()));
+                real.sort();
+                (real != *planned).then(|| format!("is on {}, not on {}", join_names(real), join_names(planned)))
+            }
             Self::Stopped(_) => Some(format!("still runs on {names}")),
             Self::Banned(name, _) if !now.has_name(name) => None,
             Self::Empty(node) | Self::Banned(_, node) => nodes.contains(node).then(|| format!("still runs on {node}")),

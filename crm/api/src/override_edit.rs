@@ -1,9 +1,13 @@
 //! Changes of the overrides, with which operators deviate from the cluster file.
 
-use config::{NodeId, NodeMode, Overrides, ResourceId, TargetRole, Ticket};
+use crate::join_names;
+use config::{NodeId, NodeMode, Overrides, PlannedMove, ResourceId, TargetRole, Ticket};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
+
+/// Maximum number of moves in one rebalance.
+pub const MAX_MOVES: usize = 128;
 
 /// Change of the [`config::Overrides`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -59,6 +63,17 @@ pub enum OverrideEdit {
         /// `true` to ban, `false` to lift the ban.
         banned: bool,
     },
+    /// `TargetRole` for several resources: for all of them, or none if one is refused.
+    TargetRoles(BTreeMap<ResourceId, Option<TargetRole>>),
+    /// `paceline resource rebalance`: moves to make one after the other. An empty list cancels the remaining ones.
+    Rebalance(Vec<PlannedMove>),
+    /// Ends the first move of a rebalance. Sent by the DC.
+    EndRebalanceMove {
+        /// Move that has ended.
+        ended: PlannedMove,
+        /// Reason why no further move is made.
+        problem: Option<String>,
+    },
 }
 
 /// Action on a ticket at this site.
@@ -99,17 +114,34 @@ impl OverrideEdit {
         }
     }
 
-    /// Returns the resource that the override applies to, or `None` if it applies to a node or ticket.
+    /// Returns `true` if the scheduler must check this edit first.
     #[must_use]
-    pub fn resource(&self) -> Option<&ResourceId> {
+    pub fn begins_move(&self) -> bool {
+        self.destination().is_some() || matches!(self, OverrideEdit::Rebalance(moves) if !moves.is_empty())
+    }
+
+    /// Returns the resources that the operator has named.
+    #[must_use]
+    pub fn resources(&self) -> Vec<&ResourceId> {
         match self {
             OverrideEdit::TargetRole { resource, .. }
             | OverrideEdit::MoveOnce { resource, .. }
             | OverrideEdit::EndMove { resource, .. }
             | OverrideEdit::Move { resource, .. }
-            | OverrideEdit::Ban { resource, .. } => Some(resource),
-            OverrideEdit::Node { .. } | OverrideEdit::Ticket { .. } => None,
+            | OverrideEdit::Ban { resource, .. } => vec![resource],
+            OverrideEdit::TargetRoles(roles) => roles.keys().collect(),
+            OverrideEdit::Node { .. }
+            | OverrideEdit::Ticket { .. }
+            | OverrideEdit::Rebalance(_)
+            | OverrideEdit::EndRebalanceMove { .. } => Vec::new(),
         }
+    }
+
+    /// Returns one edit for each resource of `TargetRoles`, and any other edit as it is.
+    #[must_use]
+    pub fn split(&self) -> Vec<OverrideEdit> {
+        let OverrideEdit::TargetRoles(roles) = self else { return vec![self.clone()] };
+        roles.iter().map(|(name, &role)| OverrideEdit::TargetRole { resource: name.clone(), role }).collect()
     }
 
     /// Applies the edit. Returns `true` if anything changed.
@@ -139,6 +171,15 @@ impl OverrideEdit {
                 let lifted = to.is_none() && overrides.bans.remove(resource).is_some();
                 let stays = overrides.passing_moves.remove(resource);
                 set(&mut overrides.moves, resource, to.as_ref()) || lifted || stays
+            }
+            OverrideEdit::TargetRoles(_) => self.split().iter().filter(|it| it.apply_to(overrides)).count() > 0,
+            OverrideEdit::Rebalance(moves) => std::mem::replace(&mut overrides.rebalance, moves.clone()) != *moves,
+            OverrideEdit::EndRebalanceMove { ended, problem } => {
+                let is_current = overrides.rebalance.first() == Some(ended);
+                if is_current {
+                    overrides.rebalance = if problem.is_some() { Vec::new() } else { overrides.rebalance.split_off(1) };
+                }
+                is_current
             }
             OverrideEdit::Ticket { ticket, edit } => {
                 let after = edit.updated_ticket(overrides.tickets.get(ticket).copied());
@@ -191,6 +232,11 @@ impl fmt::Display for OverrideEdit {
             OverrideEdit::Ticket { ticket, edit: TicketEdit::Activate } => write!(f, "ticket {ticket} is active"),
             OverrideEdit::Ban { resource, node, banned: true } => write!(f, "{resource} is banned from {node}"),
             OverrideEdit::Ban { resource, node, banned: false } => write!(f, "{resource} may run on {node} again"),
+            OverrideEdit::TargetRoles(_) => f.write_str(&join_names(self.split())),
+            OverrideEdit::Rebalance(moves) if moves.is_empty() => write!(f, "the rebalance is cancelled"),
+            OverrideEdit::Rebalance(moves) => write!(f, "a rebalance moves {}", join_names(moves)),
+            OverrideEdit::EndRebalanceMove { ended, problem: None } => write!(f, "the rebalance has moved {ended}"),
+            OverrideEdit::EndRebalanceMove { problem: Some(why), .. } => write!(f, "the rebalance ends early: {why}"),
         }
     }
 }

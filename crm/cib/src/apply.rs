@@ -8,7 +8,7 @@ use crate::{
     ProposedFile, roll_out, secret,
 };
 use api::control::{Refusal, Revocation};
-use api::{Attribute, Author, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange, TicketEdit};
+use api::{Attribute, Author, ConfigBase, ForcedQuorum, OverrideEdit, RefusedChange, ResourceList, TicketEdit};
 use config::{AgentRef, Config, JobId, NodeId, Renames, ResourceId, TargetRole, Ticket};
 use fencing::{FencingAttempt, FencingRequest, HistoryEntry, OffReport, OnAttempt, OnPurpose, UnfencingMode};
 use membership::Incarnation;
@@ -78,8 +78,8 @@ pub enum ChangeNews {
         /// Name of the node; `None` for all.
         node: Option<NodeId>,
     },
-    /// A restart of this resource was requested.
-    Restart(ResourceId),
+    /// A restart of these resources was requested.
+    Restart(ResourceList),
     /// Fencing of a node was requested.
     FencingRequested(FencingRequest),
     /// A fencing attempt failed.
@@ -532,11 +532,25 @@ impl Cib {
             OverrideEdit::Move { resource, to } => (to.as_ref(), Some(resource)),
             OverrideEdit::Ban { resource, node, .. } => (Some(node), Some(resource)),
             OverrideEdit::Ticket { ticket, edit } => return self.check_ticket_edit(ticket, *edit),
+            OverrideEdit::TargetRoles(_) => return edit.split().iter().try_for_each(|it| self.check_override(it)),
+            OverrideEdit::Rebalance(moves) => return self.check_rebalance(moves),
+            OverrideEdit::EndRebalanceMove { .. } => (None, None),
         };
         if let Some(node) = node {
             self.cluster().check_node(node)?;
         }
         resource.map_or(Ok(()), |resource| self.cluster().check_resource(resource))
+    }
+
+    fn check_rebalance(&self, moves: &[config::PlannedMove]) -> Result<(), RefusedChange> {
+        if moves.len() > api::MAX_MOVES {
+            return Err(RefusedChange::new(Refusal::Invalid, format!("the limit is {} moves", api::MAX_MOVES), None));
+        }
+        if !moves.is_empty() && !self.durable.overrides.rebalance.is_empty() {
+            let hint = Some("run: paceline wait; then try again");
+            return Err(RefusedChange::new(Refusal::Conflict, "another rebalance is in progress", hint));
+        }
+        moves.iter().flat_map(|it| [&it.from, &it.to]).try_for_each(|node| self.cluster().check_node(node))
     }
 
     /// Checks a ticket change. Only tickets that the cluster file uses can be granted, which catches typing errors; any
@@ -575,9 +589,15 @@ impl Cib {
 
     fn request_restart(
         &mut self,
-        resource: &ResourceId,
+        resources: &ResourceList,
         context: ViewContext,
     ) -> Result<Option<ChangeNews>, RefusedChange> {
+        resources.names().iter().try_for_each(|it| self.check_restart(it, context))?;
+        resources.names().iter().for_each(|it| self.mark_for_restart(it));
+        Ok(resources.names().first().map(|_| ChangeNews::Restart(resources.clone())))
+    }
+
+    fn check_restart(&self, resource: &ResourceId, context: ViewContext) -> Result<(), RefusedChange> {
         require_quorum(context, &format!("{resource} was not restarted"))?;
         self.cluster().check_resource(resource)?;
         roll_out::check_restart(self, resource)?;
@@ -586,8 +606,7 @@ impl Cib {
             let message = format!("{resource} was not restarted: a live migration is in progress");
             return Err(RefusedChange::new(Refusal::Unavailable, message, Some("run: paceline wait; then try again")));
         }
-        self.mark_for_restart(resource);
-        Ok(Some(ChangeNews::Restart(resource.clone())))
+        Ok(())
     }
 
     /// Requests a restart of the instances of a resource that are running now.
@@ -601,7 +620,9 @@ impl Cib {
 /// Returns `true` for a durable change whose loss must be reported.
 fn is_logged(news: &ChangeNews) -> bool {
     match news {
-        ChangeNews::Overridden(edit) => !matches!(edit, OverrideEdit::EndMove { .. }),
+        ChangeNews::Overridden(edit) => {
+            !matches!(edit, OverrideEdit::EndMove { .. } | OverrideEdit::EndRebalanceMove { .. })
+        }
         ChangeNews::Noted(attribute) => attribute.is_durable(),
         other => matches!(other, ChangeNews::Configured(_) | ChangeNews::Forced(_) | ChangeNews::Secret(_)),
     }

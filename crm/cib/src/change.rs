@@ -55,8 +55,8 @@ pub enum CibChange {
         /// Name of the node; `None` for all.
         node: Option<NodeId>,
     },
-    /// Restarts a resource once.
-    Restart(ResourceId),
+    /// Restarts resources once.
+    Restart(api::ResourceList),
     /// Requests fencing of a node. Ignored if a request is already open or the node's incarnation has ended.
     RequestFencing {
         /// Ring number of the view in which fencing was planned. Ignored in later views: the node may be back, and the

@@ -315,6 +315,8 @@ impl Cib {
     /// resource that is added later under the same name must not get them.
     fn drop_orphaned_overrides(&mut self) {
         let mut overrides = std::mem::take(&mut self.durable.overrides);
+        // These moves were planned for the previous file.
+        overrides.rebalance.clear();
         overrides.target_roles.retain(|resource, _| self.cluster().is_resource(resource));
         overrides.moves.retain(|resource, _| self.cluster().is_resource(resource));
         overrides.passing_moves.retain(|resource| overrides.moves.contains_key(resource));

@@ -26,6 +26,7 @@ mod rescue;
 pub(crate) mod score;
 mod score_table;
 mod sequence;
+mod spread;
 #[cfg(test)]
 mod tests;
 mod ticket;

@@ -403,6 +403,7 @@ impl Explainer<'_, '_> {
             }
             ScoreCause::Ticket(at) => ("ticket", &self.constraints.tickets[at].id),
             ScoreCause::Listed | ScoreCause::Health | ScoreCause::NotOpened | ScoreCause::Lock(_) => ("node", ""),
+            ScoreCause::Spread(..) => ("spread", ""),
             ScoreCause::Stickiness => ("stickiness", ""),
             ScoreCause::Unmanaged => ("unmanaged", ""),
             ScoreCause::Failures(..) | ScoreCause::Ban(_) => ("failure", ""),

@@ -22,7 +22,7 @@ pub mod resource;
 pub(crate) mod sets;
 mod table;
 pub(crate) mod ticket;
-pub(crate) mod timeout;
+pub mod timeout;
 pub(crate) mod tree;
 mod unclean;
 

@@ -11,6 +11,7 @@
 mod actions;
 pub mod assign;
 pub mod audit;
+pub mod balance;
 mod cause;
 pub mod check;
 pub mod constraint;

@@ -29,6 +29,9 @@ const MAX_ROUNDS: usize = 100;
 pub struct Loss {
     /// Nodes that fail at the same time.
     pub nodes: Vec<String>,
+    /// Attribute and value that these nodes share, if the loss is that of a whole rack or the like.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub domain: Option<(String, String)>,
     /// `true` if the remaining nodes have quorum.
     pub quorate: bool,
     /// Effects on resources, the most severe first.
@@ -141,10 +144,12 @@ fn subsets<'n>(nodes: &[&'n str], size: usize) -> Vec<Vec<&'n str>> {
     sets
 }
 
-fn simulate_loss(rest: &Situation, before: &Outcome, lost: &[&str], quorate: bool) -> Loss {
+/// Simulates the loss of these nodes. `before` is the outcome of `rest`.
+#[must_use]
+pub fn simulate_loss(rest: &Situation, before: &Outcome, lost: &[&str], quorate: bool) -> Loss {
     let mut situation = rest.clone();
     for node in lost {
-        // Cannot fail: the node exists in the situation.
+        // Fails only for a vote-only node, which runs nothing.
         let _ = Injection::NodeFail((*node).to_owned()).apply(&mut situation);
     }
     situation.quorate = quorate;
@@ -157,7 +162,7 @@ fn simulate_loss(rest: &Situation, before: &Outcome, lost: &[&str], quorate: boo
     let devices = fence_devices(rest);
     effects.retain(|effect| !devices.contains(effect.resource.as_str()));
     explain_severe_effects(&settled, &mut effects);
-    Loss { nodes: lost.iter().map(|node| (*node).to_owned()).collect(), quorate, effects }
+    Loss { nodes: lost.iter().map(|node| (*node).to_owned()).collect(), domain: None, quorate, effects }
 }
 
 /// Replaces the reasons of severe effects with what prevents the resource from running now. The reason for leaving the

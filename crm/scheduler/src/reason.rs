@@ -297,6 +297,9 @@ pub const MOVE_CONSTRAINT: &str = "paceline resource move";
 /// Name of the location constraint that represents an operator's `paceline resource ban`.
 pub const BAN_CONSTRAINT: &str = "paceline resource ban";
 
+/// Name of the location constraints for the present move of `paceline resource rebalance`.
+pub const REBALANCE_CONSTRAINT: &str = "paceline resource rebalance";
+
 /// Name of the location constraint that bans the promotion of an outdated DRBD copy.
 pub const OUTDATED_CONSTRAINT: &str = "paceline drbd fence-peer";
 
@@ -313,7 +316,7 @@ pub const UNSTABLE_CONSTRAINT: &str = "paceline unstable node";
 pub(crate) fn describe_constraint(what: &str, name: &str) -> String {
     match Origin::parse(name) {
         Some(origin) => origin.to_string(),
-        None if [MOVE_CONSTRAINT, BAN_CONSTRAINT].contains(&name) => format!("`{name}`"),
+        None if [MOVE_CONSTRAINT, BAN_CONSTRAINT, REBALANCE_CONSTRAINT].contains(&name) => format!("`{name}`"),
         None if name == OUTDATED_CONSTRAINT => "its outdated copy of the disk".to_owned(),
         None if name == UNARMED_CONSTRAINT => "a watchdog that is not armed".to_owned(),
         None if name == ROLL_OUT_CONSTRAINT => "a roll-out".to_owned(),

@@ -431,12 +431,13 @@ impl DcState {
         self.recheck = recheck;
         if graph.is_empty() {
             self.engine.drop_graph();
-            let was_idle = std::mem::replace(&mut self.idle, quiet);
-            if quiet && !member.cib().durable.overrides.passing_moves.is_empty() {
+            let rebalances = member.is_quorate() && !member.cib().durable.overrides.rebalance.is_empty();
+            let was_idle = std::mem::replace(&mut self.idle, quiet && !rebalances);
+            if quiet && (rebalances || !member.cib().durable.overrides.passing_moves.is_empty()) {
                 // Without a synchronised view, the next DC asks.
                 member.ask_scheduler(now, Requester::Moves, RequestSubject::EndedMove).ok();
             }
-            if quiet && !was_idle {
+            if self.idle && !was_idle {
                 let quorate = member.quorum().is_some_and(|quorum| quorum.quorate);
                 let text = if quorate { "nothing left to do" } else { "no quorum: no actions are possible" };
                 let mut event = member.new_event(now, EventKind::Idle, None, text.to_owned());

@@ -173,9 +173,11 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
             let text = format!("failures of {what} on {place} were cleared by a cleanup");
             (EventKind::Configuration, resource.as_ref().map(ResourceId::to_string), text)
         }
-        ChangeNews::Restart(resource) => {
-            (EventKind::Configuration, Some(resource.to_string()), format!("restart of {resource} requested"))
-        }
+        ChangeNews::Restart(resource) => (
+            EventKind::Configuration,
+            resource.names().first().map(ToString::to_string),
+            format!("restart of {resource} requested"),
+        ),
         ChangeNews::FencingRequested(request) => {
             let text = format!("fencing of {} requested: {}", request.target, request.reason);
             (EventKind::FencingRequested, Some(request.target.to_string()), text)

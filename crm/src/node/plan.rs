@@ -4,6 +4,7 @@ pub(super) mod command_preview;
 mod disruption;
 mod forecast;
 mod interruption;
+mod rebalance;
 mod roll_out;
 pub(super) mod scheduler_request;
 pub(super) mod what_if;

@@ -28,6 +28,7 @@ mod previews;
 mod private_attributes;
 mod queries;
 mod quorum;
+mod rebalance;
 mod reboots;
 mod recorded;
 mod releases;

@@ -127,6 +127,7 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             node: node.clone(),
             expect: Outcome::from_code(action.expected.exit_code()),
             is_recovery: false,
+            tolerated_failures: resource.meta.tolerated_failures.filter(|_| interval.is_some()),
             meta: self.notices.agent_metadata(self.facts, at, action),
         };
         Ok((operation, fingerprint))

@@ -7,7 +7,7 @@ use cib::{Activity, Cib, RollOutStage};
 use config::written::possible_values;
 use config::{MetaAttributes, NodeId, OperationName, PropertyOptions, ResourceId, Role, Score};
 use fencing::HistoryEntry;
-use scheduler::reason::{ROLL_OUT_CONSTRAINT, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT};
+use scheduler::reason::{REBALANCE_CONSTRAINT, ROLL_OUT_CONSTRAINT, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT};
 use scheduler::situation::{Configuration, InstanceId, LocationPreference, LossPolicy, OrderKind, Resource};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -27,6 +27,7 @@ pub(super) fn active_configuration(situation: &Situation<'_>, settings: &Setting
     if situation.quorum.quorate {
         avoid_restarting_instances(&mut configuration, situation.cib);
         keep_places_of_turns(&mut configuration, situation.cib);
+        make_planned_move(&mut configuration, situation.cib);
     }
     keep_for_jobs(&mut configuration, situation.cib);
     if situation.waiting_for_nodes {
@@ -107,6 +108,34 @@ fn keep_for_jobs(configuration: &mut Arc<Configuration>, cib: &Cib) {
             );
         }
     }
+}
+
+/// Applies the present move of a rebalance, unless it could hinder a recovery. An instance gets bans, because a score
+/// would attract the other instances, and the promoted role.
+fn make_planned_move(configuration: &mut Arc<Configuration>, cib: &Cib) {
+    let Some(config::PlannedMove { resource, from, to }) = cib.durable.overrides.rebalance.first() else { return };
+    let Some(top) = cib.definitions.written.chain(resource.base_name()).and_then(|it| it.first().copied()) else {
+        return;
+    };
+    let Some(target) = cib.status.nodes.get(to).filter(|it| !it.leaving && cib.online_incarnation(to).is_some()) else {
+        return;
+    };
+    let has_failed =
+        target.resources.iter().any(|(id, it)| it.failure_count() > 0 && top.chain(id.base_name()).is_some());
+    if has_failed || !cib.status.fencing.open.is_empty() {
+        return;
+    }
+    let locations = &mut Arc::make_mut(configuration).constraints.locations;
+    let locate = |node, score| place(REBALANCE_CONSTRAINT, resource.to_string(), None, node, score);
+    if !matches!(top.kind, config::written::ResourceKind::Clone(_)) {
+        return locations.push(locate(to, Score::MANDATORY));
+    }
+    // Instances without numbers share their constraints.
+    let alike = cib.definitions.primitives(resource).into_iter().filter(|_| top.id == resource.as_str());
+    let others: BTreeSet<NodeId> =
+        alike.flat_map(|it| cib.status.nodes.active_nodes(&it)).filter(|it| it != from).collect();
+    let banned = cib.config.nodes.keys().filter(|it| *it != to && !others.contains(*it));
+    locations.extend(banned.map(|node| locate(node, Score::NEVER)));
 }
 
 /// Applies the bans of roll-outs. The instance must not follow its dependent to a spare node.

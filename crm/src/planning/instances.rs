@@ -8,6 +8,7 @@ use config::{NodeId, OperationName, ResourceId, Role, RollOutFailure};
 use resource_agents::Outcome;
 use scheduler::facts::Facts;
 use scheduler::facts::digest::ParameterChange;
+use scheduler::facts::timeout::timeout_ms;
 use scheduler::index::ResourceIx;
 use scheduler::situation::InstanceId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -186,7 +187,10 @@ fn default_healthy_ms(facts: &Facts<'_>, clone: ResourceIx) -> u64 {
     let interval = |&part: &ResourceIx| {
         let monitors = facts[part].operations.iter().filter(|it| it.is_enabled() && it.is_recurring_monitor());
         let monitors = monitors.filter(|it| !matches!(it.options.role, Some(Role::Stopped | Role::Promoted)));
-        monitors.map(|it| it.interval_ms().saturating_add(MONITOR_MS)).min()
+        // A tolerated failure can be a timeout.
+        let tolerated = u64::from(facts[part].meta.tolerated_failures.unwrap_or(0));
+        let delay = |ms: u64| ms.saturating_add(timeout_ms(facts, part, "monitor", ms)).saturating_mul(tolerated);
+        monitors.map(|it| it.interval_ms().saturating_add(MONITOR_MS).saturating_add(delay(it.interval_ms()))).min()
     };
     facts.primitives(clone).iter().filter_map(interval).fold(MIN_HEALTHY_MS, u64::max)
 }

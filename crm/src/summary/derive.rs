@@ -89,6 +89,9 @@ pub(crate) fn summarize(
         procedures: cib::describe_reboots(cib)
             .into_iter()
             .chain(roll_outs.map(|(clone, it)| it.describe(clone)))
+            .chain(cib.durable.overrides.rebalance.split_first().map(|(first, rest)| {
+                format!("a rebalance moves {first}; {} after that", api::format_count(rest.len(), "move"))
+            }))
             .chain(cib.status.nodes.awaited_restarts().into_iter().map(|node| describe_restart(cib, node, context)))
             .collect(),
         activity: cluster_activity(cib, context),

@@ -76,6 +76,7 @@ fn service(name: OperationName, check: &str, pid: &Path) -> Operation {
     let pid = pid.display();
     Operation {
         is_recovery: false,
+        tolerated_failures: None,
         resource: ResourceId::new("service").unwrap(),
         agent: AgentRef::Command(CommandLines {
             // The service runs in the background and keeps the output of the start command open.

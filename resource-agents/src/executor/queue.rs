@@ -1,8 +1,11 @@
 //! Waiting orders and recurring monitors of one resource.
 
+use super::Verdict;
 use crate::invocation::InvocationId;
 use crate::operation::{Operation, OrderId};
-use config::OperationName;
+use crate::outcome::Outcome;
+use crate::reason::single_line;
+use config::{AgentRef, OperationName};
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
@@ -59,16 +62,43 @@ pub(super) struct RecurringMonitor {
     /// Order that waits for the next result.
     pub(super) order: Option<OrderId>,
     /// Outcome of the last run.
-    pub(super) last: Option<crate::Outcome>,
+    pub(super) last: Option<Outcome>,
     /// Time of the next run; `None` while the monitor is running.
     pub(super) due: Option<Instant>,
     /// Set if the service may have changed during a run, which may have missed the change.
     changed: bool,
+    /// Number of failures that are still tolerated. Zero until a run has found the service as expected.
+    tolerance: u32,
 }
 
 impl RecurringMonitor {
-    /// Makes the monitor run as soon as possible.
+    /// Counts a result, and returns its replacement if it is a tolerated failure. A degraded service counts as
+    /// running, so it starts on no other node. A wrong role, or a service that has certainly ended, is never tolerated.
+    pub(super) fn tolerate(&mut self, (outcome, reason, _): &Verdict) -> Option<Verdict> {
+        let (limit, expect) = (self.operation.tolerated_failures?, self.operation.expect);
+        let degraded = match expect {
+            Outcome::Ok => Outcome::Degraded,
+            Outcome::Promoted => Outcome::DegradedPromoted,
+            _ => return None,
+        };
+        // For a command line, each failed check means "not running".
+        let may_pass = matches!(
+            (outcome, &self.operation.agent),
+            (Outcome::Error | Outcome::TimedOut, _) | (Outcome::NotRunning, AgentRef::Command(_))
+        );
+        if !may_pass {
+            self.tolerance = if outcome.meets(expect) && !self.changed { limit } else { 0 };
+            return None;
+        }
+        self.tolerance = self.tolerance.checked_sub(1)?;
+        let (count, reason) = (limit - self.tolerance, reason.as_deref().unwrap_or(outcome.as_str()));
+        let reason = single_line(&format!("monitor failed, {count} of {limit} tolerated: {reason}"));
+        Some((degraded, Some(reason), Vec::new()))
+    }
+
+    /// Makes the monitor run as soon as possible. After an event of the service itself, no failure is tolerated.
     pub(super) fn run_soon(&mut self, now: Instant) {
+        self.tolerance = 0;
         match &mut self.due {
             Some(due) => *due = now.min(*due),
             None => self.changed = true,
@@ -126,8 +156,14 @@ impl Queue {
         if self.monitors.len() >= MAX_MONITORS && !self.monitors.contains_key(&interval) {
             return AddedMonitor { refused: Some(operation), ..AddedMonitor::default() };
         }
-        let mut monitor =
-            RecurringMonitor { operation, order: Some(order), last: None, due: Some(now), changed: false };
+        let mut monitor = RecurringMonitor {
+            operation,
+            order: Some(order),
+            last: None,
+            due: Some(now),
+            changed: false,
+            tolerance: 0,
+        };
         let mut added = AddedMonitor::default();
         if let Some(old) = self.monitors.remove(&interval) {
             added.superseded = old.order;

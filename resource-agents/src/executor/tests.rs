@@ -78,6 +78,7 @@ fn operation(resource: &str, name: OperationName, interval: Option<Duration>) ->
         node: NodeId::new("alpha").unwrap(),
         expect: Outcome::Ok,
         is_recovery: false,
+        tolerated_failures: None,
         meta: BTreeMap::new(),
     }
 }
@@ -678,4 +679,31 @@ fn with_many_resources_monitors_that_are_almost_due_run_together() {
         }
         assert_eq!(scenario.sleep(first + INTERVAL - scenario.now).len(), together);
     }
+}
+
+#[test]
+fn only_unclear_failures_of_a_service_that_ran_are_tolerated() {
+    for (expect, codes, reports) in [
+        (Outcome::Ok, &[0, 1, 1, 0, 1, 1, 1, 1][..], "ok degraded degraded ok degraded degraded error"),
+        (Outcome::Ok, &[1], "error"),
+        (Outcome::Ok, &[0, 7, 1], "ok not running error"),
+        (Outcome::Ok, &[0, 8], "ok promoted"),
+        (Outcome::Promoted, &[8, 1, 9], "promoted degraded (promoted) failed (promoted)"),
+        (Outcome::NotRunning, &[7, 1], "not running error"),
+    ] {
+        let (mut scenario, mut all) = (Scenario::new(4), Vec::new());
+        scenario.perform(1, Operation { tolerated_failures: Some(2), expect, ..monitor("web") });
+        for (number, code) in (1..).zip(codes) {
+            all.extend(scenario.exits(number, *code).iter().map(|it| it["report 1 web monitor ".len()..].to_owned()));
+            scenario.sleep(INTERVAL);
+        }
+        assert_eq!(all.join(" "), reports);
+    }
+    let mut scenario = Scenario::new(4);
+    scenario.perform(1, Operation { tolerated_failures: Some(2), ..monitor("web") });
+    scenario.exits(1, 0);
+    scenario.perform(2, Operation { tolerated_failures: Some(2), ..probe("web") });
+    assert_eq!(scenario.exits(2, 1), ["report 2 web monitor error"]);
+    scenario.step(Input::ServiceChanged(probe("web").resource));
+    assert_eq!(scenario.exits(3, 1), ["report - web monitor error"]);
 }

@@ -209,6 +209,9 @@ pub(crate) fn draw_clone(nodes: usize, rng: &mut Rng) -> CloneOptions {
     if rng.u32(0..4) == 0 {
         options.insert("max-unavailable", rng.u32(1..3).to_string());
     }
+    if rng.u32(0..3) == 0 {
+        options.insert("spread", "\"rack\"".to_owned());
+    }
     // With the default, a step would take minutes.
     options.insert("min-healthy-time", format!("\"{}ms\"", 500 * options.len()));
     CloneOptions {

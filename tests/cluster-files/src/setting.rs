@@ -18,11 +18,12 @@ const fn option(name: &'static str, peer: &'static str, values: &'static [&'stat
 }
 
 /// All meta attributes that are drawn.
-pub(crate) const META: [DrawnOption; 13] = [
+pub(crate) const META: [DrawnOption; 14] = [
     option("stickiness", "resource-stickiness", &["1", "7", "100"]),
     option("priority", "priority", &["0", "3", "10"]),
     option("migration-threshold", "migration-threshold", &["4", "1000"]),
     option("failure-timeout", "failure-timeout", &["\"1m\"", "\"1h\""]),
+    option("tolerated-failures", "tolerated-failures", &["0", "1"]),
     option("critical", "critical", &["true", "false"]),
     option("requires", "requires", &["\"fencing\""]),
     option("multiple-active", "multiple-active", &["\"stop-start\"", "\"stop-unexpected\"", "\"stop-only\""]),
@@ -94,7 +95,6 @@ pub(crate) const WITHOUT_EFFECT: [(&str, &[DrawnOption]); 10] = [
     (
         "nodes",
         &[
-            option("attributes", "", &["{ rack = \"a\" }", "{ rack = \"b\", weight = 3 }"]),
             option("maintenance", "", &["false"]),
             option("role", "", &["\"member\""]),
             option("score", "", &["0"]),

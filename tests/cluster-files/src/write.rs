@@ -88,9 +88,10 @@ impl Writer<'_> {
 
     fn write_site(&mut self) {
         let site = self.site;
-        for (node, address) in &site.nodes {
+        for (at, (node, address)) in site.nodes.iter().enumerate() {
             let table = self.file.table(&format!("nodes.{node}"));
             table.set("addresses", format!("[{}]", quoted(address)));
+            table.set("attributes", if at < 2 { "{ rack = \"a\" }" } else { "{ rack = \"b\", weight = 3 }" });
             // Enough for everything, whatever the placement strategy.
             table.set("utilization", "{ cpu = 640, memory = 100000 }");
             for (name, value) in self.intent.nodes.get(node).into_iter().flatten() {

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use toml::{Table, Value};
 
 /// Options that the generator never writes, with the reason. `*` stands for all options of a table.
-const NEVER_WRITTEN: [(&str, &str, &str); 23] = [
+const NEVER_WRITTEN: [(&str, &str, &str); 24] = [
     ("[cluster]", "*", ENVIRONMENT),
     ("[quorum]", "*", ENVIRONMENT),
     ("[quorum.arbiter]", "*", ENVIRONMENT),
@@ -22,6 +22,7 @@ const NEVER_WRITTEN: [(&str, &str, &str); 23] = [
     ("[resources.NAME]", "max-unavailable", IMAGE),
     ("[resources.NAME]", "min-healthy-time", IMAGE),
     ("[resources.NAME]", "on-failure", IMAGE),
+    ("[resources.NAME]", "spread", IMAGE),
     ("[clones.NAME]", "on-failure", "after a roll-back, the services do not follow the file, which the laws require"),
     ("[properties]", "dc-deadtime", ENVIRONMENT),
     ("[properties]", "unstable-node-delay", ENVIRONMENT),

@@ -262,6 +262,11 @@ impl Sandbox {
         run_command(command.stdin(Stdio::null()), line.to_owned())
     }
 
+    /// Runs shell commands in turn, and checks the exit status and the output of each.
+    pub fn expect_steps(&self, node: &str, steps: &[(&str, i32, &[&str])]) -> Result<(), String> {
+        steps.iter().try_for_each(|(line, code, words)| self.shell(node, line)?.expect_output(*code, words))
+    }
+
     /// Runs a `paceline` command against a node and returns its output. Fails unless the command succeeds.
     pub fn paceline(&self, node: &str, arguments: &[&str]) -> Result<String, String> {
         let ended = self.run_on(node, arguments)?;

@@ -12,12 +12,14 @@ use std::time::Instant;
 const PROGRAM: &str =
     "#!/bin/sh\necho \"$CRM_alert_kind $CRM_alert_node $CRM_alert_desc to $CRM_alert_recipient\" >> \"$log\"\n";
 
-/// Starts an HTTP server that acts as a chat service. Returns its URL and the received requests.
+/// Starts an HTTP server that acts as a chat service. It refuses each request once. Returns its URL and the
+/// accepted requests.
 fn chat() -> Result<(String, Receiver<String>), String> {
     let listener = TcpListener::bind("127.0.0.1:0").map_err(|error| error.to_string())?;
     let url = format!("http://{}/hook", listener.local_addr().map_err(|error| error.to_string())?);
     let (tell, heard) = channel();
     std::thread::spawn(move || {
+        let mut seen = std::collections::BTreeSet::new();
         for mut stream in listener.incoming().map_while(Result::ok) {
             let (mut request, mut chunk) = (Vec::new(), [0; 4096]);
             while !request.ends_with(b"\"}") {
@@ -25,6 +27,10 @@ fn chat() -> Result<(String, Receiver<String>), String> {
                     Ok(length @ 1..) => request.extend(&chunk[..length]),
                     _ => break,
                 }
+            }
+            if seen.insert(request.clone()) {
+                let _ = stream.write_all(b"HTTP/1.1 503 Unavailable\r\nConnection: close\r\n\r\n");
+                continue;
             }
             let _ = stream.write_all(b"HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n");
             if tell.send(String::from_utf8_lossy(&request).into_owned()).is_err() {

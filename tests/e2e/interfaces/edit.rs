@@ -77,3 +77,69 @@ pub fn at_one_time() -> Result<(), String> {
         if notes == 9 { Ok(()) } else { Err(format!("expected 9 changes in the file, found {notes}:\n{text}")) }
     })
 }
+
+/// `config edit` applies an edit, or keeps it in a private file.
+pub fn in_editor() -> Result<(), String> {
+    with(&services(), |sandbox| {
+        let (add, edit) = ("sed -i s/500ms/700ms/ $1", "paceline config edit --yes");
+        let terminal = |keys: &str| format!("printf '{keys}' | script -qec 'paceline config edit' /dev/null");
+        let repair = format!("if grep -q ^wrong $1; then sed -i /^wrong/d $1; else {add}; echo wrong >>$1; fi");
+        for (editor, command, code, text, is_kept) in [
+            ("true", edit, 0, "was not edited", false),
+            ("missing-editor", edit, 1, "127", false),
+            (&format!("{add}; false"), edit, 1, "failed", true),
+            (&format!("{add}; echo wrong >>$1"), edit, 1, "not a valid cluster file", true),
+            (
+                &format!("{add}; sed -i /draft/d $1; paceline tag create new db"),
+                edit,
+                1,
+                "changed since: tag new",
+                true,
+            ),
+            (add, "paceline config edit --dry-run", 0, "Differences", true),
+            (add, "paceline config edit", 2, "--yes", true),
+            (add, &terminal("n\\n"), 1, "nothing was changed", true),
+            (&repair, &terminal("\\ny\\n"), 0, "is active as", false),
+        ] {
+            sandbox.write("editor", editor)?;
+            sandbox.expect_steps(
+                "beta",
+                &[
+                    ("paceline config show | grep 700ms", 1, &[]),
+                    (&format!("export TMPDIR=. VISUAL= EDITOR='sh editor'; {command}"), code, &[text]),
+                    match is_kept {
+                        true => ("grep 700ms paceline-* && stat -c %a paceline-* && rm paceline-*", 0, &["600"]),
+                        false => ("ls paceline-*", 2, &[]),
+                    },
+                ],
+            )?;
+        }
+        sandbox.shell("alpha", "paceline config show")?.expect_output(0, &["700ms"])
+    })
+}
+
+/// `disable`, `enable` and `restart` change all named resources, or none.
+pub fn several_resources() -> Result<(), String> {
+    with(&(services() + "[tags]\nshop = ['web', 'db']\n"), |sandbox| {
+        let unchanged = "paceline wait && cat box/*/run/web.pid box/*/run/db.pid | grep -xFf pids | wc -l";
+        sandbox.expect_steps(
+            "beta",
+            &[
+                ("cat box/*/run/web.pid box/*/run/db.pid >pids", 0, &[]),
+                ("paceline resource disable shop wrong --yes", 1, &["no resource wrong"]),
+                ("paceline resource restart shop wrong --yes", 1, &["no resource wrong"]),
+                (unchanged, 0, &["2"]),
+                ("paceline resource restart web db --wait", 0, &["db, web are being restarted"]),
+                (unchanged, 0, &["0"]),
+                (
+                    "paceline resource disable shop --wait && ! ls box/*/run | grep -E '(web|db).pid'",
+                    0,
+                    &["enable shop"],
+                ),
+                ("paceline resource enable shop web --wait && ls box/*/run", 0, &["web.pid", "db.pid"]),
+                ("paceline config show | paceline resource disable shop -f - | tee off | grep -c stopped", 0, &["2"]),
+                ("paceline resource enable web db -f off && ! grep stopped off", 0, &[]),
+            ],
+        )
+    })
+}

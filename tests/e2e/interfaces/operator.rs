@@ -142,3 +142,23 @@ pub fn confirmed_by_hand() -> Result<(), String> {
         sandbox.check_cluster(&NODES)
     })
 }
+
+/// A program whose check fails is degraded and keeps its process. If that ends, it restarts at once.
+pub fn tolerated_failures() -> Result<(), String> {
+    let web = "[resources.web]\nrun = 'sh -c \"echo \\$\\$ >>@DIRECTORY@/../pids; exec sleep 1d\"'\n\
+               check = 'test ! -e @DIRECTORY@/../bad'\nmonitor = '1s'\ntolerated-failures = 100\n";
+    with(web, |sandbox| {
+        sandbox.expect_steps(
+            "beta",
+            &[
+                ("touch bad; paceline wait web degraded && paceline health", 1, &["of 100 tolerated"]),
+                (
+                    "rm bad; paceline wait web started && paceline resource failures && wc -l pids",
+                    0,
+                    &["no failures", "1 pids"],
+                ),
+                ("kill $(cat pids); timeout 20 sh -c 'until wc -l pids | grep 2; do sleep 0.1; done'", 0, &[]),
+            ],
+        )
+    })
+}

@@ -134,7 +134,7 @@ impl PlannedWork {
             ControlRequest::Apply { .. } => {
                 (ExpectedResult::All, Some((Request::AsDefined(truth.modes.is_empty()), None)))
             }
-            ControlRequest::Restart { resource: it } => {
+            ControlRequest::Restart { resource: api::ResourceList::One(it) } => {
                 (ExpectedResult::Restarted(it.clone()), Some((Request::Restarted, Some(it))))
             }
             ControlRequest::Override { edit } => match edit {

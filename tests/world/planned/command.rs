@@ -73,7 +73,10 @@ impl PlannedWork {
                 return Command::apply(file);
             }
             6..=8 => {
-                return Command::new([PreviewCommand::Restart(resource.clone())], ControlRequest::Restart { resource });
+                return Command::new(
+                    [PreviewCommand::Restart(resource.clone().into())],
+                    ControlRequest::Restart { resource: resource.into() },
+                );
             }
             9..=11 => {
                 rng.shuffle(&mut file.hosts);

@@ -90,6 +90,7 @@ fn run_operation(
         node: NodeId::new("localhost").map_err(|error| bug(&error))?,
         expect: Outcome::Ok,
         is_recovery: false,
+        tolerated_failures: None,
         meta: BTreeMap::new(),
     };
     let invocation = match prepare_operation(&ocf_root(), &operation) {

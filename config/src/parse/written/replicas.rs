@@ -61,6 +61,7 @@ pub(super) fn read(fields: &Fields<'_>, report: &mut Report<'_>) -> MetaAttribut
         max_unavailable: Some(fields.given_integer("max-unavailable").unwrap_or(1)),
         min_healthy_time: fields.given_duration("min-healthy-time"),
         on_failure: fields.given_choice("on-failure").and_then(RollOutFailure::parse),
+        spread: fields.text("spread").map(|it| it.value.to_owned()),
         ..MetaAttributes::default()
     }
 }

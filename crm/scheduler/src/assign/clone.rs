@@ -54,9 +54,11 @@ impl Draft<'_> {
         // An anti-colocation must avoid all instances. If a running dependent avoided only the one on its best node,
         // it would leave every node that it moves to.
         let repelled_on = self.facts.current_node(dependent).filter(|_| of.score.value() < 0);
-        // A counterpart leaves only one node, which may lack the partner that an order requires.
+        // A counterpart leaves only one node, which may lack the partner that an order requires, or defeat `spread`.
         let own = &self.constraints.colocations_of_dependent[of.dependent.at()];
-        let needs_choice = || of.score.is_mandatory() && !has_node && own.iter().any(|&at| self.colocation(at).implied);
+        let is_spread = self.facts[of.dependent].meta_attributes.spread.is_some();
+        let needs_choice =
+            || of.score.is_mandatory() && !has_node && (is_spread || own.iter().any(|&at| self.colocation(at).implied));
         if self.interleaves(of) && !of.score.is_never() && repelled_on.is_none() && !needs_choice() {
             self.colocate_with_counterpart(dependent, clone, of);
             return;

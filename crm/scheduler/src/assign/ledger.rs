@@ -50,6 +50,8 @@ pub enum ScoreCause {
     NoRoom,
     /// The maximum number of instances is reached.
     EnoughInstances,
+    /// `spread`: attribute, number of other instances with the value of this node, and with the best value.
+    Spread(String, usize, usize),
 }
 
 /// Change of the score of a node for a resource.

@@ -155,6 +155,7 @@ impl Draft<'_> {
     /// and unusable nodes are excluded.
     fn choose_node(&mut self, resource: ResourceIx, prefer: Option<NodeIx>) -> Option<(NodeIx, i32)> {
         let freest = self.apply_capacity(resource);
+        self.apply_spread(resource);
         let current = self.facts.current_node(resource);
         let best = self.placed.best_node(self.scores.row(resource), current)?;
         let score = |node| self.scores[(resource, node)];

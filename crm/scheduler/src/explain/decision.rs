@@ -47,8 +47,16 @@ impl Explainer<'_, '_> {
         let settled = self.assignment.because[resource.at()].first();
         match settled.filter(|because| matches!(because, Reason::LeadsOn | Reason::LeadsBack | Reason::MovesAgain)) {
             Some(because) => format!("{what}{role}: {because}"),
-            None => format!("{what}{role}: {}", self.compare_scores(resource, node)),
+            None => format!("{what}{role}: {}{}", self.compare_scores(resource, node), self.describe_spread(resource)),
         }
+    }
+
+    /// Describes the nodes that `spread` rules out, if there are any.
+    fn describe_spread(&self, resource: ResourceIx) -> String {
+        let own = self.assignment.ledger.iter().filter(|it| it.resource == resource);
+        let nodes: Vec<NodeIx> =
+            own.filter(|it| matches!(it.cause, ScoreCause::Spread(..))).map(|it| it.node).collect();
+        nodes.first().map(|_| format!("; `spread` rules out {}", self.join_node_names(&nodes))).unwrap_or_default()
     }
 
     /// Describes the planned state of a resource that is on these nodes now and will not run after the transition.

@@ -5,8 +5,8 @@ use super::{Explainer, Explanation, Remedy};
 use crate::assign::ledger::{ScoreCause, ScoreChange};
 use crate::index::ResourceIx;
 use crate::reason::{
-    BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, ROLL_OUT_CONSTRAINT, Reason, UNARMED_CONSTRAINT,
-    UNSTABLE_CONSTRAINT, describe_constraint,
+    BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT, REBALANCE_CONSTRAINT, ROLL_OUT_CONSTRAINT, Reason,
+    UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT, describe_constraint,
 };
 use crate::role::Role;
 use config::Score;
@@ -97,6 +97,9 @@ impl Explainer<'_, '_> {
             ScoreCause::Location(at) if self.constraints.locations[*at].id == ROLL_OUT_CONSTRAINT => {
                 Some(Remedy::new("paceline status".to_owned(), "shows what the roll-out waits for"))
             }
+            ScoreCause::Location(at) if self.constraints.locations[*at].id == REBALANCE_CONSTRAINT => {
+                Some(Remedy::new("paceline resource rebalance --cancel".to_owned(), "ends the rebalance"))
+            }
             ScoreCause::Location(at) if self.constraints.locations[*at].id == UNSTABLE_CONSTRAINT => {
                 Some(Remedy::new("paceline status".to_owned(), "shows the wait of that node, and how to end it"))
             }
@@ -131,6 +134,7 @@ impl Explainer<'_, '_> {
                 };
                 Some(Remedy::new(format!("paceline ticket {verb} {ticket}"), effect))
             }
+            ScoreCause::Spread(..) => Some(self.edit_cluster_file("`spread` is not set")),
             ScoreCause::NoRoom | ScoreCause::EnoughInstances => {
                 let parts = self.facts.primitives(self.facts.top_level(entry.resource));
                 let may_share = parts

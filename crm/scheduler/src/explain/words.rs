@@ -54,6 +54,12 @@ impl Explainer<'_, '_> {
             ScoreCause::Capacity(name, need, left) => {
                 format!("{left} of {name} left, {need} needed: short by {}", need.saturating_sub(*left))
             }
+            ScoreCause::Spread(attribute, count, fewest) => {
+                let value = self.facts[entry.node].attributes.get(attribute).map_or("(not set)", String::as_str);
+                format!(
+                    "{attribute} {value} has {count} of the other instances, and another {attribute} has {fewest} (`spread`)"
+                )
+            }
             ScoreCause::NoRoom => format!("{whom} has enough instances of it"),
             ScoreCause::EnoughInstances => "there are enough instances of it already".to_string(),
             ScoreCause::NotOffered => format!("its agent does not offer it for promotion on {node}"),

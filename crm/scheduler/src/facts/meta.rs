@@ -28,6 +28,8 @@ pub struct Meta {
     pub migration_threshold: Option<i64>,
     /// `failure-timeout` in milliseconds; 0 if failures never expire.
     pub failure_timeout_ms: i64,
+    /// `tolerated-failures`; `None` if it is not positive.
+    pub tolerated_failures: Option<u32>,
     /// `allow-migrate`: the resource may migrate live instead of being stopped and started.
     pub allow_migrate: bool,
     /// `allow-unhealthy-nodes`: negative health scores of nodes do not count for the resource.
@@ -102,6 +104,7 @@ pub(crate) fn read(attributes: &MetaAttributes, nature: MetaContext<'_>, options
         failure_timeout_ms: attributes
             .failure_timeout
             .map_or(0, |time| i64::try_from(time.as_millis()).unwrap_or(i64::MAX)),
+        tolerated_failures: attributes.tolerated_failures.and_then(|it| u32::try_from(it).ok()).filter(|it| *it > 0),
         allow_migrate: attributes.allow_migrate.unwrap_or(false),
         allow_unhealthy_nodes: attributes.allow_unhealthy_nodes.unwrap_or(false),
         notify: attributes.notify.unwrap_or(false),

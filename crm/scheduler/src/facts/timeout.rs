@@ -8,7 +8,7 @@ use crate::index::ResourceIx;
 /// Returns the timeout of an operation, configured or not. Fence devices have their own parameter for the timeout of
 /// starts and monitors.
 #[must_use]
-pub(crate) fn timeout_ms(facts: &Facts<'_>, resource: ResourceIx, name: &str, interval_ms: u64) -> u64 {
+pub fn timeout_ms(facts: &Facts<'_>, resource: ResourceIx, name: &str, interval_ms: u64) -> u64 {
     let options = options(facts, resource, name, interval_ms);
     let resource = &facts[resource];
     let device = resource.fence_device && matches!(name, "start" | "monitor");

@@ -24,7 +24,10 @@ pub(crate) fn checked_change(member: &Member, now: Moment, client: ClientId, req
         ControlRequest::SetAttribute { attribute } => note_attribute(member, attribute),
         ControlRequest::Revoke(revocation) => revoke(member, revocation),
         ControlRequest::Cleanup { resource, node } => cleanup(member, resource, node),
-        ControlRequest::Restart { resource } => restart(member, resource),
+        ControlRequest::Restart { resource } => {
+            resource.names().iter().try_for_each(|it| check_restart(member, it))?;
+            Ok(CibChange::Restart(resource))
+        }
         ControlRequest::Fence { node, purpose } => fence(member, now, node, purpose),
         ControlRequest::SwitchOn { node } => switch_on(member, node),
         ControlRequest::ConfirmFenced { node } => confirm_fenced(member, now, node),
@@ -160,7 +163,7 @@ fn check_override(member: &Member, edit: &OverrideEdit) -> Result<(), RefusedCha
 pub(crate) fn apply_override(member: &mut Member, now: Moment, client: ClientId, edit: OverrideEdit) -> Answer {
     check_override(member, &edit)?;
     let changes = edit.apply_to(&mut member.cib().durable.overrides.clone());
-    if changes && edit.destination().is_some() {
+    if changes && edit.begins_move() {
         return member.request_for_client(now, client, RequestSubject::Move(edit));
     }
     member.submit(now, client, CibChange::Override(edit))
@@ -223,13 +226,13 @@ fn cleanup(member: &Member, resource: Option<ResourceId>, node: Option<NodeId>) 
     Ok(CibChange::Cleanup { resource, node })
 }
 
-fn restart(member: &Member, resource: ResourceId) -> Checked {
+fn check_restart(member: &Member, resource: &ResourceId) -> Result<(), RefusedChange> {
     member.check_quorate_change(&format!("{resource} was not restarted"))?;
-    member.cib().cluster().check_resource(&resource)?;
+    member.cib().cluster().check_resource(resource)?;
     let running = member
         .cib()
         .definitions
-        .primitives(&resource)
+        .primitives(resource)
         .iter()
         .any(|name| !member.cib().status.nodes.active_nodes(name).is_empty());
     if !running {
@@ -240,7 +243,7 @@ fn restart(member: &Member, resource: ResourceId) -> Checked {
     let nodes = member
         .cib()
         .definitions
-        .primitives(&resource)
+        .primitives(resource)
         .into_iter()
         .flat_map(|name| member.cib().status.nodes.active_nodes(&name));
     if let Some(node) = nodes.into_iter().find(|node| member.cib().cluster().is_in_maintenance(node)) {
@@ -252,7 +255,7 @@ fn restart(member: &Member, resource: ResourceId) -> Checked {
         );
         return Err(RefusedChange::new(Refusal::Invalid, message, Some(&hint)));
     }
-    Ok(CibChange::Restart(resource))
+    Ok(())
 }
 
 fn fence(member: &Member, now: Moment, target: NodeId, purpose: FencingPurpose) -> Checked {

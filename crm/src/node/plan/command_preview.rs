@@ -19,10 +19,13 @@ pub(crate) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
             edit.apply_to(&mut cib.durable.overrides);
             cib.release(&situation.cib.cluster().unmanaged_services(|_| true));
         }
-        PreviewCommand::Restart(resource) => {
-            cib.cluster().check_resource(resource)?;
-            cib.mark_for_restart(resource);
+        PreviewCommand::Restart(resources) => {
+            for resource in resources.names() {
+                cib.cluster().check_resource(resource)?;
+                cib.mark_for_restart(resource);
+            }
         }
+        PreviewCommand::Rebalance => return super::rebalance::preview_moves(situation),
         PreviewCommand::Leave(nodes) => {
             for node in nodes {
                 cib.cluster().check_node(node)?;
@@ -68,7 +71,7 @@ pub(crate) fn preview_change(
 ) -> Result<Preview, RefusedChange> {
     let (mut cib, mut quorum) = (situation.cib.clone(), situation.quorum.clone());
     match change {
-        CibChange::Override(edit) if edit.destination().is_some() => check_move(situation, edit)?,
+        CibChange::Override(edit) if edit.begins_move() => check_move(situation, edit)?,
         CibChange::ForceQuorum(_) => quorum.quorate = true,
         CibChange::Reboots { before, after }
             if let Some(turn) = after.turn.as_ref().filter(|_| before.is_complete()) =>

@@ -55,6 +55,7 @@ pub(crate) fn preview(now: &Situation<'_>, after: &Situation<'_>, schedule: &Sch
             .chain(exchanged_instances(after.cib, schedule))
             .chain(guests)
             .chain(fenced)
+            .chain(after.cib.durable.overrides.rebalance.first().map(|_| "a rebalance is in progress".to_owned()))
             .chain(loses_quorum.then(|| "quorum is lost: by default, all services stop then".to_owned()))
             .collect(),
         restored: restored_services(now.cib, schedule),

@@ -99,7 +99,7 @@ pub(crate) enum RequestSubject {
     Intent(PreviewCommand),
     /// Consequences of this change in the view with this ring number, or its refusal.
     Change { change: Box<CibChange>, origin: ChangeOrigin, view: u64 },
-    /// Search for a temporary move that is complete (`paceline resource move` without `--keep`).
+    /// Search for a temporary move that is complete (`paceline resource move` without `--keep`, or `rebalance`).
     EndedMove,
     /// Check of a move. If it is possible, it is submitted.
     Move(OverrideEdit),
@@ -265,7 +265,9 @@ impl SchedulerRequest {
                 let preview = preview_change(&situation, &change, &origin, view).map(ControlResponse::Preview);
                 ResultContent::Response(preview.unwrap_or_else(refusal_response))
             }
-            RequestSubject::EndedMove => ResultContent::Ended(completed_move(&situation)),
+            RequestSubject::EndedMove => {
+                ResultContent::Ended(super::rebalance::end_move(&situation).or_else(|| completed_move(&situation)))
+            }
             RequestSubject::Move(edit) => {
                 ResultContent::Change(check_move(&situation, &edit).map(|()| CibChange::Override(edit)))
             }

@@ -100,6 +100,9 @@ pub(crate) fn plan_for(situation: &Situation<'_>, file: &ProposedFile) -> Contro
 /// Checks whether a move is possible. Fails with the reason if the resource cannot run on the target, or if there is
 /// nothing to move.
 pub(crate) fn check_move(situation: &Situation<'_>, edit: &OverrideEdit) -> Result<(), RefusedChange> {
+    if let OverrideEdit::Rebalance(moves) = edit {
+        return super::rebalance::check_first_move(situation, moves);
+    }
     let Some((resource, node)) = edit.destination() else { return Ok(()) };
     let cib = situation.cib;
     if cib.online_incarnation(node).is_none() {

@@ -18,11 +18,10 @@ use std::collections::{BTreeMap, VecDeque};
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// Maximum number of alert programs that run at once. They are often slow, for example if a mail server does not
-/// respond.
+/// Maximum number of running calls of each alert. A webhook that is retried must not delay other alerts.
 const MAX_RUNNING: usize = 8;
 
-/// Maximum number of queued calls of alert programs. Further calls are dropped, which is reported as an event.
+/// Maximum number of queued calls of each alert. Further calls are dropped, which is reported as an event.
 const MAX_QUEUED: usize = 500;
 
 /// Value of `CRM_alert_task` for fencing.
@@ -166,7 +165,7 @@ impl Alerts {
             let nobody = [String::new()];
             let recipients = if alert.recipients.is_empty() { &nobody[..] } else { &alert.recipients[..] };
             for recipient in recipients {
-                if self.waiting.len() >= MAX_QUEUED {
+                if self.waiting.iter().filter(|(it, _)| it.name == alert.name).count() >= MAX_QUEUED {
                     self.drop_alert(member, now, alert);
                     continue;
                 }
@@ -190,9 +189,11 @@ impl Alerts {
     }
 
     fn start_alerts(&mut self, member: &mut Member) {
-        while self.running.len() < MAX_RUNNING
-            && let Some((alert, invocation)) = self.waiting.pop_front()
-        {
+        for (alert, invocation) in std::mem::take(&mut self.waiting) {
+            if self.running.values().filter(|it| it.name == alert.name).count() >= MAX_RUNNING {
+                self.waiting.push_back((alert, invocation));
+                continue;
+            }
             self.last_invocation += 1;
             let id = InvocationId(self.last_invocation);
             self.running.insert(id, alert);

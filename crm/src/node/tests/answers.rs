@@ -47,7 +47,7 @@ fn a_dry_run_changes_nothing_and_is_refused_like_its_request() {
     }
     let mut cluster = Cluster::idle(THREE, &rest);
     cluster.change("beta", node_mode("alpha", Some(NodeMode::Maintenance)));
-    let restart = ControlRequest::Restart { resource: resource("web") }.into_dry_run();
+    let restart = ControlRequest::Restart { resource: resource("web").into() }.into_dry_run();
     assert!(refusal(cluster.ask("beta", restart)).contains("maintenance mode"));
 }
 
@@ -158,7 +158,7 @@ fn events_and_the_fencing_history_of_other_nodes_name_the_user() {
         assert_eq!(Vec::from_iter(events.filter_map(|(_, it)| it.details.user.as_deref())), [user]);
         cluster.pass(Duration::from_secs(5));
     };
-    request_as(&mut cluster, "ada", ControlRequest::Restart { resource: resource("web") });
+    request_as(&mut cluster, "ada", ControlRequest::Restart { resource: resource("web").into() });
     request_as(&mut cluster, "bob", node_mode("beta", Some(NodeMode::Standby)));
     request_as(&mut cluster, "cy", super::cluster::apply(&file(THREE, "")));
     request_as(&mut cluster, "dan", ControlRequest::Fence { node: node("gamma"), purpose: Default::default() });

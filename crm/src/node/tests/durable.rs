@@ -53,9 +53,11 @@ fn a_minority_changes_nothing() {
     cluster.join(&[&["gamma"], &["alpha", "beta"]]);
     cluster.settle();
     let before = cluster.disks[&node("gamma")].clone();
-    for request in
-        [standby("beta"), apply(&file(THREE, &service("web"))), ControlRequest::Restart { resource: resource("x") }]
-    {
+    for request in [
+        standby("beta"),
+        apply(&file(THREE, &service("web"))),
+        ControlRequest::Restart { resource: resource("x").into() },
+    ] {
         let response = cluster.ask("gamma", request);
         assert!(matches!(response, ControlResponse::Refused { kind: Refusal::NotQuorate, .. }), "{response:?}");
     }

@@ -70,7 +70,7 @@ fn failures_within_a_view_are_counted_and_end_when_the_cluster_is_idle() {
         assert!(cluster.place(name).is_some(), "{name} was on {place}");
     }
     // A restart by an operator is not an incident.
-    cluster.ask("alpha", ControlRequest::Restart { resource: super::cluster::resource("db") });
+    cluster.ask("alpha", ControlRequest::Restart { resource: super::cluster::resource("db").into() });
     cluster.pass(MINUTE);
     for name in THREE {
         let found = reported_by(&cluster, name);

@@ -176,7 +176,7 @@ fn a_planned_stop_waits_for_the_end_of_a_job_and_a_failover_does_not() {
         let mut cluster = Cluster::started(THREE, &format!("{}{}after = \"db\"\n", backup("12:00"), service("web")));
         cluster.hanging.extend(["run backup".to_owned(), "SIGTERM".to_owned()]);
         cluster.ask("beta", run_now());
-        cluster.ask("beta", ControlRequest::Restart { resource: resource("db") });
+        cluster.ask("beta", ControlRequest::Restart { resource: resource("db").into() });
         assert_eq!(cluster.ordered("beta", "stop "), 0, "{}", cluster.last_events(30));
         assert_eq!(cluster.summary("beta").activity.to_string(), "waiting for job backup to end");
         if let Some(name) = failed {

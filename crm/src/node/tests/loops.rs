@@ -34,7 +34,7 @@ fn restart(cluster: &mut Cluster) {
     let before = cluster.place("web").expect("web runs");
     let fenced = cluster.fenced.len();
     let other = THREE.iter().find(|name| **name != before).unwrap();
-    cluster.ask(other, ControlRequest::Restart { resource: resource("web") });
+    cluster.ask(other, ControlRequest::Restart { resource: resource("web").into() });
     if cluster.fenced.len() > fenced {
         let rest: Vec<&str> = THREE.iter().copied().filter(|name| *name != before).collect();
         cluster.join(&[&rest]);

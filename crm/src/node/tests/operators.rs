@@ -106,7 +106,7 @@ fn other_stops_are_reported_before_a_member_of_a_group_is_disabled() {
             cluster.ask("beta", ControlRequest::Preview { command: PreviewCommand::Override(disabled(name)) });
         assert_eq!(outages(response), others, "{name}");
     }
-    let restart = ControlRequest::Preview { command: PreviewCommand::Restart(resource("one")) };
+    let restart = ControlRequest::Preview { command: PreviewCommand::Restart(resource("one").into()) };
     let ControlResponse::Preview(preview) = cluster.ask("beta", restart) else { panic!("no answer") };
     let place = cluster.place("three").expect("nothing was changed");
     let found = preview.actions.into_iter().map(|action| action.what);
@@ -207,7 +207,7 @@ fn while_a_service_is_probed_again_it_counts_as_running() {
     cluster.ask("alpha", ControlRequest::Cleanup { resource: Some(resource("web")), node: None });
     let web = state(&mut cluster, "web");
     assert_eq!((web.state, web.nodes), (ResourceCondition::Started, vec![node(&place)]));
-    cluster.change("alpha", ControlRequest::Restart { resource: resource("web") });
+    cluster.change("alpha", ControlRequest::Restart { resource: resource("web").into() });
     cluster.hanging.clear();
     cluster.events.clear();
     cluster.pass(Duration::from_secs(60));
@@ -262,6 +262,20 @@ fn a_degraded_service_is_called_so() {
     let web = state(&mut cluster, "web");
     assert_eq!(web.state, ResourceCondition::Degraded);
     assert!(web.note.is_some_and(|note| note.starts_with("degraded on ")));
+}
+
+#[test]
+fn tolerated_failures_are_shown_and_the_next_one_restarts() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    cluster.change_file("alpha", &(service("web") + "tolerated-failures = 2\n"));
+    cluster.run();
+    cluster.failing.insert("check web".to_owned());
+    cluster.pass(Duration::from_secs(20));
+    let web = state(&mut cluster, "web");
+    assert_eq!((web.state, cluster.ordered("alpha", "stop")), (ResourceCondition::Degraded, 0));
+    assert!(web.note.is_some_and(|it| it.contains("2 of 2 tolerated")));
+    cluster.pass(Duration::from_secs(10));
+    assert!(cluster.ordered("alpha", "stop") > 0);
 }
 
 #[test]

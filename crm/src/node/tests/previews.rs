@@ -29,7 +29,7 @@ fn to_another_node(cluster: &mut Cluster, name: &str) {
 #[test]
 fn an_interruption_takes_as_long_as_the_last_time() {
     let mut cluster = Cluster::idle(THREE, &(service("db") + &service("web") + "after = \"db\"\n" + &service("mail")));
-    let restart = || PreviewCommand::Restart(resource("web"));
+    let restart = || PreviewCommand::Restart(resource("web").into());
     assert_eq!(
         foresee(&mut cluster, restart()).interruptions,
         [away("web", 5, true)],
@@ -40,7 +40,7 @@ fn an_interruption_takes_as_long_as_the_last_time() {
     to_another_node(&mut cluster, "db");
     assert_eq!(foresee(&mut cluster, restart()).interruptions, [away("web", 10, false)]);
     // web stops first and starts last.
-    let both = foresee(&mut cluster, PreviewCommand::Restart(resource("db"))).interruptions;
+    let both = foresee(&mut cluster, PreviewCommand::Restart(resource("db").into())).interruptions;
     assert_eq!(both, [away("db", 10, false), away("web", 20, false)]);
 }
 

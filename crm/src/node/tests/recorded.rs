@@ -199,7 +199,7 @@ fn record() -> String {
                 name: "p".to_owned(),
                 value: Some("1".to_owned()),
             },
-            ControlRequest::Restart { resource: web.clone() },
+            ControlRequest::Restart { resource: web.clone().into() },
             ControlRequest::Cleanup { resource: Some(web), node: None },
             ControlRequest::Revoke(Revocation { node: alpha, certificate: format!("sha256:{}", "7f".repeat(32)) }),
             ControlRequest::Upgrade { dry_run: false },

@@ -460,7 +460,7 @@ fn a_remote_node_may_take_longer_than_the_token_timeout_to_restart_its_daemon_on
 #[test]
 fn a_dc_with_a_backlog_does_not_give_up_on_results() {
     let mut cluster = with_far();
-    cluster.request("alpha", ControlRequest::Restart { resource: resource("web") });
+    cluster.request("alpha", ControlRequest::Restart { resource: resource("web").into() });
     while cluster.invocations.is_empty() {
         assert!(cluster.deliver() || cluster.write() || cluster.think() || cluster.pass_remote_message());
     }
@@ -580,7 +580,7 @@ fn a_remote_node_that_few_members_reach_keeps_its_services() {
     cluster.pass(Duration::from_secs(5));
     let risks = cluster.summary("alpha").risks;
     assert!(risks.iter().any(|risk| risk.text.contains("far is connected only to gamma")), "{risks:?}");
-    cluster.ask("alpha", ControlRequest::Restart { resource: resource("web") });
+    cluster.ask("alpha", ControlRequest::Restart { resource: resource("web").into() });
     cluster.pass(Duration::from_secs(300));
     assert_eq!(cluster.place("web").as_deref(), Some("far"));
     assert!(cluster.fenced.is_empty() && !cluster.calls.contains_key("stop web"), "{}", cluster.last_events(40));
@@ -647,7 +647,7 @@ fn a_job_runs_once_on_a_remote_node_although_a_member_fails() {
     cluster.hanging.insert("run backup".to_owned());
     cluster.ask("beta", ControlRequest::RunJob { job: job.name });
     assert_eq!(runs(&cluster), 1);
-    cluster.ask("beta", ControlRequest::Restart { resource: resource("web") });
+    cluster.ask("beta", ControlRequest::Restart { resource: resource("web").into() });
     cluster.run();
     assert_eq!(runs(&cluster), 0, "{}", cluster.last_events(40));
     let logged = cluster.last_events(40);

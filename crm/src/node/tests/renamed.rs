@@ -140,7 +140,7 @@ fn an_operation_in_progress_belongs_to_the_renamed_resource() {
         cluster.hanging.insert(call.to_owned());
         cluster.run();
         if call.starts_with("stop") {
-            cluster.ask("beta", ControlRequest::Restart { resource: resource("disk") });
+            cluster.ask("beta", ControlRequest::Restart { resource: resource("disk").into() });
             cluster.run();
         }
         cluster.change_file("beta", &service("data"));
@@ -158,7 +158,7 @@ fn a_renamed_resource_that_never_replies_has_a_deadline() {
     let mut cluster = Cluster::started(THREE, &service("disk"));
     let place = cluster.place("disk").unwrap();
     cluster.hanging.insert("stop disk".to_owned());
-    cluster.ask("beta", ControlRequest::Restart { resource: resource("disk") });
+    cluster.ask("beta", ControlRequest::Restart { resource: resource("disk").into() });
     cluster.run();
     cluster.change_file("beta", &service("data"));
     cluster.pass_with_losses(Duration::from_secs(120));
@@ -219,7 +219,7 @@ fn what_operators_asked_for_applies_to_the_new_name() {
     let overrides = &cluster.nodes[&node("gamma")].cib().durable.overrides;
     assert!(overrides.bans.contains_key(&resource("data")) && overrides.target_roles.contains_key(&resource("h")));
     let ControlResponse::Preview(preview) =
-        cluster.ask("beta", ControlRequest::Preview { command: PreviewCommand::Restart(resource("data")) })
+        cluster.ask("beta", ControlRequest::Preview { command: PreviewCommand::Restart(resource("data").into()) })
     else {
         panic!("no preview")
     };

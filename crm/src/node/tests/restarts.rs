@@ -103,7 +103,7 @@ fn nothing_changes_when_all_daemons_restart_at_once() {
     restart_daemons(&mut cluster, THREE);
     expect_no_change(&mut cluster);
     // Later requests for a restart still apply.
-    cluster.change("beta", ControlRequest::Restart { resource: resource("vip") });
+    cluster.change("beta", ControlRequest::Restart { resource: resource("vip").into() });
     cluster.pass(Duration::from_secs(5));
     assert_eq!(changes(&cluster).len() / THREE.len(), 2, "{:?}", changes(&cluster));
 }

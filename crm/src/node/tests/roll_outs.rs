@@ -64,7 +64,10 @@ fn a_pause_outlasts_standby_crashes_and_a_power_failure() {
     cluster.boot_all();
     expect(&mut cluster, 60, "-11");
     assert!(has_risk(&mut cluster));
-    assert!(refusal(cluster.ask("beta", ControlRequest::Restart { resource: resource("many") })).contains("is paused"));
+    assert!(
+        refusal(cluster.ask("beta", ControlRequest::Restart { resource: resource("many").into() }))
+            .contains("is paused")
+    );
     cluster.change("gamma", node_mode("alpha", None));
     change(&mut cluster, &clone(2, ""));
     expect(&mut cluster, 5, "211");
@@ -147,7 +150,7 @@ fn the_next_instance_restarts_when_the_last_one_can_take_over() {
     let mut cluster = Cluster::idle(THREE, &clone(1, "promotable = true\n"));
     THREE.iter().for_each(|name| cluster.set_attribute(name, "master-many", Some("5")));
     cluster.hanging.extend(THREE.iter().map(|name| format!("start many on {name}")));
-    cluster.change("beta", ControlRequest::Restart { resource: resource("all") });
+    cluster.change("beta", ControlRequest::Restart { resource: resource("all").into() });
     for (turn, name) in (1..).zip(["beta", "gamma", "alpha"]) {
         cluster.set_attribute(name, "master-many", None);
         assert_eq!(cluster.promoted.len(), 1, "{}", cluster.last_events(60));
@@ -398,7 +401,7 @@ fn the_primary_stays_if_its_successors_fall_behind_during_the_move() {
     let mut cluster = Cluster::idle(THREE, &clone(1, "promotable = true\n"));
     THREE.iter().for_each(|name| cluster.set_attribute(name, "master-many", Some("5")));
     cluster.hanging.insert("demote many".to_owned());
-    cluster.change("beta", ControlRequest::Restart { resource: resource("all") });
+    cluster.change("beta", ControlRequest::Restart { resource: resource("all").into() });
     cluster.pass(Duration::from_secs(22));
     assert_eq!(cluster.ordered("beta", "demote many on alpha"), 1);
     THREE[1..].iter().for_each(|name| cluster.set_attribute(name, "master-many", None));

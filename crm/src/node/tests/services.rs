@@ -341,7 +341,7 @@ fn a_restart_stops_and_starts_once() {
     let count = |cluster: &Cluster, word: &str| {
         cluster.logged("alpha", EventKind::Ordered).iter().filter(|text| text.starts_with(word)).count()
     };
-    cluster.change("beta", ControlRequest::Restart { resource: resource("web") });
+    cluster.change("beta", ControlRequest::Restart { resource: resource("web").into() });
     cluster.pass(Duration::from_secs(30));
     assert_eq!((count(&cluster, "stop web"), count(&cluster, "start web")), (1, 2));
     assert!(cluster.place("web").is_some());

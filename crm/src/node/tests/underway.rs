@@ -219,7 +219,7 @@ fn an_order_to_migrate_does_not_outlive_its_cluster_file() {
 #[test]
 fn the_restart_of_a_machine_on_its_way_is_refused() {
     let (mut cluster, here, _) = on_its_way();
-    let answer = cluster.ask(&here, ControlRequest::Restart { resource: resource("vm") });
+    let answer = cluster.ask(&here, ControlRequest::Restart { resource: resource("vm").into() });
     assert!(matches!(answer, ControlResponse::Refused { .. }), "{answer:?}");
 }
 
@@ -228,7 +228,7 @@ fn a_restart_that_overtakes_the_order_to_migrate_takes_place() {
     let mut cluster = Cluster::started(THREE, MACHINE);
     cluster.rest("alpha");
     cluster.request("beta", move_to("vm", "gamma"));
-    cluster.request("beta", ControlRequest::Restart { resource: resource("vm") });
+    cluster.request("beta", ControlRequest::Restart { resource: resource("vm").into() });
     cluster.rest("alpha");
     let orders = cluster.logged("alpha", EventKind::Ordered);
     assert!(orders.iter().any(|text| text == "start vm on gamma"), "{orders:?}");
@@ -440,7 +440,7 @@ fn a_surplus_instance_is_stopped_after_an_interrupted_operation() {
 #[test]
 fn an_interrupted_restart_is_repeated() {
     let apply = |text: String| ControlRequest::apply(file(THREE, &text), None);
-    let restart = ControlRequest::Restart { resource: resource("vm") };
+    let restart = ControlRequest::Restart { resource: resource("vm").into() };
     for request in [restart, apply(format!("{MACHINE}params.ip = 2\n")), apply(MACHINE.replace("Machine", "Other"))] {
         let mut cluster = Cluster::started(THREE, MACHINE);
         cluster.hanging.insert("stop vm".to_owned());

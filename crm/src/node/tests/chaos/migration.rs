@@ -49,7 +49,7 @@ impl Scenario {
                 let node = self.random.bool().then(|| node(self.anybody()));
                 self.cluster.request(name, ControlRequest::Cleanup { resource: None, node });
             }
-            42 => self.cluster.request(name, ControlRequest::Restart { resource: resource("vm") }),
+            42 => self.cluster.request(name, ControlRequest::Restart { resource: resource("vm").into() }),
             43..49 => _ = self.cluster.hanging.insert(CALLS[self.random.usize(..CALLS.len())].to_owned()),
             49..60 => self.cluster.hanging.retain(|_| self.random.bool()),
             60..70 => self.cluster.advance(Duration::from_millis(self.random.u64(1..4_000))),

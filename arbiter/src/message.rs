@@ -25,6 +25,8 @@ pub enum FromNode {
     Hello(#[serde(with = "as_json")] NodeHello),
     /// View of the node. Sent after every change, and on [`FromArbiter::Ask`].
     Report(#[serde(with = "as_json")] Box<ViewReport>),
+    /// Trust list of the node, as JSON. Sent on a new connection, and after every change.
+    TrustList(String),
 }
 
 /// Identity of a node. It must match the node's certificate.

@@ -14,7 +14,7 @@ pub(crate) use query::{Collected, NodeLog};
 
 use crate::failure::Failure;
 use crate::report::Report;
-use api::control::{ControlRequest, ControlResponse, EventQuery, RingReport};
+use api::control::{ControlRequest, ControlResponse, EventQuery, KeysReport, RingReport};
 use api::event::Event;
 use api::summary::Summary;
 use api::{Attributes, ConfigBase};
@@ -191,6 +191,17 @@ impl Client {
     pub(crate) fn request_attributes(&mut self) -> Result<(TemporaryAttributes, Attributes), Failure> {
         match self.request(&ControlRequest::Attributes, self.reply_timeout)? {
             ControlResponse::Attributes { transient, lasting, .. } => Ok((transient, lasting)),
+            other => Err(Failure::unexpected(&other)),
+        }
+    }
+
+    /// Returns the certificates of the cluster, and the trust list for a new host.
+    pub(crate) fn request_keys(&mut self) -> Result<(KeysReport, certificates::TrustList), Failure> {
+        let unreadable = |error| Failure::refused("this version cannot read the list of certificates").because(error);
+        match self.request(&ControlRequest::Keys, REPLY_TIMEOUT)? {
+            ControlResponse::Keys { keys, trust_list } => {
+                Ok((keys, serde_json::from_str(&trust_list).map_err(unreadable)?))
+            }
             other => Err(Failure::unexpected(&other)),
         }
     }

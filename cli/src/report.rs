@@ -16,11 +16,12 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 /// Files in a report, each with the request whose reply it contains.
-pub(crate) const REPLY_FILES: [(&str, ControlRequest); 10] = [
+pub(crate) const REPLY_FILES: [(&str, ControlRequest); 11] = [
     ("status.json", ControlRequest::Status),
     ("quorum.json", ControlRequest::Quorum),
     ("fencing.json", ControlRequest::Fencing),
     ("ring.json", ControlRequest::Ring),
+    ("keys.json", ControlRequest::Keys),
     ("config.json", ControlRequest::Config),
     ("attributes.json", ControlRequest::Attributes),
     ("nodes.json", ControlRequest::Nodes),

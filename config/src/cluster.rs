@@ -65,6 +65,13 @@ fn accelerated_window() -> u16 {
     ACCELERATED_WINDOW
 }
 
+/// Default of `certificate-validity`.
+pub const CERTIFICATE_VALIDITY: Duration = Duration::from_secs(365 * 86_400);
+
+fn certificate_validity() -> Duration {
+    CERTIFICATE_VALIDITY
+}
+
 /// Options of the table `[cluster]`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cluster {
@@ -84,6 +91,9 @@ pub struct Cluster {
     /// `link-mode`: use of redundant links (default passive).
     #[serde(default)]
     pub link_mode: LinkMode,
+    /// `certificate-validity`: validity of new certificates of nodes (default one year).
+    #[serde(default = "certificate_validity")]
+    pub certificate_validity: Duration,
 }
 
 impl Config {

@@ -57,7 +57,7 @@ pub use alert::{Alert, AlertKind, AlertProgram, WEBHOOK_COMMAND};
 pub use arbiter::{Algorithm, Arbiter, format_fingerprint, parse_fingerprint};
 pub use change::{describe_rename, diff};
 pub use check::moved_address;
-pub use cluster::{ACCELERATED_WINDOW, Cluster, Config, FAST_TOKEN};
+pub use cluster::{ACCELERATED_WINDOW, CERTIFICATE_VALIDITY, Cluster, Config, FAST_TOKEN};
 pub use constraint::{
     Colocation, Constraints, Discovery, Location, LocationPreference, LocationRule, LocationScore, LocationSubject,
     LossPolicy, OrderAction, OrderConstraint, OrderKind, ResourceSet, RuleScore, TicketConstraint,

@@ -106,6 +106,8 @@ pub(crate) enum ControllerOutput {
     Query(NodeId, String),
     /// Another member has received a request of an operator.
     Audit(Box<AuditRecord>),
+    /// This member has sent a message about certificates, as JSON.
+    Keys(NodeId, String),
     /// Send this response to a client.
     Answer(ClientId, ControlResponse),
     /// Log an event: kind, subject and text.
@@ -477,6 +479,9 @@ impl Controller {
                 let answer = (to == self.me).then(|| self.acknowledge.record_receipt(counter, from));
                 self.push_responses(answer.flatten());
             }
+            (ControllerPhase::Synced(_), Message::Keys { json, .. }) => {
+                self.outputs.push(ControllerOutput::Keys(from.clone(), json));
+            }
             // This node reads its own report when it is outdated.
             (_, Message::Behind { .. }) => {
                 self.outputs.extend((*from != self.me).then(|| ControllerOutput::Behind(from.clone())))
@@ -595,6 +600,13 @@ impl Controller {
     pub(crate) fn send_audit(&mut self, record: Box<AuditRecord>) {
         if let Some(ring) = self.ring() {
             self.multicast(&Message::Audit { ring, record });
+        }
+    }
+
+    /// Sends a message about certificates.
+    pub(crate) fn send_keys(&mut self, json: String) {
+        if let Some(ring) = self.ring() {
+            self.multicast(&Message::Keys { ring, json });
         }
     }
 

@@ -127,6 +127,8 @@ pub(crate) enum Message {
         #[serde(with = "as_json")]
         record: Box<AuditRecord>,
     },
+    /// Message of the package `certificates`, which only the shell parses.
+    Keys { ring: RingId, json: String },
 }
 
 /// Step of a daemon's restart. The member itself sends all but the first.
@@ -263,6 +265,7 @@ impl Message {
             | Message::Query { ring, .. }
             | Message::Audit { ring, .. }
             | Message::Behind { ring }
+            | Message::Keys { ring, .. }
             | Message::Receipt { ring, .. } => ring,
         }
     }
@@ -306,6 +309,7 @@ pub fn keeps_leases(bytes: &[u8]) -> bool {
                 | Message::Behind { .. }
                 | Message::Query { .. }
                 | Message::Audit { .. }
+                | Message::Keys { .. }
                 | Message::Receipt { .. }
                 | Message::PrivateAttributes { .. })
         ),

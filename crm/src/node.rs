@@ -399,6 +399,7 @@ impl Node {
             }
             Input::ArbiterConnection(connection) => self.risks.on_arbiter_connection(&mut self.member, now, connection),
             Input::Arbiter { arbiter, ring, granted } => self.member.controller.on_arbiter(arbiter, &ring, granted),
+            Input::Keys(json) => self.member.controller.send_keys(json),
             Input::Reserved(able) => self.member.controller.send_consent(able),
             Input::ProgramChecked(checked) => daemon_restart::send_restart_result(&mut self.member, checked),
             Input::HostChecked(id, report) => self.member.controller.send_host_check(id, CheckStep::Report(report)),
@@ -668,6 +669,7 @@ impl Node {
             ControllerOutput::Audit(record) => self.member.effects.push(Effect::KeepAudit(record)),
             ControllerOutput::Answer(client, response) => self.member.reply(client, response),
             ControllerOutput::Event(kind, subject, text) => self.member.record_event(now, kind, subject, text),
+            ControllerOutput::Keys(from, json) => self.member.effects.push(Effect::Keys(from, json)),
             ControllerOutput::Stop(reason) => self.member.stop(now, reason),
             ControllerOutput::FencedAlive { is_member } => {
                 self_fencing::react_to_fencing(&mut self.member, now, is_member)

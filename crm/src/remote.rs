@@ -26,7 +26,7 @@ mod services;
 pub(crate) use ballot::Ballot;
 pub use cib::{NumberedReport, RemoteChange, RemoteReport, RemoteSession};
 pub use interface::{RemoteEffect, RemoteInput};
-pub use node::{LEAVE_TIMEOUT, RemoteNode, RemoteOptions};
+pub use node::{RemoteNode, RemoteOptions};
 pub use secrets::SecretOffer;
 pub use services::ServiceDefinitions;
 
@@ -85,6 +85,8 @@ pub enum ToRemote {
     File(String),
     /// Reply to [`FromRemote::Renew`]: the member has quorum, and no fencing of the node is requested.
     Renewed(u64),
+    /// Message about certificates, which the shell handles.
+    Keys(String),
     /// Request to restart the daemon with the installed program.
     Restart,
     /// Request to check that the host has this watchdog, before a cluster file is applied.
@@ -210,6 +212,8 @@ pub enum FromRemote {
     },
     /// Reply to [`ToRemote::Query`], as JSON.
     QueryReply(String),
+    /// Message about certificates, which the shell handles.
+    Keys(String),
     /// This local client has disconnected.
     ClientGone(u64),
     /// Request with this number to renew the lease.

@@ -5,20 +5,19 @@
 //! If the arbiter does not decide within [`DECISION_TIMEOUT`], this counts as a refusal, but it may still grant its
 //! votes later. Until the timeout, a partition that needs these votes stops no services.
 
-use crate::local::LocalConfig;
 use arbiter::{HeuristicsState, ViewReport, VoteDecision};
 use arbiter_io::{ArbiterConnection, ArbiterEvent, ArbiterOptions};
-use config::{Arbiter, NodeId};
+use config::Arbiter;
 use crm::node::{Input, Node};
 use membership::{Incarnation, RingId};
+use membership_io::Identity;
 use resource_agents::{Exit, Invocation, InvocationResult};
 use resource_agents_io::{Runner, RunnerOptions};
 use std::future::poll_fn;
-use std::path::PathBuf;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 use std::time::Duration;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio::time::{Sleep, sleep};
 
 /// Timeout for the arbiter's decision about a view.
@@ -40,9 +39,8 @@ struct ArbiterLink {
 
 /// Client of the arbiter, idle if the cluster has none.
 pub struct ArbiterClient {
-    node: NodeId,
     incarnation: Incarnation,
-    keys: PathBuf,
+    identity: watch::Receiver<Identity>,
     /// Ring of the current view.
     ring: Option<RingId>,
     links: Vec<ArbiterLink>,
@@ -55,12 +53,11 @@ pub struct ArbiterClient {
 
 impl ArbiterClient {
     /// Creates a client that is idle until the first call of [`ArbiterClient::report_changes`].
-    pub fn new(local: &LocalConfig, incarnation: Incarnation) -> ArbiterClient {
+    pub fn new(identity: watch::Receiver<Identity>, incarnation: Incarnation) -> ArbiterClient {
         let (done, results) = mpsc::unbounded_channel();
         ArbiterClient {
-            node: local.node.clone(),
             incarnation,
-            keys: local.keys_directory.clone(),
+            identity,
             ring: None,
             links: Vec::new(),
             invocations: Runner::new(RunnerOptions::default(), done),
@@ -78,9 +75,9 @@ impl ArbiterClient {
             if self.links.iter().all(|link| link.arbiter != *arbiter) {
                 let options = ArbiterOptions {
                     cluster: node.cib().config.cluster.name.clone(),
-                    node: self.node.clone(),
+                    node: node.name().clone(),
                     incarnation: self.incarnation,
-                    keys: self.keys.clone(),
+                    identity: self.identity.clone(),
                     arbiter: arbiter.clone(),
                 };
                 let (sender, events) = mpsc::unbounded_channel();

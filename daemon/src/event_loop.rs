@@ -18,6 +18,7 @@ use crate::host_checks::HostChecks;
 use crate::inbox::{Inbox, NextEvent};
 use crate::installed_program::check_installed_program;
 use crate::journal::Journal;
+use crate::keys::{KeyEvent, Keys};
 use crate::last_known::LastKnownLog;
 use crate::local::LocalConfig;
 use crate::queries::Queries;
@@ -30,18 +31,19 @@ use crate::steps::StepMonitor;
 use crate::summaries::SummaryThread;
 use crate::{keys, power, report, secrets, start_state};
 use anyhow::{Result, bail};
-use api::control::{ControlRequest, ControlResponse, Refusal};
+use api::control::{ControlRequest, ControlResponse};
 use api::event::EventKind;
 use api::risk::Risk;
 use cib::{Durable, Generation};
-use crm::node::{Effect, Input, InvocationKey, Node};
+use crm::node::{Effect, Input, InvocationKey, Node, RemoteEvent};
+use crm::remote::ToRemote;
 use crm::shell::{ClientId, StopKind};
 use fencing::sbd::MessageType;
 use membership::{Incarnation, RingId};
 use membership_io::{RingEvent, RingThreadStatus};
 use std::collections::BTreeSet;
 use std::sync::{Arc, Once};
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 
 /// Maximum number of ring events queued for the node. A node that falls further behind is faulty: it stops, so that its
@@ -71,8 +73,8 @@ struct EventLoop {
     dropped: (DroppedChanges, usize),
     summaries: SummaryThread,
     steps: StepMonitor,
-    keys: keys::StoredKeys,
-    /// Time of the next certificate expiry check.
+    keys: Keys,
+    /// Time of the next check of links, keys and host.
     next_check: Instant,
     /// Channel for the status of the ring thread.
     ring_status: mpsc::UnboundedSender<RingThreadStatus>,
@@ -126,7 +128,9 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
 
     let (lease_sender, leases) = mpsc::unbounded_channel();
     let (ring_sender, backlog) = Backlog::new(leases);
-    let ring = ring::start(&node, local, incarnation, ring_sender)?;
+    let (keys, key_events) = Keys::start(local, &node.cib().durable)?;
+    let identity = keys.identity.borrow().clone();
+    let ring = ring::start(&node, local, identity, incarnation, ring_sender)?;
 
     let (disk_sender, disk_events) = mpsc::unbounded_channel();
     let (keys_directory, consumed) = (local.keys_directory.clone(), Once::new());
@@ -141,7 +145,8 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
     let (ring_status_sender, ring_status) = mpsc::unbounded_channel();
     let (remote_sender, remote) = mpsc::unbounded_channel();
     let mut inbox = Inbox {
-        arbiter: ArbiterClient::new(local, incarnation),
+        arbiter: ArbiterClient::new(keys.identity.clone(), incarnation),
+        keys: key_events,
         ring: backlog,
         host: host_events,
         answers,
@@ -152,11 +157,10 @@ pub async fn run(node: Node, local: &LocalConfig, state: StateDirectory, incarna
         remote,
         turn: 0,
     };
-    let keys = keys::StoredKeys::new(&local.keys_directory, &local.node, &node.cib().durable)?;
     let events = EventStore::start(&local.state_directory)?;
     let queries = Queries::start(local, host.audit.clone(), Some(events.reader()))?;
     let mut daemon = EventLoop {
-        remote: RemoteConnections::new(local, &node, remote_sender, lease_sender),
+        remote: RemoteConnections::new(local, &node, keys.identity.clone(), remote_sender, lease_sender),
         guests: GuestCredentials::new(local),
         secrets: Arc::default(),
         node,
@@ -215,6 +219,7 @@ impl EventLoop {
             inbox.addresses.apply_config(&self.node.cib().config);
             self.host.apply_config(&self.node.cib().config);
             self.remote.apply_config(&self.node);
+            self.keys.follow(&self.node);
             self.notify_manager();
             let input = match inbox.next_event(self.deadline(), &mut self.ring.reserving).await {
                 NextEvent::Input(input) => Some(input),
@@ -234,18 +239,19 @@ impl EventLoop {
                     ring::convert_event(event)?
                 }
                 NextEvent::Client(event) => self.on_client_event(event),
-                NextEvent::Remote(event) => self.remote.convert_event(event),
+                NextEvent::Remote(event) => self.remote.convert_event(event).inspect(|input| match input {
+                    Input::Remote { node, event: RemoteEvent::Connected(_) } => self.keys.set_connected(node, true),
+                    Input::Remote { node, event: RemoteEvent::Disconnected { .. } } => {
+                        self.keys.set_connected(node, false)
+                    }
+                    _ => {}
+                }),
                 NextEvent::Watchdog => None,
-                NextEvent::Keys => {
-                    self.reload_keys(None);
-                    None
-                }
+                NextEvent::Keys(event) => self.on_key_event(event),
                 NextEvent::Addresses => Some(self.ring.on_address_change(inbox.addresses.last_check())),
                 NextEvent::RingStatus(status) => {
-                    let remote = &self.remote.certificates;
-                    let mut risks =
-                        find_risks(self.node.name(), *status, remote, &mut self.links_before, SystemTime::now());
-                    risks.extend(self.keys.risk(&self.node.cib().durable));
+                    let mut risks = find_risks(self.node.name(), &status, &mut self.links_before);
+                    risks.extend(self.keys.risks(self.node.name(), &self.node.cib().durable));
                     risks.extend(self.dropped.0.risks(self.node.name()));
                     Some(Input::RingRisks(risks))
                 }
@@ -373,21 +379,16 @@ impl EventLoop {
             ClientEvent::Request(client, ControlRequest::Ring) => {
                 if let Some(answers) = self.reply_queue(client) {
                     let missing = self.ring.missing_addresses.iter().map(ToString::to_string).collect();
-                    let remote = self.remote.certificates.clone();
                     self.ring.handle.request_status(move |status| {
-                        let report = Box::new(report::ring_report(status, missing, &remote));
+                        let report = Box::new(report::ring_report(status, missing));
                         // The reply is dropped if the client's queue is full.
                         let _ = answers.try_send(ControlResponse::Ring(report).into());
                     });
                 }
                 None
             }
-            ClientEvent::Request(client, ControlRequest::DryRun { of }) if *of == ControlRequest::ReloadKeys => {
-                self.host.reply(client, self.keys.preview_reload(&self.node.cib().durable));
-                None
-            }
-            ClientEvent::Request(client, ControlRequest::ReloadKeys) => {
-                self.reload_keys(Some(client));
+            ClientEvent::Request(client, ControlRequest::Keys) => {
+                self.host.reply(client, self.keys.response());
                 None
             }
             ClientEvent::Request(client, ControlRequest::RecordRing) => {
@@ -408,7 +409,12 @@ impl EventLoop {
                 self.host.end_agent(client, &invocation, &reason);
                 None
             }
-            ClientEvent::Request(client, request) => Some(Input::Request { client, request }),
+            ClientEvent::Request(client, request) => {
+                let is_handled = self
+                    .reply_queue(client)
+                    .is_some_and(|it| self.keys.change(&request, &self.node.cib().durable, &it));
+                (!is_handled).then_some(Input::Request { client, request })
+            }
             ClientEvent::Audit(record) => Some(Input::Audit(record)),
             ClientEvent::Gone(client) => {
                 self.host.clients.remove(&client);
@@ -452,38 +458,17 @@ impl EventLoop {
         !self.disks.is_stop_requested() && (self.node.may_keep_running(ring) || by_disks())
     }
 
-    /// Loads the keys from the key directory, and reports the result to the client that requested it.
-    fn reload_keys(&mut self, client: Option<ClientId>) {
-        let answers = client.and_then(|client| self.reply_queue(client));
-        let revision = self.node.cib().durable.revision;
-        let reply = move |outcome: Result<(), String>| {
-            let response = match outcome {
-                Ok(()) => {
-                    tracing::info!("reloaded the keys of this node; new connections replace the current ones");
-                    ControlResponse::done(revision, true)
-                }
-                Err(message) => {
-                    tracing::error!("key reload failed, the current keys stay in use: {message}");
-                    let hint = Some("the current keys stay in use".to_owned());
-                    ControlResponse::Refused { kind: Refusal::Invalid, message, hint }
-                }
-            };
-            if let Some(answers) = answers {
-                // The reply is dropped if the client's queue is full.
-                let _ = answers.try_send(response.into());
-            }
-        };
-        match self.keys.load(&self.node.cib().durable) {
-            Ok(identity) => {
-                self.next_check = Instant::now();
-                self.ring.handle.replace_identity(identity, reply);
-            }
-            Err(error) => reply(Err(format!("{error:#}"))),
+    fn on_key_event(&mut self, event: KeyEvent) -> Option<Input> {
+        match event {
+            KeyEvent::Multicast(json) => return Some(Input::Keys(json)),
+            KeyEvent::Send(node, json) => self.remote.send(&node, ToRemote::Keys(json)),
+            KeyEvent::Identity => self.ring.handle.replace_identity(self.keys.identity.borrow().clone()),
+            KeyEvent::Risks => self.next_check = Instant::now(),
         }
+        None
     }
 
-    /// Regularly requests the status of the ring thread, to find links that are down and certificates that expire soon.
-    /// Checks the host, too.
+    /// Regularly requests the status of the ring thread, to find links that are down. Checks the host, too.
     fn check_ring(&mut self) {
         self.host_checks.apply_config(&self.node.cib().config);
         if Instant::now() < self.next_check {
@@ -513,8 +498,10 @@ impl EventLoop {
             Effect::Dismissals(dismissals) => self.ring.handle.set_dismissals(dismissals),
             Effect::Leave => self.ring.begin_leave(),
             Effect::ToRemote { node, message } => self.remote.send(&node, *message),
+            Effect::Keys(from, json) => self.keys.receive(from, json),
             Effect::GuestCredential(guest) => {
-                if let Err(error) = self.guests.write(&guest, &self.node.cib().durable.text) {
+                let identity = self.keys.identity.borrow().clone();
+                if let Err(error) = self.guests.write(&identity, &guest, &self.node.cib().durable.text) {
                     tracing::error!("cannot write the credential of the guest {guest}: {error:#}");
                 }
             }

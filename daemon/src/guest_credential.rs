@@ -5,7 +5,7 @@ use crate::Misconfigured;
 use crate::local::LocalConfig;
 use anyhow::{Context, Result};
 use config::NodeId;
-use membership_io::{KeyFiles, issue_guest_keys};
+use membership_io::{Identity, KeyFiles};
 use serde::{Deserialize, Serialize};
 use std::fs::{self, DirBuilder};
 use std::io::Write;
@@ -29,21 +29,17 @@ struct GuestCredential {
 
 /// Writes the credentials of the guests that this member starts.
 pub struct GuestCredentials {
-    keys: PathBuf,
     directory: PathBuf,
 }
 
 impl GuestCredentials {
     pub fn new(local: &LocalConfig) -> GuestCredentials {
-        GuestCredentials {
-            keys: local.keys_directory.clone(),
-            directory: local.control_socket.with_file_name("guests"),
-        }
+        GuestCredentials { directory: local.control_socket.with_file_name("guests") }
     }
 
     /// Replaces the credential of a guest. `text` is the cluster file.
-    pub fn write(&self, guest: &NodeId, text: &str) -> Result<()> {
-        let keys = issue_guest_keys(&self.keys, guest)?;
+    pub fn write(&self, member: &Identity, guest: &NodeId, text: &str) -> Result<()> {
+        let keys = member.issue_guest_keys(guest)?;
         let credential = GuestCredential { node: guest.clone(), keys, file: config::file_for_remote_nodes(text) };
         DirBuilder::new().recursive(true).mode(0o700).create(&self.directory)?;
         let beside = self.directory.join(format!(".{guest}.new"));
@@ -65,7 +61,10 @@ fn unpack(path: &Path) -> Result<PathBuf> {
     let GuestCredential { node, keys, file } = serde_json::from_slice(&fs::read(path)?)?;
     let directory = Path::new(UNPACKED);
     fs::create_dir_all(directory)?;
-    keys.save(&directory.join("keys"))?;
+    // An earlier daemon of this boot may have renewed the keys.
+    if !Identity::load(&directory.join("keys")).is_ok_and(|stored| keys.precede(&stored)) {
+        keys.save(&directory.join("keys"))?;
+    }
     fs::write(directory.join("cluster.toml"), file)?;
     let local = directory.join("local.toml");
     fs::write(&local, format!("node = \"{node}\"\nstate-directory = \"state\"\n"))?;

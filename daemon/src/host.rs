@@ -57,7 +57,8 @@ pub(crate) struct HostEvents<K, I> {
     pub(crate) inputs: mpsc::UnboundedReceiver<I>,
     pub(crate) terminate: Signal,
     pub(crate) interrupt: Signal,
-    pub(crate) hangup: Signal,
+    /// Handler that keeps SIGHUP from ending the daemon.
+    _hangup: Signal,
 }
 
 impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
@@ -93,7 +94,7 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
             inputs,
             terminate: signal(SignalKind::terminate()).context("cannot listen for SIGTERM")?,
             interrupt: signal(SignalKind::interrupt()).context("cannot listen for SIGINT")?,
-            hangup: signal(SignalKind::hangup()).context("cannot listen for SIGHUP")?,
+            _hangup: signal(SignalKind::hangup()).context("cannot listen for SIGHUP")?,
         };
         let runner = RunnerOptions { env: agents_environment(local), notes: Some(notes), ..RunnerOptions::default() };
         let services = ServiceOptions {

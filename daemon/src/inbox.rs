@@ -6,6 +6,7 @@ use crate::backlog::{Backlog, Queued};
 use crate::control::ClientEvent;
 use crate::disk::StoreResult;
 use crate::host::HostEvents;
+use crate::keys::KeyEvent;
 use crate::remote::ConnectionEvent;
 use crm::node::{Input, InvocationKey, SchedulerResult};
 use membership::RingId;
@@ -24,6 +25,7 @@ pub(crate) struct Inbox {
     pub(crate) host: HostEvents<InvocationKey, Input>,
     pub(crate) answers: mpsc::UnboundedReceiver<SchedulerResult>,
     pub(crate) disk: mpsc::UnboundedReceiver<StoreResult>,
+    pub(crate) keys: mpsc::UnboundedReceiver<KeyEvent>,
     pub(crate) addresses: Addresses,
     /// Heartbeats of the ring thread, with the current ring.
     pub(crate) pulses: mpsc::UnboundedReceiver<Option<RingId>>,
@@ -43,8 +45,7 @@ pub(crate) enum NextEvent {
     Remote(ConnectionEvent),
     /// The state of the watchdog device has changed.
     Watchdog,
-    /// An operator replaced the keys and requested a reload (SIGHUP).
-    Keys,
+    Keys(KeyEvent),
     /// The set of missing addresses of this node changed.
     Addresses,
     /// Status of the ring thread, which may show risks.
@@ -93,7 +94,7 @@ impl Inbox {
             Some(status) = self.ring_status.recv() => NextEvent::RingStatus(Box::new(status)),
             Some(result) = self.host.inputs.recv() => NextEvent::Input(result),
             _ = self.host.terminate.recv() => NextEvent::Input(Input::Shutdown),
-            _ = self.host.hangup.recv() => NextEvent::Keys,
+            Some(event) = self.keys.recv() => NextEvent::Keys(event),
             _ = self.host.interrupt.recv() => NextEvent::Input(Input::Shutdown),
             () = tokio::time::sleep_until(deadline.into()) => NextEvent::Input(Input::Wake),
             Some(event) = self.host.clients.recv() => NextEvent::Client(event),

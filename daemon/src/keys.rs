@@ -1,20 +1,28 @@
-//! Keys of this node: loads them at the start and after an operator replaced them, and warns before they expire.
+//! Keys of this node: loads them, and connects the thread that renews them to the event loop.
+
+mod keeper;
+mod status;
 
 use crate::Misconfigured;
+use crate::control::ClientReply;
+use crate::local::LocalConfig;
 use anyhow::{Context, Result, anyhow, ensure};
-use api::control::{ControlResponse, Preview, Refusal};
-use api::risk::{Risk, RiskKind};
+use api::control::{ControlRequest, ControlResponse};
+use api::risk::Risk;
+use certificates::{Cluster, Input, Role};
 use cib::Durable;
-use config::NodeId;
-use membership_io::{Certificate, Identity, IdentityError, RingThreadStatus};
-use std::collections::{BTreeMap, BTreeSet};
+use config::{Config, NodeId};
+use crm::node::Node;
+use keeper::{Keeper, Task};
+use membership_io::{Identity, cluster_id};
+use status::KeyStatus;
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, SystemTime};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::{mpsc, watch};
 
-/// A certificate that is valid for fewer days causes a warning.
-const WARNING_DAYS: u64 = 60;
-
-/// Interval between certificate expiry checks. It is short because peers may present new certificates at any time.
+/// Interval between checks of the keys on the disk.
 pub const CHECK_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Loads the keys of the node `me` from `directory`, and the revoked certificates from `durable`.
@@ -22,67 +30,13 @@ pub const CHECK_INTERVAL: Duration = Duration::from_secs(10);
 /// # Errors
 /// Fails if the keys cannot be read or are invalid. The message says how to fix this.
 pub fn load(directory: &Path, me: &NodeId, durable: &Durable) -> Result<Identity> {
-    let failed = || format!("cannot load the keys of this node from {}", directory.display());
-    let identity = match Identity::load(directory) {
-        // The clock may not be set yet.
-        Err(early @ IdentityError::NotYetValid(_)) => return Err(early).with_context(failed),
-        loaded => loaded.with_context(|| Misconfigured(failed()))?,
-    };
+    let failed = || Misconfigured(format!("cannot load the keys of this node from {}", directory.display()));
+    let identity = Identity::load(directory).with_context(failed)?;
     if identity.node() != me {
         let error = anyhow!("the keys belong to {}, but this node is {me}; install its own keys", identity.node());
-        return Err(error).with_context(|| Misconfigured(failed()));
+        return Err(error).with_context(failed);
     }
     Ok(identity.with_revoked(decode_fingerprints(durable.revoked.keys())))
-}
-
-/// Keys on the disk of a running node, which its next daemon will load.
-pub struct StoredKeys {
-    directory: PathBuf,
-    me: NodeId,
-    /// Cluster ID in the certificate with which this daemon has started.
-    cluster: Option<String>,
-}
-
-impl StoredKeys {
-    /// Reads the keys at the start of a daemon.
-    ///
-    /// # Errors
-    /// See [`load`].
-    pub fn new(directory: &Path, me: &NodeId, durable: &Durable) -> Result<StoredKeys> {
-        let cluster = load(directory, me, durable)?.certificate_details().cluster.clone();
-        Ok(StoredKeys { directory: directory.to_owned(), me: me.clone(), cluster })
-    }
-
-    /// Loads the keys again.
-    ///
-    /// # Errors
-    /// Fails if the keys cannot be loaded, were revoked, or belong to another cluster.
-    pub fn load(&self, durable: &Durable) -> Result<Identity> {
-        let identity = load(&self.directory, &self.me, durable)?;
-        let (stored, directory) = (identity.certificate_details(), self.directory.display());
-        let is_revoked = decode_fingerprints(durable.revoked.keys()).contains(&stored.fingerprint);
-        ensure!(!is_revoked, "the certificate in {directory} was revoked");
-        ensure!(self.cluster == stored.cluster, "the certificate in {directory} belongs to another cluster");
-        Ok(identity)
-    }
-
-    /// Returns the reason why the members would refuse the next daemon of this node.
-    pub fn problem(&self, durable: &Durable) -> Option<String> {
-        self.load(durable).err().map(|error| format!("{error:#}"))
-    }
-
-    /// Returns the response to the dry run of a reload.
-    pub fn preview_reload(&self, durable: &Durable) -> ControlResponse {
-        match self.problem(durable) {
-            Some(message) => ControlResponse::Refused { kind: Refusal::Invalid, message, hint: None },
-            None => ControlResponse::Preview(Preview::default()),
-        }
-    }
-
-    /// Returns [`StoredKeys::problem`] as a risk.
-    pub fn risk(&self, durable: &Durable) -> Option<Risk> {
-        Some(Risk::of_keys(&self.me, &self.problem(durable)?))
-    }
 }
 
 /// Decodes the fingerprints of revoked certificates. They were validated when the certificates were revoked.
@@ -90,75 +44,119 @@ pub fn decode_fingerprints<'a>(written: impl Iterator<Item = &'a String>) -> BTr
     written.filter_map(|text| config::parse_fingerprint(text)).collect()
 }
 
-/// Certificates known to a node.
-#[derive(Debug)]
-pub struct KnownCertificates {
-    /// Certificates of this node and, as last presented, of its peers.
-    pub nodes: BTreeMap<NodeId, Certificate>,
-    /// Certificate of the cluster's certificate authority.
-    pub authority: Option<Certificate>,
+/// Event for the event loop.
+pub enum KeyEvent {
+    /// Message for all members.
+    Multicast(String),
+    /// Message for the connection to this node.
+    Send(NodeId, String),
+    /// The keys or the trust list have changed.
+    Identity,
+    /// The risks may have changed.
+    Risks,
 }
 
-impl KnownCertificates {
-    /// Extracts the certificates from the ring status of the node `me`.
-    pub fn from_status(me: NodeId, status: RingThreadStatus) -> KnownCertificates {
-        let peers = status.peers.into_iter().filter_map(|(name, peer)| Some((name, peer.certificate?)));
-        let own = status.certificate.map(|certificate| (me, certificate));
-        KnownCertificates { nodes: peers.chain(own).collect(), authority: status.authority }
+/// Handle of the thread that renews the keys.
+pub struct Keys {
+    directory: PathBuf,
+    tasks: std::sync::mpsc::Sender<Task>,
+    /// Keys in use.
+    pub identity: watch::Receiver<Identity>,
+    status: watch::Receiver<KeyStatus>,
+    /// Last state that the thread was sent, and its cluster file.
+    sent: Option<(Cluster, Arc<Config>)>,
+}
+
+impl Keys {
+    /// Loads the keys, and starts the thread.
+    ///
+    /// # Errors
+    /// See [`load`].
+    pub fn start(local: &LocalConfig, durable: &Durable) -> Result<(Keys, mpsc::UnboundedReceiver<KeyEvent>)> {
+        let directory = local.keys_directory.clone();
+        let (sender, events) = mpsc::unbounded_channel();
+        let keeper = Keeper::new(directory.clone(), load(&directory, &local.node, durable)?, sender)?;
+        let (identity, status) = keeper.subscribe();
+        let (tasks, queue) = std::sync::mpsc::channel();
+        let thread = std::thread::Builder::new().name("keys".to_owned());
+        thread.spawn(move || keeper.run(&queue)).context("cannot start the thread of the keys")?;
+        Ok((Keys { directory, tasks, identity, status, sent: None }, events))
     }
 
-    /// Returns a risk for each certificate that expires soon.
-    pub fn expiry_risks(&self, now: SystemTime) -> Vec<Risk> {
-        let soon = |certificate: &Certificate| Some(certificate.days_left(now)).filter(|days| *days < WARNING_DAYS);
-        let node = |(node, certificate): (&NodeId, &Certificate)| {
-            let when = format_expiry(soon(certificate)?);
-            let text = format!(
-                "the certificate of {node} {when}. Other nodes refuse an expired certificate. To replace it, run on \
-                 the host with the cluster's certificate authority"
-            );
-            Some(
-                Risk::new(RiskKind::Certificate, node, text).with_remedy(format!("paceline cluster keys issue {node}")),
-            )
+    /// Passes on the state of a member, if it has changed.
+    pub fn follow(&mut self, node: &Node) {
+        let cib = node.cib();
+        let (view, is_quorate) = (node.view().filter(|_| node.is_synced()).map(|it| it.ring.number), node.is_quorate());
+        let awaited = self.status.borrow().report.is_replacing.then(|| cib.config.nodes.keys()).into_iter().flatten();
+        let stopped_guests = awaited.filter(|it| cib.cluster().is_stopped_guest(it)).cloned().collect();
+        if self.sent.as_ref().is_some_and(|(it, config)| {
+            Arc::ptr_eq(config, &cib.config)
+                && (it.view, it.is_quorate, it.revoked.len()) == (view, is_quorate, cib.durable.revoked.len())
+                && it.stopped_guests == stopped_guests
+        }) {
+            return;
+        }
+        let cluster = Cluster {
+            view,
+            members: node.view().into_iter().flat_map(|it| it.members.keys().cloned()).collect(),
+            is_quorate,
+            nodes: cib.config.nodes.keys().map(|it| (it.clone(), Role::in_config(&cib.config, it))).collect(),
+            stopped_guests,
+            revoked: cib.durable.revoked.keys().cloned().collect(),
+            validity: cib.config.cluster.certificate_validity,
         };
-        let authority = self.authority.as_ref().and_then(soon).map(|days| {
-            let when = format_expiry(days);
-            let text = format!("the cluster's certificate authority {when}. To replace it");
-            Risk::new(RiskKind::Certificate, "authority", text).with_remedy("paceline cluster keys roll --out DIR")
-        });
-        self.nodes.iter().filter_map(node).chain(authority).collect()
+        self.send(Task::Step(Input::Cluster(cluster.clone())));
+        self.sent = Some((cluster, Arc::clone(&cib.config)));
     }
-}
 
-fn format_expiry(days: u64) -> String {
-    match days {
-        0 => "has expired or expires within a day".to_owned(),
-        1 => "expires in 1 day".to_owned(),
-        _ => format!("expires in {days} days"),
+    /// Reports that the connection between a member and a remote node has opened or ended.
+    pub fn set_connected(&self, peer: &NodeId, is_connected: bool) {
+        let input = if is_connected { Input::Connected } else { Input::Disconnected };
+        self.send(Task::Step(input(peer.clone())));
     }
-}
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+    /// Passes on the message of another node.
+    pub fn receive(&self, from: NodeId, json: String) {
+        self.send(Task::Receive(from, json));
+    }
 
-    #[test]
-    fn each_certificate_is_warned_of_in_its_last_sixty_days() {
-        let now = SystemTime::UNIX_EPOCH + Duration::from_secs(1_700_000_000);
-        let lasting = |days: u64| Certificate {
-            node: None,
-            cluster: None,
-            fingerprint: [0; 32],
-            expires: now + Duration::from_secs(days * 24 * 3600),
+    /// Returns the response to [`ControlRequest::Keys`].
+    pub fn response(&self) -> ControlResponse {
+        let trust_list = serde_json::to_string(self.identity.borrow().trust_list()).expect("lists are serializable");
+        ControlResponse::Keys { keys: self.status.borrow().report.clone(), trust_list }
+    }
+
+    /// Handles a request that changes keys, or its dry run. Returns `false` for other requests.
+    pub fn change(&self, request: &ControlRequest, durable: &Durable, replies: &mpsc::Sender<ClientReply>) -> bool {
+        let (request, is_dry_run) = match request {
+            ControlRequest::DryRun { of } => (&**of, true),
+            request => (request, false),
         };
-        let nodes = [("alpha", 60), ("beta", 59), ("gamma", 0)];
-        let nodes = nodes.map(|(name, days)| (NodeId::new(name).unwrap(), lasting(days))).into();
-        let checked = KnownCertificates { nodes, authority: Some(lasting(1)) }.expiry_risks(now);
-        let checked: Vec<String> = checked.into_iter().map(|risk| risk.text).collect();
-        let [beta, gamma, authority] = &checked[..] else { panic!("{checked:#?}") };
-        assert!(beta.contains("beta expires in 59 days") && beta.ends_with("keys issue beta"), "{beta}");
-        assert!(gamma.contains("gamma has expired"), "{gamma}");
-        assert!(authority.contains("expires in 1 day.") && authority.contains("keys roll"), "{authority}");
-        let later = KnownCertificates { nodes: BTreeMap::new(), authority: Some(lasting(60)) };
-        assert_eq!(later.expiry_risks(now), Vec::new());
+        let ControlRequest::ChangeKeys { change } = request else { return false };
+        let (change, revision, replies) = (change.clone(), durable.revision, replies.clone());
+        self.send(Task::Change { change, is_dry_run, revision, replies });
+        true
+    }
+
+    /// Returns the reason why the members would refuse the next daemon of this node, with the keys on its disk.
+    pub fn problem(&self, durable: &Durable) -> Option<String> {
+        let own = self.identity.borrow().clone().with_revoked(decode_fingerprints(durable.revoked.keys()));
+        let check = |stored: Identity| {
+            let directory = self.directory.display();
+            let is_own = cluster_id(stored.trust_list()) == cluster_id(own.trust_list());
+            ensure!(is_own, "the certificate in {directory} belongs to another cluster");
+            own.check_peer(&stored.chain()).map_err(|reason| anyhow!("{directory} is outdated: {reason}"))
+        };
+        load(&self.directory, own.node(), durable).and_then(check).err().map(|error| format!("{error:#}"))
+    }
+
+    /// Returns the risks of certificates that the member `me` sees.
+    pub fn risks(&self, me: &NodeId, durable: &Durable) -> Vec<Risk> {
+        let own = self.problem(durable).map(|problem| Risk::of_keys(me, &problem));
+        self.status.borrow().risks.iter().cloned().chain(own).collect()
+    }
+
+    fn send(&self, task: Task) {
+        self.tasks.send(task).expect("the thread of the keys runs until its handle is dropped");
     }
 }

@@ -21,7 +21,8 @@ pub struct LocalConfig {
     /// Directory for persistent data, such as the replicated configuration and the ring number.
     #[serde(default = "default_state_directory")]
     pub state_directory: PathBuf,
-    /// Directory with `ca.pem`, `node.pem` and `node.key`, as created by `paceline cluster init`.
+    /// Directory with `ca.pem`, `node.pem` and `node.key`, which the daemon renews. The certificate authority is in
+    /// the directory `ca` next to it, if this node has it.
     #[serde(default = "default_keys_directory")]
     pub keys_directory: PathBuf,
     /// Path of the control socket, which `paceline` connects to.

@@ -16,23 +16,24 @@ use crate::disk::StateDirectory;
 use crate::host::{Host, RunEnd, current_moment};
 use crate::image_checks::ImageChecks;
 use crate::installed_program::check_installed_program;
+use crate::keys::{KeyEvent, Keys};
 use crate::last_known::LastKnownFile;
 use crate::local::LocalConfig;
 use crate::queries::Queries;
 use crate::secrets::RemoteSecretsFile;
-use crate::{Misconfigured, keys, power};
+use crate::{keys, power};
 use anyhow::{Context, Result, bail};
-use api::control::{ControlRequest, ControlResponse, Refusal};
+use api::control::ControlRequest;
 use cib::Durable;
 use config::Config;
-use crm::remote::{FromRemote, LEAVE_TIMEOUT, RemoteEffect, RemoteInput, RemoteNode, RemoteSession};
+use crm::remote::{FromRemote, RemoteEffect, RemoteInput, RemoteNode, RemoteSession, ToRemote};
 use crm::shell::StopKind;
 use members::{MemberConnections, MemberEvent};
 use membership::{Incarnation, Release};
 use resource_agents::InvocationId;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, Instant};
 use tokio::sync::mpsc;
 
 /// Time for the last messages to members and clients when the daemon ends.
@@ -53,10 +54,8 @@ struct RemoteDaemon {
     connections: MemberConnections,
     /// Queues of the connected members.
     members: BTreeMap<config::NodeId, mpsc::UnboundedSender<FromRemote>>,
-    keys: keys::StoredKeys,
+    keys: Keys,
     last_known: LastKnownFile,
-    /// End of the validity of the certificate in use.
-    expires: SystemTime,
 }
 
 /// Runs a remote node until it has left the cluster. `config` is the stored part of the cluster file.
@@ -71,8 +70,7 @@ pub async fn run(
     config: Arc<Config>,
     incarnation: Incarnation,
 ) -> Result<RunEnd> {
-    let keys = keys::StoredKeys::new(&local.keys_directory, &local.node, &durable)?;
-    let expires = keys.load(&durable)?.certificate_details().expires;
+    let (keys, mut key_events) = Keys::start(local, &durable)?;
     let (host, mut events) = Host::start(local, &config).await?;
     let (member_sender, mut member_events) = mpsc::unbounded_channel();
     let inputs = host.inputs.clone();
@@ -84,13 +82,12 @@ pub async fn run(
         last_known: LastKnownFile::new(&local.control_socket),
         queries: Queries::start(local, host.audit.clone(), None)?,
         host,
-        keys,
-        expires,
         node,
         // The disk repeats failed writes. Until then, the daemon starts with the previous members.
         disk: state.into_writer(drop)?,
-        connections: MemberConnections::new(local.keys_directory.clone(), session, member_sender)
+        connections: MemberConnections::new(keys.identity.clone(), session, member_sender)
             .context("cannot start the thread of the connections")?,
+        keys,
         members: BTreeMap::new(),
         durable,
         config,
@@ -114,15 +111,11 @@ pub async fn run(
         if let Some(end) = daemon.update_watchdog()? {
             break end;
         }
-        if let Some(end) = daemon.check_certificate()? {
-            break end;
-        }
         let deadlines = daemon.node.deadline().into_iter().chain(daemon.host.deadline());
-        let look = daemon.time_until_leaving().unwrap_or(Duration::MAX).min(Duration::from_secs(3600));
-        let deadline = deadlines.fold(Instant::now() + look, Instant::min);
+        let deadline = deadlines.fold(Instant::now() + keys::CHECK_INTERVAL, Instant::min);
         let input = tokio::select! {
             biased;
-            Some(event) = member_events.recv() => Some(daemon.convert_member_event(event)),
+            Some(event) = member_events.recv() => daemon.convert_member_event(event),
             Some((id, finished)) = events.results.recv() => Some(RemoteInput::InvocationDone(id, finished)),
             Some(resource) = events.changed.recv() => Some(RemoteInput::ServiceChanged(resource)),
             Some(time) = events.strained.recv() => Some(RemoteInput::Strained(time)),
@@ -130,11 +123,7 @@ pub async fn run(
             () = addresses.wait_for_change() => Some(RemoteInput::Addresses(addresses.last_check().local)),
             () = events.watchdog_news.notified() => None,
             Some(result) = events.inputs.recv() => Some(result),
-            _ = events.hangup.recv() => {
-                // The log has the error.
-                let _ = daemon.reload_keys();
-                None
-            }
+            Some(event) = key_events.recv() => daemon.on_key_event(event),
             _ = events.terminate.recv() => Some(RemoteInput::Shutdown),
             _ = events.interrupt.recv() => Some(RemoteInput::Shutdown),
             () = tokio::time::sleep_until(deadline.into()) => Some(RemoteInput::Wake),
@@ -148,50 +137,18 @@ pub async fn run(
     tracing::info!("pacelined ends: {reason}");
     daemon.host.invocations.kill_all();
     tokio::time::sleep(EXIT_PAUSE).await;
-    if daemon.time_until_leaving().is_none() {
-        bail!(Misconfigured(expiry_error(&local.node)));
-    }
     Ok(RunEnd::after_stop(kind, daemon.node.is_rebooting()))
 }
 
-fn expiry_error(me: &config::NodeId) -> String {
-    format!(
-        "the certificate of {me} expires within minutes, so the node leaves the cluster. To replace it, run on the host \
-         with the cluster's certificate authority: paceline cluster keys issue {me}"
-    )
-}
-
 impl RemoteDaemon {
-    /// Returns the time until this node must leave, to be empty when its certificate expires; `None` if it must now.
-    fn time_until_leaving(&self) -> Option<Duration> {
-        self.expires.duration_since(SystemTime::now() + LEAVE_TIMEOUT).ok()
-    }
-
-    /// Leaves the cluster before the certificate expires, unless there is a new one. Later, the node could not connect
-    /// again, and would be fenced. Returns `Some` if the node stops.
-    fn check_certificate(&mut self) -> Result<Option<Stop>> {
-        if self.time_until_leaving().is_some() || self.node.is_leaving() {
-            return Ok(None);
+    fn on_key_event(&self, event: KeyEvent) -> Option<RemoteInput> {
+        match event {
+            KeyEvent::Send(member, json) => self.send(&member, FromRemote::Keys(json)),
+            KeyEvent::Risks => return Some(RemoteInput::KeyProblem(self.keys.problem(&self.durable))),
+            // Open connections keep their keys: commands could be lost if all were replaced.
+            KeyEvent::Identity | KeyEvent::Multicast(_) => {}
         }
-        if self.keys.load(&self.durable).is_ok_and(|it| it.certificate_details().expires > self.expires)
-            && self.reload_keys().is_ok()
-        {
-            return Ok(None);
-        }
-        tracing::error!("{}", expiry_error(self.node.name()));
-        self.step(RemoteInput::Shutdown)
-    }
-
-    /// Connects to the members again, with the keys in the key directory.
-    fn reload_keys(&mut self) -> Result<()> {
-        let identity = self
-            .keys
-            .load(&self.durable)
-            .inspect_err(|error| tracing::error!("key reload failed, the current connections stay open: {error:#}"))?;
-        tracing::info!("reloaded the keys of this node; new connections replace the current ones");
-        self.expires = identity.certificate_details().expires;
-        self.connections.reconnect(&self.config);
-        Ok(())
+        None
     }
 
     /// Follows the present part of the cluster file.
@@ -212,16 +169,22 @@ impl RemoteDaemon {
         if armed == before { Ok(None) } else { self.step(RemoteInput::Watchdog(armed)) }
     }
 
-    fn convert_member_event(&mut self, event: MemberEvent) -> RemoteInput {
+    fn convert_member_event(&mut self, event: MemberEvent) -> Option<RemoteInput> {
         match event {
             MemberEvent::Connected(member, sender) => {
                 self.members.insert(member.clone(), sender);
-                RemoteInput::Connected(member)
+                self.keys.set_connected(&member, true);
+                Some(RemoteInput::Connected(member))
             }
-            MemberEvent::Received(member, message) => RemoteInput::Received(member, message),
+            MemberEvent::Received(member, ToRemote::Keys(json)) => {
+                self.keys.receive(member, json);
+                None
+            }
+            MemberEvent::Received(member, message) => Some(RemoteInput::Received(member, message)),
             MemberEvent::Disconnected(member) => {
                 self.members.remove(&member);
-                RemoteInput::Disconnected(member)
+                self.keys.set_connected(&member, false);
+                Some(RemoteInput::Disconnected(member))
             }
         }
     }
@@ -236,19 +199,8 @@ impl RemoteDaemon {
                 self.host.end_agent(client, &invocation, &reason);
                 None
             }
-            ClientEvent::Request(client, ControlRequest::DryRun { of }) if *of == ControlRequest::ReloadKeys => {
-                self.host.reply(client, self.keys.preview_reload(&self.durable));
-                None
-            }
-            ClientEvent::Request(client, ControlRequest::ReloadKeys) => {
-                let response = match self.reload_keys() {
-                    Ok(()) => ControlResponse::done(self.durable.revision, true),
-                    Err(error) => {
-                        let hint = Some("correct the keys now: the next connection to a member uses them".to_owned());
-                        ControlResponse::Refused { kind: Refusal::Invalid, message: format!("{error:#}"), hint }
-                    }
-                };
-                self.host.reply(client, response);
+            ClientEvent::Request(client, ControlRequest::Keys) => {
+                self.host.reply(client, self.keys.response());
                 None
             }
             ClientEvent::Request(client, request) => Some(RemoteInput::Request(client, request)),

@@ -1,12 +1,9 @@
 //! Converts data of the ring thread to types of the control interface.
 
-use api::control::{CertificateReport, ControlResponse, LinkReport, PeerLinks, Refusal, RingReport, TimeReport};
-use config::NodeId;
+use api::control::{ControlResponse, LinkReport, PeerLinks, Refusal, RingReport, TimeReport};
 use membership::DerivedTime;
-use membership_io::{Certificate, LinkStatus, PeerStatus, RingThreadStatus};
-use std::collections::BTreeMap;
+use membership_io::{LinkStatus, PeerStatus, RingThreadStatus};
 use std::path::PathBuf;
-use std::time::SystemTime;
 
 /// Returns the reply to a request for a recording of the ring.
 pub fn recording_reply(stored: Result<PathBuf, String>) -> ControlResponse {
@@ -21,12 +18,7 @@ pub fn recording_reply(stored: Result<PathBuf, String>) -> ControlResponse {
 }
 
 /// Returns the report about this node's ring. `missing`: configured addresses that the host does not have.
-/// `remote`: certificates of remote nodes.
-pub fn ring_report(
-    status: RingThreadStatus,
-    missing: Vec<String>,
-    remote: &BTreeMap<NodeId, Certificate>,
-) -> RingReport {
+pub fn ring_report(status: RingThreadStatus, missing: Vec<String>) -> RingReport {
     let view = status.view.as_ref();
     let warning = status.times.iter().find(|time| time.name == "warning");
     RingReport {
@@ -44,10 +36,7 @@ pub fn ring_report(
         bad_frames: status.ring.bad_frames,
         queued: status.ring.queued as u64,
         insight: status.insight,
-        certificate: status.certificate.as_ref().map(certificate_report),
-        authority: status.authority.as_ref().map(certificate_report),
         peers: status.peers.into_iter().map(|(name, peer)| (name, peer_links(&peer))).collect(),
-        remote_nodes: remote.iter().map(|(node, it)| (node.clone(), certificate_report(it))).collect(),
         frames_dropped: status.counters.frames_dropped,
         ignored: status.counters.ignored,
         refused: status.counters.refused,
@@ -64,16 +53,6 @@ fn peer_links(peer: &PeerStatus) -> PeerLinks {
         version: peer.version,
         incarnation: peer.incarnation.map(|incarnation| incarnation.to_string()),
         links: peer.links.iter().map(link_report).collect(),
-        certificate: peer.certificate.as_ref().map(certificate_report),
-    }
-}
-
-fn certificate_report(of: &Certificate) -> CertificateReport {
-    CertificateReport {
-        fingerprint: config::format_fingerprint(&of.fingerprint),
-        cluster: of.cluster.clone(),
-        days_left: of.days_left(SystemTime::now()),
-        expires_s: of.expires.duration_since(SystemTime::UNIX_EPOCH).map_or(0, |since| since.as_secs()),
     }
 }
 

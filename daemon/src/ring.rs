@@ -127,11 +127,11 @@ impl RingDriver {
 pub(crate) fn start(
     node: &Node,
     local: &LocalConfig,
+    identity: membership_io::Identity,
     incarnation: Incarnation,
     events: BacklogSender,
 ) -> Result<RingHandle> {
     let config = &node.cib().config;
-    let identity = keys::load(&local.keys_directory, &local.node, &node.cib().durable)?;
     let revoked = keys::decode_fingerprints(node.cib().durable.revoked.keys());
     let options = membership_io::RingThreadOptions {
         cluster: config.cluster.name.clone(),

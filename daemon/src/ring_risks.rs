@@ -1,29 +1,18 @@
-//! Risks that the ring thread's status shows: links that are down, nodes that only some members reach, and certificates
-//! that expire soon.
+//! Risks that the ring thread's status shows: links that are down, and nodes that only some members reach.
 
-use crate::keys::KnownCertificates;
 use api::risk::{Risk, RiskKind};
 use config::NodeId;
-use membership_io::{Certificate, PeerStatus, RingThreadStatus};
+use membership_io::{PeerStatus, RingThreadStatus};
 use std::collections::BTreeMap;
-use std::time::SystemTime;
 
 /// Returns the present risks. `before` are the risks of links at the last check. Only those that last are reported: the
-/// links to a node that has just started are not all up at once. `remote` are the certificates of remote nodes.
-pub fn find_risks(
-    me: &NodeId,
-    status: RingThreadStatus,
-    remote: &BTreeMap<NodeId, Certificate>,
-    before: &mut Vec<Risk>,
-    now: SystemTime,
-) -> Vec<Risk> {
+/// links to a node that has just started are not all up at once.
+pub fn find_risks(me: &NodeId, status: &RingThreadStatus, before: &mut Vec<Risk>) -> Vec<Risk> {
     let links = status.view.as_ref().map(|view| link_risks(me, &status.peers, |node| view.contains(node)));
     let links = links.unwrap_or_default();
     let lasting = links.iter().filter(|risk| before.contains(risk)).cloned().collect::<Vec<_>>();
     *before = links;
-    let mut certificates = KnownCertificates::from_status(me.clone(), status);
-    certificates.nodes.extend(remote.clone());
-    lasting.into_iter().chain(certificates.expiry_risks(now)).collect()
+    lasting
 }
 
 fn link_risks(me: &NodeId, peers: &BTreeMap<NodeId, PeerStatus>, is_member: impl Fn(&NodeId) -> bool) -> Vec<Risk> {
@@ -78,7 +67,6 @@ mod tests {
             round_trip: None,
             silence: None,
             links: links.iter().map(|up| link(*up)).collect(),
-            certificate: None,
         };
         let found = |own: &str, name: &str, links: &[bool], is_member: bool| {
             let peers = [(node(name), peer(links))].into();

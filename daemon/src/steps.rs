@@ -27,6 +27,7 @@ impl StepMonitor {
             Input::RingRisks(_) => "a check of links and certificates",
             Input::QueryRead(_) => "the reply to a query",
             Input::Audit(_) => "the record of a request",
+            Input::Keys(_) => "a message about certificates",
             Input::HostProblems(_) | Input::Images(_) | Input::AgentChanged(_) | Input::HostChecked(..) => {
                 "a check of this host"
             }

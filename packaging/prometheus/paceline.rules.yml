@@ -64,19 +64,3 @@ groups:
           runbook: "/usr/share/doc/paceline/docs/alert-rules.md#pacelineunmanagedresourcedown"
           summary: "Resource {{ $labels.resource }} is not running, and the cluster does not manage it"
           description: "Run: paceline resource manage {{ $labels.resource }}"
-      - alert: PacelineCertificateExpires
-        expr: min by (job, node) (paceline_certificate_expiry_timestamp_seconds) - time() < 60 * 86400
-        for: 10m
-        labels: { severity: warning }
-        annotations:
-          runbook: "/usr/share/doc/paceline/docs/alert-rules.md#pacelinecertificateexpires"
-          summary: "The certificate of {{ $labels.node }} expires in {{ $value | humanizeDuration }}"
-          description: "On the host with the cluster's certificate authority, run: paceline cluster keys issue {{ $labels.node }}"
-      - alert: PacelineAuthorityExpires
-        expr: min by (job) (paceline_authority_expiry_timestamp_seconds) - time() < 60 * 86400
-        for: 10m
-        labels: { severity: warning }
-        annotations:
-          runbook: "/usr/share/doc/paceline/docs/alert-rules.md#pacelineauthorityexpires"
-          summary: "The cluster's certificate authority expires in {{ $value | humanizeDuration }}"
-          description: "On the host with the authority, run: paceline cluster keys roll --out DIR"

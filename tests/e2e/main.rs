@@ -163,6 +163,8 @@ fn untimed_tests() -> Vec<Test> {
         ("alerts: programs and webhooks", Needs::Nothing, alerts::a_program_is_notified),
         ("remote nodes: their services", Needs::Nothing, remote::services),
         ("remote nodes: wrong certificates", Needs::Long(remote_hosts::FILES), remote_hosts::certificates),
+        ("certificates: valid for seconds", Needs::Root(remote_hosts::FILES), remote_hosts::renewal::seconds),
+        ("certificates: valid for minutes", Needs::Long(remote_hosts::FILES), remote_hosts::renewal::minutes),
         ("remote nodes: a guest", Needs::Long(remote_hosts::FILES), remote_hosts::guest),
         ("replicas: one name for two images", Needs::Long(replicas::FILES), replicas::same_name),
         ("replicas: an agent in the image", Needs::Long(replicas::FILES), replicas::agent),

@@ -464,7 +464,7 @@ impl World {
             Effect::KeepAudit(_) | Effect::KeepDecision(..) => {}
             Effect::CheckHost(id, ..) => self.step_node(at, Input::HostChecked(id, HostReport::default())),
             // Simulated connections have no certificates.
-            Effect::GuestCredential(_) | Effect::Log(_) => {}
+            Effect::GuestCredential(_) | Effect::Keys(..) | Effect::Log(_) => {}
             Effect::CheckProgram => self.step_node(at, Input::ProgramChecked(Ok(()))),
             // The service manager stops the daemon first.
             Effect::Reboot => {

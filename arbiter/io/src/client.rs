@@ -5,17 +5,15 @@
 //!     |
 //!     +--> hello, report --> report after every change and on request; decisions come as events
 //! ```
-//!
-//! The keys are loaded again for every connection, so that a renewed certificate is used.
 
 use crate::{tls, wire};
 use arbiter::{FromArbiter, FromNode, NodeHello, ViewReport, VoteDecision};
 use config::{Arbiter, NodeId};
 use membership::{Incarnation, RingId};
 use membership_io::Identity;
+use membership_io::tls::strip_error_prefix;
 use quinn::{Connection, Endpoint, RecvStream, VarInt};
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
-use std::path::PathBuf;
 use std::time::Duration;
 use tokio::net::lookup_host;
 use tokio::sync::{mpsc, watch};
@@ -40,8 +38,8 @@ pub struct ArbiterOptions {
     pub node: NodeId,
     /// Incarnation of this node's daemon.
     pub incarnation: Incarnation,
-    /// Directory with the node's key and certificate.
-    pub keys: PathBuf,
+    /// Present keys of the node.
+    pub identity: watch::Receiver<Identity>,
     /// The arbiter, as configured in the cluster file.
     pub arbiter: Arbiter,
 }
@@ -135,7 +133,7 @@ impl ConnectionTask {
     async fn connect(&self) -> Result<(Endpoint, SocketAddr, Connection), String> {
         let arbiter = &self.options.arbiter;
         let place = arbiter.parsed_address();
-        let identity = Identity::load(&self.options.keys).map_err(|error| error.to_string())?;
+        let identity = self.options.identity.borrow().clone();
         let config = tls::client_config(&identity, arbiter.fingerprint)?;
         let port = place.port.unwrap_or(Arbiter::PORT);
         let found = timeout(CONNECT_TIMEOUT, lookup_host((place.host.as_str(), port))).await;
@@ -156,7 +154,7 @@ impl ConnectionTask {
                 .map_err(|error| format!("cannot connect to {address}: {error}"))?;
             match timeout(CONNECT_TIMEOUT, connecting).await {
                 Ok(Ok(connection)) => return Ok((endpoint, address, connection)),
-                Ok(Err(error)) => reason = format!("{address}: {}", tls::strip_error_prefix(&error.to_string())),
+                Ok(Err(error)) => reason = format!("{address}: {}", strip_error_prefix(&error.to_string())),
                 Err(_) => reason = format!("no reply from {address}"),
             }
         }
@@ -195,6 +193,7 @@ impl ConnectionTask {
         inbox: &mut mpsc::Receiver<Result<FromArbiter, String>>,
     ) -> Result<(), String> {
         let mut up = false;
+        self.options.identity.mark_changed();
         loop {
             let report = self.reports.borrow_and_update().clone();
             if let Some(report) = report {
@@ -205,6 +204,12 @@ impl ConnectionTask {
                     changed = self.reports.changed() => {
                         changed.map_err(|_| "the client was stopped".to_owned())?;
                         break;
+                    }
+                    Ok(()) = self.options.identity.changed() => {
+                        let list = self.options.identity.borrow().trust_list().of_members();
+                        let json = serde_json::to_string(&list).expect("lists can be written as JSON");
+                        wire::send(send, &FromNode::TrustList(json)).await?;
+                        continue;
                     }
                     heard = inbox.recv() => heard.ok_or("connection closed")??,
                 };
@@ -246,7 +251,7 @@ fn describe_close(closed: &quinn::ConnectionError) -> String {
             format!("closed by the arbiter: {}", String::from_utf8_lossy(&close.reason))
         }
         quinn::ConnectionError::ConnectionClosed(close) if !close.reason.is_empty() => {
-            format!("refused by the arbiter: {}", tls::strip_error_prefix(&String::from_utf8_lossy(&close.reason)))
+            format!("refused by the arbiter: {}", strip_error_prefix(&String::from_utf8_lossy(&close.reason)))
         }
         quinn::ConnectionError::TimedOut => "connection timed out".to_owned(),
         quinn::ConnectionError::Reset => "the arbiter was restarted".to_owned(),

@@ -5,6 +5,7 @@
 
 mod client;
 mod control;
+mod join;
 mod registry;
 mod service;
 mod tls;
@@ -12,5 +13,6 @@ mod wire;
 
 pub use client::{ArbiterConnection, ArbiterEvent, ArbiterOptions};
 pub use control::{ArbiterStatus, ClusterStatus, send_request};
+pub use join::join;
 pub use registry::{Registry, RegistryError};
 pub use service::serve;

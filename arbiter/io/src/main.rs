@@ -1,7 +1,7 @@
 //! `paceline-arbiter`: the service and its administration commands.
 
 use anyhow::{Context, Result};
-use arbiter_io::{Registry, send_request, serve};
+use arbiter_io::{Registry, join, send_request, serve};
 use clap::{Parser, Subcommand};
 use config::{Address, Arbiter, format_fingerprint};
 use serde_json::Value;
@@ -28,13 +28,21 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum ArbiterCommand {
+    /// Become the arbiter of a cluster that has invited this host; creates the key and starts the service
+    Join {
+        /// Invitation printed by `paceline cluster invite --arbiter`; `-` reads it from standard input
+        invitation: String,
+        /// Address at which the nodes reach this host [default: the one from which it connects to them]
+        #[arg(long, value_name = "HOST[:PORT]")]
+        address: Option<String>,
+    },
     /// Create the arbiter's key and certificate, and print the fingerprint for the cluster files
     Init,
-    /// Add a cluster, identified by the CA that signs the certificates of its nodes
+    /// Add a cluster without an invitation, if this host cannot connect to its nodes
     Add {
         /// Name of the cluster, as in its cluster file
         cluster: String,
-        /// CA certificate: the `ca.pem` created by `paceline cluster init`
+        /// CA certificate: `/etc/paceline/keys/ca.pem` of a node
         ca: PathBuf,
     },
     /// Remove a cluster and its grant, and disconnect its nodes
@@ -80,6 +88,10 @@ fn main() -> ExitCode {
 fn run(arguments: Arguments) -> Result<String> {
     let registry = Registry::new(&arguments.state);
     match arguments.command {
+        ArbiterCommand::Join { invitation, address } => {
+            let cluster = join(&registry, &arguments.socket, &invitation, address)?;
+            Ok(format!("added cluster {cluster}; the inviting host shows when its nodes have the vote\n"))
+        }
         ArbiterCommand::Init => {
             let shown = format_fingerprint(&registry.init()?);
             Ok(format!(
@@ -88,7 +100,7 @@ fn run(arguments: Arguments) -> Result<String> {
             ))
         }
         ArbiterCommand::Add { cluster, ca } => {
-            registry.add_cluster(&cluster, &ca)?;
+            registry.add_cluster(&cluster, &membership_io::read_trust_list(&ca)?)?;
             Ok(format!("added cluster {cluster}{}\n", reload_service(&arguments.socket)?))
         }
         ArbiterCommand::Remove { cluster } => {
@@ -143,7 +155,7 @@ fn format_status(status: &Value) -> String {
     let table = |value: &'_ Value| value.as_object().cloned().unwrap_or_else(|| none.clone());
     let clusters = table(&status["clusters"]);
     if clusters.is_empty() {
-        out.push_str("\nno clusters; to add one: paceline-arbiter add CLUSTER CA.pem\n");
+        out.push_str("\nno clusters; to add one, run there: paceline cluster invite --arbiter\n");
     }
     for (name, cluster) in clusters {
         out.push_str(&format!("\n{name}: {}\n", describe_grant(&cluster)));

@@ -4,19 +4,18 @@
 //! state directory
 //!   keys/                       the arbiter's key and certificate, in the format of a node's
 //!   clusters/NAME/ca.pem        CA certificates of the cluster, one or more
+//!   clusters/NAME/trust.json    trust list, which the members keep up to date
 //!   clusters/NAME/grant.json    last grant; must not be restored from a backup
 //!   clusters/NAME/revoked.json  revoked certificates of the cluster's nodes
 //! ```
 
 use arbiter::{Fingerprint, VoteGrant};
+use certificates::{Certificate, Objection, Role, TrustList};
 use config::{NodeId, format_fingerprint, parse_fingerprint};
-use membership_io::tls::crypto_provider;
-use membership_io::{Authority, Identity, IdentityError};
-use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, UnixTime};
-use rustls::server::WebPkiClientVerifier;
-use rustls::server::danger::ClientCertVerifier;
-use rustls::{CertificateError, Error, RootCertStore};
+use membership_io::{
+    Authority, Identity, IdentityError, Peer, cluster_id, read_trust_list, save_trust_list, verify_chain,
+};
+use rustls::pki_types::CertificateDer;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -139,32 +138,26 @@ impl Registry {
         Ok(membership_io::fingerprint(self.identity()?.certificate()))
     }
 
-    /// Adds the cluster `name`, whose nodes have certificates signed by a CA in `file`. If the cluster exists, replaces
-    /// its CA certificates, but keeps its grant and its revoked certificates.
+    /// Adds the cluster `name`, whose nodes have certificates of the authorities in `trust`. If the cluster exists,
+    /// replaces its list, but keeps its grant and its revoked certificates.
     ///
     /// # Errors
-    /// Fails if the name or the file is invalid, if another cluster has the same CA, or if there are too many clusters.
-    pub fn add_cluster(&self, name: &str, file: &Path) -> Result<(), RegistryError> {
+    /// Fails if the name is invalid, if another cluster has this name or id, or if there are too many clusters.
+    pub fn add_cluster(&self, name: &str, trust: &TrustList) -> Result<(), RegistryError> {
         NodeId::new(name).map_err(|error| RegistryError::Refused(format!("invalid cluster name {name:?}: {error}")))?;
-        let text = read_file(file)?;
-        let authorities = parse_authorities(file, &text)?;
         let known = self.load_clusters()?;
-        for (other, cluster) in known.iter().filter(|(other, _)| *other != name) {
-            if cluster.authorities.iter().any(|authority| authorities.contains(authority)) {
-                let text = format!("the CA in {} already belongs to cluster {other}", file.display());
-                return Err(RegistryError::Refused(text));
-            }
+        for (other, list) in &known {
+            let text = match (other == name, cluster_id(list) == cluster_id(trust)) {
+                (false, true) => format!("this CA already belongs to cluster {other}"),
+                (true, false) => format!("another cluster has the name {name}"),
+                _ => continue,
+            };
+            return Err(RegistryError::Refused(format!("{text}; to remove it: paceline-arbiter remove {other}")));
         }
         if known.len() >= MAX_CLUSTERS && !known.contains_key(name) {
             return Err(RegistryError::Refused(format!("limit of {MAX_CLUSTERS} clusters reached")));
         }
-        let directory = self.cluster_directory(name);
-        fs::create_dir_all(&directory).map_err(|source| RegistryError::File {
-            what: "create",
-            path: directory.clone(),
-            source,
-        })?;
-        replace_file(&directory, "ca.pem", &text)?;
+        save_trust_list(&self.cluster_directory(name), trust)?;
         self.adopt_owner(&self.directory.join("clusters"))
     }
 
@@ -188,11 +181,11 @@ impl Registry {
         removed.map_err(|source| RegistryError::File { what: "remove", path: directory, source })
     }
 
-    /// Loads the CA certificates of all clusters.
+    /// Loads the trust lists of all clusters.
     ///
     /// # Errors
     /// Fails if a file cannot be read or is invalid.
-    pub(crate) fn load_clusters(&self) -> Result<BTreeMap<String, ClusterAuthorities>, RegistryError> {
+    pub(crate) fn load_clusters(&self) -> Result<BTreeMap<String, TrustList>, RegistryError> {
         let home = self.directory.join("clusters");
         let failed = |source| RegistryError::File { what: "read", path: home.clone(), source };
         let entries = match fs::read_dir(&home) {
@@ -205,10 +198,16 @@ impl Registry {
             let name = entry.map_err(failed)?.file_name().to_string_lossy().into_owned();
             let file = self.cluster_directory(&name).join("ca.pem");
             if !name.starts_with('.') && file.exists() {
-                clusters.insert(name, ClusterAuthorities::new(parse_authorities(&file, &read_file(&file)?)?, &file)?);
+                clusters.insert(name, read_trust_list(&file)?);
             }
         }
         Ok(clusters)
+    }
+
+    /// Writes the trust list of a cluster, unless the cluster was removed.
+    pub(crate) fn store_trust_list(&self, name: &str, trust: &TrustList) -> Result<(), RegistryError> {
+        let directory = self.cluster_directory(name);
+        if directory.exists() { Ok(save_trust_list(&directory, trust)?) } else { Ok(()) }
     }
 
     /// Loads the last stored grant of a cluster.
@@ -273,34 +272,13 @@ impl Registry {
     }
 }
 
-/// CA certificates of one cluster.
-#[derive(Clone, Debug)]
-pub(crate) struct ClusterAuthorities {
-    authorities: Vec<CertificateDer<'static>>,
-    verifier: Arc<dyn ClientCertVerifier>,
-}
-
-impl ClusterAuthorities {
-    fn new(authorities: Vec<CertificateDer<'static>>, file: &Path) -> Result<ClusterAuthorities, RegistryError> {
-        let damaged = |reason: String| RegistryError::Damaged { path: file.to_owned(), reason };
-        let mut roots = RootCertStore::empty();
-        for authority in &authorities {
-            roots.add(authority.clone()).map_err(|error| damaged(error.to_string()))?;
-        }
-        let verifier = WebPkiClientVerifier::builder_with_provider(Arc::new(roots), crypto_provider())
-            .build()
-            .map_err(|error| damaged(error.to_string()))?;
-        Ok(ClusterAuthorities { authorities, verifier })
-    }
-}
-
 /// Clusters that the arbiter serves, shared with the TLS verifier.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct ServedClusters(Arc<RwLock<BTreeMap<String, ClusterAuthorities>>>);
+pub(crate) struct ServedClusters(Arc<RwLock<BTreeMap<String, TrustList>>>);
 
 impl ServedClusters {
     /// Replaces the served clusters by these.
-    pub(crate) fn replace(&self, clusters: BTreeMap<String, ClusterAuthorities>) {
+    pub(crate) fn replace(&self, clusters: BTreeMap<String, TrustList>) {
         *self.0.write().unwrap_or_else(PoisonError::into_inner) = clusters;
     }
 
@@ -309,33 +287,43 @@ impl ServedClusters {
         self.0.read().unwrap_or_else(PoisonError::into_inner).keys().cloned().collect()
     }
 
-    /// Returns the cluster whose CA has signed a node's certificate.
+    /// Returns the cluster to which these certificates belong, and the member that presents them.
     ///
     /// # Errors
-    /// Fails if there is no such cluster, or if the certificate is not valid at `now`.
-    pub(crate) fn cluster_of(&self, certificate: &CertificateDer<'_>, now: UnixTime) -> Result<String, Error> {
-        let clusters = self.0.read().unwrap_or_else(PoisonError::into_inner);
-        let mut worse = None;
-        for (name, cluster) in &*clusters {
-            match cluster.verifier.verify_client_cert(certificate, &[], now) {
-                Ok(_) => return Ok(name.clone()),
-                Err(Error::InvalidCertificate(CertificateError::UnknownIssuer | CertificateError::BadSignature)) => {}
-                Err(error) => worse = Some(format!("the node's certificate for cluster {name} is invalid: {error}")),
-            }
+    /// Fails if there is no such cluster, or if the certificate is not that of a member.
+    pub(crate) fn verify(&self, chain: &[CertificateDer<'_>]) -> Result<(String, Peer), String> {
+        let (clusters, none) = (self.0.read().unwrap_or_else(PoisonError::into_inner), BTreeSet::new());
+        let found = clusters.iter().find_map(|(name, it)| Some((name, verify_chain(it, &none, chain).ok()?)));
+        let stranger = "the node's CA is not registered; to add its cluster: paceline cluster invite --arbiter";
+        let (name, peer) = found.ok_or(stranger)?;
+        if peer.certificate.role != Role::Member {
+            return Err("its certificate is not that of a member".to_owned());
         }
-        let stranger = "the node's CA is not registered; to add its cluster: paceline-arbiter add CLUSTER CA.pem";
-        Err(Error::General(worse.unwrap_or_else(|| stranger.to_owned())))
+        Ok((name.clone(), peer))
     }
-}
 
-fn parse_authorities(file: &Path, text: &[u8]) -> Result<Vec<CertificateDer<'static>>, RegistryError> {
-    let damaged = |reason: String| RegistryError::Damaged { path: file.to_owned(), reason };
-    let found: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(text).collect();
-    let found = found.map_err(|error| damaged(error.to_string()))?;
-    if found.is_empty() {
-        return Err(damaged("no certificate found; use the `ca.pem` from `paceline cluster init`".to_owned()));
+    /// Returns the reason why a cluster no longer accepts this certificate.
+    pub(crate) fn objection(&self, name: &str, certificate: &Certificate) -> Option<Objection> {
+        self.0
+            .read()
+            .unwrap_or_else(PoisonError::into_inner)
+            .get(name)?
+            .objection(certificate, membership_io::wall_ms())
     }
-    Ok(found)
+
+    /// Adds the list of a member to that of its cluster. Returns the result if it has changed.
+    pub(crate) fn merge(&self, name: &str, trust: TrustList) -> Option<TrustList> {
+        let mut clusters = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        let own = clusters.get_mut(name)?;
+        let mut merged = own.clone();
+        merged.merge(trust);
+        // One cluster must neither claim the nodes of another one, nor fill the memory.
+        let is_small = serde_json::to_vec(&merged).is_ok_and(|it| it.len() as u64 <= MAX_FILE_SIZE);
+        (merged != *own && is_small && cluster_id(&merged) == cluster_id(own)).then(|| {
+            own.clone_from(&merged);
+            merged
+        })
+    }
 }
 
 /// Reads a JSON file. Returns `None` if it does not exist.

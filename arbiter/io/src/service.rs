@@ -13,13 +13,14 @@ use crate::control::{self, ArbiterStatus};
 use crate::registry::{Registry, ServedClusters};
 use crate::{tls, wire};
 use anyhow::{Context, Result, anyhow};
-use arbiter::{ConnectionId, Fingerprint, FromArbiter, FromNode};
+use arbiter::{ConnectionId, FromArbiter, FromNode};
+use certificates::Certificate;
 use cluster::{NodeConnection, ToCluster, ToNode};
 use config::{NodeId, format_fingerprint};
-use membership_io::node_named_in;
+use membership_io::tls::strip_error_prefix;
 use quinn::{Connection, Endpoint, Incoming, RecvStream, SendStream, TokioRuntime, VarInt};
 use refusals::RefusalCounter;
-use rustls::pki_types::{CertificateDer, UnixTime};
+use rustls::pki_types::CertificateDer;
 use std::collections::BTreeMap;
 use std::net::{SocketAddr, UdpSocket};
 use std::path::Path;
@@ -47,7 +48,7 @@ const NODE_QUEUE_SIZE: usize = 64;
 struct IdentifiedNode {
     cluster: String,
     node: NodeId,
-    certificate: Fingerprint,
+    certificate: Certificate,
     streams: (SendStream, RecvStream),
 }
 
@@ -129,7 +130,7 @@ impl ArbiterService {
             let address = incoming.remote_address();
             if let Err(reason) = self.serve_connection(incoming, handshake, place).await {
                 self.refusals.count_refusal(|| {
-                    tracing::warn!("refused a connection from {address}: {}", tls::strip_error_prefix(&reason))
+                    tracing::warn!("refused a connection from {address}: {}", strip_error_prefix(&reason))
                 });
             }
         });
@@ -161,9 +162,9 @@ impl ArbiterService {
     /// Identifies the node by its certificate, and checks that its first message agrees.
     async fn identify_node(&self, connection: &Connection) -> Result<IdentifiedNode, String> {
         let shown = connection.peer_identity().and_then(|any| any.downcast::<Vec<CertificateDer<'static>>>().ok());
-        let certificate = shown.as_ref().and_then(|chain| chain.first()).ok_or("no client certificate")?;
-        let name = self.members.cluster_of(certificate, UnixTime::now()).map_err(|error| error.to_string())?;
-        let node = node_named_in(certificate).ok_or("the node's certificate contains no name")?;
+        let chain = shown.unwrap_or_default();
+        let (name, peer) = self.members.verify(&chain)?;
+        let node = peer.certificate.node.clone();
         let (send, mut receive) = connection.accept_bi().await.map_err(|error| error.to_string())?;
         let Some(FromNode::Hello(hello)) = wire::receive(&mut receive).await? else {
             return Err("the node's first message is not a hello".to_owned());
@@ -179,12 +180,7 @@ impl ArbiterService {
                 hello.cluster, hello.cluster
             ));
         }
-        Ok(IdentifiedNode {
-            cluster: name,
-            node,
-            certificate: membership_io::fingerprint(certificate),
-            streams: (send, receive),
-        })
+        Ok(IdentifiedNode { cluster: name, node, certificate: peer.certificate, streams: (send, receive) })
     }
 
     async fn serve_node(
@@ -218,7 +214,7 @@ impl ArbiterService {
     /// Returns the channel to a cluster's task. Starts the task if necessary.
     async fn cluster_task(&self, name: &str) -> mpsc::Sender<ToCluster> {
         let mut clusters = self.clusters.lock().await;
-        let start = || cluster::start(self.registry.clone(), name.to_owned());
+        let start = || cluster::start(self.registry.clone(), self.members.clone(), name.to_owned());
         clusters.entry(name.to_owned()).or_insert_with(start).clone()
     }
 
@@ -266,8 +262,13 @@ async fn forward_reports(
     court: &mpsc::Sender<ToCluster>,
 ) -> Result<(), String> {
     while let Some(message) = wire::receive(&mut receive).await? {
-        let FromNode::Report(report) = message else { return Err("the node sent a second hello".to_owned()) };
-        let message = ToCluster::Said(seat, report, connection.rtt());
+        let message = match message {
+            FromNode::Hello(_) => return Err("the node sent a second hello".to_owned()),
+            FromNode::Report(report) => ToCluster::Said(seat, report, connection.rtt()),
+            FromNode::TrustList(json) => {
+                ToCluster::TrustList(seat, serde_json::from_str(&json).map_err(|it| it.to_string())?)
+            }
+        };
         court.send(message).await.map_err(|_| "the arbiter no longer serves this cluster".to_owned())?;
     }
     Ok(())

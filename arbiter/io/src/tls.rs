@@ -7,11 +7,6 @@ use membership_io::{Identity, PinnedServer};
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use quinn::{EndpointConfig, IdleTimeout, TransportConfig, VarInt};
 use rustls::client::Resumption;
-use rustls::client::danger::HandshakeSignatureValid;
-use rustls::crypto::{CryptoProvider, verify_tls13_signature};
-use rustls::pki_types::{CertificateDer, UnixTime};
-use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
-use rustls::{DigitallySignedStruct, DistinguishedName, Error, PeerIncompatible, SignatureScheme};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -26,11 +21,6 @@ const KEEP_ALIVE: Duration = Duration::from_millis(1500);
 
 /// Flow-control window in bytes: two messages of maximum length.
 const FLOW_WINDOW: u32 = 128 * 1024;
-
-/// Removes the prefixes that the TLS and QUIC layers add to the reason of a refused handshake.
-pub(crate) fn strip_error_prefix(reason: &str) -> &str {
-    reason.rsplit_once("unexpected error: ").map_or(reason, |(_, reason)| reason)
-}
 
 fn transport_config(keep_alive: Option<Duration>) -> Arc<TransportConfig> {
     let mut transport = TransportConfig::default();
@@ -54,7 +44,7 @@ fn transport_config(keep_alive: Option<Duration>) -> Arc<TransportConfig> {
 /// # Errors
 /// Fails with the reason if rustls rejects the key or the certificate.
 pub(crate) fn server_config(identity: &Identity, members: ServedClusters) -> Result<quinn::ServerConfig, String> {
-    let tls = config_with_verifier(identity, ALPN, Arc::new(ClusterCertVerifier(members, crypto_provider())))?;
+    let tls = config_with_verifier(identity, ALPN, move |chain| members.verify(chain).map(|(_, peer)| peer))?;
     let crypto = QuicServerConfig::try_from(tls).map_err(|error| error.to_string())?;
     let mut server = quinn::ServerConfig::with_crypto(Arc::new(crypto));
     server.transport_config(transport_config(None));
@@ -78,7 +68,7 @@ pub(crate) fn client_config(identity: &Identity, fingerprint: [u8; 32]) -> Resul
         .map_err(|error| error.to_string())?
         .dangerous()
         .with_custom_certificate_verifier(Arc::new(PinnedServer::new(fingerprint, "the cluster file")))
-        .with_client_auth_cert(vec![identity.certificate().clone()], identity.key().clone_key())
+        .with_client_auth_cert(identity.chain(), identity.key().clone_key())
         .map_err(|error| error.to_string())?;
     tls.alpn_protocols = vec![ALPN.to_vec()];
     tls.resumption = Resumption::disabled();
@@ -86,46 +76,4 @@ pub(crate) fn client_config(identity: &Identity, fingerprint: [u8; 32]) -> Resul
     let mut client = quinn::ClientConfig::new(Arc::new(crypto));
     client.transport_config(transport_config(Some(KEEP_ALIVE)));
     Ok(client)
-}
-
-/// Accepts certificates signed by the CA of a cluster that is registered at the time of the handshake.
-#[derive(Debug)]
-struct ClusterCertVerifier(ServedClusters, Arc<CryptoProvider>);
-
-impl ClientCertVerifier for ClusterCertVerifier {
-    fn root_hint_subjects(&self) -> &[DistinguishedName] {
-        // Hints are unnecessary, because a node has only one certificate.
-        &[]
-    }
-
-    fn verify_client_cert(
-        &self,
-        end_entity: &CertificateDer<'_>,
-        _intermediates: &[CertificateDer<'_>],
-        now: UnixTime,
-    ) -> Result<ClientCertVerified, Error> {
-        self.0.cluster_of(end_entity, now).map(|_| ClientCertVerified::assertion())
-    }
-
-    fn verify_tls12_signature(
-        &self,
-        _message: &[u8],
-        _cert: &CertificateDer<'_>,
-        _dss: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        Err(PeerIncompatible::Tls12NotOfferedOrEnabled.into())
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        cert: &CertificateDer<'_>,
-        dss: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls13_signature(message, cert, dss, &self.1.signature_verification_algorithms)
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.1.signature_verification_algorithms.supported_schemes()
-    }
 }

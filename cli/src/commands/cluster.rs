@@ -1,5 +1,6 @@
 //! `paceline cluster`: creates clusters, adds nodes, and manages their daemons and keys.
 
+mod arbiter;
 mod backup;
 mod join;
 pub(super) mod keys;
@@ -20,9 +21,10 @@ use super::run_options::{RunOptions, always_waits, never_asks, wait_for_node};
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use api::FoundingMark;
+use certificates::Role;
 use config::{Config, Severity};
 use machine::{HostOptions, START_TIMEOUT};
-use membership_io::{Authority, CertificateRole};
+use membership_io::Authority;
 use std::fs;
 use std::io::Write;
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
@@ -85,12 +87,6 @@ pub(crate) enum ClusterCommand {
     #[command(subcommand)]
     Keys(keys::KeyCommand),
 }
-
-const AUTHORITY_README: &str = "\
-This directory holds the private key of the cluster's certificate authority (ca.key).
-Anyone who has it can add nodes to the cluster. Keep it somewhere safe and off the nodes;
-you need it again only to add a node or to renew a certificate.
-";
 
 pub(crate) fn run(command: ClusterCommand, context: &Context<'_>) -> Result<(), Failure> {
     match command {
@@ -163,7 +159,7 @@ fn create_cluster(what: &str, machine: &HostOptions, context: &Context<'_>) -> R
     let issued = authority.issue(&node).map_err(keys)?;
     create_private_dir(&machine.directory)?;
     authority.save(&machine.directory.join("ca")).map_err(keys)?;
-    machine.write_node_files(&node, &issued.key_files(), &file, Some(&FoundingMark::default()))?;
+    machine.write_node_files(&node, &issued, &file, Some(&FoundingMark::default()))?;
     let last_state = machine.stop_pacemaker(context)?;
     if machine.start_daemon(context)? {
         if let Some(state) = last_state {
@@ -175,11 +171,7 @@ fn create_cluster(what: &str, machine: &HostOptions, context: &Context<'_>) -> R
         context.output.line(&format!("{node} ({address}) is the first node of the cluster {cluster}"));
         machine.wait(context)?;
     }
-    context.output.print(&format!(
-        "\nNext:\n  paceline cluster invite    on this host, to add another one\n  {}/ca has the key of the certificate \
-         authority: keep a copy in a safe place\n",
-        machine.directory.display()
-    ));
+    context.output.print("\nNext:\n  paceline cluster invite    on this host, to add another one\n");
     Ok(())
 }
 
@@ -201,18 +193,21 @@ fn make_bundle(file: &Path, out: PathBuf, how: RunOptions, context: &Context<'_>
     }
 
     let keys = |error| Failure::refused("cannot create the keys").because(error);
-    let authority = Authority::create(&config.cluster.name).map_err(keys)?;
+    let authority =
+        Authority::create(&config.cluster.name).map_err(keys)?.with_validity(config.cluster.certificate_validity);
     let home = out.join("ca");
     create_private_dir(&home)?;
     authority.save(&home).map_err(keys)?;
-    write_private_file(&home.join("README"), AUTHORITY_README)?;
+    let first = config.ring_nodes().map(|it| &it.name).next().expect("a valid file has a member");
+    create_private_dir(&out.join(first.as_str()))?;
+    authority.save(&out.join(first.as_str()).join("ca")).map_err(keys)?;
     let for_remote = config::file_for_remote_nodes(&file.text);
     for node in config.nodes.keys() {
         let home = out.join(node.as_str());
         create_private_dir(&home)?;
-        let role = CertificateRole::in_config(config, node);
+        let role = Role::in_config(config, node);
         authority.issue_as(node, role).and_then(|issued| issued.save(&home.join("keys"))).map_err(keys)?;
-        if role == CertificateRole::Member {
+        if role == Role::Member {
             write_private_file(&home.join("keys").join(FoundingMark::FILE), &FoundingMark::default().to_json())?;
         }
         write_private_file(&home.join("cluster.toml"), if config.is_remote(node) { &for_remote } else { &file.text })?;
@@ -222,9 +217,9 @@ fn make_bundle(file: &Path, out: PathBuf, how: RunOptions, context: &Context<'_>
     let names: Vec<&str> = config.nodes.keys().map(|node| node.as_str()).collect();
     context.output.print(&format!(
         "created {shown}/ca and one directory for each of {}\n\n\
-         1. store {shown}/ca in a safe place that is not on a node\n\
-         2. copy {shown}/NODE to /etc/paceline of each host (owner root, mode 0700)\n\
-         3. start pacelined there\n",
+         1. copy {shown}/NODE to /etc/paceline of each host (owner root, mode 0700); {first} gets the authority\n\
+         2. start pacelined there\n\
+         3. replace the keys that have left this host: paceline cluster keys replace-authority\n",
         names.join(", ")
     ));
     Ok(())

@@ -72,7 +72,7 @@ fn request_reading(client: &mut Client) -> Result<Reading, Failure> {
     let is_remote = summary.nodes.iter().any(|it| it.name == summary.node && it.is_remote);
     let ring = (!is_remote).then(|| client.request_ring()).transpose()?;
     let fencing = FencingState::request(client)?;
-    Ok(Reading { summary, ring, fenced: fencing.history, readiness: fencing.readiness })
+    Ok(Reading { summary, ring, keys: client.request_keys()?.0, fenced: fencing.history, readiness: fencing.readiness })
 }
 
 /// Creates the requested pages until the server ends.

@@ -26,7 +26,6 @@ const SCOPES: [(Scope, &[&str]); 4] = [
             "agent",
             "cluster init",
             "cluster join",
-            "cluster keys finish",
             "cluster restore",
             "cluster start",
             "config import",
@@ -37,18 +36,7 @@ const SCOPES: [(Scope, &[&str]); 4] = [
             "validate",
         ],
     ),
-    (
-        Scope::DaemonHost,
-        &[
-            "alert test",
-            "api",
-            "cluster invite",
-            "cluster keys renew",
-            "cluster keys roll",
-            "fencing watchdog",
-            "report",
-        ],
-    ),
+    (Scope::DaemonHost, &["alert test", "api", "cluster invite", "fencing watchdog", "report"]),
     (
         Scope::Daemon,
         &[

@@ -7,7 +7,7 @@ mod page;
 
 use ::fencing::HistoryEntry;
 use api::Readiness;
-use api::control::RingReport;
+use api::control::{KeysReport, RingReport};
 use api::outages::{OutageRecord, Outages};
 use api::summary::{ClusterActivity, NodeCondition, ResourceSummary, Summary};
 use durations::Durations;
@@ -19,6 +19,7 @@ pub(crate) struct Reading {
     pub(crate) summary: Box<Summary>,
     /// State of the ring; `None` on a remote node, which stores no events either.
     pub(crate) ring: Option<Box<RingReport>>,
+    pub(crate) keys: KeysReport,
     /// Past fencing of nodes.
     pub(crate) fenced: Vec<HistoryEntry>,
     /// Readiness of each node for fencing.
@@ -77,7 +78,7 @@ pub(crate) fn format_metrics(reading: Option<&Reading>, figures: &EventFigures, 
     add_outage_metrics(&mut page, summary, &figures.outages);
     figures.durations.add_metrics(&mut page);
     links::add_link_metrics(&mut page, &summary.node, ring);
-    links::add_certificate_metrics(&mut page, &summary.node, ring);
+    links::add_certificate_metrics(&mut page, &reading.keys);
     page.text
 }
 

@@ -8,7 +8,8 @@ use crate::render::time::Clock;
 use crate::render::{WIDTH, events, fencing, job, plan, problems, quorum};
 use ::fencing::{HistoryEntry, RequestId};
 use api::control::{
-    CertificateReport, Interruption, LinkReport, PeerLinks, PlannedAction, Preview, QuorumSetting, RingReport,
+    CertificateReport, Interruption, KeysReport, LinkReport, NodeKeys, PeerLinks, PlannedAction, Preview,
+    QuorumSetting, RingReport,
 };
 use api::event::{Event, EventKind, ServiceChange};
 use api::health::Health;
@@ -239,12 +240,14 @@ fn metrics_stay_when_the_daemon_is_down() {
         user: None,
     };
     let link = LinkReport { up: true, round_trip_us: Some(250), sent: 900, lost: 3, ..LinkReport::default() };
-    let certificate = Some(CertificateReport { expires_s: 1_800_000_000, ..CertificateReport::default() });
-    let beta = PeerLinks { links: vec![link], certificate: certificate.clone(), ..PeerLinks::default() };
+    let authority = CertificateReport { expires_s: 1_800_000_000, ..CertificateReport::default() };
+    let nodes = [(node("beta"), NodeKeys { certificate: Some(authority.clone()), ..NodeKeys::default() })].into();
+    let beta = PeerLinks { links: vec![link], ..PeerLinks::default() };
     let peers = BTreeMap::from([(node("beta"), beta)]);
     let reading = Reading {
         summary: Box::new(healthy()),
-        ring: Some(Box::new(RingReport { views: 4, peers, authority: certificate, ..RingReport::default() })),
+        ring: Some(Box::new(RingReport { views: 4, peers, ..RingReport::default() })),
+        keys: KeysReport { authority, nodes, ..KeysReport::default() },
         fenced: vec![fenced],
         readiness: Vec::new(),
     };

@@ -9,8 +9,9 @@ use api::FoundingMark;
 use api::control::{ControlRequest, ControlResponse, EventQuery};
 use api::event::EventKind;
 use api::summary::Summary;
+use certificates::Role;
 use config::NodeId;
-use membership_io::{Authority, CertificateRole};
+use membership_io::Authority;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::fs::{self, OpenOptions};
@@ -236,12 +237,15 @@ fn write_files(layout: &Layout, description: &SandboxDescription, text: &str) ->
     let authority = Authority::create(&description.cluster).map_err(keys)?;
     authority.save(&layout.authority_dir()).map_err(keys)?;
     let config = config::parse_stored(text).config;
+    if let Some(first) = config.iter().flat_map(|it| it.ring_nodes()).next() {
+        authority.save(&layout.node_dir(&first.name).join("ca")).map_err(keys)?;
+    }
     for seat in &description.seats {
         let (name, real) = (&seat.name, seat.real);
         let node = layout.node_dir(name);
         make(&node.join("state"))?;
         let is_remote = config.as_ref().is_some_and(|config| config.is_remote(name));
-        let role = if is_remote { CertificateRole::Remote } else { CertificateRole::Member };
+        let role = if is_remote { Role::Remote } else { Role::Member };
         authority.issue_as(name, role).and_then(|issued| issued.save(&node.join("keys"))).map_err(keys)?;
         if !is_remote {
             write(node.join("keys").join(FoundingMark::FILE), &FoundingMark::default().to_json())?;

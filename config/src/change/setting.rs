@@ -14,7 +14,7 @@ use crate::quorum::QuorumOptions;
 use crate::secret::url_secret;
 
 pub(super) fn cluster(of: &Cluster) -> Fields {
-    let Cluster { name, token, accelerated_window, port, mtu, link_mode } = of;
+    let Cluster { name, token, accelerated_window, port, mtu, link_mode, certificate_validity } = of;
     let mut fields = Fields::default();
     fields.set("name", name);
     fields.set("token", format_duration(*token));
@@ -22,6 +22,7 @@ pub(super) fn cluster(of: &Cluster) -> Fields {
     fields.set("port", port);
     fields.set_some("mtu", mtu.as_ref());
     fields.set("link-mode", link_mode.as_str());
+    fields.set("certificate-validity", format_duration(*certificate_validity));
     fields
 }
 

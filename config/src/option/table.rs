@@ -151,6 +151,13 @@ pub(crate) static CLUSTER: Section = Section {
              either.",
         )
         .peer("link_mode, knet_link_priority"),
+        Opt::new(
+            "certificate-validity",
+            duration_between(20_000, YEAR.saturating_mul(10)),
+            seconds(crate::CERTIFICATE_VALIDITY.as_secs()),
+            "Validity of the certificates of nodes. Each node gets a new key and certificate when half of this time \
+             has passed. A disk snapshot that is older than this half may no longer be able to join.",
+        ),
     ],
     shared: &[],
     later: &[("secret", "shared secrets: nodes authenticate with certificates, see `paceline cluster init`")],

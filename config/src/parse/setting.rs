@@ -46,6 +46,7 @@ pub(super) fn read_cluster(file: &Fields<'_>, spots: &mut Positions, report: &mu
         accelerated_window: fields.integer("accelerated-window"),
         port: fields.integer("port"),
         mtu: fields.given_integer("mtu").and_then(|mtu| u16::try_from(mtu).ok()),
+        certificate_validity: fields.duration("certificate-validity"),
         link_mode: match fields.choice("link-mode") {
             "active" => LinkMode::Active,
             "round-robin" => LinkMode::RoundRobin,

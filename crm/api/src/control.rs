@@ -2,15 +2,17 @@
 //! versioned interface of the daemon. `docs/openapi.json` describes it and is generated from these types.
 
 mod http;
+mod keys;
 mod openapi;
 mod rights;
 mod ring;
 
 use config::NodeId;
 use http::{from_optional_text, from_text};
+pub use keys::{CertificateReport, KeyChange, KeysReport, NodeKeys};
 pub use openapi::describe_interface;
 pub use rights::Right;
-pub use ring::{CertificateReport, LinkReport, PeerLinks, RingReport, TimeReport};
+pub use ring::{LinkReport, PeerLinks, RingReport, TimeReport};
 use serde::{Deserialize, Serialize};
 
 use crate::event::{Event, EventKind};
@@ -192,8 +194,14 @@ pub enum ControlRequest {
     /// Returns the revoked certificates.
     #[schemars(extend("get" = "revocations"))]
     Revocations,
-    /// Reloads the keys in this node's key directory.
-    ReloadKeys,
+    /// Returns the certificates of the nodes and the authority.
+    #[schemars(extend("get" = "keys"))]
+    Keys,
+    /// Begins a change of certificates. The response comes once this member has stored it.
+    ChangeKeys {
+        /// Requested change.
+        change: KeyChange,
+    },
     /// Returns the names and users of the secrets.
     #[schemars(extend("get" = "secrets"))]
     Secrets,
@@ -526,6 +534,13 @@ pub enum ControlResponse {
         /// Checksum of the text, for the `base` of [`ControlRequest::Apply`]; `None` if the user may not see passwords.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         checksum: Option<u32>,
+    },
+    /// Response to [`ControlRequest::Keys`].
+    Keys {
+        /// Certificates of the nodes and the authority.
+        keys: KeysReport,
+        /// Content of `trust.json` for a new host. It is not secret.
+        trust_list: String,
     },
     /// Response to [`ControlRequest::Revocations`].
     Revocations {

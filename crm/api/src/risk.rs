@@ -36,8 +36,9 @@ impl Risk {
     /// Creates the risk of a node that has wrong keys on its disk.
     #[must_use]
     pub fn of_keys(node: &NodeId, problem: &str) -> Risk {
-        let text = format!("{node} could not join again after a restart of its daemon: {problem}");
+        let text = format!("{node} could not join again after a restart of its daemon: {problem}. To replace the keys");
         Risk::new(RiskKind::Certificate, format!("keys of {node}"), text)
+            .with_remedy(format!("paceline cluster keys renew {node}"))
     }
 
     /// Returns `true` if both are the same risk, even if its description has changed.
@@ -150,7 +151,7 @@ pub enum RiskKind {
     Arbiter,
     /// systemd starts a unit at boot that the cluster manages.
     BootUnit,
-    /// A certificate expires soon.
+    /// A certificate is not renewed, or the keys on a disk are wrong.
     Certificate,
     /// The clock of a node differs from the others.
     Clock,

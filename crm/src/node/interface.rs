@@ -135,6 +135,8 @@ pub enum Input {
     ProgramChecked(Result<(), String>),
     /// The file of this OCF agent may have changed.
     AgentChanged(config::AgentRef),
+    /// Message about certificates for all members, as JSON. It is lost without a synchronised view.
+    Keys(String),
     /// Reply to [`Effect::CheckHost`].
     HostChecked(CheckId, HostReport),
     /// Reply to [`Effect::Query`].
@@ -238,6 +240,8 @@ pub enum Effect {
     CheckProgram,
     /// Write a new credential for this guest, whose resource may start here next.
     GuestCredential(NodeId),
+    /// Handle the message of this node about certificates.
+    Keys(NodeId, String),
     /// Check whether this host meets these needs, and reply with [`Input::HostChecked`].
     CheckHost(CheckId, Box<HostNeeds>, Option<Box<Validation>>),
     /// Read the data for a query, and reply with [`Input::QueryRead`].

@@ -25,7 +25,8 @@ impl Node {
             ControlRequest::Quorum => queries::quorum_response(member).map(Some),
             ControlRequest::Ring
             | ControlRequest::RecordRing
-            | ControlRequest::ReloadKeys
+            | ControlRequest::Keys
+            | ControlRequest::ChangeKeys { .. }
             | ControlRequest::EndAgent { .. }
             | ControlRequest::ExportSecrets { .. }
             | ControlRequest::StoredEvents

@@ -20,7 +20,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::{Duration, Instant};
 
 /// Maximum time to wait until the cluster has stopped the services of a leaving node.
-pub const LEAVE_TIMEOUT: Duration = Duration::from_secs(600);
+const LEAVE_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// Maximum number of reports to keep while no member records them. After that, the oldest are lost: the cluster repeats
 /// the orders that they answer.
@@ -310,6 +310,7 @@ impl RemoteNode {
                 let refusal = task.reply(Err(format!("{member} is not in the newest view")));
                 self.effects.push(RemoteEffect::Send(member, FromRemote::QueryReply(refusal.json)));
             }
+            ToRemote::Keys(_) => {}
             ToRemote::CheckWatchdog(id, path) => self.effects.push(RemoteEffect::CheckWatchdog(member, id, path)),
             ToRemote::File(text) => self.effects.push(RemoteEffect::File(text)),
         }

@@ -8,12 +8,11 @@ use crate::task_thread::TaskThread;
 use config::{Address, Config, NodeId};
 use crm::node::{Input, Node, RemoteEvent};
 use crm::remote::{FromRemote, RemoteSession, ToRemote, silence_limit};
-use membership_io::{Certificate, Identity, tls};
+use membership_io::{Identity, Peer, tls};
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::io;
 use std::net::SocketAddr;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream, lookup_host};
@@ -21,7 +20,6 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 use tokio_rustls::TlsAcceptor;
-use tokio_rustls::rustls::pki_types::CertificateDer;
 
 /// Timeout for the handshake of a new connection.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -47,7 +45,7 @@ pub struct ConnectionEvent(NodeId, u64, Change);
 
 #[derive(Debug)]
 enum Change {
-    Opened(RemoteSession, Certificate, mpsc::UnboundedSender<ToRemote>),
+    Opened(RemoteSession, mpsc::UnboundedSender<ToRemote>),
     /// A message arrived. The connection passes on the next one when the sender is dropped.
     Received(Box<FromRemote>, oneshot::Sender<Infallible>),
     Ended {
@@ -66,7 +64,7 @@ struct Settings {
 #[derive(Debug)]
 pub struct RemoteConnections {
     me: NodeId,
-    keys: PathBuf,
+    keys: watch::Receiver<Identity>,
     bind: Option<SocketAddr>,
     settings: watch::Sender<Settings>,
     events: mpsc::UnboundedSender<ConnectionEvent>,
@@ -75,8 +73,6 @@ pub struct RemoteConnections {
     listening: Vec<String>,
     /// Thread that listens there.
     thread: Option<TaskThread>,
-    /// Last certificate of each remote node.
-    pub certificates: BTreeMap<NodeId, Certificate>,
     /// Current connection of each remote node.
     open: BTreeMap<NodeId, (u64, mpsc::UnboundedSender<ToRemote>)>,
 }
@@ -86,6 +82,7 @@ impl RemoteConnections {
     pub fn new(
         local: &LocalConfig,
         node: &Node,
+        keys: watch::Receiver<Identity>,
         events: mpsc::UnboundedSender<ConnectionEvent>,
         leases: mpsc::UnboundedSender<ConnectionEvent>,
     ) -> RemoteConnections {
@@ -93,14 +90,13 @@ impl RemoteConnections {
         let settings = Settings { config: Arc::clone(config), revoked: keys::decode_fingerprints(revoked.keys()) };
         let mut connections = RemoteConnections {
             me: local.node.clone(),
-            keys: local.keys_directory.clone(),
+            keys,
             bind: local.bind,
             settings: watch::channel(settings).0,
             events,
             leases,
             listening: Vec::new(),
             thread: None,
-            certificates: BTreeMap::new(),
             open: BTreeMap::new(),
         };
         connections.listen(connections.addresses(config));
@@ -115,7 +111,6 @@ impl RemoteConnections {
         if !is_same {
             let revoked = keys::decode_fingerprints(durable.revoked.keys());
             self.settings.send_replace(Settings { config: Arc::clone(config), revoked });
-            self.certificates.retain(|node, _| config.is_remote(node));
             self.listen(self.addresses(config));
         }
     }
@@ -156,8 +151,7 @@ impl RemoteConnections {
     pub fn convert_event(&mut self, ConnectionEvent(node, number, change): ConnectionEvent) -> Option<Input> {
         let is_current = self.open.get(&node).is_some_and(|(current, _)| *current == number);
         let event = match change {
-            Change::Opened(session, certificate, sender) => {
-                self.certificates.insert(node.clone(), certificate);
+            Change::Opened(session, sender) => {
                 tracing::info!("{node} is connected to this member");
                 self.open.insert(node.clone(), (number, sender));
                 RemoteEvent::Connected(session)
@@ -188,7 +182,7 @@ pub fn remote_address(address: &Address, port: u16) -> String {
 }
 
 struct Shared {
-    keys: PathBuf,
+    keys: watch::Receiver<Identity>,
     settings: watch::Receiver<Settings>,
     events: mpsc::UnboundedSender<ConnectionEvent>,
     leases: mpsc::UnboundedSender<ConnectionEvent>,
@@ -245,22 +239,15 @@ async fn listen_at(address: &str, bind: Option<SocketAddr>) -> io::Result<TcpLis
     }
 }
 
-/// Checks the certificates that TLS has accepted from `node`. Only a member can vouch for a node, and only for a guest.
-fn check_certificates(
-    node: &NodeId,
-    chain: &[CertificateDer<'_>],
-    config: &Config,
-    identity: &Identity,
-) -> Result<(), String> {
-    match chain {
-        [certificate] => identity.rejection_reason(certificate).map_or(Ok(()), Err)?,
-        [certificate, issuer] if config.guest_of(node).is_some() => {
-            let issuer = identity.check_guest(certificate, issuer)?;
-            if !config.ring_nodes().any(|member| member.name == issuer) {
-                return Err(format!("{issuer} has signed its certificate, but is not a member"));
-            }
+/// Checks that a peer may be connected. Only a member can vouch for a node, and only for a guest.
+fn check_remote_node(Peer { certificate, issuer }: &Peer, config: &Config, identity: &Identity) -> Result<(), String> {
+    let node = &certificate.node;
+    issuer.iter().chain([certificate]).find_map(|it| identity.revocation_of(it)).map_or(Ok(()), Err)?;
+    if let Some(issuer) = issuer {
+        config.guest_of(node).ok_or("it is not a guest, so the cluster's authority must sign its certificate")?;
+        if !config.ring_nodes().any(|member| member.name == issuer.node) {
+            return Err(format!("{} has signed its certificate, but is not a member", issuer.node));
         }
-        _ => return Err("it is not a guest, so the cluster's authority must sign its certificate".to_owned()),
     }
     config.is_remote(node).then_some(()).ok_or_else(|| format!("{node} is not a remote node in the cluster file"))
 }
@@ -270,42 +257,38 @@ async fn serve(stream: TcpStream, shared: &Shared, place: Place) -> Result<(), S
     let mut settings = shared.settings.clone();
     let Settings { config, revoked } = settings.borrow_and_update().clone();
     let limit = || silence_limit(shared.settings.borrow().config.cluster.token);
-    let directory = shared.keys.clone();
+    let mut keys = shared.keys.clone();
+    let identity = keys.borrow_and_update().clone().with_revoked(revoked);
     // Without this, small messages would wait for the confirmation of earlier ones.
     stream.set_nodelay(true).map_err(|error| error.to_string())?;
     let handshake = async {
-        // Replaced keys apply to new connections.
-        let identity = tokio::task::spawn_blocking(move || Identity::load(&directory)).await;
-        let identity = identity.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
-        let identity = identity.with_revoked(revoked);
         let acceptor = TlsAcceptor::from(Arc::new(tls::server_config_with_guests(&identity, PROTOCOL)?));
         let mut stream = acceptor.accept(stream).await.map_err(|error| error.to_string())?;
         let session: RemoteSession = connection::receive(&mut stream, || HANDSHAKE_TIMEOUT, MAX_GREETING)
             .await
             .map_err(|end| format!("it sent no valid greeting: {end:?}"))?;
-        Ok::<_, String>((stream, session, identity))
+        Ok::<_, String>((stream, session))
     };
-    let (mut stream, session, identity) = tokio::select! {
+    let (mut stream, session) = tokio::select! {
         done = timeout(HANDSHAKE_TIMEOUT, handshake) => done.map_err(|_| "timeout".to_owned())??,
         _ = place => return Err("too many hosts are connecting".to_owned()),
     };
-    let chain = stream.get_ref().1.peer_certificates().unwrap_or_default().to_vec();
-    let details = Certificate::read(chain.first().ok_or("it has no certificate")?)?;
-    let node = details.node.clone().ok_or("its certificate names no node")?;
-    let refusal = |config: &Config, identity: &Identity| check_certificates(&node, &chain, config, identity).err();
-    let answer = refusal(&config, &identity).map_or(Ok(()), Err);
-    connection::send(&mut stream, &answer).await.map_err(|error| error.to_string())?;
-    answer.map_err(|reason| format!("{node}: {reason}"))?;
+    let peer = identity.check_peer(stream.get_ref().1.peer_certificates().unwrap_or_default());
+    let peer = peer.and_then(|peer| check_remote_node(&peer, &config, &identity).map(|()| peer));
+    connection::send(&mut stream, &peer.as_ref().map(|_| ())).await.map_err(|error| error.to_string())?;
+    let peer = peer?;
+    let node = peer.certificate.node.clone();
 
     let number = fastrand::u64(..);
     let (sender, mut outbox) = mpsc::unbounded_channel();
     // Sending fails only when the daemon ends.
     let tell = |change| drop(shared.events.send(ConnectionEvent(node.clone(), number, change)));
-    tell(Change::Opened(session, details, sender));
+    tell(Change::Opened(session, sender));
     let refused = async {
-        while settings.changed().await.is_ok() {
+        while tokio::select! { it = settings.changed() => it.is_ok(), it = keys.changed() => it.is_ok() } {
             let Settings { config, revoked } = settings.borrow_and_update().clone();
-            if let Some(reason) = refusal(&config, &identity.clone().with_revoked(revoked)) {
+            let identity = keys.borrow_and_update().clone().with_revoked(revoked);
+            if let Err(reason) = check_remote_node(&peer, &config, &identity) {
                 return reason;
             }
         }
@@ -313,7 +296,8 @@ async fn serve(stream: TcpStream, shared: &Shared, place: Place) -> Result<(), S
     };
     let pass_on = async |mut queue: mpsc::Receiver<FromRemote>, to: mpsc::UnboundedSender<ConnectionEvent>| {
         while let Some(message) = queue.recv().await {
-            let (is_request, began) = (matches!(message, FromRemote::Request { .. }), Instant::now());
+            let (is_request, began) =
+                (matches!(message, FromRemote::Request { .. } | FromRemote::Keys(_)), Instant::now());
             let (sender, handled) = oneshot::channel();
             let _ = to.send(ConnectionEvent(node.clone(), number, Change::Received(Box::new(message), sender)));
             let _ = handled.await;
@@ -342,19 +326,17 @@ async fn serve(stream: TcpStream, shared: &Shared, place: Place) -> Result<(), S
 #[cfg(test)]
 mod tests {
     use super::*;
-    use membership_io::{Authority, issue_guest_keys};
-    use std::path::Path;
+    use membership_io::Authority;
     use tokio_rustls::TlsConnector;
 
     const FILE: &str = "[cluster]\nname = 'test'\n[nodes.alpha]\naddresses = ['10.0.0.1']\n[nodes.far]\naddresses = \
                         ['10.0.0.2']\nrole = 'remote'\n[nodes.inner]\naddresses = ['10.0.0.3']\nrole = 'remote'\n\
                         guest-of = 'vm'\n[resources.vm]\nrun = 'true'\n[properties]\nfencing-enabled = false\n";
 
-    /// Connects to `member` with keys that the node in `directory` has created for `name`.
-    async fn connect(member: &Identity, directory: &Path, name: &str) -> Result<(), String> {
-        let (node, keys) = (name.parse().expect("a name"), directory.join(name));
-        issue_guest_keys(directory, &node).and_then(|files| files.save(&keys)).expect("the issuer has valid keys");
-        let guest = Identity::load(&keys).expect("the guest accepts its keys");
+    /// Connects to `member` with keys that `issuer` has created for `name`.
+    async fn connect(member: &Identity, issuer: &Identity, name: &str) -> Result<(), String> {
+        let keys = issuer.issue_guest_keys(&name.parse().expect("a name")).expect("the issuer has valid keys");
+        let guest = keys.identity().with_trust_list(member.trust_list().clone());
         let (one, other) = tokio::io::duplex(1 << 16);
         let connector = TlsConnector::from(Arc::new(tls::client_config(&guest, PROTOCOL)?));
         let acceptor = TlsAcceptor::from(Arc::new(tls::server_config_with_guests(member, PROTOCOL)?));
@@ -362,33 +344,29 @@ mod tests {
             tokio::join!(connector.connect(tls::server_name(member.node()), one), acceptor.accept(other));
         let accepted = accepted.map_err(|error| error.to_string())?;
         let config = config::parse(FILE).config.expect("a valid file");
-        check_certificates(&node, accepted.get_ref().1.peer_certificates().unwrap_or_default(), &config, member)
+        check_remote_node(
+            &member.check_peer(accepted.get_ref().1.peer_certificates().unwrap_or_default())?,
+            &config,
+            member,
+        )
     }
 
     #[tokio::test]
     async fn only_a_member_can_vouch_for_a_node_and_only_for_a_guest() {
-        let base = std::env::temp_dir().join(format!("paceline-guest-keys-{}", std::process::id()));
         let [ours, theirs] = ["ours", "theirs"].map(|name| Authority::create(name).expect("random data"));
-        let keys = |authority: &Authority, name: &str, directory: &str| {
-            let directory = base.join(directory);
-            authority.issue(&name.parse().expect("a name")).and_then(|keys| keys.save(&directory)).expect("writable");
-            directory
-        };
-        let [alpha, far, stranger] = [keys(&ours, "alpha", "a"), keys(&ours, "far", "f"), keys(&theirs, "alpha", "s")];
-        let both = [&stranger, &alpha].map(|it| std::fs::read_to_string(it.join("ca.pem")).expect("readable"));
-        std::fs::write(stranger.join("ca.pem"), both.concat()).expect("writable");
-        let member = Identity::load(&alpha).expect("valid keys");
-        let revoked = member.clone().with_revoked([member.certificate_details().fingerprint].into());
+        let keys = |authority: &Authority, name: &str| authority.issue(&name.parse().unwrap()).unwrap().identity();
+        let [alpha, far, stranger] = [keys(&ours, "alpha"), keys(&ours, "far"), keys(&theirs, "alpha")];
+        let member = alpha.clone();
+        let revoked = member.clone().with_revoked([membership_io::fingerprint(member.certificate())].into());
         assert_eq!(connect(&member, &alpha, "inner").await, Ok(()));
         for (member, issuer, name, words) in [
             (&member, &far, "inner", "is not a member"),
             (&member, &alpha, "far", "is not a guest"),
-            (&member, &stranger, "inner", "not signed by the cluster's authority"),
+            (&member, &stranger, "inner", "not signed by this cluster's authority"),
             (&revoked, &alpha, "inner", "was revoked"),
         ] {
             let result = connect(member, issuer, name).await;
             assert!(result.as_ref().is_err_and(|reason| reason.contains(words)), "{words}: {result:?}");
         }
-        std::fs::remove_dir_all(base).expect("removable");
     }
 }

@@ -9,7 +9,6 @@ use crm::remote::{FromRemote, RemoteSession, ToRemote, silence_limit};
 use membership_io::{Identity, tls};
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::TcpStream;
@@ -38,7 +37,7 @@ pub enum MemberEvent {
 /// Tasks that connect to the members.
 #[derive(Debug)]
 pub struct MemberConnections {
-    keys: PathBuf,
+    keys: watch::Receiver<Identity>,
     session: RemoteSession,
     events: mpsc::UnboundedSender<MemberEvent>,
     tasks: BTreeMap<NodeId, (Vec<String>, AbortHandle)>,
@@ -50,7 +49,7 @@ pub struct MemberConnections {
 impl MemberConnections {
     /// Creates the connections of the node with these keys. Their events are sent to `events`.
     pub fn new(
-        keys: PathBuf,
+        keys: watch::Receiver<Identity>,
         session: RemoteSession,
         events: mpsc::UnboundedSender<MemberEvent>,
     ) -> std::io::Result<MemberConnections> {
@@ -62,13 +61,6 @@ impl MemberConnections {
             limit: watch::Sender::default(),
             thread: TaskThread::for_connections()?,
         })
-    }
-
-    /// Replaces all connections.
-    pub fn reconnect(&mut self, config: &Config) {
-        // A task without addresses is outdated.
-        self.tasks.values_mut().for_each(|(addresses, _)| addresses.clear());
-        self.apply_config(config);
     }
 
     /// Connects to the members in the cluster file, and disconnects from all others.
@@ -109,7 +101,7 @@ impl MemberConnections {
 struct MemberTask {
     member: NodeId,
     addresses: Vec<String>,
-    keys: PathBuf,
+    keys: watch::Receiver<Identity>,
     session: RemoteSession,
     limit: watch::Receiver<Duration>,
     events: mpsc::UnboundedSender<MemberEvent>,
@@ -142,7 +134,7 @@ impl MemberTask {
     /// Connects to the member at this address. Returns when the connection has ended.
     async fn connect(&self, address: &str) -> Result<ConnectionEnd, String> {
         // A renewed certificate applies to the next connection.
-        let identity = Identity::load(&self.keys).map_err(|error| error.to_string())?;
+        let identity = self.keys.borrow().clone();
         let handshake = async {
             let stream = TcpStream::connect(address).await.map_err(|error| error.to_string())?;
             // Without this, small messages would wait for the confirmation of earlier ones.
@@ -151,10 +143,14 @@ impl MemberTask {
             let stream = connector.connect(tls::server_name(&self.member), stream).await;
             let mut stream = stream.map_err(|error| match error.kind() {
                 ErrorKind::InvalidData => {
-                    format!("{error}; this node may have keys of another cluster, or a wrong clock")
+                    format!(
+                        "{}; this node may have keys of another cluster",
+                        tls::strip_error_prefix(&error.to_string())
+                    )
                 }
                 _ => error.to_string(),
             })?;
+            identity.check_peer(stream.get_ref().1.peer_certificates().unwrap_or_default())?;
             connection::send(&mut stream, &self.session).await.map_err(|error| error.to_string())?;
             let answer: Result<(), String> =
                 connection::receive(&mut stream, || CONNECT_TIMEOUT, connection::MAX_GREETING)

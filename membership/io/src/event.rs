@@ -1,6 +1,5 @@
 //! Events and status of the ring thread.
 
-use crate::identity::Certificate;
 use bytes::Bytes;
 use config::NodeId;
 use membership::{Delivery, DerivedTime, Incarnation, Notice, RingStatistics, RingStatus, View};
@@ -111,10 +110,6 @@ pub struct RingThreadStatus {
     pub ring: RingStatus,
     /// Status of the links to each peer, by node name.
     pub peers: BTreeMap<NodeId, PeerStatus>,
-    /// Certificate of this node.
-    pub certificate: Option<Certificate>,
-    /// Certificate of the cluster's certificate authority.
-    pub authority: Option<Certificate>,
     /// Counters of packets, frames and refusals.
     pub counters: Counters,
     /// Scheduling policy of the ring thread, such as "SCHED_RR 50".
@@ -144,8 +139,6 @@ pub struct PeerStatus {
     pub silence: Option<Duration>,
     /// All links to the peer, in order of preference.
     pub links: Vec<LinkStatus>,
-    /// Certificate that the peer presented last.
-    pub certificate: Option<Certificate>,
 }
 
 /// Status of one link to a peer.

@@ -6,35 +6,34 @@
 //! for display, and as a DNS name in an exact encoding (see [`name`]), for the check. It also contains the cluster's
 //! id, drawn when the first authority is created. Clusters therefore never mix, even with the same authority and name.
 //!
-//! `ca.pem` may hold several certificates. While the authority is being replaced, every node trusts the old and the new
-//! one, until all nodes have a certificate of the new one. A stolen certificate is revoked by its fingerprint: nodes
-//! refuse it from then on, even if the authority is trusted.
-//!
-//! The certificate of a member states this role (see [`CertificateRole`]). Only introductions require it: on links, the
-//! cluster file determines which nodes are members.
-//!
-//! A member can vouch for a guest that it starts (see [`issue_guest_keys`]). Such a certificate is valid only for the
-//! connections of that guest to the members.
+//! A member can vouch for a guest that it starts, and for a new authority: see [`chain`]. The package `certificates`
+//! decides when a certificate with a valid signature is refused.
 //!
 //! ```text
 //! authority directory           node directory
-//!   ca.pem   0644                 ca.pem    0644
-//!   ca.key   0600                 node.pem  0644
-//!                                 node.key  0600
+//!   ca.pem   0644                 ca.pem      0644
+//!   ca.key   0600                 node.pem    0644
+//!                                 node.key    0600
+//!                                 trust.json  0644  trust list; without it, ca.pem counts
+//!                                 reset.key   0600  from the first renewal on
+//!                                 next.key    0600  key and certificate, while they replace the old ones
 //! ```
 
 mod authority;
-mod certificate;
+mod chain;
+mod details;
 mod files;
 pub(crate) mod name;
+mod node_files;
 
-pub use authority::{Authority, CertificateRole, KeyFiles, NodeKeys, issue_guest_keys};
-pub use certificate::Certificate;
-pub use name::certificate_node as node_named_in;
+pub use authority::{Authority, PrivateKey};
+pub use chain::{Peer, cluster_id, decode_pem, verify_chain};
+pub use details::{CertificateDetails, wall_ms};
+pub use node_files::{KeyFiles, read_trust_list, save_trust_list};
 
+use certificates::{Certificate, Objection, TrustList};
 use config::NodeId;
-use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use std::collections::BTreeSet;
 use std::fmt;
 use std::io;
@@ -55,9 +54,7 @@ const NODE_KEY: &str = "node.key";
 #[derive(Debug, thiserror::Error)]
 pub enum IdentityError {
     /// A file does not exist.
-    #[error(
-        "{what} {path} does not exist; create it with `paceline cluster init`, or copy the node's key directory again"
-    )]
+    #[error("{what} {path} does not exist; create it with `paceline cluster init` or `paceline cluster join`")]
     Missing {
         /// Content that is expected in the file.
         what: &'static str,
@@ -89,16 +86,16 @@ pub enum IdentityError {
         mode: u32,
     },
     /// A file has invalid content.
-    #[error("{path} is not usable: {reason}; restore it, or issue this node a new certificate")]
+    #[error("{path} is not usable: {reason}; restore it, or join again for a new certificate")]
     Damaged {
         /// Path of the file.
         path: PathBuf,
         /// Reason why the content is invalid.
         reason: String,
     },
-    /// The certificate is not valid yet. This resolves itself once the clock is set.
-    #[error("the certificate {0} is not valid yet: is the clock of this host right?")]
-    NotYetValid(PathBuf),
+    /// The authority can no longer sign certificates.
+    #[error("the certificate authority in {0} has expired, or the clock of this host is wrong")]
+    Expired(PathBuf),
     /// A key or certificate cannot be created.
     #[error("cannot create a certificate for {subject}: {reason}")]
     Make {
@@ -112,59 +109,50 @@ pub enum IdentityError {
 /// Keys and certificates with which a node proves its identity and checks its peers. See [`Identity::load`].
 #[derive(Clone)]
 pub struct Identity {
-    node: NodeId,
-    authorities: Vec<CertificateDer<'static>>,
+    trust: Arc<TrustList>,
     certificate: CertificateDer<'static>,
     /// Certificate of the member that signed `certificate`, if this node is a guest without one of the authority.
     issuer: Option<CertificateDer<'static>>,
     key: Arc<PrivateKeyDer<'static>>,
+    /// Secret with which the next daemon resets the connections of this one. It stays when the key is replaced.
+    reset_secret: Arc<[u8]>,
     about: Certificate,
+    /// Fingerprints of single revoked certificates, from the CIB.
     revoked: BTreeSet<[u8; 32]>,
 }
 
 impl fmt::Debug for Identity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Identity").field("node", &self.node).finish_non_exhaustive()
+        f.debug_struct("Identity").field("node", self.node()).finish_non_exhaustive()
     }
 }
 
 impl Identity {
-    /// Reads `ca.pem`, `node.pem` and `node.key` from `dir`, and checks that they match and that the certificate is
-    /// valid now.
-    ///
-    /// # Errors
-    /// [`IdentityError`] names the file and the remedy.
-    pub fn load(dir: &Path) -> Result<Identity, IdentityError> {
-        let key_path = dir.join(NODE_KEY);
-        let key_pem = files::read_file(&key_path, "the node's private key")?;
-        files::check_permissions(&key_path)?;
-        let authorities = files::read_certificates(&dir.join(CA_CERTIFICATE), "the cluster's certificate")?;
-        let certificate_path = dir.join(NODE_CERTIFICATE);
-        let mut chain = files::read_certificates(&certificate_path, "the node's certificate")?;
-        let certificate = chain.remove(0);
+    /// Verifies the signatures of `chain`, which begins with the certificate of the node.
+    fn new(
+        trust: TrustList,
+        chain: &[CertificateDer<'static>],
+        key: PrivateKeyDer<'static>,
+    ) -> Result<Identity, String> {
+        let certificate = chain.first().ok_or("it contains no certificate")?.clone();
         // Operators may have appended the certificate of the authority.
-        let issuer = chain.into_iter().find(|it| name::certificate_node(it).is_some());
-        let key = PrivateKeyDer::from_pem_slice(&key_pem).map_err(|error| IdentityError::Damaged {
-            path: key_path.clone(),
-            reason: format!("it contains no private key ({error})"),
-        })?;
-        let damaged = |reason| IdentityError::Damaged { path: certificate_path.clone(), reason };
-        let node =
-            verify_chain(&authorities, &certificate, issuer.as_ref()).map_err(|reason| match reason.as_str() {
-                NOT_YET_VALID => IdentityError::NotYetValid(certificate_path.clone()),
-                _ => damaged(reason),
-            })?;
-        let about = Certificate::read(&certificate).map_err(damaged)?;
-        let identity =
-            Identity { node, authorities, certificate, issuer, key: Arc::new(key), about, revoked: BTreeSet::new() };
-        crate::quic::check_key_pair(&identity).map_err(|reason| IdentityError::Damaged { path: key_path, reason })?;
-        Ok(identity)
+        let issuer = chain[1..].iter().find(|it| name::certificate_node(it).is_some()).cloned();
+        let own: Vec<_> = std::iter::once(certificate.clone()).chain(issuer.clone()).collect();
+        Ok(Identity {
+            about: verify_chain(&trust, &BTreeSet::new(), &own)?.certificate,
+            trust: Arc::new(trust),
+            certificate,
+            issuer,
+            reset_secret: ring::digest::digest(&ring::digest::SHA256, key.secret_der()).as_ref().into(),
+            key: Arc::new(key),
+            revoked: BTreeSet::new(),
+        })
     }
 
     /// Returns the node that the certificate was issued for.
     #[must_use]
     pub fn node(&self) -> &NodeId {
-        &self.node
+        &self.about.node
     }
 
     /// Returns the details of this node's certificate.
@@ -173,11 +161,17 @@ impl Identity {
         &self.about
     }
 
-    /// Returns the authority that expires last: one that is being replaced may expire earlier.
+    /// Returns the authorities and certificates that this node knows.
     #[must_use]
-    pub fn latest_authority(&self) -> Option<Certificate> {
-        let known = self.authorities.iter().filter_map(|authority| Certificate::read(authority).ok());
-        known.max_by_key(|authority| authority.expires)
+    pub fn trust_list(&self) -> &TrustList {
+        &self.trust
+    }
+
+    /// Replaces the authorities and certificates that this node knows.
+    #[must_use]
+    pub fn with_trust_list(mut self, trust: TrustList) -> Identity {
+        self.trust = Arc::new(trust);
+        self
     }
 
     /// Replaces the set of revoked certificates, given by their fingerprints.
@@ -192,57 +186,20 @@ impl Identity {
         &self.revoked
     }
 
-    /// Checks what the TLS handshake does not: returns a reason to refuse a peer's certificate if it was revoked or
-    /// belongs to another cluster.
-    fn find_objection(&self, certificate: &CertificateDer<'_>) -> Option<String> {
-        let about = match Certificate::read(certificate) {
-            Ok(about) => about,
-            Err(reason) => return Some(format!("its certificate cannot be read: {reason}")),
-        };
-        if self.revoked.contains(&about.fingerprint) {
-            let fingerprint = config::format_fingerprint(&about.fingerprint);
-            return Some(format!("its certificate {fingerprint} was revoked; the node needs new keys"));
-        }
-        let id = |of: &Certificate| of.cluster.clone().unwrap_or_else(|| "none".to_owned());
-        (about.cluster != self.about.cluster).then(|| {
-            let (theirs, ours) = (id(&about), id(&self.about));
-            format!("its certificate belongs to another cluster: the cluster id is {theirs} instead of {ours}")
-        })
-    }
-
-    /// Returns a reason to refuse a certificate that TLS has accepted: that of [`Identity::find_objection`], or that
-    /// its authority is no longer trusted.
-    #[must_use]
-    pub fn rejection_reason(&self, certificate: &CertificateDer<'_>) -> Option<String> {
-        let untrusted = || "the authority of its certificate is no longer trusted".to_owned();
-        self.find_objection(certificate).or_else(|| (!self.trusts_issuer(certificate)).then(untrusted))
-    }
-
-    /// Returns the node that vouches for a guest's certificate, which TLS has accepted together with `issuer`.
+    /// Checks the certificates of a new connection. TLS checks only their signatures, so that a peer with an outdated
+    /// one can still get the reason, an introduction or its dismissal.
     ///
     /// # Errors
-    /// The reason to refuse one of the two certificates.
-    pub fn check_guest(&self, certificate: &CertificateDer<'_>, issuer: &CertificateDer<'_>) -> Result<NodeId, String> {
-        let member = name::certificate_node(issuer).ok_or("the issuer of its certificate is not a node")?;
-        let of_issuer = self.rejection_reason(issuer).map(|reason| format!("{member} has started it, and {reason}"));
-        of_issuer.or_else(|| self.find_objection(certificate)).map_or(Ok(member), Err)
+    /// The reason to refuse the peer.
+    pub fn check_peer(&self, chain: &[CertificateDer<'_>]) -> Result<Peer, String> {
+        verify_chain(&self.trust, &self.revoked, chain)?.accept(&self.trust, &self.revoked)
     }
 
-    /// Returns `false` if none of the authorities that this node trusts now has signed the certificate.
-    fn trusts_issuer(&self, certificate: &CertificateDer<'_>) -> bool {
-        !verify_certificate(&self.authorities, certificate).is_err_and(|reason| reason.starts_with(UNTRUSTED))
-    }
-
-    /// Replaces the trusted authorities with those of `other`.
-    #[cfg(test)]
-    pub(crate) fn trusting_as(mut self, other: &Identity) -> Identity {
-        self.authorities = other.authorities.clone();
-        self
-    }
-
-    /// Returns the trusted authorities. One of them must have signed a peer's certificate.
-    pub(crate) fn authorities(&self) -> &[CertificateDer<'static>] {
-        &self.authorities
+    /// Returns the reason to end an open connection to the owner of this certificate.
+    #[must_use]
+    pub fn revocation_of(&self, certificate: &Certificate) -> Option<String> {
+        let is_revoked = chain::objection(&self.trust, &self.revoked, certificate) == Some(Objection::Revoked);
+        is_revoked.then(|| Objection::Revoked.describe(certificate))
     }
 
     /// Returns this node's certificate.
@@ -251,9 +208,18 @@ impl Identity {
         &self.certificate
     }
 
-    /// Returns the certificates that this node presents: its own, and that of a member that vouches for it.
-    pub(crate) fn chain(&self) -> Vec<CertificateDer<'static>> {
-        std::iter::once(&self.certificate).chain(&self.issuer).cloned().collect()
+    /// Returns the certificates that this node presents, in the order that [`verify_chain`] expects.
+    #[must_use]
+    pub fn chain(&self) -> Vec<CertificateDer<'static>> {
+        let endorsements = self.trust.authorities().filter_map(|it| it.endorsement.as_ref());
+        let endorsements = endorsements.flat_map(|it| [&it.member, &it.authority]).flat_map(|pem| decode_pem(pem));
+        std::iter::once(self.certificate.clone()).chain(endorsements).chain(self.issuer.clone()).collect()
+    }
+
+    /// Returns [`Identity::chain`] in PEM.
+    #[must_use]
+    pub fn chain_pem(&self) -> String {
+        self.chain().iter().map(chain::encode_pem).collect()
     }
 
     /// Returns this node's private key.
@@ -261,51 +227,10 @@ impl Identity {
     pub fn key(&self) -> &PrivateKeyDer<'static> {
         &self.key
     }
-}
 
-/// Start of the error text for a certificate that no trusted authority signed.
-const UNTRUSTED: &str = "it is not signed by the cluster's authority";
-
-/// Error text for a certificate that is not valid yet.
-const NOT_YET_VALID: &str = "the certificate is not valid yet (or the clock of this host is wrong)";
-
-/// Like [`verify_certificate`], for a certificate that the node with the certificate `issuer` may have signed instead.
-pub(crate) fn verify_chain(
-    authorities: &[CertificateDer<'_>],
-    certificate: &CertificateDer<'_>,
-    issuer: Option<&CertificateDer<'_>>,
-) -> Result<NodeId, String> {
-    let Some(issuer) = issuer else { return verify_certificate(authorities, certificate) };
-    verify_certificate(authorities, issuer)?;
-    verify_certificate(std::slice::from_ref(issuer), certificate)
-}
-
-/// Returns the node that a certificate was issued for, if one of `authorities` signed it and it is valid now.
-fn verify_certificate(authorities: &[CertificateDer<'_>], certificate: &CertificateDer<'_>) -> Result<NodeId, String> {
-    let anchors: Result<Vec<_>, _> = authorities.iter().map(webpki::anchor_from_trusted_cert).collect();
-    let anchors = anchors.map_err(|error| format!("bad {CA_CERTIFICATE}: {error}"))?;
-    let parsed = webpki::EndEntityCert::try_from(certificate).map_err(|error| error.to_string())?;
-    parsed
-        .verify_for_usage(
-            webpki::ALL_VERIFICATION_ALGS,
-            &anchors,
-            &[],
-            UnixTime::now(),
-            webpki::KeyUsage::client_auth(),
-            None,
-            None,
-        )
-        .map_err(|error| match error {
-            webpki::Error::UnknownIssuer | webpki::Error::InvalidSignatureForPublicKey => {
-                format!("{UNTRUSTED} in {CA_CERTIFICATE}")
-            }
-            webpki::Error::CertExpired { .. } => {
-                "the certificate has expired (or the clock of this host is wrong)".into()
-            }
-            webpki::Error::CertNotValidYet { .. } => NOT_YET_VALID.to_owned(),
-            other => format!("the certificate cannot be verified: {other}"),
-        })?;
-    name::certificate_node(certificate).ok_or_else(|| "the certificate does not name a paceline node".to_owned())
+    pub(crate) fn reset_secret(&self) -> &[u8] {
+        &self.reset_secret
+    }
 }
 
 #[cfg(test)]

@@ -11,6 +11,7 @@ mod flight;
 pub mod fuzzing;
 mod identity;
 mod invitation;
+mod joining;
 mod link;
 mod local_addresses;
 mod mailbox;
@@ -24,10 +25,11 @@ pub mod tls;
 
 pub use event::{Counters, LinkEvent, LinkStatus, PeerStatus, RingEvent, RingThreadStatus};
 pub use identity::{
-    Authority, Certificate, CertificateRole, Identity, IdentityError, KeyFiles, NodeKeys, issue_guest_keys,
-    node_named_in,
+    Authority, CertificateDetails, Identity, IdentityError, KeyFiles, Peer, PrivateKey, cluster_id, decode_pem,
+    read_trust_list, save_trust_list, verify_chain, wall_ms,
 };
 pub use invitation::{Invitation, InvitationError, InvitationText};
+pub use joining::{JoinReply, JoinRequest};
 pub use local_addresses::{AddressCheck, MissingAddress, check_addresses, watch_addresses};
 pub use mailbox::MulticastError;
 pub use missing::ignore_missing;

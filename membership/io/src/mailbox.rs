@@ -62,7 +62,7 @@ pub(crate) enum Note {
     /// Save a recording of the ring's recent activity.
     Record(RecordingCallback),
     /// Replace this node's keys and certificates.
-    Renew(Box<Identity>, Box<dyn FnOnce(Result<(), String>) + Send>),
+    Renew(Box<Identity>),
     /// Report the status of the ring thread.
     Status(Box<dyn FnOnce(RingThreadStatus) + Send>),
     /// Confirm that the thread runs, and report the operating ring.

@@ -93,10 +93,10 @@ impl QuicConfigs {
 /// Returns the configuration of an endpoint that can reset its old connections. `name` separates the keys of protocols.
 #[must_use]
 pub fn restartable_endpoint(identity: &Identity, name: &str) -> EndpointConfig {
-    // Both keys are derived from the node's private key. After a restart, the daemon therefore recognizes packets for
+    // Both keys are derived from a stored secret. After a restart, the daemon therefore recognizes packets for
     // its previous incarnation and replies with a reset that the peer accepts. The peer then dials again immediately
     // instead of waiting for a timeout.
-    let secret = ring::hmac::Key::new(ring::hmac::HMAC_SHA256, identity.key().secret_der());
+    let secret = ring::hmac::Key::new(ring::hmac::HMAC_SHA256, identity.reset_secret());
     let reset = ring::hmac::sign(&secret, format!("{name} reset key").as_bytes());
     let label = ring::hmac::sign(&secret, format!("{name} connection ids").as_bytes());
     let label = u64::from_le_bytes(label.as_ref()[..8].try_into().expect("a SHA-256 tag has 32 bytes"));

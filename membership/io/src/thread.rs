@@ -314,11 +314,10 @@ impl RingHandle {
         let _ = thread::Builder::new().name("ring-reserve".to_owned()).spawn(work);
     }
 
-    /// Replaces keys and authorities, as read by [`Identity::load`]. New connections replace the old ones, and peers
-    /// whose certificates are no longer accepted are disconnected. `answer` is called on the ring thread with an error
-    /// if the keys cannot be used. It must return immediately.
-    pub fn replace_identity(&self, identity: Identity, answer: impl FnOnce(Result<(), String>) + Send + 'static) {
-        self.mailbox.post(Note::Renew(Box::new(identity), Box::new(answer)));
+    /// Replaces the keys and the trust list of this node. With new keys, new connections replace the old ones. Peers
+    /// whose certificates are revoked are disconnected.
+    pub fn replace_identity(&self, identity: Identity) {
+        self.mailbox.post(Note::Renew(Box::new(identity)));
     }
 
     /// Sends a message of up to 256 KiB to configured nodes, outside the ring. They get [`RingEvent::Introduction`]

@@ -1,16 +1,16 @@
 //! TLS 1.3 between the hosts of a cluster, with certificates of the cluster's authority on both sides. No session
 //! resumption: it would skip the check for certificates that have expired since.
 
-use crate::identity::{Identity, name, verify_chain};
+use crate::identity::{Identity, Peer, name, verify_chain};
 use config::NodeId;
 use rustls::client::Resumption;
-use rustls::client::danger::HandshakeSignatureValid;
-use rustls::crypto::CryptoProvider;
+use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
+use rustls::crypto::{CryptoProvider, verify_tls13_signature};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
+use rustls::server::NoServerSessionStorage;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
-use rustls::server::{NoServerSessionStorage, WebPkiClientVerifier};
 use rustls::{
-    ClientConfig, DigitallySignedStruct, DistinguishedName, Error, RootCertStore, ServerConfig, SignatureScheme,
+    ClientConfig, DigitallySignedStruct, DistinguishedName, Error, PeerIncompatible, ServerConfig, SignatureScheme,
 };
 use std::sync::Arc;
 
@@ -23,14 +23,6 @@ pub fn server_name(node: &NodeId) -> ServerName<'static> {
     ServerName::try_from(name::encode(node)).expect("encoded node names are DNS names")
 }
 
-fn root_store(identity: &Identity) -> Result<Arc<RootCertStore>, String> {
-    let mut roots = RootCertStore::empty();
-    for authority in identity.authorities() {
-        roots.add(authority.clone()).map_err(|error| error.to_string())?;
-    }
-    Ok(Arc::new(roots))
-}
-
 /// Returns the cryptographic algorithms for all TLS connections.
 #[must_use]
 pub fn crypto_provider() -> Arc<CryptoProvider> {
@@ -38,73 +30,111 @@ pub fn crypto_provider() -> Arc<CryptoProvider> {
 }
 
 /// Returns the TLS configuration for accepting connections. The caller must still check the client's certificate with
-/// [`Identity::rejection_reason`]. `protocol` is the ALPN name that both sides use.
+/// [`Identity::check_peer`]. `protocol` is the ALPN name that both sides use.
 ///
 /// # Errors
 /// Returns the reason if rustls rejects the identity.
 pub fn server_config(identity: &Identity, protocol: &[u8]) -> Result<ServerConfig, String> {
-    config_with_verifier(identity, protocol, node_verifier(identity)?)
+    config_with_verifier(identity, protocol, node_check(identity))
 }
 
 /// Like [`server_config`], but also accepts a client that sends the certificate of a node that has signed its own. The
-/// caller must check such a client with [`Identity::check_guest`].
+/// caller must check such a client with [`Identity::check_peer`].
 ///
 /// # Errors
 /// Returns the reason if rustls rejects the identity.
 pub fn server_config_with_guests(identity: &Identity, protocol: &[u8]) -> Result<ServerConfig, String> {
-    let verifier = GuestVerifier { nodes: node_verifier(identity)?, authorities: identity.authorities().to_vec() };
-    config_with_verifier(identity, protocol, Arc::new(verifier))
+    let own = identity.clone();
+    config_with_verifier(identity, protocol, move |chain| verify_chain(own.trust_list(), own.revoked(), chain))
 }
 
-fn node_verifier(identity: &Identity) -> Result<Arc<dyn ClientCertVerifier>, String> {
-    let builder = WebPkiClientVerifier::builder_with_provider(root_store(identity)?, crypto_provider());
-    builder.build().map_err(|error| error.to_string())
+/// Returns a check of signatures that refuses guests.
+fn node_check(identity: &Identity) -> impl Fn(&[CertificateDer<'_>]) -> Result<Peer, String> + use<> {
+    let own = identity.clone();
+    move |chain| match verify_chain(own.trust_list(), own.revoked(), chain)? {
+        Peer { issuer: Some(_), .. } => Err("its certificate is that of a guest".to_owned()),
+        peer => Ok(peer),
+    }
 }
 
-/// Accepts the certificates of nodes, and those that a node has signed.
-#[derive(Debug)]
-struct GuestVerifier {
-    nodes: Arc<dyn ClientCertVerifier>,
-    authorities: Vec<CertificateDer<'static>>,
+/// Accepts the chains that a function accepts.
+struct Verifier<F>(F, Arc<CryptoProvider>);
+
+impl<F> std::fmt::Debug for Verifier<F> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Verifier")
+    }
 }
 
-impl ClientCertVerifier for GuestVerifier {
+/// Defines the methods that the verifiers of clients and servers have in common.
+macro_rules! signature_checks {
+    () => {
+        fn verify_tls12_signature(
+            &self,
+            _message: &[u8],
+            _certificate: &CertificateDer<'_>,
+            _signature: &DigitallySignedStruct,
+        ) -> Result<HandshakeSignatureValid, Error> {
+            Err(PeerIncompatible::Tls12NotOfferedOrEnabled.into())
+        }
+
+        fn verify_tls13_signature(
+            &self,
+            message: &[u8],
+            certificate: &CertificateDer<'_>,
+            signature: &DigitallySignedStruct,
+        ) -> Result<HandshakeSignatureValid, Error> {
+            verify_tls13_signature(message, certificate, signature, &self.1.signature_verification_algorithms)
+        }
+
+        fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+            self.1.signature_verification_algorithms.supported_schemes()
+        }
+    };
+}
+
+impl<F: Fn(&[CertificateDer<'_>]) -> Result<Peer, String> + Send + Sync> ClientCertVerifier for Verifier<F> {
     fn root_hint_subjects(&self) -> &[DistinguishedName] {
-        self.nodes.root_hint_subjects()
+        // Hints are unnecessary, because a node has only one certificate.
+        &[]
     }
 
     fn verify_client_cert(
         &self,
         certificate: &CertificateDer<'_>,
-        issuers: &[CertificateDer<'_>],
-        now: UnixTime,
+        rest: &[CertificateDer<'_>],
+        _now: UnixTime,
     ) -> Result<ClientCertVerified, Error> {
-        let Some(issuer) = issuers.first() else { return self.nodes.verify_client_cert(certificate, &[], now) };
-        verify_chain(&self.authorities, certificate, Some(issuer)).map_err(Error::General)?;
+        self.0(&[std::slice::from_ref(certificate), rest].concat()).map_err(Error::General)?;
         Ok(ClientCertVerified::assertion())
     }
 
-    fn verify_tls12_signature(
+    signature_checks!();
+}
+
+impl<F: Fn(&[CertificateDer<'_>]) -> Result<Peer, String> + Send + Sync> ServerCertVerifier for Verifier<F> {
+    fn verify_server_cert(
         &self,
-        message: &[u8],
         certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        self.nodes.verify_tls12_signature(message, certificate, signature)
+        rest: &[CertificateDer<'_>],
+        name: &ServerName<'_>,
+        _ocsp_response: &[u8],
+        _now: UnixTime,
+    ) -> Result<ServerCertVerified, Error> {
+        let peer = self.0(&[std::slice::from_ref(certificate), rest].concat()).map_err(Error::General)?;
+        if server_name(&peer.certificate.node) != *name {
+            return Err(Error::General("its certificate is for another node".to_owned()));
+        }
+        Ok(ServerCertVerified::assertion())
     }
 
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        self.nodes.verify_tls13_signature(message, certificate, signature)
-    }
+    signature_checks!();
+}
 
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.nodes.supported_verify_schemes()
-    }
+/// Removes the prefixes that the TLS and QUIC layers add to the reason of a refused handshake.
+#[must_use]
+pub fn strip_error_prefix(reason: &str) -> &str {
+    reason.rsplit_once("unexpected error: ").map_or(reason, |(_, reason)| reason)
 }
 
 /// Like [`server_config`], but accepts the clients that `verifier` accepts.
@@ -114,13 +144,13 @@ impl ClientCertVerifier for GuestVerifier {
 pub fn config_with_verifier(
     identity: &Identity,
     protocol: &[u8],
-    verifier: Arc<dyn ClientCertVerifier>,
+    verifier: impl Fn(&[CertificateDer<'_>]) -> Result<Peer, String> + Send + Sync + 'static,
 ) -> Result<ServerConfig, String> {
     let mut tls = ServerConfig::builder_with_provider(crypto_provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .map_err(|error| error.to_string())?
-        .with_client_cert_verifier(verifier)
-        .with_single_cert(vec![identity.certificate().clone()], identity.key().clone_key())
+        .with_client_cert_verifier(Arc::new(Verifier(verifier, crypto_provider())))
+        .with_single_cert(identity.chain(), identity.key().clone_key())
         .map_err(|error| error.to_string())?;
     tls.alpn_protocols = vec![protocol.to_vec()];
     tls.session_storage = Arc::new(NoServerSessionStorage {});
@@ -129,7 +159,7 @@ pub fn config_with_verifier(
 }
 
 /// Returns the TLS configuration for connecting to the node [`server_name`]. `protocol` is the ALPN name that both
-/// sides use.
+/// sides use. The caller must still check the server's certificate with [`Identity::check_peer`].
 ///
 /// # Errors
 /// Returns the reason if rustls rejects the identity.
@@ -137,7 +167,8 @@ pub fn client_config(identity: &Identity, protocol: &[u8]) -> Result<ClientConfi
     let mut tls = ClientConfig::builder_with_provider(crypto_provider())
         .with_protocol_versions(&[&rustls::version::TLS13])
         .map_err(|error| error.to_string())?
-        .with_root_certificates(root_store(identity)?)
+        .dangerous()
+        .with_custom_certificate_verifier(Arc::new(Verifier(node_check(identity), crypto_provider())))
         .with_client_auth_cert(identity.chain(), identity.key().clone_key())
         .map_err(|error| error.to_string())?;
     tls.alpn_protocols = vec![protocol.to_vec()];

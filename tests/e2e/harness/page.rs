@@ -3,7 +3,6 @@
 //! gets this file from `/var/backups` of the old one.
 
 use super::hosts::{Hosts, NODES, SERVICE, WriteFiles};
-use super::programs::run;
 use super::systemd_host::{self, SystemdHost};
 use crate::guides::documents::{Step, before_key, normalize};
 use std::collections::BTreeMap;
@@ -143,9 +142,6 @@ impl PageHosts {
         println!("{node}# {command}");
         let (succeeded, text) = if command.starts_with("paceline cluster invite") {
             (true, self.invite(node, &command)?)
-        } else if let Some(arguments) = command.strip_prefix("scp ") {
-            self.copy(node, arguments)?;
-            (true, String::new())
         } else {
             let output = self.hosts.command(node, &["sh", "-c", &format!("cd {HOME} && {command}")])?.output();
             let output = output.map_err(|error| format!("{command}: {error}"))?;
@@ -202,14 +198,6 @@ impl PageHosts {
             child.wait()
         });
         Ok(text)
-    }
-
-    /// Copies files to another host. `arguments` are those of `scp`: `FILES HOST:DIRECTORY`.
-    fn copy(&self, node: &str, arguments: &str) -> Result<(), String> {
-        let target = arguments.rsplit_once(' ').and_then(|(files, target)| Some((files, target.split_once(':')?)));
-        let (files, (host, place)) = target.ok_or_else(|| format!("scp {arguments}: no host"))?;
-        let (files, place) = (self.file(node, files)?, self.file(host, place)?);
-        run("sh", &["-c", &format!("cp {} {}", files.display(), place.display())]).map(drop)
     }
 
     /// Returns the path of a host's file as seen from outside. Relative paths start at the working directory.

@@ -41,11 +41,8 @@ fn expect_all(sandbox: &Sandbox, commands: &[(&str, i32, &str)], options: &str) 
 /// Dry runs change nothing, and fail where the real command would.
 pub fn dry_runs() -> Result<(), String> {
     with_cluster(|sandbox| {
-        let prepare = [
-            ("cluster backup backup --ca ca", 0, ""),
-            ("cluster keys roll --ca ca --out next", 0, ""),
-            ("tag create other web --file draft --yes", 0, "changed draft"),
-        ];
+        let prepare =
+            [("cluster backup backup --ca ca", 0, ""), ("tag create other web --file draft --yes", 0, "changed draft")];
         expect_all(sandbox, &prepare, "")?;
         let before = sandbox.shell("alpha", STATE)?.out;
         let commands = [
@@ -81,14 +78,12 @@ pub fn dry_runs() -> Result<(), String> {
             ("cluster reboot --continue", 0, ""),
             ("cluster stop gamma", 0, "start web on beta"),
             ("cluster upgrade", 0, "nothing to upgrade"),
-            ("cluster keys reload", 0, "would load"),
-            ("cluster keys issue beta --ca ca", 0, "beta-keys"),
-            ("cluster keys renew --ca ca --keys $PACELINE_SANDBOX/alpha/keys", 0, "would replace"),
+            ("cluster keys renew beta", 0, "would replace"),
+            ("cluster keys renew nosuch", 1, "no node nosuch"),
+            ("cluster keys replace-authority", 0, "would create"),
+            ("cluster keys revoke alpha", 1, "another member"),
             ("cluster keys revoke beta", 0, "would revoke"),
             ("cluster keys revoke beta --certificate 12", 1, ""),
-            ("cluster keys roll --ca ca --out new", 0, "would create"),
-            ("cluster keys finish --ca next", 0, "would remove"),
-            ("cluster keys roll --ca next --out new", 1, "finish --ca next"),
             ("sandbox up", 1, "already up"),
             ("sandbox up --dir new", 0, "would start"),
             ("sandbox kill beta", 0, "would cut"),
@@ -108,8 +103,7 @@ pub fn dry_runs() -> Result<(), String> {
         if before != after {
             return Err(format!("before:\n{before}\nafter:\n{after}"));
         }
-        let wrong_keys = "cd $PACELINE_SANDBOX; cp beta/keys/* alpha/keys; paceline cluster keys reload --dry-run";
-        sandbox.shell("alpha", wrong_keys)?.expect_output(1, &["belong to beta"])
+        Ok(())
     })
 }
 

@@ -7,7 +7,7 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fs;
 use std::net::UdpSocket;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -292,141 +292,74 @@ pub fn a_fourth_node() -> Result<(), String> {
     daemons.ask("alpha", &["node", "remove", "delta"])?;
     let before = daemons.views(&rest)?;
     daemons.start("delta")?;
-    daemons.until("beta logs why delta is refused", || {
-        let log = fs::read_to_string(daemons.home("beta").join("log")).unwrap_or_default();
-        Ok(log.contains("the cluster has no other node of that name"))
-    })?;
+    daemons.wait_for_log("beta", "the cluster has no other node of that name")?;
     if daemons.views(&rest)? != before {
         return Err(format!("a removed node caused a new view\n{}", daemons.logs()));
     }
     daemons.places.insert("delta", place);
     daemons.apply("gamma")?;
-    daemons.until("delta logs that its certificate was revoked", || {
-        let log = fs::read_to_string(daemons.home("delta").join("log")).unwrap_or_default();
-        Ok(log.contains("was revoked; the node needs new keys"))
-    })?;
-    daemons.issue("delta", AUTHORITY)?;
+    daemons.wait_for_log("delta", "was revoked; the node needs new keys")?;
+    daemons.restore_keys("delta", "alpha")?;
     daemons.wait_for_view(&NAMES)
 }
 
-/// Directory of the cluster's first CA.
-const AUTHORITY: &str = "ca";
-
 impl Daemons {
-    /// Issues keys for a node with this CA and has its daemon load them.
-    fn issue(&self, node: &str, authority: &str) -> Result<(), String> {
-        self.issue_for(node, authority, &[])
+    /// Restarts a node with new keys from a backup of the node that has the authority.
+    fn restore_keys(&mut self, node: &'static str, signer: &str) -> Result<(), String> {
+        let [backup, ca] = [self.base.join("backup"), self.home(signer).join("ca")].map(|it| it.display().to_string());
+        self.ask(signer, &["cluster", "backup", &backup, "--ca", &ca])?;
+        self.stop(node)?;
+        fs::remove_file(self.home(node).join("local.toml")).map_err(|error| error.to_string())?;
+        let restore = ["cluster", "restore", &backup, "--name", node, "--no-start", "--yes", "--directory"];
+        output(paceline().args(restore).arg(self.home(node)))?;
+        self.start(node)
     }
 
-    fn issue_for(&self, node: &str, authority: &str, more: &[&str]) -> Result<(), String> {
-        let (ca, out) = (self.base.join("nodes").join(authority), self.base.join("issued"));
-        // Keys that were issued earlier have been copied to their nodes.
-        let _ = fs::remove_dir_all(&out);
-        output(
-            paceline()
-                .args(["cluster", "keys", "issue", node, "--role", "member", "--ca"])
-                .arg(ca)
-                .arg("--out")
-                .arg(&out)
-                .args(more),
-        )?;
-        for name in ["ca.pem", "node.pem", "node.key"] {
-            self.copy(&out.join(name), node, name)?;
-        }
-        self.ask(node, &["cluster", "keys", "reload"]).map(drop)
+    fn wait_for_log(&self, node: &str, words: &str) -> Result<(), String> {
+        let log = || fs::read_to_string(self.home(node).join("log")).unwrap_or_default();
+        self.until(&format!("{node} logs {words:?}"), || Ok(log().contains(words)))
     }
 
-    /// Returns the warnings from a node's `status` and `health`.
-    fn warnings(&self, node: &str) -> Result<[String; 2], String> {
-        let status = self.json(node, &["status", "--json"])?["risks"].to_string();
-        // `health` fails if there are warnings.
-        Ok([status, self.ask(node, &["health"]).err().unwrap_or_default()])
-    }
-
-    /// Replaces the `ca.pem` of a node.
-    fn trust(&self, node: &str, authority: &str) -> Result<(), String> {
-        self.copy(&self.base.join("nodes").join(authority).join("ca.pem"), node, "ca.pem")?;
-        self.ask(node, &["cluster", "keys", "reload"]).map(drop)
-    }
-
-    fn copy(&self, from: &Path, node: &str, name: &str) -> Result<(), String> {
-        let to = self.home(node).join("keys").join(name);
-        fs::copy(from, &to).map(drop).map_err(|error| format!("{}: {error}", to.display()))
-    }
-
-    fn fingerprint(&self, of: &str, seen_by: &str) -> Result<String, String> {
-        let shown = self.json(seen_by, &["cluster", "keys", "show", "--json"])?;
-        let certificate = if of == seen_by { &shown["own"] } else { &shown["peers"][of] };
-        Ok(certificate["fingerprint"].as_str().unwrap_or_default().to_owned())
-    }
-
-    /// Waits until each of these nodes sees the current certificates of the others.
-    fn wait_for_certificates(&self, names: &[&str]) -> Result<(), String> {
-        self.until("all see each other's certificates", || {
-            for of in names {
-                let own = self.fingerprint(of, of)?;
-                for by in names {
-                    if self.fingerprint(of, by)? != own {
-                        return Ok(false);
-                    }
-                }
-            }
-            Ok(true)
-        })
+    /// Runs a shell command in the directory of a node.
+    fn shell(&self, node: &str, line: &str) -> Result<(), String> {
+        output(Command::new("sh").args(["-ec", line]).current_dir(self.home(node))).map(drop)
     }
 }
 
-/// Certificates and the CA are replaced without a new view. A node whose certificate is revoked is removed from the
-/// view, logs the reason, and rejoins with a new certificate.
+/// Keys and the authority are replaced without a new view. A node that cannot store its keys stays, and is reported. A
+/// revocation covers the earlier keys of a node, and those of a replaced authority are refused.
 pub fn keys() -> Result<(), String> {
     const NAMES: [&str; 3] = ["alpha", "beta", "gamma"];
-    let daemons = Daemons::up("keys", &NAMES)?;
+    let mut daemons = Daemons::up("keys", &NAMES)?;
     let before = daemons.views(&NAMES)?;
-    daemons.issue("beta", AUTHORITY)?;
-    daemons.wait_for_certificates(&NAMES)?;
-    let nodes = daemons.base.join("nodes");
-    let (old, new) = (nodes.join(AUTHORITY), nodes.join("next"));
-    output(paceline().args(["cluster", "keys", "roll", "--ca"]).arg(old).arg("--out").arg(&new))?;
-    for name in NAMES {
-        daemons.trust(name, "next")?;
+    let risks = |daemons: &Daemons| daemons.json("alpha", &["status", "--json"]).map(|it| it["risks"].to_string());
+    daemons.shell("gamma", "cp -a keys first; mkdir keys/.next.key.new")?;
+    let replaced = daemons.ask("beta", &["cluster", "keys", "replace-authority"]);
+    if !replaced.as_ref().is_err_and(|it| it.contains("in use yet on gamma") && it.contains("cannot write")) {
+        return Err(format!("the failed write was not reported: {replaced:?}"));
     }
-    for name in NAMES {
-        daemons.issue(name, "next")?;
-    }
-    daemons.wait_for_certificates(&NAMES)?;
-    output(paceline().args(["cluster", "keys", "finish", "--ca"]).arg(&new))?;
-    for name in NAMES {
-        daemons.trust(name, "next")?;
-    }
-    daemons.wait_for_certificates(&NAMES)?;
+    daemons.until("alpha warns", || Ok(risks(&daemons)?.contains("the certificate of gamma is not renewed")))?;
+    daemons.shell("gamma", "rmdir keys/.next.key.new")?;
+    daemons.ask("gamma", &["cluster", "keys", "renew"])?;
+    daemons.until("the warnings end", || Ok(!risks(&daemons)?.contains("certificate")))?;
+    daemons.until("alpha deletes the old authority", || Ok(!daemons.home("alpha").join("ca").exists()))?;
+    daemons.shell("gamma", "cp -a keys second")?;
+    daemons.ask("alpha", &["cluster", "keys", "renew", "gamma"])?;
     let after = daemons.views(&NAMES)?;
     if before != after {
         return Err(format!("keys caused a new view: {before:?}, {after:?}\n{}", daemons.logs()));
     }
-    daemons.ask("alpha", &["cluster", "keys", "revoke", "gamma"])?;
-    daemons.wait_for_view(&["alpha", "beta"])?;
-    daemons.until("gamma logs the reason", || {
-        let log = fs::read_to_string(daemons.home("gamma").join("log")).unwrap_or_default();
-        Ok(log.contains("was revoked; the node needs new keys"))
-    })?;
-    daemons.issue("gamma", "next")?;
-    daemons.wait_for_view(&NAMES)?;
 
-    // The node and its peers warn about a certificate that expires soon, until it is renewed.
-    daemons.issue_for("beta", "next", &["--days", "31"])?;
-    for node in ["beta", "alpha"] {
-        daemons.until(&format!("{node} warns of the certificate of beta"), || {
-            let warnings = daemons.warnings(node)?;
-            Ok(warnings.iter().all(|text| text.contains("the certificate of beta expires in 30 days")))
-        })?;
-    }
-    let (ca, keys) = (new.display().to_string(), daemons.home("beta").join("keys").display().to_string());
-    daemons.ask("beta", &["cluster", "keys", "renew", "--ca", &ca, "--keys", &keys])?;
-    for node in ["beta", "alpha"] {
-        daemons.until(&format!("{node} no longer warns"), || {
-            let warnings = daemons.warnings(node)?;
-            Ok(!warnings.iter().any(|text| text.contains("certificate of")))
-        })?;
-    }
+    let expect_refusal = |daemons: &mut Daemons, keys: &str, words: &str| {
+        daemons.stop("gamma")?;
+        daemons.shell("gamma", &format!("rm -r keys log; mv {keys} keys"))?;
+        daemons.start("gamma")?;
+        daemons.wait_for_log("gamma", words)?;
+        daemons.wait_for_view(&["alpha", "beta"])
+    };
+    expect_refusal(&mut daemons, "first", "authority that was replaced")?;
+    daemons.ask("alpha", &["cluster", "keys", "revoke", "gamma"])?;
+    expect_refusal(&mut daemons, "second", "was revoked; the node needs new keys")?;
+    daemons.restore_keys("gamma", "beta")?;
     daemons.wait_for_view(&NAMES)
 }

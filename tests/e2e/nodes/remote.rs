@@ -39,7 +39,10 @@ pub fn services() -> Result<(), String> {
         sandbox.run_on("beta", &["cluster", "restart", "web1"])?.expect_output(0, &["web1: daemon restarted"])?;
         let revoke = sandbox.run_on("beta", &["cluster", "keys", "revoke", "web1"])?;
         revoke.expect_output(1, &["web1 uses this certificate"])?;
-        sandbox.paceline("web1", &["cluster", "keys", "reload"])?;
+        // The revocation of the previous key ends the connections, which then use the new one.
+        sandbox
+            .shell("beta", "paceline cluster keys renew web1 | tail -n 1 | sh -e")?
+            .expect_output(0, &["no member"])?;
         wait_for_place(sandbox, "web1")?;
         if watch::service_processes(&sandbox.dir, "shop") != process {
             return Err("the service was restarted on request of a new daemon or new keys".to_owned());

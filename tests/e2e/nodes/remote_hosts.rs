@@ -1,10 +1,11 @@
 //! A remote node and a guest on hosts with systemd: failures that must leave their services alone, and their fencing.
 
+pub mod renewal;
+
 use crate::fencing::watchdogs::{POLL_INTERVAL, Watchdogs};
 use crate::harness::hosts::{FAR, Hosts, NODES};
 use crate::harness::programs::run;
 use crate::harness::systemd_host;
-use membership_io::{Authority, CertificateRole};
 use std::fs;
 use std::time::{Duration, Instant};
 
@@ -141,8 +142,7 @@ pub fn after_stop() -> Result<(), String> {
     Ok(())
 }
 
-/// Lets the certificate of a remote node expire. Then starts its daemon with the keys of another cluster, and with
-/// revoked ones.
+/// Starts the daemon of a remote node with the keys of another cluster, and with revoked ones.
 pub fn certificates() -> Result<(), String> {
     let site = Site::start("remote-keys", &format!("{NODE}{POWER}"), FAR)?;
     let on_far = |line: &str| site.0.run(FAR, &["sh", "-ec", &format!("cd {}; {line}", site.0.directory.display())]);
@@ -159,20 +159,7 @@ pub fn certificates() -> Result<(), String> {
     let bundle = site.0.directory.join("bundle");
     let file = fs::read_to_string(bundle.join("far/cluster.toml")).map_err(|error| error.to_string())?;
     site.expect(!file.contains("fence_hosts"), "the remote node has received the whole cluster file")?;
-    let (name, incarnation) = (FAR.parse().map_err(|_| "invalid name")?, TEN_MINUTES + Duration::from_secs(25));
-    let keys = Authority::load(&bundle.join("ca"))
-        .and_then(|authority| authority.issue_valid_for(&name, CertificateRole::Remote, incarnation));
-    keys.and_then(|keys| keys.save(&bundle.join("far/keys"))).map_err(|error| error.to_string())?;
-    let starts = site.starts();
-    site.0.paceline(FAR, &["cluster", "keys", "reload"])?;
-    let is_shown = || site.0.paceline("alpha", &["status"]).is_ok_and(|it| it.contains("certificate of far"));
-    site.wait_for("the warning", is_shown)?;
-    site.expect_undisturbed(&starts, "new keys")?;
-    site.wait_for("shop on a member", || site.starts() != starts)?;
-    site.0.wait_until_idle("alpha", 3)?;
-    site.expect(site.0.is_on(FAR) && site.has_logged(FAR, "expires within minutes"), "far did not leave in order")?;
-    site.wait_for("the end of the daemon", || on_far("systemctl is-failed pacelined").is_ok())?;
-
+    on_far("systemctl stop pacelined")?;
     expect_refusal("other/far/keys", "certificate")?;
     let digest = on_far("openssl x509 -in own/node.pem -outform der | sha256sum | cut -c-64")?;
     site.0.paceline(

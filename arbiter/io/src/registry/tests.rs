@@ -2,16 +2,15 @@
 
 use super::*;
 use membership::RingId;
-use std::time::{Duration, SystemTime};
 
-fn authority(directory: &Path, name: &str) -> (Authority, PathBuf) {
+fn authority(name: &str) -> (Authority, TrustList) {
     let authority = Authority::create(name).unwrap();
-    authority.save(directory).unwrap();
-    (authority, directory.join("ca.pem"))
+    let trust = authority.trust_list().clone();
+    (authority, trust)
 }
 
-fn certificate(authority: &Authority, node: &str) -> CertificateDer<'static> {
-    authority.issue(&NodeId::new(node).unwrap()).unwrap().identity().certificate().clone()
+fn keys(authority: &Authority) -> Identity {
+    authority.issue(&NodeId::new("alpha").unwrap()).unwrap().identity()
 }
 
 #[test]
@@ -19,27 +18,32 @@ fn a_certificate_leads_to_the_cluster_whose_authority_signed_it() {
     let home = tempfile::tempdir().unwrap();
     let registry = Registry::new(&home.path().join("state"));
     registry.init().unwrap();
-    let (shop, shop_file) = authority(&home.path().join("shop"), "shop");
-    let (bank, bank_file) = authority(&home.path().join("bank"), "bank");
-    let (stranger, _) = authority(&home.path().join("stranger"), "shop");
+    let (shop, shop_file) = authority("shop");
+    let (bank, bank_file) = authority("bank");
+    let (stranger, _) = authority("shop");
     registry.add_cluster("shop", &shop_file).unwrap();
     registry.add_cluster("bank", &bank_file).unwrap();
     let members = ServedClusters::default();
     members.replace(registry.load_clusters().unwrap());
-    let of = |certificate: &CertificateDer<'_>| members.cluster_of(certificate, UnixTime::now());
-    assert_eq!(of(&certificate(&shop, "alpha")).unwrap(), "shop");
-    assert_eq!(of(&certificate(&bank, "alpha")).unwrap(), "bank");
-    assert!(of(&certificate(&stranger, "alpha")).unwrap_err().to_string().contains("the node's CA is not registered"));
-    let past = SystemTime::now() - Duration::from_secs(100);
-    let old = shop.issue_between(&NodeId::new("alpha").unwrap(), past, past + Duration::from_secs(10)).unwrap();
-    let refused = of(old.identity().certificate()).unwrap_err().to_string();
-    assert!(refused.contains("for cluster shop") && refused.contains("xpired"), "{refused}");
+    let of = |authority: &Authority| members.verify(&keys(authority).chain()).map(|(name, _)| name);
+    assert_eq!((of(&shop).unwrap(), of(&bank).unwrap()), ("shop".to_owned(), "bank".to_owned()));
+    assert!(of(&stranger).unwrap_err().contains("the node's CA is not registered"));
+    let next = Authority::create_successor(&keys(&shop)).unwrap();
+    assert_eq!(of(&next).unwrap(), "shop");
+    let mut trust = next.trust_list().clone();
+    trust.retire_earlier();
+    assert!(members.merge("bank", trust.clone()).is_none());
+    registry.store_trust_list("shop", &members.merge("shop", trust).unwrap()).unwrap();
+    members.replace(registry.load_clusters().unwrap());
+    let objections = [&next, &shop].map(|it| members.objection("shop", keys(it).certificate_details()));
+    assert_eq!(objections, [None, Some(Objection::RetiredAuthority)]);
 
+    assert!(registry.add_cluster("shop", stranger.trust_list()).is_err());
     let twice = registry.add_cluster("shop2", &shop_file).unwrap_err().to_string();
     assert!(twice.contains("already belongs to cluster shop"), "{twice}");
     registry.remove_cluster("shop").unwrap();
     members.replace(registry.load_clusters().unwrap());
-    assert!(members.cluster_of(&certificate(&shop, "alpha"), UnixTime::now()).is_err());
+    assert!(of(&next).is_err());
 }
 
 #[test]
@@ -47,7 +51,7 @@ fn a_grant_survives_and_a_damaged_one_is_not_taken_for_none() {
     let home = tempfile::tempdir().unwrap();
     let registry = Registry::new(home.path());
     registry.init().unwrap();
-    let (_, file) = authority(&home.path().join("made"), "shop");
+    let (_, file) = authority("shop");
     registry.add_cluster("shop", &file).unwrap();
     assert_eq!(registry.load_grant("shop").unwrap(), None);
     let alpha = NodeId::new("alpha").unwrap();
@@ -76,7 +80,7 @@ fn a_grant_survives_and_a_damaged_one_is_not_taken_for_none() {
 fn what_is_revoked_survives_a_renewed_authority_and_goes_with_the_cluster() {
     let home = tempfile::tempdir().unwrap();
     let registry = Registry::new(home.path());
-    let (_, file) = authority(&home.path().join("made"), "shop");
+    let (_, file) = authority("shop");
     registry.add_cluster("shop", &file).unwrap();
     assert_eq!(registry.load_revoked("shop").unwrap(), BTreeSet::new());
     let revoked: BTreeSet<Fingerprint> = [[7; 32], [9; 32]].into();
@@ -102,8 +106,8 @@ fn bad_names_and_files_are_refused_in_words() {
     assert!(again.contains(&format_fingerprint(&fingerprint)), "{again}");
     let text = home.path().join("text");
     fs::write(&text, "hello").unwrap();
-    assert!(registry.add_cluster("shop", &text).unwrap_err().to_string().contains("no certificate"));
-    assert!(registry.add_cluster("../shop", &text).is_err());
+    assert!(read_trust_list(&text).unwrap_err().to_string().contains("no certificate"));
+    assert!(registry.add_cluster("../shop", &authority("shop").1).is_err());
     assert!(registry.remove_cluster("..").is_err());
     assert!(registry.remove_cluster("shop").unwrap_err().to_string().contains("no cluster shop"));
 }

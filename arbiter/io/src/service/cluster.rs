@@ -1,9 +1,10 @@
 //! Task of one cluster, with its [`Arbitration`]. Each cluster has its own task.
 
 use crate::control::ClusterStatus;
-use crate::registry::Registry;
+use crate::registry::{Registry, ServedClusters};
 use arbiter::{Arbitration, ConnectionId, Fingerprint, Input, Output, ViewReport, VoteDecision};
-use config::{NodeId, format_fingerprint};
+use certificates::{Certificate, Objection, TrustList};
+use config::{NodeId, parse_fingerprint};
 use membership::RingId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
@@ -22,6 +23,7 @@ pub(super) enum ToCluster {
     Connected(ConnectionId, NodeConnection),
     /// A node has sent a report. The last value is the round-trip time of the connection.
     Said(ConnectionId, Box<ViewReport>, Duration),
+    TrustList(ConnectionId, TrustList),
     Lost(ConnectionId),
     /// Request for the cluster's status.
     Status(oneshot::Sender<ClusterStatus>),
@@ -40,8 +42,8 @@ pub(super) enum ToNode {
 /// Connection between a node and the arbiter.
 pub(super) struct NodeConnection {
     pub(super) node: NodeId,
-    /// Fingerprint of the certificate that the node uses.
-    pub(super) certificate: Fingerprint,
+    /// Certificate that the node uses.
+    pub(super) certificate: Certificate,
     pub(super) address: SocketAddr,
     /// Queue of messages to the node.
     pub(super) to: mpsc::Sender<ToNode>,
@@ -50,6 +52,7 @@ pub(super) struct NodeConnection {
 struct ClusterTask {
     name: String,
     registry: Registry,
+    served: ServedClusters,
     /// State machine that grants the votes. `None` while the stored state is not loaded.
     court: Option<Arbitration>,
     places: BTreeMap<ConnectionId, NodeConnection>,
@@ -58,9 +61,9 @@ struct ClusterTask {
 }
 
 /// Starts the task of a cluster.
-pub(super) fn start(registry: Registry, name: String) -> mpsc::Sender<ToCluster> {
+pub(super) fn start(registry: Registry, served: ServedClusters, name: String) -> mpsc::Sender<ToCluster> {
     let (sender, inbox) = mpsc::channel(TASK_QUEUE_SIZE);
-    let cluster = ClusterTask { name, registry, court: None, places: BTreeMap::new(), trouble: None };
+    let cluster = ClusterTask { name, registry, served, court: None, places: BTreeMap::new(), trouble: None };
     tokio::spawn(cluster.run(inbox));
     sender
 }
@@ -84,6 +87,7 @@ impl ClusterTask {
                 Some(ToCluster::Said(seat, report, round_trip)) => {
                     self.step(Input::Said(seat, report, round_trip)).await
                 }
+                Some(ToCluster::TrustList(seat, list)) => self.apply_trust_list(seat, list).await,
                 Some(ToCluster::Lost(seat)) => {
                     self.places.remove(&seat);
                     self.step(Input::Lost(seat)).await;
@@ -96,11 +100,10 @@ impl ClusterTask {
 
     async fn on_connected(&mut self, seat: ConnectionId, place: NodeConnection) {
         self.load_state();
-        let revoked = self.court.as_ref().is_some_and(|court| court.revoked().contains(&place.certificate));
-        match &self.trouble {
-            Some(trouble) => self.close_connection(&place, trouble.clone()),
-            None if revoked => self.refuse_revoked(&place),
-            None => {
+        match (&self.trouble, self.objection(&place)) {
+            (Some(trouble), _) => self.close_connection(&place, trouble.clone()),
+            (None, Some(objection)) => self.refuse(&place, objection),
+            (None, None) => {
                 let node = place.node.clone();
                 self.places.retain(|_, other| other.node != node);
                 self.places.insert(seat, place);
@@ -109,19 +112,36 @@ impl ClusterTask {
         }
     }
 
-    /// Closes a connection that uses a revoked certificate: the key may be stolen.
-    fn refuse_revoked(&self, place: &NodeConnection) {
-        let certificate = format_fingerprint(&place.certificate);
-        tracing::warn!(
-            "{}: disconnecting {} at {}: certificate {certificate} was revoked",
-            self.name,
-            place.node,
-            place.address
-        );
-        self.close_connection(
-            place,
-            format!("the certificate {certificate} of {} was revoked; the node needs new keys", place.node),
-        );
+    fn objection(&self, NodeConnection { certificate, .. }: &NodeConnection) -> Option<Objection> {
+        let known = self.court.as_ref().zip(parse_fingerprint(&certificate.fingerprint));
+        let is_revoked = known.is_some_and(|(court, fingerprint)| court.revoked().contains(&fingerprint));
+        is_revoked.then_some(Objection::Revoked).or_else(|| self.served.objection(&self.name, certificate))
+    }
+
+    /// Closes a connection whose certificate is no longer accepted: the key may be stolen.
+    fn refuse(&self, place: &NodeConnection, objection: Objection) {
+        let reason = objection.describe(&place.certificate);
+        tracing::warn!("{}: disconnecting {} at {}: {reason}", self.name, place.node, place.address);
+        self.close_connection(place, reason);
+    }
+
+    fn close_revoked(&mut self) {
+        for (seat, place) in std::mem::take(&mut self.places) {
+            match self.objection(&place) {
+                Some(Objection::Revoked) => self.refuse(&place, Objection::Revoked),
+                _ => drop(self.places.insert(seat, place)),
+            }
+        }
+    }
+
+    /// Stores the list of a node that was not refused, and closes the connections whose certificates it revokes.
+    async fn apply_trust_list(&mut self, seat: ConnectionId, list: TrustList) {
+        let Some(list) = self.places.get(&seat).and_then(|_| self.served.merge(&self.name, list)) else { return };
+        self.close_revoked();
+        let (registry, name) = (self.registry.clone(), self.name.clone());
+        if let Ok(Err(error)) = tokio::task::spawn_blocking(move || registry.store_trust_list(&name, &list)).await {
+            tracing::error!("{}: a restarted arbiter may accept outdated certificates: {error}", self.name);
+        }
     }
 
     /// Stores the revoked certificates, and closes the connections that use one.
@@ -139,11 +159,7 @@ impl ClusterTask {
                 self.name
             ),
         }
-        for (_, place) in
-            self.places.extract_if(.., |_, place| revoked.contains(&place.certificate)).collect::<Vec<_>>()
-        {
-            self.refuse_revoked(&place);
-        }
+        self.close_revoked();
     }
 
     /// Loads the stored state if there is no [`Arbitration`]: at the start, and after a read or write error.

@@ -13,14 +13,17 @@ use crate::commands::secret::request_values;
 use crate::failure::Failure;
 use api::control::{ControlRequest, ControlResponse};
 use api::{Founding, FoundingMark};
+use certificates::Role;
 use config::SecretValues;
-use membership_io::{Authority, CertificateRole};
+use membership_io::Authority;
 use resource_agents_io::SecretKey;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 
 const CLUSTER_FILE: &str = "cluster.toml";
+
+const TRUST_LIST: &str = "trust.json";
 
 /// File names of the authority, as in [`Authority::save`].
 const AUTHORITY_FILES: [&str; 2] = ["ca.pem", "ca.key"];
@@ -44,7 +47,8 @@ pub(crate) struct Backup {
 pub(crate) struct Restore {
     /// File written by `paceline cluster backup`
     file: PathBuf,
-    /// Keep the key of the certificate authority on this host; one host of the cluster needs it to invite others
+    /// Keep the key of the certificate authority on this host; one host of the cluster needs it to renew
+    /// certificates and invite hosts
     #[arg(long)]
     with_authority: bool,
     /// File with the key that decrypts the secrets in the backup
@@ -58,11 +62,7 @@ pub(crate) struct Restore {
 }
 
 pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure> {
-    Authority::load(&args.ca).map_err(|error| {
-        Failure::refused("nothing was backed up: cannot load the cluster's certificate authority").because(error).hint(
-            "run this on the host where the cluster was created, or specify the directory of its authority with --ca",
-        )
-    })?;
+    let trust = super::keys::load_authority(&args.ca, context)?.trust_list().clone();
     let mut client = context.connect()?;
     let (text, _) = client.request_config_text()?;
     let mut mark = match client.request(&ControlRequest::Revocations, REPLY_TIMEOUT)? {
@@ -83,6 +83,7 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
         let mut archive = Writer::create(path, "paceline-backup")?;
         archive.add(CLUSTER_FILE, text.as_bytes())?;
         archive.add(FoundingMark::FILE, mark.to_json().as_bytes())?;
+        archive.add(TRUST_LIST, &serde_json::to_vec(&trust)?)?;
         for name in AUTHORITY_FILES {
             archive.add(name, &fs::read(args.ca.join(name))?)?;
         }
@@ -174,12 +175,12 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     }
     create_private_dir(&machine.directory)?;
     let directory = machine.directory.join("ca");
-    let authority = restore_authority(&directory, &files)?;
-    let role = CertificateRole::in_config(&config, &node);
-    let mark = (role == CertificateRole::Member).then_some(mark);
+    let authority = restore_authority(&directory, &files)?.with_validity(config.cluster.certificate_validity);
+    let role = Role::in_config(&config, &node);
+    let mark = (role == Role::Member).then_some(mark);
     let keys =
         authority.issue_as(&node, role).map_err(|error| Failure::refused("cannot create the keys").because(error))?;
-    machine.write_node_files(&node, &keys.key_files(), text, mark.as_ref())?;
+    machine.write_node_files(&node, &keys, text, mark.as_ref())?;
     if !with_authority {
         fs::remove_dir_all(&directory).map_err(|error| {
             Failure::refused(format!(
@@ -206,7 +207,11 @@ fn read_backup(path: &Path) -> Result<BTreeMap<String, String>, Failure> {
     let files = File::open(path).and_then(unpack).map_err(|error| failed().because(error))?;
     let texts = files.into_iter().filter_map(|(name, text)| Some((name, String::from_utf8(text).ok()?)));
     let texts: BTreeMap<String, String> = texts.collect();
-    match [CLUSTER_FILE, FoundingMark::FILE].iter().chain(&AUTHORITY_FILES).find(|name| !texts.contains_key(**name)) {
+    match [CLUSTER_FILE, TRUST_LIST, FoundingMark::FILE]
+        .iter()
+        .chain(&AUTHORITY_FILES)
+        .find(|name| !texts.contains_key(**name))
+    {
         Some(missing) => Err(failed().because(format!("{missing} is missing"))),
         None => Ok(texts),
     }
@@ -218,6 +223,13 @@ fn restore_authority(directory: &Path, files: &BTreeMap<String, String>) -> Resu
     for name in AUTHORITY_FILES {
         write_private_file(&directory.join(name), &files[name])?;
     }
-    Authority::load(directory)
-        .map_err(|error| Failure::refused("the authority in the backup cannot be used").because(error))
+    let trust = serde_json::from_str(&files[TRUST_LIST]).ok();
+    let loaded = Authority::load(directory).map_err(|error| error.to_string());
+    let complete =
+        |it: Authority| trust.and_then(|list| it.with_trust_list(list)).ok_or(format!("{TRUST_LIST} is invalid"));
+    loaded.and_then(complete).map_err(|why| {
+        // The cause matters more than a failure to clean up.
+        let _ = Authority::delete(directory);
+        Failure::refused("the authority in the backup cannot be used").because(why)
+    })
 }

@@ -2,7 +2,7 @@
 //! files by hand.
 
 use super::machine::{self, HostOptions};
-use super::path;
+use super::{arbiter, keys, path};
 use crate::client::{Client, REPLY_TIMEOUT};
 use crate::commands::Context;
 use crate::commands::run_options::RunOptions;
@@ -10,9 +10,9 @@ use crate::failure::Failure;
 use api::ConfigBase;
 use api::control::{ControlRequest, ControlResponse};
 use api::summary::NodeCondition;
+use certificates::Role;
 use config::{Config, NodeId, parse_duration};
-use membership_io::{Authority, CertificateRole, Invitation, InvitationText, KeyFiles};
-use serde::{Deserialize, Serialize};
+use membership_io::{Invitation, InvitationText, JoinReply, JoinRequest, KeyFiles, PrivateKey};
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
@@ -32,6 +32,9 @@ pub(crate) struct Invite {
     /// Let the hosts join as remote nodes: they run resources, but have no vote
     #[arg(long)]
     remote: bool,
+    /// Let the host become the arbiter: it gives a vote, but is not a node
+    #[arg(long, conflicts_with_all = ["nodes", "remote", "ca"])]
+    arbiter: bool,
     /// Time until the invitation expires
     #[arg(long, value_name = "TIME", default_value = "15m", value_parser = parse_duration)]
     valid_for: Duration,
@@ -54,29 +57,10 @@ pub(crate) struct Join {
     machine: HostOptions,
 }
 
-/// Request of a host that joins.
-#[derive(Debug, Serialize, Deserialize)]
-struct JoinRequest {
-    node: NodeId,
-    address: IpAddr,
-    /// `true` if Corosync still uses the port on this host, so that the path to it cannot be checked.
-    #[serde(default)]
-    has_corosync: bool,
-}
-
-/// Reply to a host that joins.
-#[derive(Serialize, Deserialize)]
-enum JoinReply {
-    Welcome { cluster: String, keys: KeyFiles, file: String },
-    Refused(String),
-}
-
 pub(super) fn invite(args: &Invite, context: &Context<'_>) -> Result<(), Failure> {
-    let authority = Authority::load(&args.ca).map_err(|error| {
-        Failure::refused("cannot load the cluster's certificate authority").because(error).hint(
-            "run this on the host where the cluster was created, or specify the directory of its authority with --ca",
-        )
-    })?;
+    if !args.arbiter {
+        keys::load_authority(&args.ca, context)?;
+    }
     let mut client = context.connect()?;
     let (ring, port) = ring_address(&mut client)?;
     let address = args.address.map(|address| SocketAddr::new(address, port)).or(ring).ok_or_else(|| {
@@ -89,9 +73,10 @@ pub(super) fn invite(args: &Invite, context: &Context<'_>) -> Result<(), Failure
             .end_dry_run(&format!("wait at {address} for {}", api::format_count(args.nodes as usize, "host")));
     }
     context.output.print(&format!(
-        "Run this on {}:\n\n    paceline cluster join {}\n\nWaiting for it. Anyone who has this command can join, so \
+        "Run this on {}:\n\n    {} join {}\n\nWaiting for it. Anyone who has this command can join, so \
          keep it secret.\n",
         if args.nodes == 1 { "the new host".to_owned() } else { format!("each of the {} new hosts", args.nodes) },
+        if args.arbiter { "paceline-arbiter" } else { "paceline cluster" },
         invitation.text()
     ));
     let until = Instant::now() + args.valid_for;
@@ -99,21 +84,23 @@ pub(super) fn invite(args: &Invite, context: &Context<'_>) -> Result<(), Failure
     while left > 0 {
         let mut joined = Err("no node joined".to_owned());
         let caller = invitation.answer_request(until, |question| {
-            joined = admit_host(question, &authority, ring, args.remote, context);
-            let answer = match &joined {
-                Ok((_, welcome)) => serde_json::to_vec(welcome),
-                Err(why) => serde_json::to_vec(&JoinReply::Refused(why.clone())),
-            };
-            answer.expect("a reply can be written as JSON")
+            let unreadable = |_| "invalid request: both hosts must have the same version".to_owned();
+            let request = serde_json::from_slice(question).map_err(unreadable);
+            joined = request.and_then(|it| admit_host(&it, args, ring, context).map(|reply| (it, reply)));
+            serde_json::to_vec(&joined.as_ref().map(|(_, reply)| reply)).expect("a reply can be written as JSON")
         });
         match (caller, joined) {
             (Ok(None), _) => {
                 return Err(Failure::refused(format!("the invitation expired; hosts still missing: {left}"))
                     .hint("invite again: paceline cluster invite"));
             }
-            (Ok(Some(from)), Ok((node, _))) => {
+            (Ok(Some(from)), Ok((JoinRequest::Arbiter { address, port, fingerprint }, _))) => {
+                let address = address.unwrap_or_else(|| SocketAddr::new(from, port).to_string());
+                return arbiter::add(&address, &fingerprint, context);
+            }
+            (Ok(Some(from)), Ok((JoinRequest::Node { node, .. }, _))) => {
                 left -= 1;
-                context.output.line(&format!("{node} ({from}) received its keys"));
+                context.output.line(&format!("{node} ({from}) received its certificate"));
                 let mut client = context.connect()?;
                 if args.remote {
                     wait_until_online(&node, &mut client)?;
@@ -146,17 +133,20 @@ fn active_config(client: &mut Client) -> Result<(Config, String, ConfigBase), Fa
     Ok((config::parse_stored(&text).config.ok_or_else(unreadable)?, text, base))
 }
 
-/// Adds a host as a node. Returns its name and the reply with its keys, or the reason for a refusal.
+/// Adds a host as a node, unless it is an arbiter. Returns the reply, or the reason for a refusal.
 fn admit_host(
-    question: &[u8],
-    authority: &Authority,
+    request: &JoinRequest,
+    args: &Invite,
     ring: Option<SocketAddr>,
-    is_remote: bool,
     context: &Context<'_>,
-) -> Result<(NodeId, JoinReply), String> {
-    let question: JoinRequest = serde_json::from_slice(question)
-        .map_err(|_| "invalid request: both hosts must have the same version".to_owned())?;
-    let JoinRequest { node, address, has_corosync } = question;
+) -> Result<JoinReply, String> {
+    let (node, address, key, has_corosync) = match (request, args.arbiter) {
+        (JoinRequest::Node { node, address, key, has_corosync }, false) => (node.clone(), *address, key, has_corosync),
+        (JoinRequest::Arbiter { .. }, true) => return arbiter::create_reply(context).map_err(|it| it.to_string()),
+        (_, true) => return Err("the invitation is for an arbiter: use paceline-arbiter join".to_owned()),
+        (_, false) => return Err("the invitation is for a node: use paceline cluster invite --arbiter".to_owned()),
+    };
+    let is_remote = args.remote;
     // Remote nodes do not use the links of the ring.
     if let Some(ring) = ring.filter(|_| !is_remote && !has_corosync) {
         path::check_path(ring, SocketAddr::new(address, ring.port()))?;
@@ -173,17 +163,18 @@ fn admit_host(
             }
         }
         let role = match (config.nodes.contains_key(&node), is_remote) {
-            (true, false) => CertificateRole::in_config(&config, &node),
+            (true, false) => Role::in_config(&config, &node),
             (true, true) if !config.is_remote(&node) => {
                 let text = format!("node {node} is a member, and the invitation is for remote nodes");
                 return Err(Failure::refused(text).hint("use another name for the new node: --name NAME"));
             }
-            (_, true) => CertificateRole::Remote,
-            (false, false) => CertificateRole::Member,
+            (_, true) => Role::Remote,
+            (false, false) => Role::Member,
         };
-        let keys = authority
-            .issue_as(&node, role)
-            .map_err(|error| Failure::refused("cannot create the keys").because(error))?;
+        let authority = keys::load_authority(&args.ca, context)?.with_validity(config.cluster.certificate_validity);
+        let certificate = authority
+            .certify(&node, role, key.clone())
+            .map_err(|error| Failure::refused("cannot create the certificate").because(error))?;
         let file = if config.nodes.contains_key(&node) {
             text
         } else {
@@ -192,9 +183,13 @@ fn admit_host(
             file
         };
         let file = if is_remote { config::file_for_remote_nodes(&file) } else { file };
-        Ok(JoinReply::Welcome { cluster: config.cluster.name, keys: keys.key_files(), file })
+        Ok(JoinReply {
+            cluster: config.cluster.name,
+            trust: authority.trust_list().clone(),
+            node: Some((certificate, file)),
+        })
     };
-    admitted().map(|welcome| (node.clone(), welcome)).map_err(|failure| failure.to_string())
+    admitted().map_err(|failure| failure.to_string())
 }
 
 /// Waits until a new node is online.
@@ -254,7 +249,7 @@ fn with_vote(text: &str, node: &NodeId) -> Result<String, Failure> {
     Ok(document.to_string())
 }
 
-fn parse_document(text: &str) -> Result<DocumentMut, Failure> {
+pub(super) fn parse_document(text: &str) -> Result<DocumentMut, Failure> {
     text.parse().map_err(|error| Failure::refused("the active configuration is not valid TOML").because(error))
 }
 
@@ -309,25 +304,19 @@ pub(super) fn join(args: &Join, context: &Context<'_>) -> Result<(), Failure> {
         return machine.end_dry_run(&format!("join as {node} with the address {address}"), context);
     }
     context.output.note(&format!("joining as {node} with the address {address}"));
-    let question = serde_json::to_vec(&JoinRequest { node: node.clone(), address, has_corosync })
-        .expect("requests can be written as JSON");
-    let answer = ticket.send_request(&question).map_err(|error| {
+    let key = PrivateKey::generate().map_err(|error| Failure::refused("cannot create the key").because(error))?;
+    let request = JoinRequest::Node { node: node.clone(), address, key: key.public_pem(), has_corosync };
+    let answer = ticket.join(&request).map_err(|error| {
         Failure::refused("this host did not join").because(error).hint(
             "check that `paceline cluster invite` still runs on the other host, and that its firewall allows \
              TCP to the cluster's port",
         )
     })?;
     drop(responder);
-    let (cluster, keys, file) = match serde_json::from_slice(&answer) {
-        Ok(JoinReply::Welcome { cluster, keys, file }) => (cluster, keys, file),
-        Ok(JoinReply::Refused(why)) => return Err(Failure::refused("the cluster refused this host").because(why)),
-        Err(_) => {
-            return Err(
-                Failure::refused("invalid reply from the cluster").hint("both hosts must have the same version")
-            );
-        }
-    };
-    machine.write_node_files(&node, &keys, &file, None)?;
+    let refused = |why: String| Failure::refused("the cluster refused this host").because(why);
+    let JoinReply { cluster, trust, node: files } = answer.map_err(refused)?;
+    let (certificate, file) = files.ok_or_else(|| refused("it sent no certificate".to_owned()))?;
+    machine.write_node_files(&node, &KeyFiles::new(trust, certificate, &key), &file, None)?;
     let last_state = machine.stop_pacemaker(context)?;
     let take_over = |client: &mut Client| last_state.as_ref().map_or(Ok(()), |it| it.take_over(false, client, context));
     if machine.start_daemon(context)? {

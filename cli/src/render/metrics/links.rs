@@ -1,7 +1,7 @@
 //! Metrics of the links of one node, and of certificates.
 
 use super::page::{MetricKind, Page, to_seconds};
-use api::control::{CertificateReport, LinkReport, RingReport};
+use api::control::{KeysReport, LinkReport, RingReport};
 use config::NodeId;
 
 pub(super) fn add_link_metrics(page: &mut Page, node: &NodeId, ring: &RingReport) {
@@ -38,19 +38,14 @@ pub(super) fn add_link_metrics(page: &mut Page, node: &NodeId, ring: &RingReport
     }
 }
 
-/// Adds the expiry times of certificates. Nodes that have never connected to this one are left out.
-pub(super) fn add_certificate_metrics(page: &mut Page, node: &NodeId, ring: &RingReport) {
-    let known = |certificate: Option<&CertificateReport>| certificate.map(|it| it.expires_s).filter(|s| *s > 0);
+/// Adds the expiry times of certificates. Nodes that were never online are left out.
+pub(super) fn add_certificate_metrics(page: &mut Page, keys: &KeysReport) {
     let name = "paceline_certificate_expiry_timestamp_seconds";
     page.start_metric(name, MetricKind::Past, "Expiry time of the node's certificate.");
-    for (node, certificate) in std::iter::once((node, ring.certificate.as_ref())).chain(ring.certificates()) {
-        if let Some(expires) = known(certificate) {
-            page.add_value(name, &[("node", node.as_str())], expires);
-        }
+    for (node, certificate) in keys.nodes.iter().filter_map(|(node, it)| Some((node, it.certificate.as_ref()?))) {
+        page.add_value(name, &[("node", node.as_str())], certificate.expires_s);
     }
     let name = "paceline_authority_expiry_timestamp_seconds";
     page.start_metric(name, MetricKind::Past, "Expiry time of the certificate of the cluster's CA.");
-    if let Some(expires) = known(ring.authority.as_ref()) {
-        page.add_value(name, &[], expires);
-    }
+    page.add_value(name, &[], keys.authority.expires_s);
 }

@@ -109,6 +109,7 @@ impl ControlRequest {
             | ControlRequest::Plan { .. }
             | ControlRequest::Preview { .. }
             | ControlRequest::Revocations
+            | ControlRequest::Keys
             | ControlRequest::Attributes
             | ControlRequest::Nodes
             | ControlRequest::Operations { .. }
@@ -138,7 +139,7 @@ impl ControlRequest {
                 Right::Configure
             }
             ControlRequest::ForceQuorum { .. } => Right::ForceQuorum,
-            ControlRequest::Revoke(_) | ControlRequest::ReloadKeys => Right::Keys,
+            ControlRequest::Revoke(_) | ControlRequest::ChangeKeys { .. } => Right::Keys,
             ControlRequest::Fence { .. } | ControlRequest::SwitchOn { .. } | ControlRequest::ConfirmFenced { .. } => {
                 Right::Fence
             }

@@ -39,17 +39,8 @@ pub struct RingReport {
     pub queued: u64,
     /// Detailed statistics, such as token times and message latency.
     pub insight: RingStatistics,
-    /// Certificate of this node.
-    #[serde(default)]
-    pub certificate: Option<CertificateReport>,
-    /// Certificate of the cluster's CA.
-    #[serde(default)]
-    pub authority: Option<CertificateReport>,
     /// Links to each peer.
     pub peers: BTreeMap<NodeId, PeerLinks>,
-    /// Last certificate that each remote node has presented.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub remote_nodes: BTreeMap<NodeId, CertificateReport>,
     /// Number of frames not sent: no link, too long, or a full queue.
     pub frames_dropped: u64,
     /// Number of received packets that neither belong to a connection nor start one.
@@ -59,14 +50,6 @@ pub struct RingReport {
     /// Configured addresses of this node that its host does not have.
     #[serde(default)]
     pub missing_addresses: Vec<String>,
-}
-
-impl RingReport {
-    /// Returns the peers and the remote nodes, each with the last certificate that it has presented, if any.
-    pub fn certificates(&self) -> impl Iterator<Item = (&NodeId, Option<&CertificateReport>)> {
-        let peers = self.peers.iter().map(|(node, peer)| (node, peer.certificate.as_ref()));
-        peers.chain(self.remote_nodes.iter().map(|(node, certificate)| (node, Some(certificate))))
-    }
 }
 
 /// Timeout that cannot be configured, because it is derived from the token timeout.
@@ -90,23 +73,6 @@ pub struct PeerLinks {
     pub incarnation: Option<String>,
     /// Links in order of preference.
     pub links: Vec<LinkReport>,
-    /// Last certificate that the peer presented.
-    #[serde(default)]
-    pub certificate: Option<CertificateReport>,
-}
-
-/// Certificate of a node or CA.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
-pub struct CertificateReport {
-    /// Fingerprint: `sha256:` and 64 digits.
-    pub fingerprint: String,
-    /// Id of the cluster that the certificate was issued for.
-    pub cluster: Option<String>,
-    /// Number of whole days until the certificate expires.
-    pub days_left: u64,
-    /// Time of expiry in seconds since 1970; 0 if the daemon is too old to report it.
-    #[serde(default)]
-    pub expires_s: u64,
 }
 
 /// Link to a peer.

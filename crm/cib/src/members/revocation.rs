@@ -22,7 +22,7 @@ impl Durable {
         }
         if self.revoked.len() >= MAX_REVOKED && !self.revoked.contains_key(certificate) {
             let what = format!("cannot revoke the certificate: limit of {MAX_REVOKED} reached");
-            return refuse(what, "to replace the CA: paceline cluster keys roll --out DIR");
+            return refuse(what, "to replace the CA: paceline cluster keys replace-authority");
         }
         Ok(())
     }

@@ -209,6 +209,10 @@ impl RemoteNodes {
                     }
                     Vec::new()
                 }
+                FromRemote::Keys(json) => {
+                    member.effects.push(Effect::Keys(node, json));
+                    Vec::new()
+                }
                 FromRemote::Restart(Ok(())) => {
                     self.links.entry(node).and_modify(|link| link.is_restarting = true);
                     Vec::new()

@@ -421,7 +421,7 @@ impl Cluster {
 
     fn carry_out(&mut self, name: &NodeId, effect: Effect) {
         match effect {
-            Effect::GuestCredential(_) | Effect::Log(_) | Effect::Introduce { .. } => {}
+            Effect::GuestCredential(_) | Effect::Keys(..) | Effect::Log(_) | Effect::Introduce { .. } => {}
             Effect::Dismissals(dismissals) => drop(self.dismissals.insert(name.clone(), dismissals)),
             Effect::Multicast(bytes) => {
                 if let Some(part) = self.parts.iter_mut().rev().find(|part| part.members.contains_key(name)) {

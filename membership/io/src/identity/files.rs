@@ -1,13 +1,14 @@
 //! Reads and writes key files. They are written under another name, synced and renamed: no reader sees half a file.
 
 use super::*;
+use rustls::pki_types::pem::PemObject;
 use std::fs::{self, File, OpenOptions};
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
 
 /// Reads a whole file. Key files are small; larger files are refused.
 pub(super) fn read_file(path: &Path, what: &'static str) -> Result<Vec<u8>, IdentityError> {
-    const LIMIT: u64 = 64 * 1024;
+    const LIMIT: u64 = 4 * 1024 * 1024;
     let failed = |source: io::Error| match source.kind() {
         io::ErrorKind::NotFound => IdentityError::Missing { what, path: path.to_owned() },
         _ => IdentityError::Read { path: path.to_owned(), source },

@@ -14,6 +14,8 @@ const NODE_SUFFIX: &str = ".node.paceline";
 const CLUSTER_SUFFIX: &str = ".cluster.paceline";
 /// DNS name that only the certificates of members have, in addition to the name of the node.
 pub(super) const MEMBER_NAME: &str = "member.role.paceline";
+/// DNS name that only endorsements of authorities have.
+pub(super) const AUTHORITY_NAME: &str = "authority.role.paceline";
 /// Maximum number of bytes of the name in one label.
 const LABEL_BYTES: usize = 31;
 
@@ -46,8 +48,7 @@ fn decode(text: &str) -> Option<NodeId> {
 }
 
 /// Returns the node that a certificate was issued for; `None` if it names no node or several.
-#[must_use]
-pub fn certificate_node(certificate: &CertificateDer<'_>) -> Option<NodeId> {
+pub(crate) fn certificate_node(certificate: &CertificateDer<'_>) -> Option<NodeId> {
     let parsed = webpki::EndEntityCert::try_from(certificate).ok()?;
     let mut names = parsed.valid_dns_names().filter(|name| !name.ends_with(CLUSTER_SUFFIX) && *name != MEMBER_NAME);
     let only = names.next()?;
@@ -59,8 +60,17 @@ pub fn certificate_node(certificate: &CertificateDer<'_>) -> Option<NodeId> {
 
 /// Returns `true` if a certificate was issued for a member, and not for a remote node or a guest.
 pub(crate) fn is_of_member(certificate: &CertificateDer<'_>) -> bool {
+    has_name(certificate, MEMBER_NAME)
+}
+
+/// Returns `true` if a certificate was issued for the key of an authority.
+pub(super) fn is_endorsement(certificate: &CertificateDer<'_>) -> bool {
+    has_name(certificate, AUTHORITY_NAME)
+}
+
+fn has_name(certificate: &CertificateDer<'_>, wanted: &str) -> bool {
     let parsed = webpki::EndEntityCert::try_from(certificate);
-    parsed.is_ok_and(|parsed| parsed.valid_dns_names().any(|name| name == MEMBER_NAME))
+    parsed.is_ok_and(|parsed| parsed.valid_dns_names().any(|name| name == wanted))
 }
 
 /// Returns the DNS name that encodes a cluster id.

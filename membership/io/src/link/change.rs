@@ -3,9 +3,8 @@
 //! A working connection is only closed once its replacement works. A connection that was made with old settings is
 //! *outdated*: its dialer opens another one, which replaces it as any newer connection does. A socket on an address
 //! that this node gave up receives until no connection uses it. Only connections that must not continue are closed at
-//! once: those to removed nodes, and those with certificates that are no longer accepted.
+//! once: those to removed nodes, and those with revoked certificates.
 
-use super::events::peer_certificate;
 use super::path::LinkTest;
 use super::*;
 
@@ -42,6 +41,10 @@ impl Links {
         if before != (to.token, to.mtu) {
             self.logged_too_big = false;
             self.use_setup(setup);
+            // Packet sizes that were too large may work now.
+            self.passing.clear();
+            self.stalled.clear();
+            self.outdate_connections();
         }
         for peer in self.peers.names().iter().filter(|peer| !to.peers.contains(*peer)) {
             self.remove_peer(now, peer);
@@ -60,22 +63,22 @@ impl Links {
         Ok(())
     }
 
-    /// Switches to other keys or authorities. New connections replace the existing ones. A peer whose certificate is no
-    /// longer accepted is disconnected at once and receives the reason.
+    /// Switches to other keys or another trust list. With new keys, new connections replace the existing ones. A peer
+    /// whose certificate is revoked is disconnected at once and receives the reason.
     ///
     /// # Errors
     /// The reason why the keys cannot be used; then nothing has changed.
     pub(crate) fn replace_identity(&mut self, now: Instant, identity: Identity) -> Result<(), String> {
-        if *identity.node() != self.options.me {
-            return Err(format!("the new keys belong to {}, but this node is {}", identity.node(), self.options.me));
-        }
-        if identity.certificate_details().cluster != self.identity.certificate_details().cluster {
-            return Err("the new certificate belongs to another cluster, so no member would accept it".to_owned());
-        }
+        let is_renewed = identity.certificate() != self.identity.certificate();
+        let identity = identity.with_revoked(self.identity.revoked().clone());
         let setup = QuicConfigs::new(&identity, self.options.token, self.options.seed)?;
-        self.identity = identity.with_revoked(self.identity.revoked().clone());
+        self.identity = identity;
         self.use_setup(setup);
         self.check_certificates(now);
+        if !is_renewed {
+            return Ok(());
+        }
+        self.outdate_connections();
         // Only the peer can replace a connection that it dialed.
         for handle in self.connections.find(|connection| connection.is_open() && connection.dialed.is_none()) {
             self.send_test(handle, LinkTest::Renew);
@@ -83,11 +86,12 @@ impl Links {
         Ok(())
     }
 
-    /// Closes connections whose certificates are no longer accepted.
+    /// Closes connections whose certificates are revoked.
     fn check_certificates(&mut self, now: Instant) {
         for handle in self.connections.find(Connection::is_open) {
-            let certificate = self.connections.get(handle).and_then(|connection| peer_certificate(&connection.quic));
-            if let Some(reason) = certificate.and_then(|certificate| self.identity.rejection_reason(&certificate)) {
+            if let Some(Stage::Open { certificate, .. }) = self.connections.get(handle).map(|it| &it.stage)
+                && let Some(reason) = self.identity.revocation_of(certificate)
+            {
                 self.disconnect_peer(now, handle, reason);
             }
         }
@@ -114,13 +118,14 @@ impl Links {
         self.update_route(now, &name);
     }
 
-    /// Uses `setup` for new connections, which then replace the existing ones.
+    /// Uses `setup` for new connections.
     fn use_setup(&mut self, setup: QuicConfigs) {
         self.connections.endpoint().set_server_config(Some(Arc::clone(&setup.server)));
         self.setup = setup;
-        // Packet sizes that were too large may work now.
-        self.passing.clear();
-        self.stalled.clear();
+    }
+
+    /// Makes new connections replace the existing ones.
+    fn outdate_connections(&mut self) {
         for connection in self.connections.iter_mut() {
             connection.outdated = true;
         }

@@ -18,7 +18,7 @@ pub(super) enum Stage {
     /// The certificate is valid, but the hello is incomplete.
     Greeting { peer: NodeId, heard: Vec<u8>, early: Vec<Bytes> },
     /// Frames can be exchanged.
-    Open { peer: NodeId, incarnation: Incarnation, version: u8 },
+    Open { peer: NodeId, incarnation: Incarnation, version: u8, certificate: certificates::Certificate },
     /// This node sends an introduction. `stream` is set after the handshake, and `peer` is cleared if it is revoked.
     Introducing { peer: Option<NodeId>, unsent: Bytes, stream: Option<StreamId> },
     /// The certificate of a member is valid, but its introduction is incomplete.

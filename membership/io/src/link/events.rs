@@ -3,7 +3,8 @@
 
 use super::path::LinkTest;
 use super::*;
-use crate::identity::Certificate;
+use crate::tls::strip_error_prefix;
+use certificates::Certificate;
 use quinn_proto::{Dir, Event, StreamEvent, TransportErrorCode};
 use rustls::pki_types::CertificateDer;
 
@@ -51,7 +52,7 @@ impl Links {
     /// Checks the peer's certificate after the handshake, then sends the hello.
     fn handle_connected(&mut self, now: Instant, handle: ConnectionHandle) {
         let Some(connection) = self.connections.get_mut(handle) else { return };
-        let Some(certificate) = peer_certificate(&connection.quic) else {
+        let Some(certificate) = peer_chain(&connection.quic).into_iter().next() else {
             return self.refuse_connection(now, handle, "it presented no certificate".to_owned());
         };
         let Some(peer) = name::certificate_node(&certificate) else {
@@ -116,10 +117,7 @@ impl Links {
                 return Err(format!("{peer} is in cluster {theirs:?}, this is {:?}", self.options.cluster));
             }
             // Not checked earlier: only after the hello is it certain that the peer can receive the reason.
-            let certificate = peer_certificate(&connection.quic).ok_or("it presented no certificate")?;
-            if let Some(objection) = self.identity.rejection_reason(&certificate) {
-                return Err(objection);
-            }
+            let certificate = self.identity.check_peer(&peer_chain(&connection.quic))?.certificate;
             if is_former_host {
                 return Err(introduction::former_host_reason(peer));
             }
@@ -128,36 +126,39 @@ impl Links {
             if connection.dialed.is_none() && links > 0 && link >= links {
                 return Err(format!("{peer} uses link {}, but only {links} of its addresses are configured", link + 1));
             }
-            Ok((hello.incarnation, version, link))
+            Ok((hello.incarnation, version, link, certificate))
         });
         match checked {
-            Ok((incarnation, version, link)) => {
+            Ok((incarnation, version, link, certificate)) => {
                 // The dialer determines the link.
                 if connection.dialed.is_none() {
                     connection.link = link;
                 }
-                self.open_connection(now, handle, incarnation, version);
+                self.open_connection(now, handle, incarnation, version, certificate);
             }
             Err(reason) => self.refuse_connection(now, handle, reason),
         }
     }
 
     /// Opens a connection to a peer that has proven its identity. From now on frames are sent on it.
-    fn open_connection(&mut self, now: Instant, handle: ConnectionHandle, incarnation: Incarnation, version: u8) {
+    fn open_connection(
+        &mut self,
+        now: Instant,
+        handle: ConnectionHandle,
+        incarnation: Incarnation,
+        version: u8,
+        certificate: Certificate,
+    ) {
         let Some(connection) = self.connections.get_mut(handle) else { return };
         let remote = connection.remote;
         let dialed = connection.dialed.is_some();
         let Stage::Greeting { peer: name, early, .. } = std::mem::replace(&mut connection.stage, Stage::Closed) else {
             return;
         };
-        connection.stage = Stage::Open { peer: name.clone(), incarnation, version };
+        connection.stage = Stage::Open { peer: name.clone(), incarnation, version, certificate };
 
         let link = connection.link;
-        let certificate = peer_certificate(&connection.quic).and_then(|shown| Certificate::read(&shown).ok());
         self.update_incarnation(&name, incarnation);
-        if let Some(peer) = self.peers.get_mut(&name) {
-            peer.certificate = certificate;
-        }
         let Some(path) = self.peers.path_or_new(now, &name, link) else { return };
         path.link = Some(handle);
         path.health.reset_tests();
@@ -333,10 +334,9 @@ impl Connection {
     }
 }
 
-/// Returns the certificate that the peer has proven to own.
-pub(super) fn peer_certificate(quic: &quinn_proto::Connection) -> Option<CertificateDer<'static>> {
-    let chain = quic.crypto_session().peer_identity()?.downcast::<Vec<CertificateDer<'static>>>().ok()?;
-    chain.into_iter().next()
+/// Returns the certificates of the peer. It has proven to own the first one.
+pub(super) fn peer_chain(quic: &quinn_proto::Connection) -> Vec<CertificateDer<'static>> {
+    quic.crypto_session().peer_identity().and_then(|any| any.downcast().ok()).map_or_else(Vec::new, |chain| *chain)
 }
 
 /// Returns the stream that carries the hello or the introduction. A peer may open only this one.
@@ -390,14 +390,8 @@ fn describe_close(reason: &ConnectionError) -> String {
 
 /// Returns the reason why TLS rejects a certificate, in plain terms if it is a known one.
 fn describe_tls_error(reason: &str) -> String {
-    if reason.contains("UnknownIssuer") || reason.contains("BadSignature") {
-        "its certificate is not signed by this cluster's authority".to_owned()
-    } else if reason.contains("peer sent no certificates") {
+    if reason.contains("peer sent no certificates") {
         "it presented no certificate".to_owned()
-    } else if reason.contains("certificate expired") {
-        format!("its certificate has expired ({})", sanitize_text(reason.as_bytes()))
-    } else if reason.contains("not valid for name") || reason.contains("NotValidForName") {
-        "its certificate is for another node".to_owned()
     } else {
         sanitize_text(reason.as_bytes())
     }
@@ -406,5 +400,5 @@ fn describe_tls_error(reason: &str) -> String {
 /// Makes text from a peer safe for a log line.
 fn sanitize_text(bytes: &[u8]) -> String {
     let text = String::from_utf8_lossy(bytes);
-    text.chars().map(|c| if c.is_control() { '?' } else { c }).take(200).collect()
+    strip_error_prefix(&text).chars().map(|c| if c.is_control() { '?' } else { c }).take(200).collect()
 }

@@ -10,7 +10,7 @@
 //!
 //! The receiver closes the connection. If the sender was removed from the cluster, the reason is its dismissal.
 
-use super::events::{first_stream, peer_certificate, read_stream};
+use super::events::{first_stream, peer_chain, read_stream};
 use super::*;
 use crate::quic::INTRODUCTION_ALPN;
 use quinn_proto::crypto::rustls::HandshakeData;
@@ -48,23 +48,20 @@ impl Links {
     /// Checks the peer's certificate after the handshake, then starts to send or to receive.
     pub(super) fn begin_introduction(&mut self, now: Instant, handle: ConnectionHandle) {
         let Some(connection) = self.connections.get_mut(handle) else { return };
-        let Some(certificate) = peer_certificate(&connection.quic) else {
+        let chain = peer_chain(&connection.quic);
+        let Some(certificate) = chain.first() else {
             return self.refuse_connection(now, handle, "it presented no certificate".to_owned());
         };
-        let objection = self.identity.rejection_reason(&certificate);
+        let objection = self.identity.check_peer(&chain).err();
         if let Stage::Introducing { peer, stream, .. } = &mut connection.stage {
-            // An old disk may have a key that was revoked since. Its node gets the introduction, but cannot dismiss.
+            // An old disk may have a key that is no longer valid. Its node gets the introduction, but cannot dismiss.
             if objection.is_some() {
                 *peer = None;
-                if let Some(reason) = self.identity.clone().with_revoked(BTreeSet::new()).rejection_reason(&certificate)
-                {
-                    return self.close(now, handle, code::REFUSED, &reason);
-                }
             }
             *stream = connection.quic.streams().open(Dir::Uni);
             return self.write_introduction(now, handle);
         }
-        let member = name::certificate_node(&certificate).filter(|_| name::is_of_member(&certificate));
+        let member = name::certificate_node(certificate).filter(|_| name::is_of_member(certificate));
         match (objection, member) {
             (Some(reason), member) => {
                 // The certificate of a removed node is usually revoked.

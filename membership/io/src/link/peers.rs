@@ -4,7 +4,6 @@ use super::dial::DialState;
 use super::path::{LinkPath, MAX_LINKS};
 use super::port_errors::Suspicion;
 use super::route::Route;
-use crate::identity::Certificate;
 use config::NodeId;
 use membership::Incarnation;
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,8 +21,6 @@ pub(super) struct Peer {
     pub(super) incarnation: Option<Incarnation>,
     /// Set if ICMP errors report that the peer's port is closed.
     pub(super) suspicion: Option<Suspicion>,
-    /// Certificate that the peer presented last.
-    pub(super) certificate: Option<Certificate>,
 }
 
 /// All nodes of the cluster except this one.

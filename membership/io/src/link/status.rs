@@ -2,7 +2,6 @@
 
 use super::{LinkPath, Links, Peer, Stage};
 use crate::event::{Counters, LinkStatus, PeerStatus};
-use crate::identity::Certificate;
 use config::NodeId;
 use membership::DerivedTime;
 use std::collections::BTreeMap;
@@ -24,7 +23,6 @@ impl Links {
                 incarnation: peer.incarnation,
                 round_trip: path.and_then(|path| path.health.round_trip),
                 silence: link.map(|link| now.saturating_duration_since(link.heard)),
-                certificate: peer.certificate.clone(),
                 links: peer.paths.iter().map(|path| self.link_status(now, peer, path)).collect(),
             }
         };
@@ -51,16 +49,6 @@ impl Links {
     /// Returns the times derived from the token timeout.
     pub(crate) fn derived_times(&self) -> Vec<DerivedTime> {
         self.pace.derived_times()
-    }
-
-    /// Returns this node's certificate.
-    pub(crate) fn certificate(&self) -> Certificate {
-        self.identity.certificate_details().clone()
-    }
-
-    /// Returns the certificate of the cluster's authority; if there are several, the one that expires last.
-    pub(crate) fn ca_certificate(&self) -> Option<Certificate> {
-        self.identity.latest_authority()
     }
 
     /// Returns the packet and refusal counters.

@@ -251,8 +251,10 @@ impl MainLoop {
                     (self.era, self.accelerated_window) = (era, accelerated_window);
                     self.reconfigure(now, *change);
                 }
-                Note::Renew(identity, answer) => {
-                    answer(self.links.replace_identity(now, *identity));
+                Note::Renew(identity) => {
+                    if let Err(reason) = self.links.replace_identity(now, *identity) {
+                        tracing::error!("the links cannot use the new keys: {reason}");
+                    }
                     self.process_arrivals(now);
                 }
                 Note::Introduce(to, bytes) => {
@@ -335,8 +337,6 @@ impl MainLoop {
             times: [ring.times.clone(), self.links.derived_times()].concat(),
             ring,
             peers: self.links.peer_statuses(now),
-            certificate: Some(self.links.certificate()),
-            authority: self.links.ca_certificate(),
             counters: self.links.counters(),
             scheduling: self.scheduling,
             token: self.token,

@@ -2,7 +2,6 @@
 
 use super::super::introduction::MAX_INTRODUCTION;
 use super::*;
-use crate::identity::{CertificateRole, issue_guest_keys};
 
 impl Node {
     fn introductions(&self) -> Vec<(NodeId, Bytes)> {
@@ -82,15 +81,12 @@ fn an_introduction_without_a_reply_ends_silently() {
 fn introductions_of_remote_nodes_and_guests_are_refused() {
     let bed = TestCluster::new(&["alpha", "beta"]);
     let alpha = || alone(&bed, "alpha", &bed.identity("alpha"));
-    let remote = bed.authority.issue_as(&node("beta"), CertificateRole::Remote).unwrap().identity();
+    let remote = bed.authority.issue_as(&node("beta"), certificates::Role::Remote).unwrap().identity();
     let reason = refusal(alpha(), quiet(&bed, "beta", &remote), b"members");
     assert!(reason.contains("not that of a member"), "{reason}");
 
     let bed = TestCluster::new(&["alpha", "beta"]);
-    let keys = tempfile::tempdir().unwrap();
-    bed.authority.issue(&node("gamma")).unwrap().save(keys.path()).unwrap();
-    issue_guest_keys(keys.path(), &node("beta")).unwrap().save(keys.path()).unwrap();
-    let guest = Identity::load(keys.path()).unwrap();
+    let guest = bed.identity("gamma").issue_guest_keys(&node("beta")).unwrap().identity();
     assert!(!name::is_of_member(guest.certificate()));
     refusal(alone(&bed, "alpha", &bed.identity("alpha")), quiet(&bed, "beta", &guest), b"members");
 }
@@ -99,7 +95,7 @@ fn introductions_of_remote_nodes_and_guests_are_refused() {
 fn an_introduction_with_a_revoked_certificate_is_refused() {
     let bed = TestCluster::new(&["alpha", "beta"]);
     let stolen = bed.identity("beta");
-    let alpha = bed.identity("alpha").with_revoked([stolen.certificate_details().fingerprint].into());
+    let alpha = bed.identity("alpha").with_revoked([crate::fingerprint(stolen.certificate())].into());
     let reason = refusal(alone(&bed, "alpha", &alpha), quiet(&bed, "beta", &stolen), b"members");
     assert!(reason.contains("was revoked"), "{reason}");
 }
@@ -107,8 +103,8 @@ fn an_introduction_with_a_revoked_certificate_is_refused() {
 #[test]
 fn an_introduction_with_a_certificate_of_another_authority_is_refused() {
     let bed = TestCluster::new(&["alpha", "beta"]);
-    let (alpha, other) = (bed.identity("alpha"), Authority::create("test").unwrap().with_the_id_of(&bed.authority));
-    let foreign = other.issue(&node("beta")).unwrap().identity().trusting_as(&alpha);
+    let (alpha, other) = (bed.identity("alpha"), Authority::create("test").unwrap());
+    let foreign = other.issue(&node("beta")).unwrap().identity().with_trust_list(alpha.trust_list().clone());
     let reason = refusal(alone(&bed, "alpha", &alpha), quiet(&bed, "beta", &foreign), b"members");
     assert!(reason.contains("not signed by this cluster's authority"), "{reason}");
 }
@@ -135,7 +131,7 @@ fn a_removed_node_gets_its_dismissal_even_with_a_revoked_certificate() {
     for is_revoked in [false, true] {
         let bed = TestCluster::new(&["alpha", "beta"]);
         let keys = bed.identity("beta");
-        let revoked = is_revoked.then(|| keys.certificate_details().fingerprint).into_iter().collect();
+        let revoked = is_revoked.then(|| crate::fingerprint(keys.certificate())).into_iter().collect();
         let mut alpha = alone(&bed, "alpha", &bed.identity("alpha").with_revoked(revoked));
         alpha.links.dismissals = [(node("beta"), "go".to_owned())].into();
         let mut beta = quiet(&bed, "beta", &keys);
@@ -183,7 +179,7 @@ fn a_node_with_a_revoked_certificate_gets_introductions_but_dismisses_nobody() {
     let bed = TestCluster::new(&["alpha", "beta"]);
     let old = bed.identity("alpha");
     let mut beta =
-        quiet(&bed, "beta", &bed.identity("beta").with_revoked([old.certificate_details().fingerprint].into()));
+        quiet(&bed, "beta", &bed.identity("beta").with_revoked([crate::fingerprint(old.certificate())].into()));
     let mut alpha = alone(&bed, "alpha", &old);
     alpha.links.dismissals = [(node("beta"), "go".to_owned())].into();
     beta.links.introduce(now(), &node("alpha"), b"members");

@@ -2,15 +2,25 @@
 
 use super::changes::{has_no_link_events, pair, unchanged};
 use super::*;
-use config::format_fingerprint;
 
 /// Returns the fingerprint of the certificate that `peer` has presented to `of`, as text.
 fn peer_fingerprint(of: &Node, peer: &str) -> String {
-    format_fingerprint(&of.links.peers.get(&node(peer)).unwrap().certificate.as_ref().unwrap().fingerprint)
+    let shown = of.links.connections.iter().find_map(|it| match &it.stage {
+        Stage::Open { certificate, .. } if certificate.node == node(peer) => Some(certificate.fingerprint.clone()),
+        _ => None,
+    });
+    shown.unwrap()
 }
 
 fn own_fingerprint(identity: &Identity) -> String {
-    format_fingerprint(&identity.certificate_details().fingerprint)
+    identity.certificate_details().fingerprint.clone()
+}
+
+/// Returns keys of a node that trusts only the successor of the cluster's authority.
+fn with_next_authority(next: &Authority, name: &str) -> Identity {
+    let mut trust = next.trust_list().clone();
+    trust.retire_earlier();
+    next.issue(&node(name)).unwrap().identity().with_trust_list(trust)
 }
 
 /// Replaces the keys of both nodes, one after the other. Waits each time until all connections use the new keys.
@@ -36,28 +46,22 @@ fn keys_are_replaced_and_nobody_notices() {
     let fresh = ["alpha", "beta"].map(|name| bed.identity(name));
     replace_keys(&mut alpha, &mut beta, [&fresh[0], &fresh[1]]);
     assert!(has_no_link_events(&alpha) && has_no_link_events(&beta), "{:#?} {:#?}", alpha.seen, beta.seen);
-    let refused = alpha.links.replace_identity(now(), bed.identity("beta")).unwrap_err();
-    assert!(refused.contains("beta"), "{refused}");
     alpha.send("beta", b"PL still here");
     run(&mut [&mut alpha, &mut beta], "a frame", |nodes| nodes[1].frames().len() == 1);
 }
 
 #[test]
 fn the_authority_is_replaced_and_then_the_old_one_opens_nothing() {
-    let mut bed = TestCluster::new(&["alpha", "beta"]);
+    let bed = TestCluster::new(&["alpha", "beta"]);
     let (mut alpha, mut beta) = pair(&bed);
     let before = ["alpha", "beta"].map(|name| bed.identity(name));
-    let next = bed.authority.create_successor("test").unwrap();
+    let next = Authority::create_successor(&before[0]).unwrap();
     let of = |authority: &Authority, name: &str| authority.issue(&node(name)).unwrap().identity();
-    // Trust both authorities, and keep the certificates of the old one.
-    let both = [&before[0], &before[1]].map(|identity| identity.clone().trusting_as(&of(&next, "alpha")));
-    replace_keys(&mut alpha, &mut beta, [&both[0], &both[1]]);
-    // Use certificates of the new authority.
+    // Beta does not know the new authority when alpha begins to use it.
     let new = ["alpha", "beta"].map(|name| of(&next, name));
     replace_keys(&mut alpha, &mut beta, [&new[0], &new[1]]);
     // Stop trusting the old authority.
-    let next = next.without_predecessors();
-    let last = ["alpha", "beta"].map(|name| of(&next, name));
+    let last = ["alpha", "beta"].map(|name| with_next_authority(&next, name));
     replace_keys(&mut alpha, &mut beta, [&last[0], &last[1]]);
     assert!(has_no_link_events(&alpha) && has_no_link_events(&beta), "{:#?} {:#?}", alpha.seen, beta.seen);
     // A node that missed the replacement is refused.
@@ -65,19 +69,19 @@ fn the_authority_is_replaced_and_then_the_old_one_opens_nothing() {
     let mut late = bed.node("beta", 3, &before[1]);
     run(&mut [&mut alpha, &mut late], "the old certificate is refused", |nodes| !nodes[0].refusals().is_empty());
     assert!(!alpha.has_link("beta"));
-    bed.authority = next;
 }
 
 #[test]
 fn who_is_not_trusted_any_more_loses_its_connection_at_once() {
     let bed = TestCluster::new(&["alpha", "beta"]);
     let (mut alpha, mut beta) = pair(&bed);
-    let next = bed.authority.create_successor("test").unwrap().without_predecessors();
-    alpha.links.replace_identity(now(), next.issue(&node("alpha")).unwrap().identity()).unwrap();
+    let mut trust = bed.authority.trust_list().clone();
+    trust.revoke(&node("beta"), crate::wall_ms() + 1);
+    alpha.links.replace_identity(now(), alpha.links.identity.clone().with_trust_list(trust)).unwrap();
     assert!(!alpha.has_link("beta"));
     run(&mut [&mut alpha, &mut beta], "beta learns why", |nodes| {
         nodes[1].seen.iter().any(|arrival| {
-            matches!(arrival, Arrival::Event(LinkEvent::Down { reason, .. }) if reason.contains("no longer trusted"))
+            matches!(arrival, Arrival::Event(LinkEvent::Down { reason, .. }) if reason.contains("was revoked"))
         })
     });
 }
@@ -94,10 +98,10 @@ fn a_handshake_that_is_under_way_when_its_authority_is_dropped_opens_nothing() {
         alpha.run_turn();
         advance(TICK);
     }
-    let next = bed.authority.create_successor("test").unwrap().without_predecessors();
-    alpha.links.replace_identity(now(), next.issue(&node("alpha")).unwrap().identity()).unwrap();
+    let next = Authority::create_successor(&bed.identity("alpha")).unwrap();
+    alpha.links.replace_identity(now(), with_next_authority(&next, "alpha")).unwrap();
     run(&mut [&mut alpha, &mut beta], "it is refused", |nodes| !nodes[0].refusals().is_empty());
-    assert!(!alpha.has_link("beta") && alpha.refusals()[0].contains("no longer trusted"), "{:?}", alpha.refusals());
+    assert!(!alpha.has_link("beta") && alpha.refusals()[0].contains("was replaced"), "{:?}", alpha.refusals());
 }
 
 #[test]
@@ -107,7 +111,7 @@ fn a_revoked_certificate_ends_its_connection_and_another_one_comes_back() {
         let bed = TestCluster::new(&["alpha", "beta"]);
         let (mut alpha, mut beta) = pair(&bed);
         let (by, of) = if revoker == "alpha" { (&mut alpha, &mut beta) } else { (&mut beta, &mut alpha) };
-        let revoked = by.links.peers.get(&node(name)).unwrap().certificate.as_ref().unwrap().fingerprint;
+        let revoked = crate::fingerprint(of.links.identity.certificate());
         let change = LinkChange { revoked: [revoked].into(), ..unchanged(by) };
         by.links.apply_change(now(), change).unwrap();
         assert!(!by.has_link(name));
@@ -128,21 +132,6 @@ fn a_revoked_certificate_ends_its_connection_and_another_one_comes_back() {
         of.links.replace_identity(now(), bed.identity(name)).unwrap();
         run(&mut [by, of], "another certificate", |nodes| nodes[0].has_link(name) && nodes[1].has_link(revoker));
     }
-}
-
-#[test]
-fn a_cluster_with_the_same_name_and_authority_but_another_id_is_refused() {
-    let bed = TestCluster::new(&["alpha", "beta"]);
-    let mut alpha = bed.valid_node("alpha", 1);
-    let other = Authority::create("test").unwrap();
-    let twin = bed.authority.with_the_id_of(&other);
-    let mut beta = bed.node("beta", 2, &twin.issue(&node("beta")).unwrap().identity());
-    run(&mut [&mut alpha, &mut beta], "both refuse", |nodes| {
-        !nodes[0].refusals().is_empty() && nodes[1].refused_by_peer() || !nodes[1].refusals().is_empty()
-    });
-    let all = [alpha.refusals(), beta.refusals()].concat();
-    assert!(all.iter().all(|reason| reason.contains("to another cluster")), "{all:?}");
-    assert!(!alpha.has_link("beta") && !beta.has_link("alpha"));
 }
 
 #[test]

@@ -376,7 +376,9 @@ impl Node {
             Input::Delivered(delivery) => self.member.controller.on_delivery(&delivery),
             Input::Notice(notice) => self.handle_notice(now, &notice),
             Input::Dismissal { from, bytes } => dismissal::on_dismissal(&mut self.member, now, &from, &bytes),
-            Input::Introduction { from, bytes } => self.ring.on_introduction(&mut self.member, now, from, &bytes),
+            Input::Introduction { from, bytes, refuses_key } => {
+                self.ring.on_introduction(&mut self.member, now, from, &bytes, refuses_key)
+            }
             Input::Link { text, fault } => {
                 let kind = if fault { EventKind::LinkFault } else { EventKind::Link };
                 self.member.record_event(now, kind, None, text);

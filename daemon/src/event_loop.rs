@@ -231,6 +231,9 @@ impl EventLoop {
                         RingEvent::View(view) => {
                             inbox.arbiter.on_view(&view.ring, self.node.cib().config.quorum.arbiter.as_ref());
                         }
+                        RingEvent::Introduction { from, refuses_key: true, .. } if self.keys.refused_by.is_none() => {
+                            (self.keys.refused_by, self.next_check) = (Some(from.clone()), Instant::now());
+                        }
                         RingEvent::Deliver(last) if last.payload.is_empty() && last.from == *self.node.name() => {
                             self.ring.leave_ring();
                         }

@@ -63,6 +63,8 @@ pub struct Keys {
     /// Keys in use.
     pub identity: watch::Receiver<Identity>,
     status: watch::Receiver<KeyStatus>,
+    /// Member outside the view that no longer accepts the certificate of this node.
+    pub refused_by: Option<NodeId>,
     /// Last state that the thread was sent, and its cluster file.
     sent: Option<(Cluster, Arc<Config>)>,
 }
@@ -80,11 +82,12 @@ impl Keys {
         let (tasks, queue) = std::sync::mpsc::channel();
         let thread = std::thread::Builder::new().name("keys".to_owned());
         thread.spawn(move || keeper.run(&queue)).context("cannot start the thread of the keys")?;
-        Ok((Keys { directory, tasks, identity, status, sent: None }, events))
+        Ok((Keys { directory, tasks, identity, status, refused_by: None, sent: None }, events))
     }
 
     /// Passes on the state of a member, if it has changed.
     pub fn follow(&mut self, node: &Node) {
+        self.refused_by.take_if(|peer| node.view().is_some_and(|view| view.contains(peer)));
         let cib = node.cib();
         let (view, is_quorate) = (node.view().filter(|_| node.is_synced()).map(|it| it.ring.number), node.is_quorate());
         let awaited = self.status.borrow().report.is_replacing.then(|| cib.config.nodes.keys()).into_iter().flatten();
@@ -152,7 +155,8 @@ impl Keys {
 
     /// Returns the risks of certificates that the member `me` sees.
     pub fn risks(&self, me: &NodeId, durable: &Durable) -> Vec<Risk> {
-        let own = self.problem(durable).map(|problem| Risk::of_keys(me, &problem));
+        let refusal = self.refused_by.as_ref().map(|peer| status::needs_new_keys(me, &format!("{peer} refuses it")));
+        let own = refusal.or_else(|| self.problem(durable).map(|problem| Risk::of_keys(me, &problem)));
         self.status.borrow().risks.iter().cloned().chain(own).collect()
     }
 

@@ -181,7 +181,7 @@ pub(crate) fn convert_event(event: membership_io::RingEvent) -> Result<Option<In
         Ring::Deliver(delivery) => Some(Input::Delivered(delivery)),
         Ring::Notice(notice) => Some(Input::Notice(notice)),
         Ring::Link(event) => Some(Input::Link { text: describe_link_event(&event), fault: is_fault(&event) }),
-        Ring::Introduction { from, bytes } => Some(Input::Introduction { from, bytes }),
+        Ring::Introduction { from, bytes, refuses_key } => Some(Input::Introduction { from, bytes, refuses_key }),
         Ring::Dismissal { from, bytes } => Some(Input::Dismissal { from, bytes }),
         Ring::Warning(text) => Some(Input::Warning(text)),
         Ring::Left => Some(Input::Left),

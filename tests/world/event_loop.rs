@@ -195,8 +195,11 @@ impl World {
                 continue;
             }
             for delay in self.network.draw_delays(at, to).into_iter().flatten() {
-                let input =
-                    Box::new(Input::Introduction { from: self.machines[at].name.clone(), bytes: bytes.clone() });
+                let input = Box::new(Input::Introduction {
+                    refuses_key: false,
+                    from: self.machines[at].name.clone(),
+                    bytes: bytes.clone(),
+                });
                 self.clock.schedule_after(delay, WorldEvent::ToNode { at: to, run_id: daemon.run_id, input });
                 let sender = &self.machines[at];
                 let is_stranger = !daemon.ring_settings.config.nodes.contains_key(&sender.name);

@@ -82,6 +82,8 @@ pub enum Input {
     Notice(Notice),
     /// Another node sent an [`Effect::Introduce`], and proved with its certificate that it is a member of this cluster.
     Introduction {
+        /// `true` if the sender no longer accepts the certificate of this node.
+        refuses_key: bool,
         /// Name of the sender. The cluster file of this node need not have it.
         from: NodeId,
         /// Content of the introduction.

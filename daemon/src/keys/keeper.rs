@@ -177,6 +177,8 @@ impl Keeper {
             return refuse(Refusal::NotQuorate, "this partition has no quorum", "see: paceline quorum status");
         };
         let (list, has_signer) = (self.renewal.list(), self.renewal.signer().is_some());
+        let mut absent = self.renewal.awaited_nodes();
+        absent.retain(|node| !self.renewal.reports().contains_key(node));
         match change {
             KeyChange::RevokeAll(_) => Ok(true),
             KeyChange::Renew(node) if !cluster.nodes.contains_key(node) => {
@@ -191,9 +193,13 @@ impl Keeper {
                 refuse(Refusal::Unavailable, self.authority.as_ref().err().map_or(NO_SIGNER, String::as_str), &hint)
             }
             KeyChange::Renew(_) => Ok(true),
-            KeyChange::ReplaceAuthority if self.renewal.is_replacing() && has_signer => Ok(false),
-            KeyChange::ReplaceAuthority if list.trusted_authorities().count() >= MAX_AUTHORITIES => {
-                let hint = format!("first start or remove {}", api::join_names(self.renewal.awaited_nodes()));
+            KeyChange::ReplaceAuthority if self.renewal.is_replacing() && self.own_report().authority.is_some() => {
+                Ok(false)
+            }
+            KeyChange::ReplaceAuthority
+                if list.trusted_authorities().count() >= MAX_AUTHORITIES && !absent.is_empty() =>
+            {
+                let hint = format!("first start or remove {}", api::join_names(absent));
                 refuse(Refusal::Unavailable, "too many earlier replacements are incomplete", &hint)
             }
             KeyChange::ReplaceAuthority

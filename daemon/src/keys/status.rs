@@ -71,6 +71,15 @@ fn create_report(renewal: &Renewal) -> KeysReport {
     }
 }
 
+/// Returns the risk of a node whose certificate is refused, for this reason.
+pub(super) fn needs_new_keys(node: &NodeId, why: &str) -> Risk {
+    let text = format!(
+        "{node} cannot join with its certificate: {why}. Run `paceline cluster destroy` there, and on the node with the \
+         authority"
+    );
+    Risk::new(RiskKind::Certificate, node, text).with_remedy("paceline cluster invite")
+}
+
 fn find_risks(report: &KeysReport, validity: Duration, now_s: u64) -> Vec<Risk> {
     let risk = |subject: &str, text: String| Risk::new(RiskKind::Certificate, subject, text);
     let is_overdue = |it: &CertificateReport| it.expires_s < now_s + validity.as_secs() / 3;
@@ -78,11 +87,12 @@ fn find_risks(report: &KeysReport, validity: Duration, now_s: u64) -> Vec<Risk> 
         .nodes
         .iter()
         .filter(|(_, it)| it.is_online && (it.problem.is_some() || it.certificate.as_ref().is_some_and(is_overdue)));
-    let mut risks = Vec::new();
+    let revoked = report.nodes.iter().filter(|(_, it)| it.is_revoked && !it.is_online);
+    let mut risks: Vec<Risk> = revoked.map(|(node, _)| needs_new_keys(node, "it was revoked")).collect();
     if report.authority.expires_s < now_s + WARNING_DAYS * 86_400 {
         let has_expired = report.authority.expires_s < now_s;
         let when = if has_expired { "has expired".to_owned() } else { format!("expires within {WARNING_DAYS} days") };
-        let text = format!("the certificate authority {when}. To replace it");
+        let text = format!("the certificate authority {when}, or a clock is wrong. To replace it");
         risks.push(risk("authority", text).with_remedy(REPLACE_COMMAND));
     } else if let Some(signer) = &report.signer {
         risks.extend(overdue.map(|(node, it)| {

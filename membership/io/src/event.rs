@@ -20,6 +20,8 @@ pub enum RingEvent {
     Link(LinkEvent),
     /// A member of the cluster sent an introduction, see [`crate::RingHandle::introduce`].
     Introduction {
+        /// `true` if the sender no longer accepts the certificate of this node.
+        refuses_key: bool,
         /// Name of the sender, from its certificate. It need not be one of the configured nodes.
         from: NodeId,
         /// Content of the introduction.

@@ -119,6 +119,7 @@ pub(crate) enum Arrival {
     },
     /// An introduction from a member of the cluster, which need not be a peer.
     Introduction {
+        refuses_key: bool,
         from: NodeId,
         bytes: Bytes,
     },

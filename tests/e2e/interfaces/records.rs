@@ -27,7 +27,7 @@ pub fn outlast_their_node() -> Result<(), String> {
             curl -s --unix-socket $PACELINE_SOCKET http://localhost/cleanup -d '{"node":"delta"}'
             paceline --cluster shop logs backup"#;
         expect(cluster, "alpha", changes, &["gamma backup: saved"])?;
-        expect(cluster, "web1", "paceline cluster keys reload", &[])?;
+        expect(cluster, "web1", "! paceline cluster keys renew", &[])?;
         let list = expect(cluster, "beta", "paceline decisions -n 1", &["stop web on gamma"])?;
         let id = list.split_whitespace().last().unwrap_or_default();
         let dc = id.split('-').next().unwrap_or_default();

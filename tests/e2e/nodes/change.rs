@@ -355,6 +355,8 @@ pub fn keys() -> Result<(), String> {
         daemons.shell("gamma", &format!("rm -r keys log; mv {keys} keys"))?;
         daemons.start("gamma")?;
         daemons.wait_for_log("gamma", words)?;
+        let status = || daemons.ask("gamma", &["status"]).unwrap_or_else(|error| error);
+        daemons.until("gamma shows the refusal", || Ok(status().contains("gamma cannot join")))?;
         daemons.wait_for_view(&["alpha", "beta"])
     };
     expect_refusal(&mut daemons, "first", "authority that was replaced")?;

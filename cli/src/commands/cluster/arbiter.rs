@@ -4,12 +4,17 @@ use super::join::parse_document;
 use crate::commands::Context;
 use crate::failure::Failure;
 use api::control::ControlRequest;
+use api::risk::RiskKind;
+use api::summary::Summary;
 use membership_io::JoinReply;
 use std::time::{Duration, Instant};
 use toml_edit::{Item, Table, value};
 
 /// Timeout for the first vote of the arbiter.
 const VOTE_TIMEOUT: Duration = Duration::from_secs(20);
+
+/// Time in which the nodes report that they do not reach the arbiter. A view keeps an earlier vote even then.
+const REPORT_TIME: Duration = Duration::from_secs(5);
 
 /// Options of `[quorum]` that an arbiter replaces.
 const REPLACED: [&str; 3] = ["two-node", "auto-tie-breaker", "last-man-standing"];
@@ -36,8 +41,9 @@ pub(super) fn add(address: &str, fingerprint: &[u8; 32], context: &Context<'_>) 
     context.output.line(&format!("waiting for the vote of the arbiter at {address}"));
     let began = Instant::now();
     while began.elapsed() < VOTE_TIMEOUT {
-        let quorum = client.request_status()?.quorum;
-        if quorum.next.is_none() && quorum.external.is_some_and(|it| it.granted == Some(true)) {
+        let Summary { quorum, risks, .. } = client.request_status()?;
+        let is_reached = began.elapsed() > REPORT_TIME && risks.iter().all(|it| it.kind != RiskKind::Arbiter);
+        if is_reached && quorum.next.is_none() && quorum.external.is_some_and(|it| it.granted == Some(true)) {
             context.output.line("the arbiter votes for this cluster");
             return Ok(());
         }

@@ -192,6 +192,7 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     }
     let last_state = machine.stop_pacemaker(context)?;
     if machine.start_daemon(context)? {
+        super::keys::expect_accepted(&mut context.connect()?)?;
         if let Some(state) = last_state {
             state.take_over(false, &mut context.connect()?, context)?;
         }

@@ -10,8 +10,9 @@ use crate::render::text::{cell, clean, wrap};
 use crate::render::time::wall_ms;
 use api::control::{CertificateReport, ControlRequest, KeyChange, KeysReport, Revocation};
 use api::join_names;
+use api::risk::RiskKind;
 use config::NodeId;
-use membership_io::Authority;
+use membership_io::{Authority, IdentityError};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -160,18 +161,28 @@ fn replace_authority(how: RunOptions, client: &mut Client, context: &Context<'_>
     if how.dry_run {
         request_dry_run(client, &request)?;
         let (report, _) = client.request_keys()?;
-        return context.end_dry_run(&match report.signer.filter(|_| report.is_replacing) {
+        return context.end_dry_run(&match report.signer.filter(|it| report.is_replacing && *it == me) {
             Some(signer) => format!("wait for the replacement that has begun on {signer}"),
             None => format!("create a new authority on {me}, and replace the keys of all nodes"),
         });
     }
     let is_new = client.request_change(&request)?.changed;
     let begun = format!("created a new authority on {me}; earlier backups are outdated: paceline cluster backup FILE");
-    context.output.line(if is_new { &begun } else { "a replacement is in progress already" });
+    context.output.line(if is_new {
+        &begun
+    } else {
+        "no further authority was created: a replacement from this node is in progress"
+    });
     let report = wait_for_nodes(client, |report| {
         let is_online = |node: &&NodeId| report.nodes.get(*node).is_some_and(|it| it.is_online);
         report.awaited.iter().filter(is_online).cloned().collect()
     })?;
+    if report.is_replacing && (report.signer.is_none() || !client.request_status()?.quorum.quorate) {
+        return Err(Failure::refused(
+            "the replacement was interrupted: this node has lost quorum or the new authority",
+        )
+        .hint("run this command again on a member with quorum"));
+    }
     if report.is_replacing {
         context.output.line("all online nodes have new certificates");
         context.output.note(&format!(
@@ -193,7 +204,8 @@ fn revoke_certificate(
     client: &mut Client,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
-    let seen = fingerprint_of(node.as_str(), &client.request_keys()?.0);
+    let (report, _) = client.request_keys()?;
+    let seen = fingerprint_of(node.as_str(), &report);
     let certificate = given.clone().or(seen.clone()).ok_or_else(|| {
         Failure::refused(format!("this node has not received a certificate from {node}"))
             .hint("run this on a member, or specify the fingerprint with --certificate")
@@ -218,6 +230,12 @@ fn revoke_certificate(
                  {node}); if it cannot be trusted, switch it off or add --force"
             )));
         }
+    }
+    if report.signer.is_none_or(|signer| signer == node) {
+        context.output.note(&format!(
+            "{node} may have the key of the authority, which can sign new certificates; to replace that too: paceline \
+             cluster keys replace-authority"
+        ));
     }
     let effect = if is_current { format!("; {node} needs a new invitation to rejoin") } else { String::new() };
     let done = format!("no member accepts {certificate} any more{effect}");
@@ -260,11 +278,30 @@ pub(in crate::commands) fn revoke_removed(
 pub(super) fn load_authority(directory: &Path, context: &Context<'_>) -> Result<Authority, Failure> {
     let (report, trust) = context.connect()?.request_keys()?;
     let replaced = || format!("the one in {} was replaced, or belongs to another cluster", directory.display());
-    let loaded = Authority::load(directory).map_err(|error| error.to_string());
+    let loaded = Authority::load(directory).map_err(|error| match error {
+        IdentityError::Missing { path, .. } => format!("{} does not exist", path.display()),
+        other => other.to_string(),
+    });
     loaded.and_then(|it| it.with_trust_list(trust).ok_or_else(replaced)).map_err(|why| {
         let elsewhere = report.signer.map(|node| format!("run this on {node}, or ")).unwrap_or_default();
         Failure::refused("cannot load the cluster's certificate authority")
             .because(why)
             .hint(format!("{elsewhere}create a new one on this node: paceline cluster keys replace-authority"))
     })
+}
+
+/// Fails if the cluster refuses the keys of a daemon that was just started. Running members contact it each second.
+pub(super) fn expect_accepted(client: &mut Client) -> Result<(), Failure> {
+    let began = Instant::now();
+    // A remote node has no status until it is connected.
+    while let Some(status) = client.request_status().ok().filter(|_| began.elapsed() < Duration::from_secs(3)) {
+        if status.nodes.iter().any(|it| it.name != status.node && it.state.is_member()) {
+            break;
+        }
+        if let Some(risk) = status.risks.iter().find(|it| it.kind == RiskKind::Certificate) {
+            return Err(Failure::refused("the backup is outdated").because(&risk.text));
+        }
+        std::thread::sleep(RETRY_PAUSE);
+    }
+    Ok(())
 }

@@ -51,6 +51,6 @@ pub enum KeyChange {
     Renew(NodeId),
     /// Revokes all certificates that this node has received.
     RevokeAll(NodeId),
-    /// Creates an authority on this member, unless a replacement is in progress and can continue.
+    /// Creates an authority on this member, unless it has that of a replacement in progress.
     ReplaceAuthority,
 }

@@ -60,7 +60,7 @@ enum StateFate {
     Kept,
     /// The state belongs to a backup, although its cluster still runs.
     Disowned,
-    /// The state has a key that may be revoked. With it, the node could not join, and would be a second cluster.
+    /// The state has a key that is outdated or may be revoked. The node could not join, and would be a second cluster.
     Dropped,
 }
 
@@ -73,8 +73,9 @@ impl IntroducedSettings {
         held: Option<&Self>,
         from: NodeId,
         bytes: &Bytes,
+        refuses_key: bool,
     ) -> Option<Self> {
-        let (settings, fate) = match Self::check(member, now, held, from.clone(), bytes)? {
+        let (settings, fate) = match Self::check(member, now, held, from.clone(), bytes, refuses_key)? {
             Verdict::Removed(removal) => {
                 dismissal::obey(member, now, &from, removal);
                 return None;
@@ -97,7 +98,14 @@ impl IntroducedSettings {
     }
 
     /// Returns the consequence of an introduction; `None` if it has none.
-    fn check(member: &Member, now: Moment, held: Option<&Self>, from: NodeId, bytes: &Bytes) -> Option<Verdict> {
+    fn check(
+        member: &Member,
+        now: Moment,
+        held: Option<&Self>,
+        from: NodeId,
+        bytes: &Bytes,
+        refuses_key: bool,
+    ) -> Option<Verdict> {
         // A node that became a remote node, or was removed, may still have a valid certificate of a member.
         let is_remote = member.cib().config.is_remote(&from) || held.is_some_and(|held| held.config.is_remote(&from));
         if from == member.me || is_remote {
@@ -126,7 +134,8 @@ impl IntroducedSettings {
             return None;
         }
         let known = &member.cib().durable.revoked;
-        let may_be_revoked = revoked.iter().any(|(key, node)| *node == member.me && !known.contains_key(key));
+        let may_be_revoked =
+            refuses_key || revoked.iter().any(|(key, node)| *node == member.me && !known.contains_key(key));
         // This node may have got quorum only after it accepted the same introduction.
         let must_drop = has_old_disk && is_quorate && may_be_revoked && member.is_quorate();
         let is_wanted = must_drop || (has_old_disk || is_newer) && held.is_none_or(|held| held.generation < generation);

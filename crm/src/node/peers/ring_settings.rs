@@ -38,9 +38,16 @@ impl RingSettings {
     }
 
     /// Handles an introduction from another node.
-    pub(crate) fn on_introduction(&mut self, member: &mut Member, now: Moment, from: NodeId, bytes: &Bytes) {
+    pub(crate) fn on_introduction(
+        &mut self,
+        member: &mut Member,
+        now: Moment,
+        from: NodeId,
+        bytes: &Bytes,
+        refuses_key: bool,
+    ) {
         self.introduced.take_if(|held| held.is_obsolete(member));
-        let accepted = IntroducedSettings::accept(member, now, self.introduced.as_ref(), from, bytes);
+        let accepted = IntroducedSettings::accept(member, now, self.introduced.as_ref(), from, bytes, refuses_key);
         let Some(mut new) = accepted.filter(|new| !new.is_obsolete(member)) else { return };
         if new.config.has_same_ring(&self.applied.0) {
             // The usual case of a node that returns: its ring needs no change.

@@ -36,7 +36,7 @@ fn reinstall(cluster: &mut Cluster, name: &str, text: String) {
 }
 
 fn introduce(cluster: &mut Cluster, from: &str, to: &str, bytes: &Bytes) {
-    cluster.step(&node(to), Input::Introduction { from: node(from), bytes: bytes.clone() });
+    cluster.step(&node(to), Input::Introduction { refuses_key: false, from: node(from), bytes: bytes.clone() });
 }
 
 /// Returns a cluster that has lost beta, and the introduction that gamma sends.
@@ -197,7 +197,7 @@ fn an_old_disk_leaves_its_removed_partner_and_tells_it() {
     // The network is repaired long after the two have started.
     cluster.pass(Duration::from_secs(60));
     let (_, bytes) = next_introduction(&mut cluster, "gamma").unwrap();
-    let input = Input::Introduction { from: node("gamma"), bytes: bytes.clone() };
+    let input = Input::Introduction { refuses_key: false, from: node("gamma"), bytes: bytes.clone() };
     let effects = cluster.nodes.get_mut(&node("alpha")).unwrap().step(cluster.now, input);
     assert!(matches!(&effects[..], [Effect::Introduce { to, .. }, ..] if *to == [node("beta")]), "{effects:?}");
     assert!(effects.iter().any(|it| matches!(it, Effect::Reconfigure { config, .. } if config.nodes.len() == 3)));
@@ -296,6 +296,21 @@ fn an_old_disk_whose_key_may_be_revoked_gives_up_its_state() {
     introduce(&mut cluster, "zeta", "alpha", &introduction.to_string().into());
     cluster.settle();
     assert!(!has_state(&cluster, "alpha") && cluster.stops.contains_key(&node("alpha")));
+}
+
+#[test]
+fn an_old_disk_whose_key_is_refused_gives_up_its_state() {
+    let (mut cluster, snapshot) = grown_without(&["alpha"]);
+    cluster.disks.insert(node("alpha"), snapshot);
+    cluster.boot("alpha");
+    let (_, bytes) = next_introduction(&mut cluster, "zeta").unwrap();
+    cluster.join(&[&["alpha"]]);
+    cluster.settle();
+    for refuses_key in [false, true] {
+        cluster.step(&node("alpha"), Input::Introduction { from: node("zeta"), bytes: bytes.clone(), refuses_key });
+        cluster.settle();
+        assert_eq!(has_state(&cluster, "alpha"), !refuses_key);
+    }
 }
 
 #[test]

@@ -333,6 +333,7 @@ fn record() -> String {
     let record = r#"{"wall_ms":7,"node":"alpha","id":7,"user":"root","request":"apply","result":{"applied":7}}"#;
     let audit = Message::Audit { ring: ring.clone(), record: serde_json::from_str(record).unwrap() };
     cluster.say("alpha", &audit.encode().unwrap());
+    cluster.say("alpha", &Message::Keys { ring: ring.clone(), json: "{}".to_owned() }.encode().unwrap());
     cluster.say("alpha", &Message::Behind { ring: ring.clone() }.encode().unwrap());
     cluster.say("alpha", &Message::Exclude { ring, nodes: [gamma].into() }.encode().unwrap());
     while cluster.deliver() {}

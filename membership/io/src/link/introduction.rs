@@ -5,7 +5,7 @@
 //! so the certificate must state that the sender is a member. Layout of the stream:
 //!
 //! ```text
-//! length of the cluster name u64 LE | cluster name | content
+//! length of the cluster name u64 LE | cluster name | content | 1 if the certificate of the receiver is refused, else 0
 //! ```
 //!
 //! The receiver closes the connection. If the sender was removed from the cluster, the reason is its dismissal.
@@ -53,11 +53,12 @@ impl Links {
             return self.refuse_connection(now, handle, "it presented no certificate".to_owned());
         };
         let objection = self.identity.check_peer(&chain).err();
-        if let Stage::Introducing { peer, stream, .. } = &mut connection.stage {
+        if let Stage::Introducing { peer, stream, unsent } = &mut connection.stage {
             // An old disk may have a key that is no longer valid. Its node gets the introduction, but cannot dismiss.
             if objection.is_some() {
                 *peer = None;
             }
+            *unsent = [unsent, &[u8::from(objection.is_some())][..]].concat().into();
             *stream = connection.quic.streams().open(Dir::Uni);
             return self.write_introduction(now, handle);
         }
@@ -102,6 +103,7 @@ impl Links {
             Ok(false) => return,
             Err(reason) => return self.refuse_connection(now, handle, reason),
         }
+        let refuses_key = heard.pop() == Some(1);
         let (from, bytes) = (peer.clone(), Bytes::from(std::mem::take(heard)));
         let header = self.introduction_header();
         if !bytes.starts_with(&header) {
@@ -112,7 +114,7 @@ impl Links {
         if self.peers.get(&from).is_none() || self.is_former_host(handle, &from) {
             self.dismiss(now, handle, &from);
         }
-        self.arrivals.push_back(Arrival::Introduction { from, bytes: bytes.slice(header.len()..) });
+        self.arrivals.push_back(Arrival::Introduction { from, refuses_key, bytes: bytes.slice(header.len()..) });
         self.close(now, handle, code::RECEIVED, "received");
     }
 

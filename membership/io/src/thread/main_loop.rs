@@ -215,7 +215,9 @@ impl MainLoop {
         while let Some(arrival) = self.links.next_arrival() {
             match arrival {
                 Arrival::Frame { from, bytes } => self.step(now, Input::Frame { from, bytes }),
-                Arrival::Introduction { from, bytes } => (self.on_event)(RingEvent::Introduction { from, bytes }),
+                Arrival::Introduction { from, bytes, refuses_key } => {
+                    (self.on_event)(RingEvent::Introduction { from, bytes, refuses_key })
+                }
                 Arrival::Dismissal { from, bytes } => (self.on_event)(RingEvent::Dismissal { from, bytes }),
                 Arrival::Up(peer) => self.step(now, Input::LinkUp(peer)),
                 Arrival::Down(peer) => self.step(now, Input::LinkDown(peer)),

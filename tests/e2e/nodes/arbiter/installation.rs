@@ -25,6 +25,16 @@ pub fn every_command() -> Result<(), String> {
     };
     wait_for_vote()?;
 
+    // The view still has the vote, but an address that the nodes do not reach must not stay.
+    std::thread::sleep(std::time::Duration::from_secs(6));
+    let printed = page.hosts.directory.join("invitation");
+    let shell =
+        |node, line: &str| page.hosts.run(node, &["sh", "-c", &line.replace("FILE", &printed.to_string_lossy())]);
+    shell("alpha", "systemd-run sh -c 'paceline cluster invite --arbiter >FILE 2>&1'")?;
+    page.wait_for("the invitation", || shell("alpha", "grep Waiting FILE").is_ok())?;
+    shell("gamma", "$(grep arbiter FILE) --address 10.77.0.99")?;
+    page.wait_for("the previous file", || shell("alpha", "grep 'does not vote; the previous' FILE").is_ok())?;
+
     // An arbiter that has missed two new authorities accepts the nodes, and then trusts only the last one.
     page.hosts.run("gamma", &["systemctl", "stop", "paceline-arbiter"])?;
     for node in ["beta", "alpha"] {

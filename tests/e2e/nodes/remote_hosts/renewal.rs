@@ -63,7 +63,7 @@ fn run(validity: Duration) -> Result<(), String> {
     site.0.wait_until_idle("alpha", 3)?;
     let before = view(&site);
     site.0.paceline("beta", &REPLACE)?;
-    site.expect(site.0.paceline("alpha", &REPLACE)?.contains("in progress already"), "a second authority")?;
+    site.expect(site.0.paceline("beta", &REPLACE)?.contains("is in progress"), "a second authority")?;
     site.wait_for_renewals(&["alpha", "beta", FAR], validity)?;
     site.expect(before.is_string() && view(&site) == before, "new keys caused a view")?;
     let risks = site.json("alpha", &["status"])["risks"].to_string();

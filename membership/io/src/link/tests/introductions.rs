@@ -6,7 +6,7 @@ use super::*;
 impl Node {
     fn introductions(&self) -> Vec<(NodeId, Bytes)> {
         let introduction = |arrival: &Arrival| match arrival {
-            Arrival::Introduction { from, bytes } => Some((from.clone(), bytes.clone())),
+            Arrival::Introduction { from, bytes, .. } => Some((from.clone(), bytes.clone())),
             _ => None,
         };
         self.seen.iter().filter_map(introduction).collect()

@@ -3,7 +3,7 @@
     test "$(id -u)" = 0 || { echo "the role needs root: set become" >&2; exit 1; }
     if command -v paceline >/dev/null; then echo installed; fi
     if test -e /etc/paceline/local.toml; then echo node; fi
-    if test -e /etc/paceline/ca/ca.key; then echo authority; fi
+    if paceline cluster keys show --json 2>/dev/null | grep -qF '"signer": "{{ paceline_node_name }}"'; then echo authority; fi
     if systemctl is-active --quiet pacelined; then echo running; fi
   register: paceline_state
   changed_when: false

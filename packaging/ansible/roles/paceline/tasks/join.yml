@@ -2,8 +2,8 @@
   ansible.builtin.assert:
     that: paceline_members | selectattr('has_authority') | list | length > 0
     fail_msg: >-
-      This host cannot join: no running member in this play has the certificate authority. If its host is lost:
-      paceline cluster restore FILE --with-authority
+      This host cannot join: no running member in this play has the certificate authority. If its host is lost, run on
+      another member: paceline cluster keys replace-authority
     quiet: true
 
 - name: Join with an invitation

@@ -155,7 +155,7 @@ mod tests {
             CHANGES,
             "standby, online, maintenance, move, ban, restart, debug, cleanup, test, run, suspend, resume, reset, rebalance, \
              grant, revoke, activate, fence, off, on, confirm, force, draft, init, invite, join, start, stop, reboot, \
-             upgrade, destroy, backup, restore, reload, issue, renew, roll, finish, up, down, kill, cut, heal, loss",
+             upgrade, destroy, backup, restore, replace-authority, renew, up, down, kill, cut, heal, loss",
         ),
     ];
 

@@ -73,10 +73,10 @@ pub(super) fn invite(args: &Invite, context: &Context<'_>) -> Result<(), Failure
             .end_dry_run(&format!("wait at {address} for {}", api::format_count(args.nodes as usize, "host")));
     }
     context.output.print(&format!(
-        "Run this on {}:\n\n    {} join {}\n\nWaiting for it. Anyone who has this command can join, so \
+        "Run this on {}:\n\n    {} {}\n\nWaiting for it. Anyone who has this command can join, so \
          keep it secret.\n",
         if args.nodes == 1 { "the new host".to_owned() } else { format!("each of the {} new hosts", args.nodes) },
-        if args.arbiter { "paceline-arbiter" } else { "paceline cluster" },
+        if args.arbiter { "paceline-arbiter join" } else { "paceline cluster join" },
         invitation.text()
     ));
     let until = Instant::now() + args.valid_for;

@@ -65,7 +65,7 @@ impl Authority {
     pub fn create_successor(member: &Identity) -> Result<Authority, IdentityError> {
         let last = member.trust.authority();
         let subject = decode_pem(&last.pem).first().and_then(|it| CertificateDetails::read(it).ok()?.plain_subject);
-        let subject = subject.as_deref().unwrap_or("paceline cluster");
+        let subject = subject.as_deref().unwrap_or("cluster");
         let mut authority = Authority::generate(subject, cluster_id(&member.trust), last.serial, Some(member))?;
         authority.trust.merge(member.trust_list().clone());
         Ok(authority)

@@ -31,7 +31,7 @@ mod validation;
 
 pub(crate) use call::build_single_call;
 pub(crate) use dependency::{depends_on, unwanted_services};
-pub(crate) use instances::{CloneState, Instance, outdated_unmanaged, read_clones};
+pub(crate) use instances::{CloneState, Instance, min_healthy_ms, outdated_unmanaged, read_clones};
 pub(crate) use later::append_graph;
 pub(crate) use secret_access::secret_access;
 pub(crate) use settings::{Settings, settings_at, unmanaged_at};

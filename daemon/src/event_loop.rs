@@ -488,7 +488,7 @@ impl EventLoop {
     fn run_effect(&mut self, effect: Effect) -> Result<Option<RunEnd>> {
         if !Arc::ptr_eq(&self.secrets, &self.node.cib().durable.secrets) {
             self.secrets = Arc::clone(&self.node.cib().durable.secrets);
-            resource_agents_io::provide_secrets(&self.secrets);
+            self.host.secrets.replace(&self.secrets);
         }
         match effect {
             Effect::Multicast(message) => self.ring.multicast(message),

@@ -8,6 +8,7 @@ use crate::control::{self, ClientEvent, ClientReply};
 use crate::installed_program::is_in_sandbox;
 use crate::local::LocalConfig;
 use crate::manager::ServiceManager;
+use crate::secrets::ProvidedSecrets;
 use crate::watchdog::WatchdogDriver;
 use anyhow::{Context, Result};
 use api::control::{ControlResponse, Refusal};
@@ -36,6 +37,7 @@ pub(crate) struct Host<K, I> {
     pub(crate) agent_env: BTreeMap<String, String>,
     pub(crate) clients: Clients,
     pub(crate) audit: AuditStore,
+    pub(crate) secrets: ProvidedSecrets,
     pub(crate) run_queue: RunQueue,
     permissions: SocketPermissions,
     pub(crate) watchdog: WatchdogDriver,
@@ -108,6 +110,7 @@ impl<K: Ord + Clone + Send + 'static, I: Send + 'static> Host<K, I> {
             services: Services::new(services, result_sender, changed_sender),
             clients: Clients::new(),
             audit,
+            secrets: ProvidedSecrets::start(local)?,
             run_queue: RunQueue::default(),
             permissions,
             watchdog: WatchdogDriver::new(Arc::clone(&events.watchdog_news)),

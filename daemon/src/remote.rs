@@ -241,7 +241,7 @@ impl RemoteDaemon {
                 RemoteEffect::File(text) => self.store_file(text)?,
                 RemoteEffect::Remember(services) => self.last_known.write(&services)?,
                 RemoteEffect::Secrets(secrets) => {
-                    resource_agents_io::provide_secrets(&secrets);
+                    self.host.secrets.replace(&secrets);
                     self.secrets.write(&secrets);
                 }
                 RemoteEffect::Disarm => self.host.watchdog.disarm(),

@@ -29,6 +29,6 @@ pub use metadata::Metadata;
 pub use operation::{ActionReport, Operation, OrderId};
 pub use outcome::Outcome;
 pub use reason::{REASON_LIMIT, reason_of, single_line};
-pub use redact::{redact, redact_env, redact_values};
+pub use redact::{Mask, redact, redact_env, redact_values};
 pub use task::{ServiceAction, ServiceTask};
 pub use unit::UnitState;

@@ -3,7 +3,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD_NO_PAD, URL_SAFE_NO_PAD};
 use config::{SecretSource, is_secret, secrets_in_line};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Replacement for a secret.
 const MASK: &str = "***";
@@ -32,13 +32,30 @@ pub fn redact_env(text: &str, env: &BTreeMap<String, String>) -> String {
 /// Masks these secrets in `text`, also if a program has quoted or encoded them.
 #[must_use]
 pub fn redact_values<'a>(text: &str, secrets: impl IntoIterator<Item = &'a str>) -> String {
-    // The journal removes blanks around a line.
-    let secrets = secrets.into_iter().flat_map(|it| [it, it.trim()]);
-    let mut forms: Vec<String> = secrets.filter(|value| value.len() >= MIN_LENGTH).flat_map(secret_forms).collect();
-    // Longest first, because a secret may contain another one.
-    forms.sort_by_key(|form| std::cmp::Reverse(form.len()));
-    forms.dedup();
-    forms.iter().fold(text.to_owned(), |text, form| text.replace(form, MASK))
+    Mask::new(secrets).apply(text)
+}
+
+/// Forms of secrets, prepared for masking many texts. There is no `Debug`.
+pub struct Mask(Vec<String>);
+
+impl Mask {
+    /// Prepares the forms in which programs may print these secrets.
+    pub fn new<'a>(secrets: impl IntoIterator<Item = &'a str>) -> Mask {
+        // The journal splits lines and removes the blanks around them. A shell also joins the words with one blank.
+        let parts = secrets.into_iter().flat_map(|it| it.lines().map(str::trim).chain([it]));
+        let parts = parts.flat_map(|it| [it.to_owned(), Vec::from_iter(it.split_whitespace()).join(" ")]);
+        let parts: BTreeSet<String> = parts.filter(|value| value.len() >= MIN_LENGTH).collect();
+        let mut forms = Vec::from_iter(parts.iter().flat_map(|it| secret_forms(it)).collect::<BTreeSet<_>>());
+        // Longest first, because a secret may contain another one.
+        forms.sort_by_key(|form| std::cmp::Reverse(form.len()));
+        Mask(forms)
+    }
+
+    /// Returns the text without the secrets.
+    #[must_use]
+    pub fn apply(&self, text: &str) -> String {
+        self.0.iter().filter(|form| text.contains(*form)).fold(text.to_owned(), |text, form| text.replace(form, MASK))
+    }
 }
 
 /// Returns the forms in which a program may print a secret: unchanged, quoted for a shell, Python, JSON or XML, encoded
@@ -90,6 +107,12 @@ mod tests {
     fn secrets_leave_the_text() {
         let params = params(&[("password", "hunter2"), ("passwd", "hunter2x"), ("ip", "10.0.0.1"), ("token", "a")]);
         assert_eq!(redact("login hunter2x / hunter2 at 10.0.0.1", &params), "login *** / *** at 10.0.0.1");
+    }
+
+    #[test]
+    fn lines_of_a_secret_are_masked_however_they_are_joined() {
+        let shown = redact_values(r"one  two\nthree, one two three, one two", ["one  two\nthree"]);
+        assert_eq!(shown, r"***\n***, ***, ***");
     }
 
     #[test]

@@ -103,6 +103,7 @@ fn untimed_tests() -> Vec<Test> {
         ("secrets: only where they are needed", Needs::Long(systemd::FILES), stored_secrets::confined),
         ("secrets: backup and restore", Needs::Nothing, stored_secrets::restored),
         ("ansible: two runs on empty hosts", Needs::Long(ansible::FILES), ansible::two_runs),
+        ("ansible: a third member", Needs::Long(ansible::FILES), ansible::third_member),
         ("ansible: changes and lost hosts", Needs::Long(ansible::FILES), ansible::later_runs),
         ("fencing: two implementations of IPMI", Needs::Files(ipmi::FILES), ipmi::faults),
         ("fencing: IPMI replies that are late or repeated", Needs::Files(ipmi::FILES), ipmi::late_replies),

@@ -91,7 +91,7 @@ fn test_alert(name: &str, how: RunOptions, context: &Context<'_>) -> Result<(), 
             .end_dry_run(&format!("send {} to the alert {name}", api::format_count(recipients.len(), "test event")));
     }
     if config::secrets_named(alert.env.values().chain(recipients)).next().is_some() {
-        resource_agents_io::provide_secrets(&super::secret::request_values(&mut client)?);
+        resource_agents_io::provide_secrets(&super::secret::request_values(&mut client)?, &[]);
     }
     let mut failed = Vec::new();
     for recipient in recipients {

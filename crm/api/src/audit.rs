@@ -11,9 +11,11 @@ use serde::{Deserialize, Serialize};
 pub const CLAIM_HEADER: &str = "paceline-client";
 
 /// Requests whose fields cannot contain secrets.
-const WITHOUT_SECRETS: [&str; 13] = [
+const WITHOUT_SECRETS: [&str; 16] = [
+    "change-keys",
     "cleanup",
     "confirm-fenced",
+    "delete-secret",
     "fence",
     "force-quorum",
     "leave",
@@ -21,6 +23,7 @@ const WITHOUT_SECRETS: [&str; 13] = [
     "reset-job",
     "restart",
     "restart-daemon",
+    "revoke",
     "run-agent",
     "run-job",
     "suspend-job",
@@ -169,6 +172,7 @@ impl ControlRequest {
             {
                 return None;
             }
+            R::SetSecret { name, .. } => format!("set-secret {name}"),
             R::SetAttribute { attribute } => format!("set-attribute {}", attribute.name),
             _ => {
                 let (path, body) = self.to_http();

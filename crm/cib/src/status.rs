@@ -240,6 +240,13 @@ pub enum Activity {
 }
 
 impl History {
+    /// Returns the last report if it says that the resource is degraded.
+    #[must_use]
+    pub fn degraded_report(&self) -> Option<&ActionReport> {
+        let last = self.records.iter().max_by_key(|record| record.call)?;
+        matches!(last.report.outcome, Outcome::Degraded | Outcome::DegradedPromoted).then_some(&last.report)
+    }
+
     /// Returns the state according to the latest record. Pending orders are ignored.
     #[must_use]
     pub fn activity(&self) -> Activity {

@@ -5,6 +5,7 @@ use super::event_text::describe_decision;
 use super::fence::daemon_grace::ExpectedReturns;
 use super::peers::electorate::ElectorateProposals;
 use super::peers::guests::Guests;
+use super::plan::rebalance::observation_time;
 use super::plan::scheduler_request::{RequestSubject, Requester};
 use super::{Effect, Member, SchedulerRequest};
 use crate::schedule::{Graph, RestartPause, Schedule, performed};
@@ -13,7 +14,7 @@ use crate::transition::{Engine, OrderDeadlines, OwedNotifications, Progress, Tra
 use api::event::EventKind;
 use api::{Attribute, AttributeTarget, RefusedChange, format_count};
 use cib::{ChangeNews, Cib, CibChange, JobChange, RollOut};
-use config::{Config, Job, NodeId};
+use config::{Config, Job, NodeId, PlannedMove};
 use fencing::FencingPurpose;
 use membership::{Quorum, Term};
 use resource_agents::{Operation, OrderId};
@@ -67,6 +68,8 @@ pub(crate) struct DcState {
     recheck: Option<Instant>,
     /// End of the wait of a new cluster, as of the last request for a plan. It may have passed when the plan arrives.
     wait_end: Option<Instant>,
+    /// Move of a rebalance whose actions have ended, and the time of that.
+    observed: Option<(PlannedMove, Instant)>,
     counting: ElectorateProposals,
     /// Nodes whose fencing this DC has requested for quorum.
     fenced: BTreeSet<NodeId>,
@@ -99,6 +102,7 @@ impl DcState {
             busy_since: None,
             recheck: None,
             wait_end: None,
+            observed: None,
             counting: ElectorateProposals::new(now),
             fenced: BTreeSet::new(),
             guests: Guests::default(),
@@ -433,7 +437,10 @@ impl DcState {
             self.engine.drop_graph();
             let rebalances = member.is_quorate() && !member.cib().durable.overrides.rebalance.is_empty();
             let was_idle = std::mem::replace(&mut self.idle, quiet && !rebalances);
-            if quiet && (rebalances || !member.cib().durable.overrides.passing_moves.is_empty()) {
+            if !self.observes_move(member, now)
+                && quiet
+                && (rebalances || !member.cib().durable.overrides.passing_moves.is_empty())
+            {
                 // Without a synchronised view, the next DC asks.
                 member.ask_scheduler(now, Requester::Moves, RequestSubject::EndedMove).ok();
             }
@@ -466,6 +473,18 @@ impl DcState {
         member.effects.extend(input.map(|input| Effect::KeepDecision(decision, input)));
         self.engine.begin_graph(graph);
         member.record_event(now, EventKind::Plan, None, text);
+    }
+
+    /// Returns `true` until the instance that a rebalance has moved has run for long enough, or has failed.
+    fn observes_move(&mut self, member: &Member, now: Moment) -> bool {
+        let last = self.observed.take();
+        let Some(made) = member.cib().durable.overrides.rebalance.first() else { return false };
+        let time = observation_time(member.cib(), made, now.wall_ms);
+        let since = last.filter(|(it, _)| it == made).map_or(now.at, |(_, since)| since);
+        self.observed = (!time.is_zero()).then(|| (made.clone(), since));
+        let end = Some(since + time).filter(|end| *end > now.at);
+        self.recheck = self.recheck.into_iter().chain(end).min();
+        end.is_some()
     }
 
     /// Sends the orders of the plan that can begin now, unless a new plan is due.

@@ -4,7 +4,7 @@ pub(super) mod command_preview;
 mod disruption;
 mod forecast;
 mod interruption;
-mod rebalance;
+pub(super) mod rebalance;
 mod roll_out;
 pub(super) mod scheduler_request;
 pub(super) mod what_if;

@@ -122,7 +122,10 @@ fn make_planned_move(configuration: &mut Arc<Configuration>, cib: &Cib) {
     };
     let has_failed =
         target.resources.iter().any(|(id, it)| it.failure_count() > 0 && top.chain(id.base_name()).is_some());
-    if has_failed || !cib.status.fencing.open.is_empty() {
+    // While an instance is observed, the others must be free to recover.
+    let is_active = |it: &ResourceId| cib.history(to, it).is_some_and(|it| it.activity() == Activity::Active);
+    let has_arrived = cib.definitions.primitives(resource).iter().all(is_active);
+    if has_failed || has_arrived || !cib.status.fencing.open.is_empty() {
         return;
     }
     let locations = &mut Arc::make_mut(configuration).constraints.locations;

@@ -77,9 +77,7 @@ pub(crate) fn read_clones(situation: &Situation<'_>) -> BTreeMap<ResourceId, Clo
             clone_max: usize::try_from(meta.clone_max).unwrap_or(0),
             related: related.filter_map(|part| configured_name(&facts[part].id)).collect(),
             max_unavailable: meta.max_unavailable.filter(|_| !is_at_once).unwrap_or(usize::MAX),
-            min_healthy_ms: options
-                .min_healthy_time
-                .map_or_else(|| default_healthy_ms(facts, clone), config::to_millis),
+            min_healthy_ms: min_healthy_ms(facts, clone),
             rolls_back: options.on_failure == Some(RollOutFailure::RollBack),
             is_disabled: facts.primitives(clone).iter().all(|&it| facts[it].meta.target_role == Some(Role::Stopped)),
             ..CloneState::default()
@@ -180,6 +178,11 @@ fn require_new_members(state: &mut CloneState, cib: &Cib, facts: &Facts<'_>, clo
             }
         }
     }
+}
+
+/// Returns the time for which a new instance of a clone is observed.
+pub(crate) fn min_healthy_ms(facts: &Facts<'_>, clone: ResourceIx) -> u64 {
+    facts[clone].meta_attributes.min_healthy_time.map_or_else(|| default_healthy_ms(facts, clone), config::to_millis)
 }
 
 /// Returns the time within which a monitor of each primitive notices an early failure.

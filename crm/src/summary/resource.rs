@@ -7,7 +7,7 @@ use api::join_names;
 use api::summary::{InstanceSummary, ResourceCondition, ResourceSummary};
 use cib::{Activity, BlockedResource, Cib, History, InstanceHistory, NodeState};
 use config::{AgentRef, NodeId, OnFail, OperationName, ResourceId, Service};
-use resource_agents::{ActionReport, Outcome};
+use resource_agents::ActionReport;
 use scheduler::facts::Facts;
 
 /// State of a resource, or of one of its instances, on one node.
@@ -54,13 +54,6 @@ impl<'a> KnownInstance<'a> {
     fn is_being_probed(&self) -> bool {
         self.history.ran_when_last_known()
     }
-
-    /// Returns the last report if it says that the resource is degraded.
-    fn degraded_report(&self) -> Option<&'a ActionReport> {
-        let last = self.history.records.iter().max_by_key(|record| record.call)?;
-        let degraded = matches!(last.report.outcome, Outcome::Degraded | Outcome::DegradedPromoted);
-        degraded.then_some(&last.report)
-    }
 }
 
 /// Returns the state of a resource on all nodes together.
@@ -74,7 +67,7 @@ fn resource_state(places: &[KnownInstance<'_>]) -> ResourceCondition {
         ResourceCondition::Starting
     } else if pending(OperationName::Stop) {
         ResourceCondition::Stopping
-    } else if here().any(|place| place.degraded_report().or(place.ignored).is_some()) {
+    } else if here().any(|place| place.history.degraded_report().or(place.ignored).is_some()) {
         ResourceCondition::Degraded
     } else if is(Activity::Active) {
         ResourceCondition::Started
@@ -313,7 +306,7 @@ fn status_remark(cib: &Cib, now: &Facts<'_>, places: &[KnownInstance<'_>]) -> Op
     let mut active = places.iter().filter(|place| place.is_active());
     active.find_map(|place| {
         let node = place.node;
-        match (place.ignored, place.degraded_report()) {
+        match (place.ignored, place.history.degraded_report()) {
             _ if place.is_lost() && is_in_maintenance(now, node) => Some(format!(
                 "{node} was lost in maintenance mode, so it is not fenced; to recover its resources elsewhere: {}",
                 end_maintenance(cib, node)

@@ -3,7 +3,7 @@
 use crate::secret::Secrets;
 use crate::service::container_name;
 use config::{SecretSource, secrets_in_line};
-use resource_agents::{CallOutput, LogLine, LogSource, LogWriter, redact_values};
+use resource_agents::{CallOutput, LogLine, LogSource, LogWriter, Mask};
 use serde_json::Value;
 use std::io;
 use std::path::Path;
@@ -75,21 +75,21 @@ impl RawEntry {
 }
 
 /// Values of the secrets that a log may contain.
-pub struct LogMask(Vec<String>);
+pub struct LogMask(Mask);
 
 impl LogMask {
     /// Reads the secrets of a source. Returns `None` if one of them is unknown and cannot be read by `end`.
     pub async fn read(source: &LogSource, end: Instant) -> Option<LogMask> {
         let mut all = Secrets::last_used(source.secrets.iter().collect(), end).await?;
         all.extend(source.secrets.iter().filter(|it| !SecretSource::is_reference(it)).cloned());
-        // An entry may contain only one line of a secret, or the password of a URL.
-        Some(LogMask(all.iter().flat_map(|it| it.lines().chain(secrets_in_line(it))).map(str::to_owned).collect()))
+        // An entry may contain only the password of a URL.
+        Some(LogMask(Mask::new(all.iter().flat_map(|it| secrets_in_line(it).into_iter().chain([it.as_str()])))))
     }
 
     /// Returns a text without secrets and control characters.
     #[must_use]
     pub fn apply(&self, priority: u8, text: &str) -> LogLine {
-        LogLine::cleaned(priority, &redact_values(text, self.0.iter().map(String::as_str)))
+        LogLine::cleaned(priority, &self.0.apply(text))
     }
 }
 

@@ -2,7 +2,7 @@
 //! have only the references.
 
 use crate::process::run_with_secrets;
-use config::{SecretId, SecretSource, SecretValue, SecretValues};
+use config::{SecretSource, SecretValue, SecretValues};
 use resource_agents::{Exit, Invocation, redact_values};
 use std::collections::BTreeMap;
 use std::io::{self, Read};
@@ -71,11 +71,14 @@ impl Secrets {
     /// Returns the secrets to which these values refer, as they were last read: a running service does not know later
     /// ones. Returns `None` if a secret is unknown and cannot be read by `end`.
     pub(crate) async fn last_used(values: Vec<&String>, end: Instant) -> Option<Vec<String>> {
-        let mut secrets = Vec::new();
+        // A log also has the output of earlier definitions, which may have used any stored secret.
+        let (stored, earlier) = crate::process::lock(&STORED).clone();
+        let all = stored.values().chain(&earlier).map(SecretValue::expose);
+        let mut secrets = Vec::from_iter(all.filter(|it| !SecretSource::is_reference(it)).map(str::to_owned));
         for value in values {
             let Some(Ok(source)) = SecretSource::parse(value) else { continue };
             if let SecretSource::Stored(name) = &source {
-                secrets.extend(crate::process::lock(&STORED).get(name)?.iter().map(|it| it.expose().to_owned()));
+                stored.get(name)?;
                 continue;
             }
             let last = crate::process::lock(&LAST_VALUES).get(&source.to_string()).cloned();
@@ -93,22 +96,13 @@ impl Secrets {
     }
 }
 
-/// Secrets that the cluster stores: the present value, and then earlier ones, which running services may still print.
-static STORED: Mutex<BTreeMap<SecretId, Vec<SecretValue>>> = Mutex::new(BTreeMap::new());
+/// Secrets that the cluster stores, and earlier values.
+static STORED: Mutex<(SecretValues, Vec<SecretValue>)> = Mutex::new((BTreeMap::new(), Vec::new()));
 
-/// Maximum number of values of one stored secret.
-const MAX_VALUES: usize = 8;
-
-/// Sets the values of the references `${secret:NAME}`, for all programs that this process starts from now on.
-pub fn provide_secrets(secrets: &SecretValues) {
-    let mut stored = crate::process::lock(&STORED);
-    stored.retain(|name, _| secrets.contains_key(name));
-    for (name, value) in secrets {
-        let values = stored.entry(name.clone()).or_default();
-        values.retain(|it| it != value);
-        values.insert(0, value.clone());
-        values.truncate(MAX_VALUES);
-    }
+/// Sets the values of the references `${secret:NAME}`, for all programs that this process starts from now on. They and
+/// the `earlier` values are masked in all logs.
+pub fn provide_secrets(secrets: &SecretValues, earlier: &[SecretValue]) {
+    *crate::process::lock(&STORED) = (secrets.clone(), earlier.to_vec());
 }
 
 /// Last known values of secrets, by the references in the cluster file.
@@ -151,7 +145,7 @@ async fn read_source(source: &SecretSource, limit: Duration) -> Result<String, S
         },
         SecretSource::Command(line) => run_command(line, limit).await,
         SecretSource::Stored(name) => {
-            let value = crate::process::lock(&STORED).get(name).map(|values| values[0].expose().to_owned());
+            let value = crate::process::lock(&STORED).0.get(name).map(|it| it.expose().to_owned());
             return value.ok_or_else(|| "the cluster has not provided it; see: paceline secret list".to_owned());
         }
     };

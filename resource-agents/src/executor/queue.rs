@@ -67,8 +67,8 @@ pub(super) struct RecurringMonitor {
     pub(super) due: Option<Instant>,
     /// Set if the service may have changed during a run, which may have missed the change.
     changed: bool,
-    /// Number of failures that are still tolerated. Zero until a run has found the service as expected.
-    tolerance: u32,
+    /// Number of failures in a row. With `None`, none is tolerated until a run has found the service as expected.
+    failures: Option<u32>,
 }
 
 impl RecurringMonitor {
@@ -87,18 +87,18 @@ impl RecurringMonitor {
             (Outcome::Error | Outcome::TimedOut, _) | (Outcome::NotRunning, AgentRef::Command(_))
         );
         if !may_pass {
-            self.tolerance = if outcome.meets(expect) && !self.changed { limit } else { 0 };
+            self.failures = (outcome.meets(expect) && !self.changed).then_some(0);
             return None;
         }
-        self.tolerance = self.tolerance.checked_sub(1)?;
-        let (count, reason) = (limit - self.tolerance, reason.as_deref().unwrap_or(outcome.as_str()));
+        self.failures = self.failures.map(|it| it + 1).filter(|it| *it <= limit);
+        let (count, reason) = (self.failures?, reason.as_deref().unwrap_or(outcome.as_str()));
         let reason = single_line(&format!("monitor failed, {count} of {limit} tolerated: {reason}"));
         Some((degraded, Some(reason), Vec::new()))
     }
 
     /// Makes the monitor run as soon as possible. After an event of the service itself, no failure is tolerated.
     pub(super) fn run_soon(&mut self, now: Instant) {
-        self.tolerance = 0;
+        self.failures = None;
         match &mut self.due {
             Some(due) => *due = now.min(*due),
             None => self.changed = true,
@@ -162,11 +162,12 @@ impl Queue {
             last: None,
             due: Some(now),
             changed: false,
-            tolerance: 0,
+            failures: None,
         };
         let mut added = AddedMonitor::default();
         if let Some(old) = self.monitors.remove(&interval) {
             added.superseded = old.order;
+            monitor.failures = old.failures.filter(|_| old.operation.expect == monitor.operation.expect);
             if old.due.is_none() {
                 if old.operation == monitor.operation {
                     monitor.due = None;

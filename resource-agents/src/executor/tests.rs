@@ -707,3 +707,16 @@ fn only_unclear_failures_of_a_service_that_ran_are_tolerated() {
     scenario.step(Input::ServiceChanged(probe("web").resource));
     assert_eq!(scenario.exits(3, 1), ["report - web monitor error"]);
 }
+
+#[test]
+fn a_higher_limit_applies_to_a_degraded_service() {
+    let mut scenario = Scenario::new(4);
+    scenario.perform(1, Operation { tolerated_failures: Some(1), ..monitor("web") });
+    scenario.exits(1, 0);
+    scenario.sleep(INTERVAL);
+    scenario.exits(2, 1);
+    scenario.perform(2, Operation { tolerated_failures: Some(2), ..monitor("web") });
+    assert_eq!(scenario.exits(3, 1), ["report 2 web monitor degraded"]);
+    scenario.sleep(INTERVAL);
+    assert_eq!(scenario.exits(4, 1), ["report - web monitor error"]);
+}

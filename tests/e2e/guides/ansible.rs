@@ -94,6 +94,19 @@ pub fn two_runs() -> Result<(), String> {
     expect_in_no_file(&hosts, &NODES, PASSWORD)
 }
 
+/// The active file has `two-node`, so it does not allow a third member.
+pub fn third_member() -> Result<(), String> {
+    let hosts = empty_hosts()?;
+    let write = |name, text: String| fs::write(hosts.directory.join(name), text).map_err(|error| error.to_string());
+    write("inventory", INVENTORY.replace("gamma paceline_remote=true\n", ""))?;
+    write("cluster.toml", CLUSTER.replace("gamma =", "#").replace(", \"gamma\"", ""))?;
+    expect_changes(&hosts, "", "", 2)?;
+    write("inventory", INVENTORY.replace(" paceline_remote=true", ""))?;
+    write("cluster.toml", CLUSTER.replace(", role = \"remote\"", "").replace("two-node = true", ""))?;
+    expect_changes(&hosts, "", "", 2)?;
+    expect_online(&hosts)
+}
+
 /// Check mode, changes, bad input, and hosts that have lost their disks.
 pub fn later_runs() -> Result<(), String> {
     let mut hosts = empty_hosts()?;
@@ -122,5 +135,5 @@ pub fn later_runs() -> Result<(), String> {
             expect_online(&hosts)?;
         }
     }
-    play(&hosts, others, 2, "cluster restore").map(drop)
+    play(&hosts, others, 2, "replace-authority").map(drop)
 }

@@ -55,7 +55,7 @@ pub fn outlast_their_node() -> Result<(), String> {
             "paceline --cluster shop node standby gamma",
             "on alpha: failed",
             r#"request: cleanup {"node":"delta""#,
-            "paceline secret set key\n    request: set-secret\n",
+            "paceline secret set key\n    request: set-secret key\n",
             "root on web1",
             "may be incomplete: alpha is offline",
         ];

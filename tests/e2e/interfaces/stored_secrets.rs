@@ -86,7 +86,26 @@ fn expect_value(hosts: &Hosts, node: &str, file: &str, ending: &str) -> Result<(
 
 pub fn confined() -> Result<(), String> {
     let mut hosts = Hosts::with_systemd("stored-secrets", REMOTE_NODE, |_| Ok(()))?;
-    use_secrets(&hosts).and_then(|()| start_cold(&mut hosts)).map_err(|error| format!("{error}\n{}", hosts.logs()))
+    use_secrets(&hosts)
+        .and_then(|()| mask_earlier(&hosts))
+        .and_then(|()| start_cold(&mut hosts))
+        .map_err(|error| format!("{error}\n{}", hosts.logs()))
+}
+
+/// A value stays masked after the deletion of its reference and its secret, and a restart of the daemon. Its line is
+/// not lost in the flood before it.
+fn mask_earlier(hosts: &Hosts) -> Result<(), String> {
+    let service = "[resources.loud]\nrun = 'seq 70000; echo key=$KEY.; sleep 1d'\nprefer.beta = 100\nenv.KEY = '${secret:loud}'\n";
+    fs::write(hosts.directory.join("loud.toml"), service).map_err(|error| error.to_string())?;
+    let script = format!(
+        "echo {PLANTED}-loud | paceline secret set loud
+         paceline config show | cat - loud.toml >next.toml; paceline apply next.toml
+         timeout 60 sh -c 'until paceline logs loud | grep key=; do sleep 1; done'
+         sed -i '/secret:loud/d; s/seq 70000;//' next.toml; paceline apply next.toml --yes; paceline wait
+         paceline secret delete loud; paceline cluster restart beta; paceline wait
+         paceline logs loud | grep -F 'key=***.'"
+    );
+    shell(hosts, "gamma", &script).map(drop)
 }
 
 fn use_secrets(hosts: &Hosts) -> Result<(), String> {

@@ -72,12 +72,12 @@ pub(super) fn invite(args: &Invite, context: &Context<'_>) -> Result<(), Failure
         return context
             .end_dry_run(&format!("wait at {address} for {}", api::format_count(args.nodes as usize, "host")));
     }
+    let text = invitation.text();
     context.output.print(&format!(
-        "Run this on {}:\n\n    {} {}\n\nWaiting for it. Anyone who has this command can join, so \
+        "Run this on {}:\n\n    {}\n\nWaiting for it. Anyone who has this command can join, so \
          keep it secret.\n",
         if args.nodes == 1 { "the new host".to_owned() } else { format!("each of the {} new hosts", args.nodes) },
-        if args.arbiter { "paceline-arbiter join" } else { "paceline cluster join" },
-        invitation.text()
+        if args.arbiter { format!("paceline-arbiter join {text}") } else { format!("paceline cluster join {text}") },
     ));
     let until = Instant::now() + args.valid_for;
     let mut left = args.nodes;

@@ -25,7 +25,7 @@ pub(crate) fn checked_change(member: &Member, now: Moment, client: ClientId, req
         ControlRequest::Revoke(revocation) => revoke(member, revocation),
         ControlRequest::Cleanup { resource, node } => cleanup(member, resource, node),
         ControlRequest::Restart { resource } => {
-            resource.names().iter().try_for_each(|it| check_restart(member, it))?;
+            resource.names().iter().try_for_each(|it| check_restart(member, now, it))?;
             Ok(CibChange::Restart(resource))
         }
         ControlRequest::Fence { node, purpose } => fence(member, now, node, purpose),
@@ -226,7 +226,7 @@ fn cleanup(member: &Member, resource: Option<ResourceId>, node: Option<NodeId>) 
     Ok(CibChange::Cleanup { resource, node })
 }
 
-fn check_restart(member: &Member, resource: &ResourceId) -> Result<(), RefusedChange> {
+fn check_restart(member: &Member, now: Moment, resource: &ResourceId) -> Result<(), RefusedChange> {
     member.check_quorate_change(&format!("{resource} was not restarted"))?;
     member.cib().cluster().check_resource(resource)?;
     let running = member
@@ -254,6 +254,12 @@ fn check_restart(member: &Member, resource: &ResourceId) -> Result<(), RefusedCh
          the cluster file"
         );
         return Err(RefusedChange::new(Refusal::Invalid, message, Some(&hint)));
+    }
+    let unmanaged = unmanaged_at(member.cib(), now.wall_ms);
+    if let Some(name) = member.cib().definitions.primitives(resource).into_iter().find(|it| unmanaged.contains(it)) {
+        let (message, hint) =
+            (format!("nothing was restarted: {name} is unmanaged"), format!("paceline resource manage {name}"));
+        return Err(RefusedChange::new(Refusal::Invalid, message, Some(&format!("first run: {hint}"))));
     }
     Ok(())
 }

@@ -123,7 +123,8 @@ impl IntroducedSettings {
         let (generation, mine) = (lineage.generation, member.cib().lineage(&[from.clone()].into()));
         // An old backup was restored on this host, although its cluster still runs.
         let is_usurper = is_quorate && generation.term.cluster < mine.generation.term.cluster && !is_known;
-        let has_old_disk = is_usurper || lineage.shows_old_disk(&member.me, &mine);
+        // An old disk that has quorum alone may have given itself a later version, but cannot hide its key.
+        let has_old_disk = is_usurper || refuses_key && is_quorate || lineage.shows_old_disk(&member.me, &mine);
         let is_newer = generation > mine.generation && !mine.shows_old_disk(&from, &lineage);
         let has_cluster = member.is_quorate()
             && member.view().is_some_and(|view| view.members.len() > 1)

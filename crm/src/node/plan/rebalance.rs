@@ -13,6 +13,7 @@ use config::{OperationName, PlannedMove, ResourceId, Score};
 use scheduler::balance::Balance;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 /// Limit of a search: the number of trials, times the number of histories in the CIB.
 const MAX_WORK: usize = 1_000_000;
@@ -90,11 +91,26 @@ pub(super) fn end_move(situation: &Situation<'_>) -> Option<OverrideEdit> {
     let (ended, later) = situation.cib.durable.overrides.rebalance.split_first()?;
     let mut cib = situation.cib.clone();
     cib.durable.overrides.rebalance.clear();
-    let problem = match runs_at_ends(&cib, ended) {
-        [false, true] => find_obstacle(situation, cib, later),
-        _ => Some(format!("the move of {ended} has failed")),
+    let problem = match has_succeeded(&cib, ended) {
+        true => find_obstacle(situation, cib, later),
+        false => Some(format!("the move of {ended} has failed")),
     };
     Some(OverrideEdit::EndRebalanceMove { ended: ended.clone(), problem })
+}
+
+/// Returns the time for which a moved instance of a clone must run before its move ends.
+pub(crate) fn observation_time(cib: &Cib, made: &PlannedMove, wall_ms: u64) -> Duration {
+    let settings = planning::settings_at(cib, wall_ms);
+    let facts = settings.facts();
+    let at = facts.resource_named(made.resource.base_name()).filter(|_| has_succeeded(cib, made));
+    let clone = at.and_then(|at| facts.ancestors(at).chain([at]).find(|it| facts[*it].is_clone()));
+    Duration::from_millis(clone.map_or(0, |it| planning::min_healthy_ms(facts, it)))
+}
+
+fn has_succeeded(cib: &Cib, made: &PlannedMove) -> bool {
+    let parts = cib.definitions.primitives(&made.resource);
+    runs_at_ends(cib, made) == [false, true]
+        && parts.iter().filter_map(|it| cib.history(&made.to, it)).all(|it| it.failure_count() == 0)
 }
 
 /// Returns whether the resource of a move runs on its source, and on its destination.
@@ -164,7 +180,10 @@ impl Rest {
             let left =
                 self.cib.status.nodes.histories_of(name.as_str()).filter(|(.., it)| it.activity() == Activity::Active);
             let left = left.count().saturating_sub(stops);
+            let is_degraded =
+                self.cib.status.nodes.histories_of(name.as_str()).any(|(.., it)| it.degraded_report().is_some());
             let harm = [
+                (is_degraded && left > 0, "has a degraded instance"),
                 (starts < stops, "would not start again"),
                 (facts[at].meta.stickiness == Some(Score::MANDATORY), "has a mandatory stickiness"),
                 (stops > limit || too_few(&self.cib, facts, &name, left).is_some(), "would exceed `max-unavailable`"),

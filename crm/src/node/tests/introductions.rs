@@ -304,6 +304,10 @@ fn an_old_disk_whose_key_is_refused_gives_up_its_state() {
     cluster.disks.insert(node("alpha"), snapshot);
     cluster.boot("alpha");
     let (_, bytes) = next_introduction(&mut cluster, "zeta").unwrap();
+    // The versions alone do not show that the disk is old.
+    let mut introduction: serde_json::Value = serde_json::from_slice(&bytes).unwrap();
+    introduction["lineage"]["stored_by"] = serde_json::json!({});
+    let bytes = Bytes::from(introduction.to_string());
     cluster.join(&[&["alpha"]]);
     cluster.settle();
     for refuses_key in [false, true] {

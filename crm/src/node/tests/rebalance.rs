@@ -6,11 +6,13 @@ use api::OverrideEdit;
 use api::control::{ControlRequest, ControlResponse, Preview, PreviewCommand};
 use api::summary::ClusterActivity;
 use config::NodeMode;
+use std::time::Duration;
 
 /// Nodes whose first letter is their rack.
 const RACKS: &[&str] = &["a1", "a2", "a3", "b1", "b2", "c1"];
 
-const CLONE: &str = "[resources.many]\nagent = 'ocf:test:Dummy'\n[clones.all]\nresource = 'many'\nspread = 'rack'\n";
+const CLONE: &str = "[resources.many]\nagent = 'ocf:test:Dummy'\n[clones.all]\nresource = 'many'\nspread = 'rack'\n\
+                     min-healthy-time = '0s'\n";
 
 const PREVIEW: ControlRequest = ControlRequest::Preview { command: PreviewCommand::Rebalance };
 
@@ -93,6 +95,26 @@ fn instances_are_spread_and_return_only_on_request() {
         assert_eq!(cluster.ordered("a1", "stop"), 0);
         cluster.running.retain(|(_, it)| it == "many");
         assert_eq!(places(&cluster, "many"), "abc", "{options}");
+    }
+}
+
+#[test]
+fn a_moved_instance_is_observed_before_the_next_one_moves() {
+    for (crashes, left) in [(false, 1), (true, 2)] {
+        let clone = CLONE.replace("'0s'", "'1m'").replace("[clones", "monitor = '2s'\n[clones");
+        let mut cluster = with_racks(&format!("{clone}clone-max = 3"));
+        repair(&mut cluster, &["b1", "b2", "c1"]);
+        let shown = preview(&mut cluster);
+        cluster.change("a1", request(&shown));
+        cluster.run();
+        assert_eq!(places(&cluster, "many").matches('a').count(), 2);
+        cluster.running.retain(|(node, _)| !crashes || *node != shown.moves[0].to);
+        for _ in 0..30 {
+            cluster.pass(Duration::from_secs(5));
+            cluster.run();
+        }
+        assert_eq!(places(&cluster, "many").matches('a').count(), left, "{}", cluster.last_events(60));
+        assert!(cluster.disks["a1"].overrides.rebalance.is_empty());
     }
 }
 

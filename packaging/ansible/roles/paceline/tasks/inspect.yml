@@ -11,6 +11,7 @@
 
 - name: Record the state of the host
   ansible.builtin.set_fact:
+    paceline_needs_file: false
     paceline_host:
       name: "{{ inventory_hostname }}"
       is_remote: "{{ paceline_remote | bool }}"

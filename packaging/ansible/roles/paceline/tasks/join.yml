@@ -37,9 +37,14 @@
         creates: /etc/paceline/local.toml
       no_log: true
   rescue:
+    - name: Try again with the new cluster file, if the active one does not allow this node
+      ansible.builtin.set_fact:
+        paceline_needs_file: "{{ not paceline_needs_file and ansible_failed_result.stderr | default('') is search('two-node|spread') }}"
+
     - name: Report why the host did not join
       ansible.builtin.fail:
         msg: "{{ ansible_failed_result.stderr | default(ansible_failed_result.msg) }}"
+      when: not paceline_needs_file
   always:
     - name: End the invitation
       ansible.builtin.command: systemctl stop paceline-invite

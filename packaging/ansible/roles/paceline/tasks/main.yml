@@ -47,3 +47,16 @@
 - name: Configure the cluster
   ansible.builtin.include_tasks: configure.yml
   when: paceline_members[:1] == [paceline_host]
+
+- name: Add the hosts that needed the new cluster file
+  ansible.builtin.include_tasks: join.yml
+  loop: "{{ paceline_new_hosts | map(attribute='name') | list }}"
+  loop_control:
+    loop_var: paceline_joining
+  when: paceline_needs_file and inventory_hostname == paceline_joining
+
+- name: Require quorum, without which the cluster file may be outdated
+  ansible.builtin.command: paceline quorum status
+  changed_when: false
+  check_mode: false
+  when: paceline_host in paceline_members

@@ -229,6 +229,9 @@ impl EventLoop {
                     }
                     match &event {
                         RingEvent::View(view) => {
+                            if self.keys.refused_by.take_if(|peer| view.contains(peer)).is_some() {
+                                self.next_check = Instant::now();
+                            }
                             inbox.arbiter.on_view(&view.ring, self.node.cib().config.quorum.arbiter.as_ref());
                         }
                         RingEvent::Introduction { from, refuses_key: true, .. } if self.keys.refused_by.is_none() => {

@@ -87,7 +87,6 @@ impl Keys {
 
     /// Passes on the state of a member, if it has changed.
     pub fn follow(&mut self, node: &Node) {
-        self.refused_by.take_if(|peer| node.view().is_some_and(|view| view.contains(peer)));
         let cib = node.cib();
         let (view, is_quorate) = (node.view().filter(|_| node.is_synced()).map(|it| it.ring.number), node.is_quorate());
         let awaited = self.status.borrow().report.is_replacing.then(|| cib.config.nodes.keys()).into_iter().flatten();

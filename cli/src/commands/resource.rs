@@ -275,7 +275,9 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             // If the cluster file disables the resource, an override must enable it. Otherwise, deleting the override
             // is enough.
             let role = |name: &str| outage::is_disabled_in_file(&config, name).then_some(TargetRole::Started);
-            (role_request(&all, role), done, args.how, expected)
+            let result = args.how.request_or_preview(&mut client, &role_request(&all, role), &done, expected, context);
+            return result
+                .and_then(|()| if args.how.dry_run { Ok(()) } else { warn_of_disabled(&all, &mut client, context) });
         }
         RunningCommand::Disable { mut args, force } => {
             args.how.yes |= force;
@@ -296,6 +298,21 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
         }
     };
     how.request_or_preview(&mut client, &request, &done, expected, context)
+}
+
+/// Names the parts of enabled resources that are still disabled, such as single members of a group.
+fn warn_of_disabled(enabled: &[ResourceId], client: &mut Client, context: &Context<'_>) -> Result<(), Failure> {
+    let status = client.request_status()?;
+    let is_part = |it: &&ResourceSummary| !enabled.contains(&it.name) && enabled.iter().any(|name| it.has_name(name));
+    let names =
+        Vec::from_iter(status.resources.iter().filter(is_part).filter(|it| it.disabled).map(|it| it.name.as_str()));
+    if !names.is_empty() {
+        context.output.note(&format!(
+            "some parts are still disabled; to enable them: paceline resource enable {}",
+            names.join(" ")
+        ));
+    }
+    Ok(())
 }
 
 /// Names the unmanaged services that a cleanup declares to run as the cluster file says.

@@ -271,7 +271,7 @@ fn instances(resource: &ResourceSummary) -> String {
     let describe = |node: &NodeId| {
         let own = resource.instances.iter().find(|it| it.node == *node);
         match own.map(|it| (it.state, &it.replication)) {
-            Some((state @ (ResourceCondition::Starting | ResourceCondition::Stopping), _)) => {
+            Some((state, _)) if !state.is_up() => {
                 format!("{node} ({state})")
             }
             Some((_, Some(replication))) => format!("{node} ({replication})"),
@@ -288,7 +288,13 @@ pub(crate) fn format_place(resource: &ResourceSummary) -> String {
     match resource.nodes.as_slice() {
         [] => "-".to_owned(),
         [node] => node.to_string(),
-        nodes if resource.clone.is_some() => format!("{} nodes", nodes.len()),
+        nodes if resource.clone.is_some() => {
+            // Next to "started", the instances of lost nodes must not count.
+            let is_down = |node: &NodeId| {
+                resource.instances.iter().filter(|it| it.node == *node).map(|it| it.state.is_up()).max() == Some(false)
+            };
+            format_count(nodes.iter().filter(|it| !resource.state.is_up() || !is_down(it)).count(), "node")
+        }
         nodes => format!("{} NODES", nodes.len()),
     }
 }

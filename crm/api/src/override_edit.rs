@@ -64,7 +64,7 @@ pub enum OverrideEdit {
         banned: bool,
     },
     /// `TargetRole` for several resources: for all of them, or none if one is refused.
-    TargetRoles(BTreeMap<ResourceId, Option<TargetRole>>),
+    TargetRoles(#[schemars(with = "TargetRoles")] BTreeMap<ResourceId, Option<TargetRole>>),
     /// `paceline resource rebalance`: moves to make one after the other. An empty list cancels the remaining ones.
     Rebalance(Vec<PlannedMove>),
     /// Ends the first move of a rebalance. Sent by the DC.
@@ -75,6 +75,11 @@ pub enum OverrideEdit {
         problem: Option<String>,
     },
 }
+
+/// Role of each resource; `null` deletes its override.
+#[derive(schemars::JsonSchema)]
+#[allow(dead_code, reason = "openapi-python-client fails unless this map has a schema with a name")]
+struct TargetRoles(BTreeMap<ResourceId, Option<TargetRole>>);
 
 /// Action on a ticket at this site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]

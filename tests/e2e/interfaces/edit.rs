@@ -139,6 +139,9 @@ pub fn several_resources() -> Result<(), String> {
                 ("paceline resource enable shop web --wait && ls box/*/run", 0, &["web.pid", "db.pid"]),
                 ("paceline config show | paceline resource disable shop -f - | tee off | grep -c stopped", 0, &["2"]),
                 ("paceline resource enable web db -f off && ! grep stopped off", 0, &[]),
+                ("paceline resource unmanage db --wait; paceline resource restart shop", 1, &["db is unmanaged"]),
+                ("paceline resource group add both web --yes --wait; paceline resource disable web --yes", 0, &[]),
+                ("paceline resource enable both", 0, &["still disabled"]),
             ],
         )
     })

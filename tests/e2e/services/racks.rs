@@ -62,8 +62,14 @@ pub fn loss_and_rebalance() -> Result<(), String> {
         lost.iter().try_for_each(|it| sandbox.break_fencing(it))?;
         lost.iter().try_for_each(|it| sandbox.request_power(it, "off").map(drop))?;
         expect("aacc")?;
-        lost.iter().try_for_each(|it| sandbox.repair_fencing(it))?;
+        let status = || sandbox.shell("a1", "paceline status").map(|it| it.out);
+        poll_until(|| Ok(status()?.contains("b1 (blocked), b2 (blocked)")), || format!("{:?}", status()))?;
+        sandbox.shell("a1", "paceline status | grep 'started  *3 nodes'")?.expect_output(0, &[])?;
+        // A fence device would switch the first node on again before the instances have failed over.
+        lost.iter().try_for_each(|it| sandbox.paceline("a1", &["fencing", "confirm", it, "--yes"]).map(drop))?;
         expect("aaaacc")?;
+        lost.iter().try_for_each(|it| sandbox.repair_fencing(it))?;
+        lost.iter().try_for_each(|it| sandbox.request_power(it, "on").map(drop))?;
         sandbox.wait_for_agreement(NODES)?;
         sandbox.expect_steps(
             "b1",

@@ -44,7 +44,9 @@ impl TestCount {
             self.is_in_report = false;
         } else if let Some((_, lines)) = self.reports.last_mut().filter(|_| self.is_in_report && !line.is_empty()) {
             if lines.len() == REPEATED_LINES {
-                lines.remove(REPEATED_LINES / 2);
+                // Without its seed, a random test cannot be repeated.
+                let has_seed = lines[REPEATED_LINES / 2].to_lowercase().contains("seed");
+                lines.remove(REPEATED_LINES / 2 + usize::from(has_seed));
             }
             lines.push_back(line.to_owned());
         }
@@ -112,5 +114,8 @@ mod tests {
         let output = "failures:\n\n---- ring::forms stdout ----\nno ring after 5 s\n\nfailures:\n    ring::forms";
         output.lines().for_each(|line| count.read_line(line));
         assert!(count.to_string().starts_with("    no ring after 5 s\nFAILED: test ring::forms\n0 passed"), "{count}");
+        let long = format!("---- chaos stdout ----\n{0}SEED=7\n{0}", "event\n".repeat(80));
+        long.lines().for_each(|line| count.read_line(line));
+        assert!(count.to_string().contains("SEED=7"), "{count}");
     }
 }

@@ -186,7 +186,8 @@ impl Status {
 
 impl Cluster<'_> {
     /// Returns the resources that may be migrating, or may have migrated without a trace in the histories.
-    fn possibly_migrating(self) -> BTreeSet<ResourceId> {
+    #[must_use]
+    pub fn possibly_migrating(self) -> BTreeSet<ResourceId> {
         let properties = &self.config.properties;
         let mut found = Vec::new();
         for (node, status) in self.nodes.iter() {

@@ -57,7 +57,8 @@ impl Cib {
             let Some(history) = resources.and_then(|resources| resources.get_mut(id)) else { continue };
             match history.activity() {
                 Activity::Active => history.released = true,
-                Activity::Inactive if history.pending.is_empty() => history.records.clear(),
+                // The record of a live migration may be the only trace of the service.
+                Activity::Inactive if history.pending.is_empty() && !history.has_sent() => history.records.clear(),
                 Activity::Inactive | Activity::Doubtful | Activity::Unknown => {}
             }
         }

@@ -26,7 +26,10 @@ impl Cib {
             self.durable.inventory_due.extend(self.durable.redefined.iter().map(|(node, _)| node.clone()));
         }
         for name in self.cluster().online_remote_nodes().cloned().collect::<Vec<_>>() {
-            if let Some(status) = self.status.nodes.get_mut(&name).filter(|_| !is_complete) {
+            if !is_complete {
+                // The records that show a live migration are deleted, too.
+                self.recheck_migrations(&name, &self.status.nodes.possibly_migrated(&self.definitions, &name));
+                let status = self.status.nodes.get_mut(&name).expect("it is online");
                 status.resources = NodeStatus::last_known(status).resources;
             }
             self.status.joining.insert(name);

@@ -178,6 +178,8 @@ pub(super) struct Cluster {
     pub(super) is_deceived: bool,
     /// Set if `migrate_to` fails for a service that does not run, or a target without power.
     pub(super) migrations_may_fail: bool,
+    /// Target and service of the last migration, until an agent is called for the service there.
+    pub(super) arrived: Option<(NodeId, String)>,
     /// Hosts without power.
     powered_off: BTreeSet<NodeId>,
     pub(super) replies: Vec<(NodeId, ClientId, ControlResponse)>,
@@ -246,6 +248,7 @@ impl Cluster {
             fenced: Vec::new(),
             is_deceived: false,
             migrations_may_fail: false,
+            arrived: None,
             powered_off: BTreeSet::new(),
             replies: Vec::new(),
             has_reported_idle: 0,
@@ -637,6 +640,7 @@ impl Cluster {
         let file = env.get("OCF_RESKEY_file").map(|it| format!("{}--{}{it}", family(name), env["OCF_RESOURCE_TYPE"]));
         let real = file.or(self.same.get(name).cloned()).unwrap_or_else(|| name.to_owned());
         let here = (running.node.clone(), real.clone());
+        self.arrived.take_if(|it| *it == here);
         let whats = [format!("{action} {name}"), format!("{action} {name} on {}", running.node)];
         self.calls.extend(whats.clone().map(|what| (what, env.clone())));
         let fails = whats.iter().any(|what| self.failing.contains(what))
@@ -674,7 +678,8 @@ impl Cluster {
                     self.migrations_may_fail && (self.powered_off.contains(&target) || !self.running.contains(&here));
                 if !fails {
                     assert!(self.running.remove(&here), "{name} is migrated but does not run");
-                    self.running.insert((target, real));
+                    self.arrived = Some((target, real));
+                    self.running.extend(self.arrived.clone());
                 }
                 i32::from(fails)
             }

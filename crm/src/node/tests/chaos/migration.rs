@@ -4,6 +4,8 @@
 use super::{Cluster, Scenario, THREE, far, file, node, resource, seeds};
 use api::OverrideEdit;
 use api::control::ControlRequest;
+use cib::{Activity, NodeState};
+use config::NodeId;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
@@ -74,7 +76,47 @@ impl Scenario {
             _ => {}
         }
         self.cluster.connect_remote_nodes();
-        (0..self.random.u32(..60)).for_each(|_| self.something_happens());
+
+        for _ in 0..self.random.u32(..60) {
+            self.something_happens();
+            self.check_arrival();
+        }
+    }
+
+    /// Checks that members with quorum will look for a machine that has arrived unnoticed, with its definition. A
+    /// second copy would need several more coincidences, so that few scenarios would show it.
+    fn check_arrival(&self) {
+        let Some((target, service)) = self.cluster.arrived.as_ref().filter(|it| self.cluster.running.contains(it))
+        else {
+            return;
+        };
+        for cib in self.cluster.nodes.values().filter(|it| it.is_quorate()).map(|it| it.cib()) {
+            let histories = |name: &NodeId| cib.status.nodes[name].resources.values();
+            let is_known = histories(target)
+                .filter_map(|it| it.running_definition())
+                .any(|it| format!("{}{}", it.agent, it.params["file"]).replace("ocf:test:", "vm--") == *service);
+            let is_protected = !cib.cluster().possibly_migrating().is_empty();
+            assert!(
+                is_known || is_protected,
+                "the definition of {service} can change, although it has arrived on {target}"
+            );
+            let has_trace = cib.status.nodes.iter().any(|(name, it)| {
+                matches!(it.state, NodeState::Lost { .. } | NodeState::Unseen)
+                    || histories(name).any(|it| {
+                        let mut ends = it
+                            .records
+                            .iter()
+                            .map(|it| &it.migration)
+                            .chain(it.pending.values().map(|it| &it.migration));
+                        ends.any(|it| it.as_ref().is_some_and(|(_, to)| to == target))
+                    })
+            });
+            // A remote node reports the result of a forgotten migration before that of its probe.
+            let is_unprobed = [target, &node("far")].iter().any(|name| {
+                cib.online_incarnation(name).is_some() && histories(name).all(|it| it.activity() == Activity::Unknown)
+            });
+            assert!(is_known || has_trace || is_unprobed, "no record shows that {service} has arrived on {target}");
+        }
     }
 
     fn check_machine(&mut self) {
@@ -101,7 +143,8 @@ impl Scenario {
 
 #[test]
 fn a_migrating_machine_never_runs_twice() {
-    for seed in seeds(100) {
+    // In these scenarios, a new term deleted the record of a migration from the remote node.
+    for seed in seeds(100).into_iter().chain([16609884089513021390, 1024412334926831014, 9956479948677183486]) {
         let mut scenario = Scenario::with_machine(seed);
         scenario.run(seed, |scenario| {
             (0..40).for_each(|_| scenario.disturb_migration(seed % 3 > 0));

@@ -92,5 +92,7 @@ pub use role::Role;
 pub use score::Score;
 pub use secret::{is_masked, is_secret, mask_line, mask_secrets, secrets_in_line, url_secret};
 pub use secret_source::{SecretSource, SourceError};
-pub use stored_secret::{MAX_SECRET, SecretUser, SecretValue, SecretValues, secrets_in_sets, secrets_named};
+pub use stored_secret::{
+    MAX_SECRET, SecretUser, SecretValue, SecretValues, is_secret_file, secrets_in_sets, secrets_named,
+};
 pub use write::{DaemonSettings, FencingSettings, RemoteNodeSettings, WrittenFile, write, write_with_settings};

@@ -71,6 +71,14 @@ pub fn secrets_in_sets<'s>(sets: impl IntoIterator<Item = &'s AttributeSet>) -> 
     secrets_named(sets.into_iter().flat_map(|set| &set.values).flat_map(|it| &it.value))
 }
 
+/// Returns `true` if this variable of a container gets the path of a file with a stored secret, instead of its value.
+/// Many images read variables such as `POSTGRES_PASSWORD_FILE`.
+#[must_use]
+pub fn is_secret_file(name: &str, value: &str) -> bool {
+    let is_plain = name.chars().all(|it| it.is_ascii_alphanumeric() || it == '_');
+    is_plain && name.ends_with("_FILE") && secrets_named([value]).next().is_some()
+}
+
 impl AgentRef {
     /// Returns the stored secrets in the environment of a program or container.
     pub fn secrets(&self) -> impl Iterator<Item = SecretId> {

@@ -43,6 +43,9 @@ impl Mask {
     pub fn new<'a>(secrets: impl IntoIterator<Item = &'a str>) -> Mask {
         // The journal splits lines and removes the blanks around them. A shell also joins the words with one blank.
         let parts = secrets.into_iter().flat_map(|it| it.lines().map(str::trim).chain([it]));
+        // The journal takes `<3>` at the start of a line for a priority.
+        let parts = parts
+            .flat_map(|it| [it, if matches!(it.as_bytes(), [b'<', b'0'..=b'7', b'>', ..]) { &it[3..] } else { it }]);
         let parts = parts.flat_map(|it| [it.to_owned(), Vec::from_iter(it.split_whitespace()).join(" ")]);
         let parts: BTreeSet<String> = parts.filter(|value| value.len() >= MIN_LENGTH).collect();
         let mut forms = Vec::from_iter(parts.iter().flat_map(|it| secret_forms(it)).collect::<BTreeSet<_>>());

@@ -181,6 +181,13 @@ fn read_container(fields: &Fields<'_>, report: &mut Report<'_>) -> Container {
             report.error(option.span.clone(), format!("`{name}` cannot be used here: {why}"), None);
         }
     }
+    for (name, value) in fields.pairs("env") {
+        if crate::secrets_named([&value.value]).next().is_some() && !crate::is_secret_file(name.value, &value.value) {
+            let message = format!("the container engine writes the secret in `{}` to its disk", name.value);
+            let hint = format!("if the service can read it from a file, name the variable `{}_FILE`", name.value);
+            report.warning(name.span.clone(), message, Some(hint));
+        }
+    }
     let address = fields.text("address").map(|text| {
         let ip = (Located::new("ip", text.span.clone()), Located::new(text.value.to_owned(), text.span));
         read_address(fields, &[ip], report)

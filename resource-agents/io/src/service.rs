@@ -10,6 +10,7 @@ mod container;
 mod container_agent;
 mod container_parts;
 mod container_scope;
+mod container_secret;
 mod docker_wrapper;
 mod escaped;
 mod neighbours;

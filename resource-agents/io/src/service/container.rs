@@ -8,7 +8,7 @@ use super::process_identity::ProcessIdentity;
 use super::record::ServiceRecord;
 use super::{SharedState, Verdict, ok};
 use crate::process::run;
-use config::{Container, Engine, ResourceId, SecretSource, is_secret, secrets_in_line};
+use config::{Container, Engine, ResourceId, SecretSource, is_secret, is_secret_file, secrets_in_line};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use resource_agents::{Exit, Invocation, InvocationResult, Outcome, ServiceTask, StartError, reason_of, redact_env};
@@ -108,12 +108,16 @@ impl SharedState {
                 Err(error) => return (Outcome::Error, format!("cannot write the files for the agent: {error}")),
             }
         }
+        match self.write_secret_files(resource, container).await {
+            Ok(options) => args.extend(options),
+            Err(why) => return (Outcome::Error, why),
+        }
+        let variables = container.env.clone().into_iter().filter(|(name, value)| !is_secret_file(name, value));
         // Secrets are passed in the engine's environment, because all users can read its command line. The other
         // variables are arguments, because the engine must not use them itself, for example another `PATH`.
-        let (secrets, plain): (BTreeMap<_, _>, BTreeMap<_, _>) =
-            container.env.clone().into_iter().partition(|(name, value)| {
-                is_secret(name) || SecretSource::is_reference(value) || !secrets_in_line(value).is_empty()
-            });
+        let (secrets, plain): (BTreeMap<_, _>, BTreeMap<_, _>) = variables.partition(|(name, value)| {
+            is_secret(name) || SecretSource::is_reference(value) || !secrets_in_line(value).is_empty()
+        });
         args.push(format!("--env=PACELINE_RESOURCE={resource}"));
         args.push("--env=PACELINE_NODE".to_owned());
         args.extend(secrets.keys().map(|name| format!("--env={name}")));
@@ -187,6 +191,7 @@ impl SharedState {
             return (Outcome::Error, format!("main process {} still runs after the container was removed", main.pid));
         }
         self.notes.delete(&task.resource);
+        self.delete_secret_files(&task.resource);
         ok()
     }
 
@@ -199,6 +204,7 @@ impl SharedState {
             let _ = kill(Pid::from_raw(main.pid), signal);
             if timeout(time_limit, main.wait_for_end()).await.is_ok() {
                 self.notes.delete(&task.resource);
+                self.delete_secret_files(&task.resource);
                 return ok();
             }
         }

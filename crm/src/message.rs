@@ -166,6 +166,8 @@ pub(crate) struct Hello {
     pub(crate) is_alone: bool,
     /// Wall clock of the sender if it was set up for a new cluster, milliseconds since 1970.
     pub(crate) founding_ms: Option<u64>,
+    /// `true` if the sender has the secrets of a backup, and its cluster has not started yet.
+    pub(crate) restores_secrets: bool,
     /// Certificates that the sender knows as revoked. They stay so, whichever version wins.
     pub(crate) revoked: BTreeMap<String, NodeId>,
     /// Nodes outside the view that may run services, as far as the sender knows.

@@ -94,6 +94,7 @@ impl Keys {
         if self.sent.as_ref().is_some_and(|(it, config)| {
             Arc::ptr_eq(config, &cib.config)
                 && (it.view, it.is_quorate, it.revoked.len()) == (view, is_quorate, cib.durable.revoked.len())
+                && it.revoked_below == cib.durable.revoked_below
                 && it.stopped_guests == stopped_guests
         }) {
             return;
@@ -105,6 +106,7 @@ impl Keys {
             nodes: cib.config.nodes.keys().map(|it| (it.clone(), Role::in_config(&cib.config, it))).collect(),
             stopped_guests,
             revoked: cib.durable.revoked.keys().cloned().collect(),
+            revoked_below: cib.durable.revoked_below.clone(),
             validity: cib.config.cluster.certificate_validity,
         };
         self.send(Task::Step(Input::Cluster(cluster.clone())));

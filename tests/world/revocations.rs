@@ -43,7 +43,7 @@ impl World {
             return None;
         }
         let certificate = format!("sha256:{:064}", self.next_id());
-        let revocation = Revocation { node: node_id(0), certificate: certificate.clone() };
+        let revocation = Revocation::of_certificate(node_id(0), certificate.clone());
         Some((RequestKind::Revocation(certificate), ControlRequest::Revoke(revocation)))
     }
 

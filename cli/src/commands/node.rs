@@ -69,10 +69,8 @@ pub(crate) struct Args {
 pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Failure> {
     let (args, mode, done) = match command {
         NodeCommand::Remove(Remove { name, how }) => {
-            // The daemon forgets the certificate together with the node.
-            let known = if how.is_cluster_change() { Some(keys::seen_certificate(&name, context)?) } else { None };
             edit_config(|words| FileChange::RemoveNode(words.concat()), vec![name.clone()], &how, context)?;
-            return known.map_or(Ok(()), |certificate| keys::revoke_removed(&name, certificate, context));
+            return if how.is_cluster_change() { keys::revoke_removed(&name, context) } else { Ok(()) };
         }
         NodeCommand::Rename { old, new, how } => {
             edit_config(FileChange::RenameNode, vec![old, new.clone()], &how, context)?;

@@ -139,7 +139,7 @@ fn format_secrets(secrets: &[SecretReport]) -> String {
     secrets.iter().map(format).collect()
 }
 
-fn request_secrets(client: &mut Client) -> Result<Vec<SecretReport>, Failure> {
+pub(super) fn request_secrets(client: &mut Client) -> Result<Vec<SecretReport>, Failure> {
     match client.request(&ControlRequest::Secrets, REPLY_TIMEOUT)? {
         ControlResponse::Secrets { secrets } => Ok(secrets),
         other => Err(Failure::unexpected(&other)),

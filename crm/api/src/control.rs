@@ -925,11 +925,22 @@ pub struct PlannedCall {
     pub node: NodeId,
 }
 
-/// Certificate to revoke.
+/// Certificates to revoke.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Revocation {
-    /// Node that the certificate was issued for.
+    /// Node that the certificates were issued for.
     pub node: NodeId,
-    /// Fingerprint of the certificate: `sha256:` and 64 digits.
-    pub certificate: String,
+    /// Fingerprint of one certificate: `sha256:` and 64 digits.
+    pub certificate: Option<String>,
+    /// Serial number below which all certificates of the node are revoked, in microseconds since 1970.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub serials_below: Option<u64>,
+}
+
+impl Revocation {
+    /// Returns the revocation of the certificate with this fingerprint.
+    #[must_use]
+    pub fn of_certificate(node: NodeId, fingerprint: String) -> Revocation {
+        Revocation { node, certificate: Some(fingerprint), serials_below: None }
+    }
 }

@@ -111,6 +111,10 @@ pub struct Durable {
     /// Fingerprints of revoked certificates, with the nodes that they were issued for.
     #[serde(default)]
     pub revoked: BTreeMap<String, NodeId>,
+    /// Serial number below which the certificates of each node are revoked. Each member copies it to its trust list,
+    /// where it stays whichever version wins.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub revoked_below: BTreeMap<NodeId, u64>,
     /// Version that last removed each node from the ring. It stays if the node is added again.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub removals: BTreeMap<NodeId, Generation>,
@@ -179,6 +183,7 @@ impl Durable {
             redefined: BTreeSet::new(),
             inventory_due: BTreeSet::new(),
             revoked: BTreeMap::new(),
+            revoked_below: BTreeMap::new(),
             fencings: fencing::History::default(),
             wrong_reports: Vec::new(),
             failed_calls: Vec::new(),

@@ -68,7 +68,7 @@ fn has_effect(cib: &Cib, wanted: DurableChange<'_>) -> bool {
         DurableChange::Job(job, JobChange::Suspend(suspended)) => cib.jobs().is_suspended(job) == *suspended,
         // No client requests these.
         DurableChange::Job(_, JobChange::Schedule(_) | JobChange::Terminate(_) | JobChange::End { .. }) => false,
-        DurableChange::Revocation(revocation) => cib.durable.revoked.contains_key(&revocation.certificate),
+        DurableChange::Revocation(revocation) => cib.durable.has_revoked(revocation),
     }
 }
 

@@ -152,7 +152,7 @@ impl Syncing {
             let Lineage { generation, changes, .. } = &hello.lineage;
             let change = changes.last().filter(|_| all_continued).map(|change| change.generation);
             let version = (generation.term.series(), change, *generation);
-            (!blank.contains(*name), version, hello.had_quorum, hello.progress)
+            (!blank.contains(*name), version, hello.restores_secrets, hello.had_quorum, hello.progress)
         })?;
         let durable = self.hellos.values().any(|hello| hello.durable != best.durable);
         Some((winner, Offer { durable, status: self.hellos.values().any(|hello| hello.status != best.status) }))
@@ -200,6 +200,7 @@ mod tests {
             lineage: Lineage::default(),
             is_alone: false,
             founding_ms: None,
+            restores_secrets: false,
             revoked: BTreeMap::new(),
             busy: BTreeSet::new(),
             unprobed: BTreeSet::new(),

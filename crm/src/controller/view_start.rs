@@ -31,6 +31,9 @@ impl Controller {
             lineage: self.cib.lineage(&view.members.keys().cloned().collect()),
             is_alone: self.cib.votes().roll().settled.votes.keys().eq([&self.me]),
             founding_ms: self.founding.map(|_| now.wall_ms),
+            restores_secrets: self.founding.is_some()
+                && durable.generation == Generation::default()
+                && !durable.secrets.is_empty(),
             revoked: durable.revoked.clone(),
             busy: self.cib.cluster().busy_nodes_outside(&view),
             unprobed: self.cib.cluster().unprobed_remote_nodes(),
@@ -98,6 +101,9 @@ impl Controller {
         let best = &hellos[winner];
         if hellos.values().any(|hello| hello.lineage.generation == best.lineage.generation && hello.file != best.file) {
             let text = format!("members hold different cluster files under one version; the one of {winner} is used");
+            self.push_event(EventKind::Alert, Some(winner.as_str()), text);
+        } else if hellos.values().any(|it| it.restores_secrets && best.restores_secrets && it.durable != best.durable) {
+            let text = format!("members were restored from different backups; the secrets of {winner} are used");
             self.push_event(EventKind::Alert, Some(winner.as_str()), text);
         }
         if let Some(durable) = snapshot.durable

@@ -289,8 +289,10 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
             (EventKind::Configuration, None, format!("the secret {name} was {verb} (from {origin})"))
         }
         ChangeNews::Revoked(revocation) => {
-            let text =
-                format!("the certificate {} of {} is revoked (from {origin})", revocation.certificate, revocation.node);
+            let text = match revocation.certificate.as_ref().filter(|_| revocation.serials_below.is_none()) {
+                Some(one) => format!("the certificate {one} of {} is revoked (from {origin})", revocation.node),
+                None => format!("all certificates of {} are revoked (from {origin})", revocation.node),
+            };
             (EventKind::Alert, Some(revocation.node.to_string()), text)
         }
         ChangeNews::RollOuts(before) => {

@@ -170,9 +170,7 @@ impl Keeper {
     /// Returns `false` if the change is in progress already.
     fn check_change(&self, change: &KeyChange) -> Result<bool, Refused> {
         let refuse = |kind, why: &str, hint: &str| Err((kind, format!("nothing was changed: {why}"), hint.to_owned()));
-        // The loss of a revoked node may just have ended the view.
-        let is_allowed =
-            |it: &&Cluster| matches!(change, KeyChange::RevokeAll(_)) || it.is_quorate && it.view.is_some();
+        let is_allowed = |it: &&Cluster| matches!(change, KeyChange::Invited(_)) || it.is_quorate && it.view.is_some();
         let Some(cluster) = self.renewal.cluster().filter(is_allowed) else {
             return refuse(Refusal::NotQuorate, "this partition has no quorum", "see: paceline quorum status");
         };
@@ -180,7 +178,6 @@ impl Keeper {
         let mut absent = self.renewal.awaited_nodes();
         absent.retain(|node| !self.renewal.reports().contains_key(node));
         match change {
-            KeyChange::RevokeAll(_) => Ok(true),
             KeyChange::Renew(node) if !cluster.nodes.contains_key(node) => {
                 refuse(Refusal::NotFound, &format!("the cluster has no node {node}"), "see: paceline cluster keys show")
             }
@@ -193,6 +190,7 @@ impl Keeper {
                 refuse(Refusal::Unavailable, self.authority.as_ref().err().map_or(NO_SIGNER, String::as_str), &hint)
             }
             KeyChange::Renew(_) => Ok(true),
+            KeyChange::Invited(_) => Ok(false),
             KeyChange::ReplaceAuthority if self.renewal.is_replacing() && self.own_report().authority.is_some() => {
                 Ok(false)
             }
@@ -214,7 +212,7 @@ impl Keeper {
     fn apply_change(&mut self, change: KeyChange) -> Result<(), IdentityError> {
         match change {
             KeyChange::Renew(node) => self.step(Input::Renew(node)),
-            KeyChange::RevokeAll(node) => self.step(Input::Revoke(node)),
+            KeyChange::Invited(_) => {}
             KeyChange::ReplaceAuthority => {
                 let authority = Authority::create_successor(&self.present_identity())?;
                 authority.save(&self.directory.with_file_name("ca.new"))?;

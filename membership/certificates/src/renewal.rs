@@ -41,6 +41,8 @@ pub struct Cluster {
     pub stopped_guests: BTreeSet<NodeId>,
     /// Fingerprints of single revoked certificates.
     pub revoked: BTreeSet<String>,
+    /// Serial number below which the certificates of each node are revoked.
+    pub revoked_below: BTreeMap<NodeId, u64>,
     /// Validity of new certificates.
     pub validity: Duration,
 }
@@ -90,8 +92,6 @@ pub enum Input {
     Signed(NodeId, String),
     /// An operator requests a new certificate for this node.
     Renew(NodeId),
-    /// An operator revokes all certificates of this node.
-    Revoke(NodeId),
     /// This node has created an authority, and stored its key.
     Authority(AuthorityRecord),
     /// The deadline has passed.
@@ -267,6 +267,7 @@ impl Renewal {
                 self.reports.retain(|node, _| {
                     *node == self.me || cluster.members.contains(node) || self.connected.contains_key(node)
                 });
+                self.copy_revocations(&cluster);
                 self.cluster = Some(cluster);
                 if is_new_view {
                     self.send_report();
@@ -294,12 +295,19 @@ impl Renewal {
                 self.outputs.push(if is_remote { Output::Send(node, message) } else { Output::Multicast(message) });
             }
             Input::Renew(node) => self.list.request_renewal(&node, wall_ms),
-            Input::Revoke(node) => {
-                self.list.revoke(&node, wall_ms);
-                self.multicast_at = Some(now);
-            }
             Input::Authority(record) => self.list.merge(TrustList::new(record)),
             Input::Wake => {}
+        }
+    }
+
+    fn copy_revocations(&mut self, cluster: &Cluster) {
+        let before = self.cluster.as_ref().filter(|it| it.view.is_some() && it.view == cluster.view);
+        for (node, below) in &cluster.revoked_below {
+            // A certificate may have been issued since the request. In a new view, it may be that of a later invitation.
+            if before.is_some_and(|it| it.revoked_below.get(node) != Some(below)) {
+                self.list.revoke(node, self.list.next_serial(node, 0));
+            }
+            self.list.revoke(node, Serial(*below));
         }
     }
 

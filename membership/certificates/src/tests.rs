@@ -98,6 +98,7 @@ impl World {
             nodes: (0..NAMES.len()).map(|at| (name(at), role(at))).collect(),
             stopped_guests: BTreeSet::new(),
             revoked: BTreeSet::new(),
+            revoked_below: [].into(),
             validity: VALIDITY,
         };
         for at in online.iter().copied() {
@@ -232,7 +233,16 @@ fn no_host_is_locked_out_and_all_certificates_are_renewed() {
 fn a_revocation_covers_earlier_certificates_and_ends_the_renewals() {
     let mut world = World::new(1);
     world.run_for(VALIDITY);
-    world.step(0, Input::Revoke(name(REMOTE)));
+    let below = world.renewal(0).list().next_serial(&name(REMOTE), 0);
+    // The request is slower than the next renewal.
+    world.run_for(VALIDITY);
+    let cluster =
+        Cluster { revoked_below: [(name(REMOTE), below.0)].into(), ..world.renewal(0).cluster().unwrap().clone() };
+    world.step(1, Input::Cluster(Cluster { view: None, ..cluster.clone() }));
+    for (certificate, _) in world.issued.iter().filter(|(it, _)| it.node == name(REMOTE)) {
+        assert_eq!(world.renewal(1).list().is_revoked(&name(REMOTE), certificate.serial), certificate.serial < below);
+    }
+    world.step(0, Input::Cluster(cluster));
     world.step(0, Input::Renew(name(REMOTE)));
     for (certificate, _) in world.issued.iter().filter(|(it, _)| it.node == name(REMOTE)) {
         assert_eq!(world.renewal(0).list().objection(certificate, 0), Some(Objection::Revoked));
@@ -245,7 +255,7 @@ fn a_remote_node_can_only_report_its_own_keys() {
     world.run_for(Duration::from_secs(5));
     let list = world.renewal(0).list().clone();
     let mut forged = list.clone();
-    forged.revoke(&name(1), 0);
+    forged.revoke(&name(1), forged.next_serial(&name(1), 0));
     let mut report = world.hosts[1].keys.clone();
     report.certificate.serial = Serial(u64::MAX);
     let issued = Message::Issued(name(1), String::new(), forged.clone());

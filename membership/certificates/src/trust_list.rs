@@ -225,9 +225,10 @@ impl TrustList {
         }
     }
 
-    /// Revokes all certificates that a node has received until this time.
-    pub fn revoke(&mut self, node: &NodeId, wall_ms: u64) {
-        self.record_of(node).revoked_below = self.next_serial(node, wall_ms);
+    /// Revokes the certificates of a node below this serial number.
+    pub fn revoke(&mut self, node: &NodeId, below: Serial) {
+        let record = self.record_of(node);
+        record.revoked_below = record.revoked_below.max(below);
     }
 
     /// Stops trusting all authorities but the last one.

@@ -85,11 +85,35 @@ fn expect_value(hosts: &Hosts, node: &str, file: &str, ending: &str) -> Result<(
 }
 
 pub fn confined() -> Result<(), String> {
-    let mut hosts = Hosts::with_systemd("stored-secrets", REMOTE_NODE, |_| Ok(()))?;
+    let mut hosts =
+        Hosts::with_systemd("stored-secrets", REMOTE_NODE, |host| host.install_podman("localhost/box:1", ""))?;
     use_secrets(&hosts)
+        .and_then(|()| pass_as_file(&hosts))
         .and_then(|()| mask_earlier(&hosts))
         .and_then(|()| start_cold(&mut hosts))
         .map_err(|error| format!("{error}\n{}", hosts.logs()))
+}
+
+/// A container reads its secret from a file. The engine never stores the value.
+fn pass_as_file(hosts: &Hosts) -> Result<(), String> {
+    let service = r#"[resources.box]
+image = "localhost/box:1"
+run = 'read key <$KEY_FILE; echo "got ${key#*-}"; trap exit TERM; while :; do sleep 1; done'
+engine-options = ["--user=65534", "--network=none"]
+env.KEY_FILE = "${secret:box}"
+prefer = { beta = 100, far = "never" }
+"#;
+    fs::write(hosts.directory.join("box.toml"), service).map_err(|error| error.to_string())?;
+    let script = format!(
+        "echo {PLANTED}-box | paceline secret set box
+         paceline config show | cat - box.toml >next.toml; paceline apply next.toml
+         sed s/KEY_FILE/KEY/ next.toml >plain.toml; paceline validate plain.toml 2>&1 | grep 'to its disk'
+         timeout 60 sh -c 'until paceline logs box | grep got.box; do sleep 1; done'
+         if grep -rlsF -D skip {PLANTED} /var/lib/containers /run/containers >&2; then false; fi
+         paceline resource delete box --yes; paceline wait"
+    );
+    shell(hosts, "beta", &script)?;
+    expect_in_no_file(hosts, &["beta"], &format!("{PLANTED}-box"))
 }
 
 /// A value stays masked after the deletion of its reference and its secret, and a restart of the daemon. Its line is
@@ -179,7 +203,9 @@ pub fn restored() -> Result<(), String> {
             let restore = format!("paceline cluster restore backup --name {node} --directory {node} --no-start --yes");
             run(&restore, 2, "--key FILE")?;
             run(&format!("{restore} --key wrong"), 1, "another key")?;
-            run(&format!("test ! -e {node}; {restore} --key key; ! grep -r {PLANTED} {node}"), 0, "")?;
+            // In a tie, the state of the first node would win.
+            let option = if node == "gamma" { "--key key" } else { "--without-secrets" };
+            run(&format!("test ! -e {node}; {restore} {option}; ! grep -r {PLANTED} {node}"), 0, "")?;
             run(&format!("rm -r box/{node}/state/* box/{node}/keys; cp -a {node}/keys box/{node}"), 0, "")?;
         }
         NODES.iter().try_for_each(|node| sandbox.sandbox("start", node))?;

@@ -159,7 +159,13 @@ pub fn certificates() -> Result<(), String> {
     let bundle = site.0.directory.join("bundle");
     let file = fs::read_to_string(bundle.join("far/cluster.toml")).map_err(|error| error.to_string())?;
     site.expect(!file.contains("fence_hosts"), "the remote node has received the whole cluster file")?;
+    // The previous host of a node with another address may still run.
+    let at = |name: &str| site.0.directory.join(name).display().to_string();
+    site.0.paceline("alpha", &["cluster", "backup", &at("backup"), "--ca", &at("bundle/ca")])?;
     on_far("systemctl stop pacelined")?;
+    on_far(
+        "paceline cluster restore backup --name beta --directory new --yes 2>&1 | tee /dev/stderr | grep 'no address of'",
+    )?;
     expect_refusal("other/far/keys", "certificate")?;
     let digest = on_far("openssl x509 -in own/node.pem -outform der | sha256sum | cut -c-64")?;
     site.0.paceline(

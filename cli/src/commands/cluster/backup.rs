@@ -9,7 +9,7 @@ use crate::commands::Context;
 use crate::commands::new_file::{confirm_path, write_atomically};
 use crate::commands::question::{Subject, host_name};
 use crate::commands::run_options::RunOptions;
-use crate::commands::secret::request_values;
+use crate::commands::secret::{request_secrets, request_values};
 use crate::failure::Failure;
 use api::control::{ControlRequest, ControlResponse};
 use api::{Founding, FoundingMark};
@@ -19,6 +19,7 @@ use membership_io::Authority;
 use resource_agents_io::SecretKey;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
+use std::net::{IpAddr, UdpSocket};
 use std::path::{Path, PathBuf};
 
 const CLUSTER_FILE: &str = "cluster.toml";
@@ -91,7 +92,8 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
     })?;
     context.output.print(&format!(
         "{shown} contains the cluster file and the key of the certificate authority. Anyone who has it can join the \
-         cluster and read its passwords: keep it in a safe place that is not on a node.\nOn a new host: paceline \
+         cluster and read its passwords: keep it in a safe place that is not on a node.\nIt has no overrides: after a \
+         restore of all nodes, disabled resources start, and standby and bans end.\nOn a new host: paceline \
          cluster restore {shown} --name NODE\n"
     ));
     if let Some(key) = args.key.as_deref().filter(|_| !secrets.is_empty()).map(Path::display) {
@@ -143,7 +145,6 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
         .ok_or_else(|| Failure::refused(format!("this version cannot read the cluster file in {}", file.display())))?;
     let mut mark: FoundingMark = serde_json::from_str(&files[FoundingMark::FILE])
         .map_err(|error| Failure::cannot("read the revoked certificates in", file, error))?;
-    let secrets = open_secrets(args, mark.secrets.take())?;
     machine.check_host(config.cluster.port, context)?;
     let node = machine.name()?;
     if !config.nodes.contains_key(&node) {
@@ -151,10 +152,25 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
         return Err(Failure::refused(format!("the cluster {} has no node {node}", config.cluster.name))
             .hint(format!("specify the node of this host with --name: {}", names.join(", "))));
     }
+    if config.is_remote(&node) && args.key.is_some() {
+        return Err(Failure::usage(format!(
+            "this host was not changed: the remote node {node} cannot restore secrets"
+        ))
+        .hint("omit --key here, and use it on a member"));
+    }
+    let secrets = open_secrets(args, mark.secrets.take().filter(|_| !config.is_remote(&node)))?;
     if machine.has_address() {
         let addresses = config.nodes[&node].addresses.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
         return Err(Failure::usage(format!("cannot change the address of {node}: the cluster file has {addresses}"))
             .hint("configure one of them on this host, or first change the cluster file in the running cluster"));
+    }
+    // A remote node connects from any address, so the cluster would take this host for the return of the previous one.
+    let addresses = &config.nodes[&node].addresses;
+    let is_foreign = |it: &String| it.parse::<IpAddr>().is_ok_and(|ip| UdpSocket::bind((ip, 0)).is_err());
+    if !machine.no_start && !addresses.is_empty() && addresses.iter().all(is_foreign) {
+        return Err(Failure::refused(format!("this host has no address of {node}: {}", addresses.join(", "))).hint(
+            "switch the previous host off, and configure its address here; to only write the files: --no-start",
+        ));
     }
     if machine.how.dry_run {
         return machine.end_dry_run(&format!("make this host {node} of the cluster {}", config.cluster.name), context);
@@ -168,10 +184,10 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
         let subject = Subject { host: host_name(), cluster: Some(config.cluster.name.clone()) };
         subject.confirm_by_text(&danger, "the name of the node", node.as_str(), "this host was not changed")?;
     }
-    if let Some(secrets) = secrets.filter(|_| !config.is_remote(&node)) {
+    if let Some(secrets) = &secrets {
         let keys = machine.directory.join("keys");
         create_private_dir(&keys)?;
-        mark.secrets = seal_secrets(&keys.join(SecretKey::FILE), &secrets)?;
+        mark.secrets = seal_secrets(&keys.join(SecretKey::FILE), secrets)?;
     }
     create_private_dir(&machine.directory)?;
     let directory = machine.directory.join("ca");
@@ -192,12 +208,41 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     }
     let last_state = machine.stop_pacemaker(context)?;
     if machine.start_daemon(context)? {
-        super::keys::expect_accepted(&mut context.connect()?)?;
+        let has_quorum = super::keys::expect_accepted(&node, &mut context.connect()?)?;
         if let Some(state) = last_state {
             state.take_over(false, &mut context.connect()?, context)?;
         }
-        context.output.line(&format!("{node} is a node of the cluster {} again", config.cluster.name));
+        let cluster = &config.cluster.name;
+        if has_quorum {
+            context.output.line(&format!("{node} is a node of the cluster {cluster} again"));
+            secrets.map_or(Ok(()), |it| add_missing_secrets(it, context))?;
+        } else {
+            context
+                .output
+                .line(&format!("{node} is restored, and waits for the other nodes of {cluster}; see: paceline status"));
+        }
         machine.wait(context)?;
+    }
+    Ok(())
+}
+
+/// Sets the secrets of a backup that the running cluster needs and lacks. Its own values stay.
+fn add_missing_secrets(mut secrets: SecretValues, context: &Context<'_>) -> Result<(), Failure> {
+    let client = &mut context.connect()?;
+    let active = request_values(client)?;
+    secrets.retain(|name, value| active.get(name) != Some(value));
+    for (name, value) in
+        request_secrets(client)?.iter().filter(|it| !it.is_set).filter_map(|it| secrets.remove_entry(&it.name))
+    {
+        let done = format!("the missing secret {name} is restored");
+        client.request_change(&ControlRequest::SetSecret { name, value })?;
+        context.output.line(&done);
+    }
+    if !secrets.is_empty() {
+        let names = api::join_names(secrets.keys());
+        context
+            .output
+            .note(&format!("not restored, because the cluster has other values or does not use them: {names}"));
     }
     Ok(())
 }

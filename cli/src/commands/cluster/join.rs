@@ -102,7 +102,7 @@ pub(super) fn invite(args: &Invite, context: &Context<'_>) -> Result<(), Failure
                 left -= 1;
                 context.output.line(&format!("{node} ({from}) received its certificate"));
                 let mut client = context.connect()?;
-                if args.remote {
+                if active_config(&mut client)?.0.is_remote(&node) {
                     wait_until_online(&node, &mut client)?;
                     context.output.line(&format!("{node} is a remote node"));
                 } else {
@@ -176,13 +176,16 @@ fn admit_host(
             .certify(&node, role, key.clone())
             .map_err(|error| Failure::refused("cannot create the certificate").because(error))?;
         let file = if config.nodes.contains_key(&node) {
+            client.request_change(&ControlRequest::ChangeKeys {
+                change: api::control::KeyChange::Invited(node.clone()),
+            })?;
             text
         } else {
             let file = with_node(&text, &node, address, is_remote)?;
             client.request_change(&ControlRequest::apply(file.clone(), Some(base)))?;
             file
         };
-        let file = if is_remote { config::file_for_remote_nodes(&file) } else { file };
+        let file = if role == Role::Remote { config::file_for_remote_nodes(&file) } else { file };
         Ok(JoinReply {
             cluster: config.cluster.name,
             trust: authority.trust_list().clone(),

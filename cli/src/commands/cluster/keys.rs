@@ -204,7 +204,7 @@ fn revoke_certificate(
     client: &mut Client,
     context: &Context<'_>,
 ) -> Result<(), Failure> {
-    let (report, _) = client.request_keys()?;
+    let (report, trust) = client.request_keys()?;
     let seen = fingerprint_of(node.as_str(), &report);
     let certificate = given.clone().or(seen.clone()).ok_or_else(|| {
         Failure::refused(format!("this node has not received a certificate from {node}"))
@@ -240,38 +240,24 @@ fn revoke_certificate(
     let effect = if is_current { format!("; {node} needs a new invitation to rejoin") } else { String::new() };
     let done = format!("no member accepts {certificate} any more{effect}");
     let action = format!("revoke {certificate}; if {node} uses it, the cluster loses this node");
-    let request = ControlRequest::Revoke(Revocation { node: node.clone(), certificate });
+    // The connections of a remote node may still use an earlier certificate.
+    let serials_below = is_current.then(|| trust.next_serial(&node, wall_ms()).0);
+    let request = ControlRequest::Revoke(Revocation { node, certificate: Some(certificate), serials_below });
     if how.dry_run {
         request_dry_run(client, &request)?;
         return context.end_dry_run(&action);
     }
-    // The connections of a remote node may still use an earlier certificate.
-    let all = ControlRequest::ChangeKeys { change: KeyChange::RevokeAll(node) };
-    if is_current {
-        client.request_change(&request)?;
-    }
-    let last = if is_current { &all } else { &request };
-    context.request_change_with(client, last, &done, how.wait.then_some(ExpectedResult::Well))
-}
-
-/// Returns the fingerprint of the last certificate of a node, if any.
-pub(in crate::commands) fn seen_certificate(node: &str, context: &Context<'_>) -> Result<Option<String>, Failure> {
-    Ok(fingerprint_of(node, &context.connect()?.request_keys()?.0))
+    context.request_change_with(client, &request, &done, how.wait.then_some(ExpectedResult::Well))
 }
 
 /// Revokes the certificates of a node that was removed. Otherwise its old host could join as a later node of this name.
-pub(in crate::commands) fn revoke_removed(
-    node: &str,
-    certificate: Option<String>,
-    context: &Context<'_>,
-) -> Result<(), Failure> {
+pub(in crate::commands) fn revoke_removed(node: &str, context: &Context<'_>) -> Result<(), Failure> {
     let Ok(node) = NodeId::new(node) else { return Ok(()) };
-    if let Some(certificate) = certificate {
-        context.connect()?.request_change(&ControlRequest::Revoke(Revocation { node: node.clone(), certificate }))?;
-    }
+    let (_, trust) = context.connect()?.request_keys()?;
+    let certificate = trust.certificate(&node).map(|it| it.fingerprint.clone());
+    let serials_below = Some(trust.next_serial(&node, wall_ms()).0);
     let done = format!("the certificate of {node} was revoked");
-    let request = ControlRequest::ChangeKeys { change: KeyChange::RevokeAll(node) };
-    context.request_change(&request, &done, None)
+    context.request_change(&ControlRequest::Revoke(Revocation { node, certificate, serials_below }), &done, None)
 }
 
 /// Loads the authority in `directory`, if it is the one that the cluster uses.
@@ -291,17 +277,34 @@ pub(super) fn load_authority(directory: &Path, context: &Context<'_>) -> Result<
 }
 
 /// Fails if the cluster refuses the keys of a daemon that was just started. Running members contact it each second.
-pub(super) fn expect_accepted(client: &mut Client) -> Result<(), Failure> {
+/// Returns `true` if the node has quorum.
+pub(super) fn expect_accepted(node: &NodeId, client: &mut Client) -> Result<bool, Failure> {
     let began = Instant::now();
-    // A remote node has no status until it is connected.
-    while let Some(status) = client.request_status().ok().filter(|_| began.elapsed() < Duration::from_secs(3)) {
-        if status.nodes.iter().any(|it| it.name != status.node && it.state.is_member()) {
-            break;
-        }
-        if let Some(risk) = status.risks.iter().find(|it| it.kind == RiskKind::Certificate) {
-            return Err(Failure::refused("the backup is outdated").because(&risk.text));
+    loop {
+        match client.request_status() {
+            Ok(status)
+                if status.quorum.quorate && status.nodes.iter().any(|it| it.name != *node && it.state.is_member()) =>
+            {
+                return Ok(true);
+            }
+            Ok(status) => {
+                if let Some(risk) =
+                    status.risks.iter().find(|it| it.kind == RiskKind::Certificate && it.subject == node.as_str())
+                {
+                    return Err(Failure::refused("the backup is outdated").because(&risk.text));
+                }
+                if began.elapsed() > Duration::from_secs(3) {
+                    return Ok(status.quorum.quorate);
+                }
+            }
+            // A remote node has no status until it is connected.
+            Err(_) if began.elapsed() < Duration::from_secs(10) => {}
+            Err(_) => {
+                return Err(Failure::refused(format!("this host is set up as {node}, but has not joined the cluster"))
+                    .because("no member with quorum is reachable, or the backup is outdated; the daemon tries again")
+                    .hint("for the cause, see: journalctl -u pacelined"));
+            }
         }
         std::thread::sleep(RETRY_PAUSE);
     }
-    Ok(())
 }

@@ -38,7 +38,7 @@ pub(crate) struct HostOptions {
     pub(super) directory: PathBuf,
     /// Only write the files; do not enable and start pacelined
     #[arg(long, conflicts_with = "wait")]
-    no_start: bool,
+    pub(super) no_start: bool,
     /// Stop and disable Pacemaker on this host, while its services keep running
     #[arg(long, conflicts_with = "no_start")]
     pub(super) replace_pacemaker: bool,

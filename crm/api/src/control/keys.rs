@@ -49,8 +49,8 @@ pub struct CertificateReport {
 pub enum KeyChange {
     /// Gives this online node a new key and certificate.
     Renew(NodeId),
-    /// Revokes all certificates that this node has received.
-    RevokeAll(NodeId),
+    /// Records in the audit log that this node has received a certificate by invitation.
+    Invited(NodeId),
     /// Creates an authority on this member, unless it has that of a replacement in progress.
     ReplaceAuthority,
 }

@@ -95,7 +95,7 @@ impl<'c> Partition<'c> {
             }
             Action::Revoke => {
                 let certificate = config::format_fingerprint(&[7; 32]);
-                self.submit(first, CibChange::Revoke(Revocation { node: names[0].clone(), certificate }));
+                self.submit(first, CibChange::Revoke(Revocation::of_certificate(names[0].clone(), certificate)));
             }
             Action::GrantTicket => {
                 let edit = OverrideEdit::Ticket { ticket: "site".to_owned(), edit: TicketEdit::Grant };

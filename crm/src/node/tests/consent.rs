@@ -48,7 +48,7 @@ fn a_revocation_during_the_check_releases_nothing() {
     cluster.unable.insert(node("beta"), None);
     cluster.request("gamma", apply(&moved("")));
     cluster.settle();
-    let revocation = Revocation { node: node("gamma"), certificate: config::format_fingerprint(&[7; 32]) };
+    let revocation = Revocation::of_certificate(node("gamma"), config::format_fingerprint(&[7; 32]));
     cluster.change("alpha", ControlRequest::Revoke(revocation));
     cluster.step(&node("beta"), Input::Reserved(Ok(())));
     cluster.settle();

@@ -375,8 +375,9 @@ fn nodes_are_added_while_another_is_away() {
 #[test]
 fn a_revoked_certificate_is_known_to_all_and_to_their_disks() {
     let mut cluster = Cluster::started(THREE, "");
-    let revoke =
-        |certificate: String| ControlRequest::Revoke(api::control::Revocation { node: node("gamma"), certificate });
+    let revoke = |certificate: String| {
+        ControlRequest::Revoke(api::control::Revocation::of_certificate(node("gamma"), certificate))
+    };
     let ControlResponse::Refused { message, .. } = cluster.ask("alpha", revoke("gamma".to_owned())) else { panic!() };
     assert!(message.contains("is not a certificate fingerprint"), "{message}");
     let certificate = config::format_fingerprint(&[7; 32]);

@@ -33,7 +33,7 @@ const ME: &str = "beta";
 const INTERVAL: usize = 20;
 
 /// Variants of messages and changes that were added after protocol version 7.
-const LATER: [&str; 1] = ["Secret"];
+const LATER: [&str; 0] = [];
 
 /// Metadata of a fence agent that must unfence nodes.
 const METADATA: &str = "<resource-agent name=\"fence_pdu\"><actions><action name=\"on\" automatic=\"1\"/><action \
@@ -201,7 +201,7 @@ fn record() -> String {
             },
             ControlRequest::Restart { resource: web.clone().into() },
             ControlRequest::Cleanup { resource: Some(web), node: None },
-            ControlRequest::Revoke(Revocation { node: alpha, certificate: format!("sha256:{}", "7f".repeat(32)) }),
+            ControlRequest::Revoke(Revocation::of_certificate(alpha, format!("sha256:{}", "7f".repeat(32)))),
             ControlRequest::Upgrade { dry_run: false },
             ControlRequest::CheckHosts { validate: false, text: file(THREE, &service("new")) },
             ControlRequest::MissedIncidents,
@@ -268,6 +268,8 @@ fn record() -> String {
             },
             wall_ms: 7,
         },
+        CibChange::Secret("password".parse().unwrap(), Some(config::SecretValue::new("example"))),
+        CibChange::Revoke(Revocation { node: gamma.clone(), certificate: None, serials_below: Some(7) }),
         CibChange::Stable { node: node("gamma"), losses: 3 },
         CibChange::Dampen {
             node: node("alpha"),

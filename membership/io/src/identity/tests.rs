@@ -152,7 +152,7 @@ fn only_the_present_key_of_a_member_can_endorse_an_authority() {
     assert!(verifier.check_peer(&borrowed).is_err(), "the member has not signed the endorsement");
     for verifier in [
         verifier.clone().with_revoked([crate::fingerprint(alpha.certificate())].into()),
-        knowing(&verifier, |it| it.revoke(alpha.node(), wall_ms() + 1)),
+        knowing(&verifier, |it| it.revoke(alpha.node(), alpha.certificate_details().serial.next(0))),
         knowing(&verifier, |it| it.record(&later_than(&alpha))),
     ] {
         assert!(verifier.check_peer(&endorsed_by(&alpha)).is_err());

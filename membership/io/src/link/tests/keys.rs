@@ -76,7 +76,7 @@ fn who_is_not_trusted_any_more_loses_its_connection_at_once() {
     let bed = TestCluster::new(&["alpha", "beta"]);
     let (mut alpha, mut beta) = pair(&bed);
     let mut trust = bed.authority.trust_list().clone();
-    trust.revoke(&node("beta"), crate::wall_ms() + 1);
+    trust.revoke(&node("beta"), trust.next_serial(&node("beta"), crate::wall_ms() + 1));
     alpha.links.replace_identity(now(), alpha.links.identity.clone().with_trust_list(trust)).unwrap();
     assert!(!alpha.has_link("beta"));
     run(&mut [&mut alpha, &mut beta], "beta learns why", |nodes| {

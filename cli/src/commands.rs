@@ -20,6 +20,7 @@ mod fencing;
 mod generate;
 mod graph;
 mod health;
+mod help;
 #[cfg(test)]
 mod hints;
 mod incident;
@@ -33,7 +34,6 @@ mod node;
 mod outage;
 mod pcs;
 mod period;
-mod plan;
 mod pointer;
 mod property;
 mod question;
@@ -84,11 +84,11 @@ impl CommandLine {
     /// Parses the command line. Ends the program if its syntax is wrong, and fails if an option would have no effect.
     pub(crate) fn read() -> Result<CommandLine, Failure> {
         let words = pcs::translate_options(std::env::args_os().map(constraint::escape_infinity).collect());
-        let matches = CommandLine::command().try_get_matches_from(words).map_err(|error| {
+        let words = pointer::replace_synonym(words);
+        let matches = help::add_sections(CommandLine::command()).try_get_matches_from(&words).map_err(|error| {
             let is_word = error.get(ContextKind::InvalidArg).is_none_or(|it| !it.to_string().starts_with('-'));
             let is_unknown =
                 is_word && matches!(error.kind(), ErrorKind::InvalidSubcommand | ErrorKind::UnknownArgument);
-            let words: Vec<String> = std::env::args_os().map(|word| word.to_string_lossy().into_owned()).collect();
             pointer::find_pointer(&words).filter(|_| is_unknown).unwrap_or_else(|| error.exit())
         })?;
         let line = CommandLine::from_arg_matches(&matches).unwrap_or_else(|error| error.exit());
@@ -101,66 +101,62 @@ impl CommandLine {
 enum Command {
     /// Show nodes, resources and problems
     Status(status::Args),
-    /// Show the cluster live on the whole terminal, with the actions for each problem, node and resource
+    /// Watch and operate the cluster on the whole terminal
     Monitor(monitor::Args),
-    /// Serve web pages that show clusters live, for the user who starts this command
+    /// Watch and operate the cluster in a web browser
     ///
     /// The pages offer the same commands as `paceline monitor`, with the rights of this user.
     Console(console::Args),
-    /// Print the state of the cluster in one line for monitoring systems: exit status 0 ok, 1 warning, 2 critical, 3
-    /// unknown
+    /// Print one line and an exit status for monitoring systems
+    ///
+    /// Exit status: 0 ok, 1 warning, 2 critical, 3 unknown.
     Health {
         /// Print JSON
         #[arg(long)]
         json: bool,
     },
-    /// Check this host before it joins a cluster, and later the whole cluster
+    /// Examine this host (clock, disk, network) and its cluster
     ///
-    /// Prints a line for each check. Exit status 0: all checks passed.
+    /// Prints a line for each check. Exit status 0: there is no problem.
     Doctor(doctor::Args),
     /// Print metrics for Prometheus, or serve them over HTTP
     Metrics(metrics::Args),
-    /// Check a cluster file for errors (offline)
+    /// Find errors in a cluster file, without a cluster
     ///
     /// If agents are installed on this host, they also check their parameters.
     Validate(validate::Args),
-    /// Check the running cluster or a cluster file: where resources run, which cannot run, and the effect of losing
-    /// each node
+    /// Check that all services survive the loss of any node
     ///
     /// Without FILE, offline nodes stay offline, and failures, moves and bans count. With FILE, all nodes are online,
     /// and no daemon is needed. Exit status 1: a resource cannot run, or a loss would stop it.
     Check(check::Args),
-    /// Show what a cluster file would change, and which actions that would cause
-    ///
-    /// Nothing is changed.
-    Plan(plan::Args),
-    /// Apply a cluster file
+    /// Apply a cluster file; to see the plan first, add --dry-run
     ///
     /// Returns when a quorum of nodes has stored the file. Changes of nodes, addresses and ring timeouts apply to all
     /// members or to none.
     Apply(apply::Args),
-    /// Simulate the actions of a cluster, also after failures or other changes
+    /// Show how the cluster would react to a certain failure
     Simulate(simulate::Args),
-    /// Explain where a resource runs and why, with the reasons for and against each node
+    /// Explain why a resource runs on a node, or does not run
     Explain(explain::Args),
-    /// Draw resources: where they run, in which order they start, and which run together
+    /// Draw the resources, their nodes and their dependencies
     Graph(graph::Args),
-    /// Manage nodes: standby, maintenance mode, attributes, names and removal
+    /// Put a node in standby or maintenance mode, or remove it
     #[command(subcommand)]
     Node(node::NodeCommand),
     /// List, describe or test the agents on this host
     #[command(subcommand)]
     Agent(agent::AgentCommand),
-    /// Manage resources: create, change, move, restart, enable or disable them
+    /// Start, stop, restart, move, clean up or create resources
     #[command(subcommand)]
     Resource(resource::ResourceCommand),
-    /// Manage constraints: where resources run, which run together, and in which order they start
+    /// Set where resources run, with which others, and in which order
     #[command(subcommand)]
     Constraint(constraint::ConstraintCommand),
-    /// Manage cluster options
+    /// Set options of the whole cluster
     #[command(subcommand)]
     Property(property::PropertyCommand),
-    /// Manage alerts
+    /// Run a program when something fails or moves
     #[command(subcommand)]
     Alert(alert::AlertCommand),
     /// Show scheduled jobs and their last runs, or run one now
@@ -169,35 +165,35 @@ enum Command {
     /// Store passwords and keys in the cluster, encrypted
     #[command(subcommand)]
     Secret(secret::SecretCommand),
-    /// Manage tags, which are names for lists of resources
+    /// Give a name to a list of resources
     #[command(subcommand)]
     Tag(tag::TagCommand),
-    /// Manage tickets, which decide at which site resources run
+    /// Choose the site at which resources run
     #[command(subcommand)]
     Ticket(ticket::TicketCommand),
-    /// Manage fence devices, fence nodes, or confirm that a node is off
+    /// Set up and test fence devices, or confirm that a node is off
     #[command(subcommand, visible_alias = "stonith")]
     Fencing(fencing::FencingCommand),
     /// Show votes and quorum, or force quorum after a disaster
     #[command(subcommand)]
     Quorum(quorum::QuorumCommand),
-    /// Show the view and the token, or record and replay the ring
+    /// Show the timing of the membership protocol, and its last views
     #[command(subcommand)]
     Ring(ring::RingCommand),
     /// Show the network links to other nodes
     #[command(subcommand)]
     Link(link::LinkCommand),
-    /// Show the output of a resource or job, from the nodes where it runs or has failed
+    /// Show the output of a service or job, from any node
     ///
     /// With --since or --until, or if the resource runs nowhere, all nodes are read. Secrets are masked.
     Logs(logs::Args),
-    /// Show the changes that operators have requested: time, user, host, command and result
+    /// Show the commands of operators, with time, user and result
     Audit(records::Args),
-    /// List the last decisions of the cluster, for `explain --decision` and `simulate --decision`
+    /// List the last decisions, for `explain --decision`
     Decisions(records::Args),
-    /// Show events
+    /// Show all events: starts, stops, failures, fencing
     Events(events::Args),
-    /// Show failures: what happened on all nodes, and how long each service was down
+    /// Show past failures, and how long each service was down
     ///
     /// Incidents are numbered from 1, and have the same number on all nodes.
     Incident(incident::Args),
@@ -206,20 +202,21 @@ enum Command {
     /// The file contains names and addresses of hosts, the logs of all daemons and of failed resources, the requests of
     /// operators, and the last decisions. Without --since, it covers 24 hours.
     Report(report::Args),
-    /// Show, compare or restore cluster files, or convert a CIB from Pacemaker
+    /// Show or edit the cluster file, undo a change, import a CIB
     #[command(subcommand)]
     Config(config::ConfigCommand),
-    /// Wait until the cluster is idle, or until a node or resource has some state
+    /// Wait until the cluster is idle, or something has a state
     ///
     /// A failure that the cluster has not detected yet does not count.
     Wait(wait::Args),
     /// Connect standard input and output to the daemon's HTTP interface; `--cluster` uses this command over ssh
+    #[command(hide = true)]
     Api,
-    /// Create a cluster, add, start and stop nodes, and manage keys and backups
+    /// Create a cluster, add nodes, reboot, upgrade, back up, renew keys
     #[command(subcommand)]
     Cluster(cluster::ClusterCommand),
     /// Generate shell completions or manual pages
-    #[command(subcommand)]
+    #[command(subcommand, hide = true)]
     Generate(generate::GenerateCommand),
     /// Run a test cluster on this computer
     #[command(subcommand)]
@@ -282,7 +279,6 @@ pub(crate) fn run(line: CommandLine, output: &Output) -> Result<u8, Failure> {
         Command::Metrics(args) => metrics::run(&args, &context),
         Command::Validate(args) => validate::run(&args, &context),
         Command::Check(args) => return check::run(&args, &context),
-        Command::Plan(args) => plan::run(&args, &context),
         Command::Apply(args) => apply::run(&args, &context),
         Command::Simulate(args) => simulate::run(&args, &context),
         Command::Explain(args) => explain::run(&args, &context),

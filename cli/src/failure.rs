@@ -140,7 +140,7 @@ impl Failure {
 fn default_hint(kind: Refusal) -> Option<String> {
     let text = match kind {
         Refusal::NotQuorate => "to see the missing nodes: paceline quorum status; or connect to another partition",
-        Refusal::Conflict => "to compare with the new state: paceline plan FILE; then apply the file again",
+        Refusal::Conflict => "to compare with the new state: paceline apply FILE --dry-run; then apply the file again",
         Refusal::NotFound => "to list nodes and resources: paceline status",
         Refusal::Unknown => "the change may still take effect: check with `paceline status` before you try again",
         Refusal::Unavailable => "try again in a moment, or connect to another node",
@@ -178,7 +178,7 @@ mod tests {
         assert_eq!(Failure::unexpected(&refused(Refusal::NotQuorate)).exit, Exit::NotQuorate);
         let conflict = Failure::unexpected(&refused(Refusal::Conflict));
         assert_eq!(conflict.exit, Exit::Refused);
-        assert!(conflict.hint.unwrap().contains("paceline plan"));
+        assert!(conflict.hint.unwrap().contains("--dry-run"));
         let odd = Failure::unexpected(&ControlResponse::done(api::Revision(1), true));
         assert_eq!(odd.exit, Exit::Bug);
     }

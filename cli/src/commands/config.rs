@@ -111,7 +111,7 @@ fn write_draft(path: &Path, how: RunOptions, context: &Context<'_>) -> Result<()
     }
     write_atomically(path, |new| create_file(new, &text))?;
     context.output.line(&format!(
-        "wrote {0} from configuration {revision}; edit it, by hand or with --file {0}; then: paceline plan {0}, \
+        "wrote {0} from configuration {revision}; edit it, by hand or with --file {0}; then: paceline apply {0} --dry-run, \
          paceline apply {0}",
         path.display()
     ));

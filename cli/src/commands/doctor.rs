@@ -9,6 +9,7 @@ use crate::output::Style;
 use crate::render::text::wrap;
 use api::control::{ControlRequest, ControlResponse, RingReport};
 use api::format_count;
+use api::health::{Health, sorted_problems};
 use api::risk::RiskKind;
 use config::{Address, AgentRef, Config, Service};
 use nix::ifaddrs::getifaddrs;
@@ -121,17 +122,17 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         let paint = context.output.paint;
         for check in &checks {
             match &check.problem {
-                None => context.output.line(&format!("{} {}", paint.text(Style::Good, "ok  "), check.check)),
+                None => context.output.line(&format!("{} {}", paint.text(Style::Good, "ok"), check.check)),
                 Some(problem) => {
-                    let text = wrap("FAIL ", problem);
-                    context.output.print(&text.replacen("FAIL", &paint.text(Style::Bad, "FAIL"), 1));
+                    let text = wrap("!  ", problem);
+                    context.output.print(&text.replacen('!', &paint.text(Style::Warn, "!"), 1));
                 }
             }
         }
     }
     match checks.iter().filter(|check| check.problem.is_some()).count() {
         0 => Ok(()),
-        failed => Err(Failure::refused(format!("{} of {} failed", failed, format_count(checks.len(), "check")))),
+        count => Err(Failure::refused(format!("found {}", format_count(count, "problem")))),
     }
 }
 
@@ -155,6 +156,11 @@ fn check_cluster(context: &Context<'_>) -> Result<Vec<Check>, Failure> {
     if let ControlResponse::Ring(ring) = client.request(&ControlRequest::Ring, REPLY_TIMEOUT)? {
         checks.push(check_packet_sizes(&ring));
     }
+    let problems = sorted_problems(&summary);
+    let is_risk = |text: &str| summary.risks.iter().any(|it| it.text == text);
+    let worst = problems.iter().find(|it| it.health != Health::Ok && !is_risk(&it.text));
+    let problem = worst.map(|it| format!("{}; see: paceline status", it.text));
+    checks.push(Check::new("health", "no node or resource has a problem", problem));
     checks.extend(RiskKind::ALL.map(|kind| {
         let risks = summary.risks.iter().filter(|risk| risk.kind == kind);
         let texts: Vec<&str> = risks.map(|risk| risk.text.as_str()).collect();

@@ -69,11 +69,11 @@ fn the_interface_is_as_described() {
 
 #[test]
 fn the_commands_in_cli_md_are_those_of_help() {
-    let mut rows = String::from("\n| command | purpose |\n|---|---|\n");
-    let mut command = CommandLine::command();
+    let (mut rows, mut command) = (String::new(), CommandLine::command());
     command.build();
-    for inner in command.get_subcommands().filter(|inner| !inner.is_hide_set() && inner.get_name() != "help") {
-        command_rows(inner, "paceline", &mut rows);
+    for (title, names) in super::help::SECTIONS {
+        write!(rows, "\n### {title}\n\n| command | purpose |\n|---|---|\n").unwrap();
+        names.split(' ').for_each(|name| command_rows(command.find_subcommand(name).unwrap(), "paceline", &mut rows));
     }
     check_generated("cli.md", (BEGIN, END), &rows);
 }

@@ -28,6 +28,7 @@ pub(crate) enum RingCommand {
     ///
     /// Prints the path of the file. The daemon also saves a recording when a node is lost, at most every ten seconds,
     /// and keeps the last eight.
+    #[command(hide = true)]
     Record {
         /// Print JSON
         #[arg(long)]
@@ -36,6 +37,7 @@ pub(crate) enum RingCommand {
     /// Replay a recording of the ring step by step (offline)
     ///
     /// Requires the same release of paceline as the recording.
+    #[command(hide = true)]
     Replay {
         /// Recording; the daemon stores them in `ring-records` in its state directory
         file: PathBuf,

@@ -67,7 +67,6 @@ const SCOPES: [(Scope, &[&str]); 4] = [
             "metrics",
             "monitor",
             "node",
-            "plan",
             "property",
             "quorum",
             "resource",
@@ -92,7 +91,7 @@ fn other_sources(words: &[&str]) -> &'static [&'static str] {
     match words {
         ["simulate" | "explain" | "graph"] => &["cib", "state", "config"],
         ["console"] => &["clusters"],
-        ["apply" | "plan" | "cluster" | "config", ..] => &[],
+        ["apply" | "cluster" | "config", ..] => &[],
         _ => &["file"],
     }
 }
@@ -142,7 +141,7 @@ mod tests {
         (&["yes", "dry-run", "wait", "json"], "apply, config restore, config edit, node attribute, defaults"),
         (
             READS,
-            "status, show, list, config, health, doctor, metrics, validate, check, plan, simulate, explain, graph, \
+            "status, show, list, config, health, doctor, metrics, validate, check, simulate, explain, graph, \
              describe, failures, relations, history, events, incident, log, diff, ring record, ring replay, logs, \
              audit, decisions",
         ),

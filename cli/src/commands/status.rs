@@ -115,6 +115,11 @@ impl Args {
         for name in &self.names {
             is_up &= match summary.nodes.iter().find(|node| node.name.as_str() == name) {
                 Some(node) => node.state.is_member(),
+                // `pcs status` takes the name of a section.
+                None if matches!(name.as_str(), "nodes" | "resources") && find_parts(summary, name).is_err() => {
+                    let failure = Failure::usage(format!("there is no node or resource {name}"));
+                    return Err(failure.hint(format!("to show only this section, write: --section {name}")));
+                }
                 None => find_parts(summary, name)?.iter().all(|part| part.state.is_up()),
             };
         }

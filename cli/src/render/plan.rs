@@ -1,4 +1,4 @@
-//! `paceline plan`: the differences, the resulting actions, and the resources that could not run.
+//! Plan for a cluster file: the differences, the resulting actions, and the resources that could not run.
 
 use crate::output::{Paint, Style};
 use crate::render::text::wrap;

@@ -112,6 +112,7 @@ pub(crate) enum ResourceEditCommand {
     #[command(subcommand)]
     Group(GroupCommand),
     /// Dissolve a group, or remove resources from it
+    #[command(hide = true)]
     Ungroup {
         /// Group, and the resources; all members if omitted
         #[arg(required = true, value_names = ["GROUP", "RESOURCE"], num_args = 1..)]

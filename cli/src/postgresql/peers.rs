@@ -198,3 +198,22 @@ impl Peers {
         Ok(possible.map(|it| it.name.clone()).filter(may_run).collect())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{Record, Report};
+    use serde_json::{from_str, to_string};
+
+    /// An agent ignores an attribute that it cannot read, so later releases must keep these forms.
+    #[test]
+    fn the_attributes_of_the_first_release_stay_the_same() {
+        let end = r#"{"timeline":2,"lsn":9}"#;
+        let record = format!(r#"{{"system":7,"primary":"alpha","timeline":2,"reached":{end},"standbys":["beta"]}}"#);
+        assert_eq!(to_string(&from_str::<Record>(&record).unwrap()).unwrap(), record);
+        for data in [r#""empty""#.to_owned(), format!(r#"{{"log":{{"system":7,"end":{end}}}}}"#)] {
+            let start = r#""state":"primary","lag_bytes":1,"problem":"x","host":"a","port":5432"#;
+            let report = format!(r#"{{{start},"data":{data},"promotion":3,"seen":[3]}}"#);
+            assert_eq!(to_string(&from_str::<Report>(&report).unwrap()).unwrap(), report);
+        }
+    }
+}

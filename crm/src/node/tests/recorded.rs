@@ -346,7 +346,8 @@ fn record() -> String {
 #[expect(clippy::disallowed_methods, reason = "the record is a file, and the test needs one Instant to begin with")]
 fn the_messages_of_the_first_release_lead_to_the_same_cib() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/src/node/tests/recorded/7.txt");
-    if std::env::var("UPDATE").is_ok() {
+    // `UPDATE=1` for other expected files must not replace the bytes of a release.
+    if std::env::var("UPDATE").is_ok_and(|it| it == "release") {
         std::fs::write(path, replay(&record(), Instant::now()).0).unwrap();
     }
     let record = std::fs::read_to_string(path).unwrap();
@@ -358,4 +359,28 @@ fn the_messages_of_the_first_release_lead_to_the_same_cib() {
     let missing: Vec<String> =
         variants::<Message>().into_iter().chain(variants::<CibChange>()).filter(missing).collect();
     assert!(missing.is_empty(), "not in the record: {missing:?}");
+}
+
+/// Messages of remote nodes, and files that the next daemon or a restore reads. Each line has a type and its JSON.
+#[test]
+fn the_json_of_the_first_release_stays_the_same() {
+    use crate::remote::{FromRemote, RemoteReport, ServiceDefinitions, ToRemote};
+    fn rewrite<T: DeserializeOwned + serde::Serialize>(json: &str) -> String {
+        serde_json::from_str::<T>(json).and_then(|it| serde_json::to_string(&it)).unwrap_or_else(|it| it.to_string())
+    }
+    let record = include_str!("recorded/7-json.txt");
+    for (name, json) in record.lines().map(|line| line.split_once(' ').unwrap()) {
+        let rewrite = match name {
+            "Durable" => rewrite::<cib::Durable>,
+            "FoundingMark" => rewrite::<api::FoundingMark>,
+            "FromRemote" => rewrite::<FromRemote>,
+            "LastKnown" => rewrite::<cib::LastKnown>,
+            "ServiceDefinitions" => rewrite::<ServiceDefinitions>,
+            _ => rewrite::<ToRemote>,
+        };
+        assert_eq!(rewrite(json), json);
+    }
+    for name in [variants::<ToRemote>(), variants::<FromRemote>(), variants::<RemoteReport>()].concat() {
+        assert!(record.contains(&format!("\"{name}\"")) || LATER.contains(&name.as_str()), "not in the record: {name}");
+    }
 }

@@ -115,6 +115,8 @@ mod tests {
             notes.write(&web, &note).unwrap();
             assert_eq!(notes.read(&web), Ok(Some(note)));
         }
+        // Bytes of release 0.1.0: a later daemon finds the running service by them.
+        assert_eq!(fs::read_to_string(directory.join("web")).unwrap(), "main 7 99\ngroup ab /sys/fs/cgroup/a b/c\n");
         notes.delete(&web);
         assert_eq!(notes.read(&web), Ok(None));
         fs::remove_dir_all(directory).unwrap();

@@ -55,6 +55,8 @@ struct RemoteLink {
     silent_until: Option<Instant>,
     /// View in which this connection was last reported.
     reported: Option<u64>,
+    /// `true` if the CIB has had another incarnation since that report, and so may have forgotten it.
+    was_outdated: bool,
     /// Last notice, without orders, reports, and the lists that are the same for all nodes.
     notice: Option<ViewNotice>,
     /// Number of the last report that was confirmed.
@@ -170,6 +172,7 @@ impl RemoteNodes {
                     is_over: false,
                     silent_until: None,
                     reported: None,
+                    was_outdated: false,
                     notice: None,
                     recorded: 0,
                     file: None,
@@ -391,6 +394,10 @@ impl RemoteNodes {
             link.silent_until = link.silent_until.filter(|until| *until > now.at);
             // Another member may have a newer connection already: then this one is about to end.
             let is_outdated = link.reported.is_some() && present.is_some_and(|present| present != incarnation);
+            link.was_outdated |= is_outdated;
+            if present == Some(incarnation) && std::mem::take(&mut link.was_outdated) && !is_known {
+                link.reported = None;
+            }
             let has_left = status.is_some_and(|status| status.left == Some(incarnation));
             let is_leaving = is_known && status.is_some_and(|status| status.leaving);
             let is_emptied = is_leaving && cib.cluster().runs_nothing_except(node, &unmanaged_at(cib, now.wall_ms));

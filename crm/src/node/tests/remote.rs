@@ -490,6 +490,18 @@ fn a_member_with_a_backlog_waits_for_the_return_of_a_remote_node() {
 }
 
 #[test]
+fn connections_count_again_after_a_late_report_of_an_earlier_daemon() {
+    let mut cluster = with_far();
+    let present = cluster.remote.hosts["far"].session.clone();
+    for session in [RemoteSession { incarnation: Incarnation(0), ..present.clone() }, present] {
+        cluster.step(&node("beta"), Input::Remote { node: node("far"), event: RemoteEvent::Connected(session) });
+        while cluster.deliver() {}
+    }
+    cluster.pass(Duration::from_secs(1));
+    assert_eq!(cluster.nodes["alpha"].cib().status.nodes["far"].connected_to.len(), 3);
+}
+
+#[test]
 fn the_last_of_many_remote_nodes_gets_more_time_at_a_cold_start() {
     let others: Vec<String> = (0..40).map(|at| format!("r{at}")).collect();
     let table = |(at, name)| format!("[nodes.{name}]\naddresses = ['10.0.1.{at}']\nrole = 'remote'\n");

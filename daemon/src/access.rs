@@ -64,7 +64,8 @@ impl Caller {
         self.role(access) == Some(AccessRole::Admin)
     }
 
-    fn role(&self, access: &Access) -> Option<AccessRole> {
+    /// Returns the role of the user, if any.
+    pub fn role(&self, access: &Access) -> Option<AccessRole> {
         let least = (self.user == METRICS_USER).then_some(AccessRole::Viewer);
         if self.is_owner { Some(AccessRole::Admin) } else { access.role(&self.user, &self.groups).max(least) }
     }

@@ -7,7 +7,7 @@ use crate::audit::AuditStore;
 use crate::places::Places;
 use anyhow::{Context, Result, bail};
 use api::audit::{AuditRecord, CLAIM_HEADER, ClientClaim};
-use api::control::{ControlRequest, ControlResponse, MAX_REQUEST, Refusal};
+use api::control::{ControlRequest, ControlResponse, MAX_REQUEST, ROLE_HEADER, Refusal};
 use bytes::Bytes;
 use config::Access;
 use crm::shell::ClientId;
@@ -15,7 +15,7 @@ use futures_util::stream::unfold;
 use http_body_util::combinators::UnsyncBoxBody;
 use http_body_util::{BodyExt, Full, Limited, StreamBody};
 use hyper::body::{Frame, Incoming};
-use hyper::header::CONTENT_TYPE;
+use hyper::header::{CONTENT_TYPE, HeaderValue};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Method, Request, Response};
@@ -208,7 +208,7 @@ impl Session {
         let mut stream = TimeoutStream::new(stream);
         // Disconnect a client that does not read its replies in time.
         stream.set_write_timeout(Some(WRITE_TIMEOUT));
-        let reply = service_fn(|request| Arc::clone(&self).reply(request));
+        let reply = service_fn(|request| Arc::clone(&self).reply_with_role(request));
         let mut connection = pin!(http1::Builder::new().serve_connection(TokioIo::new(Box::pin(stream)), reply));
         tokio::select! {
             // An error means that the client disconnected, or does not use HTTP.
@@ -218,6 +218,15 @@ impl Session {
                 let _ = connection.await;
             }
         }
+    }
+
+    async fn reply_with_role(self: Arc<Session>, request: Request<Incoming>) -> io::Result<Response<ReplyBody>> {
+        let role = self.caller.role(&self.access.borrow());
+        let mut response = self.reply(request).await?;
+        if let Some(role) = role {
+            response.headers_mut().insert(ROLE_HEADER, HeaderValue::from_static(role.as_str()));
+        }
+        Ok(response)
     }
 
     async fn reply(self: Arc<Session>, request: Request<Incoming>) -> io::Result<Response<ReplyBody>> {

@@ -139,7 +139,7 @@ fn is_quorum_lost(problem: &Problem) -> bool {
 
 /// Returns the text of a problem, with what a user would otherwise have to look up.
 fn describe_problem(problem: &Problem, summary: &Summary, known: &Overview, clock: &Clock) -> String {
-    let Problem { about, text, health } = problem;
+    let Problem { about, text, health, .. } = problem;
     if is_quorum_lost(problem) {
         return format!(
             "{text}. Nodes that {} cannot reach may still run the services: look there first",

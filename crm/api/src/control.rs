@@ -33,6 +33,9 @@ use std::sync::Arc;
 /// Version of this interface in its description.
 pub const INTERFACE_VERSION: u32 = 1;
 
+/// HTTP header of responses with the role of the client's user, such as `operator`.
+pub const ROLE_HEADER: &str = "paceline-role";
+
 /// Exit status of a daemon that must be started again, because `paceline cluster restart` was used.
 pub const RESTART_STATUS: u8 = 75;
 

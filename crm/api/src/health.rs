@@ -36,6 +36,27 @@ pub struct Problem {
     pub about: String,
     /// Description of the problem.
     pub text: String,
+    /// Part of the summary that has the details.
+    pub source: ProblemSource,
+}
+
+/// Part of a [`Summary`] that a [`Problem`] comes from. The number is the index in its list.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ProblemSource {
+    /// Lack of quorum.
+    Quorum,
+    /// Entry of `fencing`.
+    Fencing(usize),
+    /// Entry of `nodes`.
+    Node(usize),
+    /// Entry of `resources`.
+    Resource(usize),
+    /// Entry of `failures`.
+    Failure(usize),
+    /// Entry of `risks`.
+    Risk(usize),
+    /// Reboots, or other planned work.
+    PlannedWork,
 }
 
 /// Returns all problems, the most severe first.
@@ -89,55 +110,66 @@ pub fn describe_shortage(resource: &ResourceSummary) -> Option<String> {
 
 fn find_problems(summary: &Summary) -> Vec<Problem> {
     let mut findings = Vec::new();
-    let mut add =
-        |health, about: &dyn ToString, text| findings.push(Problem { health, about: about.to_string(), text });
+    let mut add = |source, health, about: &dyn ToString, text| {
+        findings.push(Problem { health, about: about.to_string(), text, source });
+    };
     let quorum = quorum_warning(&summary.quorum);
-    quorum.iter().for_each(|text| add(Health::Critical, &"", text.clone()));
-    for fencing in &summary.fencing {
-        let node = &fencing.node;
+    quorum.iter().for_each(|text| add(ProblemSource::Quorum, Health::Critical, &"", text.clone()));
+    for (index, fencing) in summary.fencing.iter().enumerate() {
+        let (node, source) = (&fencing.node, ProblemSource::Fencing(index));
         if fencing.failed_attempts == 0 {
-            add(Health::Warning, node, format!("{node} is being fenced: {}", fencing.reason));
+            add(source, Health::Warning, node, format!("{node} is being fenced: {}", fencing.reason));
         } else {
             let why = fencing.last_failure.as_deref().unwrap_or("no reason given");
             let remedy = format!("If you know that it is off: paceline fencing confirm {node}");
-            add(Health::Critical, node, format!("{node} cannot be fenced: {why}. {remedy}"));
+            add(source, Health::Critical, node, format!("{node} cannot be fenced: {why}. {remedy}"));
         }
     }
-    for node in summary.nodes.iter().filter(|node| !is_present(node.state)) {
-        add(Health::Warning, &node.name, format!("node {} is {}", node.name, node.state));
+    for (index, node) in summary.nodes.iter().enumerate().filter(|(_, node)| !is_present(node.state)) {
+        add(ProblemSource::Node(index), Health::Warning, &node.name, format!("node {} is {}", node.name, node.state));
     }
     let reboots =
         |node| summary.reboots.empties(node) || summary.reboots.begun_turn().is_some_and(|it| it.node == *node);
     for node in summary.nodes.iter().filter(|it| is_present(it.state) && reboots(&it.name)) {
-        add(Health::Warning, &node.name, format!("the reboot of node {} is not complete", node.name));
+        let text = format!("the reboot of node {} is not complete", node.name);
+        add(ProblemSource::PlannedWork, Health::Warning, &node.name, text);
     }
-    for resource in &summary.resources {
-        let (name, state) = (&resource.name, resource.state);
-        let why = resource.note.as_ref().map(|note| format!(" ({note})")).unwrap_or_default();
-        if is_down(resource) {
-            let has_failed = matches!(state, ResourceCondition::Failed | ResourceCondition::Blocked);
-            add(Health::Critical, name, format!("{name} is {}{why}", if has_failed { state.as_str() } else { "down" }));
-        } else if let Some(shortage) = describe_shortage(resource) {
-            let text = if resource.running().instances == 0 { format!("is {state}") } else { shortage };
-            add(Health::Warning, name, format!("{name} {text}{why}"));
-        } else if state == ResourceCondition::Degraded {
-            add(Health::Warning, name, format!("{name} is degraded{why}"));
-        } else if !resource.managed
-            && let Some(it) = resource.instances.iter().find(|it| it.outdated)
-        {
-            add(Health::Warning, name, format!("{name} still has its old definition on {}", it.node));
-        } else if let Some(it) = resource.instances.iter().find(|it| it.unmonitored) {
-            add(Health::Warning, name, format!("{name} is unmanaged on {}, and not monitored", it.node));
+    for (index, resource) in summary.resources.iter().enumerate() {
+        if let Some((health, text)) = find_resource_problem(resource) {
+            add(ProblemSource::Resource(index), health, &resource.name, text);
         }
     }
     let down = |name| summary.resources.iter().any(|resource| resource.name == name && !resource.state.is_up());
-    for failure in summary.failures.iter().filter(|it| !it.is_over && !down(it.resource.clone())) {
-        add(Health::Warning, &failure.resource, failure.to_string());
+    for (index, it) in summary.failures.iter().enumerate().filter(|(_, it)| !it.is_over && !down(it.resource.clone())) {
+        add(ProblemSource::Failure(index), Health::Warning, &it.resource, it.to_string());
     }
-    for risk in summary.risks.iter().filter(|risk| quorum.as_ref() != Some(&risk.text)) {
+    for (index, risk) in summary.risks.iter().enumerate().filter(|(_, risk)| quorum.as_ref() != Some(&risk.text)) {
         let health = if risk.kind == RiskKind::RunsTwice { Health::Critical } else { Health::Warning };
-        add(health, &risk.subject, risk.text.clone());
+        add(ProblemSource::Risk(index), health, &risk.subject, risk.text.clone());
     }
-    summary.procedures.iter().for_each(|text| add(Health::Ok, &"", text.clone()));
+    summary.procedures.iter().for_each(|text| add(ProblemSource::PlannedWork, Health::Ok, &"", text.clone()));
     findings
+}
+
+fn find_resource_problem(resource: &ResourceSummary) -> Option<(Health, String)> {
+    let (name, state) = (&resource.name, resource.state);
+    let why = resource.note.as_ref().map(|note| format!(" ({note})")).unwrap_or_default();
+    if is_down(resource) {
+        let has_failed = matches!(state, ResourceCondition::Failed | ResourceCondition::Blocked);
+        return Some((Health::Critical, format!("{name} is {}{why}", if has_failed { state.as_str() } else { "down" })));
+    }
+    let text = if let Some(shortage) = describe_shortage(resource) {
+        let text = if resource.running().instances == 0 { format!("is {state}") } else { shortage };
+        format!("{name} {text}{why}")
+    } else if state == ResourceCondition::Degraded {
+        format!("{name} is degraded{why}")
+    } else if !resource.managed
+        && let Some(it) = resource.instances.iter().find(|it| it.outdated)
+    {
+        format!("{name} still has its old definition on {}", it.node)
+    } else {
+        let it = resource.instances.iter().find(|it| it.unmonitored)?;
+        format!("{name} is unmanaged on {}, and not monitored", it.node)
+    };
+    Some((Health::Warning, text))
 }

@@ -5,7 +5,7 @@ use crate::invocation::InvocationId;
 use crate::operation::{Operation, OrderId};
 use crate::outcome::Outcome;
 use crate::reason::single_line;
-use config::{AgentRef, OperationName};
+use config::OperationName;
 use std::collections::{BTreeMap, VecDeque};
 use std::time::{Duration, Instant};
 
@@ -81,12 +81,7 @@ impl RecurringMonitor {
             Outcome::Promoted => Outcome::DegradedPromoted,
             _ => return None,
         };
-        // For a command line, each failed check means "not running".
-        let may_pass = matches!(
-            (outcome, &self.operation.agent),
-            (Outcome::Error | Outcome::TimedOut, _) | (Outcome::NotRunning, AgentRef::Command(_))
-        );
-        if !may_pass {
+        if !matches!(outcome, Outcome::Error | Outcome::TimedOut) {
             self.failures = (outcome.meets(expect) && !self.changed).then_some(0);
             return None;
         }

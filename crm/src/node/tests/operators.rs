@@ -279,6 +279,39 @@ fn tolerated_failures_are_shown_and_the_next_one_restarts() {
 }
 
 #[test]
+fn a_check_that_may_fail_while_its_service_runs_never_replaces_a_stop() {
+    let cleanup = || ControlRequest::Cleanup { resource: None, node: None };
+    let mode = |mode| node_mode("alpha", mode);
+    let maintenance = || mode(Some(NodeMode::Maintenance));
+    for requests in
+        [vec![maintenance(), mode(None)], vec![maintenance(), cleanup(), cleanup(), mode(None)], vec![cleanup()]]
+    {
+        let web = service("web") + "tolerated-failures = 30\nprefer = { beta = 50 }\nstickiness = 100\n";
+        let mut cluster = Cluster::idle(THREE, &web);
+        for to in [Some(node("alpha")), None] {
+            cluster.change(
+                "beta",
+                ControlRequest::Override { edit: OverrideEdit::Move { resource: resource("web"), to } },
+            );
+            cluster.run();
+        }
+        cluster.failing.insert("check web on alpha".to_owned());
+        for request in requests {
+            cluster.pass(Duration::from_secs(20));
+            cluster.change("beta", request);
+            cluster.run();
+        }
+        cluster.failing.clear();
+        cluster.rest("beta");
+        assert!(
+            cluster.running.len() == 1 && cluster.ordered("beta", "stop web on alpha") > 0,
+            "{}",
+            cluster.last_events(40)
+        );
+    }
+}
+
+#[test]
 fn a_failure_that_is_ignored_leaves_the_service_where_it_is() {
     let ignore = "operations = [{ name = \"monitor\", interval = \"5s\", on-fail = \"ignore\" }]\n";
     let web = service("web").replace("monitor = \"10s\"\n", ignore);

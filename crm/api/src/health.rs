@@ -156,7 +156,10 @@ fn find_resource_problem(resource: &ResourceSummary) -> Option<(Health, String)>
     let why = resource.note.as_ref().map(|note| format!(" ({note})")).unwrap_or_default();
     if is_down(resource) {
         let has_failed = matches!(state, ResourceCondition::Failed | ResourceCondition::Blocked);
-        return Some((Health::Critical, format!("{name} is {}{why}", if has_failed { state.as_str() } else { "down" })));
+        return Some((
+            Health::Critical,
+            format!("{name} is {}{why}", if has_failed { state.as_str() } else { "down" }),
+        ));
     }
     let text = if let Some(shortage) = describe_shortage(resource) {
         let text = if resource.running().instances == 0 { format!("is {state}") } else { shortage };

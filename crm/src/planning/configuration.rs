@@ -27,7 +27,7 @@ pub(super) fn active_configuration(situation: &Situation<'_>, settings: &Setting
     if situation.quorum.quorate {
         avoid_restarting_instances(&mut configuration, situation.cib);
         keep_places_of_turns(&mut configuration, situation.cib);
-        make_planned_move(&mut configuration, situation.cib);
+        make_planned_move(&mut configuration, situation.cib, settings.facts());
     }
     keep_for_jobs(&mut configuration, situation.cib);
     if situation.waiting_for_nodes {
@@ -112,7 +112,7 @@ fn keep_for_jobs(configuration: &mut Arc<Configuration>, cib: &Cib) {
 
 /// Applies the present move of a rebalance, unless it could hinder a recovery. An instance gets bans, because a score
 /// would attract the other instances, and the promoted role.
-fn make_planned_move(configuration: &mut Arc<Configuration>, cib: &Cib) {
+fn make_planned_move(configuration: &mut Arc<Configuration>, cib: &Cib, facts: &scheduler::facts::Facts<'_>) {
     let Some(config::PlannedMove { resource, from, to }) = cib.durable.overrides.rebalance.first() else { return };
     let Some(top) = cib.definitions.written.chain(resource.base_name()).and_then(|it| it.first().copied()) else {
         return;
@@ -125,7 +125,10 @@ fn make_planned_move(configuration: &mut Arc<Configuration>, cib: &Cib) {
     // While an instance is observed, the others must be free to recover.
     let is_active = |it: &ResourceId| cib.history(to, it).is_some_and(|it| it.activity() == Activity::Active);
     let has_arrived = cib.definitions.primitives(resource).iter().all(is_active);
-    if has_failed || has_arrived || !cib.status.fencing.open.is_empty() {
+    // The instance would stop on its source, and could start nowhere.
+    let is_closed = facts.node_named(to.as_str()).is_none_or(|it| facts[it].standby || facts[it].maintenance)
+        || cib.definitions.primitives(resource).iter().any(|it| cib.cluster().is_banned(it, to));
+    if has_failed || has_arrived || is_closed || !cib.status.fencing.open.is_empty() {
         return;
     }
     let locations = &mut Arc::make_mut(configuration).constraints.locations;

@@ -165,6 +165,26 @@ fn a_failed_move_ends_the_rebalance_and_its_service_runs() {
 }
 
 #[test]
+fn an_instance_that_has_returned_from_a_closed_target_keeps_running() {
+    for is_ban in [false, true] {
+        let mut cluster = with_racks(&format!("{CLONE}clone-max = 3"));
+        repair(&mut cluster, &["a3", "c1"]);
+        let shown = preview(&mut cluster);
+        let config::PlannedMove { resource, to, .. } = shown.moves[0].clone();
+        cluster.events.clear();
+        cluster.change("a1", request(&shown));
+        while places(&cluster, "many").len() == 3
+            && (cluster.think() || cluster.deliver() || cluster.write() || cluster.work())
+        {}
+        let ban = ControlRequest::Override { edit: OverrideEdit::Ban { resource, node: to.clone(), banned: true } };
+        cluster.change("a1", if is_ban { ban } else { node_mode(to.as_str(), Some(NodeMode::Standby)) });
+        cluster.rest("a1");
+        let stops = cluster.ordered("a1", "stop") - cluster.ordered("a1", &format!("stop many on {to}"));
+        assert_eq!((stops, places(&cluster, "many").len()), (1, 3), "{}", cluster.last_events(60));
+    }
+}
+
+#[test]
 fn a_rebalance_outlasts_a_new_view_but_no_new_file() {
     for has_new_file in [false, true] {
         let mut cluster = crowded("");

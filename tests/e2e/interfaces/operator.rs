@@ -158,6 +158,17 @@ pub fn tolerated_failures() -> Result<(), String> {
                     &["no failures", "1 pids"],
                 ),
                 ("kill $(cat pids); timeout 20 sh -c 'until wc -l pids | grep 2; do sleep 0.1; done'", 0, &[]),
+                (
+                    "paceline resource cleanup --wait; sleep 2; touch bad; paceline wait web degraded && paceline cluster restart",
+                    2,
+                    &["degraded services"],
+                ),
+                (
+                    "(until paceline resource failures | grep -q failed; do sleep 0.1; done; rm bad) >/dev/null 2>&1 & \
+                     paceline cluster restart --yes",
+                    0,
+                    &["failed or moved meanwhile: web"],
+                ),
             ],
         )
     })

@@ -360,6 +360,16 @@ pub fn keys() -> Result<(), String> {
         daemons.wait_for_view(&["alpha", "beta"])
     };
     expect_refusal(&mut daemons, "first", "authority that was replaced")?;
+    let keys = daemons.json("alpha", &["cluster", "keys", "show", "--json"])?;
+    for (other, words) in
+        [(&keys["authority"], "of the authority"), (&keys["nodes"]["beta"]["certificate"], "belongs to beta")]
+    {
+        let fingerprint = other["fingerprint"].as_str().unwrap_or_default();
+        let result = daemons.ask("alpha", &["cluster", "keys", "revoke", "gamma", "--certificate", fingerprint]);
+        if !result.as_ref().is_err_and(|it| it.contains(words)) {
+            return Err(format!("the revocation of another certificate was not refused: {result:?}"));
+        }
+    }
     daemons.ask("alpha", &["cluster", "keys", "revoke", "gamma"])?;
     expect_refusal(&mut daemons, "second", "was revoked; the node needs new keys")?;
     daemons.restore_keys("gamma", "beta")?;

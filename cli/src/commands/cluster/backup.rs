@@ -159,7 +159,7 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
         .hint("omit --key here, and use it on a member"));
     }
     let secrets = open_secrets(args, mark.secrets.take().filter(|_| !config.is_remote(&node)))?;
-    if machine.has_address() {
+    if machine.has_other_address(&config.nodes[&node].addresses) {
         let addresses = config.nodes[&node].addresses.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
         return Err(Failure::usage(format!("cannot change the address of {node}: the cluster file has {addresses}"))
             .hint("configure one of them on this host, or first change the cluster file in the running cluster"));

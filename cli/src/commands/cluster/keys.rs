@@ -212,6 +212,7 @@ fn revoke_certificate(
     })?;
     let is_current =
         seen.is_some_and(|seen| config::parse_fingerprint(&seen) == config::parse_fingerprint(&certificate));
+    check_owner(&certificate, &node, &report)?;
     if is_current && client.request_node_name()? == node {
         return Err(Failure::refused(format!(
             "nothing was revoked: {node} would lose the cluster before it has finished"
@@ -248,6 +249,23 @@ fn revoke_certificate(
         return context.end_dry_run(&action);
     }
     context.request_change_with(client, &request, &done, how.wait.then_some(ExpectedResult::Well))
+}
+
+/// Refuses a certificate that belongs to the authority, or to another node than `node`.
+fn check_owner(certificate: &str, node: &NodeId, report: &KeysReport) -> Result<(), Failure> {
+    let is_it =
+        |it: &CertificateReport| config::parse_fingerprint(&it.fingerprint) == config::parse_fingerprint(certificate);
+    if is_it(&report.authority) {
+        return Err(Failure::refused("nothing was revoked: this is the certificate of the authority")
+            .hint("to end the trust in it: paceline cluster keys replace-authority"));
+    }
+    match report.nodes.iter().find(|(name, it)| *name != node && it.certificate.as_ref().is_some_and(is_it)) {
+        Some((owner, _)) => {
+            Err(Failure::refused(format!("nothing was revoked: this certificate belongs to {owner}, not to {node}"))
+                .hint("see: paceline cluster keys show"))
+        }
+        None => Ok(()),
+    }
 }
 
 /// Revokes the certificates of a node that was removed. Otherwise its old host could join as a later node of this name.

@@ -55,9 +55,10 @@ impl HostOptions {
         })
     }
 
-    /// Returns `true` if an address was given.
-    pub(super) fn has_address(&self) -> bool {
-        self.address.is_some()
+    /// Returns `true` if an address was given that is none of these, which may have ports.
+    pub(super) fn has_other_address(&self, known: &[String]) -> bool {
+        let ip = |it: &String| it.parse().ok().or_else(|| Some(it.parse::<std::net::SocketAddr>().ok()?.ip()));
+        self.address.is_some() && known.iter().all(|it| ip(it) != self.address)
     }
 
     pub(super) fn address(&self) -> Result<IpAddr, Failure> {

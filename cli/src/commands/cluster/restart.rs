@@ -2,14 +2,17 @@
 
 use super::machine::connect_after_start;
 use crate::client::{Client, REPLY_TIMEOUT};
+use crate::commands::question::Subject;
 use crate::commands::run_options::RunOptions;
 use crate::commands::settle::request_status_once_joined;
 use crate::commands::{Context, WAIT_TIMEOUT, outage};
 use crate::failure::Failure;
+use crate::render::text::wrap;
 use api::JobRun;
 use api::control::{ControlRequest, ControlResponse};
-use api::summary::Summary;
-use config::NodeId;
+use api::summary::{InstanceSummary, ResourceCondition, ResourceSummary, Summary};
+use config::{NodeId, ResourceId};
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 /// Timeout for the connected daemon to return.
@@ -53,6 +56,16 @@ pub(super) fn restart(args: Restart, context: &Context<'_>) -> Result<(), Failur
     let members = members.into_iter().map(|node| node.name.clone());
     let mut left = if args.nodes.is_empty() { members.collect() } else { args.nodes };
     left.sort_by_key(|node| *node == summary.node);
+    let is_degraded = |it: &InstanceSummary| it.state == ResourceCondition::Degraded && left.contains(&it.node);
+    let degraded =
+        api::join_names(summary.resources.iter().filter(|it| it.instances.iter().any(is_degraded)).map(|it| &it.name));
+    let warning =
+        format!("a new daemon tolerates no failed monitor, so these degraded services may restart: {degraded}");
+    match (degraded.is_empty(), args.how.dry_run || args.how.yes) {
+        (true, _) => {}
+        (false, true) => context.output.note(&warning),
+        (false, false) => Subject::of_daemon(&mut client)?.confirm(&wrap("", &warning), "no daemon was restarted")?,
+    }
     if args.how.dry_run {
         for node in &left {
             let preview = outage::request_dry_run(
@@ -80,11 +93,29 @@ pub(super) fn restart(args: Restart, context: &Context<'_>) -> Result<(), Failur
         left.remove(0);
     }
     client.wait_idle(WAIT_TIMEOUT)?;
-    context.output.line("all services continued to run");
-    if client.request_status()?.upgradable {
+    let after = client.request_status()?;
+    context.output.line(&match &find_interrupted(&summary, &after)[..] {
+        [] => "all services continued to run".to_owned(),
+        names => format!("these services failed or moved meanwhile: {}; see: paceline events", api::join_names(names)),
+    });
+    if after.upgradable {
         context.output.line("to use all features of the new release: paceline cluster upgrade");
     }
     Ok(())
+}
+
+/// Returns the services that ran `before`, and have a new failure or another place `after`.
+fn find_interrupted<'s>(before: &'s Summary, after: &Summary) -> Vec<&'s ResourceId> {
+    let failures = |of: &Summary| {
+        BTreeSet::from_iter(of.failures.iter().map(|it| (it.resource.base_name().to_owned(), it.wall_ms)))
+    };
+    let failed = BTreeSet::from_iter((&failures(after) - &failures(before)).into_iter().map(|(name, _)| name));
+    let is_interrupted = |old: &&ResourceSummary| {
+        let now = after.resources.iter().filter(|it| it.name == old.name).flat_map(|it| &it.instances);
+        let stays = |one: &InstanceSummary| now.clone().any(|it| it.node == one.node && it.promoted >= one.promoted);
+        old.instances.iter().any(|it| it.state.is_up() && (failed.contains(old.name.as_str()) || !stays(it)))
+    };
+    before.resources.iter().filter(is_interrupted).map(|it| &it.name).collect()
 }
 
 /// Returns the reply to a restart, and shows what it waits for. The time in which a job runs on the node is unlimited.

@@ -129,6 +129,11 @@ impl Client {
         !matches!(self.peer, ReplySource::Report(..))
     }
 
+    /// Returns the role of the user, as the last reply states it; `None` for a report.
+    pub(crate) fn role(&self) -> Option<config::AccessRole> {
+        if let ReplySource::Daemon(connection) = &self.peer { connection.role() } else { None }
+    }
+
     /// Returns a descriptor that becomes readable when the daemon has ended; `None` unless it runs on this host.
     pub(crate) fn watch_process(&self) -> Option<OwnedFd> {
         let pid = getsockopt(&connect_socket(&self.socket).ok()?, sockopt::PeerCredentials).ok()?.pid();

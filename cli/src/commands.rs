@@ -55,6 +55,12 @@ mod ticket;
 mod validate;
 mod wait;
 
+pub(crate) use config::request_changes;
+pub(crate) use fencing::FencingState;
+pub(crate) use incident::all_incidents;
+pub(crate) use node::online_mode;
+pub(crate) use outage::request_dry_run;
+pub(crate) use resource::enabling_role;
 pub(crate) use secret::expect_no_secrets;
 pub(crate) use source::running_situation;
 

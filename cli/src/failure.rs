@@ -122,6 +122,11 @@ impl Failure {
         self.exit
     }
 
+    /// Returns the message with its causes, and the hint in a second line.
+    pub(crate) fn with_hint_as_text(&self) -> String {
+        self.hint.as_ref().map_or_else(|| self.to_string(), |hint| format!("{self}\nhint: {hint}"))
+    }
+
     /// Prints the error to standard error.
     pub(crate) fn print_error(&self, colour: bool) {
         let (red, cyan, off) = if colour { ("\x1b[1;31m", "\x1b[36m", "\x1b[0m") } else { ("", "", "") };

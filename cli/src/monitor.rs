@@ -1,16 +1,23 @@
 //! `paceline monitor`: what the screen shows, and what each key does. This machine does no I/O: `commands/monitor.rs`
 //! follows the daemon, reads keys and runs commands.
 
+mod menu;
+mod pen;
+mod rows;
 mod screen;
+mod sections;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use pen::Pen;
 pub(crate) use screen::draw;
 
 use crate::client::News;
-use crate::overview::{Command, Consent, Overview, Row, Subject, general_commands};
+use crate::overview::{Action, ActionResult, Overview};
 use crate::render::time::Clock;
+use menu::{COMMAND_KEYS, Menu, Target};
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
+use rows::{Rows, Subject};
 
 /// Number of rows that page keys skip.
 const PAGE: usize = 10;
@@ -23,36 +30,32 @@ pub(crate) enum Input {
     Resized,
     /// Key that the user pressed.
     Key(KeyEvent),
-    /// Output of a command.
-    Output {
-        /// Number of the run, as in [`Effect::Run`].
-        run: u64,
-        /// `true` if the command succeeded.
-        succeeded: bool,
-        /// Standard output and standard error.
-        text: String,
-    },
+    /// Result of the [`Effect::Run`] with this number.
+    Result(u64, ActionResult),
 }
 
-/// Action that the monitor requests.
+/// Request of the monitor to its shell.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Effect {
-    /// Run `paceline` with these arguments and return its output.
-    Run {
-        /// Number of the run.
-        run: u64,
-        /// Arguments.
-        words: Vec<String>,
-    },
+    /// Do this work, and return its result with this number.
+    Run(u64, Work),
     /// End the program.
     Quit,
+}
+
+/// Work that needs the daemon.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Work {
+    /// Command line that changes nothing.
+    Show(String),
+    Preview(Action),
+    /// Action that the user has confirmed, with the checksum of its losses.
+    Act(Action, u32),
 }
 
 /// State of the screen.
 #[derive(Default)]
 pub(crate) struct Monitor {
-    /// `true` if commands that change something are not offered.
-    read_only: bool,
     overview: Overview,
     /// Position and object of the selected row. The object may have moved or disappeared since then.
     selected: (usize, Option<Subject>),
@@ -61,45 +64,36 @@ pub(crate) struct Monitor {
     is_typing: bool,
     /// Pages above the overview. The last one is visible.
     pages: Vec<Page>,
-    /// Number of the last run of a command.
+    /// Number of the last [`Effect::Run`].
     runs: u64,
 }
 
 /// Page above the overview.
 enum Page {
-    /// Commands for a row of the overview.
-    Menu {
-        /// Full text of the row.
-        title: String,
-        commands: Vec<Command>,
-        selected: usize,
-    },
-    /// Command and its output.
+    Menu(Menu),
     Output(OutputPage),
+    /// Keys and marks.
+    Help,
 }
 
+/// Output of a command, or confirmation of an action.
 struct OutputPage {
-    command: Command,
+    line: String,
+    /// Action to confirm; `None` for a command that changes nothing.
+    action: Option<Action>,
     run: u64,
-    /// Result; `None` while the command runs.
-    output: Option<CommandOutput>,
-    /// `true` if the output is a preview, and the command has not changed anything yet.
-    is_preview: bool,
-    /// Confirmation that the user has typed.
+    /// Result; `None` while the work runs.
+    result: Option<ActionResult>,
+    /// Name that the user has typed to confirm.
     typed: String,
     /// Number of lines above the screen.
     scroll: usize,
 }
 
-struct CommandOutput {
-    succeeded: bool,
-    text: String,
-}
-
 impl Monitor {
-    /// Creates a monitor. If `read_only`, it offers no commands that change something.
+    /// Creates a monitor. If `read_only`, it offers no actions.
     pub(crate) fn new(read_only: bool) -> Monitor {
-        Monitor { read_only, ..Monitor::default() }
+        Monitor { overview: Overview::new(read_only), ..Monitor::default() }
     }
 
     /// Returns `true` if a visible duration grows, so that the screen changes without news.
@@ -110,13 +104,14 @@ impl Monitor {
     /// Processes news at the time of `clock`.
     pub(crate) fn update(&mut self, input: Input, clock: &Clock) -> Option<Effect> {
         match input {
-            Input::News(news) => self.overview.update(news),
+            Input::News(news) => self.overview.update(news, clock),
             Input::Resized => {}
-            Input::Output { run, succeeded, text } => {
-                let mut pages = self.pages.iter_mut();
+            Input::Result(run, result) => {
                 // The user may have left the page.
-                if let Some(Page::Output(page)) = pages.find(|page| matches!(page, Page::Output(it) if it.run == run)) {
-                    page.output = Some(CommandOutput { succeeded, text });
+                if let Some(Page::Output(page)) = self.pages.last_mut()
+                    && page.run == run
+                {
+                    page.result = Some(result);
                 }
             }
             Input::Key(key) => return self.press(key, clock),
@@ -128,49 +123,48 @@ impl Monitor {
         if key.code == KeyCode::Char('c') && key.modifiers.contains(KeyModifiers::CONTROL) {
             return Some(Effect::Quit);
         }
-        match self.pages.last_mut() {
-            _ if self.is_typing => self.type_filter(key.code),
-            None => return self.press_in_overview(key.code, clock),
-            Some(page) if key.code == KeyCode::Esc || key.code == KeyCode::Char('q') && !page.takes_letters() => {
-                self.pages.pop();
+        match (self.pages.last_mut(), key.code) {
+            (_, key) if self.is_typing => self.type_filter(key),
+            (None, key) => return self.press_in_overview(key, clock),
+            (Some(Page::Output(page)), key) if page.takes(key) => {
+                let (action, harm) = page.confirm(key)?;
+                self.runs += 1;
+                (page.run, page.result, page.typed, page.scroll) = (self.runs, None, String::new(), 0);
+                return Some(Effect::Run(self.runs, Work::Act(action, harm)));
             }
-            Some(Page::Menu { commands, selected, .. }) => {
-                if key.code == KeyCode::Enter {
-                    let command = commands.get(*selected)?.clone();
-                    return Some(self.run(command));
-                }
-                *selected = step(*selected, commands.len(), key.code);
+            (Some(Page::Menu(menu)), KeyCode::Enter) => {
+                let choice = menu.choices.get(menu.selected).filter(|it| it.refusal.is_none())?.clone();
+                return self.open(choice.target, clock);
             }
-            Some(Page::Output(page)) => {
-                if page.press(key.code) {
-                    let command = page.command.clone();
-                    self.pages.pop();
-                    return Some(self.carry_out(command));
-                }
+            (Some(Page::Help), _) | (Some(_), KeyCode::Esc | KeyCode::Enter | KeyCode::Char('q')) => {
+                drop(self.pages.pop())
             }
+            (Some(Page::Menu(menu)), key) => menu.selected = step(menu.selected, menu.choices.len(), key),
+            (Some(Page::Output(page)), key) => page.scroll = step(page.scroll, page.length(), key),
         }
         None
     }
 
     fn press_in_overview(&mut self, key: KeyCode, clock: &Clock) -> Option<Effect> {
+        let rows = self.rows(clock);
+        let subjects = rows.subjects();
+        let position = self.position(&subjects);
         match key {
             KeyCode::Char('q') => return Some(Effect::Quit),
             KeyCode::Char('/') => self.is_typing = true,
+            KeyCode::Char('?') => self.pages.push(Page::Help),
             KeyCode::Esc => self.filter.clear(),
-            KeyCode::Enter => {
-                let rows = self.rows(clock);
-                let row = rows.get(self.position(&rows))?;
-                let (title, commands) = (row.text(), self.overview.commands(row, self.read_only));
-                self.pages.push(Page::Menu { title, commands, selected: 0 });
+            KeyCode::Enter => return self.open(rows.choice(subjects.get(position)?)?.target, clock),
+            KeyCode::Char(key) if let Some((.., line)) = COMMAND_KEYS.iter().find(|it| it.0 == key) => {
+                return self.open(Target::Command((*line).to_owned()), clock);
             }
             key => {
-                let general = general_commands().find(|(letter, ..)| key == KeyCode::Char(*letter));
-                if let Some((_, _, command)) = general {
-                    return Some(self.run(command));
-                }
-                let rows = self.rows(clock);
-                let position = step(self.position(&rows), rows.len(), key);
-                self.selected = (position, rows.into_iter().nth(position).map(|row| row.subject));
+                let is_other = |it: &Subject| std::mem::discriminant(it) != std::mem::discriminant(&subjects[position]);
+                let position = match key {
+                    KeyCode::Tab => subjects.iter().skip(position).position(is_other).map_or(0, |next| position + next),
+                    key => step(position, subjects.len(), key),
+                };
+                self.selected = (position, subjects.get(position).cloned());
             }
         }
         None
@@ -189,76 +183,79 @@ impl Monitor {
         }
     }
 
-    /// Runs a command, or shows what it would do if it changes something.
-    fn run(&mut self, command: Command) -> Effect {
-        match command.consent {
-            Consent::NotNeeded => self.carry_out(command),
-            Consent::Preview | Consent::Name(_) => {
-                let words = command.preview_words();
-                self.open_output(command, words, true)
+    /// Opens a menu, the output of a command, or the confirmation of an action.
+    fn open(&mut self, target: Target, clock: &Clock) -> Option<Effect> {
+        let (line, action, work) = match target {
+            Target::Command(line) => (line.clone(), None, Work::Show(line)),
+            Target::Action(action) => (action.line(), Some(action.clone()), Work::Preview(action)),
+            Target::Menu(kind) => {
+                self.pages.push(Page::Menu(Menu::new(kind, &self.overview, clock)?));
+                return None;
             }
-        }
-    }
-
-    fn carry_out(&mut self, command: Command) -> Effect {
-        let words = command.words();
-        self.open_output(command, words, false)
-    }
-
-    fn open_output(&mut self, command: Command, words: Vec<String>, is_preview: bool) -> Effect {
+        };
         self.runs += 1;
-        let run = self.runs;
         self.pages.push(Page::Output(OutputPage {
-            command,
-            run,
-            output: None,
-            is_preview,
+            line,
+            action,
+            run: self.runs,
+            result: None,
             typed: String::new(),
             scroll: 0,
         }));
-        Effect::Run { run, words }
+        Some(Effect::Run(self.runs, work))
     }
 
     /// Returns the rows of the overview that match the filter.
-    fn rows(&self, clock: &Clock) -> Vec<Row> {
-        let mut rows = self.overview.rows(clock);
-        rows.retain(|row| row.text().contains(&self.filter));
-        rows
+    fn rows(&self, clock: &Clock) -> Rows {
+        Rows::new(&self.overview, &self.filter, &self.overview.known_time(clock))
     }
 
     /// Returns the position of the selected row, or of the row that took its place.
-    fn position(&self, rows: &[Row]) -> usize {
+    fn position(&self, subjects: &[Subject]) -> usize {
         let (position, subject) = &self.selected;
-        let found = rows.iter().position(|row| Some(&row.subject) == subject.as_ref());
-        found.unwrap_or(*position).min(rows.len().saturating_sub(1))
-    }
-}
-
-impl Page {
-    /// Returns `true` if the user types a name on this page.
-    fn takes_letters(&self) -> bool {
-        matches!(self, Page::Output(page) if page.can_agree() && matches!(page.command.consent, Consent::Name(_)))
+        let found = subjects.iter().position(|it| Some(it) == subject.as_ref());
+        found.unwrap_or(*position).min(subjects.len().saturating_sub(1))
     }
 }
 
 impl OutputPage {
-    /// Returns `true` if the user agrees to the previewed command.
-    fn press(&mut self, key: KeyCode) -> bool {
-        match (&self.command.consent, key) {
-            (consent, KeyCode::Enter) => return self.can_agree() && consent.is_given(&self.typed),
-            (Consent::Name(_), KeyCode::Char(letter)) if self.can_agree() => self.typed.push(letter),
-            (Consent::Name(_), KeyCode::Backspace) => drop(self.typed.pop()),
-            _ => {
-                let lines = self.output.as_ref().map_or(0, |output| output.text.lines().count());
-                self.scroll = step(self.scroll, lines, key);
-            }
-        }
-        false
+    /// Returns the action and the checksum of its losses, if the page shows them.
+    fn previewed(&self) -> Option<(&Action, u32)> {
+        let (ActionResult::Preview(effects) | ActionResult::Outdated(effects)) = self.result.as_ref()? else {
+            return None;
+        };
+        Some((self.action.as_ref()?, effects.harm))
     }
 
-    /// Returns `true` if the preview is complete, so that the user knows what the command will do.
-    fn can_agree(&self) -> bool {
-        self.is_preview && self.output.as_ref().is_some_and(|output| output.succeeded)
+    /// Returns `true` if a key belongs to the confirmation. Enter alone never confirms: it is the key that opens pages.
+    fn takes(&self, key: KeyCode) -> bool {
+        self.previewed().is_some_and(|(action, _)| match action.typed_name() {
+            Some(_) => matches!(key, KeyCode::Char(_) | KeyCode::Backspace | KeyCode::Enter),
+            None => key == KeyCode::Char('y'),
+        })
+    }
+
+    /// Processes a key of the confirmation. Returns the action if it is complete.
+    fn confirm(&mut self, key: KeyCode) -> Option<(Action, u32)> {
+        let (action, harm) = self.previewed().map(|(action, harm)| (action.clone(), harm))?;
+        match key {
+            _ if action.typed_name().is_none() => return Some((action, harm)),
+            KeyCode::Char(letter) => self.typed.push(letter),
+            KeyCode::Backspace => drop(self.typed.pop()),
+            _ => return action.accepts(&self.typed).then_some((action, harm)),
+        }
+        None
+    }
+
+    /// Returns an upper limit for scrolling, in lines.
+    fn length(&self) -> usize {
+        match &self.result {
+            Some(ActionResult::Done(text) | ActionResult::Failed(text)) => text.lines().count(),
+            Some(ActionResult::Preview(it) | ActionResult::Outdated(it)) => {
+                2 * (it.steps.len() + it.outages.len() + it.notes.len())
+            }
+            None => 0,
+        }
     }
 }
 

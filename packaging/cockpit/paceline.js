@@ -1,7 +1,13 @@
 // Runs `paceline console` with the rights of the logged-in user, and shows its pages. The browser cannot reach the port
-// of the console, so links and forms become requests through Cockpit.
+// of the console, so links and dialogs become requests through Cockpit.
 const headers = { Host: "localhost", Origin: "http://localhost" };
-let http, root, stream;
+let http, root, base, stream;
+
+// Returns the path below the root for a link of the present page.
+function resolve(link) {
+  const url = new URL(link, `http://localhost${base}`);
+  return (url.pathname + url.search).slice(root.length);
+}
 
 const request = (method, path, body = "") => http.request({ method, path: root + path, headers, body: String(body) });
 
@@ -11,21 +17,24 @@ const read = (reply) => new Promise((resolve) => reply.done(resolve).fail((error
 const server = {
   follow(path, show, onerror) {
     let rest = "";
-    const mine = stream = request("GET", path);
+    const mine = stream = request("GET", resolve(path));
     mine.stream((text) => {
       const events = (rest + text).split("\n\n");
       rest = events.pop();
-      if (events.length > 0) show(events.pop().replace(/^data: /gm, ""));
+      events.forEach((event) => show(event.replace(/^data: /, "")));
     });
     mine.always(() => stream === mine && onerror());
   },
-  post: (path, fields) => read(request("POST", path, fields)),
+  post: (path, fields) => read(request("POST", resolve(path), fields)),
+  reload: () => showLocation(),
 };
 
 async function showPage(reply) {
   const page = await reply, old = stream;
   stream = null;
   old?.close();
+  base = page.match(/<base href="(.*)">/)?.[1];
+  if (!base) return showError(page);
   // The parser would apply the base of the console's pages, which Cockpit forbids.
   document.body.replaceWith(new DOMParser().parseFromString(page.replace(/<base .*>/, ""), "text/html").body);
   activatePage(server);
@@ -50,15 +59,9 @@ document.addEventListener("click", (event) => {
   const path = event.target.closest("a")?.getAttribute("href");
   if (!path) return;
   event.preventDefault();
-  const page = path === "." ? "" : path;
+  const page = resolve(path);
   if (page === (cockpit.location.options.page ?? "")) showLocation();
   else cockpit.location.go([], { page });
-});
-
-document.addEventListener("submit", (event) => {
-  event.preventDefault();
-  const fields = new URLSearchParams(new FormData(event.target, event.submitter));
-  showPage(server.post(event.target.getAttribute("action"), fields));
 });
 
 // With a terminal, the console ends when the page is closed.

@@ -13,8 +13,8 @@
 //! | timeout                   | timed out             | timed out               | timed out             |
 //! | program missing           | not installed         | not installed           | not installed         |
 //!
-//! With `tolerated-failures`, a check can fail while its service runs. Its failure is then an error, so that only a stop
-//! shows that the service has ended.
+//! With `tolerated-failures`, a check can fail while its service runs. Its failure is then an error, so that only a
+//! stop shows that the service has ended.
 //!
 //! Commands support only start, stop and check. A notification always succeeds, because nothing depends on its result
 //! and most agents do not support it. The agent's error message is kept as the reason.

@@ -313,6 +313,7 @@ fn timed_tests() -> Vec<Test> {
         ("fencing: Redfish of sushy-tools", Needs::Long(emulators::FILES), emulators::sushy),
         ("fencing: the example for AWS", Needs::Long(emulators::FILES), emulators::aws),
         ("console: a browser", Needs::Long(console::FILES), console::in_browser),
+        ("console: each situation", Needs::Long(console::FILES), console::situations),
         ("console: in Cockpit", Needs::Long(console::COCKPIT), console::in_cockpit),
     ]
 }

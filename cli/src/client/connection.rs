@@ -1,7 +1,8 @@
 //! HTTP connection to a daemon.
 
 use api::audit::{CLAIM_HEADER, ClientClaim, mask_command};
-use api::control::{ControlRequest, Right};
+use api::control::{ControlRequest, ROLE_HEADER, Right};
+use config::AccessRole;
 use http_body_util::{BodyExt, Full};
 use hyper::body::{Bytes, Incoming};
 use hyper::client::conn::http1::{SendRequest, handshake};
@@ -56,6 +57,8 @@ pub(super) struct Connection {
 struct PendingResponse {
     head: Option<ResponseHead>,
     body: Option<Incoming>,
+    /// Role of the user, once the head has arrived.
+    role: Option<AccessRole>,
     /// Received part of the body that was not returned yet.
     text: Vec<u8>,
     /// Number of bytes at the start of `text` that were returned, and of those without the end of a line.
@@ -95,6 +98,11 @@ impl Connection {
         Ok(())
     }
 
+    /// Returns the role of the user, as the last response states it.
+    pub(super) fn role(&self) -> Option<AccessRole> {
+        self.response.role
+    }
+
     /// Returns the next JSON object of the response, or `None` if there was none within `time_limit`.
     pub(super) fn receive(&mut self, time_limit: Duration) -> io::Result<Option<&[u8]>> {
         let next = async { timeout(time_limit, self.response.next_object()).await };
@@ -120,8 +128,10 @@ impl PendingResponse {
             }
             self.read.1 = self.text.len();
             if let Some(head) = &mut self.head {
-                self.body = Some(head.await.map_err(io::Error::other)?.into_body());
-                self.head = None;
+                let response = head.await.map_err(io::Error::other)?;
+                let role = response.headers().get(ROLE_HEADER);
+                self.role = AccessRole::ALL.into_iter().find(|it| role.is_some_and(|name| name == it.as_str()));
+                (self.head, self.body) = (None, Some(response.into_body()));
             }
             let frame = match &mut self.body {
                 Some(body) => body.frame().await,

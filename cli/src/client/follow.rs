@@ -22,6 +22,8 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 pub(crate) enum News {
     /// State of the cluster.
     Status(Box<Summary>),
+    /// Role of the user; `None` for a report. It precedes each status.
+    Role(Option<config::AccessRole>),
     /// Event of the connected node.
     Event(Event),
     /// Events are missing: the daemon deleted them while the connection was lost.
@@ -57,7 +59,7 @@ fn follow(place: &DaemonOptions, query: &mut EventQuery, send: &mut impl FnMut(N
             let summary = Box::new(status.request_status()?);
             asked = Some(Instant::now());
             has_news = false;
-            if !send(News::Status(summary)) {
+            if !send(News::Role(status.role())) || !send(News::Status(summary)) {
                 return Ok(());
             }
             continue;

@@ -4,6 +4,7 @@ mod editor;
 mod history;
 
 pub(super) use history::expect_unchanged;
+pub(crate) use history::request_changes;
 
 use super::Context;
 use super::new_file::{confirm_path, write_atomically};

@@ -26,18 +26,16 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
-    let mut clusters: Vec<ShownCluster> = Vec::new();
-    for name in &args.clusters {
+    let follow = |name: &String| {
         let place = DaemonOptions { cluster: Some(name.clone()), ..DaemonOptions::default() };
-        clusters.push(ShownCluster { name: name.clone(), place });
-    }
-    let mut read_only = args.read_only;
+        ShownCluster::follow(name.clone(), place, args.read_only)
+    };
+    let mut clusters = Vec::from_iter(args.clusters.iter().map(follow));
     if clusters.is_empty() {
         // Fails here if there is no daemon, rather than on an empty page.
-        let client = context.connect()?;
-        read_only |= !client.is_live();
+        let place = context.place.settle(&context.connect()?);
         let name = context.place.cluster.clone().unwrap_or_else(|| UNNAMED.to_owned());
-        clusters.push(ShownCluster { name, place: context.place.settle(&client) });
+        clusters.push(ShownCluster::follow(name, place, args.read_only));
     }
     let failed = |error| {
         let failure = Failure::refused(format!("cannot use the port {}", args.port)).because(error);
@@ -45,7 +43,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     };
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, args.port)).map_err(failed)?;
     let port = listener.local_addr().map_err(failed)?.port();
-    let console = Console::new(clusters, read_only)
+    let console = Console::new(clusters)
         .map_err(|error| Failure::refused("cannot create a link for the console").because(error))?;
     context.output.line(&format!("http://127.0.0.1:{port}{}", console.link()));
     context.output.note(&format!(

@@ -149,14 +149,14 @@ fn format_readiness(readiness: &[Readiness], context: &Context<'_>) -> String {
 }
 
 /// State of fencing in the cluster.
-pub(super) struct FencingState {
+pub(crate) struct FencingState {
     open: Vec<Open>,
-    pub(super) history: Vec<HistoryEntry>,
-    pub(super) readiness: Vec<Readiness>,
+    pub(crate) history: Vec<HistoryEntry>,
+    pub(crate) readiness: Vec<Readiness>,
 }
 
 impl FencingState {
-    pub(super) fn request(client: &mut Client) -> Result<FencingState, Failure> {
+    pub(crate) fn request(client: &mut Client) -> Result<FencingState, Failure> {
         match client.request(&ControlRequest::Fencing, REPLY_TIMEOUT)? {
             ControlResponse::Fencing { open, history, readiness } => Ok(FencingState { open, history, readiness }),
             other => Err(Failure::unexpected(&other)),

@@ -40,7 +40,7 @@ impl FromStr for IncidentSelector {
 
 /// Returns the incidents in the `events` of a node, and those that it has missed. If other nodes may know more, also
 /// returns the start of its daemon, in milliseconds since 1970.
-pub(super) fn all_incidents(client: &mut Client, events: Vec<Event>) -> (Vec<Incident>, Option<u64>) {
+pub(crate) fn all_incidents(client: &mut Client, events: Vec<Event>) -> (Vec<Incident>, Option<u64>) {
     let start = events.iter().rfind(|event| event.kind == EventKind::DaemonStarted).map(|event| event.wall_ms);
     let own = incidents(events);
     match start.map(|_| client.request(&ControlRequest::MissedIncidents, REPLY_TIMEOUT)) {

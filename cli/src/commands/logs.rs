@@ -134,7 +134,7 @@ fn follow(
     thread::spawn(move || {
         follow_cluster(&its_place, |news| match news {
             News::Status(status) => its_sender.send(Update::Status(status)).is_ok(),
-            News::Event(_) | News::Missed | News::Silent(_) => true,
+            News::Role(_) | News::Event(_) | News::Missed | News::Silent(_) => true,
         });
     });
     // A reader ends after the value for its node was dropped.

@@ -3,8 +3,8 @@
 use super::Context;
 use crate::client::{DaemonOptions, follow_cluster};
 use crate::failure::Failure;
-use crate::monitor::{Effect, Input, Monitor, draw};
-use crate::overview::run_paceline;
+use crate::monitor::{Effect, Input, Monitor, Pen, Work, draw};
+use crate::overview::{ActionResult, preview_action, run_action, run_paceline};
 use crate::render::time::Clock;
 use ratatui::crossterm::event;
 use std::io::{self, IsTerminal};
@@ -13,7 +13,7 @@ use std::thread;
 use std::time::Duration;
 
 /// Interval at which visible durations are updated.
-const COUNTING_INTERVAL: Duration = Duration::from_millis(100);
+const COUNTING_INTERVAL: Duration = Duration::from_millis(250);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -29,7 +29,8 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     // Fails here if there is no daemon, rather than on an empty screen.
     let client = context.connect()?;
     let place = context.place.settle(&client);
-    let mut monitor = Monitor::new(args.read_only || !client.is_live());
+    let mut monitor = Monitor::new(args.read_only);
+    let pen = Pen { paint: context.output.paint, is_unicode: has_unicode_locale() };
     drop(client);
     let (sender, inputs) = channel();
     let (followed, news) = (place.clone(), sender.clone());
@@ -38,7 +39,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     let mut terminal =
         ratatui::try_init().map_err(|error| Failure::refused("cannot use the terminal").because(error))?;
     let result = loop {
-        if let Err(error) = terminal.draw(|frame| draw(&monitor, &Clock::system(), context.output.paint, frame)) {
+        if let Err(error) = terminal.draw(|frame| draw(&monitor, &Clock::system(), pen, frame)) {
             break Err(Failure::refused("cannot write to the terminal").because(error));
         }
         if process_inputs(&mut monitor, &inputs, &place, &sender) {
@@ -69,7 +70,7 @@ fn process_inputs(
         match monitor.update(input, &clock) {
             None => {}
             Some(Effect::Quit) => return true,
-            Some(Effect::Run { run, words }) => spawn_command(run, words, place.clone(), sender.clone()),
+            Some(Effect::Run(run, work)) => spawn_work(run, work, place.clone(), sender.clone()),
         }
     }
     false
@@ -91,11 +92,21 @@ fn spawn_keyboard(sender: Sender<Input>) {
     });
 }
 
-/// Runs a command, and sends its output.
-fn spawn_command(run: u64, words: Vec<String>, place: DaemonOptions, sender: Sender<Input>) {
+/// Does work that needs the daemon, and sends its result.
+fn spawn_work(run: u64, work: Work, place: DaemonOptions, sender: Sender<Input>) {
     thread::spawn(move || {
-        let (succeeded, text) = run_paceline(&place, &words, "");
+        let result = match work {
+            Work::Show(line) => ActionResult::Done(run_paceline(&place, &line, "").text()),
+            Work::Preview(action) => preview_action(&place, &action),
+            Work::Act(action, harm) => run_action(&place, &action, harm),
+        };
         // An error means that the monitor has ended.
-        let _ = sender.send(Input::Output { run, succeeded, text });
+        let _ = sender.send(Input::Result(run, result));
     });
+}
+
+/// Returns `true` if the locale has the encoding UTF-8.
+fn has_unicode_locale() -> bool {
+    let mut values = ["LC_ALL", "LC_CTYPE", "LANG"].into_iter().filter_map(|name| std::env::var(name).ok());
+    values.find(|it| !it.is_empty()).is_some_and(|it| it.to_lowercase().replace('-', "").contains("utf8"))
 }

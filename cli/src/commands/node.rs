@@ -91,10 +91,8 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
             (args, Some(NodeMode::Maintenance), "is in maintenance mode: its resources are unmanaged")
         }
         NodeCommand::Online(args) => {
-            // If the cluster file sets a mode, `online` must override it. Otherwise, deleting the override is enough.
-            let config = context.connect()?.request_config()?;
-            let otherwise = config.nodes.get(&args.target).is_some_and(|node| node.standby || node.maintenance);
-            (args, otherwise.then_some(NodeMode::Online), "can run resources")
+            let mode = online_mode(&context.connect()?.request_config()?, &args.target);
+            (args, mode, "can run resources")
         }
     };
     let node = args.target;
@@ -119,4 +117,9 @@ pub(crate) fn run(command: NodeCommand, context: &Context<'_>) -> Result<(), Fai
         &done,
         args.how.wait.then_some(expected),
     )
+}
+
+/// Returns the override that puts a node online. It needs one only if the cluster file sets another mode.
+pub(crate) fn online_mode(config: &config::Config, node: &NodeId) -> Option<NodeMode> {
+    config.nodes.get(node).filter(|node| node.standby || node.maintenance).map(|_| NodeMode::Online)
 }

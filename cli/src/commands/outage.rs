@@ -146,7 +146,7 @@ fn confirm_actions(client: &mut Client, title: &str, actions: &[&PlannedAction])
 }
 
 /// Returns the effects that a request would have. Fails if the cluster would refuse it.
-pub(super) fn request_dry_run(client: &mut Client, request: &ControlRequest) -> Result<Preview, Failure> {
+pub(crate) fn request_dry_run(client: &mut Client, request: &ControlRequest) -> Result<Preview, Failure> {
     match client.request(&request.clone().into_dry_run(), REPLY_TIMEOUT)? {
         ControlResponse::Preview(preview) => Ok(preview),
         other => Err(Failure::unexpected(&other)),

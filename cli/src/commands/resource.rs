@@ -272,9 +272,7 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             let config = client.request_config()?;
             let all = args.names.resolve(&config);
             let (done, expected) = describe_result(&all, "enabled", ExpectedResult::Runs);
-            // If the cluster file disables the resource, an override must enable it. Otherwise, deleting the override
-            // is enough.
-            let role = |name: &str| outage::is_disabled_in_file(&config, name).then_some(TargetRole::Started);
+            let role = |name: &str| enabling_role(&config, name);
             let result = args.how.request_or_preview(&mut client, &role_request(&all, role), &done, expected, context);
             return result
                 .and_then(|()| if args.how.dry_run { Ok(()) } else { warn_of_disabled(&all, &mut client, context) });
@@ -298,6 +296,11 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
         }
     };
     how.request_or_preview(&mut client, &request, &done, expected, context)
+}
+
+/// Returns the override that enables a resource. It needs one only if the cluster file disables it.
+pub(crate) fn enabling_role(config: &Config, resource: &str) -> Option<TargetRole> {
+    outage::is_disabled_in_file(config, resource).then_some(TargetRole::Started)
 }
 
 /// Names the parts of enabled resources that are still disabled, such as single members of a group.

@@ -68,7 +68,7 @@ impl Args {
                     }
                     (shown, is_outdated) = (Some(*summary), false);
                 }
-                News::Event(_) | News::Missed => {}
+                News::Role(_) | News::Event(_) | News::Missed => {}
                 News::Silent(reason) => {
                     if !std::mem::replace(&mut is_outdated, true) {
                         context.output.note(&format!("this status is outdated: {reason}"));

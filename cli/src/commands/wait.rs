@@ -41,7 +41,7 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
                 }
                 Some(state) => last = state,
             },
-            News::Event(_) | News::Missed => {}
+            News::Role(_) | News::Event(_) | News::Missed => {}
             News::Silent(reason) => last = reason,
         }
     }

@@ -86,7 +86,8 @@ pub(super) fn format_time(ms: u64) -> String {
     seconds(ms) + " s"
 }
 
-fn describe_nodes(outage: &IncidentOutage) -> String {
+/// Describes where a service ran before its outage, and where it runs now.
+pub(crate) fn describe_nodes(outage: &IncidentOutage) -> String {
     let mut text = match &outage.to[..] {
         [] if outage.down_ms.is_some() => "until it was disabled or removed".to_owned(),
         [] if outage.from.is_empty() => "could not start".to_owned(),
@@ -121,7 +122,7 @@ fn format_step(step: &IncidentStep, paint: Paint) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::render::timeline::{draw_timeline, format_timeline};
+    use crate::render::timeline::format_timeline;
     use api::event::{Event, EventKind};
     use config::NodeId;
     use config::ResourceId;
@@ -203,8 +204,6 @@ mod tests {
              lost                                                *\n\
              result                                                             *\n"
         );
-        let picture = draw_timeline(&Incident { cause: String::new(), ..example.clone() });
-        assert!(picture.contains("<title>1.003 s: beta is lost</title>"), "{picture}");
         assert_eq!(
             list(&[example], &clock, Paint(false)),
             "Id  Began             Longest outage  Cause\n\

@@ -49,22 +49,7 @@ pub(crate) fn format_preview(preview: &Preview, paint: Paint) -> String {
     if !losses.is_empty() {
         losses = format!("\n{}\n{losses}", paint.text(Style::Bad, "Other effects"));
     }
-    let scores = preview.unscored.first().map(|_| {
-        format!(
-            "the agents' next promotion scores may change this plan for {}, and the choice among equal nodes",
-            api::join_names(&preview.unscored)
-        )
-    });
-    let unknown =
-        preview.unknown.first().map(|_| format!("other actions may follow, because {}", preview.unknown.join("; ")));
-    let unmonitored = preview.unmonitored.first().map(|_| {
-        format!(
-            "other actions follow if a service has started or ended while it was not monitored: {}",
-            api::join_names(&preview.unmonitored)
-        )
-    });
-    let doubts: String =
-        scores.iter().chain(&unmonitored).chain(&unknown).map(|text| format!("\n{}", wrap("Note: ", text))).collect();
+    let doubts: String = describe_doubts(preview).map(|text| format!("\n{}", wrap("Note: ", &text))).collect();
     if actions.is_empty() {
         let when = if doubts.is_empty() { "" } else { " at once" };
         return format!("Nothing would be started, stopped or moved{when}.\n{doubts}{losses}");
@@ -88,6 +73,25 @@ pub(crate) fn format_preview(preview: &Preview, paint: Paint) -> String {
     }
     out.extend(interruptions.iter().map(|it| format!("  {}: {}\n", it.resource, format_downtime(it))));
     out + &losses
+}
+
+/// Describes why other actions than those of a preview may follow.
+pub(crate) fn describe_doubts(preview: &Preview) -> impl Iterator<Item = String> {
+    let scores = preview.unscored.first().map(|_| {
+        format!(
+            "the agents' next promotion scores may change this plan for {}, and the choice among equal nodes",
+            api::join_names(&preview.unscored)
+        )
+    });
+    let unknown =
+        preview.unknown.first().map(|_| format!("other actions may follow, because {}", preview.unknown.join("; ")));
+    let unmonitored = preview.unmonitored.first().map(|_| {
+        format!(
+            "other actions follow if a service has started or ended while it was not monitored: {}",
+            api::join_names(&preview.unmonitored)
+        )
+    });
+    scores.into_iter().chain(unmonitored).chain(unknown)
 }
 
 /// Describes what the actions of a preview wait for.

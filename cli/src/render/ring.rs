@@ -140,13 +140,18 @@ pub(crate) fn format_links(report: &RingReport) -> String {
     let mut out = format_missing_addresses(report);
     for (name, peer) in &report.peers {
         for (number, link) in peer.links.iter().enumerate() {
-            out += &wrap(&format!("{} link {}  ", cell(name.as_str(), names), number + 1), &describe_link(link));
+            let (state, facts) = describe_link(link);
+            out += &wrap(
+                &format!("{} link {}  ", cell(name.as_str(), names), number + 1),
+                &format!("{state}, {}", facts.join(", ")),
+            );
         }
     }
     if out.is_empty() { "This node has no peers.\n".to_owned() } else { out }
 }
 
-fn describe_link(link: &LinkReport) -> String {
+/// Returns the state of a link, and facts about it, of which the first is its address.
+pub(crate) fn describe_link(link: &LinkReport) -> (&'static str, Vec<String>) {
     let address = clean(link.address.as_deref().unwrap_or("no address"));
     let what = match (link.up, link.used) {
         (true, true) => "up, used",
@@ -154,7 +159,7 @@ fn describe_link(link: &LinkReport) -> String {
         (false, true) => "DOWN, tried because no link is up",
         (false, false) => "DOWN",
     };
-    let mut facts = vec![what.to_owned(), address];
+    let mut facts = vec![address];
     facts.extend(link.round_trip_us.map(|micros| format!("round trip {}", format_time(micros))));
     facts.extend(link.packet_bytes.map(|bytes| format!("packets of {bytes} bytes")));
     // Share of lost packets, in tenths of a percent.
@@ -171,7 +176,7 @@ fn describe_link(link: &LinkReport) -> String {
             if link.losses == 1 { "once".to_owned() } else { format!("{} times", link.losses) }
         ));
     }
-    facts.join(", ")
+    (what, facts)
 }
 
 #[cfg(test)]

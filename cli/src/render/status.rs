@@ -2,7 +2,7 @@
 
 use crate::output::{Paint, Style};
 use crate::render::job::format_jobs;
-use crate::render::text::{cell, clean, max_width, wrap};
+use crate::render::text::{capitalize, cell, clean, max_width, wrap};
 use crate::render::time::Clock;
 use api::health::{describe_shortage, is_down};
 use api::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
@@ -156,7 +156,7 @@ fn format_risks(summary: &Summary, paint: Paint) -> String {
 }
 
 /// Returns the style of a node's state.
-pub(crate) fn node_style(state: NodeCondition) -> Style {
+fn node_style(state: NodeCondition) -> Style {
     match state {
         NodeCondition::Online => Style::Good,
         NodeCondition::Unclean => Style::Bad,
@@ -300,7 +300,7 @@ pub(crate) fn format_place(resource: &ResourceSummary) -> String {
 }
 
 /// Returns the style of a resource's state.
-pub(crate) fn resource_style(resource: &ResourceSummary) -> Style {
+fn resource_style(resource: &ResourceSummary) -> Style {
     match resource.state {
         _ if resource.nodes.len() > 1 && resource.clone.is_none() => Style::Bad,
         ResourceCondition::Started => Style::Good,
@@ -314,7 +314,7 @@ pub(crate) fn resource_style(resource: &ResourceSummary) -> Style {
 }
 
 /// Returns the name of a resource's state, in upper case if the resource needs an operator.
-pub(crate) fn state_label(resource: &ResourceSummary) -> String {
+fn state_label(resource: &ResourceSummary) -> String {
     match resource.state {
         state @ (ResourceCondition::Failed | ResourceCondition::Blocked) => state.as_str().to_uppercase(),
         state => state.to_string(),
@@ -360,13 +360,4 @@ fn overrides(summary: &Summary, paint: Paint) -> String {
 
 fn paint_lines(paint: Paint, style: Style, text: &str) -> String {
     text.lines().map(|line| format!("{}\n", paint.text(style, line))).collect()
-}
-
-/// Capitalizes the first letter of a text.
-fn capitalize(text: &str) -> String {
-    let mut characters = text.chars();
-    match characters.next() {
-        Some(first) => first.to_uppercase().collect::<String>() + characters.as_str(),
-        None => String::new(),
-    }
 }

@@ -23,6 +23,16 @@ impl Clock {
         Clock { now_ms, zone: TimeZone::UTC }
     }
 
+    /// Returns the time in milliseconds since 1970.
+    pub(crate) fn now_ms(&self) -> u64 {
+        self.now_ms
+    }
+
+    /// Returns a clock of the same time zone with another time.
+    pub(crate) fn at(&self, now_ms: u64) -> Clock {
+        Clock { now_ms, zone: self.zone.clone() }
+    }
+
     fn local(&self, wall_ms: u64) -> ZonedDateTime {
         let milliseconds = i64::try_from(wall_ms).unwrap_or(i64::MAX);
         Timestamp::from_millisecond(milliseconds).unwrap_or(Timestamp::MAX).to_zoned_datetime(self.zone.clone())
@@ -97,6 +107,16 @@ pub(crate) fn format_span(span: Duration) -> String {
         ms @ ..1000 => format!("{ms} ms"),
         ms @ ..10_000 => format!("{}.{} s", ms / 1000, ms % 1000 / 100),
         ms => format!("{} s", ms / 1000),
+    }
+}
+
+/// Like [`format_span`], with larger units for a long duration: "2 min 4 s", "5 h 10 min", "3 days".
+pub(crate) fn format_long_span(span: Duration) -> String {
+    match span.as_secs() {
+        ..60 => format_span(span),
+        s @ ..3600 => format!("{} min {} s", s / 60, s % 60),
+        s @ ..172_800 => format!("{} h {} min", s / 3600, s % 3600 / 60),
+        s => format!("{} days", s / 86_400),
     }
 }
 

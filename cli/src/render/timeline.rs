@@ -6,17 +6,12 @@ use crate::render::incident::{format_heading, format_time, outage_duration};
 use crate::render::text::{cell, clean};
 use crate::render::time::Clock;
 use api::incident::Incident;
-use askama::Template;
 
 /// Width of the names, in columns.
 const NAME_WIDTH: usize = 18;
 
 /// Width of the time line, in columns.
 const LINE_WIDTH: usize = 48;
-
-/// Width of the time line in a picture, and height of its rows, in pixels.
-const PICTURE_WIDTH: f64 = 640.0;
-const ROW_HEIGHT: f64 = 24.0;
 
 /// Row of a time line.
 struct Row {
@@ -32,7 +27,6 @@ struct Row {
 struct Span {
     start_ms: u64,
     end_ms: u64,
-    text: String,
 }
 
 /// Returns a row for each outage, and one for each kind of events.
@@ -40,15 +34,13 @@ fn rows(incident: &Incident) -> Vec<Row> {
     let outage_row = |outage: &api::incident::IncidentOutage| {
         let (name, note) = (clean(outage.service.as_str()), outage_duration(outage));
         let end_ms = outage.down_ms.map_or(incident.took_ms.max(outage.after_ms), |down_ms| outage.after_ms + down_ms);
-        let text = format!("{name}: {note}");
-        Row { name, style: Style::Bad, spans: vec![Span { start_ms: outage.after_ms, end_ms, text }], note }
+        Row { name, style: Style::Bad, spans: vec![Span { start_ms: outage.after_ms, end_ms }], note }
     };
     let mut rows: Vec<Row> = incident.outages.iter().map(outage_row).collect();
     let outages = rows.len();
     for step in &incident.steps {
         let (name, style) = kind_label(step.event.kind);
-        let text = format!("{}: {}", format_time(step.after_ms), clean(&step.event.text));
-        let span = Span { start_ms: step.after_ms, end_ms: step.after_ms, text };
+        let span = Span { start_ms: step.after_ms, end_ms: step.after_ms };
         match rows[outages..].iter_mut().find(|row| row.name == name) {
             Some(row) => row.spans.push(span),
             None => rows.push(Row { name, style, spans: vec![span], note: String::new() }),
@@ -73,7 +65,7 @@ pub(crate) fn format_timeline(incident: &Incident, clock: &Clock, paint: Paint) 
     text += &format!("{gap}{}{last}\n", cell("0", LINE_WIDTH - last.len()));
     for Row { name, style, spans, note } in rows {
         let mut line = vec![' '; LINE_WIDTH];
-        for Span { start_ms, end_ms, .. } in spans {
+        for Span { start_ms, end_ms } in spans {
             let mark = if note.is_empty() { '*' } else { '#' };
             line[column(start_ms)..=column(end_ms)].fill(mark);
         }
@@ -82,45 +74,4 @@ pub(crate) fn format_timeline(incident: &Incident, clock: &Clock, paint: Paint) 
         text += "\n";
     }
     text
-}
-
-#[derive(Template)]
-#[template(path = "timeline.svg", escape = "html")]
-struct Svg {
-    width: f64,
-    height: f64,
-    end: String,
-    rows: Vec<SvgRow>,
-}
-
-struct SvgRow {
-    name: String,
-    class: &'static str,
-    /// Vertical centre.
-    y: f64,
-    note: String,
-    /// Start, width and description of each outage or event.
-    spans: Vec<(f64, f64, String)>,
-}
-
-/// Draws the time line of an incident as SVG.
-pub(crate) fn draw_timeline(incident: &Incident) -> String {
-    let rows = rows(incident);
-    let end = end_ms(&rows);
-    let position = |ms: u64| ms as f64 / end as f64 * PICTURE_WIDTH;
-    let rows = rows.into_iter().zip(1_u32..).map(|(row, number)| SvgRow {
-        class: row.style.class(),
-        y: (f64::from(number) + 0.5) * ROW_HEIGHT,
-        spans: row
-            .spans
-            .into_iter()
-            .map(|span| (position(span.start_ms), position(span.end_ms - span.start_ms).max(4.0), span.text))
-            .collect(),
-        name: row.name,
-        note: row.note,
-    });
-    let rows: Vec<SvgRow> = rows.collect();
-    let height = (rows.len() as f64 + 1.5) * ROW_HEIGHT;
-    let template = Svg { width: PICTURE_WIDTH, height, end: format_time(end), rows };
-    template.render().expect("templates only write text")
 }

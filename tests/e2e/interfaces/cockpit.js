@@ -1,9 +1,9 @@
-// Uses the page for Cockpit in a browser. Arguments: the port of Cockpit, and a file for a screenshot.
+// Uses the page for Cockpit in a browser. Arguments: the port of Cockpit, and a directory for a screenshot.
 const assert = require("node:assert");
 const { execFileSync } = require("node:child_process");
 const { chromium } = require("playwright-core");
 
-const [port, screenshot] = process.argv.slice(2);
+const [port, pictures] = process.argv.slice(2);
 
 // Returns `true` while the user of Cockpit runs a console.
 const hasConsole = () => execFileSync("sh", ["-c", "pgrep -cu nobody -f '^paceline console' || true"]) > 0;
@@ -15,18 +15,19 @@ async function main() {
   page.on("pageerror", (error) => errors.push(error.message));
   const row = page.locator("tr", { has: page.getByRole("link", { name: "db", exact: true }) });
   await page.goto(`http://127.0.0.1:${port}/cockpit/@localhost/paceline/index.html`);
-  await row.getByText("beta").waitFor();
-  assert.equal(await page.locator("nav .user").textContent(), "nobody");
+  await row.locator("[data-node=beta]").getByText("started").waitFor();
+  assert.equal(await page.locator(".user").textContent(), "operator");
 
   execFileSync("paceline", ["sandbox", "kill", "beta"]);
-  await row.getByText(/alpha|gamma/).waitFor();
-  if (screenshot) await page.screenshot({ path: screenshot });
+  await row.locator("[data-node=alpha], [data-node=gamma]").getByText("started").waitFor();
+  if (pictures) await page.screenshot({ path: `${pictures}/cockpit.png` });
 
   await page.getByRole("link", { name: "db", exact: true }).click();
-  await page.getByRole("link", { name: "paceline resource restart db" }).click();
-  await page.getByText("Expected outages").waitFor();
-  await page.getByRole("button", { name: "Do it" }).click();
+  await page.getByRole("button", { name: "Restart db…" }).click();
+  await page.getByText("db is interrupted").waitFor();
+  await page.getByRole("button", { name: "Restart db", exact: true }).click();
   await page.getByText("db is being restarted").waitFor();
+  await page.getByRole("button", { name: "Close" }).click();
 
   await page.getByRole("link", { name: "Cluster file" }).click();
   await page.locator("textarea").fill("[resources.site]\nagnet = 1\n");

@@ -17,63 +17,90 @@ async function main() {
   const errors = [];
   page.on("pageerror", (error) => errors.push(error.message));
   page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
-  const row = (name) => page.locator("tr", { has: page.getByRole("link", { name, exact: true }) });
+  const cell = (name, nodes) => page.locator("tr", { has: page.getByRole("link", { name, exact: true }) })
+    .locator(nodes.map((node) => `[data-node=${node}]`).join()).getByText("started");
+  const open = (name) => page.getByRole("link", { name, exact: true }).first().click();
+  const press = (name) => page.getByRole("button", { name, exact: true }).click();
+  const dialog = page.locator("dialog");
 
   await page.goto(link);
-  await row("db").getByText("beta").waitFor();
+  await cell("db", ["beta"]).waitFor();
   assert.equal((await fetch(link)).status, 401, "the link works once");
 
-  // A failover, live.
+  // A failover, live. The updates do not take the focus away.
   const run = promisify(execFile);
-  const outage = page.waitForFunction(() => document.body.textContent.includes("db is down for") && Date.now());
+  await page.getByRole("link", { name: "site", exact: true }).focus();
+  const outage = page.waitForFunction(() => document.title.match(/db.* down/) && Date.now());
   await run(paceline, ["sandbox", "kill", "beta"]);
   const shown = await (await outage).jsonValue();
   const { stdout } = await run(paceline, ["events", "beta", "--json"]);
   const lost = stdout.trim().split("\n").map(JSON.parse).find((event) => event.kind === "lost");
   console.log(`the page shows the outage ${shown - lost.wall_ms} ms after the event`);
   assert(shown - lost.wall_ms < MAX_DELAY_MS);
-  await row("db").getByText(/alpha|gamma/).waitFor();
+  await cell("db", ["alpha", "gamma"]).waitFor();
+
+  // A restart by keyboard. The focus begins on Cancel.
+  await page.keyboard.press("Enter");
+  const restarts = async () => (await run(paceline, ["events", "site"])).stdout.match(/  restart of site/g)?.length ?? 0;
+  for (const [keys, count] of [[["Enter"], 0], [["Tab", "Enter"], 1]]) {
+    await page.getByRole("button", { name: "Restart site…" }).press("Enter");
+    await dialog.getByText("site is interrupted").waitFor();
+    for (const key of keys) await page.keyboard.press(key);
+    await (count ? dialog.getByText("site is being restarted").waitFor() : dialog.waitFor({ state: "hidden" }));
+    assert.equal(await restarts(), count);
+  }
+  await press("Close");
+
+  // A confirmation holds only for the losses that it has shown.
+  await run(paceline, ["wait"]);
+  await run(paceline, ["resource", "disable", "site", "--wait"]);
+  await open("alpha");
+  await press("Put alpha in standby…");
+  await dialog.getByText("Same as this command").waitFor();
+  await run(paceline, ["resource", "enable", "site", "--wait"]);
+  await press("Put alpha in standby");
+  await dialog.getByText("the effects are now different").waitFor();
+  await press("Cancel");
+  await run(paceline, ["status", "site", "alpha"]);
 
   // The drawings.
-  await page.getByRole("link", { name: "Graph" }).click();
+  await open("Graph");
   await page.locator(".picture").getByText("db", { exact: true }).waitFor();
-  await page.getByRole("link", { name: "Incidents" }).click();
-  await row("db").getByText("beta was lost").waitFor();
-  await row("db").getByRole("link").click();
-  await page.locator(".timeline").getByText("fenced", { exact: true }).waitFor();
-  await page.getByRole("link", { name: "Now" }).click();
+  await open("Incidents");
+  await page.locator("tr", { hasText: "beta was lost" }).getByRole("link").click();
+  await page.locator(".lanes").getByText("fence beta").waitFor();
 
   // A text from an agent is text.
-  await page.getByRole("link", { name: "hostile", exact: true }).click();
-  await page.getByRole("link", { name: "paceline events hostile" }).click();
-  await page.getByText("<img src=x onerror=alert(1)>").waitFor();
+  await open("Overview");
+  await open("hostile");
+  await page.locator("mark").getByText("<img src=x onerror=alert(1)>").waitFor();
   assert.equal(await page.locator("img").count(), 0);
-  await page.getByRole("link", { name: "Now" }).click();
-
-  // A restart, after its effects were shown.
-  await page.getByRole("link", { name: "site", exact: true }).click();
-  await page.getByRole("link", { name: "paceline resource restart site" }).click();
-  await page.getByText("Expected outages").waitFor();
-  await page.getByRole("button", { name: "Do it" }).click();
-  await page.getByText("site is being restarted").waitFor();
 
   // The plan for another cluster file, and for an invalid one.
-  await page.getByRole("link", { name: "Cluster file" }).click();
-  const file = await page.locator("textarea").inputValue();
-  await page.locator("textarea").fill(file.replace("[resources.site]", "[resources.site]\ntarget-role = \"stopped\""));
-  await page.getByText("stop site on").first().waitFor();
-  await page.locator("textarea").fill(file + "\n[resources.site2]\nagnet = 1\n");
+  await open("Cluster file");
+  const editor = page.locator("textarea"), file = await editor.inputValue();
+  const stopped = file.replace("[resources.site]", "[resources.site]\ntarget-role = \"stopped\"");
+  await editor.fill(stopped);
+  await page.locator("#plan").getByText("site stays stopped on").waitFor();
+  await editor.fill(file + "\n[resources.site2]\nagnet = 1\n");
   await page.locator("#plan").getByText("agnet").waitFor();
 
-  // A refused text stays in the editor.
-  await page.locator("textarea").fill(file.replace(/\(\w{8}\)\s*$/, "(00000000)\n# my edit\n"));
-  await page.getByRole("button", { name: "Apply" }).click();
-  await page.locator("#plan").getByText("error: nothing was changed").waitFor();
-  if (!(await page.locator("textarea").inputValue()).includes("# my edit")) throw new Error("the edit was lost");
+  // A refused text stays in the editor, and an accepted one becomes the base of the next change.
+  await editor.fill(file.replace(/\(\w{8}\)\s*$/, "(00000000)\n# my edit\n"));
+  await press("Apply…");
+  await dialog.getByText("nothing was changed").waitFor();
+  await press("Close");
+  assert((await editor.inputValue()).includes("# my edit"));
+  await editor.fill("# first line\n" + file);
+  await press("Apply…");
+  await press("Apply the cluster file");
+  await dialog.getByText("is active as configuration 3").waitFor();
+  await press("Close");
+  await page.waitForFunction(() => document.querySelector("textarea")?.value.match(/first line[^]*of configuration 3/));
 
   // Another site, and another name for this host.
   const origin = new URL(link).origin;
-  const request = (headers) => page.request.post(`${link}cluster/run`, { headers, form: { line: "paceline status" } });
+  const request = (headers) => page.request.post(`${link}cluster/dialog`, { headers, form: { line: "paceline node standby alpha" } });
   assert.equal((await request({ origin: "http://evil.example" })).status(), 403);
   assert.equal((await request({ origin, host: "evil.example" })).status(), 421);
   assert.equal((await request({ origin })).status(), 200);
@@ -86,23 +113,24 @@ async function main() {
   const reader = await (await browser.newContext()).newPage();
   await reader.goto(viewer);
   await reader.getByRole("link", { name: "site", exact: true }).click();
-  await reader.getByRole("link", { name: "paceline resource restart site" }).click();
-  await reader.getByRole("button", { name: "Do it" }).click();
-  await reader.getByText("nobody has the role viewer, but the request requires the role operator").waitFor();
+  await reader.getByText("only operators and admins may read the logs").waitFor();
+  assert.equal(await reader.locator("main button").count(), 0);
+  const form = { line: "paceline resource restart site", harm: "0" }, headers = { origin: new URL(viewer).origin };
+  assert.match(await (await reader.request.post(`${viewer}cluster/dialog`, { headers, form })).text(), /not offered/);
 
   // Several clusters: the one that cannot be reached comes first.
   await run(paceline, ["resource", "delete", "hostile", "--yes", "--wait"]);
   await reader.goto(several);
   await reader.getByText("cannot reach any host").waitFor();
-  await reader.getByText("beta").first().waitFor();
-  assert.deepEqual(await reader.locator("h2").allTextContents(), ["bank", "shop"]);
-  await reader.getByText("beta").first().click();
+  await reader.getByText("beta is offline").waitFor();
+  assert.deepEqual(await reader.locator("main h2").allTextContents(), ["bank", "shop"]);
+  await reader.getByRole("link", { name: "shop" }).click();
   await reader.getByRole("link", { name: "site", exact: true }).waitFor();
 
   // The console ends, and the page says so.
   await page.bringToFront();
   await page.goto(link);
-  await row("db").waitFor();
+  await cell("db", ["alpha", "gamma"]).waitFor();
   assert.deepEqual(errors, []);
   console.log("ready");
   await page.getByText("What you see is old").filter({ visible: true }).waitFor();

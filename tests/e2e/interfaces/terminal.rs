@@ -58,13 +58,13 @@ pub fn monitor() -> Result<(), String> {
     sandbox::with(&services, |cluster| {
         let terminal = Terminal(cluster);
         let (program, socket) = (programs::directory().join("paceline"), cluster.node_file("alpha", "control.sock"));
-        let command = format!("exec '{}' --socket '{}' monitor", program.display(), socket.display());
+        let command = format!("LC_ALL=C exec '{}' --socket '{}' monitor", program.display(), socket.display());
         terminal.run(&["new-session", "-d", "-x", "80", "-y", "24", &command])?;
-        terminal.wait_for(&["Quorate: 3 of 3 votes", "site        started    alpha"])?;
+        terminal.wait_for(&["quorate: 3 of 3 votes", "+ All services run", "o started"])?;
 
         let mark = now_ms();
         cluster.sandbox("kill", "beta")?;
-        terminal.wait_for(&["db is down for"])?;
+        terminal.wait_for(&["db has been down for"])?;
         let shown = now_ms();
         let lost = cluster.wait_for_event("alpha", mark, &["beta is lost"])?;
         let delay = shown.saturating_sub(lost.wall_ms);
@@ -72,17 +72,17 @@ pub fn monitor() -> Result<(), String> {
         if delay > MAX_DELAY_MS {
             return Err(format!("the screen showed the outage {delay} ms after the event, limit {MAX_DELAY_MS} ms"));
         }
-        terminal.wait_for(&["node beta is offline"])?;
+        terminal.wait_for(&["beta is offline"])?;
 
         let before = cluster.paceline("alpha", &["events", "site", "--json"])?.lines().count();
         terminal.press(&["/", "site", "Enter", "Enter"])?;
         terminal.wait_for(&["paceline explain site"])?;
-        terminal.press(&["Down", "Down", "Enter"])?;
-        terminal.wait_for(&["$ paceline resource restart site", "Expected outages", "enter do it"])?;
+        terminal.press(&["Down", "Down", "Down", "Down", "Enter"])?;
+        terminal.wait_for(&["paceline resource restart site", "site is interrupted", "y: Restart site"])?;
         if cluster.paceline("alpha", &["events", "site", "--json"])?.lines().count() != before {
             return Err("the preview changed something".to_owned());
         }
-        terminal.press(&["Enter"])?;
+        terminal.press(&["y"])?;
         terminal.wait_for(&["site is being restarted"])?;
         cluster.wait_for_event("alpha", mark, &["stop site on alpha: ok"])?;
 
@@ -91,7 +91,7 @@ pub fn monitor() -> Result<(), String> {
         std::fs::remove_file(cluster.node_file("alpha", "state/events.jsonl")).map_err(|error| error.to_string())?;
         cluster.sandbox("start", "alpha")?;
         terminal.press(&["Escape"])?;
-        terminal.wait_for(&["enter choose"])?;
+        terminal.wait_for(&["Explain its place"])?;
         terminal.press(&["Escape"])?;
         terminal.wait_for(&["some are missing"])
     })

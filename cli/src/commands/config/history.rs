@@ -45,29 +45,29 @@ pub(crate) struct Restore {
 
 pub(super) fn show_log(args: &Log, context: &Context<'_>) -> Result<(), Failure> {
     let mut client = context.connect()?;
-    let versions = versions(&mut client)?;
     if args.json {
-        context.output.json(&versions);
+        context.output.json(&versions(&mut client)?);
         return Ok(());
     }
-    let first = versions.len().saturating_sub(args.last);
-    let mut before = match first.checked_sub(1) {
-        Some(before) => Some(request_version(&mut client, versions[before].revision)?),
-        None => None,
-    };
-    let mut entries = Vec::new();
-    for version in &versions[first..] {
-        let after = request_version(&mut client, version.revision)?;
-        let mut entry = format_version(version);
-        for difference in before.iter().flat_map(|before| differences(before, &after)) {
-            entry.push_str(&wrap("    ", &difference));
-        }
-        entries.push(entry);
+    for (version, differences) in request_changes(&mut client, args.last)? {
+        context.output.print(&format_version(&version));
+        differences.iter().for_each(|difference| context.output.print(&wrap("    ", difference)));
+    }
+    Ok(())
+}
+
+/// Returns the last `count` revisions, newest first, each with its differences from the one before.
+pub(crate) fn request_changes(client: &mut Client, count: usize) -> Result<Vec<(VersionReport, Vec<String>)>, Failure> {
+    let mut versions = versions(client)?;
+    let shown = versions.split_off(versions.len().saturating_sub(count));
+    let mut before = versions.last().map(|it| request_version(client, it.revision)).transpose()?;
+    let mut changes = Vec::new();
+    for version in shown {
+        let after = request_version(client, version.revision)?;
+        changes.insert(0, (version, before.iter().flat_map(|before| differences(before, &after)).collect()));
         before = Some(after);
     }
-    entries.reverse();
-    context.output.print(&entries.concat());
-    Ok(())
+    Ok(changes)
 }
 
 fn format_version(version: &VersionReport) -> String {

@@ -303,7 +303,7 @@ impl Renewal {
     fn copy_revocations(&mut self, cluster: &Cluster) {
         let before = self.cluster.as_ref().filter(|it| it.view.is_some() && it.view == cluster.view);
         for (node, below) in &cluster.revoked_below {
-            // A certificate may have been issued since the request. In a new view, it may be that of a later invitation.
+            // A certificate may have been issued since the request. In a new view, it may be from a later invitation.
             if before.is_some_and(|it| it.revoked_below.get(node) != Some(below)) {
                 self.list.revoke(node, self.list.next_serial(node, 0));
             }

@@ -1,4 +1,4 @@
-//! Compares documents with the programs, and the alert rules with their page. Checks the cluster file in the README.
+//! Compares documents with the programs, and the alert rules with their page. Checks the example cluster files.
 //!
 //! Runs every `console` block of `docs/explain.md` again and compares the output. `<!-- file: NAME -->` gives the next
 //! block a file name (`NAME = OTHER +` appends it to another file). `UPDATE=1` rewrites the blocks.
@@ -99,7 +99,48 @@ fn every_alert_rule_is_explained() {
 }
 
 #[test]
-fn the_stacks_do_not_use_the_address_of_the_first_service() {
-    let (_, rest) = include_str!("../../docs/install.md").split_once("address ip=").unwrap();
-    assert!(!include_str!("../../docs/stacks.md").contains(rest.split(' ').next().unwrap()));
+fn every_example_is_valid_and_survives_the_loss_of_a_node() {
+    let examples = Path::new(env!("CARGO_MANIFEST_DIR")).join("../examples");
+    let names: Vec<_> = std::fs::read_dir(&examples).unwrap().map(|entry| entry.unwrap().file_name()).collect();
+    assert!(names.len() >= 4);
+    for name in names.iter().map(|name| name.to_str().unwrap()) {
+        assert_eq!(config::parse(&std::fs::read_to_string(examples.join(name)).unwrap()).problems, [], "{name}");
+        let result = run(&format!("$ paceline check {name}"), &examples);
+        assert!(result.contains("no problems found"), "{result}");
+    }
+}
+
+/// Returns the names and addresses that the examples of a page add to a cluster.
+fn definitions(page: &str) -> Vec<String> {
+    let tables = ["[resources.", "[groups.", "[clones.", "[fencing.", "[alerts.", "[jobs."];
+    let commands = ["resource create ", "fencing create ", "--group ", "alert create id=", "address add "];
+    let addresses = [" ip=", " ip = \"", "address    = \""];
+    let blocks = parts(page).into_iter().skip(1).step_by(2).filter(|block| !block.starts_with("text\n"));
+    let mut found = Vec::new();
+    for block in blocks {
+        for mark in tables.iter().chain(&commands).chain(&addresses) {
+            let words = block.split(mark).skip(1).filter_map(|rest| rest.split([']', ' ', '"', '/', '\n']).next());
+            found.extend(words.map(str::to_owned));
+        }
+    }
+    found
+}
+
+#[test]
+fn no_two_pages_use_the_same_name_or_address() {
+    // These pages have clusters of their own, or show a line of another page.
+    let others = ["explain.md", "reference.md", "pacemaker/pcs.md", "install/from-file.md", "fencing/passwords.md"];
+    let book = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs");
+    let summary = std::fs::read_to_string(book.join("SUMMARY.md")).unwrap();
+    let pages = summary.lines().filter_map(|line| line.split_once("](")?.1.strip_suffix(')'));
+    let mut owners = BTreeMap::new();
+    for page in pages.filter(|page| !others.contains(page)) {
+        let text = std::fs::read_to_string(book.join(page)).unwrap();
+        // The guide for PostgreSQL repeats the first steps of the tutorial.
+        let text = text.split_once("\n## Create the database\n").map_or(text.as_str(), |(_, rest)| rest);
+        for name in definitions(text) {
+            assert_eq!(*owners.entry(name.clone()).or_insert(page), page, "both pages use {name}");
+        }
+    }
+    assert!(owners.len() > 50, "{owners:?}");
 }

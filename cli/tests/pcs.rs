@@ -1,5 +1,5 @@
-//! Runs the command in each row of `docs/pcs.md` on the cluster file of that page. The last column is what the command
-//! changes; `UPDATE=1` rewrites it. Commands that need a cluster are only parsed.
+//! Runs the command in each row of `docs/pacemaker/pcs.md` on the cluster file of that page. The last column is
+//! what the command changes; `UPDATE=1` rewrites it. Commands that need a cluster are only parsed.
 //!
 //! If `pcs` is installed, its commands are run as well. Both must result in the same cluster.
 
@@ -79,7 +79,7 @@ fn rows(document: &str) -> impl Iterator<Item = (&str, &str)> {
 
 #[test]
 fn every_command_does_what_its_row_says() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/pcs.md");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/pacemaker/pcs.md");
     let document = std::fs::read_to_string(&path).unwrap();
     let file = document.split_once("```toml\n").unwrap().1.split_once("```").unwrap().0;
     let home = tempfile::tempdir().unwrap();
@@ -92,7 +92,10 @@ fn every_command_does_what_its_row_says() {
     if std::env::var_os("UPDATE").is_some() {
         std::fs::write(&path, now).unwrap();
     } else {
-        assert!(now == document, "docs/pcs.md differs from the output; run with UPDATE=1 to accept. Now:\n{now}");
+        assert!(
+            now == document,
+            "docs/pacemaker/pcs.md differs from the output; run with UPDATE=1 to accept. Now:\n{now}"
+        );
     }
 }
 
@@ -154,7 +157,8 @@ fn pcs_makes_the_same_cluster_of_each_row() {
         println!("skipped: pcs is not installed (apt-get install pcs)");
         return;
     }
-    let document = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/pcs.md")).unwrap();
+    let document =
+        std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/pacemaker/pcs.md")).unwrap();
     let file = document.split_once("```toml\n").unwrap().1.split_once("```").unwrap().0;
     let home = tempfile::tempdir().unwrap();
     let home = home.path();

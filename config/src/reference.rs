@@ -13,8 +13,8 @@ const WIDTH: usize = 100;
 
 const INTRODUCTION: &str = "\
 A cluster file defines the nodes, the resources that they run, and the devices that fence lost nodes. It is written in TOML. \
-`paceline validate FILE` reports all errors in it at once, `paceline plan FILE` shows what it would change, and \
-`paceline apply FILE` makes it active on all nodes.";
+`paceline validate FILE` reports all errors in it at once, and `paceline apply FILE` makes it active on all nodes. \
+With `--dry-run`, this only shows what would change.";
 
 const SYNTAX: [&str; 7] = [
     "**Names** of nodes, resources, groups and fence devices have 1 to 64 characters: letters, digits, `.`, `_` and \
@@ -36,7 +36,18 @@ pub fn reference() -> String {
         "<!-- Generated from the option table of the package `config`. To update: run its tests with UPDATE=1. -->\n\n",
     );
     push_paragraph(&mut text, "", INTRODUCTION);
-    text.push_str("\n## Example\n\n```toml\n");
+    let chapters = chapters();
+    text.push_str("\n## Contents\n\n");
+    for title in chapters.lines().filter_map(|line| line.strip_prefix("## ")) {
+        let anchor: String = title.chars().filter(|c| c.is_alphanumeric() || matches!(c, ' ' | '-')).collect();
+        text.push_str(&format!("- [{title}](#{})\n", anchor.to_lowercase().replace(' ', "-")));
+    }
+    text + &chapters
+}
+
+/// Returns the part of the reference after its table of contents.
+fn chapters() -> String {
+    let mut text = String::from("\n## Example\n\n```toml\n");
     text.push_str(EXAMPLE);
     text.push_str("```\n\n## Syntax\n\n");
     for rule in SYNTAX {

@@ -1,6 +1,7 @@
 //! Tests that run the commands in the documents.
 
 pub mod ansible;
+pub mod book;
 pub mod documents;
 pub mod operations;
 pub mod package;

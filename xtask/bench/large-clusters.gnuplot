@@ -1,6 +1,6 @@
-# Draws docs/large-clusters.png from the first table of docs/large-clusters.md. Run it in the root of the repository.
+# Draws docs/measurements/large-clusters.png from the first table of docs/measurements/large-clusters.md. Run it in the root of the repository.
 set terminal pngcairo size 1080,600 font "sans,10"
-set output "docs/large-clusters.png"
+set output "docs/measurements/large-clusters.png"
 set datafile separator "|"
 set logscale xy
 set grid
@@ -8,7 +8,7 @@ set key bottom right
 set multiplot layout 2,3
 array titles = ["Cold start, s", "Loss of a remote node, s", "Memory of the DC, MiB"]
 do for [row = 1:2] {
-    rows = sprintf("< grep -E '^\\| %s \\|' docs/large-clusters.md | tr -d ,", row == 1 ? "4" : "[0-9]{2,}")
+    rows = sprintf("< grep -E '^\\| %s \\|' docs/measurements/large-clusters.md | tr -d ,", row == 1 ? "4" : "[0-9]{2,}")
     set xlabel row == 1 ? "resources on 4 remote nodes" : "remote nodes with 10 resources each"
     if (row == 1) { set xrange [80:1250]; set xtics (100, 300, 1000) } else { set xrange [8:250]; set xtics (10, 25, 50, 100, 200) }
     do for [at = 1:3] {

@@ -39,7 +39,8 @@ const DOCUMENTS: &str = "usr/share/doc/paceline";
 const COCKPIT: &str = "usr/share/cockpit/paceline";
 
 /// Scripts of the package, with their names in Debian and in RPM. An upgrade does not restart the daemon: operators
-/// decide when to do that (docs/operations.md). Before the package is removed, the node leaves its cluster in order.
+/// decide when to do that (docs/operations/upgrade.md). Before the package is removed, the node leaves its cluster in
+/// order.
 /// Its units stay enabled for the case that the package is installed again.
 const SCRIPTS: [(&str, &str, &str); 3] = [
     ("postinst", "post", "systemd-sysusers paceline.conf\nsystemctl daemon-reload"),
@@ -84,7 +85,7 @@ pub fn run(options: &PackageOptions) -> Result<bool> {
     for unit in UNIT_FILES {
         copy_into(&root().join("packaging").join(unit), &tree.join(UNITS), 0o644)?;
     }
-    for name in ["README.md", "CHANGELOG.md", "LICENSE-APACHE", "LICENSE-MIT"] {
+    for name in ["README.md", "CHANGELOG.md", "SECURITY.md", "LICENSE-APACHE", "LICENSE-MIT"] {
         copy_into(&root().join(name), &tree.join(DOCUMENTS), 0o644)?;
     }
     for name in ["paceline.rules.yml", "paceline.dashboard.json", "paceline.html"] {
@@ -93,11 +94,10 @@ pub fn run(options: &PackageOptions) -> Result<bool> {
     for name in ["console.css", "console.js"] {
         copy_into(&root().join("cli/src/console").join(name), &tree.join(COCKPIT), 0o644)?;
     }
-    for (from, to) in [("docs", format!("{DOCUMENTS}/docs")), ("packaging/cockpit", COCKPIT.to_owned())] {
-        for entry in fs::read_dir(root().join(from))? {
-            copy_into(&entry?.path(), &tree.join(&to), 0o644)?;
-        }
+    for name in ["docs", "examples"] {
+        copy_directory(&root().join(name), &tree.join(DOCUMENTS).join(name))?;
     }
+    copy_directory(&root().join("packaging/cockpit"), &tree.join(COCKPIT))?;
     copy_into(&root().join("packaging/firewalld/paceline.xml"), &tree.join("usr/lib/firewalld/services"), 0o644)?;
     let users = tree.join("usr/lib/sysusers.d");
     copy_into(&root().join("packaging/paceline.sysusers"), &users, 0o644)?;
@@ -118,6 +118,19 @@ pub fn run(options: &PackageOptions) -> Result<bool> {
     }
     println!("install it with: apt install {}", package.display());
     Ok(true)
+}
+
+/// Copies the files of a directory and of its subdirectories.
+fn copy_directory(from: &Path, to: &Path) -> Result<()> {
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
+        if entry.file_type()?.is_dir() {
+            copy_directory(&entry.path(), &to.join(entry.file_name()))?;
+        } else {
+            copy_into(&entry.path(), to, 0o644)?;
+        }
+    }
+    Ok(())
 }
 
 /// Returns a script of the package. It does nothing where systemd does not run, as in a container.

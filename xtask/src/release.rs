@@ -50,7 +50,7 @@ fn set_version(new: &str) -> Result<()> {
     };
     let today = run_tool(Command::new("date").arg("+%F"))?;
     edit("CHANGELOG.md", &|text| date_section(text, new, today.trim()))?;
-    for page in ["docs/install.md", "docs/operations.md"] {
+    for page in ["docs/install.md", "docs/postgresql.md", "docs/operations/upgrade.md"] {
         edit(page, &|text| Ok(text.replace(&format!("paceline_{old}_"), &format!("paceline_{new}_"))))?;
     }
     let line = |version: &str| format!("\nversion = \"{version}\"\n");

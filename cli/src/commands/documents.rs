@@ -119,12 +119,12 @@ fn commands(document: &str) -> Vec<String> {
 
 #[test]
 fn every_command_in_a_document_is_valid() {
-    let pages = std::fs::read_dir(root().join("docs")).unwrap().map(|entry| entry.unwrap().path());
-    let pages = pages.filter(|path| path.extension().is_some_and(|extension| extension == "md"));
+    let summary = std::fs::read_to_string(root().join("docs/SUMMARY.md")).unwrap();
+    let pages = summary.lines().filter_map(|line| line.split_once("](")?.1.strip_suffix(')'));
     let mut count = 0;
     let mut wrong = Vec::new();
-    for page in pages.chain([root().join("README.md")]) {
-        let text = std::fs::read_to_string(&page).unwrap();
+    for page in pages.chain(["../README.md", "../CHANGELOG.md", "../SECURITY.md"]) {
+        let text = std::fs::read_to_string(root().join("docs").join(page)).unwrap();
         // The generated list has placeholders that are no valid values.
         let (text, rest) = text.split_once(BEGIN).unwrap_or((&text, ""));
         let rest = rest.split_once(END).map_or("", |(_, rest)| rest);
@@ -140,8 +140,7 @@ fn every_command_in_a_document_is_valid() {
             ];
             match CommandLine::try_parse_from(words(&command)) {
                 Err(error) if !accepted.contains(&error.kind()) => {
-                    let name = page.file_name().unwrap().to_string_lossy().into_owned();
-                    wrong.push(format!("{name}: {command}: {}", error.to_string().lines().next().unwrap_or_default()));
+                    wrong.push(format!("{page}: {command}: {}", error.to_string().lines().next().unwrap_or_default()));
                 }
                 _ => {}
             }

@@ -202,7 +202,7 @@ impl EditRequest<'_> {
         };
         if let Some(what) = file.parsed.config.iter().flat_map(|config| &config.beyond).find(is_new) {
             return Err(Failure::refused(format!("nothing was changed: unsupported in this version: {what}"))
-                .hint("leave it out; docs/pacemaker.md lists the differences"));
+                .hint("leave it out; docs/pacemaker/differences.md lists the differences"));
         }
         Ok(file)
     }

@@ -69,6 +69,8 @@ fn manual_page(reference: &str) -> String {
             }
             _ if is_code => page.push_str(&(escape_roff(line) + "\n")),
             _ if bare.starts_with("<!--") || bare.starts_with("# ") => {}
+            // A manual page has no links, so it needs no table of contents.
+            _ if bare == "## Contents" || bare.starts_with("- [") && bare.contains("](#") => {}
             "" => page.push_str(".PP\n"),
             _ => {
                 let (request, text) = match bare.split_once(' ') {
@@ -104,8 +106,9 @@ mod tests {
 
     #[test]
     fn the_reference_becomes_a_page() {
-        let page =
-            manual_page("# The file\n\n## `[nodes]`\n\n- **`a-b`**: text.\n  .more\n\n```toml\n.x = '\\'\n```\n");
+        let page = manual_page(
+            "# The file\n## Contents\n- [a](#a)\n\n## `[nodes]`\n\n- **`a-b`**: text.\n  .more\n\n```toml\n.x = '\\'\n```\n",
+        );
         let body = page.split_once("paceline\n").unwrap().1;
         assert_eq!(
             body,

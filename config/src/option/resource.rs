@@ -60,7 +60,7 @@ pub(crate) const META: &[Opt] = &[
         ValueKind::Integer { min: 0, max: 100 },
         OptionDefault::Integer(0),
         "Number of recurring monitors in a row that may fail or time out without a recovery. The resource is degraded \
-         meanwhile. See [services](services.md#tolerate-failed-monitors).",
+         meanwhile. See [monitors](services/monitors.md#tolerate-failed-monitors).",
     ),
     Opt::new(
         "critical",

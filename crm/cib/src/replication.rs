@@ -1,4 +1,4 @@
-//! Versions of the CIB, and what nodes know about those of others. See `docs/durability.md`.
+//! Versions of the CIB, and what nodes know about those of others. See `docs/design/durability.md`.
 
 pub(crate) mod digest;
 pub(crate) mod generation;

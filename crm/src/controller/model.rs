@@ -2,8 +2,8 @@
 //! [`Controller`](super::Controller) with its CIB, the real `Arbitration`, and the real vote counting of a remote node.
 //!
 //! The ring is ideal: any set of nodes may form a view. The scheduler is one rule: fence the nodes in doubt, then start
-//! one service. Nothing ever stops the service, except a loss of power and a clean leave. `docs/durability.md` has the
-//! laws and the figures. `cargo xtask mutants --replication` switches off each rule, and expects a violation.
+//! one service. Nothing ever stops the service, except a loss of power and a clean leave. `docs/design/durability.md`
+//! has the laws and the figures. `cargo xtask mutants --replication` switches off each rule, and expects a violation.
 
 mod cluster;
 mod host;

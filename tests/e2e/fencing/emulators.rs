@@ -62,7 +62,7 @@ fn wait_for(what: &str, is_done: impl Fn() -> bool) -> Result<Instant, String> {
 /// The failover starts when the instance has stopped, although the cloud refuses to start it again.
 pub fn aws() -> Result<(), String> {
     let python = install()?.join("python");
-    let mut blocks = include_str!("../../../docs/fencing.md").split("```").filter_map(|it| it.strip_prefix("toml"));
+    let mut blocks = include_str!("../../../docs/fencing/aws.md").split("```").filter_map(|it| it.strip_prefix("toml"));
     let example = blocks.find(|block| block.contains("fence_aws")).ok_or("the page has no example for AWS")?;
     let hosts = Hosts::with("aws", &[("fence_aws", AWS_AGENT)], "")?;
     let (switch, endpoint) = (hosts.network_of("sw"), "ec2.us-east-1.amazonaws.com");

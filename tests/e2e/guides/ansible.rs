@@ -1,4 +1,4 @@
-//! Runs the playbook of `docs/ansible.md` on empty hosts: two members and a remote node.
+//! Runs the playbook of `docs/install/ansible.md` on empty hosts: two members and a remote node.
 
 use super::documents::read_files;
 use crate::harness::hosts::{Hosts, NODES};
@@ -71,7 +71,7 @@ fn expect_changes(hosts: &Hosts, options: &str, text: &str, expected: usize) -> 
 fn empty_hosts() -> Result<Hosts, String> {
     let hosts = Hosts::with_package("ansible", page::write_files)?;
     let write = || {
-        let files = read_files(include_str!("../../../docs/ansible.md")).into_iter();
+        let files = read_files(include_str!("../../../docs/install/ansible.md")).into_iter();
         for (name, text) in files.chain([("ssh", SSH), ("inventory", INVENTORY), ("cluster.toml", CLUSTER)]) {
             fs::write(hosts.directory.join(name), text)?;
         }

@@ -1,14 +1,15 @@
 //! Runs the `console` blocks of the documents: every `$` command of a page, in order, in one sandbox. A command must
 //! succeed, unless the page shows an error. Shown lines must appear in the output; digits may differ, and `...` stands
-//! for other lines. `cli/tests/documents.rs` and `cli/tests/pcs.rs` run `docs/explain.md` and `docs/pcs.md`.
+//! for other lines. `cli/tests/documents.rs` and `cli/tests/pcs.rs` run two pages by themselves.
 
+use super::book::{self, Page};
 use crate::harness::programs;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::Command;
 
 /// Pages with a test of their own.
-const OTHERS: [&str; 3] = ["explain.md", "pcs.md", "stacks.md"];
+const OTHERS: [&str; 2] = ["explain.md", "pacemaker/pcs.md"];
 
 /// A command of a page, with the output that the page shows.
 pub struct Step {
@@ -35,14 +36,11 @@ impl Step {
     }
 }
 
-/// Returns the pages of the guide.
-fn pages() -> Result<Vec<PathBuf>, String> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let entries = fs::read_dir(root.join("docs")).map_err(|error| format!("docs: {error}"))?;
-    let mut pages: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
-    pages.retain(|page| page.extension().is_some_and(|end| end == "md") && !OTHERS.iter().any(|it| page.ends_with(it)));
-    pages.push(root.join("README.md"));
-    pages.sort();
+/// Returns the pages of the book, and the README.
+fn pages() -> Result<Vec<Page>, String> {
+    let mut pages = book::pages()?;
+    pages.retain(|page| !OTHERS.contains(&page.path.as_str()));
+    pages.push(book::read("../README.md")?);
     Ok(pages)
 }
 
@@ -71,7 +69,8 @@ pub fn read_files(page: &str) -> Vec<(&str, &str)> {
 
 /// Returns the steps of a page, and writes its files to `home`.
 fn read_page(page: &str, home: &Path) -> Result<Vec<Step>, String> {
-    for (name, text) in read_files(page) {
+    // Files with an absolute path are for test hosts, and must not replace those of this host.
+    for (name, text) in read_files(page).into_iter().filter(|(name, _)| Path::new(name).is_relative()) {
         fs::write(home.join(name), text).map_err(|error| format!("{name}: {error}"))?;
     }
     let mut steps: Vec<Step> = Vec::new();
@@ -129,9 +128,8 @@ pub fn every_command() -> Result<(), String> {
     let mut wrong = Vec::new();
     let mut count = 0;
     for page in pages()? {
-        let text = fs::read_to_string(&page).map_err(|error| format!("{}: {error}", page.display()))?;
         let home = tempfile::tempdir().map_err(|error| error.to_string())?;
-        let mut steps = read_page(&text, home.path())?;
+        let mut steps = read_page(&page.text, home.path())?;
         if steps.is_empty() {
             continue;
         }
@@ -143,7 +141,7 @@ pub fn every_command() -> Result<(), String> {
         for step in &steps {
             count += 1;
             if let Err(difference) = run_step(step, home.path()) {
-                wrong.push(format!("{}: {difference}", page.file_name().unwrap_or_default().display()));
+                wrong.push(format!("{}: {difference}", page.path));
             }
         }
         let down = Step { command: "paceline sandbox down || true".into(), shown: Vec::new() };

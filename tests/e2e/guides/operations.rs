@@ -1,20 +1,20 @@
-//! Runs all commands in `docs/certificates.md` and `docs/operations.md` on the cluster from `docs/install.md`: three
-//! hosts with systemd.
+//! Runs the commands for hosts of all pages that continue with the cluster from `docs/install.md`, in the order of the
+//! book: three hosts with systemd.
 
-use super::quickstart;
-use crate::harness::page::PageHosts;
+use super::{book, quickstart};
+use crate::harness::hosts::NODES;
+use crate::harness::page::{PageHosts, for_each_host};
 
-const CERTIFICATES: &str = include_str!("../../../docs/certificates.md");
-const GUIDE: &str = include_str!("../../../docs/operations.md");
-
-/// Page with one command for a host, which starts the metrics service.
-const MONITORING: &str = include_str!("../../../docs/monitoring.md");
+/// Beginnings of the paths of pages with a test of their own.
+const OTHERS: [&str; 5] = ["install.md", "arbiter.md", "pacemaker.md", "postgresql.md", "stacks"];
 
 pub fn every_command() -> Result<(), String> {
-    let mut page = PageHosts::start("operations")?;
-    page.run_page(quickstart::GUIDE)?;
-    let count = page.run_page(CERTIFICATES)? + page.run_page(GUIDE)?;
-    page.run_page(MONITORING)?;
+    let mut hosts = PageHosts::start("operations")?;
+    let mut count = hosts.run_page(quickstart::GUIDE)?;
+    for page in book::pages()?.iter().filter(|page| !OTHERS.iter().any(|other| page.path.starts_with(other))) {
+        let text = for_each_host(&page.text, &NODES);
+        count += hosts.run_page(&text).map_err(|error| format!("{}: {error}", page.path))?;
+    }
     println!("{count} commands");
     Ok(())
 }

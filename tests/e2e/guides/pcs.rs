@@ -1,9 +1,9 @@
-//! Runs every command in `docs/pcs.md` on a cluster. Other tests check what each command writes to a file; here the
-//! daemon must accept the result.
+//! Runs every command in `docs/pacemaker/pcs.md` on a cluster. Other tests check what each command writes to a
+//! file; here the daemon must accept the result.
 
 use crate::harness::sandbox::{Sandbox, service, with_nodes};
 
-const GUIDE: &str = include_str!("../../../docs/pcs.md");
+const GUIDE: &str = include_str!("../../../docs/pacemaker/pcs.md");
 
 /// Names of the nodes in the guide.
 const NODES: [&str; 3] = ["n1", "n2", "n3"];

@@ -1,5 +1,5 @@
-//! Tests the stacks of `docs/stacks.md`, with the files and commands of the page. A client writes all the time, while
-//! the steps of `scenario` disturb the cluster.
+//! Tests the stacks of `docs/stacks.md`, with the files and commands of their pages. A client writes all the time,
+//! while the steps of `scenario` disturb the cluster.
 
 pub mod bench;
 mod catalog;
@@ -12,7 +12,7 @@ mod testbed;
 
 pub use catalog::{DRBD, GALERA, GUEST, HAPROXY, NFS, PAF, REDIS};
 
-use super::{documents, quickstart};
+use super::{book, documents};
 use crate::harness::programs::{self, output};
 use catalog::Stack;
 use manager::Manager;
@@ -20,7 +20,9 @@ use scenario::{Scenario, Step};
 use std::fs;
 use std::process::Command;
 
-const GUIDE: &str = include_str!("../../../docs/stacks.md");
+/// Addresses of the stacks in the book. The tests use the first one for all.
+const ADDRESSES: [&str; 7] =
+    ["10.0.0.50", "10.0.0.51", "10.0.0.52", "10.0.0.53", "10.0.0.54", "10.0.0.55", "10.0.0.56"];
 
 /// Name of the cluster files on the page.
 const STACK: &str = "stack.toml";
@@ -45,12 +47,14 @@ pub const AGENTS: &[&str] = &[
     "/usr/lib/ocf/resource.d/linbit/drbd",
 ];
 
-/// Checks all cluster files of the page with the metadata of the agents.
+/// Checks all cluster files of the pages with the metadata of the agents: each alone, and then all in one file.
 pub fn valid() -> Result<(), String> {
-    let nodes = documents::read_files(quickstart::GUIDE).first().map(|(_, text)| *text).ok_or("no cluster file")?;
+    let (nodes, pages) = (book::read("install/from-file.md")?, pages()?);
+    let nodes = documents::read_files(&nodes.text).first().map(|(_, text)| *text).ok_or("no cluster file")?;
     let directory = tempfile::tempdir().map_err(|error| error.to_string())?;
-    let files: Vec<&str> = documents::read_files(GUIDE).into_iter().filter(|it| it.0 == STACK).map(|it| it.1).collect();
-    for part in &files {
+    let files = pages.iter().flat_map(|page| documents::read_files(&page.text));
+    let files: Vec<&str> = files.filter(|it| it.0 == STACK).map(|it| it.1).collect();
+    for part in files.iter().copied().chain([files.join("\n").as_str()]) {
         let file = directory.path().join(STACK);
         fs::write(&file, format!("{nodes}\n{part}")).map_err(|error| error.to_string())?;
         let text = output(Command::new(programs::directory().join("paceline")).arg("validate").arg(&file))?;
@@ -62,9 +66,16 @@ pub fn valid() -> Result<(), String> {
     Ok(())
 }
 
-/// Returns a section of a page, without its subsections.
-fn section<'p>(page: &'p str, heading: &str) -> Result<&'p str, String> {
-    let (_, rest) = page.split_once(&format!("# {heading}\n")).ok_or_else(|| format!("no section {heading}"))?;
-    let end = ["\n## ", "\n### "].into_iter().filter_map(|next| rest.find(next)).min();
-    Ok(&rest[..end.unwrap_or(rest.len())])
+/// Returns the overview and the page of each stack.
+fn pages() -> Result<Vec<book::Page>, String> {
+    Ok(book::pages()?.into_iter().filter(|page| page.path.starts_with("stacks")).collect())
+}
+
+/// Returns a section of one of the pages, without its subsections, and with the address that the tests use.
+fn section(heading: &str) -> Result<String, String> {
+    let pages = pages()?;
+    let found = pages.iter().find_map(|page| page.text.split_once(&format!("# {heading}\n")));
+    let (_, rest) = found.ok_or_else(|| format!("no section {heading}"))?;
+    let text = rest.split_once("\n## ").map_or(rest, |(text, _)| text);
+    Ok(ADDRESSES.iter().fold(text.to_owned(), |text, address| text.replace(address, ADDRESSES[0])))
 }

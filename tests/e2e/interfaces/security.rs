@@ -1,4 +1,5 @@
-//! Attacks by a damaged file, by local users and by other hosts. `SECURITY.md` names the test for each fault.
+//! Attacks by a damaged file, by local users and by other hosts. `docs/design/past-faults.md` names the test for each
+//! fault.
 
 use crate::harness::programs::KilledOnDrop;
 use crate::harness::sandbox::{NODES, Sandbox, service, with};

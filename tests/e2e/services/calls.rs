@@ -1,5 +1,5 @@
 //! Runs the Pacemaker commands that public agents call, with our replacements and with Pacemaker itself on the same
-//! hosts, and compares the results. `docs/agent-calls.md` lists the results.
+//! hosts, and compares the results. `docs/design/agent-calls.md` lists the results.
 
 use crate::harness::hosts::{Hosts, NODES};
 use crate::harness::pacemaker::{self, PacemakerCluster};
@@ -11,7 +11,7 @@ use std::time::Duration;
 pub const FILES: &[&str] = &[crate::harness::systemd_host::NSPAWN, "/usr/sbin/pacemakerd", "/usr/sbin/corosync"];
 
 /// Page with the results.
-const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/agent-calls.md");
+const TABLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/design/agent-calls.md");
 
 /// Calls, with the agents that make them. Later calls depend on earlier ones. All are made on behalf of an agent of the
 /// resource `web` on the node `alpha`.
@@ -95,7 +95,11 @@ const APART: &[(&str, usize, &str)] = &[
     ("attrd_updater -D -S state -n z", 0, "any set is accepted, exit status 0"),
     ("crm_resource -r web -z -p cpu -v 2", 0, "no output"),
     ("crm_resource --resource=web --utilization --delete-parameter=cpu", 0, "no output"),
-    ("stonith_admin -H '*' --output-as xml >/dev/null", 0, "unsupported: the agent is aborted, see `pacemaker.md`"),
+    (
+        "stonith_admin -H '*' --output-as xml >/dev/null",
+        0,
+        "unsupported: the agent is aborted, see `troubleshooting.md`",
+    ),
 ];
 
 /// Returns our result of a call if it differs from Pacemaker's.
@@ -154,7 +158,10 @@ pub fn compare() -> Result<(), String> {
     }
     match std::fs::read_to_string(Path::new(TABLE)) {
         Ok(written) if written == table => Ok(()),
-        _ => Err("docs/agent-calls.md is out of date: run this test with UPDATE=1 and review the changes".to_owned()),
+        _ => {
+            Err("docs/design/agent-calls.md is out of date: run this test with UPDATE=1 and review the changes"
+                .to_owned())
+        }
     }
 }
 

@@ -208,7 +208,7 @@ impl Site {
         self.hosts.run(node, &["sh", "-c", find]).map(|pid| pid.trim().to_owned()).unwrap_or_default()
     }
 
-    /// Replaces the running daemon with a newer one, as `docs/operations.md` describes. No service is interrupted.
+    /// Replaces the running daemon with a newer one, as in `docs/operations/upgrade.md`. No service is interrupted.
     fn upgrade(&mut self, node: &str) -> Result<(), String> {
         let running = MAIN.map(|(service, _)| self.main_pid(node, service));
         self.hosts.paceline(node, &["node", "maintenance", node])?;

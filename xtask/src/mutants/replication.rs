@@ -8,7 +8,7 @@ use std::time::Instant;
 
 /// Rule that is switched off.
 struct Rule {
-    /// Number in `docs/durability.md`, and the wrong behavior.
+    /// Number in `docs/design/durability.md`, and the wrong behavior.
     name: &'static str,
     /// File, original code, and its replacement, in which `OFF` is `true` while the rule is off.
     patches: &'static [(&'static str, &'static str, &'static str)],

@@ -81,7 +81,7 @@ pub const REDIS: Stack = Stack {
         read: "redis-cli -a secret --no-auth-warning keys '*'",
     },
     replicated: "redis-cli -a secret --no-auth-warning info replication | grep -c state=online | grep -x 2",
-    shutdown: &["stop vip", "demote redis", "stop redis"],
+    shutdown: &["stop vip-redis", "demote redis", "stop redis"],
     repair: None,
     pcs: "pcs resource create redis ocf:heartbeat:redis meta migration-threshold=1 failure-timeout=1m \
               op monitor interval=5s role=Promoted timeout=60s monitor interval=5001ms role=Unpromoted timeout=60s
@@ -139,16 +139,16 @@ pub const PAF: Stack = Stack {
         "/usr/lib/ocf/resource.d/heartbeat/pgsqlms",
         "/usr/bin/perl",
     ],
-    resource: "pg",
+    resource: "paf",
     process: "postgres",
     usage: POSTGRES,
     replicated: "pgrep -cf 'walsende[r].*streaming' | grep -x 2",
-    shutdown: &["stop vip", "demote pg", "stop pg"],
+    shutdown: &["stop vip-paf", "demote paf", "stop paf"],
     repair: Some("After the loss of a primary"),
-    pcs: "pcs resource create pg ocf:heartbeat:pgsqlms \
+    pcs: "pcs resource create paf ocf:heartbeat:pgsqlms \
               bindir=/usr/lib/postgresql/15/bin pgdata=/etc/postgresql/15/main datadir=/var/lib/postgresql/15/main \
               op monitor interval=5s role=Promoted timeout=20s monitor interval=5001ms role=Unpromoted timeout=20s
-          pcs resource promotable pg pgsql notify=true
+          pcs resource promotable paf pgsql notify=true
           address
           pcs constraint colocation add vip with Promoted pgsql
           pcs constraint order promote pgsql then start vip",
@@ -166,13 +166,13 @@ pub const GUEST: Stack = Stack {
         "/usr/sbin/sshd",
         "/usr/bin/as",
     ],
-    resource: "web",
+    resource: "vm",
     process: "qemu-system-x86",
     usage: Usage::Console,
     replicated: "true",
-    shutdown: &["migrate_to web", "stop web"],
+    shutdown: &["migrate_to vm", "stop vm"],
     repair: None,
-    pcs: "pcs resource create web ocf:heartbeat:VirtualDomain config=/srv/vms/web.xml migration_transport=ssh \
+    pcs: "pcs resource create vm ocf:heartbeat:VirtualDomain config=/srv/vms/web.xml migration_transport=ssh \
               meta allow-migrate=true",
 };
 

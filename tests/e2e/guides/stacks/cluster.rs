@@ -2,8 +2,8 @@
 
 use super::catalog::{Stack, Usage};
 use super::manager::{self, Manager};
+use super::section;
 use super::testbed::{Platform, Testbed};
-use super::{GUIDE, section};
 use crate::guides::documents;
 use crate::harness::debian_13;
 use crate::harness::hosts::SERVICE;
@@ -56,13 +56,13 @@ impl Cluster {
         self.manager.create_cluster(hosts, &self.stack.platform.timing())?;
         self.wait_until_idle()?;
         self.manager.add_fencing(hosts)?;
-        let text = &debian_13::adapt(section(GUIDE, self.stack.heading)?);
+        let text = &debian_13::adapt(&section(self.stack.heading)?);
         for (name, text) in documents::read_files(text) {
             hosts.nodes().iter().try_for_each(|node| hosts.write(node, name, &self.manager.adapt(text)))?;
         }
         self.run_page(text)?;
         match self.manager {
-            Manager::Paceline => self.run_page(section(GUIDE, "How to use these files")?)?,
+            Manager::Paceline => self.run_page(&section("How to use these files")?)?,
             Manager::Pacemaker => manager::add_to_pacemaker(hosts, self.stack)?,
         }
         let node = self.wait_until_ready()?;
@@ -95,7 +95,7 @@ impl Cluster {
         self.hosts.boot(node)?;
         self.prepare_host(node)?;
         match self.stack.repair.filter(|_| has_crashed) {
-            Some(heading) => self.run_page(&section(GUIDE, heading)?.replace("alpha# ", &format!("{node}# "))),
+            Some(heading) => self.run_page(&section(heading)?.replace("alpha# ", &format!("{node}# "))),
             None => self.shell(node, "paceline cluster start").map(drop),
         }
     }

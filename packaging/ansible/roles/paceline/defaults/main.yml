@@ -1,4 +1,4 @@
-# docs/ansible.md describes these variables.
+# docs/install/ansible.md describes these variables.
 paceline_group: paceline
 paceline_package: paceline
 paceline_node_name: "{{ inventory_hostname_short }}"

@@ -1,5 +1,6 @@
 //! Measurements for `cargo xtask bench`.
 
+pub mod address;
 pub mod remote_speed;
 pub mod speed;
 pub mod status;

@@ -2,8 +2,8 @@
 //!
 //! One program with several modes. Called as `fence_hosts`, it is the fence agent of the test hosts, and as
 //! `drawn/Service` the agent of random cluster files. With `host-init` it is the first process of a test host. With
-//! `chaos` it injects random faults, with `postgresql`, `remote`, `speed`, `stacks` or `status` it measures. Otherwise
-//! it runs the tests.
+//! `chaos` it injects random faults, with `address`, `postgresql`, `remote`, `speed`, `stacks` or `status` it measures.
+//! Otherwise it runs the tests.
 
 // These tests use real clocks, sockets and processes, and print results.
 #![allow(clippy::disallowed_methods, clippy::disallowed_types, clippy::print_stdout, clippy::print_stderr)]
@@ -53,6 +53,7 @@ fn main() -> ExitCode {
         Some(runner::RUN_ONE) => {
             return runner::run_one(&[untimed_tests(), timed_tests()].concat(), &arguments.next().unwrap_or_default());
         }
+        Some("address") => return runner::exit_code(benchmarks::address::run()),
         Some("postgresql") => return runner::exit_code(postgresql::bench::run()),
         Some("chaos") if std::env::args().any(|it| it == "--postgresql") => {
             return runner::exit_code(postgresql::random::run(&Vec::from_iter(arguments)));
@@ -79,7 +80,7 @@ fn untimed_tests() -> Vec<Test> {
         ("hosts: a cluster in another network", Needs::Root(&[]), addresses::moved),
         ("systemd: the unit of the daemon", Needs::Root(systemd::FILES), systemd::unit),
         ("systemd: quick start of the guide, on three hosts", Needs::Root(page::FILES), quickstart::short_way),
-        ("systemd: every command in docs/operations.md", Needs::Long(page::FILES), operations::every_command),
+        ("systemd: every command for hosts in the book", Needs::Long(page::FILES), operations::every_command),
         ("stacks: every cluster file in docs/stacks.md", Needs::Files(stacks::AGENTS), stacks::valid),
         ("systemd: the package next to Pacemaker", Needs::Long(systemd::FILES), package::next_to_pacemaker),
         ("systemd: the state of Pacemaker is taken over", Needs::Long(takeover::STATE_FILES), takeover::with_state),
@@ -225,7 +226,7 @@ fn untimed_tests() -> Vec<Test> {
         ("risks: on three hosts with systemd", Needs::Long(risks::HOST_FILES), risks::on_hosts),
         ("security: an absurd ring number", Needs::Nothing, security::absurd_ring_number),
         ("security: a false daemon", Needs::Root(security::FILES), security::false_daemon),
-        ("edit: every command in docs/pcs.md", Needs::Nothing, pcs::every_command),
+        ("edit: every command in docs/pacemaker/pcs.md", Needs::Nothing, pcs::every_command),
         ("edit: single commands change the running cluster", Needs::Nothing, edit::commands),
         ("edit: concurrent changes", Needs::Nothing, edit::at_one_time),
         ("edit: in an editor", Needs::Nothing, edit::in_editor),

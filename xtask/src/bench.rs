@@ -33,6 +33,8 @@ pub struct BenchOptions {
 
 #[derive(Subcommand)]
 enum Benchmark {
+    /// Measure the failover of an address after a power cut (as root), and compare with keepalived
+    Address(Forwarded),
     /// Measure the write outages of PostgreSQL (as root), and compare with Patroni
     Postgresql(Forwarded),
     /// Measure many remote nodes under three members (as root), and compare with Pacemaker
@@ -94,6 +96,10 @@ trait System {
 /// Runs a benchmark. Returns `true` if all measurements succeeded and no limit was exceeded.
 pub fn run(options: &BenchOptions) -> Result<bool> {
     match &options.what {
+        Benchmark::Address(words) => {
+            packages::install_missing(true);
+            words.bench("address")
+        }
         Benchmark::Postgresql(words) => {
             packages::install_missing(true);
             words.bench("postgresql")

@@ -45,7 +45,8 @@ const NEEDED: [Package; 35] = [
 ];
 
 /// Packages for tests that only run with `--all`.
-const NEEDED_FOR_ALL: [Package; 25] = [
+const NEEDED_FOR_ALL: [Package; 26] = [
+    ("keepalived", "/usr/sbin/keepalived", "the comparison with keepalived"),
     ("python3-etcd", "/usr/lib/python3/dist-packages/etcd", "Patroni"),
     ("etcd-server", "/usr/bin/etcd", "Patroni"),
     ("patroni", "/usr/bin/patroni", "Patroni"),

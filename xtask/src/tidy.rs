@@ -1,7 +1,8 @@
-//! `cargo xtask tidy`: checks the project rules for files, comments, modules, imports and features.
+//! `cargo xtask tidy`: checks the project rules for files, comments, links, modules, imports and features.
 
 mod features;
 mod imports;
+mod links;
 mod modules;
 mod style;
 mod text;
@@ -33,6 +34,7 @@ pub fn run() -> Result<bool> {
     let mut broken = Vec::new();
     text::check(&sources, &mut broken);
     style::check(&sources, &mut broken);
+    links::check(&sources, |path| root().join(path).exists(), &mut broken);
     modules::check(&sources, &mut broken);
     imports::check(root(), &mut broken)?;
     features::check(&mut broken)?;

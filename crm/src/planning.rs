@@ -265,7 +265,7 @@ fn intended_stops(facts: &Facts<'_>, answer: &answer::Schedule) -> BTreeSet<Reso
     }
 }
 
-/// Returns the primitives that wait for a partner or for an impossible stop, with their nodes and the reason.
+/// Returns the primitives that wait for a partner or for an impossible action, with their nodes and the reason.
 fn blocked_starts(answer: &answer::Schedule) -> BTreeMap<ResourceId, String> {
     let mut waiting: BTreeMap<ResourceId, (Vec<&str>, &Reason)> = BTreeMap::new();
     for placed in &answer.placements {
@@ -276,7 +276,7 @@ fn blocked_starts(answer: &answer::Schedule) -> BTreeMap<ResourceId, String> {
         }
     }
     for change in answer.summary.iter().filter(|it| it.blocked && it.kind == answer::ChangeKind::Start) {
-        if let Some(reason @ Reason::Follows { event: ResourceEvent::CannotStop, .. }) = change.because.as_deref()
+        if let Some(reason @ Reason::Follows { .. }) = change.because.as_deref()
             && let Some(name) = change.resource.as_deref().and_then(configured_name)
         {
             waiting

@@ -83,6 +83,7 @@ pub fn is_down(resource: &ResourceSummary) -> bool {
             false
         }
         ResourceCondition::Failed | ResourceCondition::Blocked => true,
+        ResourceCondition::Unknown if !resource.managed => false,
         ResourceCondition::Stopped if resource.note.is_some() => true,
         _ if resource
             .instances

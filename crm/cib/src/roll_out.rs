@@ -213,7 +213,7 @@ impl RollOut {
             (.., RollOutStage::Emptying) => format!("moves services away from {turn}"),
             (.., RollOutStage::Restarting) => format!("restarts {turn}"),
             (.., RollOutStage::Observing) => format!("observes {turn} (`min-healthy-time`)"),
-            (.., RollOutStage::Ended) => "has reached all instances".to_owned(),
+            (.., RollOutStage::Ended) => "has reached all instances on online nodes".to_owned(),
         };
         format!("the {} of {clone} {state}", if self.rolled_back.is_some() { "roll-back" } else { "roll-out" })
     }

@@ -134,6 +134,8 @@ pub(super) fn summarize_resource(
     promoted.dedup();
     let blocked = blocked.iter().find(|blocked| blocked.resource.base_name() == name.as_str());
     let state = if blocked.is_some() { ResourceCondition::Blocked } else { resource_state(&places) };
+    let hidden = (state == ResourceCondition::Stopped).then(|| find_hidden_place(cib, now, name)).flatten();
+    let state = if hidden.is_some() { ResourceCondition::Unknown } else { state };
     let wanted = wanted_instances(cib, now, name, schedule);
     ResourceSummary {
         lacks_promoted: promoted.is_empty()
@@ -158,14 +160,16 @@ pub(super) fn summarize_resource(
         state,
         since_ms: state_since(cib, state, known),
         managed: match active.as_slice() {
-            [] => cib.config.nodes.keys().any(|node| is_managed(now, node, name)),
+            [] => hidden.is_none() && cib.config.nodes.keys().any(|node| is_managed(now, node, name)),
             places => places.iter().all(|node| is_managed(now, node, name)),
         },
         disabled: is_disabled(now, name),
         intended: active.is_empty() && schedule.is_some_and(|schedule| schedule.intended.contains(name)),
         note: match blocked {
             Some(blocked) => Some(cib::describe_blocked(blocked)),
-            None => left_running_note(cib, &active)
+            None => hidden
+                .map(|node| format!("may run on {node}, where it is unmanaged and was not probed"))
+                .or_else(|| left_running_note(cib, &active))
                 .or_else(|| not_recovered_note(cib, name, &places))
                 .or_else(|| withheld_note(cib, name))
                 .or_else(|| placement_note(name, &places, &active, &promoted, schedule, quorate))
@@ -175,6 +179,17 @@ pub(super) fn summarize_resource(
         promoted,
         service: Some(cib.durable.service_names.service_of(name)).filter(|service| service != name),
     }
+}
+
+/// Returns a node on which a resource may run unmanaged, although no result shows it: the node was not seen yet, or it
+/// is the target of a live migration.
+fn find_hidden_place<'c>(cib: &'c Cib, now: &Facts<'_>, name: &ResourceId) -> Option<&'c NodeId> {
+    let mut unmanaged = cib.status.nodes.iter().filter(|(node, _)| !is_managed(now, node, name));
+    let found = unmanaged.find(|(node, status)| match status.state {
+        NodeState::Unseen => !cib.cluster().is_vote_only(node) && cib.definitions.is_probed(name, node),
+        _ => cib.status.nodes.was_sent_to(name, node),
+    });
+    found.map(|(node, _)| node)
 }
 
 /// Returns the time since which a resource has this state, in milliseconds since 1970. `None` if the CIB does not have
@@ -311,6 +326,9 @@ fn status_remark(cib: &Cib, now: &Facts<'_>, places: &[KnownInstance<'_>]) -> Op
                 "{node} was lost in maintenance mode, so it is not fenced; to recover its resources elsewhere: {}",
                 end_maintenance(cib, node)
             )),
+            _ if now.options.maintenance_mode => {
+                Some("the cluster is in maintenance mode: monitoring is off".to_owned())
+            }
             _ if is_in_maintenance(now, node) => Some(format!("{node} is in maintenance mode: monitoring is off")),
             (Some(report), _) => Some(format!(
                 "its monitor fails on {node} and is ignored (`on-fail = \"ignore\"`): {}{}",

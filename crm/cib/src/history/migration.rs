@@ -76,7 +76,8 @@ impl Nodes {
     }
 
     /// Returns `true` if a `migrate_to` of a resource has ended, and its `target` has not reported on it since.
-    pub(crate) fn was_sent_to(&self, resource: &ResourceId, target: &NodeId) -> bool {
+    #[must_use]
+    pub fn was_sent_to(&self, resource: &ResourceId, target: &NodeId) -> bool {
         self.migrations_of(resource).any(|sent| sent.target == *target && sent.call.is_some())
     }
 

@@ -6,7 +6,9 @@ use super::what_if::{check_move, run_scheduler};
 use crate::planning::Situation;
 use api::control::{OutageKind, Preview, PreviewCommand, Refusal};
 use api::{RebootStage, Reboots, RefusedChange};
-use cib::{Activity, Applied, ChangeOrigin, Cib, CibChange, ViewContext};
+use cib::{Activity, Applied, ChangeOrigin, Cib, CibChange, NodeState, ViewContext};
+use config::NodeId;
+use membership::Quorum;
 use std::collections::BTreeSet;
 
 /// Returns the actions that a command would cause, and the services that would stop although it does not name them.
@@ -58,7 +60,15 @@ pub(crate) fn preview_intent(situation: &Situation<'_>, intent: &PreviewCommand)
             }
         }
     }
-    let after = Situation { cib: &cib, looks_ahead: true, ..*situation };
+    preview_state(situation, &cib, situation.quorum.clone())
+}
+
+/// Returns the effects of a change that leads to this state.
+fn preview_state(situation: &Situation<'_>, cib: &Cib, mut quorum: Quorum) -> Result<Preview, RefusedChange> {
+    // One of two nodes has quorum once the other is confirmed off.
+    let is_off = |node: &mut NodeId| cib.status.nodes.get(node).is_some_and(|it| it.state == NodeState::Offline);
+    quorum.quorate |= quorum.opponent.take_if(is_off).is_some();
+    let after = Situation { cib, quorum: &quorum, looks_ahead: true, ..*situation };
     Ok(preview_to_end(situation, &after, &run_scheduler(&after)?))
 }
 
@@ -91,8 +101,7 @@ pub(crate) fn preview_change(
     if matches!(change, CibChange::Cleanup { .. }) {
         restore_known_state(&mut cib, situation.cib);
     }
-    let after = Situation { cib: &cib, quorum: &quorum, looks_ahead: true, ..*situation };
-    Ok(preview_to_end(situation, &after, &run_scheduler(&after)?))
+    preview_state(situation, &cib, quorum)
 }
 
 /// Restores the known state of all resources in a preview of a cleanup. The probes would probably find the same.

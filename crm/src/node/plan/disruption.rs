@@ -185,11 +185,23 @@ struct Instances<'a> {
     is_demoted: bool,
 }
 
-fn count_instances<'a>(now: &'a Cib, schedule: &'a Schedule) -> BTreeMap<&'a str, Instances<'a>> {
+/// Returns `true` if a change requests the fencing of an online node.
+pub(super) fn is_newly_fenced(now: &Cib, after: &Cib, node: &NodeId) -> bool {
+    let is_requested = |cib: &Cib| cib.status.fencing.open.values().any(|it| it.target == *node);
+    is_requested(after) && !is_requested(now) && now.online_incarnation(node).is_some()
+}
+
+fn count_instances<'a>(now: &'a Cib, after: &Cib, schedule: &'a Schedule) -> BTreeMap<&'a str, Instances<'a>> {
     let mut all: BTreeMap<&str, Instances<'_>> = BTreeMap::new();
     for (node, status) in now.status.nodes.online() {
         let running = status.resources.iter().filter(|(_, history)| history.activity() == Activity::Active);
-        running.for_each(|(id, _)| all.entry(id.base_name()).or_default().running.push(node));
+        let is_fenced = is_newly_fenced(now, after, node);
+        for (id, history) in running {
+            let instances = all.entry(id.base_name()).or_default();
+            instances.running.push(node);
+            instances.stops.extend(is_fenced.then_some(node));
+            instances.is_demoted |= is_fenced && history.is_promoted();
+        }
     }
     for operation in operations(schedule) {
         let instances = all.entry(operation.resource.base_name()).or_default();
@@ -209,7 +221,7 @@ fn count_instances<'a>(now: &'a Cib, schedule: &'a Schedule) -> BTreeMap<&'a str
 
 /// Returns the losses that outlast a plan. Those that the cluster file or an override asks for do not count.
 fn outages(now: &Cib, after: &Situation<'_>, schedule: &Schedule, leaving: &BTreeSet<&NodeId>) -> Vec<Outage> {
-    let (all, settings) = (count_instances(now, schedule), planning::settings_at(after.cib, after.wall_ms));
+    let (all, settings) = (count_instances(now, after.cib, schedule), planning::settings_at(after.cib, after.wall_ms));
     let facts = settings.facts();
     let outage = |name: &ResourceId| {
         let Instances { running, stops, starts, is_demoted } = all.get(name.as_str())?;

@@ -1,7 +1,7 @@
 //! Previews that include later transitions: the turns of roll-outs, and moves after jobs have ended or replicas have
 //! caught up. The DC's own steps run on a copy of the CIB, where every action works.
 
-use super::disruption::{ended_jobs, operations, ordered_actions, preview, too_few};
+use super::disruption::{ended_jobs, is_newly_fenced, operations, ordered_actions, preview, too_few};
 use super::interruption::{action_dependencies, duration, interruptions};
 use super::roll_out::{Pace, is_on, plan_with_steps};
 use crate::planning::{self, CloneState, Situation, append_graph};
@@ -40,6 +40,11 @@ pub(super) fn preview_to_end(now: &Situation<'_>, after: &Situation<'_>, first: 
         outages.retain(|it| !anyway.outages.contains(it));
         jobs.retain(|job, _| !ended_jobs(now.cib, &anyway.at_once).contains_key(job));
     }
+    // No step follows a fencing that costs quorum.
+    if all.loses_quorum && first.graph.fenced_nodes().any(|node| is_newly_fenced(now.cib, after.cib, node)) {
+        all.actions.retain(|it| it.fences.is_some());
+        all.actions.iter_mut().for_each(|it| it.after = None);
+    }
     all.unscored = unscored_resources(after, &whole);
     all.jobs.extend(jobs);
     for outage in outages {
@@ -75,6 +80,10 @@ fn forecast(start: &Situation<'_>, first: &Schedule) -> Forecast {
     let mut all = Forecast { whole: first.clone(), at_once: first.clone(), outages: Vec::new(), observation_ms: None };
     let (mut cib, mut next) = (start.cib.clone(), first.clone());
     let has_jobs = cib.jobs().running().next().is_some();
+    // Later plans would still see the node in the view, and fence it again.
+    if first.graph.fenced_nodes().any(|node| cib.online_incarnation(node).is_some()) {
+        return all;
+    }
     if !has_jobs
         && cib.durable.roll_outs.is_empty()
         && !first.continues

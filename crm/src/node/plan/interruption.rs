@@ -82,12 +82,22 @@ fn timeline<'a>(now: &Cib, actions: &'a [Action]) -> Vec<(&'a Action, PlanTime, 
         });
         let took = last_duration(now, &action.kind);
         ends[at] = PlanTime {
-            time: begin.time.saturating_add(took.unwrap_or_default()),
+            time: begin.time.saturating_add(took.unwrap_or_default().max(detection_time(now, &action.kind))),
             at_least: begin.at_least || took.is_none(),
         };
         timeline.push((action, begin, ends[at]));
     }
     timeline
+}
+
+/// Returns the time until the ring notices the loss of a member that this action fences. The failover waits for it.
+fn detection_time(now: &Cib, kind: &ActionKind) -> Duration {
+    match kind {
+        ActionKind::Fence { node, .. } if now.online_incarnation(node).is_some() && !now.config.is_remote(node) => {
+            now.config.cluster.token
+        }
+        _ => Duration::ZERO,
+    }
 }
 
 /// Returns the duration of this action when it last succeeded, or `None` if it is unknown. Only starts, stops,

@@ -312,6 +312,33 @@ fn a_check_that_may_fail_while_its_service_runs_never_replaces_a_stop() {
 }
 
 #[test]
+fn a_resource_that_waits_for_a_failed_one_names_it() {
+    let mut cluster = Cluster::idle(THREE, &(service("db") + &service("web") + "after = 'db'\n"));
+    cluster.failing.insert("start db".to_owned());
+    cluster.change("beta", ControlRequest::Restart { resource: resource("db").into() });
+    cluster.rest("beta");
+    let note = state(&mut cluster, "web").note.unwrap_or_default();
+    assert!(note.starts_with("does not start on") && note.contains("db"), "{note}");
+}
+
+#[test]
+fn a_machine_that_has_migrated_into_maintenance_mode_has_not_failed() {
+    let machine =
+        "[resources.vm]\nagent = 'ocf:test:Machine'\nallow-migrate = true\nmonitor = '2s'\nprefer.alpha = 5\n";
+    let mut cluster = Cluster::idle(THREE, machine);
+    cluster.request("beta", move_to("vm", "gamma"));
+    while cluster.think() || cluster.deliver() || cluster.write() {}
+    cluster.request("beta", node_mode("gamma", Some(NodeMode::Maintenance)));
+    while cluster.think() || cluster.deliver() || cluster.write() {}
+    cluster.pass(Duration::from_secs(30));
+    cluster.replies.clear();
+    let summary = cluster.summary("beta");
+    let vm = &summary.resources[0];
+    assert!(cluster.calls.contains_key("migrate_to vm") && summary.failures.is_empty(), "{}", cluster.last_events(30));
+    assert!(vm.state == ResourceCondition::Unknown && !api::health::is_down(vm), "{vm:?}");
+}
+
+#[test]
 fn a_failure_that_is_ignored_leaves_the_service_where_it_is() {
     let ignore = "operations = [{ name = \"monitor\", interval = \"5s\", on-fail = \"ignore\" }]\n";
     let web = service("web").replace("monitor = \"10s\"\n", ignore);

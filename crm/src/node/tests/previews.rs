@@ -64,13 +64,47 @@ fn fencing_a_node_and_sending_it_away_can_be_looked_at_first() {
     let fence =
         foresee(&mut cluster, PreviewCommand::Fence { node: node(&place), purpose: fencing::FencingPurpose::Fence });
     assert!(found(&fence, &format!("fence {place}")) && found(&fence, "start web on"), "{fence:?}");
-    assert_eq!(fence.interruptions, [away("web", 5, true)], "the duration of fencing is not known yet");
+    assert_eq!(
+        fence.interruptions,
+        [away("web", 1005, true)],
+        "the token timeout, and the fencing of unknown duration"
+    );
     let all = foresee(&mut cluster, PreviewCommand::Leave(THREE.iter().map(|name| node(name)).collect()));
     assert!(!found(&all, "start"), "{all:?}");
 
     let confirm = ControlRequest::Preview { command: PreviewCommand::ConfirmFenced(node(&place)) };
     let ControlResponse::Refused { message, .. } = cluster.ask("beta", confirm) else { panic!("it is online") };
     assert_eq!(message, format!("{place} was not confirmed as off: it is online"));
+}
+
+#[test]
+fn a_fencing_names_the_services_that_stay_down_and_happens_once() {
+    let job = "[jobs.backup]\nrun = 'save'\nschedule = '12:00'\nwith = 'web'\n";
+    let only_gamma = service("db") + "avoid = ['alpha', 'beta']\n";
+    let mut cluster = Cluster::idle(THREE, &(only_gamma + &service("web") + "prefer.gamma = 50\n" + job));
+    cluster.hanging.insert("run backup".to_owned());
+    cluster.ask("beta", ControlRequest::RunJob { job: "backup".parse().unwrap() });
+    let fence = || PreviewCommand::Fence { node: node("gamma"), purpose: fencing::FencingPurpose::Fence };
+    let preview = foresee(&mut cluster, fence());
+    assert_eq!(Vec::from_iter(preview.outages.iter().map(|it| it.resource.as_str())), ["db"], "{preview:?}");
+    assert_eq!((preview.actions.iter().filter(|it| it.fences.is_some()).count(), preview.jobs.len()), (1, 1));
+
+    cluster.lose("alpha");
+    cluster.rest("beta");
+    let preview = foresee(&mut cluster, fence());
+    assert!(preview.loses_quorum && preview.actions.len() == 1, "{preview:?}");
+}
+
+#[test]
+fn one_of_two_nodes_foresees_the_failover_after_a_confirmation() {
+    let tables = format!("[quorum]\ntwo-node = true\n{}prefer.alpha = 50\n", service("web"));
+    let mut cluster = Cluster::idle(&["alpha", "beta"], &tables);
+    cluster.fencing_fails = 1_000;
+    cluster.power_off("alpha");
+    cluster.join(&[&["beta"]]);
+    cluster.settle();
+    let preview = foresee(&mut cluster, PreviewCommand::ConfirmFenced(node("alpha")));
+    assert!(preview.actions.iter().any(|it| it.what == "start web on beta"), "{preview:?}");
 }
 
 #[test]

@@ -254,7 +254,7 @@ impl OutputPage {
             Some(ActionResult::Preview(it) | ActionResult::Outdated(it)) => {
                 2 * (it.steps.len() + it.outages.len() + it.notes.len())
             }
-            None => 0,
+            Some(ActionResult::Unknown) | None => 0,
         }
     }
 }

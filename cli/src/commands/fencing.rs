@@ -189,16 +189,20 @@ fn fence_node(
     let earlier = last_result(FencingState::request(client)?);
     client.request_change(&ControlRequest::Fence { node: target.clone(), purpose })?;
     context.output.note(&format!("fencing {target}"));
+    // The connected node may be the target.
+    let with_hint = |it: Failure| {
+        it.hint("the fencing was requested; for its result, run on another node: paceline fencing history")
+    };
     let began = Instant::now();
     while let Some(time_limit) = FENCING_TIMEOUT.checked_sub(began.elapsed()) {
-        let Some(event) = events.next_event(time_limit)? else { break };
+        let Some(event) = events.next_event(time_limit).map_err(with_hint)? else { break };
         if event.subject.as_deref() != Some(target.as_str()) {
             continue;
         }
         if event.kind == EventKind::FencingFailed {
             context.output.note(&event.text);
         }
-        let state = FencingState::request(client)?;
+        let state = FencingState::request(client).map_err(with_hint)?;
         if state.open.iter().any(|request| request.target == *target) {
             continue;
         }

@@ -25,11 +25,14 @@ function merge(target, source) {
 
 function followCluster(server) {
   const body = document.body;
-  const markOld = () => body.classList.add("is-old");
-  let timer;
+  let timer, lastTitle = document.title;
+  const markOld = () => {
+    body.classList.add("is-old");
+    if (body.isConnected) document.title = "✕ No reply from the console";
+  };
   const show = (json) => {
     const { title, ...parts } = JSON.parse(json);
-    if (title) document.title = title;
+    document.title = lastTitle = title ?? lastTitle;
     for (const [id, html] of Object.entries(parts)) {
       merge(body.querySelector(`#${id}`), Object.assign(document.createElement("template"), { innerHTML: html }).content);
     }
@@ -37,10 +40,7 @@ function followCluster(server) {
     clearTimeout(timer);
     timer = setTimeout(markOld, SILENCE_MS);
   };
-  server.follow(body.dataset.live, show, () => {
-    markOld();
-    if (body.isConnected) document.title = "✕ No reply from the console";
-  });
+  server.follow(body.dataset.live, show, markOld);
 }
 
 function activateDialogs(server) {
@@ -95,7 +95,7 @@ function activateEditor(server, editor) {
 }
 
 function activatePage(server) {
-  followCluster(server);
+  if (document.body.dataset.live) followCluster(server);
   activateDialogs(server);
   document.querySelectorAll("textarea").forEach((editor) => activateEditor(server, editor));
 }

@@ -68,6 +68,9 @@ pub(super) fn answer(cluster: &ShownCluster, fields: &Fields) -> String {
         ActionResult::Done(text) => {
             render(&Message { title: title(Mark::Done, "accepted"), text, reloads: matches!(action, Action::Apply(_)) })
         }
+        ActionResult::Unknown => {
+            render(&Message { title: title(Mark::Warn, "result unknown"), text: ActionResult::UNKNOWN, reloads: false })
+        }
         ActionResult::Failed(text) => render(&Message { title: title(Mark::Bad, "failed"), text, reloads: false }),
     }
 }

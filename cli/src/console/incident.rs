@@ -5,7 +5,7 @@ use super::timeline::draw_timeline;
 use crate::client::Client;
 use crate::commands::all_incidents;
 use crate::failure::Failure;
-use crate::overview::{EventRow, Headline, Label, Mark, Place, RecentEvents, join_some};
+use crate::overview::{EventRow, Headline, Label, Mark, Place, RecentEvents, describe_outages, join_some};
 use crate::render::time::{Clock, format_long_span};
 use api::event::IncidentId;
 use api::incident::Incident;
@@ -60,18 +60,10 @@ fn list(all: &[Incident], start_ms: Option<u64>, Moment { summary, clock, .. }: 
 
 /// Returns the page of one incident.
 pub(super) fn content(incident: &Incident, clock: &Clock) -> Content {
-    let Incident { id, wall_ms, cause, outages, is_open, steps, .. } = incident;
+    let Incident { id, wall_ms, cause, is_open, steps, .. } = incident;
     let took_ms =
         if *is_open { config::to_millis(clock.since(*wall_ms)).max(incident.took_ms) } else { incident.took_ms };
-    let down = Vec::from_iter(outages.iter().filter(|it| it.down_ms.is_none()).map(|it| &it.service));
-    let (verbs, names) =
-        (if outages.len() == 1 { "was down for" } else { "were down for up to" }, outages.iter().map(|it| &it.service));
-    let text = match incident.longest_outage().map(|it| it.down_ms) {
-        None if incident.possible_outages().next().is_some() => "No outage was measured".to_owned(),
-        None => "No service was down".to_owned(),
-        Some(None) => format!("{} {} still down", join_some(&down), if down.len() == 1 { "is" } else { "are" }),
-        Some(Some(ms)) => format!("{} {verbs} {}", join_some(names), span(ms)),
-    };
+    let text = describe_outages(incident);
     let headline = Headline::new(if *is_open { Mark::Bad } else { Mark::Plain }, text, format!("Cause: {cause}"));
     let events = RecentEvents::from_iter(steps.iter().map(|it| it.event.clone()));
     let row = |row: &EventRow| (clock.format_event_time(row.event.wall_ms), row.label());

@@ -1,7 +1,7 @@
 //! Overview of a cluster or one of its nodes, and the list of clusters.
 
 use super::page::{Content, EventList, Moment, render};
-use crate::overview::{Headline, Label, Mark, Matrix, Need, Offer, Overview, Place, Work, node_label};
+use crate::overview::{Headline, Label, Mark, Matrix, Need, Offer, Overview, Place, Work, describe_node, node_label};
 use crate::render::time::Clock;
 use api::format_count;
 use askama::Template;
@@ -75,8 +75,7 @@ pub(super) fn node(Moment { overview, summary, clock }: &Moment<'_>, name: &Node
     let fencing = summary.fencing.iter().find(|it| it.node == *name);
     let fencing = fencing.map(|it| format!("It must be fenced: {}.", it.last_failure.as_ref().unwrap_or(&it.reason)));
     let detail = fencing.or_else(|| node.note.as_deref().map(crate::overview::sentence)).unwrap_or_default();
-    let headline =
-        Headline::new(node_label(node).mark.unwrap_or(Mark::Plain), format!("{name} is {}", node.state), detail);
+    let headline = Headline::new(node_label(node).mark.unwrap_or(Mark::Plain), describe_node(node), detail);
     let kind = node.guest_of.as_ref().map_or_else(
         || Label::plain(if node.is_remote { "remote node" } else { "cluster node" }),
         |it| Label { text: format!("guest of {it}"), ..Label::resource(it) },

@@ -78,7 +78,7 @@ struct Document<'a> {
     frame: &'a Frame,
     root: &'a str,
     base: &'a str,
-    /// Path of the updates.
+    /// Path of the updates; empty if there are none.
     live: String,
 }
 
@@ -129,7 +129,8 @@ pub(super) fn frame(root: &str, shown: Option<(&str, &Overview, &Place)>, conten
 
 /// Returns the page for a path that has none.
 pub(super) fn missing(root: &str) -> String {
-    frame(root, None, &Content::missing("such", "page")).document(root, root, "missing")
+    let content = Content::new(Headline::new(Mark::Off, "There is no such page", ""), String::new());
+    render(&Document { frame: &frame(root, None, &content), root, base: root, live: String::new() })
 }
 
 /// Returns the page for a browser that has opened the link. It continues by itself: a redirect would not send the

@@ -69,7 +69,7 @@ pub(super) fn load(cluster: &ShownCluster, known: &Overview, name: ResourceId, n
         names.iter().any(|it| event.mentions(it.as_str()) || event.services.iter().any(|one| one.service == **it))
     });
     let read_log = |node: &NodeId| {
-        if known.role < Some(AccessRole::Operator) {
+        if known.role == Some(AccessRole::Viewer) {
             return Err(Failure::refused("only operators and admins may read the logs of services"));
         }
         let query = LogQuery { resource: Some(name.clone()), ..LogQuery::default() };
@@ -218,6 +218,7 @@ fn reasons_table(part: &PartExplanation) -> Table {
         Some(score) => Label::plain(score).with_note(if node.chosen { "chosen" } else { "" }),
     };
     let mut notes = vec![format!("{}: {}", part.resource, part.decision)];
+    notes.extend(part.block.iter().filter(|_| part.wanted.is_some()).map(|it| sentence(&it.line())));
     notes.extend(part.block.iter().flat_map(|it| &it.remedies).map(|it| format!("{}: {}", it.command, it.effect)));
     notes.extend(
         (nodes.len() < part.nodes.len())

@@ -48,7 +48,7 @@ fn fencing(Moment { summary, clock, .. }: &Moment<'_>, nodes: &[Readiness], hist
             None if it.proven => Label::new(Mark::Done, "can be fenced"),
             None => Label::new(Mark::Warn, "not checked yet"),
         };
-        let watchdog = it.armed.map_or_else(|| "not armed".to_owned(), |it| format!("armed, {}", format_span(it)));
+        let watchdog = it.armed.map_or_else(|| "none confirmed".to_owned(), |it| format!("armed, {}", format_span(it)));
         let last = Label::plain(it.last_fenced_ms.map_or_else(|| "never".to_owned(), |it| clock.ago(it)));
         vec![
             Label::node(&it.node),

@@ -53,8 +53,12 @@ fn only_an_admin_with_quorum_can_confirm_that_a_node_is_off() {
     assert!(overview_page(examples::fencing_fails(), AccessRole::Admin).contains(&format!("{button}>")));
     assert!(overview_page(examples::fencing_fails(), AccessRole::Operator).contains(&format!("{button} disabled")));
     assert!(!overview_page(examples::fencing_fails(), AccessRole::Viewer).contains("data-line"));
-    let alone = examples::overview(examples::no_quorum(), AccessRole::Admin);
-    assert_eq!(alone.button(Action::Confirm("alpha".parse().unwrap())), None);
+    let mut alone = examples::no_quorum();
+    let confirm =
+        |status| examples::overview(status, AccessRole::Admin).button(Action::Confirm("alpha".parse().unwrap()));
+    assert_eq!(confirm(alone.clone()), None);
+    alone["quorum"]["opponent"] = json!("alpha");
+    assert!(confirm(alone).is_some(), "one of two nodes");
 }
 
 #[test]

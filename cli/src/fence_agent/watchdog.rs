@@ -46,5 +46,7 @@ pub(super) fn armed_timeout(node: &str) -> Result<Duration, String> {
         return Err("unexpected reply from the daemon to a fencing request".to_owned());
     };
     let armed = readiness.iter().find(|of| of.node == node).and_then(|of| of.armed);
-    armed.ok_or_else(|| format!("the watchdog of {node} is not armed: nothing would reset the node after it is lost"))
+    armed.ok_or_else(|| {
+        format!("the watchdog of {node} is not armed, or not confirmed since a change: it may not reset the node")
+    })
 }

@@ -1,6 +1,8 @@
 //! Menus of the monitor: the pages of the console as commands, and its buttons as actions.
 
-use crate::overview::{Action, Button, Offer, Overview, Place, describe_resource, move_targets, node_label};
+use crate::overview::{
+    Action, Button, Offer, Overview, Place, describe_node, describe_resource, move_targets, node_label,
+};
 use crate::render::time::Clock;
 use config::{NodeId, ResourceId};
 
@@ -132,7 +134,7 @@ impl Menu {
                 let node = summary.nodes.iter().find(|it| it.name == name)?;
                 let mut choices = vec![command("Show its events", format!("paceline events {name}"))];
                 choices.extend(overview.node_buttons(node).into_iter().map(Choice::from));
-                (format!("{name} is {}", node.state), node.note.clone().unwrap_or_default(), choices)
+                (describe_node(node), node.note.clone().unwrap_or_default(), choices)
             }
             MenuKind::Text(title, detail, button) => (title, detail, button.into_iter().map(Choice::from).collect()),
         };

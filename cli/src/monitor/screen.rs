@@ -101,11 +101,12 @@ impl Screen<'_> {
                 (None, None) => "report of",
                 (None, Some(_)) => "live from",
             };
-            self.pen.spread(
-                spans,
-                &format!("{source} {}  {}", summary.node, self.clock.moment(overview.replied_ms)),
-                self.width,
-            )
+            let source = format!("{source} {}  {}", summary.node, self.clock.moment(overview.replied_ms));
+            // Every screen names the node that reports.
+            while spans.iter().map(Span::width).sum::<usize>() + source.width() + 2 > self.width
+                && spans.pop().is_some()
+            {}
+            self.pen.spread(spans, &source, self.width)
         });
         let headline = overview.headline(self.clock);
         let style = if headline.mark == Mark::Bad { Modifier::BOLD | Modifier::REVERSED } else { Modifier::BOLD };
@@ -200,6 +201,7 @@ impl Screen<'_> {
                 );
                 lines.extend(self.confirmation(action, effects));
             }
+            (Some(ActionResult::Unknown), _) => lines.extend(self.paragraph(Some(Mark::Warn), ActionResult::UNKNOWN)),
             _ => lines.extend(self.paragraph(Some(Mark::Busy), "Waiting for the cluster")),
         }
         lines

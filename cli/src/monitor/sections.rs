@@ -58,7 +58,7 @@ impl Section {
         let (mut room, mut shown) = (self.room, BTreeMap::new());
         for at in order {
             let lines = &self.entries[at].lines;
-            if room == 0 || lines.len() > room && !shown.is_empty() {
+            if room == 0 {
                 break;
             }
             shown.insert(at, &lines[..lines.len().min(room)]);
@@ -143,7 +143,7 @@ impl Painter<'_> {
         let (Matrix { columns, rows }, pen) = (&self.rows.matrix, self.pen);
         let name = |row: &MatrixRow| if width < 120 { row.path() } else { format!("{}  {}", row.path(), row.note) };
         let names = Vec::from_iter(rows.iter().map(name));
-        let name_width = max_width(names.iter().map(String::as_str), 8, width / 4);
+        let name_width = max_width(names.iter().map(String::as_str), 8, width / 2);
         let state_width = if width < 120 { STATE_WIDTH - 5 } else { STATE_WIDTH + 3 };
         let left = name_width + 1 + state_width + 1;
         let node_width = (width.saturating_sub(left) / columns.len().max(1)).saturating_sub(1).min(NODE_WIDTHS.1);
@@ -152,8 +152,11 @@ impl Painter<'_> {
             Line::from_iter(first.into_iter().chain(columns.iter().flat_map(|it| [cell(it), Span::raw(" ")])))
         };
         let entries = rows.iter().zip(&names).map(|(row, name)| {
-            let first =
-                vec![Span::raw(cell(name, name_width) + " "), pen.state(&row.state, state_width), Span::raw(" ")];
+            let first = vec![
+                Span::raw(cell(&cut_middle(name, name_width), name_width) + " "),
+                pen.state(&row.state, state_width),
+                Span::raw(" "),
+            ];
             let line = match has_columns {
                 true => across(first, &|column| match row.cell(&column.name) {
                     [] => pen.span(Style::Dim, &cell("·", node_width)),
@@ -242,7 +245,7 @@ impl Painter<'_> {
                     "Nodes".to_owned(),
                     nodes
                         .map(|it| {
-                            Label { text: format!("{} is {}", it.name, it.state.text), ..it.state.clone() }
+                            Label { text: format!("{}: {}", it.name, it.state.text), ..it.state.clone() }
                                 .with_note(it.tag)
                         })
                         .collect(),
@@ -286,4 +289,15 @@ fn shorten(label: &Label, width: usize) -> Label {
         text => text.trim_end_matches(" here"),
     };
     Label { text: text.to_owned(), ..label.clone() }
+}
+
+/// Shortens a name to `width` characters. Similar names often differ only at their ends.
+fn cut_middle(name: &str, width: usize) -> String {
+    let letters = Vec::from_iter(name.chars());
+    match letters.len().checked_sub(width) {
+        Some(excess @ 1..) => {
+            String::from_iter(letters[..width / 3].iter().chain(&['…']).chain(&letters[width / 3 + excess + 1..]))
+        }
+        _ => name.to_owned(),
+    }
 }

@@ -104,7 +104,10 @@ impl Action {
             ),
             Action::Fence(node) => Label::new(Mark::Bad, format!("{node} loses its power."))
                 .with_note("To move its services away first, put it in standby."),
-            Action::Disable(name) => Label::new(Mark::Warn, format!("{name} stays stopped until you enable it.")),
+            Action::Disable(name) => {
+                Label::new(Mark::Warn, format!("{name} does not start again until you enable it."))
+                    .with_note("While it is unmanaged or in maintenance mode, it does not stop.")
+            }
             Action::Maintenance(node) => {
                 Label::new(Mark::Warn, format!("Services on {node} are not monitored or recovered until it is online."))
             }

@@ -56,9 +56,10 @@ impl Overview {
             Some(format!("This requires the role {}.", required.as_str()))
         } else if summary.quorum.quorate {
             find_obstacle(&action, summary).map(str::to_owned)
-        } else if matches!(action, Action::Confirm(_)) {
-            // Without quorum, an unclean node is probably healthy.
-            return None;
+        } else if let Action::Confirm(node) = &action {
+            // Without quorum, an unclean node is probably healthy. But one of two nodes has no other way to get quorum.
+            summary.quorum.opponent.as_ref().filter(|it| *it == node)?;
+            None
         } else {
             // One of two nodes accepts a file that repairs its fence device.
             (!matches!(action, Action::Apply(_))).then(|| "This partition has no quorum.".to_owned())
@@ -71,7 +72,11 @@ impl Overview {
         let parts = Vec::from_iter(summary.resources.iter().filter(|it| it.has_name(name)));
         let main = |action, is_main| Some(Button { is_main, ..self.button(action)? });
         if parts.iter().all(|it| it.disabled) {
-            return main(Action::Enable(name.clone()), true).into_iter().collect();
+            // The operator may have disabled its group or clone.
+            let undoes = summary.overrides.iter().filter_map(|it| Action::parse(&it.undo, ""));
+            let mut enables =
+                undoes.filter(|it| matches!(it, Action::Enable(it) if parts.iter().all(|part| part.has_name(it))));
+            return main(enables.next().unwrap_or_else(|| Action::Enable(name.clone())), true).into_iter().collect();
         }
         let needs_cleanup = |it: &&ResourceSummary| is_down(it) && super::failures_of(summary, it).next().is_some();
         let target = move_targets(summary, name).first().map_or(&summary.node, |it| it).clone();
@@ -106,6 +111,7 @@ fn find_obstacle(action: &Action, summary: &Summary) -> Option<&'static str> {
     let (Action::Restart(name) | Action::Move(name, _)) = action else { return None };
     let mut running = summary.resources.iter().filter(|it| it.has_name(name) && it.state.is_up()).peekable();
     match running.peek().copied() {
+        None if !summary.resources.iter().any(|it| it.has_name(name)) => Some("The resource was renamed or removed."),
         None => Some("Restart and Move need a resource that runs."),
         _ if running.all(|it| !it.managed) => Some("Restart and Move need a resource that is managed."),
         _ if matches!(action, Action::Restart(_)) || !move_targets(summary, name).is_empty() => None,

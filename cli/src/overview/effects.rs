@@ -1,9 +1,9 @@
 //! Effects and outages of an action, as the user confirms them.
 
 use super::{Label, Mark, join_some, sentence};
-use crate::render::plan::{NO_QUORUM, describe_doubts, describe_waits, format_downtime};
+use crate::render::plan::{describe_doubts, describe_waits, format_downtime};
 use crate::render::text::capitalize;
-use api::control::{PlannedAction, PlannedCall, Preview};
+use api::control::{OutageKind, PlannedAction, PlannedCall, Preview};
 use std::collections::BTreeSet;
 
 /// Maximum number of steps that are listed.
@@ -28,7 +28,8 @@ impl Effects {
     /// Describes a preview. `stopped` are the resources of a new cluster file that could not run.
     pub(super) fn new(preview: &Preview, differences: Vec<String>, stopped: &[PlannedAction]) -> Effects {
         let is_check = |it: &PlannedCall| matches!(it.operation.as_str(), "monitor" | "notify");
-        let shown = preview.actions.iter().filter(|it| !it.call.as_ref().is_some_and(is_check));
+        let shown =
+            preview.actions.iter().filter(|it| it.fences.is_some() || it.call.as_ref().is_some_and(|it| !is_check(it)));
         let describe =
             |it: &PlannedAction| capitalize(&it.what) + if it.anyway { " (also without this change)" } else { "" };
         let mut steps = Vec::from_iter(shown.map(describe));
@@ -55,8 +56,13 @@ impl Effects {
 fn find_losses(preview: &Preview) -> Vec<Label> {
     let fenced = preview.actions.iter().filter_map(|it| it.fences.as_ref());
     let mut losses = Vec::from_iter(fenced.map(|node| Label::new(Mark::Bad, format!("{node} is fenced"))));
-    losses.extend(preview.loses_quorum.then(|| Label::new(Mark::Bad, sentence(NO_QUORUM))));
-    losses.extend(preview.outages.iter().map(|it| Label::new(Mark::Bad, it)));
+    losses.extend(
+        preview.loses_quorum.then(|| Label::new(Mark::Bad, "The cluster loses quorum: by default, all services stop")),
+    );
+    losses.extend(preview.outages.iter().map(|it| match it.kind {
+        OutageKind::Stops => Label::new(Mark::Bad, format!("{} stays down", it.resource)).with_note(&it.because),
+        _ => Label::new(Mark::Bad, it),
+    }));
     losses.extend(preview.interruptions.iter().map(|it| {
         let about = if it.at_least { "" } else { "about " };
         Label::new(Mark::Warn, format!("{} is interrupted", it.resource))

@@ -3,6 +3,7 @@
 use super::{Label, Mark};
 use crate::render::time::{Clock, format_span};
 use api::event::{Event, EventKind};
+use api::incident::{Incident, incidents};
 use resource_agents::Outcome;
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -13,6 +14,12 @@ const MAX_ROWS: usize = 200;
 /// Number of rows in which a failure is looked for, to count it as a repetition.
 const REPEAT_DISTANCE: usize = 8;
 
+/// Time in which the members try to switch a node on, in milliseconds.
+const ATTEMPTS_MS: u64 = 60_000;
+
+/// Maximum number of events that are kept for the last incident.
+const MAX_INCIDENT_EVENTS: usize = 2000;
+
 /// Latest events, without routine ones.
 #[derive(Clone, Default)]
 pub(crate) struct RecentEvents {
@@ -20,6 +27,8 @@ pub(crate) struct RecentEvents {
     rows: VecDeque<EventRow>,
     /// Time of the last event before missed ones, in milliseconds since 1970.
     gap_ms: Option<u64>,
+    /// Events of the last incident that show its cause and its outages.
+    incident: Vec<Event>,
 }
 
 /// Event, or the last of several equal ones.
@@ -39,11 +48,25 @@ impl FromIterator<Event> for RecentEvents {
 
 impl RecentEvents {
     pub(super) fn push(&mut self, event: Event) {
+        let (known, has_outages) = (
+            self.incident.first().and_then(|it| it.incident),
+            event.services.len() + event.details.unwanted.len() + event.details.instances.len() > 0,
+        );
+        if event.incident > known {
+            self.incident = vec![event.clone()];
+        } else if known.is_some() && (has_outages || event.kind == EventKind::Lost && event.incident == known) {
+            self.incident.push(event.clone());
+            // With missing events, its outages would be wrong.
+            if self.incident.len() > MAX_INCIDENT_EVENTS {
+                self.incident.clear();
+            }
+        }
         if is_routine(&event) {
             return;
         }
         // Between two equal successes, such as starts, the order of the other events matters.
-        let distance = if mark(&event) == Mark::Bad && event.kind != EventKind::Lost { REPEAT_DISTANCE } else { 1 };
+        let is_failure = mark(&event) == Mark::Bad && event.kind != EventKind::Lost;
+        let distance = if is_failure || event.kind == EventKind::SwitchedOn { REPEAT_DISTANCE } else { 1 };
         let earlier = self.rows.iter().rev().take(distance).position(|row| is_repeated(&row.event, &event));
         let count = earlier.and_then(|back| self.rows.remove(self.rows.len() - 1 - back)).map_or(0, |row| row.count);
         self.rows.push_back(EventRow { event, count: count + 1 });
@@ -55,11 +78,18 @@ impl RecentEvents {
     /// Records that events after the last one are missing.
     pub(super) fn record_gap(&mut self) {
         self.gap_ms = self.rows.back().map(|row| row.event.wall_ms);
+        self.incident.clear();
     }
 
     /// Returns the rows, newest first.
     pub(crate) fn rows(&self) -> impl DoubleEndedIterator<Item = &EventRow> + ExactSizeIterator {
         self.rows.iter().rev()
+    }
+
+    /// Returns the last incident, with its cause and its outages.
+    pub(super) fn last_incident(&self) -> Option<Incident> {
+        let id = self.incident.first()?.incident?;
+        incidents(self.incident.iter().cloned()).into_iter().find(|it| it.id == id)
     }
 
     /// Returns the heading of the events. It names a gap between them.
@@ -117,6 +147,7 @@ fn is_repeated(earlier: &Event, later: &Event) -> bool {
     (earlier.kind, &earlier.subject) == (later.kind, &later.subject)
         && match later.kind {
             EventKind::FencingFailed => earlier.incident == later.incident,
+            EventKind::SwitchedOn => later.wall_ms.saturating_sub(earlier.wall_ms) < ATTEMPTS_MS,
             EventKind::Result if later.details.result.is_some() => call(earlier) == call(later),
             _ => earlier.text == later.text,
         }

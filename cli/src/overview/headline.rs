@@ -7,11 +7,16 @@ use crate::render::time::{Clock, format_long_span};
 use api::event::{EventKind, IncidentId};
 use api::format_count;
 use api::health::{Health, Problem, ProblemSource, describe_shortage, is_down, is_present, sorted_problems};
+use api::incident::Incident;
 use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, ResourceSummary, Summary};
 use config::ResourceId;
+use std::time::Duration;
 
 /// Maximum time between the starts of outages that are stated with one duration, in milliseconds.
 const SAME_TIME_MS: u64 = 2000;
+
+/// Maximum length of the names in a headline, in bytes.
+const MAX_NAMES_LENGTH: usize = 60;
 
 /// Statement at the top of a page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -105,13 +110,24 @@ impl Overview {
 
     /// Describes a problem while no service is down.
     fn describe_problem(&self, summary: &Summary, problem: &Problem, clock: &Clock) -> Headline {
-        let calm = format!("No service is down. {}", describe_activity(summary));
+        let calm = format!("No service is down now. {}", describe_activity(summary));
         let (about, calm) = (&problem.about, calm.trim_end());
         match problem.source {
             ProblemSource::Fencing(_) if problem.health == Health::Critical => {
                 Headline::new(Mark::Bad, format!("Fencing of {about} fails"), calm)
             }
             ProblemSource::Fencing(_) => Headline::new(Mark::Warn, format!("{about} is being fenced"), calm),
+            ProblemSource::Resource(index) if is_unmonitored(&summary.resources[index]) => {
+                let names =
+                    short_names(summary, &Vec::from_iter(summary.resources.iter().filter(|it| is_unmonitored(it))));
+                let text =
+                    format!("{} {} not monitored", list_services(&names), if names.len() == 1 { "is" } else { "are" });
+                Headline::new(
+                    Mark::Warn,
+                    text,
+                    "The cluster notices no failure during maintenance, and recovers nothing.",
+                )
+            }
             ProblemSource::Resource(index) => {
                 let resource = &summary.resources[index];
                 describe_resource(summary, &resource.name, clock)
@@ -125,8 +141,11 @@ impl Overview {
             ProblemSource::Node(index) => {
                 let state = summary.nodes[index].state;
                 let fenced = self.last_fencing(about).filter(|_| state == NodeCondition::Offline);
+                let incident =
+                    self.events.last_incident().filter(|it| fenced.is_some_and(|event| event.incident == Some(it.id)));
+                let history = incident.map(|it| format!("Cause: {}. {}. ", it.cause, describe_outages(&it)));
                 let since = fenced.map(|it| format!("It was fenced at {}. ", clock.moment(it.wall_ms)));
-                let detail = since.unwrap_or_default() + calm;
+                let detail = since.unwrap_or_default() + &history.unwrap_or_default() + calm;
                 let headline = Headline::new(Mark::Warn, format!("{about} is {state}"), detail);
                 Headline { incident: fenced.and_then(|it| it.incident), ..headline }
             }
@@ -182,11 +201,37 @@ fn short_names<'s>(summary: &'s Summary, some: &[&'s ResourceSummary]) -> Vec<&'
     names
 }
 
+/// Names services in a headline, or counts them if their names would hide the rest of it.
+fn list_services(names: &[&ResourceId]) -> String {
+    Some(join_some(names))
+        .filter(|it| it.len() <= MAX_NAMES_LENGTH || names.len() == 1)
+        .unwrap_or_else(|| format_count(names.len(), "service"))
+}
+
+fn is_unmonitored(resource: &ResourceSummary) -> bool {
+    resource.instances.iter().any(|it| it.unmonitored)
+}
+
+/// Describes the outages of an incident, as a sentence without its full stop.
+pub(crate) fn describe_outages(incident: &Incident) -> String {
+    let down = Vec::from_iter(incident.outages.iter().filter(|it| it.down_ms.is_none()).map(|it| &it.service));
+    let all = Vec::from_iter(incident.outages.iter().map(|it| &it.service));
+    match incident.longest_outage().map(|it| it.down_ms.map(|ms| format_long_span(Duration::from_millis(ms)))) {
+        None if incident.possible_outages().next().is_none() && incident.shortages.is_empty() => {
+            "No service was down".to_owned()
+        }
+        None => "No outage was measured".to_owned(),
+        Some(None) => format!("{} {} still down", list_services(&down), if down.len() == 1 { "is" } else { "are" }),
+        Some(Some(span)) if all.len() == 1 => format!("{} was down for {span}", all[0]),
+        Some(Some(span)) => format!("{} were down for up to {span}", list_services(&all)),
+    }
+}
+
 /// Describes services that are down: since when, why, and what happens next.
 fn describe_outage(summary: &Summary, down: &[&ResourceSummary], clock: &Clock) -> Headline {
     let names = short_names(summary, down);
     let (are, have) = if names.len() == 1 { ("is", "has") } else { ("are", "have") };
-    let (names, outages) = (join_some(names), down.iter().flat_map(|it| &it.outage));
+    let (names, outages) = (list_services(&names), down.iter().flat_map(|it| &it.outage));
     let first = outages.clone().min_by_key(|it| it.down_since_ms);
     let text = match first.map(|it| (it.down_since_ms, format_long_span(clock.since(it.down_since_ms)))) {
         None => format!("{names} {are} down"),
@@ -230,7 +275,8 @@ pub(super) fn describe_next_step(summary: &Summary, resource: &ResourceSummary) 
     match &resource.note {
         _ if cannot_start(summary, resource) => "No node is left on which the cluster would try again.".to_owned(),
         Some(note) => format!("{}: {note}", resource.name),
-        None => describe_activity(summary),
+        None if resource.planned.len() > resource.running().instances => describe_activity(summary),
+        None => describe_shortage(resource).map_or_else(String::new, |it| format!("It {it}, and no start is planned.")),
     }
 }
 
@@ -252,7 +298,7 @@ pub(crate) fn describe_resource(summary: &Summary, name: &ResourceId, clock: &Cl
         (_, ResourceCondition::Starting | ResourceCondition::Stopping) => (Mark::Busy, format!("is {}", part.state)),
         (Some(shortage), _) => (Mark::Warn, shortage),
         (None, ResourceCondition::Degraded) => (Mark::Warn, "is degraded".to_owned()),
-        _ if part.instances.iter().any(|it| it.unmonitored) => (Mark::Warn, "is not monitored".to_owned()),
+        _ if is_unmonitored(part) => (Mark::Warn, "is not monitored".to_owned()),
         _ if !part.managed => (Mark::Warn, "is unmanaged".to_owned()),
         (None, ResourceCondition::Started) if part.promoted.is_empty() => {
             (Mark::Done, format!("runs on {}", join_some(running.map(|it| &it.node))))

@@ -116,6 +116,16 @@ pub(crate) fn node_label(node: &NodeSummary) -> Label {
     Label::new(mark, node.state)
 }
 
+/// Describes the state of a node as a sentence without its full stop.
+pub(crate) fn describe_node(node: &NodeSummary) -> String {
+    match node.state {
+        NodeCondition::Standby => format!("{} is in standby", node.name),
+        NodeCondition::Maintenance => format!("{} is in maintenance mode", node.name),
+        NodeCondition::Arbiter => format!("{} only votes", node.name),
+        state => format!("{} is {state}", node.name),
+    }
+}
+
 fn describe_kind(resource: &ResourceSummary) -> String {
     let is_numbered = resource.instances.iter().any(|it| it.number.is_some());
     let clone = resource.clone.as_ref().map(|_| match resource.wanted.instances {

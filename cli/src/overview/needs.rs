@@ -46,6 +46,15 @@ impl Overview {
         let Some(summary) = self.summary.as_deref() else { return Vec::new() };
         let mut resources = BTreeSet::new();
         let need = |problem: Problem| match problem.source {
+            // With two nodes, quorum only waits for this fencing.
+            ProblemSource::Quorum
+                if summary
+                    .fencing
+                    .iter()
+                    .any(|it| it.failed_attempts > 0 && Some(&it.node) == summary.quorum.opponent.as_ref()) =>
+            {
+                None
+            }
             ProblemSource::Quorum => summary.dc.as_ref().map(|_| quorum_need(summary, &problem)),
             ProblemSource::Fencing(index) => self.fencing_need(&summary.fencing[index], clock),
             ProblemSource::Risk(index) => Some(self.risk_need(summary, &summary.risks[index], problem.health)),
@@ -68,7 +77,8 @@ impl Overview {
 
     fn fencing_need(&self, fencing: &FencingSummary, clock: &Clock) -> Option<Need> {
         let FencingSummary { node, failed_attempts, last_failure, next_attempt_ms, .. } = fencing;
-        let quorate = self.summary.as_ref()?.quorum.quorate;
+        let quorum = &self.summary.as_ref()?.quorum;
+        let quorate = quorum.quorate || quorum.opponent.as_ref() == Some(node);
         if *failed_attempts == 0 && (next_attempt_ms.is_some() || !quorate) {
             return None;
         }
@@ -127,23 +137,21 @@ impl Overview {
     pub(crate) fn checks(&self, clock: &Clock) -> Vec<Label> {
         let Some(summary) = self.summary.as_deref() else { return Vec::new() };
         if sorted_problems(summary).iter().any(|it| it.health > Health::Ok) {
-            return vec![
-                Label::new(Mark::Busy, "The cluster continues by itself").with_note(describe_activity(summary)),
-            ];
+            return vec![match describe_activity(summary) {
+                work if work.is_empty() => Label::new(Mark::Warn, "Planned work is not complete"),
+                work => Label::new(Mark::Busy, "The cluster continues by itself").with_note(work),
+            }];
         }
         let (quorum, mut checks) = (&summary.quorum, Vec::new());
         if quorum.voters.values().filter(|votes| **votes > 0).count() > 1 {
-            let votes = format!("Quorum needs {} of {} votes", quorum.needed, quorum.expected);
-            checks.push(Label::new(Mark::Done, "Any one member may fail").with_note(votes));
+            let services = "For the services, run: paceline check";
+            checks.push(Label::new(Mark::Done, "Quorum survives a loss").with_note(services));
             checks.push(Label::new(Mark::Done, "No link is down").with_note("As the members report"));
         }
         checks.push(Label::new(Mark::Done, "No fencing problem").with_note("As the last checks show"));
-        let mut failures = self.events.rows().filter(|row| row.label().mark == Some(Mark::Bad));
-        checks.extend(failures.find_map(|row| {
-            let (id, ago) = (row.event.incident?, clock.ago(row.event.wall_ms));
-            Some(
-                Label::new(Mark::Plain, format!("Incident {id}")).with_note(sentence(&ago)).linked(Place::Incident(id)),
-            )
+        checks.extend(self.events.last_incident().map(|it| {
+            let label = Label::new(Mark::Plain, format!("Incident {}, {}", it.id, clock.ago(it.wall_ms)));
+            label.with_note(super::describe_outages(&it)).linked(Place::Incident(it.id))
         }));
         checks
     }
@@ -175,7 +183,14 @@ fn resource_need(summary: &Summary, resource: &ResourceSummary, problem: &Proble
         && resource.planned.len() >= resource.wanted.instances
         && summary.activity != api::summary::ClusterActivity::Idle
         && resource.state != ResourceCondition::Blocked;
+    // It has a node, so it can only wait for another resource.
+    let waits = resource.planned.len() > resource.instances.len()
+        && summary.resources.iter().any(|it| is_down(it) && has_failed(it));
+    // The overrides show maintenance as planned work.
+    let is_maintained = mark == Mark::Warn && resource.instances.iter().any(|it| it.unmonitored && !it.outdated);
     if is_planned
+        || waits
+        || is_maintained
         || summary.fencing.iter().any(|it| resource.nodes.contains(&it.node))
         || summary.resources.iter().filter(is_primary).any(|it| is_down(it) && has_failed(it))
     {

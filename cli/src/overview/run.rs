@@ -3,6 +3,7 @@
 use super::{Action, Effects};
 use crate::client::DaemonOptions;
 use crate::commands::request_dry_run;
+use crate::failure::Exit;
 use crate::output::Output;
 use api::control::{PlannedAction, Preview};
 use serde::Deserialize;
@@ -25,11 +26,20 @@ pub(crate) enum ActionResult {
     Done(String),
     /// Reason why the action is not possible, or has failed.
     Failed(String),
+    /// The connection ended before the result.
+    Unknown,
+}
+
+impl ActionResult {
+    /// Explanation of [`ActionResult::Unknown`].
+    pub(crate) const UNKNOWN: &str =
+        "The connection ended before the result. It may have taken effect: check the cluster before you repeat it.";
 }
 
 /// Outputs of a command.
 pub(crate) struct CommandOutput {
-    succeeded: bool,
+    /// Exit status; `None` after a signal.
+    code: Option<i32>,
     results: String,
     remarks: String,
 }
@@ -42,7 +52,7 @@ impl CommandOutput {
 
     /// Returns the standard output of a command that has succeeded, or else its error.
     pub(crate) fn into_result(self) -> Result<String, String> {
-        if self.succeeded { Ok(self.results) } else { Err(self.remarks) }
+        if self.code == Some(0) { Ok(self.results) } else { Err(self.remarks) }
     }
 }
 
@@ -83,7 +93,11 @@ pub(crate) fn run_action(place: &DaemonOptions, action: &Action, harm: u32) -> A
         Ok(_) => {
             let input = if let Action::Apply(text) = action { text } else { "" };
             let output = run_paceline(place, &(action.line() + " --yes"), input);
-            if output.succeeded { ActionResult::Done(output.text()) } else { ActionResult::Failed(output.text()) }
+            match output.code {
+                Some(0) => ActionResult::Done(output.text()),
+                Some(code) if code != Exit::NoAnswer as i32 => ActionResult::Failed(output.text()),
+                _ => ActionResult::Unknown,
+            }
         }
     }
 }
@@ -101,10 +115,10 @@ pub(crate) fn run_paceline(place: &DaemonOptions, line: &str, input: &str) -> Co
             let remarks = scope.spawn(|| read_text(stderr));
             (read_text(stdout), remarks.join().expect("the thread only reads"))
         });
-        Ok::<_, io::Error>(CommandOutput { succeeded: child.wait()?.success(), results: results?, remarks: remarks? })
+        Ok::<_, io::Error>(CommandOutput { code: child.wait()?.code(), results: results?, remarks: remarks? })
     };
     run().unwrap_or_else(|error| CommandOutput {
-        succeeded: false,
+        code: Some(Exit::Refused as i32),
         results: String::new(),
         remarks: format!("cannot run paceline: {error}"),
     })

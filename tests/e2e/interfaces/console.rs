@@ -173,6 +173,7 @@ pub fn situations() -> Result<(), String> {
         browser.expect("node", &[lost], &["is unclean", "ran here"])?;
         cluster.repair_fencing(lost)?;
         cluster.paceline("alpha", &["wait"])?;
+        browser.expect("failed-over", &["Overview"], &["gamma is offline", "gamma was lost", "were down for up to"])?;
         browser.expect("incidents", &["Incidents"], &["was lost"])?;
         browser.expect("incident", &["Incident 2"], &["down for", "Detection", "Failover", "fencing attempt"])?;
 

@@ -6,7 +6,7 @@ use crate::output::Style;
 use crate::overview::{
     Label, Mark, Matrix, MatrixRow, Overview, describe_failure, describe_resource, failures_of, join_some,
 };
-use crate::render::text::{cell, max_width};
+use crate::render::text::{cell, max_width, name_cell};
 use crate::render::time::Clock;
 use ratatui::text::{Line, Span};
 use std::collections::BTreeMap;
@@ -152,11 +152,8 @@ impl Painter<'_> {
             Line::from_iter(first.into_iter().chain(columns.iter().flat_map(|it| [cell(it), Span::raw(" ")])))
         };
         let entries = rows.iter().zip(&names).map(|(row, name)| {
-            let first = vec![
-                Span::raw(cell(&cut_middle(name, name_width), name_width) + " "),
-                pen.state(&row.state, state_width),
-                Span::raw(" "),
-            ];
+            let first =
+                vec![Span::raw(name_cell(name, name_width) + " "), pen.state(&row.state, state_width), Span::raw(" ")];
             let line = match has_columns {
                 true => across(first, &|column| match row.cell(&column.name) {
                     [] => pen.span(Style::Dim, &cell("·", node_width)),
@@ -170,8 +167,11 @@ impl Painter<'_> {
                     ),
                 }),
                 false => {
-                    let places =
-                        row.places().into_iter().flat_map(|it| [pen.label(&it), vec![Span::raw("  ")]].concat());
+                    let places = row.places().into_iter().flat_map(|it| {
+                        let state = if it.text == row.state.text { String::new() } else { it.text + " " };
+                        let room = width.saturating_sub(left + state.len() + 3).max(8).min(it.note.len());
+                        [pen.mark(it.mark.unwrap_or(Mark::Plain)), Span::raw(state + &name_cell(&it.note, room) + "  ")]
+                    });
                     Line::from_iter(first.into_iter().chain(places))
                 }
             };
@@ -289,15 +289,4 @@ fn shorten(label: &Label, width: usize) -> Label {
         text => text.trim_end_matches(" here"),
     };
     Label { text: text.to_owned(), ..label.clone() }
-}
-
-/// Shortens a name to `width` characters. Similar names often differ only at their ends.
-fn cut_middle(name: &str, width: usize) -> String {
-    let letters = Vec::from_iter(name.chars());
-    match letters.len().checked_sub(width) {
-        Some(excess @ 1..) => {
-            String::from_iter(letters[..width / 3].iter().chain(&['…']).chain(&letters[width / 3 + excess + 1..]))
-        }
-        _ => name.to_owned(),
-    }
 }

@@ -145,7 +145,9 @@ impl Overview {
                     self.events.last_incident().filter(|it| fenced.is_some_and(|event| event.incident == Some(it.id)));
                 let history = incident.map(|it| format!("Cause: {}. {}. ", it.cause, describe_outages(&it)));
                 let since = fenced.map(|it| format!("It was fenced at {}. ", clock.moment(it.wall_ms)));
-                let detail = since.unwrap_or_default() + &history.unwrap_or_default() + calm;
+                let detail = format!("{calm} {}{}", since.unwrap_or_default(), history.unwrap_or_default())
+                    .trim_end()
+                    .to_owned();
                 let headline = Headline::new(Mark::Warn, format!("{about} is {state}"), detail);
                 Headline { incident: fenced.and_then(|it| it.incident), ..headline }
             }

@@ -2,7 +2,7 @@
 
 use crate::output::{Paint, Style};
 use crate::render::job::format_jobs;
-use crate::render::text::{capitalize, cell, clean, max_width, wrap};
+use crate::render::text::{capitalize, cell, clean, max_width, name_cell, wrap};
 use crate::render::time::Clock;
 use api::health::{describe_shortage, is_down};
 use api::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
@@ -190,7 +190,7 @@ fn node_line(node: &NodeSummary, names: usize, summary: &Summary, paint: Paint) 
     let state = if node.state == NodeCondition::Unclean { "UNCLEAN" } else { node.state.as_str() };
     let line = format!(
         "  {}  {}  {}",
-        cell(node.name.as_str(), names),
+        name_cell(node.name.as_str(), names),
         paint.text(node_style(node.state), &cell(state, 11)),
         marks.join(", ")
     );
@@ -232,9 +232,9 @@ fn format_resources(summary: &Summary, clock: &Clock, paint: Paint) -> String {
         let agent = if resource.managed { resource.agent.clone() } else { format!("UNMANAGED, {}", resource.agent) };
         let line = format!(
             "{indent}{}  {}  {}  {}{}",
-            cell(resource.name.as_str(), width),
+            name_cell(resource.name.as_str(), width),
             paint.text(resource_style(resource), &cell(&state_label(resource), 9)),
-            cell(place, place_width),
+            name_cell(place, place_width),
             cell(age, age_width),
             paint.text(Style::Dim, cell(&agent, crate::render::WIDTH.saturating_sub(used)).trim_end())
         );
@@ -244,7 +244,9 @@ fn format_resources(summary: &Summary, clock: &Clock, paint: Paint) -> String {
             out.push_str(&wrap(&format!("{indent}  on "), &instances(resource)));
         } else if resource.nodes.len() > 1 {
             let nodes: Vec<&str> = resource.nodes.iter().map(|node| node.as_str()).collect();
-            let text = wrap(&format!("{indent}  -> "), &format!("ACTIVE MORE THAN ONCE: on {}", nodes.join(" and ")));
+            let doubt = if resource.instances.iter().all(|it| it.state.is_up()) { "" } else { "MAY BE " };
+            let text =
+                wrap(&format!("{indent}  -> "), &format!("{doubt}ACTIVE MORE THAN ONCE: on {}", nodes.join(" and ")));
             out.push_str(&paint_lines(paint, Style::Bad, &text));
         }
         if let Some(note) = &resource.note {

@@ -106,6 +106,17 @@ pub(crate) fn cell(text: &str, width: usize) -> String {
     cut + &" ".repeat(width.saturating_sub(wide))
 }
 
+/// Shortens a name to `width` characters, or pads it. Similar names often differ only at their ends.
+pub(crate) fn name_cell(name: &str, width: usize) -> String {
+    let letters = Vec::from_iter(name.chars());
+    match letters.len().checked_sub(width) {
+        Some(excess @ 1..) => {
+            String::from_iter(letters[..width / 3].iter().chain(&['…']).chain(&letters[width / 3 + excess + 1..]))
+        }
+        _ => cell(name, width),
+    }
+}
+
 /// Returns the width of the widest text, but at least `least` and at most `most` columns.
 pub(crate) fn max_width<'a>(texts: impl IntoIterator<Item = &'a str>, least: usize, most: usize) -> usize {
     texts.into_iter().map(UnicodeWidthStr::width).max().unwrap_or(0).clamp(least, most)

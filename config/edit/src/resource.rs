@@ -139,6 +139,14 @@ impl Editor {
                 true => has_image && matches!(*option, "image" | "replicas"),
                 false => is_own_option(option, has_image),
             });
+        // No agent would refuse these names, and no shell variable can have them.
+        let is_option =
+            |name: &str| name == "on-fail" || name.contains('-') && OptionTable::Meta.option_name(name).is_ok();
+        if let Some((option, text)) = params.iter().find(|(it, _)| !table.contains_key("agent") && is_option(it)) {
+            let place = if *option == "on-fail" { "op monitor" } else { "meta" };
+            return Err(EditError::new(format!("{option} is an option of the cluster, not a parameter"))
+                .hint(format!("use: paceline resource update {name} {place} {option}={text}")));
+        }
         for (option, text) in own {
             match *text {
                 "" => drop(table.remove(option)),

@@ -20,7 +20,7 @@ pub(crate) fn plan(plan: &mut Plan<'_, '_>, resource: ResourceIx) {
     let facts = plan.facts;
     let here = &facts[resource];
     let stuck = here.blocked.is_some() || plan.assignment.frozen[resource.at()].is_some();
-    // A monitor on the source would fail, and the target must not be asked.
+    // A monitor on the source would fail, and none may run on the target.
     let is_sent_away = here.partial_migration.is_some_and(|(_, target)| facts[target].maintenance);
     if stuck || is_sent_away || here.meta.maintenance || facts.options.maintenance_mode {
         return;

@@ -23,7 +23,7 @@ impl Explainer<'_, '_> {
         if untouched && !on.is_empty() {
             return format!("stays as it is on {}", self.join_node_names(on));
         }
-        let Some(node) = self.assignment.node(resource) else { return self.describe_stop(on) };
+        let Some(node) = self.assignment.node(resource) else { return self.describe_stop(resource, on) };
         let (name, role) = (self.node_name(node), self.describe_promotion(resource));
         let others: Vec<NodeIx> = on.iter().copied().filter(|&other| other != node).collect();
         let held = self.is_start_blocked(resource);
@@ -31,7 +31,7 @@ impl Explainer<'_, '_> {
             return if self.cannot_stop(resource) {
                 format!("stays on {}", self.join_node_names(on))
             } else {
-                self.describe_stop(on)
+                self.describe_stop(resource, on)
             };
         }
         let what = match (on.contains(&node), others.is_empty()) {
@@ -60,9 +60,12 @@ impl Explainer<'_, '_> {
     }
 
     /// Describes the planned state of a resource that is on these nodes now and will not run after the transition.
-    fn describe_stop(&self, on: &[NodeIx]) -> String {
+    fn describe_stop(&self, resource: ResourceIx, on: &[NodeIx]) -> String {
         let reachable: Vec<NodeIx> = on.iter().copied().filter(|&node| !self.facts[node].unclean).collect();
         match (on.is_empty(), reachable.is_empty()) {
+            (true, _) if !self.facts[resource].managed && self.facts.all_nodes().any(|it| self.facts[it].unclean) => {
+                "is not known to run on any node".to_string()
+            }
             (true, _) => "runs nowhere".to_string(),
             (false, true) => {
                 format!("is not started on another node, because it may still run on {}", self.join_node_names(on))

@@ -298,6 +298,8 @@ fn a_check_that_may_fail_while_its_service_runs_never_replaces_a_stop() {
         cluster.failing.insert("check web on alpha".to_owned());
         for request in requests {
             cluster.pass(Duration::from_secs(20));
+            let without = ControlRequest::apply(file(THREE, &web.replace("failures = 30", "failures = 0")), None);
+            assert!(super::cluster::refusal(cluster.ask("beta", without)).contains("must keep"));
             cluster.change("beta", request);
             cluster.run();
         }

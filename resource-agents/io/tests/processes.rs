@@ -380,7 +380,8 @@ async fn a_machine_without_time_left_says_so() {
     }
     let (strained, mut receiver) = mpsc::unbounded_channel();
     watch_pressure(&strained);
-    let busy = "for i in $(seq $((4 * $(nproc)))); do while :; do :; done & done; wait";
+    // The test program may end before the runner has killed the loops.
+    let busy = "for i in $(seq $((4 * $(nproc)))); do timeout --foreground 10 sh -c 'while :; do :; done' & done; wait";
     let busy = tokio::spawn(async move { run(shell(busy, Duration::from_secs(10)), &RunnerOptions::default()).await });
     assert_eq!(tokio::time::timeout(Duration::from_secs(9), receiver.recv()).await, Ok(Some(Duration::from_secs(3))));
     busy.abort();

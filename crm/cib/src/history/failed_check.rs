@@ -1,7 +1,7 @@
 //! With `tolerated-failures`, a failed `check` command does not show that its service has ended. Without the option, it
 //! does. So the option must stay until the service has recovered or was stopped.
 
-use crate::{Activity, Cluster, Definitions};
+use crate::{Cluster, Definitions};
 use api::RefusedChange;
 use api::control::Refusal;
 use config::{AgentRef, Config, Renames, ResourceId};
@@ -17,13 +17,15 @@ impl Cluster<'_> {
         let commands = self.config.resources.iter().filter(|(_, agent)| matches!(agent, AgentRef::Command(_)));
         for (name, _) in commands.filter(|(name, _)| tolerates_failures(self.definitions, name)) {
             let failing = self.nodes.histories_of(name.as_str()).find(|(node, id, it)| {
-                it.degraded_report().is_some() || it.activity() == Activity::Doubtful && self.is_unmanaged(node, id)
+                // Maintenance mode and cleanups delete the results of monitors.
+                it.degraded_report().is_some() || it.may_run() && self.is_unmanaged(node, id)
             });
             let Some((node, ..)) = failing else { continue };
             let new = renames().remove(name).unwrap_or_else(|| name.clone());
             if next.resources.contains_key(&new) && !tolerates_failures(&Definitions::new(Arc::clone(next)), &new) {
-                let message = format!("the check of {name} fails on {node}, so it must keep `tolerated-failures`");
-                let hint = "try again when it has recovered, or when the cluster has stopped it";
+                let message =
+                    format!("{name} is degraded or unmanaged on {node}, so it must keep `tolerated-failures`");
+                let hint = "try again when it is managed, and has recovered or stopped";
                 return Err(RefusedChange::new(Refusal::Unavailable, message, Some(hint)));
             }
         }

@@ -172,12 +172,12 @@ fn an_instance_that_has_returned_from_a_closed_target_keeps_running() {
         let shown = preview(&mut cluster);
         let config::PlannedMove { resource, to, .. } = shown.moves[0].clone();
         cluster.events.clear();
+        cluster.hanging.insert("start many".to_owned());
         cluster.change("a1", request(&shown));
-        while places(&cluster, "many").len() == 3
-            && (cluster.think() || cluster.deliver() || cluster.write() || cluster.work())
-        {}
+        cluster.pass(Duration::from_secs(1));
         let ban = ControlRequest::Override { edit: OverrideEdit::Ban { resource, node: to.clone(), banned: true } };
         cluster.change("a1", if is_ban { ban } else { node_mode(to.as_str(), Some(NodeMode::Standby)) });
+        cluster.hanging.clear();
         cluster.rest("a1");
         let stops = cluster.ordered("a1", "stop") - cluster.ordered("a1", &format!("stop many on {to}"));
         assert_eq!((stops, places(&cluster, "many").len()), (1, 3), "{}", cluster.last_events(60));

@@ -15,14 +15,16 @@ impl Cluster<'_> {
         renames: impl Fn() -> Renames,
     ) -> Result<(), RefusedChange> {
         let commands = self.config.resources.iter().filter(|(_, agent)| matches!(agent, AgentRef::Command(_)));
-        for (name, _) in commands.filter(|(name, _)| tolerates_failures(self.definitions, name)) {
+        for (name, _) in commands.filter(|(name, _)| tolerates_failures(self.definitions, name).all(|it| it)) {
             let failing = self.nodes.histories_of(name.as_str()).find(|(node, id, it)| {
                 // Maintenance mode and cleanups delete the results of monitors.
                 it.degraded_report().is_some() || it.may_run() && self.is_unmanaged(node, id)
             });
             let Some((node, ..)) = failing else { continue };
             let new = renames().remove(name).unwrap_or_else(|| name.clone());
-            if next.resources.contains_key(&new) && !tolerates_failures(&Definitions::new(Arc::clone(next)), &new) {
+            if next.resources.contains_key(&new)
+                && !tolerates_failures(&Definitions::new(Arc::clone(next)), &new).any(|it| it)
+            {
                 let message =
                     format!("{name} is degraded or unmanaged on {node}, so it must keep `tolerated-failures`");
                 let hint = "try again when it is managed, and has recovered or stopped";
@@ -33,7 +35,8 @@ impl Cluster<'_> {
     }
 }
 
-fn tolerates_failures(definitions: &Definitions, name: &ResourceId) -> bool {
+/// Returns for each value that rules can give the option whether it is positive.
+fn tolerates_failures(definitions: &Definitions, name: &ResourceId) -> impl Iterator<Item = bool> {
     let around = definitions.enclosing_chain(name.as_str());
-    definitions.possible_values(&around, |meta| meta.tolerated_failures).into_iter().any(|it| it > Some(0))
+    definitions.possible_values(&around, |meta| meta.tolerated_failures).into_iter().map(|it| it > Some(0))
 }

@@ -13,8 +13,7 @@
 //! | timeout                   | timed out             | timed out               | timed out             |
 //! | program missing           | not installed         | not installed           | not installed         |
 //!
-//! With `tolerated-failures`, a check can fail while its service runs. Its failure is then an error, so that only a
-//! stop shows that the service has ended.
+//! With `tolerated-failures`, a check can fail while its service runs. Where the service is expected, this is an error.
 //!
 //! Commands support only start, stop and check. A notification always succeeds, because nothing depends on its result
 //! and most agents do not support it. The agent's error message is kept as the reason.
@@ -158,7 +157,7 @@ fn outcome(operation: &Operation, exit: &Exit) -> Outcome {
         Exit::Code(code) => match operation.agent {
             AgentRef::Ocf { .. } => ocf_outcome(operation.name, *code),
             _ => match command_outcome(operation.name, *code) {
-                Outcome::NotRunning if operation.tolerated_failures.is_some() => Outcome::Error,
+                Outcome::NotRunning if operation.needs_stop() && operation.expect.is_running() => Outcome::Error,
                 outcome => outcome,
             },
         },

@@ -34,8 +34,7 @@ pub struct Operation {
     /// `true` if a service that is down waits for this operation, which therefore passes others.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_recovery: bool,
-    /// Number of runs of a recurring monitor that may fail in a row before the failure is reported. `None` for
-    /// a monitor that looks for a service which has not run on this node.
+    /// Number of runs of a recurring monitor that may fail in a row before the failure is reported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tolerated_failures: Option<u32>,
 }
@@ -47,6 +46,13 @@ impl Operation {
         let node = |name: &str| NodeId::new(self.meta.get(name)?).ok();
         let migrates = matches!(self.name, OperationName::MigrateTo | OperationName::MigrateFrom);
         migrates.then(|| node("migrate_source").zip(node("migrate_target")))?
+    }
+
+    /// Returns `true` if the service has a `check` command that can fail while it runs. Only a stop then shows that it
+    /// has ended.
+    #[must_use]
+    pub fn needs_stop(&self) -> bool {
+        self.tolerated_failures.is_some() && matches!(self.agent, AgentRef::Command(_))
     }
 
     /// Returns `true` if this is a probe: a monitor that runs once.
@@ -86,6 +92,14 @@ pub struct ActionReport {
 }
 
 impl ActionReport {
+    /// Turns "not running" into an error, for a service that [needs a stop](Operation::needs_stop).
+    pub fn doubt_check(&mut self) {
+        if self.name == OperationName::Monitor && self.outcome == Outcome::NotRunning {
+            self.outcome = Outcome::Error;
+            self.reason.get_or_insert_with(|| "the check has failed, but the service may still run".to_owned());
+        }
+    }
+
     /// Returns the reason if this is the result of a notification that has failed. Its outcome does not show this.
     #[must_use]
     pub fn notification_error(&self) -> Option<&str> {

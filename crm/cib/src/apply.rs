@@ -494,7 +494,6 @@ impl Cib {
         self.cluster().may_change_roles(config)?;
         self.may_change_guests(config)?;
         self.cluster().check_migrations(config, || self.renamed_by(config))?;
-        self.cluster().check_failed_checks(config, || self.renamed_by(config))?;
         self.votes().roll_for(config).map(drop)
     }
 

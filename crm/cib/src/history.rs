@@ -1,7 +1,6 @@
 //! Operations of resources, and what follows from their results.
 
 pub(crate) mod blocked_stop;
-pub(crate) mod failed_check;
 pub(crate) mod manual_operation;
 pub(crate) mod migration;
 pub(crate) mod old_failure;

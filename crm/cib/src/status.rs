@@ -203,6 +203,9 @@ pub struct History {
     /// `true` since the resource is managed again, until its next result: people may have stopped it in the meantime.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
+    /// `true` if [`Operation::needs_stop`] held for any order since the service was last stopped.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_stop: bool,
     /// Definition of the last start or reload, or of the last operation for the stopped service, such as the probe that
     /// found it. See [`History::running_definition`].
     #[serde(default)]

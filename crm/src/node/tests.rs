@@ -42,6 +42,7 @@ mod roll_outs;
 mod secrets;
 mod services;
 mod tickets;
+mod tolerated_failures;
 mod underway;
 mod unfencing;
 

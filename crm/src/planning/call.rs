@@ -118,11 +118,6 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         };
         let interval = (action.interval_ms > 0).then(|| Duration::from_millis(action.interval_ms));
         let expect = Outcome::from_code(action.expected.exit_code());
-        let may_run = history.is_some_and(|it| {
-            matches!(it.activity(), Activity::Active | Activity::Doubtful) || it.ran_when_last_known()
-        });
-        let is_search =
-            name == OperationName::Monitor && expect == Outcome::NotRunning && (interval.is_some() || !may_run);
         let operation = Operation {
             resource: recorded,
             agent: definition.agent,
@@ -133,7 +128,7 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             node: node.clone(),
             expect,
             is_recovery: false,
-            tolerated_failures: resource.meta.tolerated_failures.filter(|_| !is_search),
+            tolerated_failures: resource.meta.tolerated_failures,
             meta: self.notices.agent_metadata(self.facts, at, action),
         };
         Ok((operation, fingerprint))

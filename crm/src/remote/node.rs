@@ -437,8 +437,8 @@ impl RemoteNode {
                 }
                 Output::Kill(id) => self.effects.push(RemoteEffect::Kill(id)),
                 Output::Log(output) => self.effects.push(RemoteEffect::Log(output)),
-                Output::Report(report) => {
-                    let started = self.services.record_result(&report).map(Box::new);
+                Output::Report(mut report) => {
+                    let started = self.services.record_result(&mut report).map(Box::new);
                     self.report(RemoteReport::Result { report, wall_ms: now.wall_ms, started });
                 }
             }

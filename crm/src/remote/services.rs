@@ -5,19 +5,21 @@ use cib::{Definition, RemoteReport};
 use config::{OperationName, ResourceId};
 use membership::Term;
 use resource_agents::{ActionReport, Operation, OrderId, Outcome};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Definitions by the names of their services.
 pub type ServiceDefinitions = BTreeMap<ResourceId, Definition>;
 
 /// Services that may run on this host.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct RemoteServices {
     running: ServiceDefinitions,
     /// Definitions of the probes that have no result yet.
     probes: BTreeMap<OrderId, Definition>,
     /// Last probe of each service that had another definition, and has found nothing.
     missed: ServiceDefinitions,
+    /// Services for which [`Operation::needs_stop`] held for any order since their last stop.
+    needs_stop: BTreeSet<ResourceId>,
     /// `true` if `running` has changed since [`RemoteServices::take_changed`].
     has_changed: bool,
 }
@@ -25,11 +27,16 @@ pub(super) struct RemoteServices {
 impl RemoteServices {
     /// Continues with what the previous daemon on this host knew.
     pub(super) fn new(running: ServiceDefinitions) -> RemoteServices {
-        RemoteServices { running, probes: BTreeMap::new(), missed: BTreeMap::new(), has_changed: false }
+        RemoteServices { running, ..RemoteServices::default() }
     }
 
     /// Records an order before it runs.
     pub(super) fn record_order(&mut self, order: OrderId, operation: &Operation) {
+        if operation.needs_stop() {
+            self.needs_stop.insert(operation.resource.clone());
+        } else if !self.running.contains_key(&operation.resource) {
+            self.needs_stop.remove(&operation.resource);
+        }
         if operation.name.brings_up() || operation.name == OperationName::Reload {
             self.record_start(operation);
         } else if operation.is_probe() {
@@ -43,7 +50,7 @@ impl RemoteServices {
     }
 
     /// Records a result. For a probe, returns the definition with which the service was started, if that is another.
-    pub(super) fn record_result(&mut self, report: &ActionReport) -> Option<Definition> {
+    pub(super) fn record_result(&mut self, report: &mut ActionReport) -> Option<Definition> {
         if report.name == OperationName::Stop && matches!(report.outcome, Outcome::Ok | Outcome::NotRunning) {
             self.remove(&report.resource);
         }
@@ -56,7 +63,9 @@ impl RemoteServices {
                 self.missed.insert(report.resource.clone(), probed);
                 return Some(started);
             }
-            if report.outcome == Outcome::NotRunning {
+            if self.needs_stop.contains(&report.resource) {
+                report.doubt_check();
+            } else if report.outcome == Outcome::NotRunning {
                 self.remove(&report.resource);
             }
         }
@@ -87,6 +96,7 @@ impl RemoteServices {
 
     fn remove(&mut self, service: &ResourceId) {
         self.missed.remove(service);
+        self.needs_stop.remove(service);
         self.has_changed |= self.running.remove(service).is_some();
     }
 }

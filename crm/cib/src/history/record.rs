@@ -47,16 +47,16 @@ impl Nodes {
         }
     }
 
-    /// Turns the result of a probe that cannot run into a failure if the service ran when last known. Usually the agent
-    /// counts as unusable on the node, and the service as stopped. But this one was configured and installed, and may
-    /// still run.
-    fn doubt_probe(&self, node: &NodeId, mut report: ActionReport) -> ActionReport {
-        let cannot_run = report.outcome.is_agent_error();
-        if cannot_run
-            && report.is_probe()
-            && self.history(node, &report.resource).is_some_and(History::ran_when_last_known)
-        {
+    /// Turns the result of a monitor into a failure if it would count as "stopped", but the service may still run. A
+    /// stop then follows.
+    fn doubt_monitor(&self, node: &NodeId, mut report: ActionReport) -> ActionReport {
+        let Some(history) = self.history(node, &report.resource) else { return report };
+        // Usually the agent then counts as unusable on the node. But this service was configured and installed.
+        if report.outcome.is_agent_error() && report.is_probe() && history.ran_when_last_known() {
             report.outcome = Outcome::Error;
+        }
+        if history.needs_stop && history.may_run() {
+            report.doubt_check();
         }
         report
     }
@@ -205,6 +205,7 @@ impl Cib {
         }
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
         let history = status.resources.get_or_default(resource);
+        history.needs_stop = history.needs_stop && history.may_run() || operation.needs_stop();
         // A resource that a probe finds running is adopted: it is stopped with the definition of the probe.
         if name.brings_up() || *name == OperationName::Reload || history.running_definition().is_none() {
             let before = history.started.replace(Definition::of(operation));
@@ -247,7 +248,7 @@ impl Cib {
         if report.order.is_some_and(is_manual_order) && is_failure(report) {
             return Some(self.record_manual_failure(node, report));
         }
-        let report = &self.status.nodes.doubt_probe(node, report.clone());
+        let report = &self.status.nodes.doubt_monitor(node, report.clone());
         let pending = report.order.and_then(|order| self.history(node, &report.resource)?.pending.get(&order));
         let without_quorum = !quorate || pending.is_some_and(|pending| pending.without_quorum);
         let excused = report.is_probe() && without_quorum;

@@ -265,55 +265,6 @@ fn a_degraded_service_is_called_so() {
 }
 
 #[test]
-fn tolerated_failures_are_shown_and_the_next_one_restarts() {
-    let mut cluster = Cluster::idle(THREE, &service("web"));
-    cluster.change_file("alpha", &(service("web") + "tolerated-failures = 2\n"));
-    cluster.run();
-    cluster.failing.insert("check web".to_owned());
-    cluster.pass(Duration::from_secs(20));
-    let web = state(&mut cluster, "web");
-    assert_eq!((web.state, cluster.ordered("alpha", "stop")), (ResourceCondition::Degraded, 0));
-    assert!(web.note.is_some_and(|it| it.contains("2 of 2 tolerated")));
-    cluster.pass(Duration::from_secs(10));
-    assert!(cluster.ordered("alpha", "stop") > 0);
-}
-
-#[test]
-fn a_check_that_may_fail_while_its_service_runs_never_replaces_a_stop() {
-    let cleanup = || ControlRequest::Cleanup { resource: None, node: None };
-    let mode = |mode| node_mode("alpha", mode);
-    let maintenance = || mode(Some(NodeMode::Maintenance));
-    for requests in
-        [vec![maintenance(), mode(None)], vec![maintenance(), cleanup(), cleanup(), mode(None)], vec![cleanup()]]
-    {
-        let web = service("web") + "tolerated-failures = 30\nprefer = { beta = 50 }\nstickiness = 100\n";
-        let mut cluster = Cluster::idle(THREE, &web);
-        for to in [Some(node("alpha")), None] {
-            cluster.change(
-                "beta",
-                ControlRequest::Override { edit: OverrideEdit::Move { resource: resource("web"), to } },
-            );
-            cluster.run();
-        }
-        cluster.failing.insert("check web on alpha".to_owned());
-        for request in requests {
-            cluster.pass(Duration::from_secs(20));
-            let without = ControlRequest::apply(file(THREE, &web.replace("failures = 30", "failures = 0")), None);
-            assert!(super::cluster::refusal(cluster.ask("beta", without)).contains("must keep"));
-            cluster.change("beta", request);
-            cluster.run();
-        }
-        cluster.failing.clear();
-        cluster.rest("beta");
-        assert!(
-            cluster.running.len() == 1 && cluster.ordered("beta", "stop web on alpha") > 0,
-            "{}",
-            cluster.last_events(40)
-        );
-    }
-}
-
-#[test]
 fn a_resource_that_waits_for_a_failed_one_names_it() {
     let mut cluster = Cluster::idle(THREE, &(service("db") + &service("web") + "after = 'db'\n"));
     cluster.failing.insert("start db".to_owned());

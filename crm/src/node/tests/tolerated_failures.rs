@@ -1,0 +1,121 @@
+//! Monitors that may fail without a recovery.
+
+use super::THREE;
+use super::cluster::{Cluster, file, move_to, node, node_mode, resource, service};
+use super::remote::far;
+use api::OverrideEdit;
+use api::control::ControlRequest;
+use api::summary::ResourceCondition;
+use config::NodeMode;
+use std::time::Duration;
+
+#[test]
+fn tolerated_failures_are_shown_and_the_next_one_restarts() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    cluster.change_file("alpha", &(service("web") + "tolerated-failures = 2\n"));
+    cluster.run();
+    cluster.failing.insert("check web".to_owned());
+    cluster.pass(Duration::from_secs(20));
+    let web = cluster.summary("alpha").resources.remove(0);
+    assert_eq!((web.state, cluster.ordered("alpha", "stop")), (ResourceCondition::Degraded, 0));
+    assert!(web.note.is_some_and(|it| it.contains("2 of 2 tolerated")));
+    cluster.pass(Duration::from_secs(10));
+    assert!(cluster.ordered("alpha", "stop") > 0);
+}
+
+/// Events after which the cluster must find out again whether the service runs.
+#[derive(Clone, Copy, Debug)]
+enum Event {
+    Maintenance,
+    Release,
+    Cleanup,
+    RemoveOption,
+    KillDaemon,
+    RestartMembers,
+}
+
+/// Returns the tables of a service that prefers beta, but stays where it is.
+fn tables(option: &str) -> String {
+    format!("{}{}prefer = {{ beta = 50 }}\nstickiness = 100\n{option}\n", far(), service("web"))
+}
+
+/// Runs a service on `place`, and makes its check fail there during the events. The test cluster panics if it starts on
+/// a second node.
+fn fail_check(option: &str, place: &str, events: &[Event]) {
+    let mut cluster = Cluster::new(THREE, &file(THREE, &tables(option)));
+    cluster.boot_remote("far");
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(30));
+    let end_move = ControlRequest::Override { edit: OverrideEdit::Move { resource: resource("web"), to: None } };
+    for request in [move_to("web", place), end_move] {
+        cluster.change("beta", request);
+        cluster.pass(Duration::from_secs(20));
+    }
+    assert_eq!(cluster.place("web").as_deref(), Some(place));
+    cluster.calls.clear();
+    cluster.failing.insert(format!("check web on {place}"));
+    for event in events {
+        cluster.pass(Duration::from_secs(20));
+        match event {
+            Event::Maintenance => drop(cluster.change("beta", node_mode(place, Some(NodeMode::Maintenance)))),
+            Event::Release => drop(cluster.change("beta", node_mode(place, None))),
+            Event::Cleanup => drop(cluster.change("beta", ControlRequest::Cleanup { resource: None, node: None })),
+            Event::RemoveOption => cluster.change_file("beta", &tables("")),
+            Event::KillDaemon if place == "far" => {
+                cluster.kill_remote(place, false);
+                cluster.boot_remote(place);
+            }
+            Event::KillDaemon => {
+                cluster.kill_daemon(place);
+                cluster.rejoin(place);
+            }
+            Event::RestartMembers => {
+                THREE.iter().for_each(|name| cluster.kill_daemon(name));
+                cluster.boot_all();
+            }
+        }
+        cluster.run();
+    }
+    cluster.pass(Duration::from_secs(5));
+    cluster.failing.clear();
+    cluster.rest("beta");
+    let was_stopped = cluster.calls.contains_key(&format!("stop web on {place}"));
+    assert!(was_stopped && cluster.running.len() == 1, "{option}, {place}, {events:?}\n{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_check_that_may_fail_while_its_service_runs_never_replaces_a_stop() {
+    use Event::{Cleanup, KillDaemon, Maintenance, Release, RemoveOption, RestartMembers};
+    let rule = "sets = [{ of = 'meta', rule = 'date gt 1970-01-01T00:00:01Z', values = { tolerated-failures = 30 } }]";
+    let cases: [&[Event]; 9] = [
+        &[Cleanup],
+        &[RestartMembers],
+        &[Maintenance, Release],
+        &[Maintenance, Cleanup, Cleanup, Release],
+        &[Maintenance, RemoveOption, Release],
+        &[Maintenance, RemoveOption, Cleanup, Release],
+        &[Maintenance, RemoveOption, KillDaemon, Release],
+        &[Maintenance, RemoveOption, RestartMembers, Release],
+        &[Maintenance, RestartMembers, RestartMembers, Release],
+    ];
+    for events in cases {
+        for (option, place) in [("tolerated-failures = 30", "alpha"), (rule, "alpha"), (rule, "far")] {
+            fail_check(option, place, events);
+        }
+    }
+}
+
+#[test]
+fn after_a_stop_without_the_option_a_failed_check_means_stopped() {
+    let mut cluster = Cluster::idle(THREE, &(service("web") + "tolerated-failures = 2\n"));
+    cluster.change_file("alpha", &service("web"));
+    cluster.change("alpha", ControlRequest::Restart { resource: resource("web").into() });
+    cluster.rest("alpha");
+    let place = cluster.place("web").unwrap();
+    cluster.change("beta", node_mode(&place, Some(NodeMode::Maintenance)));
+    cluster.run();
+    cluster.running.remove(&(node(&place), "web".to_owned()));
+    cluster.change("beta", node_mode(&place, None));
+    cluster.rest("beta");
+    assert!(cluster.summary("beta").failures.is_empty() && cluster.running.len() == 1);
+}

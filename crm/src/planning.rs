@@ -157,6 +157,7 @@ fn complete_schedule(
         blocked_starts: blocked_starts(&answer),
         standby: standby_nodes(facts),
         staying: BTreeMap::new(),
+        after_jobs: BTreeMap::new(),
         outdated: BTreeSet::new(),
         unpromoted: BTreeMap::new(),
         refused,

@@ -41,6 +41,8 @@ pub struct Schedule {
     pub ending_jobs: BTreeMap<JobId, u64>,
     /// Misplaced resources that cannot be moved now. Filled only if reasons were requested.
     pub staying: BTreeMap<ResourceId, MisplacedResource>,
+    /// Target nodes that differ when all running jobs have ended. Filled only if reasons were requested.
+    pub after_jobs: BTreeMap<ResourceId, Vec<TargetPlace>>,
     /// Reasons why no instance of a promotable clone is promoted. Filled only if reasons were requested.
     pub unpromoted: BTreeMap<ResourceId, String>,
     /// Unmanaged instances that run with an old definition, with their nodes. Filled only if reasons were requested.

@@ -77,11 +77,7 @@ pub fn is_present(state: NodeCondition) -> bool {
 #[must_use]
 pub fn is_down(resource: &ResourceSummary) -> bool {
     match resource.state {
-        ResourceCondition::Stopped | ResourceCondition::Failed
-            if (resource.disabled || resource.intended) && resource.nodes.is_empty() =>
-        {
-            false
-        }
+        ResourceCondition::Stopped if (resource.disabled || resource.intended) && resource.nodes.is_empty() => false,
         ResourceCondition::Failed | ResourceCondition::Blocked => true,
         ResourceCondition::Unknown if !resource.managed => false,
         ResourceCondition::Stopped if resource.note.is_some() => true,

@@ -16,7 +16,7 @@ const MAX_OPEN_INCIDENTS: usize = 16;
 pub struct Incidents {
     /// `true` if the view had quorum at the last change.
     quorate: bool,
-    /// Number of the last incident that began since the status was created; 0 if there was none.
+    /// Last number that was used or left out since the status was created; 0 if there was none.
     pub(crate) last: u64,
     /// Open incidents, newest last.
     open: Vec<OpenIncident>,
@@ -126,6 +126,11 @@ impl Incidents {
 }
 
 impl Cib {
+    /// Leaves out one number after a cold start. A partition without quorum may have used it, but could not store that.
+    pub fn skip_incident_number(&mut self) {
+        self.status.incidents.last = self.status.incidents.last.max(self.durable.last_incident + 1);
+    }
+
     /// Begins a new view. If nodes were lost with the previous one, records that as an incident.
     pub fn record_losses(&mut self, turns: &[MemberChange], quorate: bool) {
         let (nodes, incidents) = (&self.status.nodes, &mut self.status.incidents);

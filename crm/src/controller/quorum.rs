@@ -49,6 +49,9 @@ impl Controller {
         self.has_started_cold |= !self.cib.status.had_quorum && self.founding != Some(Founding::Init);
         let ControllerPhase::Synced(synced) = &mut self.phase else { return };
         if self.cib.durable.generation.term.view != synced.view.ring.number {
+            if synced.cold_start.is_some() && self.cib.durable.generation.term.cluster != 0 {
+                self.cib.skip_incident_number();
+            }
             self.cib.begin_term(synced.view.ring.number);
         }
         (synced.roll_since, synced.joining_since) = (self.cib.durable.generation, self.cib.durable.generation);

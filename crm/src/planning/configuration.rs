@@ -7,7 +7,9 @@ use cib::{Activity, Cib, RollOutStage};
 use config::written::possible_values;
 use config::{MetaAttributes, NodeId, OperationName, PropertyOptions, ResourceId, Role, Score};
 use fencing::HistoryEntry;
-use scheduler::reason::{REBALANCE_CONSTRAINT, ROLL_OUT_CONSTRAINT, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT};
+use scheduler::reason::{
+    JOB_CONSTRAINT, REBALANCE_CONSTRAINT, ROLL_OUT_CONSTRAINT, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT,
+};
 use scheduler::situation::{Configuration, InstanceId, LocationPreference, LossPolicy, OrderKind, Resource};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -96,7 +98,7 @@ fn keep_for_jobs(configuration: &mut Arc<Configuration>, cib: &Cib) {
                 .nodes
                 .iter()
                 .filter(|(node, it)| it.resources.iter().any(is_primary) && cib.offers_promotion(&name, node));
-            let keep = |(node, _)| place("of a running job", clone.id.clone(), Some(Role::Promoted), node, score);
+            let keep = |(node, _)| place(JOB_CONSTRAINT, clone.id.clone(), Some(Role::Promoted), node, score);
             Arc::make_mut(configuration).constraints.locations.extend(nodes.map(keep));
         } else if possible_values(written, &around, |it| it.stickiness).iter().all(|it| *it < Some(score))
             && let Some(resource) =
@@ -104,7 +106,7 @@ fn keep_for_jobs(configuration: &mut Arc<Configuration>, cib: &Cib) {
         {
             resource.meta.insert(
                 0,
-                overriding_set("job", MetaAttributes { stickiness: Some(score), ..MetaAttributes::default() }),
+                overriding_set(JOB_CONSTRAINT, MetaAttributes { stickiness: Some(score), ..MetaAttributes::default() }),
             );
         }
     }

@@ -2,7 +2,7 @@
 
 use super::derive::{end_maintenance, is_disabled, is_in_maintenance, is_managed};
 use super::wanted::wanted_instances;
-use crate::schedule::Schedule;
+use crate::schedule::{Schedule, TargetPlace};
 use api::join_names;
 use api::summary::{InstanceSummary, ResourceCondition, ResourceSummary};
 use cib::{Activity, BlockedResource, Cib, History, InstanceHistory, NodeState};
@@ -133,7 +133,14 @@ pub(super) fn summarize_resource(
     let mut promoted: Vec<NodeId> = places.iter().filter(is_promoted).map(|place| place.node.clone()).collect();
     promoted.dedup();
     let blocked = blocked.iter().find(|blocked| blocked.resource.base_name() == name.as_str());
-    let state = if blocked.is_some() { ResourceCondition::Blocked } else { resource_state(&places) };
+    let disabled = is_disabled(now, name);
+    let intended = active.is_empty() && schedule.is_some_and(|schedule| schedule.intended.contains(name));
+    let state = match resource_state(&places) {
+        _ if blocked.is_some() => ResourceCondition::Blocked,
+        // Its failures are not the reason why it is stopped.
+        ResourceCondition::Failed if intended || disabled && active.is_empty() => ResourceCondition::Stopped,
+        state => state,
+    };
     let hidden = (state == ResourceCondition::Stopped).then(|| find_hidden_place(cib, now, name)).flatten();
     let state = if hidden.is_some() { ResourceCondition::Unknown } else { state };
     let wanted = wanted_instances(cib, now, name, schedule);
@@ -163,8 +170,8 @@ pub(super) fn summarize_resource(
             [] => hidden.is_none() && cib.config.nodes.keys().any(|node| is_managed(now, node, name)),
             places => places.iter().all(|node| is_managed(now, node, name)),
         },
-        disabled: is_disabled(now, name),
-        intended: active.is_empty() && schedule.is_some_and(|schedule| schedule.intended.contains(name)),
+        disabled,
+        intended,
         note: match blocked {
             Some(blocked) => Some(cib::describe_blocked(blocked)),
             None => hidden
@@ -172,8 +179,9 @@ pub(super) fn summarize_resource(
                 .or_else(|| left_running_note(cib, &active))
                 .or_else(|| not_recovered_note(cib, name, &places))
                 .or_else(|| withheld_note(cib, name))
-                .or_else(|| placement_note(name, &places, &active, &promoted, schedule, quorate))
-                .or_else(|| status_remark(cib, now, &places)),
+                .or_else(|| placement_note(now, name, &places, &active, &promoted, schedule, quorate))
+                .or_else(|| status_remark(cib, now, &places))
+                .or_else(|| Some(job_note(schedule?.after_jobs.get(name)?, &promoted))),
         },
         nodes: active,
         promoted,
@@ -258,6 +266,7 @@ fn not_recovered_note(cib: &Cib, name: &ResourceId, places: &[KnownInstance<'_>]
 
 /// Explains why a resource is not in its target state.
 fn placement_note(
+    now: &Facts<'_>,
     name: &ResourceId,
     places: &[KnownInstance<'_>],
     active: &[NodeId],
@@ -287,8 +296,11 @@ fn placement_note(
             "failed {failures} times in a row on {node}; next attempt {length} after the last failure"
         ));
     }
-    let missing: Vec<&NodeId> = wanted.iter().map(|place| &place.node).filter(|node| !active.contains(node)).collect();
-    let too_many = active.iter().any(|node| wanted.iter().all(|place| place.node != *node));
+    // Nothing starts, stops or changes its role where it is unmanaged.
+    let can_change = |node: &&NodeId| is_managed(now, node, name);
+    let targets = wanted.iter().map(|place| &place.node);
+    let missing: Vec<&NodeId> = targets.filter(|node| !active.contains(node)).filter(can_change).collect();
+    let too_many = active.iter().filter(can_change).any(|node| wanted.iter().all(|place| place.node != *node));
     if !missing.is_empty() || too_many {
         let to = join_names(wanted.iter().map(|place| &place.node));
         let lost = places.iter().find(|place| place.is_lost() && active.contains(place.node));
@@ -306,13 +318,25 @@ fn placement_note(
         });
     }
     let to: Vec<&NodeId> = wanted.iter().filter(|place| place.promoted).map(|place| &place.node).collect();
-    let differs = to.len() != promoted.len() || to.iter().any(|node| !promoted.contains(node));
+    let differs =
+        to.iter().copied().chain(promoted).filter(can_change).any(|it| to.contains(&it) != promoted.contains(it));
     match (differs, to.is_empty()) {
         (true, false) => Some(format!("will be promoted on {}", join_names(to))),
         (true, true) => Some("will be demoted".to_owned()),
         (false, true) => schedule?.unpromoted.get(name).map(|why| format!("not promoted on any node: {why}")),
         (false, false) => None,
     }
+}
+
+/// Describes the move to `later` that waits for a job.
+fn job_note(later: &[TargetPlace], promoted: &[NodeId]) -> String {
+    let primaries = Vec::from_iter(later.iter().filter(|it| it.promoted).map(|it| &it.node));
+    let change = match later {
+        [] => "stop".to_owned(),
+        _ if primaries.iter().any(|it| !promoted.contains(it)) => format!("be promoted on {}", join_names(primaries)),
+        _ => format!("run on {}", join_names(later.iter().map(|it| &it.node))),
+    };
+    format!("will {change} when the running jobs have ended")
 }
 
 /// Returns a remark about a resource that is in its target state, for example that it is degraded.

@@ -4,7 +4,7 @@ use crate::apply::require_quorum;
 use crate::{ChangeNews, Cib, Cluster, Fencing, FencingMut, NodeState, ViewContext};
 use api::RefusedChange;
 use api::control::Refusal;
-use config::{FencingAction, NodeId, ResourceId};
+use config::{Confirm, DeviceId, FencingAction, NodeId, ResourceId};
 use fencing::{FencingAttempt, FencingPurpose, FencingRequest, HistoryEntry, RequestId};
 use membership::Incarnation;
 use std::collections::BTreeSet;
@@ -28,7 +28,7 @@ impl Cluster<'_> {
     }
 }
 
-impl Fencing<'_> {
+impl<'c> Fencing<'c> {
     /// Checks that an operator may fence a node. Returns the incarnation to fence, or `None` if the node was never
     /// seen.
     pub fn may_fence(self, target: &NodeId, purpose: FencingPurpose) -> Result<Option<Incarnation>, RefusedChange> {
@@ -47,6 +47,10 @@ impl Fencing<'_> {
             );
             return refuse("no fence device is configured for it", Some(&hint));
         }
+        if let Some(device) = self.disabled_device(target) {
+            let hint = format!("to enable it: paceline fencing enable {device}");
+            return refuse(&format!("its fence device {device} is disabled"), Some(&hint));
+        }
         if self.level_to_retest(target, purpose).is_some() && !self.cluster.is_empty_node(target) {
             let hint = format!("move them away first: paceline node standby {target} --wait");
             return refuse("a device was wrong about it, so a test could start its services twice", Some(&hint));
@@ -62,6 +66,17 @@ impl Fencing<'_> {
             }
             Some(NodeState::Offline) => refuse("it is off already", None),
         }
+    }
+
+    /// Returns a disabled device of a node, if disabled devices leave it no level.
+    fn disabled_device(self, target: &NodeId) -> Option<&'c DeviceId> {
+        let config = self.cluster.config;
+        let is_disabled = |device: &&DeviceId| config.devices.get(*device).is_some_and(|it| !it.enabled);
+        let needed = config.levels.get(target)?.iter().map(|level| {
+            let is_lost = level.confirm == Confirm::All || level.devices.iter().all(|it| is_disabled(&it));
+            level.devices.iter().find(is_disabled).filter(|_| is_lost)
+        });
+        needed.collect::<Option<Vec<_>>>()?.into_iter().next()
     }
 }
 

@@ -5,7 +5,7 @@ use crate::assign::ledger::{ScoreCause, ScoreChange};
 use crate::assign::score::NEVER;
 use crate::constraint::Colocation;
 use crate::index::{NodeIx, ResourceIx};
-use crate::reason::describe_constraint;
+use crate::reason::{JOB_CONSTRAINT, describe_constraint};
 use crate::role::Role;
 use crate::rule::date;
 use crate::situation::LocationSubject;
@@ -34,6 +34,9 @@ impl Explainer<'_, '_> {
             ScoreCause::Health => format!("the health of {node}"),
             ScoreCause::Stickiness if self.assignment.outlook[entry.node.at()].unclean => {
                 "it ran here according to the last report (stickiness)".to_string()
+            }
+            ScoreCause::Stickiness if self.stays_for_job(entry.resource) => {
+                "it stays here until a running job has ended".to_string()
             }
             ScoreCause::Stickiness => "it runs here (stickiness)".to_string(),
             ScoreCause::Unmanaged => "it runs here and is unmanaged".to_string(),
@@ -67,6 +70,13 @@ impl Explainer<'_, '_> {
                 "the maximum number of instances is promoted already (`promoted-max`)".to_string()
             }
         }
+    }
+
+    /// Returns `true` if a running job has replaced the stickiness of a resource.
+    fn stays_for_job(&self, resource: ResourceIx) -> bool {
+        let name = self.facts[resource].base.split(':').next().unwrap_or_default();
+        let around = self.facts.situation.configuration.chain(name).unwrap_or_default();
+        around.iter().flat_map(|it| &it.meta).any(|set| set.id == JOB_CONSTRAINT)
     }
 
     /// Returns the tag that a location constraint applies to, if any.

@@ -32,9 +32,22 @@ pub(crate) fn add_reasons(situation: &Situation<'_>, mut schedule: Schedule) -> 
             schedule.reasons.insert(resource, vec![because]);
         }
     }
+    schedule.after_jobs = moves_after_jobs(situation, &schedule);
     schedule.outdated = planning::outdated_unmanaged(situation);
     schedule.unpromoted = planning::explain_unpromoted(situation, &unpromoted_clones(situation.cib, &schedule));
     schedule
+}
+
+/// Returns the target nodes that would be different without the running jobs.
+fn moves_after_jobs(situation: &Situation<'_>, schedule: &Schedule) -> BTreeMap<ResourceId, Vec<TargetPlace>> {
+    if situation.cib.jobs().running().next().is_none() {
+        return BTreeMap::new();
+    }
+    let mut cib = situation.cib.clone();
+    cib.durable.jobs.clear();
+    let mut later = run_scheduler(&Situation { cib: &cib, ..*situation }).map(|it| it.placement).unwrap_or_default();
+    later.retain(|name, places| schedule.placement.get(name) != Some(places));
+    later
 }
 
 /// Returns the placed resources of promotable clones of which no instance is promoted.

@@ -458,3 +458,15 @@ fn an_unstable_node_gets_services_from_an_operator_or_as_the_last_node() {
         assert_eq!(cluster.place("web").as_deref(), Some("gamma"));
     }
 }
+
+#[test]
+fn a_node_whose_only_device_is_disabled_is_not_fenced_and_no_preview_says_so() {
+    let text = text().replace("agent = \"fence_pdu\"", "agent = \"fence_pdu\"\nenabled = false");
+    let mut cluster = Cluster::described(THREE, &text, STRIP);
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(10));
+    let fence = ControlRequest::Fence { node: node("gamma"), purpose: FencingPurpose::SwitchOff };
+    for request in [ControlRequest::DryRun { of: Box::new(fence.clone()) }, fence] {
+        assert!(super::cluster::refusal(cluster.ask("alpha", request)).contains("its fence device pdu is disabled"));
+    }
+}

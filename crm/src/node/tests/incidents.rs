@@ -101,7 +101,7 @@ fn both_halves_of_a_split_give_it_the_same_id() {
 #[test]
 fn the_numbers_continue_after_all_nodes_were_off() {
     let mut cluster = started();
-    for number in [1, 2] {
+    for number in [1, 3] {
         cluster.running.retain(|(_, running)| running.as_str() != "web");
         cluster.pass(MINUTE);
         assert_eq!(reported_by(&cluster, "beta").last().map(|incident| incident.id.0), Some(number));
@@ -109,6 +109,21 @@ fn the_numbers_continue_after_all_nodes_were_off() {
         cluster.boot_all();
         cluster.pass(MINUTE);
     }
+}
+
+#[test]
+fn the_number_of_a_partition_without_quorum_is_not_used_again() {
+    let mut cluster = started();
+    ["beta", "gamma"].iter().for_each(|name| cluster.power_off(name));
+    cluster.join(&[&["alpha"]]);
+    cluster.pass(MINUTE);
+    cluster.power_off("alpha");
+    cluster.boot_all();
+    cluster.pass(MINUTE);
+    cluster.running.retain(|(_, running)| running.as_str() != "web");
+    cluster.pass(MINUTE);
+    let ids = |name| Vec::from_iter(reported_by(&cluster, name).iter().map(|incident| incident.id.0));
+    assert_eq!((ids("alpha"), ids("beta")), (vec![1, 2], vec![2]));
 }
 
 #[test]

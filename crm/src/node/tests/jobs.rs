@@ -467,8 +467,14 @@ fn a_resource_moves_to_a_better_node_after_the_run() {
     cluster.hanging.insert("run backup".to_owned());
     cluster.ask("beta", run_now());
     cluster.change_file("beta", &(backup("12:00") + "[[location]]\nresource = \"db\"\nnode = \"beta\"\nscore = 500\n"));
-    for expected in ["alpha", "beta"] {
+    for (expected, note) in [("alpha", Some("will run on beta when the running jobs have ended")), ("beta", None)] {
         cluster.run();
+        assert_eq!(cluster.summary("gamma").resources[0].note.as_deref(), note);
+        let ControlResponse::Situation { situation } = cluster.ask("alpha", ControlRequest::Situation) else {
+            panic!()
+        };
+        let explained = scheduler::explain::explain(&serde_json::from_value(situation).unwrap(), "db", None).unwrap();
+        assert_eq!(format!("{explained:?}").contains("until a running job has ended"), note.is_some());
         assert_eq!(cluster.place("db").as_deref(), Some(expected));
         cluster.hanging.clear();
     }

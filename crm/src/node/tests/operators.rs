@@ -265,6 +265,28 @@ fn a_degraded_service_is_called_so() {
 }
 
 #[test]
+fn a_disabled_resource_is_stopped_although_it_has_failed_before() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    cluster.running.clear();
+    cluster.pass(Duration::from_secs(30));
+    cluster.change("beta", target_role("web", TargetRole::Stopped));
+    cluster.rest("beta");
+    let summary = cluster.summary("beta");
+    assert_eq!((summary.resources[0].state, summary.failures.len()), (ResourceCondition::Stopped, 1));
+}
+
+#[test]
+fn no_change_is_announced_for_an_unmanaged_resource() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    apply(&mut cluster, &(service("web") + "managed = false\n"));
+    cluster.running.extend(THREE.iter().map(|name| (node(name), "web".to_owned())));
+    cluster.change("beta", ControlRequest::Cleanup { resource: None, node: None });
+    cluster.rest("beta");
+    let web = state(&mut cluster, "web");
+    assert_eq!((web.nodes.len(), web.note), (3, None));
+}
+
+#[test]
 fn a_resource_that_waits_for_a_failed_one_names_it() {
     let mut cluster = Cluster::idle(THREE, &(service("db") + &service("web") + "after = 'db'\n"));
     cluster.failing.insert("start db".to_owned());

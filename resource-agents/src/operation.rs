@@ -34,7 +34,8 @@ pub struct Operation {
     /// `true` if a service that is down waits for this operation, which therefore passes others.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_recovery: bool,
-    /// Number of runs of a recurring monitor that may fail in a row before the failure is reported.
+    /// Number of runs of a recurring monitor that may fail in a row before the failure is reported. A stop has
+    /// 0 if the option was removed since the start.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tolerated_failures: Option<u32>,
 }

@@ -36,6 +36,7 @@ use scheduler::cut::{add_consequences, healthy_on};
 use scheduler::facts::Facts;
 use scheduler::reason::{Reason, ResourceEvent};
 use scheduler::{pending, schedule as answer};
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Actions that must wait.
@@ -71,6 +72,7 @@ pub(super) fn find_held_actions<'k>(
     let probes = planned_probes(situation, kinds);
     let restarts = unconfirmed_restarts(&probes, &schedule.actions, kinds);
     let unread = situation.cib.status.advice.unread_agents(&situation.cib.definitions);
+    let old_files = OnceCell::new();
     for (at, kind) in kinds.iter().enumerate() {
         let why = match kind {
             Err(why) => Some(why.clone()),
@@ -78,7 +80,7 @@ pub(super) fn find_held_actions<'k>(
             Ok(kind) if situation.looks_ahead => waits_for_members(situation, kind),
             Ok(kind) => {
                 let pause = || pause::waits_for_pause(&pauses, kind);
-                let removed = || removed::waits_for_stop(situation.cib, kind, kinds);
+                let removed = || removed::waits_for_stop(situation.cib, kind, kinds, &old_files);
                 let probe = || {
                     let started = Some(&schedule.actions[at]).filter(|it| it.calls_agent(OperationName::Start));
                     let restart = || restarts.get(started?.resource.as_ref()?).cloned();

@@ -8,10 +8,11 @@
 use super::edge::add_order;
 use super::takeover::{Takeovers, operations};
 use crate::schedule::{ActionKind, performed};
-use cib::{Activity, Cib, History};
-use config::{NodeId, OperationName, ResourceId};
+use cib::{Activity, Cib, History, RemovedResources};
+use config::{Config, NodeId, OperationName, ResourceId};
 use resource_agents::Operation;
 use scheduler::schedule::ScheduledAction;
+use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
 /// Returns `true` for the stop of a removed resource.
@@ -51,7 +52,12 @@ pub(super) fn delay_first_probes(
 /// Returns a reason to wait if this is a first probe while a removed resource is being probed or stopped. If its stop
 /// has failed or is not among the `planned` actions, as in maintenance mode, only new resources with the same kind of
 /// agent wait: one of them may be the removed one, and would run twice or end with its stop.
-pub(super) fn waits_for_stop(cib: &Cib, kind: &ActionKind, planned: &[Result<ActionKind, String>]) -> Option<String> {
+pub(super) fn waits_for_stop(
+    cib: &Cib,
+    kind: &ActionKind,
+    planned: &[Result<ActionKind, String>],
+    old_files: &OnceCell<Vec<Config>>,
+) -> Option<String> {
     let probe = performed(kind)?;
     if cib.durable.removed.is_empty() || !is_first_probe(cib, probe) {
         return None;
@@ -70,7 +76,15 @@ pub(super) fn waits_for_stop(cib: &Cib, kind: &ActionKind, planned: &[Result<Act
         cib.status.nodes.iter().flat_map(|(name, node)| node.resources.iter().map(move |it| (name, node, it)));
     histories.filter(|(.., (id, _))| cib.is_stopping(id)).find_map(|(name, node, (id, history))| {
         let agent = history.started.as_ref().map(|it| &it.agent).or(cib.definitions.resources.get(id.base_name()));
-        let is_same = agent.is_some_and(|agent| agent.is_same(&probe.agent));
+        // After a restart of all members, a resource without results need not be new.
+        let is_old = || {
+            let parse = |old: &RemovedResources| config::parse_stored(&old.text).config;
+            let mut files = old_files.get_or_init(|| cib.durable.removed.iter().filter_map(parse).collect()).iter();
+            files.all(|file| file.has_same_service(&cib.config, probe.resource.base_name()))
+        };
+        let is_same = agent.is_some_and(|agent| agent.is_same(&probe.agent)) && !is_old();
+        let is_failing =
+            history.activity() == Activity::Doubtful || history.needs_stop && history.degraded_report().is_some();
         let stops_later = || {
             let is_stop = |it: &Operation| it.name == OperationName::Stop && it.resource == *id && it.node == *name;
             let returns = node.leaving || cib.online_incarnation(name).is_some();
@@ -80,7 +94,7 @@ pub(super) fn waits_for_stop(cib: &Cib, kind: &ActionKind, planned: &[Result<Act
                 && !planned().any(is_stop)
         };
         let new = &probe.resource;
-        if is_same && (history.activity() == Activity::Doubtful || history.ran_when_last_known()) {
+        if is_same && (is_failing || history.ran_when_last_known()) {
             Some(format!("{new} may be {id}, which is no longer in the cluster file and could not be stopped"))
         } else if is_same && stops_later() {
             Some(format!("{new} may be {id}, which is no longer in the cluster file and cannot stop on {name} yet"))

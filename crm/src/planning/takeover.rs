@@ -7,9 +7,9 @@
 
 use super::edge::add_order;
 use crate::schedule::{ActionKind, performed};
-use cib::{Activity, Cib, Definition};
+use cib::{Activity, Cib, Definition, History};
 use config::{NodeId, OperationName, ResourceId};
-use resource_agents::Operation;
+use resource_agents::{Operation, Outcome};
 use scheduler::facts::{Facts, digest};
 use scheduler::schedule::ScheduledAction;
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,6 +22,8 @@ struct OldService<'s> {
     /// Parameters of the resource in the present file.
     present: BTreeMap<String, String>,
     stop: Stop,
+    /// `true` if a probe can miss the service, because its check can fail while it runs.
+    can_be_missed: bool,
 }
 
 /// State of the stop of an [`OldService`].
@@ -81,7 +83,14 @@ impl<'s> Takeovers<'s> {
             let is_defined = !is_former
                 && cib.config.resources.get(resource.base_name()) == Some(&started.agent)
                 && present == started.params;
-            (!is_defined).then_some(OldService { resource, node, started, present, stop })
+            (!is_defined).then_some(OldService {
+                resource,
+                node,
+                started,
+                present,
+                stop,
+                can_be_missed: history.needs_stop,
+            })
         });
         Takeovers { cib, services: services.collect() }
     }
@@ -100,7 +109,7 @@ impl<'s> Takeovers<'s> {
         let used_on = |node| self.cib.history(node, resource)?.started.as_ref();
         let used: Vec<&Definition> = self.cib.status.nodes.keys().filter_map(used_on).collect();
         let others = self.services.iter().filter(|it| it.resource.base_name() != resource.base_name());
-        let taken = others.filter(|OldService { node, started, present, stop, .. }| {
+        let taken = others.filter(|OldService { node, started, present, stop, can_be_missed, .. }| {
             let is_own = |it: &Definition| it.agent == *agent && it.params == *params;
             let is_unprobed = used_on(node).is_none();
             let mut gained = params.iter().filter(|&(name, value)| {
@@ -113,7 +122,10 @@ impl<'s> Takeovers<'s> {
                 let is_given_up = |(name, value)| present.get(name) != Some(value);
                 let passes =
                     (*stop == Stop::Failed || is_unprobed) && started.agent == *agent && gained.any(is_given_up);
-                return name.brings_up() && (is_own(started) || passes) && !used_on(node).is_some_and(is_own);
+                let has_run = |it: &History| it.records.iter().any(|it| it.report.outcome != Outcome::NotRunning);
+                let is_probed = used_on(node).is_some_and(is_own)
+                    && (!can_be_missed || self.cib.history(node, resource).is_some_and(has_run));
+                return name.brings_up() && (is_own(started) || passes) && !is_probed;
             }
             let is_changed = is_unprobed || gained.next().is_some() || used.iter().any(|it| it.agent != *agent);
             let is_similar = is_own(started) || used.is_empty() || is_changed && started.agent.is_same(agent);

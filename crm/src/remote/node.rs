@@ -336,8 +336,8 @@ impl RemoteNode {
                 continue;
             }
             let input = match command {
-                RemoteCommand::Perform { order, operation } => {
-                    self.services.record_order(order, &operation);
+                RemoteCommand::Perform { order, mut operation } => {
+                    self.services.record_order(order, &mut operation);
                     resource_agents::Input::Perform { order, operation }
                 }
                 RemoteCommand::Expect(operation) => {

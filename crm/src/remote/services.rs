@@ -5,10 +5,21 @@ use cib::{Definition, RemoteReport};
 use config::{OperationName, ResourceId};
 use membership::Term;
 use resource_agents::{ActionReport, Operation, OrderId, Outcome};
-use std::collections::{BTreeMap, BTreeSet};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Definitions by the names of their services.
-pub type ServiceDefinitions = BTreeMap<ResourceId, Definition>;
+pub type ServiceDefinitions = BTreeMap<ResourceId, RunningService>;
+
+/// Service that may run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RunningService {
+    #[serde(flatten)]
+    started: Definition,
+    /// See [`cib::History::needs_stop`].
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    needs_stop: bool,
+}
 
 /// Services that may run on this host.
 #[derive(Debug, Default)]
@@ -17,9 +28,7 @@ pub(super) struct RemoteServices {
     /// Definitions of the probes that have no result yet.
     probes: BTreeMap<OrderId, Definition>,
     /// Last probe of each service that had another definition, and has found nothing.
-    missed: ServiceDefinitions,
-    /// Services for which [`Operation::needs_stop`] held for any order since their last stop.
-    needs_stop: BTreeSet<ResourceId>,
+    missed: BTreeMap<ResourceId, Definition>,
     /// `true` if `running` has changed since [`RemoteServices::take_changed`].
     has_changed: bool,
 }
@@ -30,17 +39,17 @@ impl RemoteServices {
         RemoteServices { running, ..RemoteServices::default() }
     }
 
-    /// Records an order before it runs.
-    pub(super) fn record_order(&mut self, order: OrderId, operation: &Operation) {
-        if operation.needs_stop() {
-            self.needs_stop.insert(operation.resource.clone());
-        } else if !self.running.contains_key(&operation.resource) {
-            self.needs_stop.remove(&operation.resource);
-        }
+    /// Records an order before it runs. Adds to a stop what the members may have lost.
+    pub(super) fn record_order(&mut self, order: OrderId, operation: &mut Operation) {
         if operation.name.brings_up() || operation.name == OperationName::Reload {
             self.record_start(operation);
         } else if operation.is_probe() {
             self.probes.insert(order, Definition::of(operation));
+        }
+        let Some(service) = self.running.get_mut(&operation.resource) else { return };
+        self.has_changed |= operation.needs_stop() && !std::mem::replace(&mut service.needs_stop, true);
+        if service.needs_stop && operation.name == OperationName::Stop {
+            operation.tolerated_failures.get_or_insert(0);
         }
     }
 
@@ -51,26 +60,36 @@ impl RemoteServices {
 
     /// Records a result. For a probe, returns the definition with which the service was started, if that is another.
     pub(super) fn record_result(&mut self, report: &mut ActionReport) -> Option<Definition> {
+        let started = self.compare_definitions(report);
+        if started.is_none() && self.needs_stop(&report.resource) {
+            report.doubt_check();
+        }
+        started
+    }
+
+    fn needs_stop(&self, service: &ResourceId) -> bool {
+        self.running.get(service).is_some_and(|it| it.needs_stop)
+    }
+
+    fn compare_definitions(&mut self, report: &ActionReport) -> Option<Definition> {
         if report.name == OperationName::Stop && matches!(report.outcome, Outcome::Ok | Outcome::NotRunning) {
             self.remove(&report.resource);
         }
         let probed = self.probes.remove(&report.order?)?;
         if report.outcome == Outcome::NotRunning || report.outcome.is_agent_error() {
-            let started = self.running.get(&report.resource)?.clone();
+            let started = self.running.get(&report.resource)?.started.clone();
             // The members add the present parameters of the operation, so their second probe may differ in these.
             let is_second = self.missed.get(&report.resource).is_some_and(|first| *first != probed);
             if started != probed && !(is_second && started.agent == probed.agent) {
                 self.missed.insert(report.resource.clone(), probed);
                 return Some(started);
             }
-            if self.needs_stop.contains(&report.resource) {
-                report.doubt_check();
-            } else if report.outcome == Outcome::NotRunning {
+            if report.outcome == Outcome::NotRunning && !self.needs_stop(&report.resource) {
                 self.remove(&report.resource);
             }
         }
         if report.outcome.is_running() {
-            let started = self.running.get(&report.resource).filter(|it| **it != probed).cloned();
+            let started = self.running.get(&report.resource).map(|it| it.started.clone()).filter(|it| *it != probed);
             self.set(&report.resource, probed);
             return started;
         }
@@ -80,7 +99,7 @@ impl RemoteServices {
     /// Returns the reports that list all services that may run.
     pub(super) fn inventory(&self, term: Term) -> impl Iterator<Item = RemoteReport> {
         let services =
-            self.running.iter().map(|(id, it)| RemoteReport::Service(id.clone(), Some(Box::new(it.clone()))));
+            self.running.iter().map(|(id, it)| RemoteReport::Service(id.clone(), Some(Box::new(it.started.clone()))));
         services.chain([RemoteReport::Listed(term)])
     }
 
@@ -89,14 +108,14 @@ impl RemoteServices {
         std::mem::take(&mut self.has_changed).then(|| self.running.clone())
     }
 
-    fn set(&mut self, service: &ResourceId, definition: Definition) {
+    fn set(&mut self, service: &ResourceId, started: Definition) {
         self.missed.remove(service);
-        self.has_changed |= self.running.insert(service.clone(), definition.clone()) != Some(definition);
+        let running = RunningService { started, needs_stop: self.needs_stop(service) };
+        self.has_changed |= self.running.insert(service.clone(), running.clone()) != Some(running);
     }
 
     fn remove(&mut self, service: &ResourceId) {
         self.missed.remove(service);
-        self.needs_stop.remove(service);
         self.has_changed |= self.running.remove(service).is_some();
     }
 }

@@ -235,9 +235,14 @@ fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Ri
                 && !cib.config.resources.contains_key(id.base_name())
                 && !is_stopping(id, history)
         });
-        for (id, _) in running {
-            let by_hand =
-                if cib.cluster().is_managed(node, id) { "" } else { "; it is unmanaged, so stop it manually" };
+        for (id, history) in running {
+            let by_hand = match (cib.cluster().is_managed(node, id), history.needs_stop) {
+                (true, _) => String::new(),
+                (false, false) => "; it is unmanaged, so stop it manually".to_owned(),
+                (false, true) => {
+                    format!("; it is unmanaged, so stop it manually, then run: paceline resource cleanup {id}")
+                }
+            };
             let text = format!("{id} still runs on {node}, but is no longer in the cluster file{by_hand}");
             risks.push(Risk::new(RiskKind::Removed, format!("{id} on {node}"), text));
         }

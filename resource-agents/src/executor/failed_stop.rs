@@ -12,7 +12,7 @@
 //! | error, timeout      | the failure of the stop             |
 //!
 //! If the service is not running, the check also ends the processes that its start has left running, as a successful
-//! stop does.
+//! stop does. A `check` command that [can fail while its service runs](Operation::needs_stop) never excuses a stop.
 
 use super::{Executor, InvocationPurpose, Output};
 use crate::call::{self, InvocationOrTask};
@@ -66,6 +66,9 @@ impl FailedStop {
         let why = self.reason.clone().unwrap_or_else(|| self.outcome.to_string());
         let nothing_there = traces.get(&self.operation.resource).is_none();
         let (outcome, words) = match outcome {
+            Outcome::NotRunning if self.operation.needs_stop() => {
+                (self.outcome, "the service may still be running (its check fails) after stop failed".to_owned())
+            }
             Outcome::NotRunning => (Outcome::Ok, "the service is not running, although stop failed".to_owned()),
             Outcome::NotInstalled if nothing_there => {
                 (Outcome::Ok, "the service is not installed and was never started, although stop failed".to_owned())

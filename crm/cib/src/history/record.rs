@@ -55,7 +55,7 @@ impl Nodes {
         if report.outcome.is_agent_error() && report.is_probe() && history.ran_when_last_known() {
             report.outcome = Outcome::Error;
         }
-        if history.needs_stop && history.may_run() {
+        if history.needs_stop {
             report.doubt_check();
         }
         report
@@ -205,7 +205,7 @@ impl Cib {
         }
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
         let history = status.resources.get_or_default(resource);
-        history.needs_stop = history.needs_stop && history.may_run() || operation.needs_stop();
+        history.needs_stop |= operation.needs_stop() && (name.brings_up() || history.may_run());
         // A resource that a probe finds running is adopted: it is stopped with the definition of the probe.
         if name.brings_up() || *name == OperationName::Reload || history.running_definition().is_none() {
             let before = history.started.replace(Definition::of(operation));
@@ -276,6 +276,7 @@ impl Cib {
             // This frees more memory than the rest of the history has.
             history.pending.clear();
         }
+        history.needs_stop &= report.name != OperationName::Stop || is_failure(report);
         let is_down = report.name == OperationName::Stop || report.outcome == Outcome::NotRunning;
         if is_down && !counts && (stopped_by_hand || pending.as_ref().is_some_and(|pending| pending.doubted)) {
             // Without this result, a recorded migration shows that the service may run here. Otherwise a probe must.
@@ -345,11 +346,20 @@ impl Cib {
         let is_meant =
             |id: &ResourceId| wanted.as_ref().is_none_or(|all| all.iter().any(|it| it.as_str() == id.base_name()));
         let mut sent = Vec::new();
+        // The cluster never stops these, and their checks show no stop. So the operator confirms it.
+        let mut confirmed =
+            self.cluster().unmanaged_services(|it| it.needs_stop && it.activity() == Activity::Doubtful);
+        confirmed.retain(|(_, id)| resource.is_some() && self.is_stopping(id));
         for (name, status) in self.status.nodes.iter_mut() {
             if node.is_some_and(|node| node != name) {
                 continue;
             }
             for (resource, history) in status.resources.select_mut(|id, _| is_meant(id)) {
+                if confirmed.contains(&(name.clone(), resource.clone())) {
+                    history.confirm_stop();
+                    cleaned = true;
+                    continue;
+                }
                 sent.extend(history.has_sent().then(|| resource.clone()));
                 cleaned |= history.clear_results(resource);
                 // An operator may have restarted it by hand, so the probe adopts it as the cluster file defines it.
@@ -446,10 +456,22 @@ impl History {
         (self.setbacks, self.notification_error) = (FailureSeries::default(), None);
         self.kept_since_ms = self.changed_ms().filter(|_| self.activity() == Activity::Active);
         let known = self.clear_failures() || !self.records.is_empty();
+        if self.needs_stop && self.runs_since == 0 {
+            self.runs_since = self.last_call();
+        }
         if !self.pending.values().any(|pending| pending.key.name.ends_monitors()) {
             self.records = self.last_known_record(resource).into_iter().collect();
         }
         known
+    }
+
+    /// Replaces all results by a probe that has found the service stopped.
+    fn confirm_stop(&mut self) {
+        let Some(mut record) = self.last_record().cloned() else { return };
+        let report = &mut record.report;
+        (report.name, report.interval) = (OperationName::Monitor, None);
+        (report.outcome, report.expect) = (Outcome::NotRunning, Outcome::NotRunning);
+        *self = History { records: vec![record], pending: std::mem::take(&mut self.pending), ..History::default() };
     }
 
     /// Deletes the failures, and nothing else. Returns `true` if there were any.

@@ -39,9 +39,9 @@ fn tables(option: &str) -> String {
     format!("{}{}prefer = {{ beta = 50 }}\nstickiness = 100\n{option}\n", far(), service("web"))
 }
 
-/// Runs a service on `place`, and makes its check fail there during the events. The test cluster panics if it starts on
-/// a second node.
-fn fail_check(option: &str, place: &str, events: &[Event]) {
+/// Returns a cluster in which the service runs on `place`, where its check begins to fail. The test cluster panics if it
+/// starts on a second node.
+fn failing_on(place: &str, option: &str) -> Cluster {
     let mut cluster = Cluster::new(THREE, &file(THREE, &tables(option)));
     cluster.boot_remote("far");
     cluster.join(&[THREE]);
@@ -54,12 +54,22 @@ fn fail_check(option: &str, place: &str, events: &[Event]) {
     assert_eq!(cluster.place("web").as_deref(), Some(place));
     cluster.calls.clear();
     cluster.failing.insert(format!("check web on {place}"));
+    cluster
+}
+
+fn cleanup(name: Option<&str>) -> ControlRequest {
+    ControlRequest::Cleanup { resource: name.map(resource), node: None }
+}
+
+/// Checks that the service gets its stop on `place` after these events.
+fn fail_check(option: &str, place: &str, events: &[Event]) {
+    let mut cluster = failing_on(place, option);
     for event in events {
         cluster.pass(Duration::from_secs(20));
         match event {
             Event::Maintenance => drop(cluster.change("beta", node_mode(place, Some(NodeMode::Maintenance)))),
             Event::Release => drop(cluster.change("beta", node_mode(place, None))),
-            Event::Cleanup => drop(cluster.change("beta", ControlRequest::Cleanup { resource: None, node: None })),
+            Event::Cleanup => drop(cluster.change("beta", cleanup(None))),
             Event::RemoveOption => cluster.change_file("beta", &tables("")),
             Event::KillDaemon if place == "far" => {
                 cluster.kill_remote(place, false);
@@ -87,7 +97,7 @@ fn fail_check(option: &str, place: &str, events: &[Event]) {
 fn a_check_that_may_fail_while_its_service_runs_never_replaces_a_stop() {
     use Event::{Cleanup, KillDaemon, Maintenance, Release, RemoveOption, RestartMembers};
     let rule = "sets = [{ of = 'meta', rule = 'date gt 1970-01-01T00:00:01Z', values = { tolerated-failures = 30 } }]";
-    let cases: [&[Event]; 9] = [
+    let cases: [&[Event]; 10] = [
         &[Cleanup],
         &[RestartMembers],
         &[Maintenance, Release],
@@ -96,6 +106,7 @@ fn a_check_that_may_fail_while_its_service_runs_never_replaces_a_stop() {
         &[Maintenance, RemoveOption, Cleanup, Release],
         &[Maintenance, RemoveOption, KillDaemon, Release],
         &[Maintenance, RemoveOption, RestartMembers, Release],
+        &[Maintenance, RemoveOption, KillDaemon, RestartMembers, Release],
         &[Maintenance, RestartMembers, RestartMembers, Release],
     ];
     for events in cases {
@@ -118,4 +129,63 @@ fn after_a_stop_without_the_option_a_failed_check_means_stopped() {
     cluster.change("beta", node_mode(&place, None));
     cluster.rest("beta");
     assert!(cluster.summary("beta").failures.is_empty() && cluster.running.len() == 1);
+}
+
+#[test]
+fn a_failed_check_does_not_excuse_a_failed_stop() {
+    for (place, later) in [("alpha", "tolerated-failures = 1"), ("alpha", ""), ("far", "")] {
+        let mut cluster = failing_on(place, "tolerated-failures = 30");
+        cluster.failing.insert(format!("stop web on {place}"));
+        cluster.request("beta", ControlRequest::apply(file(THREE, &tables(later)), None));
+        cluster.pass_with_losses(Duration::from_secs(60));
+        assert!(cluster.fenced.contains(&node(place)), "{}", cluster.last_events(40));
+    }
+}
+
+#[test]
+fn a_cleanup_does_not_forget_a_failed_start() {
+    let options = "tolerated-failures = 2\noperations = [{ name = 'start', on-fail = 'block' }]\n";
+    let mut cluster = Cluster::idle(THREE, "");
+    cluster.failing.insert("start web".to_owned());
+    cluster.change_file("beta", &(service("web") + options));
+    cluster.rest("beta");
+    cluster.failing.clear();
+    cluster.change("beta", cleanup(Some("web")));
+    cluster.rest("beta");
+    assert!(cluster.calls.contains_key("stop web") && cluster.running.len() == 1, "{}", cluster.last_events(40));
+}
+
+/// Returns a cluster in which `web` was deleted while it was unmanaged, and `db` runs on the remote node.
+fn deleted_on(place: &str) -> (Cluster, String) {
+    let mut cluster = failing_on(place, "tolerated-failures = 30");
+    let db = service("db") + "prefer = { far = 50 }\n";
+    for text in [tables("tolerated-failures = 30\nmanaged = false") + &db, far() + &db] {
+        cluster.change_file("beta", &text);
+        cluster.pass(Duration::from_secs(20));
+    }
+    (cluster, far() + &db)
+}
+
+#[test]
+fn a_deleted_service_starts_under_another_name_only_when_its_end_is_confirmed() {
+    let (mut cluster, rest) = deleted_on("alpha");
+    cluster.change_file("beta", &(rest + &service("web").replace("resources.web", "resources.site")));
+    for confirms in [None, Some("web")] {
+        cluster.pass(Duration::from_secs(400));
+        assert_eq!(cluster.ordered("beta", "start site"), 0, "{}", cluster.last_events(40));
+        cluster.running.retain(|(_, name)| confirms.is_none() || name != "web");
+        cluster.change("beta", cleanup(confirms));
+    }
+    cluster.failing.clear();
+    cluster.rest("beta");
+    assert_eq!(cluster.ordered("beta", "start site"), 1, "{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_deleted_service_does_not_keep_others_from_being_probed() {
+    let (mut cluster, _) = deleted_on("far");
+    THREE.iter().for_each(|name| cluster.kill_daemon(name));
+    cluster.boot_all();
+    cluster.pass(Duration::from_secs(60));
+    assert_eq!(cluster.summary("beta").resources[0].state, ResourceCondition::Started, "{}", cluster.last_events(40));
 }

@@ -26,6 +26,7 @@ pub(crate) fn start(place: &str) -> Operation {
         node: node(place),
         expect: Outcome::Ok,
         is_recovery: false,
+        needs_stop: false,
         tolerated_failures: None,
         meta: BTreeMap::new(),
     }

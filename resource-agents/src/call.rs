@@ -157,7 +157,7 @@ fn outcome(operation: &Operation, exit: &Exit) -> Outcome {
         Exit::Code(code) => match operation.agent {
             AgentRef::Ocf { .. } => ocf_outcome(operation.name, *code),
             _ => match command_outcome(operation.name, *code) {
-                Outcome::NotRunning if operation.needs_stop() && operation.expect.is_running() => Outcome::Error,
+                Outcome::NotRunning if operation.has_weak_check() && operation.expect.is_running() => Outcome::Error,
                 outcome => outcome,
             },
         },
@@ -208,6 +208,7 @@ mod tests {
             node: NodeId::new("alpha").unwrap(),
             expect: Outcome::Ok,
             is_recovery: false,
+            needs_stop: false,
             tolerated_failures: None,
             meta: std::collections::BTreeMap::new(),
         }

@@ -182,6 +182,7 @@ mod tests {
             node: NodeId::new("alpha").unwrap(),
             expect: Outcome::Ok,
             is_recovery: false,
+            needs_stop: false,
             tolerated_failures: None,
             meta: BTreeMap::new(),
         }

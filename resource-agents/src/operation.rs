@@ -34,10 +34,13 @@ pub struct Operation {
     /// `true` if a service that is down waits for this operation, which therefore passes others.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_recovery: bool,
-    /// Number of runs of a recurring monitor that may fail in a row before the failure is reported. A stop has
-    /// 0 if the option was removed since the start.
+    /// Number of runs of a recurring monitor that may fail in a row before the failure is reported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tolerated_failures: Option<u32>,
+    /// `true` for the stop of a service that a monitor can miss: its check [may fail](Operation::has_weak_check), or
+    /// its agent was deleted while it ran.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_stop: bool,
 }
 
 impl Operation {
@@ -52,7 +55,7 @@ impl Operation {
     /// Returns `true` if the service has a `check` command that can fail while it runs. Only a stop then shows that it
     /// has ended.
     #[must_use]
-    pub fn needs_stop(&self) -> bool {
+    pub fn has_weak_check(&self) -> bool {
         self.tolerated_failures.is_some() && matches!(self.agent, AgentRef::Command(_))
     }
 
@@ -93,9 +96,15 @@ pub struct ActionReport {
 }
 
 impl ActionReport {
-    /// Turns "not running" into an error, for a service that [needs a stop](Operation::needs_stop).
+    /// Returns `true` for a monitor whose agent or program is not installed.
+    #[must_use]
+    pub fn lacks_agent(&self) -> bool {
+        self.name == OperationName::Monitor && self.outcome == Outcome::NotInstalled
+    }
+
+    /// Turns a monitor that counts as "stopped" into an error, for a service that [needs a stop](Operation::needs_stop).
     pub fn doubt_check(&mut self) {
-        if self.name == OperationName::Monitor && self.outcome == Outcome::NotRunning {
+        if self.lacks_agent() || self.name == OperationName::Monitor && self.outcome == Outcome::NotRunning {
             self.outcome = Outcome::Error;
             self.reason.get_or_insert_with(|| "the check has failed, but the service may still run".to_owned());
         }

@@ -8,6 +8,7 @@ use crate::failure::Failure;
 use crate::render::explanation::wrap_explanation;
 use crate::render::status::format_failures;
 use crate::render::time::Clock;
+use api::summary::WAIT_NOTE;
 use scheduler::explain::explain;
 use scheduler::report::text::describe_action;
 
@@ -61,6 +62,9 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     if args.source.is_running_cluster() && !args.json {
         let mut status = context.connect()?.request_status()?;
         let parts = super::wait::find_parts(&status, resource).unwrap_or_default();
+        for note in parts.iter().filter_map(|it| it.note.as_ref()).filter(|it| it.starts_with(WAIT_NOTE)) {
+            context.output.print(&wrap_explanation(&format!("But it {note}")));
+        }
         let names = Vec::from_iter(parts.iter().map(|it| it.name.to_string()));
         status.failures.retain(|it| {
             it.log_command.is_some()

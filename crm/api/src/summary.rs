@@ -14,6 +14,9 @@ use membership::Quorum;
 use resource_agents::LogLine;
 use serde::{Deserialize, Serialize};
 
+/// Beginning of the note of a resource that the scheduler would start, but that waits for the stop of another one.
+pub const WAIT_NOTE: &str = "must wait: ";
+
 /// Status of the whole cluster, as in `paceline status`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 pub struct Summary {

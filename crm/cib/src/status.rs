@@ -203,7 +203,7 @@ pub struct History {
     /// `true` since the resource is managed again, until its next result: people may have stopped it in the meantime.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
-    /// `true` from an order with [`Operation::needs_stop`] while the service may run, until a stop has succeeded.
+    /// `true` if only a successful stop shows that the service has ended. See [`Operation::needs_stop`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub needs_stop: bool,
     /// Definition of the last start or reload, or of the last operation for the stopped service, such as the probe that

@@ -61,6 +61,7 @@ pub(crate) fn start(place: &str) -> Operation {
         node: node(place),
         expect: Outcome::Ok,
         is_recovery: false,
+        needs_stop: false,
         tolerated_failures: None,
         meta: BTreeMap::new(),
     }

@@ -118,7 +118,6 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         };
         let interval = (action.interval_ms > 0).then(|| Duration::from_millis(action.interval_ms));
         let expect = Outcome::from_code(action.expected.exit_code());
-        let needs_stop = name == OperationName::Stop && history.is_some_and(|it| it.needs_stop);
         let operation = Operation {
             resource: recorded,
             agent: definition.agent,
@@ -129,7 +128,8 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             node: node.clone(),
             expect,
             is_recovery: false,
-            tolerated_failures: resource.meta.tolerated_failures.or(needs_stop.then_some(0)),
+            tolerated_failures: resource.meta.tolerated_failures,
+            needs_stop: name == OperationName::Stop && history.is_some_and(|it| it.needs_stop),
             meta: self.notices.agent_metadata(self.facts, at, action),
         };
         Ok((operation, fingerprint))

@@ -29,7 +29,7 @@
 
 use super::takeover::{Takeovers, operations};
 use super::{Situation, jobs, pause, removed, unprobed};
-use crate::schedule::{ActionKind, RestartPause, performed};
+use crate::schedule::{ActionKind, RestartPause, configured_name, performed};
 use cib::{History, NodeState};
 use config::{AgentRef, JobId, NodeId, OperationName, ResourceId};
 use scheduler::cut::{add_consequences, healthy_on};
@@ -47,6 +47,8 @@ pub(super) struct HeldActions {
     pub(super) resources: BTreeSet<ResourceId>,
     /// Primitives for whose first probes actions wait.
     pub(super) unprobed: BTreeSet<ResourceId>,
+    /// Primitives that wait for the stop of another resource, with the reasons.
+    pub(super) blocked: BTreeMap<ResourceId, String>,
     /// Distinct reasons.
     pub(super) words: Vec<String>,
     /// Resources that are started again only after a pause.
@@ -72,7 +74,7 @@ pub(super) fn find_held_actions<'k>(
     let probes = planned_probes(situation, kinds);
     let restarts = unconfirmed_restarts(&probes, &schedule.actions, kinds);
     let unread = situation.cib.status.advice.unread_agents(&situation.cib.definitions);
-    let old_files = OnceCell::new();
+    let (old_files, mut blocked) = (OnceCell::new(), BTreeMap::new());
     for (at, kind) in kinds.iter().enumerate() {
         let why = match kind {
             Err(why) => Some(why.clone()),
@@ -80,7 +82,12 @@ pub(super) fn find_held_actions<'k>(
             Ok(kind) if situation.looks_ahead => waits_for_members(situation, kind),
             Ok(kind) => {
                 let pause = || pause::waits_for_pause(&pauses, kind);
-                let removed = || removed::waits_for_stop(situation.cib, kind, kinds, &old_files);
+                let other_stop = || {
+                    let why = removed::waits_for_stop(situation.cib, kind, kinds, &old_files)
+                        .or_else(|| takeovers.waits_for_stop(kind))?;
+                    blocked.extend(configured_name(performed(kind)?.resource.as_str()).map(|name| (name, why.clone())));
+                    Some(why)
+                };
                 let probe = || {
                     let started = Some(&schedule.actions[at]).filter(|it| it.calls_agent(OperationName::Start));
                     let restart = || restarts.get(started?.resource.as_ref()?).cloned();
@@ -97,8 +104,7 @@ pub(super) fn find_held_actions<'k>(
                     .or_else(|| waits_for_sibling(situation, facts, kind))
                     .or_else(advice)
                     .or_else(probe)
-                    .or_else(removed)
-                    .or_else(|| takeovers.waits_for_stop(kind))
+                    .or_else(other_stop)
                     .or_else(pause)
                     .or_else(|| waiting.get(&at).cloned())
             }
@@ -117,7 +123,16 @@ pub(super) fn find_held_actions<'k>(
     let awaits_disks = kinds.iter().flatten().any(|kind| waits_for_disks(situation, kind).is_some());
     let resources = operations(kinds).filter(|(at, _)| actions.contains(at));
     let resources = resources.filter_map(|(_, it)| ResourceId::new(it.resource.base_name()).ok()).collect();
-    HeldActions { actions, resources, unprobed, words: words.into_iter().collect(), pauses, awaits_disks, ending_jobs }
+    HeldActions {
+        actions,
+        resources,
+        blocked,
+        unprobed,
+        words: words.into_iter().collect(),
+        pauses,
+        awaits_disks,
+        ending_jobs,
+    }
 }
 
 /// Adds the actions that prepare only `held` ones.

@@ -27,6 +27,8 @@ pub(super) struct RemoteServices {
     running: ServiceDefinitions,
     /// Definitions of the probes that have no result yet.
     probes: BTreeMap<OrderId, Definition>,
+    /// Services that a monitor of the role `stopped` would find.
+    searches: ServiceDefinitions,
     /// Last probe of each service that had another definition, and has found nothing.
     missed: BTreeMap<ResourceId, Definition>,
     /// `true` if `running` has changed since [`RemoteServices::take_changed`].
@@ -46,11 +48,14 @@ impl RemoteServices {
         } else if operation.is_probe() {
             self.probes.insert(order, Definition::of(operation));
         }
-        let Some(service) = self.running.get_mut(&operation.resource) else { return };
-        self.has_changed |= operation.needs_stop() && !std::mem::replace(&mut service.needs_stop, true);
-        if service.needs_stop && operation.name == OperationName::Stop {
-            operation.tolerated_failures.get_or_insert(0);
+        if operation.interval.is_some() && operation.expect == Outcome::NotRunning {
+            let service = RunningService { started: Definition::of(operation), needs_stop: operation.has_weak_check() };
+            self.searches.insert(operation.resource.clone(), service);
         }
+        if operation.has_weak_check() {
+            self.require_stop(&operation.resource);
+        }
+        operation.needs_stop |= operation.name == OperationName::Stop && self.needs_stop(&operation.resource);
     }
 
     /// Records that a service may run with the definition of this operation.
@@ -61,10 +66,25 @@ impl RemoteServices {
     /// Records a result. For a probe, returns the definition with which the service was started, if that is another.
     pub(super) fn record_result(&mut self, report: &mut ActionReport) -> Option<Definition> {
         let started = self.compare_definitions(report);
-        if started.is_none() && self.needs_stop(&report.resource) {
+        let id = &report.resource;
+        let is_found = report.interval.is_some() && report.outcome.is_running() && !self.running.contains_key(id);
+        if let Some(service) = self.searches.get(id).filter(|_| is_found) {
+            self.running.insert(id.clone(), service.clone());
+            self.has_changed = true;
+        }
+        if started.is_none() && report.lacks_agent() {
+            self.require_stop(id);
+        }
+        if started.is_none() && self.needs_stop(id) {
             report.doubt_check();
         }
         started
+    }
+
+    fn require_stop(&mut self, service: &ResourceId) {
+        if let Some(service) = self.running.get_mut(service) {
+            self.has_changed |= !std::mem::replace(&mut service.needs_stop, true);
+        }
     }
 
     fn needs_stop(&self, service: &ResourceId) -> bool {

@@ -34,6 +34,7 @@ fn dummy(name: OperationName, params: &[(&str, &str)]) -> Operation {
         node: NodeId::new("alpha").unwrap(),
         expect: Outcome::Ok,
         is_recovery: false,
+        needs_stop: false,
         tolerated_failures: None,
         meta: [].into(),
     }

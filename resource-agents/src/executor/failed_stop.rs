@@ -21,7 +21,7 @@ use crate::log::LogLine;
 use crate::operation::{Operation, OrderId};
 use crate::outcome::Outcome;
 use crate::reason::single_line;
-use config::{OperationName, ResourceId};
+use config::{AgentRef, OperationName, ResourceId};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
@@ -64,9 +64,11 @@ impl FailedStop {
         reason: Option<&str>,
     ) -> (Outcome, Option<String>) {
         let why = self.reason.clone().unwrap_or_else(|| self.outcome.to_string());
-        let nothing_there = traces.get(&self.operation.resource).is_none();
+        let nothing_there = traces.get(&self.operation.resource).is_none() && !self.operation.needs_stop;
         let (outcome, words) = match outcome {
-            Outcome::NotRunning if self.operation.needs_stop() => {
+            Outcome::NotRunning
+                if self.operation.needs_stop && matches!(self.operation.agent, AgentRef::Command(_)) =>
+            {
                 (self.outcome, "the service may still be running (its check fails) after stop failed".to_owned())
             }
             Outcome::NotRunning => (Outcome::Ok, "the service is not running, although stop failed".to_owned()),
@@ -112,7 +114,7 @@ impl ProgressMap {
         let trace = match (operation.name, outcome) {
             (OperationName::Notify, _) => return,
             (OperationName::Stop, Outcome::Ok) => None,
-            (OperationName::Monitor, Outcome::NotRunning | Outcome::NotInstalled) if probe => None,
+            (OperationName::Monitor, Outcome::NotRunning) if probe => None,
             (OperationName::Stop, _) => return,
             (_, outcome) if is_running(outcome) => Some(Progress::Ran),
             (OperationName::Start | OperationName::MigrateFrom, Outcome::NotInstalled) => return,

@@ -78,6 +78,7 @@ fn operation(resource: &str, name: OperationName, interval: Option<Duration>) ->
         node: NodeId::new("alpha").unwrap(),
         expect: Outcome::Ok,
         is_recovery: false,
+        needs_stop: false,
         tolerated_failures: None,
         meta: BTreeMap::new(),
     }

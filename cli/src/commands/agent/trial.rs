@@ -90,6 +90,7 @@ fn run_operation(
         node: NodeId::new("localhost").map_err(|error| bug(&error))?,
         expect: Outcome::Ok,
         is_recovery: false,
+        needs_stop: false,
         tolerated_failures: None,
         meta: BTreeMap::new(),
     };

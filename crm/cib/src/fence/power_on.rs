@@ -128,7 +128,7 @@ impl FencingMut<'_> {
         let why = if self.status.open.values().any(|request| request.target == *node) {
             "it is being fenced"
         } else if devices.is_empty() {
-            "no fence device can do that"
+            "no enabled fence device can do that"
         } else {
             let request = RequestId(self.status.next);
             self.status.next += 1;

@@ -49,8 +49,11 @@ impl Nodes {
 
     /// Turns the result of a monitor into a failure if it would count as "stopped", but the service may still run. A
     /// stop then follows.
-    fn doubt_monitor(&self, node: &NodeId, mut report: ActionReport) -> ActionReport {
-        let Some(history) = self.history(node, &report.resource) else { return report };
+    fn doubt_monitor(&mut self, node: &NodeId, mut report: ActionReport) -> ActionReport {
+        let history = self.get_mut(node).and_then(|status| status.resources.get_mut(&report.resource));
+        let Some(history) = history else { return report };
+        let is_expected = report.interval.is_some() && report.expect.is_running();
+        history.needs_stop |= report.lacks_agent() && (is_expected || history.activity() == Activity::Active);
         // Usually the agent then counts as unusable on the node. But this service was configured and installed.
         if report.outcome.is_agent_error() && report.is_probe() && history.ran_when_last_known() {
             report.outcome = Outcome::Error;
@@ -205,7 +208,8 @@ impl Cib {
         }
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
         let history = status.resources.get_or_default(resource);
-        history.needs_stop |= operation.needs_stop() && (name.brings_up() || history.may_run());
+        let was_seen = matches!(history.activity(), Activity::Active | Activity::Doubtful);
+        history.needs_stop |= operation.has_weak_check() && (name.brings_up() || was_seen);
         // A resource that a probe finds running is adopted: it is stopped with the definition of the probe.
         if name.brings_up() || *name == OperationName::Reload || history.running_definition().is_none() {
             let before = history.started.replace(Definition::of(operation));

@@ -212,7 +212,9 @@ impl Explainer<'_, '_> {
         if let ScoreCause::Follows(at, None) = entry.cause {
             let primary = self.constraints.colocations[at as usize].primary;
             let first = self.facts.primitives(primary).into_iter().next();
-            if let Some(deeper) = first.and_then(|first| self.placement_obstacle(first, depth - 1)) {
+            if let Some(deeper) = first
+                .and_then(|first| self.unmanaged_obstacle(first).or_else(|| self.placement_obstacle(first, depth - 1)))
+            {
                 return deeper.for_dependent(because, &self.facts[primary].id);
             }
         }

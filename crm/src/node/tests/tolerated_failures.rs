@@ -173,6 +173,8 @@ fn a_deleted_service_starts_under_another_name_only_when_its_end_is_confirmed() 
     for confirms in [None, Some("web")] {
         cluster.pass(Duration::from_secs(400));
         assert_eq!(cluster.ordered("beta", "start site"), 0, "{}", cluster.last_events(40));
+        let site = cluster.summary("beta").resources.into_iter().find(|it| it.name.as_str() == "site");
+        assert!(site.unwrap().note.is_some_and(|it| it.starts_with("must wait: ") && it.contains("web")));
         cluster.running.retain(|(_, name)| confirms.is_none() || name != "web");
         cluster.change("beta", cleanup(confirms));
     }
@@ -188,4 +190,45 @@ fn a_deleted_service_does_not_keep_others_from_being_probed() {
     cluster.boot_all();
     cluster.pass(Duration::from_secs(60));
     assert_eq!(cluster.summary("beta").resources[0].state, ResourceCondition::Started, "{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_deleted_check_program_does_not_show_a_stop() {
+    for (place, restarts) in [("alpha", false), ("alpha", true), ("far", false), ("far", true)] {
+        let mut cluster = failing_on(place, "");
+        cluster.failing.clear();
+        cluster.change_file("beta", &tables("managed = false"));
+        cluster.answers.insert(format!("check web on {place}"), 127);
+        cluster.pass(Duration::from_secs(20));
+        if restarts {
+            cluster.kill_remote("far", false);
+            THREE.iter().for_each(|name| cluster.kill_daemon(name));
+            cluster.boot_remote("far");
+            cluster.boot_all();
+            cluster.pass(Duration::from_secs(20));
+        }
+        cluster.answers.insert(format!("stop web on {place}"), 127);
+        cluster.request("beta", ControlRequest::apply(file(THREE, &tables("")), None));
+        cluster.pass_with_losses(Duration::from_secs(20));
+        assert!(cluster.fenced.contains(&node(place)), "{place}, {restarts}: {}", cluster.last_events(40));
+    }
+}
+
+#[test]
+fn a_remote_node_remembers_a_service_that_was_started_by_hand() {
+    let monitors = "operations = [{ name = 'monitor', interval = '7s', role = 'stopped' }]";
+    let options = format!("tolerated-failures = 30\n{monitors}\n");
+    let mut cluster = failing_on("alpha", &options);
+    cluster.failing.clear();
+    cluster.change_file("beta", &tables(&(options.clone() + "target-role = 'stopped'")));
+    cluster.change_file("beta", &tables(&(options.clone() + "target-role = 'stopped'\nmanaged = false")));
+    cluster.running.insert((node("far"), "web".to_owned()));
+    cluster.pass(Duration::from_secs(20));
+    cluster.failing.insert("check web on far".to_owned());
+    THREE.iter().for_each(|name| cluster.power_off(name));
+    cluster.boot_all();
+    cluster.pass(Duration::from_secs(30));
+    cluster.change_file("beta", &tables(&options));
+    cluster.pass(Duration::from_secs(20));
+    assert!(cluster.calls.contains_key("stop web on far"), "{}", cluster.last_events(40));
 }

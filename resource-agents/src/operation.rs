@@ -102,7 +102,7 @@ impl ActionReport {
         self.name == OperationName::Monitor && self.outcome == Outcome::NotInstalled
     }
 
-    /// Turns a monitor that counts as "stopped" into an error, for a service that [needs a stop](Operation::needs_stop).
+    /// Turns a monitor that counts as "stopped" into an error. See [`Operation::needs_stop`].
     pub fn doubt_check(&mut self) {
         if self.lacks_agent() || self.name == OperationName::Monitor && self.outcome == Outcome::NotRunning {
             self.outcome = Outcome::Error;

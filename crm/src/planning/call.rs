@@ -118,7 +118,7 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
         };
         let interval = (action.interval_ms > 0).then(|| Duration::from_millis(action.interval_ms));
         let expect = Outcome::from_code(action.expected.exit_code());
-        let operation = Operation {
+        let mut operation = Operation {
             resource: recorded,
             agent: definition.agent,
             name,
@@ -129,9 +129,11 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             expect,
             is_recovery: false,
             tolerated_failures: resource.meta.tolerated_failures,
-            needs_stop: name == OperationName::Stop && history.is_some_and(|it| it.needs_stop),
+            needs_stop: false,
             meta: self.notices.agent_metadata(self.facts, at, action),
         };
+        operation.needs_stop =
+            name == OperationName::Stop && (operation.has_weak_check() || history.is_some_and(|it| it.needs_stop));
         Ok((operation, fingerprint))
     }
 

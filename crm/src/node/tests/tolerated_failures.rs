@@ -39,8 +39,8 @@ fn tables(option: &str) -> String {
     format!("{}{}prefer = {{ beta = 50 }}\nstickiness = 100\n{option}\n", far(), service("web"))
 }
 
-/// Returns a cluster in which the service runs on `place`, where its check begins to fail. The test cluster panics if it
-/// starts on a second node.
+/// Returns a cluster in which the service runs on `place`, where its check begins to fail. The test cluster panics if
+/// it starts on a second node.
 fn failing_on(place: &str, option: &str) -> Cluster {
     let mut cluster = Cluster::new(THREE, &file(THREE, &tables(option)));
     cluster.boot_remote("far");
@@ -140,6 +140,18 @@ fn a_failed_check_does_not_excuse_a_failed_stop() {
         cluster.pass_with_losses(Duration::from_secs(60));
         assert!(cluster.fenced.contains(&node(place)), "{}", cluster.last_events(40));
     }
+}
+
+#[test]
+fn a_failed_check_does_not_excuse_the_failed_stop_of_a_service_that_a_probe_has_found() {
+    let mut cluster = Cluster::idle(THREE, "");
+    cluster.running.insert((node("gamma"), "web".to_owned()));
+    cluster.hanging.insert("stop web".to_owned());
+    cluster.change_file("beta", &(service("web") + "tolerated-failures = 2\navoid = ['gamma']\n"));
+    cluster.failing.extend(["stop web on gamma".to_owned(), "check web on gamma".to_owned()]);
+    cluster.hanging.clear();
+    cluster.pass_with_losses(Duration::from_secs(20));
+    assert!(cluster.fenced.contains(&node("gamma")), "{}", cluster.last_events(40));
 }
 
 #[test]

@@ -26,7 +26,7 @@ pub(crate) fn start(place: &str) -> Operation {
         node: node(place),
         expect: Outcome::Ok,
         is_recovery: false,
-        needs_stop: false,
+        last_seen: Default::default(),
         tolerated_failures: None,
         meta: BTreeMap::new(),
     }

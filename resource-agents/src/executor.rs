@@ -28,7 +28,7 @@ use crate::outcome::Outcome;
 use crate::task::ServiceTask;
 use answered::AnsweredOrders;
 use config::{OperationName, ResourceId};
-use failed_stop::{FailedStop, ProgressMap};
+use failed_stop::{FailedStop, SeenServices};
 use queue::{Lane, NextInvocation, Queue};
 use queues::Queues;
 use std::collections::{BTreeMap, BTreeSet};
@@ -138,7 +138,7 @@ pub struct Executor {
     options: ExecutorOptions,
     queues: Queues,
     running: BTreeMap<InvocationId, RunningInvocation>,
-    traces: ProgressMap,
+    seen: SeenServices,
     answered: AnsweredOrders,
     /// Addresses of this node. No agent may remove them.
     own_addresses: BTreeSet<IpAddr>,
@@ -188,7 +188,7 @@ impl Executor {
             options,
             queues: Queues::default(),
             running: BTreeMap::new(),
-            traces: ProgressMap::default(),
+            seen: SeenServices::default(),
             answered: AnsweredOrders::default(),
             own_addresses: BTreeSet::new(),
             strained_until: None,
@@ -416,11 +416,11 @@ impl Executor {
                 self.check_after_stop(now, order, FailedStop { operation, outcome, reason, elapsed, log }, out);
             }
             InvocationPurpose::Order(order) => {
-                self.traces.update(&operation, verdict.0);
+                self.seen.update(&operation, verdict.0);
                 self.report_outcome(Some(order), &operation, verdict, finished.elapsed, out);
             }
             InvocationPurpose::Recurring(interval) => {
-                self.traces.update(&operation, verdict.0);
+                self.seen.update(&operation, verdict.0);
                 self.finish_monitor(now, interval, &operation, verdict, finished.elapsed, out);
             }
             InvocationPurpose::Nobody => {}

@@ -7,6 +7,7 @@ pub mod call;
 mod command;
 mod executor;
 mod invocation;
+mod last_seen;
 mod log;
 pub mod metadata;
 pub mod ocf;
@@ -24,6 +25,7 @@ pub use invocation::{
     Exit, ExitCodes, Invocation, InvocationId, InvocationResult, LeftoverPolicy, OUTPUT_LIMIT, StartError,
     quote_stdin_value,
 };
+pub use last_seen::LastSeen;
 pub use log::{CallOutput, LOG_LINES, LogLine, LogSource, LogWriter, first_error, has_own_log_driver, limit_log};
 pub use metadata::Metadata;
 pub use operation::{ActionReport, Operation, OrderId};

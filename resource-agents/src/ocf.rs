@@ -182,7 +182,7 @@ mod tests {
             node: NodeId::new("alpha").unwrap(),
             expect: Outcome::Ok,
             is_recovery: false,
-            needs_stop: false,
+            last_seen: Default::default(),
             tolerated_failures: None,
             meta: BTreeMap::new(),
         }

@@ -1,5 +1,6 @@
 //! Operations that the DC orders, and reports about their results.
 
+use crate::last_seen::LastSeen;
 use crate::log::LogLine;
 use crate::outcome::Outcome;
 use config::{AgentRef, NodeId, OperationName, ResourceId};
@@ -37,10 +38,9 @@ pub struct Operation {
     /// Number of runs of a recurring monitor that may fail in a row before the failure is reported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tolerated_failures: Option<u32>,
-    /// `true` for the stop of a service that a monitor can miss: its check [may fail](Operation::has_weak_check), or
-    /// its agent was deleted while it ran.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub needs_stop: bool,
+    /// For a stop: what the cluster knows about the service. It decides whether a check can excuse a failed stop.
+    #[serde(default, skip_serializing_if = "LastSeen::is_stopped")]
+    pub last_seen: LastSeen,
 }
 
 impl Operation {
@@ -96,20 +96,6 @@ pub struct ActionReport {
 }
 
 impl ActionReport {
-    /// Returns `true` for a monitor whose agent or program is not installed.
-    #[must_use]
-    pub fn lacks_agent(&self) -> bool {
-        self.name == OperationName::Monitor && self.outcome == Outcome::NotInstalled
-    }
-
-    /// Turns a monitor that counts as "stopped" into an error. See [`Operation::needs_stop`].
-    pub fn doubt_check(&mut self) {
-        if self.lacks_agent() || self.name == OperationName::Monitor && self.outcome == Outcome::NotRunning {
-            self.outcome = Outcome::Error;
-            self.reason.get_or_insert_with(|| "the check has failed, but the service may still run".to_owned());
-        }
-    }
-
     /// Returns the reason if this is the result of a notification that has failed. Its outcome does not show this.
     #[must_use]
     pub fn notification_error(&self) -> Option<&str> {

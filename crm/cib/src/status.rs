@@ -10,7 +10,7 @@ use api::risk::Risk;
 use config::{AgentRef, NodeId, OperationName, ResourceId};
 use fencing::{DeviceCheck, FencingRequest, OffReport, RequestId, Unfencing, UnfencingMode};
 use membership::{ArbiterReplies, Incarnation, Release};
-use resource_agents::{ActionReport, Operation, OrderId, Outcome};
+use resource_agents::{ActionReport, LastSeen, Operation, OrderId, Outcome};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -203,9 +203,9 @@ pub struct History {
     /// `true` since the resource is managed again, until its next result: people may have stopped it in the meantime.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
-    /// `true` if only a successful stop shows that the service has ended. See [`Operation::needs_stop`].
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub needs_stop: bool,
+    /// State in which the service was last seen. It decides which results show that the service has ended.
+    #[serde(default, skip_serializing_if = "LastSeen::is_stopped")]
+    pub last_seen: LastSeen,
     /// Definition of the last start or reload, or of the last operation for the stopped service, such as the probe that
     /// found it. See [`History::running_definition`].
     #[serde(default)]

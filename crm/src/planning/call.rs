@@ -5,7 +5,7 @@ use super::{Situation, notify};
 use cib::{Activity, Definition, History};
 use config::{NodeId, OperationName, ResourceId};
 use notify::NotificationData;
-use resource_agents::{Operation, Outcome};
+use resource_agents::{LastSeen, Operation, Outcome};
 use scheduler::facts::{Facts, digest, operation};
 use scheduler::graph::Carrier;
 use scheduler::index::{NodeIx, ResourceIx};
@@ -129,11 +129,14 @@ impl<'c, 'a> CallBuilder<'c, 'a> {
             expect,
             is_recovery: false,
             tolerated_failures: resource.meta.tolerated_failures,
-            needs_stop: false,
+            last_seen: LastSeen::Stopped,
             meta: self.notices.agent_metadata(self.facts, at, action),
         };
-        operation.needs_stop =
-            name == OperationName::Stop && (operation.has_weak_check() || history.is_some_and(|it| it.needs_stop));
+        if name == OperationName::Stop {
+            let mut last_seen = history.map(|it| it.last_seen).unwrap_or_default();
+            last_seen.record_order(&operation, false);
+            operation.last_seen = last_seen;
+        }
         Ok((operation, fingerprint))
     }
 

@@ -6,7 +6,7 @@
 //! Resources that depended on a removed one start again in a second transition. A preview shows both.
 
 use super::edge::add_order;
-use super::takeover::{Takeovers, operations};
+use super::takeover::{Takeovers, may_miss, operations};
 use crate::schedule::{ActionKind, performed};
 use cib::{Activity, Cib, History, RemovedResources};
 use config::{Config, NodeId, OperationName, ResourceId};
@@ -58,8 +58,11 @@ pub(super) fn waits_for_stop(
     planned: &[Result<ActionKind, String>],
     old_files: &OnceCell<Vec<Config>>,
 ) -> Option<String> {
-    let probe = performed(kind)?;
-    if cib.durable.removed.is_empty() || !is_first_probe(cib, probe) {
+    let probe = performed(kind).filter(|_| !cib.durable.removed.is_empty())?;
+    if probe.name == OperationName::Start {
+        return waits_for_missed(cib, probe, old_files);
+    }
+    if !is_first_probe(cib, probe) {
         return None;
     }
     let planned = || planned.iter().filter_map(|kind| performed(kind.as_ref().ok()?));
@@ -72,35 +75,55 @@ pub(super) fn waits_for_stop(
     if histories_of(cib, &probe.resource).any(|(_, history)| !history.records.is_empty()) {
         return None;
     }
-    let histories =
-        cib.status.nodes.iter().flat_map(|(name, node)| node.resources.iter().map(move |it| (name, node, it)));
-    histories.filter(|(.., (id, _))| cib.is_stopping(id)).find_map(|(name, node, (id, history))| {
-        let agent = history.started.as_ref().map(|it| &it.agent).or(cib.definitions.resources.get(id.base_name()));
-        // After a restart of all members, a resource without results need not be new.
-        let is_old = || {
-            let parse = |old: &RemovedResources| config::parse_stored(&old.text).config;
-            let mut files = old_files.get_or_init(|| cib.durable.removed.iter().filter_map(parse).collect()).iter();
-            files.all(|file| file.has_same_service(&cib.config, probe.resource.base_name()))
-        };
-        let is_same = agent.is_some_and(|agent| agent.is_same(&probe.agent)) && !is_old();
-        let is_failing =
-            history.activity() == Activity::Doubtful || history.needs_stop && history.degraded_report().is_some();
+    similar_services(cib, probe, old_files).find_map(|(name, id, history)| {
+        let is_failing = history.activity() == Activity::Doubtful
+            || history.last_seen.needs_stop() && history.degraded_report().is_some();
         let stops_later = || {
             let is_stop = |it: &Operation| it.name == OperationName::Stop && it.resource == *id && it.node == *name;
-            let returns = node.leaving || cib.online_incarnation(name).is_some();
+            let returns = cib.status.nodes[name].leaving || cib.online_incarnation(name).is_some();
             history.activity() == Activity::Active
                 && returns
                 && cib.definitions.may_be_managed(id)
                 && !planned().any(is_stop)
         };
         let new = &probe.resource;
-        if is_same && (is_failing || history.ran_when_last_known()) {
+        if is_failing || history.ran_when_last_known() {
             Some(format!("{new} may be {id}, which is no longer in the cluster file and could not be stopped"))
-        } else if is_same && stops_later() {
+        } else if stops_later() {
             Some(format!("{new} may be {id}, which is no longer in the cluster file and cannot stop on {name} yet"))
         } else {
             None
         }
+    })
+}
+
+/// Returns a reason to wait if the probe of a new resource may have missed a removed service that nothing stops.
+fn waits_for_missed(cib: &Cib, start: &Operation, old_files: &OnceCell<Vec<Config>>) -> Option<String> {
+    let new = &start.resource;
+    let (node, id, _) = similar_services(cib, start, old_files).find(|(node, id, old)| {
+        !cib.cluster().is_managed(node, id)
+            && (matches!(old.activity(), Activity::Active | Activity::Doubtful) || old.ran_when_last_known())
+            && may_miss(cib.history(node, new), old.last_seen)
+    })?;
+    Some(format!("{new} may be {id}, which is no longer in the cluster file and may still run on {node}"))
+}
+
+/// Returns the histories of removed resources with the same kind of agent, if the resource of `operation` is new.
+fn similar_services<'c>(
+    cib: &'c Cib,
+    operation: &'c Operation,
+    old_files: &'c OnceCell<Vec<Config>>,
+) -> impl Iterator<Item = (&'c NodeId, &'c ResourceId, &'c History)> {
+    // After a restart of all members, a resource without results need not be new.
+    let is_old = move || {
+        let parse = |old: &RemovedResources| config::parse_stored(&old.text).config;
+        let mut files = old_files.get_or_init(|| cib.durable.removed.iter().filter_map(parse).collect()).iter();
+        files.all(|file| file.has_same_service(&cib.config, operation.resource.base_name()))
+    };
+    let all = cib.status.nodes.iter().flat_map(|(name, node)| node.resources.iter().map(move |it| (name, it.0, it.1)));
+    all.filter(|(_, id, _)| cib.is_stopping(id)).filter(move |(_, id, history)| {
+        let agent = history.started.as_ref().map(|it| &it.agent).or(cib.definitions.resources.get(id.base_name()));
+        agent.is_some_and(|agent| agent.is_same(&operation.agent)) && !is_old()
     })
 }
 

@@ -9,7 +9,7 @@ use super::edge::add_order;
 use crate::schedule::{ActionKind, performed};
 use cib::{Activity, Cib, Definition, History};
 use config::{NodeId, OperationName, ResourceId};
-use resource_agents::{Operation, Outcome};
+use resource_agents::{LastSeen, Operation, Outcome};
 use scheduler::facts::{Facts, digest};
 use scheduler::schedule::ScheduledAction;
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,8 +22,7 @@ struct OldService<'s> {
     /// Parameters of the resource in the present file.
     present: BTreeMap<String, String>,
     stop: Stop,
-    /// `true` if a probe can miss the service, because its check can fail while it runs.
-    can_be_missed: bool,
+    last_seen: LastSeen,
 }
 
 /// State of the stop of an [`OldService`].
@@ -83,14 +82,7 @@ impl<'s> Takeovers<'s> {
             let is_defined = !is_former
                 && cib.config.resources.get(resource.base_name()) == Some(&started.agent)
                 && present == started.params;
-            (!is_defined).then_some(OldService {
-                resource,
-                node,
-                started,
-                present,
-                stop,
-                can_be_missed: history.needs_stop,
-            })
+            (!is_defined).then_some(OldService { resource, node, started, present, stop, last_seen: history.last_seen })
         });
         Takeovers { cib, services: services.collect() }
     }
@@ -109,7 +101,7 @@ impl<'s> Takeovers<'s> {
         let used_on = |node| self.cib.history(node, resource)?.started.as_ref();
         let used: Vec<&Definition> = self.cib.status.nodes.keys().filter_map(used_on).collect();
         let others = self.services.iter().filter(|it| it.resource.base_name() != resource.base_name());
-        let taken = others.filter(|OldService { node, started, present, stop, can_be_missed, .. }| {
+        let taken = others.filter(|OldService { node, started, present, stop, last_seen, .. }| {
             let is_own = |it: &Definition| it.agent == *agent && it.params == *params;
             let is_unprobed = used_on(node).is_none();
             let mut gained = params.iter().filter(|&(name, value)| {
@@ -122,9 +114,8 @@ impl<'s> Takeovers<'s> {
                 let is_given_up = |(name, value)| present.get(name) != Some(value);
                 let passes =
                     (*stop == Stop::Failed || is_unprobed) && started.agent == *agent && gained.any(is_given_up);
-                let has_run = |it: &History| it.records.iter().any(|it| it.report.outcome != Outcome::NotRunning);
-                let is_probed = used_on(node).is_some_and(is_own)
-                    && (!can_be_missed || self.cib.history(node, resource).is_some_and(has_run));
+                let is_probed =
+                    used_on(node).is_some_and(is_own) && !may_miss(self.cib.history(node, resource), *last_seen);
                 return name.brings_up() && (is_own(started) || passes) && !is_probed;
             }
             let is_changed = is_unprobed || gained.next().is_some() || used.iter().any(|it| it.agent != *agent);
@@ -168,6 +159,17 @@ impl<'s> Takeovers<'s> {
 impl OldService<'_> {
     fn planned_stop(&self) -> Option<usize> {
         if let Stop::Planned(at) = self.stop { Some(at) } else { None }
+    }
+}
+
+/// Returns `true` if the results of a new resource on a node do not show whether it is the `old` service there: its
+/// agent cannot run, or its check can fail while the service runs.
+pub(super) fn may_miss(new: Option<&History>, old: LastSeen) -> bool {
+    let mut reports = new.into_iter().flat_map(|it| &it.records).map(|it| &it.report);
+    if old.needs_stop() {
+        reports.all(|it| it.outcome == Outcome::NotRunning || it.outcome.is_agent_error())
+    } else {
+        reports.any(|it| it.is_probe() && it.outcome.is_agent_error())
     }
 }
 

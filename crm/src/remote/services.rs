@@ -4,7 +4,7 @@
 use cib::{Definition, RemoteReport};
 use config::{OperationName, ResourceId};
 use membership::Term;
-use resource_agents::{ActionReport, Operation, OrderId, Outcome};
+use resource_agents::{ActionReport, LastSeen, Operation, OrderId, Outcome};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -16,9 +16,8 @@ pub type ServiceDefinitions = BTreeMap<ResourceId, RunningService>;
 pub struct RunningService {
     #[serde(flatten)]
     started: Definition,
-    /// See [`cib::History::needs_stop`].
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    needs_stop: bool,
+    #[serde(default, skip_serializing_if = "LastSeen::is_stopped")]
+    last_seen: LastSeen,
 }
 
 /// Services that may run on this host.
@@ -49,18 +48,22 @@ impl RemoteServices {
             self.probes.insert(order, Definition::of(operation));
         }
         if operation.interval.is_some() && operation.expect == Outcome::NotRunning {
-            let service = RunningService { started: Definition::of(operation), needs_stop: operation.has_weak_check() };
+            let mut service = RunningService { started: Definition::of(operation), last_seen: LastSeen::Running };
+            service.last_seen.record_order(operation, false);
             self.searches.insert(operation.resource.clone(), service);
+        } else if operation.name.ends_monitors() {
+            self.searches.remove(&operation.resource);
         }
-        if operation.has_weak_check() {
-            self.require_stop(&operation.resource);
+        self.update(&operation.resource, |it| it.record_order(operation, false));
+        if operation.name == OperationName::Stop {
+            operation.last_seen.raise(self.last_seen(&operation.resource));
         }
-        operation.needs_stop |= operation.name == OperationName::Stop && self.needs_stop(&operation.resource);
     }
 
     /// Records that a service may run with the definition of this operation.
     pub(super) fn record_start(&mut self, operation: &Operation) {
         self.set(&operation.resource, Definition::of(operation));
+        self.update(&operation.resource, |it| it.raise(LastSeen::Starting));
     }
 
     /// Records a result. For a probe, returns the definition with which the service was started, if that is another.
@@ -72,23 +75,22 @@ impl RemoteServices {
             self.running.insert(id.clone(), service.clone());
             self.has_changed = true;
         }
-        if started.is_none() && report.lacks_agent() {
-            self.require_stop(id);
-        }
-        if started.is_none() && self.needs_stop(id) {
-            report.doubt_check();
+        if started.is_none() || report.outcome.is_running() {
+            self.update(&id.clone(), |it| it.record_result(report));
         }
         started
     }
 
-    fn require_stop(&mut self, service: &ResourceId) {
+    fn update(&mut self, service: &ResourceId, change: impl FnOnce(&mut LastSeen)) {
         if let Some(service) = self.running.get_mut(service) {
-            self.has_changed |= !std::mem::replace(&mut service.needs_stop, true);
+            let before = service.last_seen;
+            change(&mut service.last_seen);
+            self.has_changed |= service.last_seen != before;
         }
     }
 
-    fn needs_stop(&self, service: &ResourceId) -> bool {
-        self.running.get(service).is_some_and(|it| it.needs_stop)
+    fn last_seen(&self, service: &ResourceId) -> LastSeen {
+        self.running.get(service).map(|it| it.last_seen).unwrap_or_default()
     }
 
     fn compare_definitions(&mut self, report: &ActionReport) -> Option<Definition> {
@@ -104,7 +106,7 @@ impl RemoteServices {
                 self.missed.insert(report.resource.clone(), probed);
                 return Some(started);
             }
-            if report.outcome == Outcome::NotRunning && !self.needs_stop(&report.resource) {
+            if report.outcome == Outcome::NotRunning && !self.last_seen(&report.resource).needs_stop() {
                 self.remove(&report.resource);
             }
         }
@@ -130,7 +132,7 @@ impl RemoteServices {
 
     fn set(&mut self, service: &ResourceId, started: Definition) {
         self.missed.remove(service);
-        let running = RunningService { started, needs_stop: self.needs_stop(service) };
+        let running = RunningService { started, last_seen: self.last_seen(service) };
         self.has_changed |= self.running.insert(service.clone(), running.clone()) != Some(running);
     }
 

@@ -236,7 +236,7 @@ fn add_node_risks(cib: &Cib, suspects: &BTreeSet<ResourceId>, risks: &mut Vec<Ri
                 && !is_stopping(id, history)
         });
         for (id, history) in running {
-            let by_hand = match (cib.cluster().is_managed(node, id), history.needs_stop) {
+            let by_hand = match (cib.cluster().is_managed(node, id), history.last_seen.needs_stop()) {
                 (true, _) => String::new(),
                 (false, false) => "; it is unmanaged, so stop it manually".to_owned(),
                 (false, true) => {

@@ -34,7 +34,7 @@ fn dummy(name: OperationName, params: &[(&str, &str)]) -> Operation {
         node: NodeId::new("alpha").unwrap(),
         expect: Outcome::Ok,
         is_recovery: false,
-        needs_stop: false,
+        last_seen: Default::default(),
         tolerated_failures: None,
         meta: [].into(),
     }

@@ -76,7 +76,7 @@ fn service(name: OperationName, check: &str, pid: &Path) -> Operation {
     let pid = pid.display();
     Operation {
         is_recovery: false,
-        needs_stop: false,
+        last_seen: Default::default(),
         tolerated_failures: None,
         resource: ResourceId::new("service").unwrap(),
         agent: AgentRef::Command(CommandLines {

@@ -12,11 +12,12 @@
 //! | error, timeout      | the failure of the stop             |
 //!
 //! If the service is not running, the check also ends the processes that its start has left running, as a successful
-//! stop does. A `check` command that [can fail while its service runs](Operation::needs_stop) never excuses a stop.
+//! stop does. A `check` command that [can fail while its service runs](LastSeen::NeedsStop) never excuses a stop.
 
 use super::{Executor, InvocationPurpose, Output};
 use crate::call::{self, InvocationOrTask};
 use crate::invocation::LeftoverPolicy;
+use crate::last_seen::LastSeen;
 use crate::log::LogLine;
 use crate::operation::{Operation, OrderId};
 use crate::outcome::Outcome;
@@ -45,8 +46,8 @@ pub(super) struct FailedStop {
 
 impl FailedStop {
     /// Returns the monitor that checks the service.
-    pub(super) fn check_operation(&self, traces: &ProgressMap) -> Operation {
-        let ran = traces.get(&self.operation.resource) == Some(Progress::Ran);
+    pub(super) fn check_operation(&self) -> Operation {
+        let ran = self.operation.last_seen >= LastSeen::Running;
         Operation {
             name: OperationName::Monitor,
             interval: ran.then_some(CHECK_INTERVAL),
@@ -57,22 +58,15 @@ impl FailedStop {
     }
 
     /// Returns the outcome of the stop and its reason, given the result of the check.
-    pub(super) fn verdict(
-        &self,
-        traces: &ProgressMap,
-        outcome: Outcome,
-        reason: Option<&str>,
-    ) -> (Outcome, Option<String>) {
+    pub(super) fn verdict(&self, outcome: Outcome, reason: Option<&str>) -> (Outcome, Option<String>) {
         let why = self.reason.clone().unwrap_or_else(|| self.outcome.to_string());
-        let nothing_there = traces.get(&self.operation.resource).is_none() && !self.operation.needs_stop;
+        let last_seen = self.operation.last_seen;
         let (outcome, words) = match outcome {
-            Outcome::NotRunning
-                if self.operation.needs_stop && matches!(self.operation.agent, AgentRef::Command(_)) =>
-            {
+            Outcome::NotRunning if last_seen.needs_stop() && matches!(self.operation.agent, AgentRef::Command(_)) => {
                 (self.outcome, "the service may still be running (its check fails) after stop failed".to_owned())
             }
             Outcome::NotRunning => (Outcome::Ok, "the service is not running, although stop failed".to_owned()),
-            Outcome::NotInstalled if nothing_there => {
+            Outcome::NotInstalled if last_seen.is_stopped() => {
                 (Outcome::Ok, "the service is not installed and was never started, although stop failed".to_owned())
             }
             answer if is_running(answer) => (self.outcome, "the service is still running after stop failed".to_owned()),
@@ -90,51 +84,38 @@ fn is_running(outcome: Outcome) -> bool {
     outcome.is_running() || outcome == Outcome::FailedPromoted
 }
 
-/// Progress of a service on this node since it was last known to be stopped.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Progress {
-    /// A start failed, and not with the outcome "not installed".
-    Tried,
-    /// The service was running.
-    Ran,
-}
-
-/// Progress by resource. Services that are stopped or were never started have no entry.
+/// States in which this executor has seen services. Services that are stopped have no entry.
 #[derive(Debug, Default)]
-pub(super) struct ProgressMap(BTreeMap<ResourceId, Progress>);
+pub(super) struct SeenServices(BTreeMap<ResourceId, LastSeen>);
 
-impl ProgressMap {
-    fn get(&self, resource: &ResourceId) -> Option<Progress> {
-        self.0.get(resource).copied()
+impl SeenServices {
+    fn get(&self, resource: &ResourceId) -> LastSeen {
+        self.0.get(resource).copied().unwrap_or_default()
     }
 
-    /// Updates the progress of a service after an operation.
+    /// Records the outcome of an operation.
     pub(super) fn update(&mut self, operation: &Operation, outcome: Outcome) {
-        let probe = operation.is_probe();
-        let trace = match (operation.name, outcome) {
-            (OperationName::Notify, _) => return,
-            (OperationName::Stop, Outcome::Ok) => None,
-            (OperationName::Monitor, Outcome::NotRunning) if probe => None,
-            (OperationName::Stop, _) => return,
-            (_, outcome) if is_running(outcome) => Some(Progress::Ran),
-            (OperationName::Start | OperationName::MigrateFrom, Outcome::NotInstalled) => return,
-            (OperationName::Start | OperationName::MigrateFrom, _) => {
-                let before = self.get(&operation.resource);
-                Some(before.unwrap_or(Progress::Tried))
-            }
-            _ => return,
-        };
-        match trace {
-            Some(trace) => self.0.insert(operation.resource.clone(), trace),
-            None => self.0.remove(&operation.resource),
-        };
+        let mut last_seen = self.get(&operation.resource);
+        last_seen.record_outcome(operation.name, outcome, operation.expect.is_running() && !operation.is_probe());
+        if last_seen.is_stopped() {
+            self.0.remove(&operation.resource);
+        } else {
+            self.0.insert(operation.resource.clone(), last_seen);
+        }
     }
 }
 
 impl Executor {
     /// Starts a check of what a failed stop has left running. The order is reported afterwards.
-    pub(super) fn check_after_stop(&mut self, now: Instant, order: OrderId, stop: FailedStop, out: &mut Vec<Output>) {
-        let question = stop.check_operation(&self.traces);
+    pub(super) fn check_after_stop(
+        &mut self,
+        now: Instant,
+        order: OrderId,
+        mut stop: FailedStop,
+        out: &mut Vec<Output>,
+    ) {
+        stop.operation.last_seen.raise(self.seen.get(&stop.operation.resource));
+        let question = stop.check_operation();
         match call::prepare_operation(&self.options.ocf_root, &question) {
             Ok(mut work) => {
                 if let InvocationOrTask::Run(invocation) = &mut work {
@@ -162,9 +143,9 @@ impl Executor {
         elapsed: Duration,
         out: &mut Vec<Output>,
     ) {
-        let (outcome, reason) = stop.verdict(&self.traces, outcome, reason.as_deref());
+        let (outcome, reason) = stop.verdict(outcome, reason.as_deref());
         let verdict = (outcome, reason, if outcome == Outcome::Ok { Vec::new() } else { stop.log.clone() });
-        self.traces.update(&stop.operation, verdict.0);
+        self.seen.update(&stop.operation, verdict.0);
         self.report_outcome(Some(order), &stop.operation, verdict, stop.elapsed + elapsed, out);
     }
 }

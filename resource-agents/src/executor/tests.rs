@@ -78,7 +78,7 @@ fn operation(resource: &str, name: OperationName, interval: Option<Duration>) ->
         node: NodeId::new("alpha").unwrap(),
         expect: Outcome::Ok,
         is_recovery: false,
-        needs_stop: false,
+        last_seen: Default::default(),
         tolerated_failures: None,
         meta: BTreeMap::new(),
     }

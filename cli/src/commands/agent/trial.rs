@@ -90,7 +90,7 @@ fn run_operation(
         node: NodeId::new("localhost").map_err(|error| bug(&error))?,
         expect: Outcome::Ok,
         is_recovery: false,
-        needs_stop: false,
+        last_seen: Default::default(),
         tolerated_failures: None,
         meta: BTreeMap::new(),
     };

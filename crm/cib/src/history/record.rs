@@ -7,7 +7,7 @@ use crate::{
 use api::RefusedChange;
 use config::{NodeId, OperationName, ResourceId};
 use membership::Incarnation;
-use resource_agents::{ActionReport, Operation, OrderId, Outcome};
+use resource_agents::{ActionReport, LastSeen, Operation, OrderId, Outcome};
 use std::time::Duration;
 
 /// Returns `true` if this result is a failure that counts. For a probe (a single monitor), "not running" and "not
@@ -42,26 +42,10 @@ impl Nodes {
             history.end_operation(key);
             if let Some(mut record) = last {
                 (record.report.interval, record.report.expect) = (None, Outcome::NotRunning);
+                history.last_seen.record_result(&mut record.report);
                 history.keep_record(record);
             }
         }
-    }
-
-    /// Turns the result of a monitor into a failure if it would count as "stopped", but the service may still run. A
-    /// stop then follows.
-    fn doubt_monitor(&mut self, node: &NodeId, mut report: ActionReport) -> ActionReport {
-        let history = self.get_mut(node).and_then(|status| status.resources.get_mut(&report.resource));
-        let Some(history) = history else { return report };
-        let is_expected = report.interval.is_some() && report.expect.is_running();
-        history.needs_stop |= report.lacks_agent() && (is_expected || history.activity() == Activity::Active);
-        // Usually the agent then counts as unusable on the node. But this service was configured and installed.
-        if report.outcome.is_agent_error() && report.is_probe() && history.ran_when_last_known() {
-            report.outcome = Outcome::Error;
-        }
-        if history.needs_stop {
-            report.doubt_check();
-        }
-        report
     }
 
     /// Deletes the history of a resource on a node, unless an order for it is pending or there is a result later than
@@ -208,8 +192,8 @@ impl Cib {
         }
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
         let history = status.resources.get_or_default(resource);
-        let was_seen = matches!(history.activity(), Activity::Active | Activity::Doubtful);
-        history.needs_stop |= operation.has_weak_check() && (name.brings_up() || was_seen);
+        let has_failed = history.activity() == Activity::Doubtful;
+        history.last_seen.record_order(operation, has_failed);
         // A resource that a probe finds running is adopted: it is stopped with the definition of the probe.
         if name.brings_up() || *name == OperationName::Reload || history.running_definition().is_none() {
             let before = history.started.replace(Definition::of(operation));
@@ -252,7 +236,8 @@ impl Cib {
         if report.order.is_some_and(is_manual_order) && is_failure(report) {
             return Some(self.record_manual_failure(node, report));
         }
-        let report = &self.status.nodes.doubt_monitor(node, report.clone());
+        let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
+        let report = &status.resources.get_or_default(&report.resource).doubt_result(report.clone());
         let pending = report.order.and_then(|order| self.history(node, &report.resource)?.pending.get(&order));
         let without_quorum = !quorate || pending.is_some_and(|pending| pending.without_quorum);
         let excused = report.is_probe() && without_quorum;
@@ -280,7 +265,6 @@ impl Cib {
             // This frees more memory than the rest of the history has.
             history.pending.clear();
         }
-        history.needs_stop &= report.name != OperationName::Stop || is_failure(report);
         let is_down = report.name == OperationName::Stop || report.outcome == Outcome::NotRunning;
         if is_down && !counts && (stopped_by_hand || pending.as_ref().is_some_and(|pending| pending.doubted)) {
             // Without this result, a recorded migration shows that the service may run here. Otherwise a probe must.
@@ -352,7 +336,7 @@ impl Cib {
         let mut sent = Vec::new();
         // The cluster never stops these, and their checks show no stop. So the operator confirms it.
         let mut confirmed =
-            self.cluster().unmanaged_services(|it| it.needs_stop && it.activity() == Activity::Doubtful);
+            self.cluster().unmanaged_services(|it| it.last_seen.needs_stop() && it.activity() == Activity::Doubtful);
         confirmed.retain(|(_, id)| resource.is_some() && self.is_stopping(id));
         for (name, status) in self.status.nodes.iter_mut() {
             if node.is_some_and(|node| node != name) {
@@ -392,6 +376,21 @@ impl History {
     /// Returns `true` if the resource ran, its results were deleted since, and no probe followed.
     pub fn ran_when_last_known(&self) -> bool {
         self.is_unconfirmed() || self.activity() == Activity::Unknown && self.runs_since != 0
+    }
+
+    /// Updates [`History::last_seen`]. Turns the result of a monitor into a failure if it would count as "stopped", but
+    /// the service may still run. A stop then follows.
+    fn doubt_result(&mut self, mut report: ActionReport) -> ActionReport {
+        self.last_seen.record_result(&mut report);
+        if report.name == OperationName::Monitor && self.is_starting() {
+            // The monitor has run before the start.
+            self.last_seen.raise(LastSeen::Starting);
+        }
+        // Usually the agent then counts as unusable on the node. But this service was configured and installed.
+        if report.outcome.is_agent_error() && report.is_probe() && self.ran_when_last_known() {
+            report.outcome = Outcome::Error;
+        }
+        report
     }
 
     /// Keeps a result as the last one of its slot. An operation that ends recurring monitors deletes their records.
@@ -460,7 +459,7 @@ impl History {
         (self.setbacks, self.notification_error) = (FailureSeries::default(), None);
         self.kept_since_ms = self.changed_ms().filter(|_| self.activity() == Activity::Active);
         let known = self.clear_failures() || !self.records.is_empty();
-        if self.needs_stop && self.runs_since == 0 {
+        if self.last_seen.needs_stop() && self.runs_since == 0 {
             self.runs_since = self.last_call();
         }
         if !self.pending.values().any(|pending| pending.key.name.ends_monitors()) {

@@ -61,12 +61,13 @@ impl History {
     #[must_use]
     pub fn last_known(&self, resource: &ResourceId) -> Option<History> {
         let (runs_since, started) = (self.runs_since, self.running_definition().cloned());
-        let known = History { runs_since, started, needs_stop: self.needs_stop, ..History::default() };
+        let known = History { runs_since, started, last_seen: self.last_seen, ..History::default() };
         if let Some(record) = self.last_known_record(resource) {
             return Some(History { records: vec![record], ..known });
         }
         let runs_since = if runs_since == 0 { self.last_call().max(1) } else { runs_since };
-        self.may_run().then_some(History { runs_since, ..known })
+        let is_open = self.activity() == Activity::Unknown && !self.last_seen.is_stopped();
+        (self.may_run() || is_open).then_some(History { runs_since, ..known })
     }
 
     /// Returns the last known state of a running service as a record that a probe must confirm. The time is that of the

@@ -252,7 +252,7 @@ impl Scenario {
 
 /// Returns the seeds of the scenarios. `SEED` repeats one, and `NEW` runs more of them.
 #[expect(clippy::disallowed_methods, reason = "the environment chooses the scenarios")]
-fn seeds(new: u64) -> Vec<u64> {
+pub(super) fn seeds(new: u64) -> Vec<u64> {
     let given = |name: &str| std::env::var(name).ok().and_then(|text| text.parse::<u64>().ok());
     let new = (0..given("NEW").unwrap_or(new)).map(|_| fastrand::u64(KNOWN..));
     given("SEED").map_or_else(|| (0..KNOWN).chain(new).collect(), |seed| vec![seed])

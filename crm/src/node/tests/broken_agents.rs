@@ -1,0 +1,233 @@
+//! Random histories of a service whose agent is deleted, cannot be executed, or has a check that fails while it runs.
+//! The test cluster panics if the service starts on a second node.
+
+use super::THREE;
+use super::chaos::seeds;
+use super::cluster::{Cluster, apply, file, node, node_mode, resource};
+use super::remote::far;
+use api::OverrideEdit;
+use api::control::ControlRequest;
+use config::NodeMode;
+use std::time::Duration;
+
+const HOSTS: [&str; 4] = ["alpha", "beta", "gamma", "far"];
+
+/// Names of the resource, one after the other. All control the service `web`.
+const NAMES: [&str; 2] = ["web", "site"];
+
+/// Exit codes of the shell.
+const NOT_EXECUTABLE: i32 = 126;
+const NOT_FOUND: i32 = 127;
+
+/// Action of an operator, or fault of a host.
+#[derive(Clone, Copy, Debug)]
+enum Step {
+    /// All three commands end with this code.
+    Break(&'static str, i32),
+    /// The check fails, if the service was started with `tolerated-failures`.
+    FailCheck(&'static str),
+    Repair(&'static str),
+    Maintenance(&'static str, bool),
+    Ban(&'static str, bool),
+    Manage(bool),
+    RemoveOption,
+    ChangeParameter,
+    RenameAndChange,
+    Cleanup,
+    KillDaemon(&'static str),
+    RestartMembers,
+}
+
+struct Scenario {
+    cluster: Cluster,
+    has_weak_check: bool,
+    is_managed: bool,
+    name: &'static str,
+    parameter: u32,
+    /// Hosts whose check fails until the service has stopped there.
+    weak_hosts: Vec<&'static str>,
+}
+
+impl Scenario {
+    /// Returns a cluster in which the service runs on `place`.
+    fn new(place: &'static str, has_weak_check: bool) -> Scenario {
+        let cluster = Cluster::new(THREE, &file(THREE, &far()));
+        let mut scenario =
+            Scenario { cluster, has_weak_check, is_managed: true, name: NAMES[0], parameter: 0, weak_hosts: vec![] };
+        scenario.cluster.same.insert(NAMES[1].to_owned(), NAMES[0].to_owned());
+        scenario.cluster.boot_remote("far");
+        scenario.cluster.join(&[THREE]);
+        scenario.cluster.pass(Duration::from_secs(30));
+        scenario.apply_file(&format!("prefer = {{ {place} = 50 }}"));
+        scenario.cluster.run();
+        scenario.apply_file("prefer = { beta = 50 }");
+        assert_eq!(scenario.cluster.place("web").as_deref(), Some(place));
+        scenario
+    }
+
+    fn apply_file(&mut self, rest: &str) {
+        let Scenario { name, parameter, is_managed, .. } = self;
+        let option = if self.has_weak_check { "tolerated-failures = 3" } else { "" };
+        let tables = format!(
+            "{}[resources.{name}]\nstart = 'up'\nstop = 'down'\ncheck = 'check'\nparams = {{ p = '{parameter}' }}\n\
+             stickiness = 100\nmanaged = {is_managed}\n{option}\n{rest}\n",
+            far()
+        );
+        self.request(apply(&file(THREE, &tables)));
+    }
+
+    /// Sends a request, which may be refused.
+    fn request(&mut self, request: ControlRequest) {
+        self.cluster.request("beta", request);
+        self.cluster.settle();
+    }
+
+    fn set_answers(&mut self, host: &str, actions: &[&str], code: Option<i32>) {
+        for call in NAMES.iter().flat_map(|name| actions.iter().map(move |it| format!("{it} {name} on {host}"))) {
+            match code {
+                Some(code) => self.cluster.answers.insert(call, code),
+                None => self.cluster.answers.remove(&call),
+            };
+        }
+    }
+
+    fn runs_on(&self, host: &str) -> bool {
+        self.cluster.running.contains(&(node(host), "web".to_owned()))
+    }
+
+    fn take(&mut self, step: Step) {
+        let all = ["start", "stop", "check"];
+        match step {
+            Step::Break(host, code) => self.set_answers(host, &all, Some(code)),
+            Step::FailCheck(host) if self.has_weak_check && self.runs_on(host) => {
+                self.set_answers(host, &["check"], Some(1));
+                self.weak_hosts.push(host);
+            }
+            Step::FailCheck(_) => {}
+            Step::Repair(host) => self.set_answers(host, &all, None),
+            Step::Maintenance(host, on) => self.request(node_mode(host, on.then_some(NodeMode::Maintenance))),
+            Step::Ban(host, banned) => {
+                let edit = OverrideEdit::Ban { resource: resource(self.name), node: node(host), banned };
+                self.request(ControlRequest::Override { edit });
+            }
+            Step::Manage(is_managed) => self.change(|it| it.is_managed = is_managed),
+            Step::RemoveOption => self.change(|it| it.has_weak_check = false),
+            Step::ChangeParameter => self.change(|it| it.parameter += 1),
+            Step::RenameAndChange => self.change(|it| (it.name, it.parameter) = (NAMES[1], it.parameter + 1)),
+            Step::Cleanup => self.request(ControlRequest::Cleanup { resource: None, node: None }),
+            Step::KillDaemon("far") => self.cluster.kill_remote("far", false),
+            Step::KillDaemon(host) => self.cluster.kill_daemon(host),
+            Step::RestartMembers => THREE.iter().for_each(|name| self.cluster.kill_daemon(name)),
+        }
+        self.start_daemons();
+    }
+
+    fn change(&mut self, edit: impl FnOnce(&mut Scenario)) {
+        edit(self);
+        self.apply_file("prefer = { beta = 50 }");
+    }
+
+    /// Lets time pass. Fenced hosts boot again.
+    fn wait(&mut self, seconds: u64) {
+        for _ in 0..seconds {
+            self.cluster.pass_with_losses(Duration::from_secs(1));
+            for host in std::mem::take(&mut self.weak_hosts) {
+                if self.runs_on(host) {
+                    self.weak_hosts.push(host);
+                } else {
+                    self.set_answers(host, &["check"], None);
+                }
+            }
+        }
+        self.start_daemons();
+    }
+
+    fn start_daemons(&mut self) {
+        let ended: Vec<_> = THREE.iter().filter(|it| !self.cluster.nodes.contains_key(**it)).collect();
+        if !ended.is_empty() {
+            ended.into_iter().for_each(|it| self.cluster.boot(it));
+            self.cluster.join(&[THREE]);
+        }
+        if !self.cluster.remote.is_on(&node("far")) {
+            self.cluster.boot_remote("far");
+        }
+        self.cluster.settle();
+    }
+
+    /// Takes the steps, each followed by its seconds, and then asks the cluster to move the service away from `place`.
+    fn run(place: &'static str, has_weak_check: bool, steps: &[(Step, u64)]) -> Result<(), String> {
+        let mut scenario = Scenario::new(place, has_weak_check);
+        let release = [Step::Ban(place, true), Step::Manage(true), Step::Maintenance(place, false)].map(|it| (it, 15));
+        let result = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| {
+            for (step, seconds) in steps.iter().chain(&release) {
+                scenario.take(*step);
+                scenario.wait(*seconds);
+            }
+        }));
+        result.map_err(|_| format!("{place}, {has_weak_check}, {steps:?}\n{}", scenario.cluster.last_events(60)))
+    }
+}
+
+fn random_step(random: &mut fastrand::Rng, place: &'static str) -> Step {
+    let host = if random.u8(..5) > 0 { place } else { HOSTS[random.usize(..HOSTS.len())] };
+    match random.u8(..20) {
+        0 | 1 => Step::Break(host, NOT_FOUND),
+        2 | 3 => Step::Break(host, NOT_EXECUTABLE),
+        4 | 5 => Step::FailCheck(host),
+        6 => Step::Repair(host),
+        7 => Step::Maintenance(host, random.bool()),
+        8 => Step::Ban(host, random.bool()),
+        9 => Step::Manage(random.bool()),
+        10 => Step::RemoveOption,
+        11 => Step::ChangeParameter,
+        12 => Step::RenameAndChange,
+        13..=15 => Step::Cleanup,
+        16 | 17 => Step::KillDaemon(host),
+        _ => Step::RestartMembers,
+    }
+}
+
+#[test]
+fn no_history_of_a_broken_agent_starts_a_second_copy() {
+    let mut failures = Vec::new();
+    for seed in seeds(60) {
+        let mut random = fastrand::Rng::with_seed(seed);
+        let place = ["alpha", "gamma", "far"][random.usize(..3)];
+        let first = [Step::Maintenance(place, true), Step::Manage(false), Step::Cleanup][random.usize(..3)];
+        let mut steps = vec![(first, 1)];
+        for _ in 0..random.usize(2..9) {
+            steps.push((random_step(&mut random, place), [0, 1, 12, 45][random.usize(..4)]));
+        }
+        let result = Scenario::run(place, random.bool(), &steps);
+        failures.extend(result.err().map(|text| format!("to repeat it: SEED={seed}: {text}")));
+    }
+    assert!(failures.is_empty(), "{} scenarios failed\n{}", failures.len(), failures.join("\n"));
+}
+
+#[test]
+fn a_restarted_daemon_knows_that_a_failed_service_was_started() {
+    for place in ["alpha", "far"] {
+        let steps = [
+            Step::Maintenance(place, true),
+            Step::Break(place, NOT_EXECUTABLE),
+            Step::Cleanup,
+            Step::Break(place, NOT_FOUND),
+            Step::KillDaemon(place),
+        ];
+        Scenario::run(place, false, &steps.map(|it| (it, 2))).unwrap();
+    }
+}
+
+#[test]
+fn a_renamed_and_changed_service_waits_if_its_probe_may_miss_the_old_one() {
+    for (has_weak_check, fault) in [(true, Step::FailCheck("alpha")), (false, Step::Break("alpha", NOT_FOUND))] {
+        let steps = [Step::Manage(false), Step::Maintenance("alpha", true), fault, Step::RenameAndChange];
+        Scenario::run("alpha", has_weak_check, &steps.map(|it| (it, 2))).unwrap();
+    }
+}
+
+#[test]
+fn a_remote_node_doubts_a_probe_that_cannot_run() {
+    let steps = [Step::Maintenance("far", true), Step::Break("far", NOT_EXECUTABLE), Step::RestartMembers];
+    Scenario::run("far", false, &steps.map(|it| (it, 12))).unwrap();
+}

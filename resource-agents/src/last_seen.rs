@@ -82,3 +82,28 @@ impl LastSeen {
         *self = other.max(*self);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use OperationName::{Monitor, Start, Stop};
+    use Outcome::{Error, NotInstalled, NotRunning, Ok};
+
+    #[test]
+    fn only_a_stop_or_a_working_probe_shows_that_a_service_has_ended() {
+        let cases: [(&[(OperationName, Outcome)], LastSeen); 7] = [
+            (&[(Start, NotInstalled), (Monitor, NotInstalled)], LastSeen::Stopped),
+            (&[(Start, Error), (Start, NotInstalled)], LastSeen::FailedStart),
+            (&[(Start, Ok), (Monitor, Error), (Stop, NotInstalled)], LastSeen::Running),
+            (&[(Start, Ok), (Monitor, NotRunning), (Monitor, NotInstalled)], LastSeen::Stopped),
+            (&[(Start, Ok), (Monitor, NotInstalled), (Monitor, NotRunning)], LastSeen::NeedsStop),
+            (&[(Start, Error), (Monitor, NotInstalled)], LastSeen::NeedsStop),
+            (&[(Start, Ok), (Monitor, NotInstalled), (Stop, Ok)], LastSeen::Stopped),
+        ];
+        for (results, expected) in cases {
+            let mut last_seen = LastSeen::Starting;
+            results.iter().for_each(|&(name, outcome)| last_seen.record_outcome(name, outcome, false));
+            assert_eq!(last_seen, expected, "{results:?}");
+        }
+    }
+}

@@ -14,7 +14,7 @@ use membership::Quorum;
 use resource_agents::LogLine;
 use serde::{Deserialize, Serialize};
 
-/// Beginning of the note of a resource that the scheduler would start, but that waits for the stop of another one.
+/// Beginning of the note of a resource that the scheduler would start, but that waits for a stop or a secret.
 pub const WAIT_NOTE: &str = "must wait: ";
 
 /// Status of the whole cluster, as in `paceline status`.

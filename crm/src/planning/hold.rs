@@ -20,6 +20,7 @@
 //! - it starts something before a remote node has listed its services, as after forced quorum.
 //! - it starts something on a node whose watchdog is not armed.
 //! - the metadata of its agent, which contains timeouts and monitors, is not loaded yet.
+//! - it probes or starts a service whose secret is missing, as after a restore. The probe and its stop would fail.
 //! - the daemon does not support it.
 //! - the resource failed several times in a row ([`super::pause`]).
 //! - it stops a service for a resource that was not probed yet ([`super::unprobed`]).
@@ -31,7 +32,7 @@ use super::takeover::{Takeovers, operations};
 use super::{Situation, jobs, pause, removed, unprobed};
 use crate::schedule::{ActionKind, RestartPause, configured_name, performed};
 use cib::{History, NodeState};
-use config::{AgentRef, JobId, NodeId, OperationName, ResourceId};
+use config::{AgentRef, JobId, NodeId, OperationName, ResourceId, secrets_named};
 use scheduler::cut::{add_consequences, healthy_on};
 use scheduler::facts::Facts;
 use scheduler::reason::{Reason, ResourceEvent};
@@ -47,7 +48,7 @@ pub(super) struct HeldActions {
     pub(super) resources: BTreeSet<ResourceId>,
     /// Primitives for whose first probes actions wait.
     pub(super) unprobed: BTreeSet<ResourceId>,
-    /// Primitives that wait for the stop of another resource, with the reasons.
+    /// Primitives that wait for the stop of another resource or for a secret, with the reasons.
     pub(super) blocked: BTreeMap<ResourceId, String>,
     /// Distinct reasons.
     pub(super) words: Vec<String>,
@@ -82,9 +83,10 @@ pub(super) fn find_held_actions<'k>(
             Ok(kind) if situation.looks_ahead => waits_for_members(situation, kind),
             Ok(kind) => {
                 let pause = || pause::waits_for_pause(&pauses, kind);
-                let other_stop = || {
+                let obstacle = || {
                     let why = removed::waits_for_stop(situation.cib, kind, kinds, &old_files)
-                        .or_else(|| takeovers.waits_for_stop(kind))?;
+                        .or_else(|| takeovers.waits_for_stop(kind))
+                        .or_else(|| waits_for_secret(situation, kind))?;
                     blocked.extend(configured_name(performed(kind)?.resource.as_str()).map(|name| (name, why.clone())));
                     Some(why)
                 };
@@ -104,7 +106,7 @@ pub(super) fn find_held_actions<'k>(
                     .or_else(|| waits_for_sibling(situation, facts, kind))
                     .or_else(advice)
                     .or_else(probe)
-                    .or_else(other_stop)
+                    .or_else(obstacle)
                     .or_else(pause)
                     .or_else(|| waiting.get(&at).cloned())
             }
@@ -230,6 +232,16 @@ fn waits_for_advice(situation: &Situation<'_>, unread: &BTreeSet<&AgentRef>, kin
     }
     let agent = situation.cib.definitions.resources.get(operation.resource.base_name())?;
     unread.contains(agent).then(|| format!("the metadata of {agent} is not loaded yet"))
+}
+
+/// Returns a reason to wait if a probe or start needs a secret that the cluster lacks. A node leaves only after its
+/// probes, so these do not wait.
+fn waits_for_secret(Situation { cib, .. }: &Situation<'_>, kind: &ActionKind) -> Option<String> {
+    let operation = performed(kind).filter(|it| it.is_probe() || it.name.brings_up())?;
+    let mut needed = secrets_named(operation.params.values()).chain(operation.agent.secrets());
+    let name = needed.find(|name| !cib.durable.secrets.contains_key(name))?;
+    let is_leaving = cib.status.nodes.get(&operation.node)?.leaving;
+    (!is_leaving).then(|| format!("the secret {name} is missing; run: paceline secret set {name}"))
 }
 
 /// Returns the members that can still report results, without those that this plan fences.

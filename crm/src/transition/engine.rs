@@ -338,10 +338,10 @@ impl Engine {
             | ChangeNews::SwitchedOn(_)
             | ChangeNews::Granted(_)
             | ChangeNews::Counting(_)
-            | ChangeNews::Secret(_)
             | ChangeNews::Revoked(_)
             | ChangeNews::Upgraded(_)
             | ChangeNews::Job(..) => Progress::Foreseen,
+            ChangeNews::Secret(name) => Progress::Unforeseen(format!("the secret {name} changed")),
             ChangeNews::Forced(_) => Progress::Unforeseen("quorum was forced".to_owned()),
             ChangeNews::Configured(_) => Progress::Unforeseen("the cluster file changed".to_owned()),
             ChangeNews::Noted(attribute) => Progress::Unforeseen(attribute.to_string()),

@@ -21,7 +21,7 @@ pub(crate) fn request(member: &mut Member, now: Moment, client: ClientId, reques
         return Ok(Some(ControlResponse::Preview(Preview { awaited_jobs, jobs, ..Preview::default() })));
     }
     let subject = find_subject(member, now, client, request)?;
-    // A secret causes no actions.
+    // A secret changes no plan. It only lets actions begin that have waited for it.
     if let RequestSubject::Change { change, .. } = &subject
         && let CibChange::Secret(name, value) = &**change
     {

@@ -227,7 +227,9 @@ fn a_renamed_and_changed_service_waits_if_its_probe_may_miss_the_old_one() {
 }
 
 #[test]
-fn a_remote_node_doubts_a_probe_that_cannot_run() {
-    let steps = [Step::Maintenance("far", true), Step::Break("far", NOT_EXECUTABLE), Step::RestartMembers];
-    Scenario::run("far", false, &steps.map(|it| (it, 12))).unwrap();
+fn a_remote_node_knows_what_it_has_started_after_all_daemons_have_restarted() {
+    for fault in [NOT_EXECUTABLE, NOT_FOUND].map(|code| Step::Break("far", code)) {
+        let steps = [Step::Maintenance("far", true), fault, Step::KillDaemon("far"), Step::RestartMembers];
+        Scenario::run("far", false, &steps.map(|it| (it, 12))).unwrap();
+    }
 }

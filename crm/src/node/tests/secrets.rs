@@ -94,3 +94,24 @@ fn a_remote_node_receives_only_the_secrets_of_resources_that_it_may_run() {
         assert_eq!(values, [if is_allowed { "new" } else { "${secret:key}" }, "${secret:other}"], "{limit}");
     }
 }
+
+#[test]
+fn a_service_waits_for_its_missing_secret_and_no_node_is_fenced() {
+    let mut cluster = Cluster::idle(THREE, "");
+    cluster.change("alpha", set("key", "hidden"));
+    cluster.change_file("alpha", &(with_secret() + &service("web")));
+    THREE.iter().for_each(|name| cluster.power_off(name));
+    cluster.disks.values_mut().for_each(|disk| disk.secrets = Default::default());
+    cluster.failing.extend(["start many".to_owned(), "stop many".to_owned()]);
+    cluster.answers.insert("check many".to_owned(), 0);
+    cluster.boot_all();
+    cluster.pass(std::time::Duration::from_secs(60));
+    let many = cluster.summary("alpha").resources.into_iter().find(|it| it.name.as_str() == "many").unwrap();
+    assert!(many.note.as_ref().is_some_and(|it| it.contains("paceline secret set key")), "{many:?}");
+    assert!(cluster.fenced.is_empty() && cluster.place("web").is_some(), "{}", cluster.last_events(40));
+    cluster.failing.clear();
+    cluster.answers.clear();
+    cluster.change("alpha", set("key", "hidden"));
+    cluster.run();
+    assert!(cluster.place("many").is_some(), "{}", cluster.last_events(40));
+}

@@ -84,6 +84,8 @@ struct OutputPage {
     run: u64,
     /// Result; `None` while the work runs.
     result: Option<ActionResult>,
+    /// Time of the result, in milliseconds since 1970.
+    result_ms: u64,
     /// Name that the user has typed to confirm.
     typed: String,
     /// Number of lines above the screen.
@@ -111,7 +113,7 @@ impl Monitor {
                 if let Some(Page::Output(page)) = self.pages.last_mut()
                     && page.run == run
                 {
-                    page.result = Some(result);
+                    (page.result, page.result_ms) = (Some(result), clock.now_ms());
                 }
             }
             Input::Key(key) => return self.press(key, clock),
@@ -199,6 +201,7 @@ impl Monitor {
             action,
             run: self.runs,
             result: None,
+            result_ms: 0,
             typed: String::new(),
             scroll: 0,
         }));

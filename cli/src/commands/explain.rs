@@ -8,8 +8,8 @@ use crate::failure::Failure;
 use crate::render::explanation::wrap_explanation;
 use crate::render::status::format_failures;
 use crate::render::time::Clock;
-use api::summary::WAIT_NOTE;
-use scheduler::explain::explain;
+use api::summary::{ResourceSummary, WAIT_NOTE};
+use scheduler::explain::{PartExplanation, explain};
 use scheduler::report::text::describe_action;
 
 #[derive(clap::Args, Debug)]
@@ -58,20 +58,52 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     if let Some(file) = args.source.cluster_file() {
         explained.set_file_name(&file);
     }
+    let mut status = args.source.is_running_cluster().then(|| context.connect()?.request_status()).transpose()?;
+    if let Some(status) = &status {
+        explained.parts.iter_mut().for_each(|part| add_wait(part, &status.resources));
+    }
     context.output.json_or_text(args.json, &explained, || wrap_explanation(&explained.to_string()));
-    if args.source.is_running_cluster() && !args.json {
-        let mut status = context.connect()?.request_status()?;
-        let parts = super::wait::find_parts(&status, resource).unwrap_or_default();
-        for note in parts.iter().filter_map(|it| it.note.as_ref()).filter(|it| it.starts_with(WAIT_NOTE)) {
-            context.output.print(&wrap_explanation(&format!("But it {note}")));
-        }
+    if let Some(status) = status.as_mut().filter(|_| !args.json) {
+        let parts = super::wait::find_parts(status, resource).unwrap_or_default();
         let names = Vec::from_iter(parts.iter().map(|it| it.name.to_string()));
         status.failures.retain(|it| {
             it.log_command.is_some()
                 && names.iter().any(|name| name == it.resource.base_name())
                 && args.node.as_ref().is_none_or(|node| node == it.node.as_str())
         });
-        context.output.print(&format_failures(&status, &Clock::system(), context.output.paint));
+        context.output.print(&format_failures(status, &Clock::system(), context.output.paint));
     }
     Ok(())
+}
+
+/// Corrects the decision if the DC holds the start back. The scheduler does not know this.
+fn add_wait(part: &mut PartExplanation, resources: &[ResourceSummary]) {
+    let name = part.resource.split(':').next();
+    let own = resources.iter().filter(|it| Some(it.name.base_name()) == name);
+    let starts = part.wanted.as_ref().is_some_and(|node| !part.runs_on.contains(node));
+    if let Some(note) = own.filter_map(|it| it.note.as_ref()).find(|it| starts && it.starts_with(WAIT_NOTE)) {
+        part.decision.clone_from(note);
+        part.nodes.iter_mut().for_each(|it| it.held |= it.chosen && !it.runs);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_start_that_must_wait_is_not_announced() {
+        let mut resources: Vec<ResourceSummary> =
+            serde_json::from_value(crate::overview::examples::healthy()["resources"].take()).unwrap();
+        resources[0].note = Some(format!("{WAIT_NOTE}the secret pw is missing"));
+        for (runs_on, expected) in [(vec![], "must wait: the secret pw is missing"), (vec!["beta"], "starts")] {
+            let part = serde_json::json!({
+                "resource": resources[0].name, "runs_on": runs_on, "role_now": "Stopped", "wanted": "beta",
+                "role": "Started", "decision": "starts on beta", "nodes": [],
+            });
+            let mut part: PartExplanation = serde_json::from_value(part).unwrap();
+            add_wait(&mut part, &resources);
+            assert!(part.decision.starts_with(expected), "{}", part.decision);
+        }
+    }
 }

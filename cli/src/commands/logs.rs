@@ -100,6 +100,13 @@ impl Args {
         nodes
     }
 
+    /// Returns `true` if the cluster has the resource or job.
+    fn exists(&self, status: &Summary) -> bool {
+        let name = &self.resource;
+        status.jobs.iter().any(|it| it.name.as_str() == name.as_str())
+            || status.resources.iter().any(|it| it.has_name(name) || it.name.as_str() == name.base_name())
+    }
+
     fn print(&self, output: &Output, clock: &Clock, node: &NodeId, entry: &LogEntry) {
         if self.json {
             let mut object = serde_json::json!(entry);
@@ -139,10 +146,13 @@ fn follow(
     });
     // A reader ends after the value for its node was dropped.
     let mut readers: BTreeMap<NodeId, Option<Arc<()>>> = BTreeMap::new();
-    let (clock, mut wanted) = (Clock::system(), BTreeSet::new());
+    let (clock, mut wanted, mut exists) = (Clock::system(), BTreeSet::new(), false);
     for update in updates {
         match update {
             Update::Status(status) => {
+                if std::mem::replace(&mut exists, args.exists(&status)) && !exists {
+                    output.note(&format!("{} was removed or renamed; see: paceline status", args.resource));
+                }
                 let before = std::mem::replace(&mut wanted, args.nodes(&status));
                 if wanted.len() > MAX_FOLLOWED && before.len() <= MAX_FOLLOWED {
                     output.note(&format!("only {MAX_FOLLOWED} nodes are followed; to select another one, use --node"));

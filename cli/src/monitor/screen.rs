@@ -184,7 +184,12 @@ impl Screen<'_> {
     }
 
     fn output(&self, page: &OutputPage) -> Vec<Line<'static>> {
-        let title = page.action.as_ref().map_or_else(|| page.line.clone(), Action::verb);
+        let title = match (&page.action, &page.result) {
+            (Some(action), _) => action.verb(),
+            // Only the lines above the page are live.
+            (None, Some(_)) => format!("{}, as of {}", page.line, self.clock.moment(page.result_ms)),
+            (None, None) => page.line.clone(),
+        };
         let mut lines = vec![self.pen.rule(&title, (0, 0), self.width)];
         match (&page.result, &page.action) {
             (Some(ActionResult::Done(text) | ActionResult::Failed(text)), _) => {

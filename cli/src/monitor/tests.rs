@@ -119,6 +119,15 @@ fn an_action_first_shows_its_effects_and_enter_does_not_confirm_it() {
 }
 
 #[test]
+fn the_output_of_a_command_shows_its_time() {
+    let mut monitor = monitor(examples::healthy());
+    press(&mut monitor, "i");
+    reply(&mut monitor, ActionResult::Done("incident 58\n".to_owned()));
+    let title = format!("paceline incident last, as of {}", clock().moment(clock().now_ms()));
+    assert!(screen(&monitor, 80, 24).contains(&title));
+}
+
+#[test]
 fn a_node_is_declared_off_only_if_its_name_is_typed() {
     let mut monitor = monitor(examples::fencing_fails());
     let confirm = Action::Confirm("alpha".parse().unwrap());

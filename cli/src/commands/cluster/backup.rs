@@ -72,13 +72,16 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
         }
         other => return Err(Failure::unexpected(&other)),
     };
-    let secrets = request_values(&mut client)?;
-    check_key(args, &secrets)?;
+    // The audit log records each export, so all checks come before it.
+    check_key(args, request_secrets(&mut client)?.iter().any(|it| it.is_set))?;
     let shown = args.file.display();
     confirm_path(&args.file, args.how, &mut client)?;
     if args.how.dry_run {
         return context.end_dry_run(&format!("write a backup to {shown}"));
     }
+    let secrets = request_values(&mut client)?;
+    // A secret may have been set since.
+    check_key(args, !secrets.is_empty())?;
     mark.secrets = args.key.as_deref().map(|key| seal_secrets(key, &secrets)).transpose()?.flatten();
     write_atomically(&args.file, |path| {
         let mut archive = Writer::create(path, "paceline-backup")?;
@@ -103,12 +106,12 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
 }
 
 /// Fails unless the secrets can be encrypted with the given key.
-fn check_key(args: &Backup, secrets: &SecretValues) -> Result<(), Failure> {
+fn check_key(args: &Backup, has_secrets: bool) -> Result<(), Failure> {
     let place = |path: &Path| {
         path.canonicalize().ok().or_else(|| Some(path.with_file_name(".").canonicalize().ok()?.join(path.file_name()?)))
     };
     match &args.key {
-        None if secrets.is_empty() => Ok(()),
+        None if !has_secrets => Ok(()),
         None => Err(Failure::usage("nothing was backed up: the secrets of the cluster need a key")
             .hint("add --key FILE; a missing file is created")),
         Some(key) if place(key).is_none() => Err(Failure::cannot("write", key, "its directory does not exist")),

@@ -104,8 +104,9 @@ fn format_certificates(report: &KeysReport, now_s: u64) -> String {
         out += &entry(node.as_str(), keys.certificate.as_ref(), &notes);
     }
     let signer = report.signer.as_ref().map(|node| format!("its key is on {node}"));
-    // A remote node knows only itself.
-    let missing = (report.nodes.len() > 1).then_some("no online member has its key");
+    // A remote node knows only itself, and no member offers a key that has expired.
+    let missing =
+        (report.nodes.len() > 1 && report.authority.expires_s > now_s).then_some("no online member has its key");
     out += &entry(AUTHORITY, Some(&report.authority), &[signer.as_deref().or(missing)]);
     out + &wrap("", &format!("Cluster id: {}", clean(report.cluster.as_deref().unwrap_or("none"))))
 }

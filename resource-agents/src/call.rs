@@ -13,6 +13,7 @@
 //! | timeout                   | timed out             | timed out               | timed out             |
 //! | program missing           | not installed         | not installed           | not installed         |
 //!
+//! A check that fails with the message of a missing program also means "not installed", whatever its exit code is.
 //! With `tolerated-failures`, a check can fail while its service runs. Where the service is expected, this is an error.
 //!
 //! Commands support only start, stop and check. A notification always succeeds, because nothing depends on its result
@@ -25,7 +26,7 @@ use crate::outcome::Outcome;
 use crate::reason::{reason_of, single_line};
 use crate::redact::{redact, redact_values};
 use crate::task::{self, ServiceTask};
-use crate::{command, ocf};
+use crate::{command, missing_program, ocf};
 use config::{AgentRef, OperationName, Service, secrets_in_line};
 use std::path::Path;
 
@@ -82,6 +83,9 @@ pub(crate) fn stopped_codes(agent: &AgentRef) -> ExitCodes {
 /// Returns the outcome of an operation and, unless it succeeded, the reason: the agent's own message if there is one.
 #[must_use]
 pub fn verdict(operation: &Operation, finished: &InvocationResult) -> (Outcome, Option<String>) {
+    if let Some(message) = missing_program_of(operation, finished) {
+        return (Outcome::NotInstalled, Some(single_line(&message)));
+    }
     let outcome = outcome(operation, &finished.exit);
     // Some agents return their state, or do not implement notifications.
     let is_notified =
@@ -91,6 +95,15 @@ pub fn verdict(operation: &Operation, finished: &InvocationResult) -> (Outcome, 
     }
     let reason = failure_reason(operation, finished, outcome);
     (reported_outcome(operation.name, outcome), reason)
+}
+
+/// Returns the message of a `check` whose exit code means "not running", although it has not found its program.
+fn missing_program_of(operation: &Operation, finished: &InvocationResult) -> Option<String> {
+    let (AgentRef::Command(_), Exit::Code(code)) = (&operation.agent, &finished.exit) else { return None };
+    if command_outcome(operation.name, *code) != Outcome::NotRunning {
+        return None;
+    }
+    missing_program::find_message(&mask_secrets(operation, &finished.stderr)).map(str::to_owned)
 }
 
 /// Returns the outcome to report to the cluster. A notification always succeeds, so that no plan changes. Only its

@@ -2,6 +2,7 @@
 
 use crate::call::NotRunnable;
 use crate::invocation::{ExitCodes, Invocation, LeftoverPolicy};
+use crate::missing_program::with_message;
 use crate::operation::Operation;
 use crate::outcome::Outcome;
 use config::{CommandLines, OperationName};
@@ -20,9 +21,9 @@ pub(crate) const NOT_RUNNING: ExitCodes = &[1..=125, 128..=255];
 /// start, stop and monitor.
 pub fn invocation(commands: &CommandLines, operation: &Operation) -> Result<Invocation, NotRunnable> {
     let (line, action) = match operation.name {
-        OperationName::Start => (&commands.start, "start"),
-        OperationName::Stop => (&commands.stop, "stop"),
-        OperationName::Monitor => (&commands.check, "check"),
+        OperationName::Start => (commands.start.clone(), "start"),
+        OperationName::Stop => (commands.stop.clone(), "stop"),
+        OperationName::Monitor => (with_message(&commands.check), "check"),
         other => {
             let why = format!(
                 "{} is managed by commands, which support only start, stop and check: {} requires an OCF agent",
@@ -51,5 +52,5 @@ pub fn invocation(commands: &CommandLines, operation: &Operation) -> Result<Invo
         _ if operation.interval.is_none() => LeftoverPolicy::Checked(operation.resource.clone(), NOT_RUNNING),
         _ => LeftoverPolicy::Followed(operation.resource.clone()),
     };
-    Ok(Invocation { env, lasting, ..Invocation::shell(line, operation.timeout) })
+    Ok(Invocation { env, lasting, ..Invocation::shell(&line, operation.timeout) })
 }

@@ -10,6 +10,7 @@ mod invocation;
 mod last_seen;
 mod log;
 pub mod metadata;
+mod missing_program;
 pub mod ocf;
 mod operation;
 mod outcome;

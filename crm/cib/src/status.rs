@@ -13,6 +13,7 @@ use membership::{ArbiterReplies, Incarnation, Release};
 use resource_agents::{ActionReport, LastSeen, Operation, OrderId, Outcome};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 /// Volatile part of the CIB.
@@ -59,6 +60,9 @@ pub struct Status {
     pub calls: u64,
     /// Requested restarts (`paceline resource restart`): instances started before this call number must restart.
     pub restarts: BTreeMap<ResourceId, u64>,
+    /// Nodes on which people may have started a resource while it was unmanaged, until a probe has worked there.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub unverified: BTreeMap<ResourceId, Arc<BTreeSet<NodeId>>>,
     /// Removed resources that have stopped, but are still in the durable part.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub stopped: BTreeSet<ResourceId>,
@@ -203,6 +207,9 @@ pub struct History {
     /// `true` since the resource is managed again, until its next result: people may have stopped it in the meantime.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
+    /// `true` if a probe could not run the agent while the resource was managed, and none has worked since.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_agent: bool,
     /// State in which the service was last seen. It decides which results show that the service has ended.
     #[serde(default, skip_serializing_if = "LastSeen::is_stopped")]
     pub last_seen: LastSeen,

@@ -21,6 +21,7 @@
 //! - it starts something on a node whose watchdog is not armed.
 //! - the metadata of its agent, which contains timeouts and monitors, is not loaded yet.
 //! - it probes or starts a service whose secret is missing, as after a restore. The probe and its stop would fail.
+//! - it starts a service that people may have started on a node whose probe cannot run the agent.
 //! - the daemon does not support it.
 //! - the resource failed several times in a row ([`super::pause`]).
 //! - it stops a service for a resource that was not probed yet ([`super::unprobed`]).
@@ -48,7 +49,7 @@ pub(super) struct HeldActions {
     pub(super) resources: BTreeSet<ResourceId>,
     /// Primitives for whose first probes actions wait.
     pub(super) unprobed: BTreeSet<ResourceId>,
-    /// Primitives that wait for the stop of another resource or for a secret, with the reasons.
+    /// Primitives that wait for the stop of another resource, a secret or an operator, with the reasons.
     pub(super) blocked: BTreeMap<ResourceId, String>,
     /// Distinct reasons.
     pub(super) words: Vec<String>,
@@ -86,7 +87,8 @@ pub(super) fn find_held_actions<'k>(
                 let obstacle = || {
                     let why = removed::waits_for_stop(situation.cib, kind, kinds, &old_files)
                         .or_else(|| takeovers.waits_for_stop(kind))
-                        .or_else(|| waits_for_secret(situation, kind))?;
+                        .or_else(|| waits_for_secret(situation, kind))
+                        .or_else(|| waits_for_confirmation(situation, kind))?;
                     blocked.extend(configured_name(performed(kind)?.resource.as_str()).map(|name| (name, why.clone())));
                     Some(why)
                 };
@@ -242,6 +244,16 @@ fn waits_for_secret(Situation { cib, .. }: &Situation<'_>, kind: &ActionKind) ->
     let name = needed.find(|name| !cib.durable.secrets.contains_key(name))?;
     let is_leaving = cib.status.nodes.get(&operation.node)?.leaving;
     (!is_leaving).then(|| format!("the secret {name} is missing; run: paceline secret set {name}"))
+}
+
+/// Returns a reason to wait if the action starts a service that may have been started by hand.
+fn waits_for_confirmation(Situation { cib, .. }: &Situation<'_>, kind: &ActionKind) -> Option<String> {
+    let id = &performed(kind).filter(|it| it.name == OperationName::Start)?.resource;
+    let (node, name) = (cib.unverified_node(id)?, id.base_name());
+    Some(format!(
+        "{id} may have been started by hand on {node}, where it cannot be checked; make sure that it is stopped there, \
+         then run: paceline resource cleanup {name} --on {node}"
+    ))
 }
 
 /// Returns the members that can still report results, without those that this plan fences.

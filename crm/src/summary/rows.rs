@@ -76,8 +76,8 @@ fn changed_resources<'r>(old: &'r Rows, new: &'r Rows) -> Option<BTreeSet<&'r st
 
 /// Returns the status without what belongs to single resources, and without counters that no row shows.
 fn common_status(status: &Status) -> Status {
-    let (calls, restarts, counters, incidents) = Default::default();
-    let mut common = Status { calls, restarts, counters, incidents, ..status.clone() };
+    let (calls, restarts, unverified, counters, incidents) = Default::default();
+    let mut common = Status { calls, restarts, unverified, counters, incidents, ..status.clone() };
     for NodeStatus { resources, attributes, dampened, last_report, .. } in common.nodes.values_mut() {
         (*resources, *attributes, *dampened, *last_report) = Default::default();
     }

@@ -359,3 +359,63 @@ async fn invocations_of_two_machines_share_one_runner() {
     runner.kill(&Key::Executor(InvocationId(1)));
     assert_eq!(answers.recv().await.unwrap().0, Key::Executor(InvocationId(1)));
 }
+
+/// Returns the result of a probe with this `check`. `$DIR` is a directory with the script `stopped.sh`.
+async fn probe_with(check: &str) -> ActionReport {
+    let scratch = Scratch::new();
+    fs::write(scratch.0.join("stopped.sh"), "exit 1\n").unwrap();
+    let mut probe = service(OperationName::Monitor, check, &scratch.0.join("pid"));
+    probe.params.insert("DIR".to_owned(), scratch.0.display().to_string());
+    let mut node = Node::new();
+    node.perform(1, &probe);
+    node.report().await
+}
+
+#[tokio::test]
+async fn a_check_whose_program_is_missing_does_not_report_a_stop() {
+    // An interpreter that is not installed gives the same outcome.
+    let launchers = ["", "sh", "bash -e", "python3", "perl", "ruby", "node", "timeout 5 sh", "env A=1 /bin/sh -u"];
+    let ends = ["", ">/dev/null 2>&1", "| grep -q up", "2>/dev/null | grep -q up", "2>/dev/null || exit 3"];
+    let mut checks: Vec<_> = launchers.iter().flat_map(|it| ends.map(|end| format!("{it} $DIR/gone {end}"))).collect();
+    checks.extend(
+        [
+            "sh \"${DIR}/gone\" 2>&1",
+            "cd $DIR && sh gone",
+            ". $DIR/gone",
+            "no-such-program status | grep -q up",
+            "bash -c 'no-such-program || exit 1'",
+            "bash -c '$DIR/bin/gone || exit 1'",
+            "$DIR/stopped.sh | grep -q up",
+            "$DIR/stopped.sh 2>/dev/null | grep -q up",
+            "python3 -m no_such_module",
+            "java -jar $DIR/gone",
+            "runuser -u daemon -- $DIR/gone 2>/dev/null",
+        ]
+        .map(str::to_owned),
+    );
+    for check in checks {
+        let report = probe_with(&check).await;
+        assert_eq!(report.outcome, Outcome::NotInstalled, "{check}: {:?}", report.reason);
+    }
+}
+
+#[tokio::test]
+async fn other_missing_files_show_that_the_service_has_stopped() {
+    let checks = [
+        "kill -0 $(cat $PIDFILE)",
+        "kill -0 $(cat $PIDFILE) 2>/dev/null",
+        "read pid <$PIDFILE",
+        "bash -c 'read pid <$PIDFILE'",
+        "/bin/ls $DIR/gone 2>/dev/null",
+        "sh $DIR/stopped.sh 2>/dev/null",
+        "sh -c '/bin/ls /gone' 2>/dev/null",
+        "test -e $DIR/gone && $DIR/gone/status 2>/dev/null",
+        "false exec web sh /gone 2>/dev/null",
+        "echo 'ctr: container web: not found' >&2; exit 1",
+    ];
+    for check in checks {
+        let report = probe_with(check).await;
+        assert_eq!(report.outcome, Outcome::NotRunning, "{check}: {:?}", report.reason);
+    }
+    assert_eq!(probe_with("$DIR/gone 2>/dev/null || true").await.outcome, Outcome::Ok);
+}

@@ -114,6 +114,7 @@ impl Status {
         name_keys(&mut self.fenced_for.0, name);
         self.fenced_for.0.values_mut().flatten().for_each(|fenced| name_keys(&mut fenced.failures, name));
         name_keys(&mut self.restarts, name);
+        name_keys(&mut self.unverified, name);
         self.stopped = self.stopped.iter().map(name).collect();
         self.incidents.name_resources(name);
     }

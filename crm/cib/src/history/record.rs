@@ -238,6 +238,7 @@ impl Cib {
         }
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
         let report = &status.resources.get_or_default(&report.resource).doubt_result(report.clone());
+        self.verify(node, report);
         let pending = report.order.and_then(|order| self.history(node, &report.resource)?.pending.get(&order));
         let without_quorum = !quorate || pending.is_some_and(|pending| pending.without_quorum);
         let excused = report.is_probe() && without_quorum;
@@ -333,6 +334,11 @@ impl Cib {
         let mut cleaned = self.status.fenced_for.cleanup(wanted.as_deref(), node);
         let is_meant =
             |id: &ResourceId| wanted.as_ref().is_none_or(|all| all.iter().any(|it| it.as_str() == id.base_name()));
+        // By naming both, the operator confirms that the service is stopped where its agent cannot run.
+        if let Some(node) = node.filter(|_| resource.is_some()) {
+            let named: Vec<_> = self.status.unverified.keys().filter(|id| is_meant(id)).cloned().collect();
+            named.iter().for_each(|id| cleaned |= self.status.mark_verified(id, node));
+        }
         let mut sent = Vec::new();
         // The cluster never stops these, and their checks show no stop. So the operator confirms it.
         let mut confirmed =

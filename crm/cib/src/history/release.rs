@@ -2,10 +2,16 @@
 //!
 //! In the meantime, people may have started and stopped services by hand. So a service that was stopped is probed
 //! before it may start anywhere, and one that ran may be found stopped without counting as failed.
+//!
+//! If that probe cannot run the agent, the state of the service is unknown. It then does not start until an operator
+//! confirms that it is stopped. This is not needed for a node that lacked the agent before, or if the service runs
+//! under the cluster's control.
 
-use crate::{Activity, Cib, CibChange, Cluster, History};
-use config::{NodeId, ResourceId};
+use crate::{Activity, Cib, CibChange, Cluster, History, OperationRecord, Status};
+use config::{NodeId, OperationName, ResourceId};
+use resource_agents::ActionReport;
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 impl Cluster<'_> {
     /// Returns the services that are not managed, if `change` can end this.
@@ -61,6 +67,54 @@ impl Cib {
                 Activity::Inactive if history.pending.is_empty() && !history.has_sent() => history.records.clear(),
                 Activity::Inactive | Activity::Doubtful | Activity::Unknown => {}
             }
+            if !history.released && !history.lacks_agent && !self.definitions.may_run_everywhere(id) {
+                Arc::make_mut(self.status.unverified.entry(id.clone()).or_default()).insert(node.clone());
+            }
         }
+        if !unmanaged.is_empty() {
+            self.status.unverified.retain(|id, _| self.definitions.resources.contains_key(id.base_name()));
+        }
+    }
+
+    /// Updates [`Status::unverified`] and [`History::lacks_agent`] with a result.
+    pub(crate) fn verify(&mut self, node: &NodeId, report: &ActionReport) {
+        let id = &report.resource;
+        let is_managed = !self.cluster().is_unmanaged(node, id);
+        let cannot_run = report.is_probe() && report.outcome.is_agent_error();
+        if let Some(history) = self.status.nodes.get_mut(node).and_then(|status| status.resources.get_mut(id)) {
+            history.lacks_agent = cannot_run && (is_managed || history.lacks_agent);
+        }
+        if is_managed && report.outcome.is_running() && report.name != OperationName::Stop {
+            self.status.unverified.remove(id);
+        } else if !cannot_run {
+            self.status.mark_verified(id, node);
+        } else if self.status.unverified.get(id).is_some_and(|nodes| nodes.contains(node)) {
+            // A monitor reports only changes. So a probe must show whether the service still runs on another node.
+            let others = self.status.nodes.iter_mut().filter(|(other, _)| *other != node);
+            for history in others.filter_map(|(_, status)| status.resources.get_mut(id)) {
+                if let Some(record) = history.last_known_record(id) {
+                    history.records = vec![record];
+                }
+            }
+        }
+    }
+
+    /// Returns a node on which people may have started a service, and whose probe could not run the agent.
+    pub fn unverified_node(&self, id: &ResourceId) -> Option<&NodeId> {
+        let cannot_run = |it: &OperationRecord| it.report.outcome.is_agent_error();
+        let mut nodes = self.status.unverified.get(id)?.iter();
+        nodes.find(|node| self.history(node, id).and_then(History::last_record).is_some_and(cannot_run))
+    }
+}
+
+impl Status {
+    /// Records that the state of a service on a node is known. Returns `true` if it was not.
+    pub(crate) fn mark_verified(&mut self, id: &ResourceId, node: &NodeId) -> bool {
+        let Some(nodes) = self.unverified.get_mut(id) else { return false };
+        let was_unknown = Arc::make_mut(nodes).remove(node);
+        if nodes.is_empty() {
+            self.unverified.remove(id);
+        }
+        was_unknown
     }
 }

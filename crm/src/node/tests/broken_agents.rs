@@ -27,6 +27,10 @@ enum Step {
     /// The check fails, if the service was started with `tolerated-failures`.
     FailCheck(&'static str),
     Repair(&'static str),
+    /// An operator stops the service where it runs.
+    StopByHand,
+    /// An operator starts the service on this host, if it runs nowhere.
+    StartByHand(&'static str),
     Maintenance(&'static str, bool),
     Ban(&'static str, bool),
     Manage(bool),
@@ -105,6 +109,11 @@ impl Scenario {
             }
             Step::FailCheck(_) => {}
             Step::Repair(host) => self.set_answers(host, &all, None),
+            Step::StopByHand => self.cluster.running.clear(),
+            Step::StartByHand(host) if self.cluster.running.is_empty() => {
+                self.cluster.running.insert((node(host), "web".to_owned()));
+            }
+            Step::StartByHand(_) => {}
             Step::Maintenance(host, on) => self.request(node_mode(host, on.then_some(NodeMode::Maintenance))),
             Step::Ban(host, banned) => {
                 let edit = OverrideEdit::Ban { resource: resource(self.name), node: node(host), banned };
@@ -231,5 +240,77 @@ fn a_remote_node_knows_what_it_has_started_after_all_daemons_have_restarted() {
     for fault in [NOT_EXECUTABLE, NOT_FOUND].map(|code| Step::Break("far", code)) {
         let steps = [Step::Maintenance("far", true), fault, Step::KillDaemon("far"), Step::RestartMembers];
         Scenario::run("far", false, &steps.map(|it| (it, 12))).unwrap();
+    }
+}
+
+#[test]
+fn no_second_copy_follows_a_start_by_hand_where_the_agent_is_broken() {
+    let mut failures = Vec::new();
+    for seed in seeds(40) {
+        let mut random = fastrand::Rng::with_seed(seed);
+        let (place, host) = (["alpha", "far"][random.usize(..2)], HOSTS[random.usize(..HOSTS.len())]);
+        let fault = Step::Break(host, [NOT_FOUND, NOT_EXECUTABLE][random.usize(..2)]);
+        let mut steps = Vec::new();
+        for step in [Step::Manage(false), Step::StopByHand, Step::StartByHand(host), fault] {
+            steps.push((step, 1));
+            for _ in 0..random.usize(..3) {
+                let others = [Step::Cleanup, Step::KillDaemon(host), Step::RestartMembers, Step::RenameAndChange];
+                steps.push((others[random.usize(..others.len())], [1, 12][random.usize(..2)]));
+            }
+        }
+        let result = Scenario::run(place, false, &steps);
+        failures.extend(result.err().map(|text| format!("to repeat it: SEED={seed}: {text}")));
+    }
+    assert!(failures.is_empty(), "{} scenarios failed\n{}", failures.len(), failures.join("\n"));
+}
+
+impl Scenario {
+    /// Returns a cluster after these steps, and the note of the resource.
+    fn after(steps: &[Step]) -> (Scenario, String) {
+        let mut scenario = Scenario::new("alpha", false);
+        for step in steps {
+            scenario.take(*step);
+            scenario.wait(20);
+        }
+        let mut resources = scenario.cluster.summary("beta").resources.into_iter();
+        let note = resources.find(|it| it.name.as_str() == scenario.name).and_then(|it| it.note);
+        (scenario, note.unwrap_or_default())
+    }
+}
+
+#[test]
+fn a_start_waits_for_the_operator_if_the_agent_was_lost_in_maintenance() {
+    use Step::{Break, Cleanup, KillDaemon, Manage, StopByHand};
+    let steps = [Manage(false), StopByHand, Break("gamma", NOT_FOUND), Manage(true), Cleanup, KillDaemon("gamma")];
+    let (mut scenario, note) = Scenario::after(&steps);
+    assert!(note.ends_with("then run: paceline resource cleanup web --on gamma"), "{note}");
+    for (name, host, copies) in [(Some("web"), None, 0), (None, Some("gamma"), 0), (Some("web"), Some("gamma"), 1)] {
+        scenario.request(ControlRequest::Cleanup { resource: name.map(resource), node: host.map(node) });
+        scenario.wait(20);
+        assert_eq!(scenario.cluster.running.len(), copies, "{}", scenario.cluster.last_events(40));
+    }
+}
+
+#[test]
+fn a_node_without_the_agent_delays_no_other_start() {
+    use Step::{Ban, Break, Cleanup, Maintenance, Manage, StopByHand};
+    let lose = Break("gamma", NOT_FOUND);
+    let cases: [&[Step]; 5] = [
+        &[
+            Maintenance("alpha", true),
+            Maintenance("gamma", true),
+            lose,
+            Maintenance("gamma", false),
+            Maintenance("alpha", false),
+            Ban("alpha", true),
+        ],
+        &[lose, Cleanup, Manage(false), StopByHand, Cleanup, Manage(true)],
+        &[Manage(false), lose, Manage(true), Ban("alpha", true)],
+        &[Maintenance("gamma", true), lose, Maintenance("gamma", false), Ban("alpha", true)],
+        &[Manage(false), StopByHand, lose, Manage(true), Step::Repair("gamma"), Cleanup],
+    ];
+    for steps in cases {
+        let (scenario, note) = Scenario::after(steps);
+        assert!(scenario.runs_on("beta"), "{steps:?}: {note}\n{}", scenario.cluster.last_events(40));
     }
 }

@@ -13,7 +13,6 @@
 //! | timeout                   | timed out             | timed out               | timed out             |
 //! | program missing           | not installed         | not installed           | not installed         |
 //!
-//! A check that fails with the message of a missing program also means "not installed", whatever its exit code is.
 //! With `tolerated-failures`, a check can fail while its service runs. Where the service is expected, this is an error.
 //!
 //! Commands support only start, stop and check. A notification always succeeds, because nothing depends on its result
@@ -83,9 +82,6 @@ pub(crate) fn stopped_codes(agent: &AgentRef) -> ExitCodes {
 /// Returns the outcome of an operation and, unless it succeeded, the reason: the agent's own message if there is one.
 #[must_use]
 pub fn verdict(operation: &Operation, finished: &InvocationResult) -> (Outcome, Option<String>) {
-    if let Some(message) = missing_program_of(operation, finished) {
-        return (Outcome::NotInstalled, Some(single_line(&message)));
-    }
     let outcome = outcome(operation, &finished.exit);
     // Some agents return their state, or do not implement notifications.
     let is_notified =
@@ -95,15 +91,6 @@ pub fn verdict(operation: &Operation, finished: &InvocationResult) -> (Outcome, 
     }
     let reason = failure_reason(operation, finished, outcome);
     (reported_outcome(operation.name, outcome), reason)
-}
-
-/// Returns the message of a `check` whose exit code means "not running", although it has not found its program.
-fn missing_program_of(operation: &Operation, finished: &InvocationResult) -> Option<String> {
-    let (AgentRef::Command(_), Exit::Code(code)) = (&operation.agent, &finished.exit) else { return None };
-    if command_outcome(operation.name, *code) != Outcome::NotRunning {
-        return None;
-    }
-    missing_program::find_message(&mask_secrets(operation, &finished.stderr)).map(str::to_owned)
 }
 
 /// Returns the outcome to report to the cluster. A notification always succeeds, so that no plan changes. Only its
@@ -145,7 +132,9 @@ fn mask_secrets(operation: &Operation, text: &str) -> String {
 }
 
 fn failure_reason(operation: &Operation, finished: &InvocationResult, outcome: Outcome) -> Option<String> {
-    let words = reason_of(&mask_secrets(operation, &finished.stderr));
+    let stderr = mask_secrets(operation, &finished.stderr);
+    let missing = missing_program::find_message(&stderr).filter(|_| outcome == Outcome::NotRunning);
+    let words = missing.map(str::to_owned).or_else(|| reason_of(&stderr));
     let reason = match (&finished.exit, words) {
         (Exit::TimedOut, None) => Some(format!("did not finish within {:?} and was killed", operation.timeout)),
         (Exit::TimedOut, Some(words)) => {

@@ -50,6 +50,9 @@ impl LastSeen {
 
     /// Records a result. Turns a monitor into an error if it would count as "stopped", but the service may still run.
     pub fn record_result(&mut self, report: &mut ActionReport) {
+        if *self >= LastSeen::Running {
+            report.outcome = report.strict_outcome();
+        }
         self.record_outcome(report.name, report.outcome, report.expect.is_running() && report.interval.is_some());
         let is_doubted = match report.outcome {
             Outcome::NotRunning | Outcome::NotInstalled => self.needs_stop(),

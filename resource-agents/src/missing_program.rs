@@ -1,21 +1,35 @@
 //! Recognizes a `check` that has failed because a program is missing. Its exit code often hides this: `sh /path/script`
 //! ends with 2, and `status | grep up` with 1, as if the service had stopped. The error message shows it.
+//!
+//! Such a result still means "not running" where the service has not run: the program may be on a disk that is not
+//! mounted yet, or the message may be harmless.
+
+use crate::outcome::Outcome;
 
 /// Parts of the messages with which shells, interpreters and launchers say that they cannot find or load a program.
-const MESSAGES: [&str; 12] = [
+const MESSAGES: [&str; 18] = [
     ": command not found",
+    ": cannot execute",
+    ": Exec format error",
     ": 0: cannot open ",
     ": .: cannot open ",
+    ": cd: can't cd to ",
+    ": cannot open source file ",
     ": can't open file '",
     ": No module named ",
     "Can't open perl script ",
+    "Can't locate ",
     " (LoadError)",
     "Error: Cannot find module ",
     "Error: Unable to access jarfile ",
     ": failed to execute ",
     ": failed to run command ",
     ": error while loading shared libraries: ",
+    "awk: cannot open ",
 ];
+
+/// Parts of paths that are missing because a service has stopped.
+const STATE_FILES: [&str; 6] = ["pid", "lock", "/run/", "/proc/", "/sys/", "/dev/"];
 
 /// Programs whose first operand is a script, without version numbers.
 const INTERPRETERS: [&str; 10] = ["sh", "bash", "dash", "ksh", "zsh", "python", "perl", "ruby", "node", "php"];
@@ -23,20 +37,27 @@ const INTERPRETERS: [&str; 10] = ["sh", "bash", "dash", "ksh", "zsh", "python", 
 /// Commands that run the rest of their line.
 const LAUNCHERS: [&str; 7] = ["!", "exec", "env", "nice", "runuser", "sudo", "timeout"];
 
+/// Returns "not installed" for a monitor whose reason for "not running" is a missing program; otherwise its outcome.
+pub(crate) fn strict_outcome(outcome: Outcome, reason: Option<&str>) -> Outcome {
+    let is_missing = outcome == Outcome::NotRunning && reason.and_then(find_message).is_some();
+    if is_missing { Outcome::NotInstalled } else { outcome }
+}
+
 /// Returns the line of standard error that says that a program is missing or cannot be executed.
 pub(crate) fn find_message(stderr: &str) -> Option<&str> {
     stderr.lines().find(|line| {
         let is_number = |it: &str| it.parse::<u32>().is_ok();
-        let is_from_shell = match line.split(": ").collect::<Vec<_>>()[..] {
+        // Bash and Python say the same about a program as about a file that they cannot read.
+        let is_program = |path: &str| !STATE_FILES.iter().any(|it| path.contains(it));
+        let is_from_launcher = match line.split(": ").collect::<Vec<_>>()[..] {
             [_, number, _, "not found" | "Permission denied"] if is_number(number) => true,
-            [shell, _, "No such file or directory"] => shell.ends_with("bash"),
-            // Bash says the same about a file that it cannot read, such as the PID file of a stopped service.
-            [_, place, path, "No such file or directory" | "Permission denied"] => {
-                place.strip_prefix("line ").is_some_and(is_number) && (path.contains("bin/") || path.ends_with(".sh"))
+            ["FileNotFoundError" | "PermissionError", _, path] => is_program(path),
+            [name, .., path, "No such file or directory" | "Permission denied"] => {
+                (line.contains(": line ") || name.ends_with("bash") || LAUNCHERS.contains(&name)) && is_program(path)
             }
             _ => false,
         };
-        is_from_shell || MESSAGES.iter().any(|it| line.contains(it))
+        is_from_launcher || MESSAGES.iter().any(|it| line.contains(it))
     })
 }
 

@@ -2,6 +2,7 @@
 
 use crate::last_seen::LastSeen;
 use crate::log::LogLine;
+use crate::missing_program::strict_outcome;
 use crate::outcome::Outcome;
 use config::{AgentRef, NodeId, OperationName, ResourceId};
 use serde::{Deserialize, Serialize};
@@ -100,6 +101,15 @@ impl ActionReport {
     #[must_use]
     pub fn notification_error(&self) -> Option<&str> {
         self.reason.as_deref().filter(|_| self.name == OperationName::Notify)
+    }
+
+    /// Returns the outcome that applies if the service may run: a monitor that has not found a program shows no stop.
+    #[must_use]
+    pub fn strict_outcome(&self) -> Outcome {
+        match self.name {
+            OperationName::Monitor => strict_outcome(self.outcome, self.reason.as_deref()),
+            _ => self.outcome,
+        }
     }
 
     /// Returns `true` if this is the result of a probe.

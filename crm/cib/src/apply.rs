@@ -272,6 +272,10 @@ impl Cib {
                 }
                 self.status.end_migrations();
                 self.release(&unmanaged);
+                if matches!(&news, ChangeNews::Remote { node, turns } if !turns.is_empty() && self.cluster().is_in_maintenance(node))
+                {
+                    self.probe_maintenance_nodes(None);
+                }
                 self.drop_old_failures(&reactions);
                 self.fencing_mut().drop_maintenance_watchdogs();
                 if let ChangeNews::Recorded { node, report } = &news {

@@ -58,7 +58,7 @@ pub use roll_out::{
 pub use secret::{check_secret, secret_reports};
 pub use status::{
     Activity, ChangeCounter, Definition, FailureCount, FencingStatus, History, NodeState, NodeStatus, OperationKey,
-    OperationRecord, PendingOrder, RecordSlot, Status,
+    OperationRecord, PendingOrder, ProbeState, RecordSlot, Status,
 };
 
 use api::{Attributes, Author, ForcedQuorum, Reboots, Revision};

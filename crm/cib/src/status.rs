@@ -62,7 +62,7 @@ pub struct Status {
     pub restarts: BTreeMap<ResourceId, u64>,
     /// Nodes on which people may have started a resource while it was unmanaged, until a probe has worked there.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub unverified: BTreeMap<ResourceId, Arc<BTreeSet<NodeId>>>,
+    pub unverified: BTreeMap<ResourceId, Arc<BTreeMap<NodeId, ProbeState>>>,
     /// Removed resources that have stopped, but are still in the durable part.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub stopped: BTreeSet<ResourceId>,
@@ -157,6 +157,16 @@ impl NodeStatus {
     pub fn is_busy(&self) -> bool {
         self.pending().next().is_some()
     }
+}
+
+/// State of the probe that must show whether people have started a service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ProbeState {
+    /// The probe has no result yet.
+    Due,
+    /// The probe could not run the agent.
+    Failed,
 }
 
 /// Membership state of a node.

@@ -32,8 +32,9 @@
 use super::takeover::{Takeovers, operations};
 use super::{Situation, jobs, pause, removed, unprobed};
 use crate::schedule::{ActionKind, RestartPause, configured_name, performed};
-use cib::{History, NodeState};
+use cib::{Cib, History, NodeState};
 use config::{AgentRef, JobId, NodeId, OperationName, ResourceId, secrets_named};
+use resource_agents::Operation;
 use scheduler::cut::{add_consequences, healthy_on};
 use scheduler::facts::Facts;
 use scheduler::reason::{Reason, ResourceEvent};
@@ -76,7 +77,7 @@ pub(super) fn find_held_actions<'k>(
     let probes = planned_probes(situation, kinds);
     let restarts = unconfirmed_restarts(&probes, &schedule.actions, kinds);
     let unread = situation.cib.status.advice.unread_agents(&situation.cib.definitions);
-    let (old_files, mut blocked) = (OnceCell::new(), BTreeMap::new());
+    let (old_files, mut blocked, mut obstructed) = (OnceCell::new(), BTreeMap::new(), BTreeSet::new());
     for (at, kind) in kinds.iter().enumerate() {
         let why = match kind {
             Err(why) => Some(why.clone()),
@@ -87,8 +88,9 @@ pub(super) fn find_held_actions<'k>(
                 let obstacle = || {
                     let why = removed::waits_for_stop(situation.cib, kind, kinds, &old_files)
                         .or_else(|| takeovers.waits_for_stop(kind))
-                        .or_else(|| waits_for_secret(situation, kind))
+                        .or_else(|| waits_for_secret(situation.cib, performed(kind)?))
                         .or_else(|| waits_for_confirmation(situation, kind))?;
+                    obstructed.insert(at);
                     blocked.extend(configured_name(performed(kind)?.resource.as_str()).map(|name| (name, why.clone())));
                     Some(why)
                 };
@@ -119,6 +121,13 @@ pub(super) fn find_held_actions<'k>(
         }
     }
     add_consequences(facts, &schedule.actions, &mut actions);
+    if !obstructed.is_empty() {
+        add_consequences(facts, &schedule.actions, &mut obstructed);
+        let starts = operations(kinds).filter(|(at, it)| obstructed.contains(at) && it.name == OperationName::Start);
+        for name in starts.filter_map(|(_, it)| configured_name(it.resource.as_str())) {
+            blocked.entry(name).or_insert_with(|| "it depends on a resource that waits".to_owned());
+        }
+    }
     let unprobed = unprobed::hold_for_first_probes(situation, facts, &schedule.actions, kinds, &mut actions);
     words.extend(unprobed.iter().map(|name| format!("{name} was not probed yet")));
     let ending_jobs = jobs::hold_for_jobs(situation, facts, &schedule.actions, kinds, &mut actions);
@@ -238,8 +247,10 @@ fn waits_for_advice(situation: &Situation<'_>, unread: &BTreeSet<&AgentRef>, kin
 
 /// Returns a reason to wait if a probe or start needs a secret that the cluster lacks. A node leaves only after its
 /// probes, so these do not wait.
-fn waits_for_secret(Situation { cib, .. }: &Situation<'_>, kind: &ActionKind) -> Option<String> {
-    let operation = performed(kind).filter(|it| it.is_probe() || it.name.brings_up())?;
+pub(super) fn waits_for_secret(cib: &Cib, operation: &Operation) -> Option<String> {
+    if !operation.is_probe() && !operation.name.brings_up() {
+        return None;
+    }
     let mut needed = secrets_named(operation.params.values()).chain(operation.agent.secrets());
     let name = needed.find(|name| !cib.durable.secrets.contains_key(name))?;
     let is_leaving = cib.status.nodes.get(&operation.node)?.leaving;
@@ -286,8 +297,7 @@ fn waits_for_disks(situation: &Situation<'_>, kind: &ActionKind) -> Option<Strin
 /// Returns a reason to wait if the action concerns a crashed standby that cannot start yet. PAF repairs it only if the
 /// notification before its stop lists its start. Otherwise the stop fails, and the node is fenced again.
 fn waits_for_recovery(Situation { cib, quorum, .. }: &Situation<'_>, kind: &ActionKind) -> Option<String> {
-    let resource_agents::Operation { resource, node, .. } =
-        performed(kind).filter(|it| it.meta.contains_key("notify_start_uname"))?;
+    let Operation { resource, node, .. } = performed(kind).filter(|it| it.meta.contains_key("notify_start_uname"))?;
     let is_booting = !quorum.quorate && !cib.status.had_quorum && !cib.status.nodes.get(node)?.leaving;
     let waits = is_booting && super::configuration::is_crashed_standby(cib, resource, cib.history(node, resource)?);
     waits.then(|| format!("{resource} is recovered on {node} once there is quorum"))
@@ -329,7 +339,7 @@ fn waits_for_members(situation: &Situation<'_>, kind: &ActionKind) -> Option<Str
     if let Some(node) = situation.cib.votes().voters_to_switch_off().next().filter(|_| brings_up) {
         return Some(format!("quorum was forced, and {node} is not off yet"));
     }
-    if let ActionKind::Perform { operation: resource_agents::Operation { name, node, .. }, .. } = kind
+    if let ActionKind::Perform { operation: Operation { name, node, .. }, .. } = kind
         && name.brings_up()
         && situation.cib.fencing().lacks_watchdog(node)
     {

@@ -6,6 +6,7 @@
 //! Resources that depended on a removed one start again in a second transition. A preview shows both.
 
 use super::edge::add_order;
+use super::hold::waits_for_secret;
 use super::takeover::{Takeovers, may_miss, operations};
 use crate::schedule::{ActionKind, performed};
 use cib::{Activity, Cib, History, RemovedResources};
@@ -68,7 +69,11 @@ pub(super) fn waits_for_stop(
     let planned = || planned.iter().filter_map(|kind| performed(kind.as_ref().ok()?));
     let is_busy = |history: &History| history.pending.values().any(|order| order.key.interval.is_none());
     let busy = cib.status.nodes.values().flat_map(|node| &node.resources).filter(|(_, it)| is_busy(it));
-    let probed = planned().filter(|it| it.is_probe()).map(|it| &it.resource);
+    let probes = || planned().filter(|it| it.is_probe() && cib.is_stopping(&it.resource));
+    if let Some((id, why)) = probes().find_map(|it| Some((&it.resource, waits_for_secret(cib, it)?))) {
+        return Some(format!("{id} is no longer in the cluster file, and cannot be stopped because {why}"));
+    }
+    let probed = probes().map(|it| &it.resource);
     if let Some(id) = busy.map(|(id, _)| id).chain(probed).find(|id| cib.is_stopping(id)) {
         return Some(format!("{id} is no longer in the cluster file and is being stopped"));
     }

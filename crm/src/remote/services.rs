@@ -106,7 +106,7 @@ impl RemoteServices {
                 self.missed.insert(report.resource.clone(), probed);
                 return Some(started);
             }
-            if report.outcome == Outcome::NotRunning && !self.last_seen(&report.resource).needs_stop() {
+            if report.strict_outcome() == Outcome::NotRunning && !self.last_seen(&report.resource).needs_stop() {
                 self.remove(&report.resource);
             }
         }

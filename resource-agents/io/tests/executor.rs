@@ -4,7 +4,8 @@ use crate::scratch::Scratch;
 use config::{AgentRef, CommandLines, FencingAction, NodeId, OperationName, ResourceId};
 use fencing::{Fencer, FencerOptions, FencingAttempt, FencingRequest, RequestId};
 use resource_agents::{
-    ActionReport, Executor, ExecutorOptions, Input, InvocationId, InvocationResult, Operation, OrderId, Outcome, Output,
+    ActionReport, Executor, ExecutorOptions, Input, InvocationId, InvocationResult, LastSeen, Operation, OrderId,
+    Outcome, Output,
 };
 use resource_agents_io::{InvocationRecords, Runner, RunnerOptions};
 use std::fs;
@@ -384,7 +385,14 @@ async fn a_check_whose_program_is_missing_does_not_report_a_stop() {
             ". $DIR/gone",
             "no-such-program status | grep -q up",
             "bash -c 'no-such-program || exit 1'",
-            "bash -c '$DIR/bin/gone || exit 1'",
+            "bash -c '$DIR/gone | grep -q up'",
+            "bash -c 'source $DIR/gone'",
+            "bash -c 'cd $DIR/gone && ./status'",
+            "cd $DIR/gone && ./status",
+            "nice $DIR/gone | grep -q up",
+            "python3 -c \"import subprocess; subprocess.run('$DIR/gone')\"",
+            "perl -MNo::Such::Module -e 1",
+            "awk -f $DIR/gone",
             "$DIR/stopped.sh | grep -q up",
             "$DIR/stopped.sh 2>/dev/null | grep -q up",
             "python3 -m no_such_module",
@@ -395,7 +403,7 @@ async fn a_check_whose_program_is_missing_does_not_report_a_stop() {
     );
     for check in checks {
         let report = probe_with(&check).await;
-        assert_eq!(report.outcome, Outcome::NotInstalled, "{check}: {:?}", report.reason);
+        assert_eq!(report.strict_outcome(), Outcome::NotInstalled, "{check}: {:?}", report.reason);
     }
 }
 
@@ -407,6 +415,7 @@ async fn other_missing_files_show_that_the_service_has_stopped() {
         "read pid <$PIDFILE",
         "bash -c 'read pid <$PIDFILE'",
         "/bin/ls $DIR/gone 2>/dev/null",
+        "cat $DIR/gone",
         "sh $DIR/stopped.sh 2>/dev/null",
         "sh -c '/bin/ls /gone' 2>/dev/null",
         "test -e $DIR/gone && $DIR/gone/status 2>/dev/null",
@@ -415,7 +424,25 @@ async fn other_missing_files_show_that_the_service_has_stopped() {
     ];
     for check in checks {
         let report = probe_with(check).await;
-        assert_eq!(report.outcome, Outcome::NotRunning, "{check}: {:?}", report.reason);
+        assert_eq!(report.strict_outcome(), Outcome::NotRunning, "{check}: {:?}", report.reason);
     }
     assert_eq!(probe_with("$DIR/gone 2>/dev/null || true").await.outcome, Outcome::Ok);
+}
+
+#[tokio::test]
+async fn a_missing_script_excuses_a_failed_stop_only_if_the_service_has_not_run() {
+    let line = "sh /no/such/script".to_owned();
+    let agent = AgentRef::Command(CommandLines { start: line.clone(), stop: line.clone(), check: line });
+    for (last_seen, probed, stopped) in
+        [(LastSeen::Stopped, Outcome::NotRunning, Outcome::Ok), (LastSeen::Running, Outcome::Error, Outcome::Error)]
+    {
+        let operation = |name| Operation { agent: agent.clone(), last_seen, ..service(name, "", Path::new("")) };
+        let mut node = Node::new();
+        node.perform(1, &operation(OperationName::Monitor));
+        let mut report = node.report().await;
+        { last_seen }.record_result(&mut report);
+        assert_eq!(report.outcome, probed);
+        node.perform(2, &operation(OperationName::Stop));
+        assert_eq!(node.report().await.outcome, stopped);
+    }
 }

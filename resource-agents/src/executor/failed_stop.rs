@@ -19,6 +19,7 @@ use crate::call::{self, InvocationOrTask};
 use crate::invocation::LeftoverPolicy;
 use crate::last_seen::LastSeen;
 use crate::log::LogLine;
+use crate::missing_program::strict_outcome;
 use crate::operation::{Operation, OrderId};
 use crate::outcome::Outcome;
 use crate::reason::single_line;
@@ -61,6 +62,7 @@ impl FailedStop {
     pub(super) fn verdict(&self, outcome: Outcome, reason: Option<&str>) -> (Outcome, Option<String>) {
         let why = self.reason.clone().unwrap_or_else(|| self.outcome.to_string());
         let last_seen = self.operation.last_seen;
+        let outcome = if last_seen >= LastSeen::Running { strict_outcome(outcome, reason) } else { outcome };
         let (outcome, words) = match outcome {
             Outcome::NotRunning if last_seen.needs_stop() && matches!(self.operation.agent, AgentRef::Command(_)) => {
                 (self.outcome, "the service may still be running (its check fails) after stop failed".to_owned())

@@ -214,6 +214,10 @@ impl Cib {
             if same {
                 node.mark_offline();
                 self.recheck_resources(&sent);
+                self.status.mark_all_verified(&request.target);
+                if self.cluster().is_in_maintenance(&request.target) {
+                    self.probe_maintenance_nodes(None);
+                }
             }
         }
         let entry = history_entry(&request, attempt, wall_ms);

@@ -153,6 +153,7 @@ impl Cib {
         let calls = |history: &History| history.records.iter().map(|it| it.call).max().max(Some(history.runs_since));
         let last = histories.filter_map(calls).max();
         self.status.calls = self.status.calls.max(last.unwrap_or(0));
+        self.probe_maintenance_nodes(None);
         turns
     }
 

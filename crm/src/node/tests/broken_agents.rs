@@ -5,6 +5,7 @@ use super::THREE;
 use super::chaos::seeds;
 use super::cluster::{Cluster, apply, file, node, node_mode, resource};
 use super::remote::far;
+use crate::remote::RemoteInput;
 use api::OverrideEdit;
 use api::control::ControlRequest;
 use config::NodeMode;
@@ -38,8 +39,15 @@ enum Step {
     ChangeParameter,
     RenameAndChange,
     Cleanup,
+    CleanupOn(&'static str),
     KillDaemon(&'static str),
     RestartMembers,
+    /// The daemon leaves the cluster for a while.
+    StopDaemon(&'static str),
+    /// The host loses power for a while.
+    PowerOff(&'static str),
+    /// The host loses power. An operator starts the service on gamma, and has the host fenced.
+    Fence(&'static str),
 }
 
 struct Scenario {
@@ -124,8 +132,28 @@ impl Scenario {
             Step::ChangeParameter => self.change(|it| it.parameter += 1),
             Step::RenameAndChange => self.change(|it| (it.name, it.parameter) = (NAMES[1], it.parameter + 1)),
             Step::Cleanup => self.request(ControlRequest::Cleanup { resource: None, node: None }),
+            Step::CleanupOn(host) => self.request(ControlRequest::Cleanup { resource: None, node: Some(node(host)) }),
             Step::KillDaemon("far") => self.cluster.kill_remote("far", false),
             Step::KillDaemon(host) => self.cluster.kill_daemon(host),
+            Step::StopDaemon(host) => {
+                if host == "far" {
+                    self.cluster.step_remote(&node(host), RemoteInput::Shutdown);
+                } else {
+                    self.cluster.request(host, ControlRequest::Shutdown);
+                }
+                self.cluster.pass_with_losses(Duration::from_secs(20));
+            }
+            Step::PowerOff(host) => {
+                self.cluster.power_off(host);
+                self.cluster.pass_with_losses(Duration::from_secs(20));
+            }
+            Step::Fence(host) => {
+                self.cluster.power_off(host);
+                self.cluster.pass_with_losses(Duration::from_secs(20));
+                self.cluster.running.insert((node("gamma"), "web".to_owned()));
+                self.request(ControlRequest::Fence { node: node(host), purpose: Default::default() });
+                self.cluster.pass_with_losses(Duration::from_secs(20));
+            }
             Step::RestartMembers => THREE.iter().for_each(|name| self.cluster.kill_daemon(name)),
         }
         self.start_daemons();
@@ -280,8 +308,9 @@ impl Scenario {
 
 #[test]
 fn a_start_waits_for_the_operator_if_the_agent_was_lost_in_maintenance() {
-    use Step::{Break, Cleanup, KillDaemon, Manage, StopByHand};
-    let steps = [Manage(false), StopByHand, Break("gamma", NOT_FOUND), Manage(true), Cleanup, KillDaemon("gamma")];
+    use Step::{Break, Cleanup, KillDaemon, Manage, StopByHand, StopDaemon};
+    let lose = Break("gamma", NOT_FOUND);
+    let steps = [Manage(false), StopByHand, lose, Manage(true), Cleanup, KillDaemon("gamma"), StopDaemon("gamma")];
     let (mut scenario, note) = Scenario::after(&steps);
     assert!(note.ends_with("then run: paceline resource cleanup web --on gamma"), "{note}");
     for (name, host, copies) in [(Some("web"), None, 0), (None, Some("gamma"), 0), (Some("web"), Some("gamma"), 1)] {
@@ -295,7 +324,8 @@ fn a_start_waits_for_the_operator_if_the_agent_was_lost_in_maintenance() {
 fn a_node_without_the_agent_delays_no_other_start() {
     use Step::{Ban, Break, Cleanup, Maintenance, Manage, StopByHand};
     let lose = Break("gamma", NOT_FOUND);
-    let cases: [&[Step]; 5] = [
+    let cases: [&[Step]; 6] = [
+        &[Manage(false), StopByHand, lose, Manage(true), Step::PowerOff("gamma")],
         &[
             Maintenance("alpha", true),
             Maintenance("gamma", true),
@@ -313,4 +343,39 @@ fn a_node_without_the_agent_delays_no_other_start() {
         let (scenario, note) = Scenario::after(steps);
         assert!(scenario.runs_on("beta"), "{steps:?}: {note}\n{}", scenario.cluster.last_events(40));
     }
+}
+
+#[test]
+fn a_service_that_was_moved_to_a_node_in_maintenance_starts_nowhere_else() {
+    use Step::{Break, Cleanup, CleanupOn, KillDaemon, Maintenance, Manage, StartByHand, StopByHand, StopDaemon};
+    for (place, host) in [("alpha", "gamma"), ("alpha", "far"), ("far", "gamma")] {
+        let (both, moved) = ([Maintenance(place, true), Maintenance(host, true)], [StopByHand, StartByHand(host)]);
+        let unmanaged = [Manage(false), Maintenance(host, true), StopByHand, Cleanup, StartByHand(host)];
+        let mut cases = vec![unmanaged.to_vec()];
+        for end in [
+            Maintenance(place, false),
+            CleanupOn(place),
+            KillDaemon(place),
+            StopDaemon(place),
+            Step::PowerOff(place),
+            Cleanup,
+        ] {
+            cases.push([&both[..], &moved, &[end]].concat());
+            cases.push([&both[..], &moved, &[Break(host, NOT_EXECUTABLE), end]].concat());
+        }
+
+        cases.extend((host == "gamma").then(|| [&both[..], &[Step::Fence(place)]].concat()));
+        for steps in cases {
+            Scenario::run(place, false, &steps.into_iter().map(|it| (it, 2)).collect::<Vec<_>>()).unwrap();
+        }
+    }
+}
+
+#[test]
+fn a_failover_does_not_wait_for_a_node_in_maintenance() {
+    let (mut scenario, _) = Scenario::after(&[Step::Maintenance("gamma", true)]);
+    scenario.cluster.hanging.insert("check web on gamma".to_owned());
+    scenario.cluster.power_off("alpha");
+    scenario.cluster.pass_with_losses(Duration::from_secs(10));
+    assert!(scenario.runs_on("beta"), "{}", scenario.cluster.last_events(40));
 }

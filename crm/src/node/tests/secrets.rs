@@ -99,7 +99,7 @@ fn a_remote_node_receives_only_the_secrets_of_resources_that_it_may_run() {
 fn a_service_waits_for_its_missing_secret_and_no_node_is_fenced() {
     let mut cluster = Cluster::idle(THREE, "");
     cluster.change("alpha", set("key", "hidden"));
-    cluster.change_file("alpha", &(with_secret() + &service("web")));
+    cluster.change_file("alpha", &(with_secret() + &service("web") + &service("app") + "after = 'many'\n"));
     THREE.iter().for_each(|name| cluster.power_off(name));
     cluster.disks.values_mut().for_each(|disk| disk.secrets = Default::default());
     cluster.failing.extend(["start many".to_owned(), "stop many".to_owned()]);
@@ -108,10 +108,29 @@ fn a_service_waits_for_its_missing_secret_and_no_node_is_fenced() {
     cluster.pass(std::time::Duration::from_secs(60));
     let many = cluster.summary("alpha").resources.into_iter().find(|it| it.name.as_str() == "many").unwrap();
     assert!(many.note.as_ref().is_some_and(|it| it.contains("paceline secret set key")), "{many:?}");
+    let app = cluster.summary("alpha").resources.into_iter().find(|it| it.name.as_str() == "app").unwrap();
+    assert_eq!(app.note.as_deref(), Some("must wait: it depends on a resource that waits"));
     assert!(cluster.fenced.is_empty() && cluster.place("web").is_some(), "{}", cluster.last_events(40));
     cluster.failing.clear();
     cluster.answers.clear();
     cluster.change("alpha", set("key", "hidden"));
     cluster.run();
     assert!(cluster.place("many").is_some(), "{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_new_service_names_the_missing_secret_of_a_deleted_one() {
+    let mut cluster = Cluster::idle(THREE, "");
+    cluster.change("alpha", set("key", "hidden"));
+    cluster.change_file("alpha", &with_secret());
+    THREE.iter().for_each(|name| cluster.power_off(name));
+    cluster.disks.values_mut().for_each(|disk| disk.secrets = Default::default());
+    cluster.boot_all();
+    cluster.pass(std::time::Duration::from_secs(60));
+    cluster.change_file("alpha", &service("web"));
+    let web = cluster.summary("alpha").resources.into_iter().find(|it| it.name.as_str() == "web").unwrap();
+    assert!(web.note.as_ref().is_some_and(|it| it.contains("paceline secret set key")), "{web:?}");
+    cluster.change("alpha", set("key", "hidden"));
+    cluster.run();
+    assert!(cluster.place("web").is_some(), "{}", cluster.last_events(40));
 }

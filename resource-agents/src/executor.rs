@@ -23,6 +23,7 @@ mod tests;
 use crate::call::{self, InvocationOrTask, NotRunnable};
 use crate::invocation::{Exit, Invocation, InvocationId, InvocationResult};
 use crate::log::{CallOutput, LogLine};
+use crate::missing_program::lacks_program;
 use crate::operation::{ActionReport, Operation, OrderId};
 use crate::outcome::Outcome;
 use crate::task::ServiceTask;
@@ -40,8 +41,19 @@ pub use failed_stop::STOP_CHECK_TIME;
 /// Time after an invocation's timeout in which it may still report its end. Then the executor counts it as timed out.
 const REPORT_GRACE: Duration = Duration::from_secs(3);
 
-/// Outcome of an operation, its reason, and the last lines of output.
-type Verdict = (Outcome, Option<String>, Vec<LogLine>);
+/// Result of a call, as in [`ActionReport`].
+struct Verdict {
+    outcome: Outcome,
+    reason: Option<String>,
+    lacks_program: bool,
+    log: Vec<LogLine>,
+}
+
+impl Verdict {
+    fn new(outcome: Outcome, reason: Option<String>) -> Verdict {
+        Verdict { outcome, reason, lacks_program: false, log: Vec::new() }
+    }
+}
 
 /// Timeout for a killed invocation to exit. Then the executor no longer waits for it.
 const KILL_GRACE: Duration = Duration::from_secs(3);
@@ -335,7 +347,7 @@ impl Executor {
             self.report_outcome(
                 Some(order),
                 &operation,
-                (Outcome::Error, Some(reason), Vec::new()),
+                Verdict::new(Outcome::Error, Some(reason)),
                 Duration::ZERO,
                 out,
             );
@@ -406,21 +418,22 @@ impl Executor {
         self.queues.open(&operation.resource).running = None;
         let (outcome, reason) = call::verdict(&operation, finished);
         out.extend(call::output_to_log(&operation, finished, outcome).map(Output::Log));
-        let verdict = (outcome, reason, call::failure_log(&operation, finished, outcome));
+        let log = call::failure_log(&operation, finished, outcome);
+        let verdict = Verdict { outcome, reason, lacks_program: lacks_program(outcome, finished), log };
         match purpose {
             InvocationPurpose::FailedStop(order, stop) => {
-                self.answer_failed_stop(order, &stop, (outcome, verdict.1), finished.elapsed, out)
+                self.answer_failed_stop(order, &stop, &verdict, finished.elapsed, out)
             }
-            InvocationPurpose::Order(order) if operation.name == OperationName::Stop && verdict.0 != Outcome::Ok => {
-                let ((outcome, reason, log), elapsed) = (verdict, finished.elapsed);
+            InvocationPurpose::Order(order) if operation.name == OperationName::Stop && outcome != Outcome::Ok => {
+                let (Verdict { reason, log, .. }, elapsed) = (verdict, finished.elapsed);
                 self.check_after_stop(now, order, FailedStop { operation, outcome, reason, elapsed, log }, out);
             }
             InvocationPurpose::Order(order) => {
-                self.seen.update(&operation, verdict.0);
+                self.seen.update(&operation, outcome);
                 self.report_outcome(Some(order), &operation, verdict, finished.elapsed, out);
             }
             InvocationPurpose::Recurring(interval) => {
-                self.seen.update(&operation, verdict.0);
+                self.seen.update(&operation, outcome);
                 self.finish_monitor(now, interval, &operation, verdict, finished.elapsed, out);
             }
             InvocationPurpose::Nobody => {}
@@ -440,9 +453,9 @@ impl Executor {
         let Some(monitor) = self.queues.open(&operation.resource).monitors.get_mut(&interval) else { return };
         let order = monitor.order.take();
         let tolerated = monitor.tolerate(&verdict);
-        let changed = monitor.last != Some(verdict.0);
+        let changed = monitor.last != Some(verdict.outcome);
         // The result after a tolerated failure is always reported.
-        monitor.last = tolerated.is_none().then_some(verdict.0);
+        monitor.last = tolerated.is_none().then_some(verdict.outcome);
         let verdict = tolerated.unwrap_or(verdict);
         monitor.schedule_next(now, interval);
         if order.is_some() || changed {
@@ -454,7 +467,7 @@ impl Executor {
         &mut self,
         order: Option<OrderId>,
         operation: &Operation,
-        (outcome, reason, log): Verdict,
+        Verdict { outcome, reason, lacks_program, log }: Verdict,
         elapsed: Duration,
         out: &mut Vec<Output>,
     ) {
@@ -466,6 +479,7 @@ impl Executor {
             outcome,
             expect: operation.expect,
             reason,
+            lacks_program,
             elapsed,
             log,
         };
@@ -539,7 +553,7 @@ impl Executor {
         NotRunnable { outcome, why }: NotRunnable,
         out: &mut Vec<Output>,
     ) {
-        let verdict = (call::reported_outcome(operation.name, outcome), Some(why), Vec::new());
+        let verdict = Verdict::new(call::reported_outcome(operation.name, outcome), Some(why));
         match purpose {
             InvocationPurpose::Order(order) => {
                 self.report_outcome(Some(order), operation, verdict, Duration::ZERO, out)

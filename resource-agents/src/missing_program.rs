@@ -4,6 +4,7 @@
 //! Such a result still means "not running" where the service has not run: the program may be on a disk that is not
 //! mounted yet, or the message may be harmless.
 
+use crate::invocation::{Exit, InvocationResult};
 use crate::outcome::Outcome;
 
 /// Parts of the messages with which shells, interpreters and launchers say that they cannot find or load a program.
@@ -28,8 +29,8 @@ const MESSAGES: [&str; 18] = [
     "awk: cannot open ",
 ];
 
-/// Parts of paths that are missing because a service has stopped.
-const STATE_FILES: [&str; 6] = ["pid", "lock", "/run/", "/proc/", "/sys/", "/dev/"];
+/// Names and extensions of files that are missing because a service has stopped.
+const STATE_FILES: [&str; 5] = ["pid", "pidfile", "lock", "sock", "socket"];
 
 /// Programs whose first operand is a script, without version numbers.
 const INTERPRETERS: [&str; 10] = ["sh", "bash", "dash", "ksh", "zsh", "python", "perl", "ruby", "node", "php"];
@@ -37,18 +38,16 @@ const INTERPRETERS: [&str; 10] = ["sh", "bash", "dash", "ksh", "zsh", "python", 
 /// Commands that run the rest of their line.
 const LAUNCHERS: [&str; 7] = ["!", "exec", "env", "nice", "runuser", "sudo", "timeout"];
 
-/// Returns "not installed" for a monitor whose reason for "not running" is a missing program; otherwise its outcome.
-pub(crate) fn strict_outcome(outcome: Outcome, reason: Option<&str>) -> Outcome {
-    let is_missing = outcome == Outcome::NotRunning && reason.and_then(find_message).is_some();
-    if is_missing { Outcome::NotInstalled } else { outcome }
+/// Returns `true` if a call has this outcome, "not running", together with the message of a missing program.
+pub(crate) fn lacks_program(outcome: Outcome, finished: &InvocationResult) -> bool {
+    let message = if let Exit::Reported(_, why) = &finished.exit { why } else { &finished.stderr };
+    outcome == Outcome::NotRunning && find_message(message).is_some()
 }
 
 /// Returns the line of standard error that says that a program is missing or cannot be executed.
 pub(crate) fn find_message(stderr: &str) -> Option<&str> {
     stderr.lines().find(|line| {
         let is_number = |it: &str| it.parse::<u32>().is_ok();
-        // Bash and Python say the same about a program as about a file that they cannot read.
-        let is_program = |path: &str| !STATE_FILES.iter().any(|it| path.contains(it));
         let is_from_launcher = match line.split(": ").collect::<Vec<_>>()[..] {
             [_, number, _, "not found" | "Permission denied"] if is_number(number) => true,
             ["FileNotFoundError" | "PermissionError", _, path] => is_program(path),
@@ -59,6 +58,14 @@ pub(crate) fn find_message(stderr: &str) -> Option<&str> {
         };
         is_from_launcher || MESSAGES.iter().any(|it| line.contains(it))
     })
+}
+
+/// Returns `false` for a file that exists only while a service runs. Bash and Python have the same message for a
+/// missing program as for other files. An unknown file counts as a program: this error starts no second copy.
+fn is_program(path: &str) -> bool {
+    let path = path.trim_matches('\'');
+    let is_state = path.rsplit(['/', '.']).next().is_some_and(|end| STATE_FILES.contains(&end));
+    !is_state && !path.starts_with("/proc/") && !path.starts_with("/sys/")
 }
 
 /// Returns the command line to run for `check`. If `check` redirects its errors, a test of its first program comes

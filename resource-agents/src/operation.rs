@@ -2,7 +2,6 @@
 
 use crate::last_seen::LastSeen;
 use crate::log::LogLine;
-use crate::missing_program::strict_outcome;
 use crate::outcome::Outcome;
 use config::{AgentRef, NodeId, OperationName, ResourceId};
 use serde::{Deserialize, Serialize};
@@ -89,6 +88,9 @@ pub struct ActionReport {
     /// Reason for the outcome: usually the agent's own message (`ocf-exit-reason`, or the last line of standard error),
     /// at most 256 bytes.
     pub reason: Option<String>,
+    /// `true` if the outcome is "not running", but the agent has not found one of its programs.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_program: bool,
     /// Running time.
     pub elapsed: Duration,
     /// Last lines of output, if the operation has failed.
@@ -106,9 +108,9 @@ impl ActionReport {
     /// Returns the outcome that applies if the service may run: a monitor that has not found a program shows no stop.
     #[must_use]
     pub fn strict_outcome(&self) -> Outcome {
-        match self.name {
-            OperationName::Monitor => strict_outcome(self.outcome, self.reason.as_deref()),
-            _ => self.outcome,
+        match (self.name, self.outcome) {
+            (OperationName::Monitor, Outcome::NotRunning) if self.lacks_program => Outcome::NotInstalled,
+            (_, outcome) => outcome,
         }
     }
 

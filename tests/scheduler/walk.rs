@@ -39,6 +39,7 @@ pub(crate) fn execute_action(scene: &mut ClusterState, kind: &ActionKind, outcom
                 expect: operation.expect,
                 reason: None,
                 elapsed: Duration::from_millis(10),
+                lacks_program: false,
                 log: Vec::new(),
             };
             let wall = scene.wall_ms;

@@ -255,7 +255,8 @@ impl Cib {
         } else if !change.is_status_of(&origin.node) {
             return Applied::Repeated;
         }
-        let unmanaged = self.cluster().unmanaged_before(change);
+        let (stored, config) = (self.durable.generation, Arc::clone(&self.config));
+        let (unmanaged, places) = (self.cluster().unmanaged_before(change), self.unmanaged_places(change));
         let reactions = self.cluster().reactions_before(change);
         if matches!(change, CibChange::Leaving { node } if *node == origin.node)
             && let Some(status) = self.status.nodes.get_mut(&origin.node)
@@ -271,7 +272,14 @@ impl Cib {
                     self.log_change();
                 }
                 self.status.end_migrations();
-                self.release(&unmanaged);
+                self.mark_unmanaged(change, &places);
+                match &news {
+                    ChangeNews::Configured(renames) => {
+                        self.inherit_unverified(&config, renames);
+                        self.release_by_file(&unmanaged, renames);
+                    }
+                    _ => self.release(&unmanaged),
+                }
                 if matches!(&news, ChangeNews::Remote { node, turns } if !turns.is_empty() && self.cluster().is_in_maintenance(node))
                 {
                     self.probe_maintenance_nodes(None);
@@ -291,6 +299,7 @@ impl Cib {
                 let is_ignored = matches!(&news, ChangeNews::Recorded { report, .. }
                     if is_failure(report) && self.cluster().ignores_failure(&report.resource, report));
                 self.record_failure(change, &news, is_ignored, context);
+                self.store_unverified(&news, stored, context);
                 Applied::Changed(news)
             }
             Ok(None) => Applied::Unchanged,
@@ -494,7 +503,7 @@ impl Cib {
             return refuse("this version cannot rename a running cluster".to_owned(), stopped);
         }
         secret::check_references(self, config)?;
-        self.cluster().may_remove_nodes(config)?;
+        self.cluster().may_remove_nodes(config, |node| self.has_failed_probe(node))?;
         self.cluster().may_change_roles(config)?;
         self.may_change_guests(config)?;
         self.cluster().check_migrations(config, || self.renamed_by(config))?;

@@ -8,3 +8,4 @@ pub(crate) mod operation;
 pub(crate) mod record;
 pub(crate) mod release;
 pub(crate) mod restart_backoff;
+pub(crate) mod unverified;

@@ -38,6 +38,7 @@ pub use file::settings::promotion_offer;
 pub use file::takeover::check_takeovers;
 pub use history::manual_operation::{is_manual_order, manual_order_id};
 pub use history::restart_backoff::{FailureSeries, RECOVERY_TIME};
+pub use history::unverified::{ProbeState, Unverified};
 pub use incident::Incidents;
 pub use incident::{Blackout, ServicePlace, ServicePlaces};
 pub use job::{JobChange, JobState, JobStep, MAX_JOB_OUTPUT, NextTime, ends_jobs, format_minute};
@@ -58,7 +59,7 @@ pub use roll_out::{
 pub use secret::{check_secret, secret_reports};
 pub use status::{
     Activity, ChangeCounter, Definition, FailureCount, FencingStatus, History, NodeState, NodeStatus, OperationKey,
-    OperationRecord, PendingOrder, ProbeState, RecordSlot, Status,
+    OperationRecord, PendingOrder, RecordSlot, Status,
 };
 
 use api::{Attributes, Author, ForcedQuorum, Reboots, Revision};
@@ -124,6 +125,9 @@ pub struct Durable {
     /// Services that may run on remote nodes where they are not probed.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub unprobed: BTreeSet<(NodeId, ResourceId)>,
+    /// [`Status::unverified`] at the time of this version.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub unverified: Unverified,
     /// Services that may still run on remote nodes with the definition of an earlier cluster file.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub redefined: BTreeSet<(NodeId, ResourceId)>,
@@ -180,6 +184,7 @@ impl Durable {
             removals: BTreeMap::new(),
             strays: BTreeSet::new(),
             unprobed: BTreeSet::new(),
+            unverified: BTreeMap::new(),
             redefined: BTreeSet::new(),
             inventory_due: BTreeSet::new(),
             revoked: BTreeMap::new(),
@@ -265,7 +270,8 @@ impl Cib {
         let config = Arc::new(config);
         let (wrong, failed_calls) = (durable.wrong_reports.clone(), durable.failed_calls.clone());
         let fencing = FencingStatus { wrong, failed_calls, ..FencingStatus::default() };
-        let status = Status { nodes, fencing, strays: durable.strays.clone(), ..Status::default() };
+        let (strays, unverified) = (durable.strays.clone(), durable.unverified.clone());
+        let status = Status { nodes, fencing, strays, unverified, ..Status::default() };
         let mut cib = Cib { durable, definitions: Definitions::new(Arc::clone(&config)), config, status };
         cib.update_definitions();
         Ok(cib)
@@ -275,11 +281,11 @@ impl Cib {
     #[must_use]
     pub fn with_config(&self, text: String, config: Arc<Config>) -> Cib {
         let mut copy = self.clone();
-        copy.replace_config(text, config);
+        let (_, renames) = copy.replace_config(text, config);
         copy.sync_nodes();
         copy.drop_orphaned_overrides();
         copy.prepare_added_nodes(&self.config);
-        copy.release(&self.cluster().unmanaged_services(|_| true));
+        copy.release_by_file(&self.cluster().unmanaged_services(|_| true), &renames);
         copy.drop_old_failures(&self.cluster().old_reactions());
         // Metadata of new agents is read only after the file becomes active, so planning continues without it.
         while let Some(agent) = copy.fencing().unread_fence_agent().map(str::to_owned) {

@@ -2,7 +2,7 @@
 
 use crate::{
     ActiveOverride, AgentAdvice, FailureSeries, FencingCauses, Generation, Incidents, Losses, Nodes, OpenReport,
-    PowerOn, ResourceMap,
+    PowerOn, ResourceMap, Unverified,
 };
 use api::DeviceAnswer;
 use api::image::FoundImages;
@@ -13,7 +13,6 @@ use membership::{ArbiterReplies, Incarnation, Release};
 use resource_agents::{ActionReport, LastSeen, Operation, OrderId, Outcome};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 use std::time::Duration;
 
 /// Volatile part of the CIB.
@@ -60,9 +59,9 @@ pub struct Status {
     pub calls: u64,
     /// Requested restarts (`paceline resource restart`): instances started before this call number must restart.
     pub restarts: BTreeMap<ResourceId, u64>,
-    /// Nodes on which people may have started a resource while it was unmanaged, until a probe has worked there.
+    /// Nodes on which people may have started a resource while it was unmanaged.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub unverified: BTreeMap<ResourceId, Arc<BTreeMap<NodeId, ProbeState>>>,
+    pub unverified: Unverified,
     /// Removed resources that have stopped, but are still in the durable part.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub stopped: BTreeSet<ResourceId>,
@@ -99,6 +98,9 @@ pub struct NodeStatus {
     /// Set once the member itself has announced that it leaves. A request of another one may not have reached it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_said_goodbye: bool,
+    /// `true` if the node has last become offline by a fencing or a confirmation.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub was_fenced: bool,
     /// Incarnation that could already leave when a change made new probes due. It may leave without their results.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub emptied: Option<Incarnation>,
@@ -159,16 +161,6 @@ impl NodeStatus {
     }
 }
 
-/// State of the probe that must show whether people have started a service.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum ProbeState {
-    /// The probe has no result yet.
-    Due,
-    /// The probe could not run the agent.
-    Failed,
-}
-
 /// Membership state of a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -217,9 +209,12 @@ pub struct History {
     /// `true` since the resource is managed again, until its next result: people may have stopped it in the meantime.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
-    /// `true` if a probe could not run the agent while the resource was managed, and none has worked since.
+    /// `true` if the last result was that of a probe that could not run the agent.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lacks_agent: bool,
+    /// `true` if a probe has failed, and no result has shown since whether the service is promoted.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_unknown_role: bool,
     /// State in which the service was last seen. It decides which results show that the service has ended.
     #[serde(default, skip_serializing_if = "LastSeen::is_stopped")]
     pub last_seen: LastSeen,
@@ -393,7 +388,7 @@ impl OperationRecord {
     }
 
     /// Returns `true` if this result shows the resource promoted; `None` if it does not show the role.
-    fn shows_promoted(&self) -> Option<bool> {
+    pub(crate) fn shows_promoted(&self) -> Option<bool> {
         match (self.report.name, self.report.outcome) {
             (_, Outcome::Promoted | Outcome::FailedPromoted | Outcome::DegradedPromoted) => Some(true),
             // A failed promotion may have taken effect.

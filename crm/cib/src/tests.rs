@@ -87,6 +87,7 @@ fn result(order: u64, name: OperationName, outcome: Outcome, wall_ms: u64) -> Ci
         expect: Outcome::Ok,
         reason: None,
         elapsed: Duration::ZERO,
+        lacks_program: false,
         log: Vec::new(),
     };
     CibChange::Record { node: node("alpha"), incarnation: Incarnation(1), report, wall_ms }

@@ -21,7 +21,8 @@
 //! - it starts something on a node whose watchdog is not armed.
 //! - the metadata of its agent, which contains timeouts and monitors, is not loaded yet.
 //! - it probes or starts a service whose secret is missing, as after a restore. The probe and its stop would fail.
-//! - it starts a service that people may have started on a node whose probe cannot run the agent.
+//! - it starts or promotes a service that people may have started on a node whose probe cannot run the agent.
+//! - it promotes an instance, while the probe of another one has failed and the plan does not end that one.
 //! - the daemon does not support it.
 //! - the resource failed several times in a row ([`super::pause`]).
 //! - it stops a service for a resource that was not probed yet ([`super::unprobed`]).
@@ -82,14 +83,17 @@ pub(super) fn find_held_actions<'k>(
         let why = match kind {
             Err(why) => Some(why.clone()),
             // Previews include actions that wait for other reasons: they are consequences of the change, too.
-            Ok(kind) if situation.looks_ahead => waits_for_members(situation, kind),
+            Ok(kind) if situation.looks_ahead => waits_for_members(situation, kind)
+                .or_else(|| waits_for_confirmation(situation, kind))
+                .or_else(|| waits_for_role(situation, kind, kinds)),
             Ok(kind) => {
                 let pause = || pause::waits_for_pause(&pauses, kind);
                 let obstacle = || {
                     let why = removed::waits_for_stop(situation.cib, kind, kinds, &old_files)
                         .or_else(|| takeovers.waits_for_stop(kind))
                         .or_else(|| waits_for_secret(situation.cib, performed(kind)?))
-                        .or_else(|| waits_for_confirmation(situation, kind))?;
+                        .or_else(|| waits_for_confirmation(situation, kind))
+                        .or_else(|| waits_for_role(situation, kind, kinds))?;
                     obstructed.insert(at);
                     blocked.extend(configured_name(performed(kind)?.resource.as_str()).map(|name| (name, why.clone())));
                     Some(why)
@@ -257,13 +261,34 @@ pub(super) fn waits_for_secret(cib: &Cib, operation: &Operation) -> Option<Strin
     (!is_leaving).then(|| format!("the secret {name} is missing; run: paceline secret set {name}"))
 }
 
-/// Returns a reason to wait if the action starts a service that may have been started by hand.
+/// Returns a reason to wait if the action starts or promotes a service that may have been started by hand.
 fn waits_for_confirmation(Situation { cib, .. }: &Situation<'_>, kind: &ActionKind) -> Option<String> {
-    let id = &performed(kind).filter(|it| it.name == OperationName::Start)?.resource;
-    let (node, name) = (cib.unverified_node(id)?, id.base_name());
+    let Operation { resource: id, name: operation, .. } = performed(kind)?;
+    let (node, name) = (cib.unverified_node(id, *operation)?, id.base_name());
     Some(format!(
-        "{id} may have been started by hand on {node}, where it cannot be checked; make sure that it is stopped there, \
-         then run: paceline resource cleanup {name} --on {node}"
+        "{id} may have been started by hand on {node}, where it cannot be checked; repair its agent or make sure that \
+         it is stopped there, then run: paceline resource cleanup {name} --on {node}"
+    ))
+}
+
+/// Returns a reason to wait if the action promotes an instance while another one stays in an unknown role.
+fn waits_for_role(
+    situation: &Situation<'_>,
+    kind: &ActionKind,
+    kinds: &[Result<ActionKind, String>],
+) -> Option<String> {
+    let Operation { resource, node, .. } = performed(kind).filter(|it| it.name == OperationName::Promote)?;
+    let name = resource.base_name();
+    let ends_on = |kind: &ActionKind, other: &NodeId| match kind {
+        ActionKind::Fence { node, .. } => node == other,
+        _ => performed(kind)
+            .is_some_and(|it| it.name == OperationName::Stop && it.node == *other && it.resource.base_name() == name),
+    };
+    let mut others = situation.cib.cluster().nodes_with_unknown_role(resource, node);
+    let other = others.find(|other| !kinds.iter().flatten().any(|it| ends_on(it, other)))?;
+    Some(format!(
+        "{name} may be promoted on {other}, where its probe has failed; fence {other}, or correct the cause and run: \
+         paceline resource cleanup {name}"
     ))
 }
 

@@ -98,6 +98,7 @@ impl OrderDeadlines {
                     expect: pending.expect,
                     reason,
                     elapsed: report_timeout(pending.key.name, pending.timeout),
+                    lacks_program: false,
                     log: Vec::new(),
                 },
                 wall_ms,

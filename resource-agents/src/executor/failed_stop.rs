@@ -14,12 +14,11 @@
 //! If the service is not running, the check also ends the processes that its start has left running, as a successful
 //! stop does. A `check` command that [can fail while its service runs](LastSeen::NeedsStop) never excuses a stop.
 
-use super::{Executor, InvocationPurpose, Output};
+use super::{Executor, InvocationPurpose, Output, Verdict};
 use crate::call::{self, InvocationOrTask};
 use crate::invocation::LeftoverPolicy;
 use crate::last_seen::LastSeen;
 use crate::log::LogLine;
-use crate::missing_program::strict_outcome;
 use crate::operation::{Operation, OrderId};
 use crate::outcome::Outcome;
 use crate::reason::single_line;
@@ -58,11 +57,12 @@ impl FailedStop {
         }
     }
 
-    /// Returns the outcome of the stop and its reason, given the result of the check.
-    pub(super) fn verdict(&self, outcome: Outcome, reason: Option<&str>) -> (Outcome, Option<String>) {
+    /// Returns the result of the stop, given that of the check.
+    fn verdict(&self, check: &Verdict) -> Verdict {
         let why = self.reason.clone().unwrap_or_else(|| self.outcome.to_string());
         let last_seen = self.operation.last_seen;
-        let outcome = if last_seen >= LastSeen::Running { strict_outcome(outcome, reason) } else { outcome };
+        let outcome =
+            if last_seen >= LastSeen::Running && check.lacks_program { Outcome::NotInstalled } else { check.outcome };
         let (outcome, words) = match outcome {
             Outcome::NotRunning if last_seen.needs_stop() && matches!(self.operation.agent, AgentRef::Command(_)) => {
                 (self.outcome, "the service may still be running (its check fails) after stop failed".to_owned())
@@ -73,11 +73,13 @@ impl FailedStop {
             }
             answer if is_running(answer) => (self.outcome, "the service is still running after stop failed".to_owned()),
             answer => {
-                let answer = reason.map_or_else(|| answer.to_string(), |reason| format!("{answer}, {reason}"));
+                let answer =
+                    check.reason.as_ref().map_or_else(|| answer.to_string(), |reason| format!("{answer}, {reason}"));
                 (self.outcome, format!("the service may still be running ({answer}) after stop failed"))
             }
         };
-        (outcome, Some(single_line(&format!("{words}: {why}"))))
+        let log = if outcome == Outcome::Ok { Vec::new() } else { self.log.clone() };
+        Verdict { log, ..Verdict::new(outcome, Some(single_line(&format!("{words}: {why}")))) }
     }
 }
 
@@ -129,7 +131,7 @@ impl Executor {
             Err(no_invocation) => self.answer_failed_stop(
                 order,
                 &stop,
-                (no_invocation.outcome, Some(no_invocation.why)),
+                &Verdict::new(no_invocation.outcome, Some(no_invocation.why)),
                 Duration::ZERO,
                 out,
             ),
@@ -141,13 +143,12 @@ impl Executor {
         &mut self,
         order: OrderId,
         stop: &FailedStop,
-        (outcome, reason): (Outcome, Option<String>),
+        check: &Verdict,
         elapsed: Duration,
         out: &mut Vec<Output>,
     ) {
-        let (outcome, reason) = stop.verdict(outcome, reason.as_deref());
-        let verdict = (outcome, reason, if outcome == Outcome::Ok { Vec::new() } else { stop.log.clone() });
-        self.seen.update(&stop.operation, verdict.0);
+        let verdict = stop.verdict(check);
+        self.seen.update(&stop.operation, verdict.outcome);
         self.report_outcome(Some(order), &stop.operation, verdict, stop.elapsed + elapsed, out);
     }
 }

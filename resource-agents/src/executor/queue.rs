@@ -74,7 +74,7 @@ pub(super) struct RecurringMonitor {
 impl RecurringMonitor {
     /// Counts a result, and returns its replacement if it is a tolerated failure. A degraded service counts as
     /// running, so it starts on no other node. A wrong role, or a service that has certainly ended, is never tolerated.
-    pub(super) fn tolerate(&mut self, (outcome, reason, _): &Verdict) -> Option<Verdict> {
+    pub(super) fn tolerate(&mut self, Verdict { outcome, reason, .. }: &Verdict) -> Option<Verdict> {
         let (limit, expect) = (self.operation.tolerated_failures?, self.operation.expect);
         let degraded = match expect {
             Outcome::Ok => Outcome::Degraded,
@@ -88,7 +88,7 @@ impl RecurringMonitor {
         self.failures = self.failures.map(|it| it + 1).filter(|it| *it <= limit);
         let (count, reason) = (self.failures?, reason.as_deref().unwrap_or(outcome.as_str()));
         let reason = single_line(&format!("monitor failed, {count} of {limit} tolerated: {reason}"));
-        Some((degraded, Some(reason), Vec::new()))
+        Some(Verdict::new(degraded, Some(reason)))
     }
 
     /// Makes the monitor run as soon as possible. After an event of the service itself, no failure is tolerated.

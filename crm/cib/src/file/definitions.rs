@@ -123,6 +123,15 @@ impl Definitions {
         clone.last().is_some_and(|clone| !numbered || !clone.knows_instances())
     }
 
+    /// Returns the maximum number of instances of a resource; `None` if all nodes may run an identical one.
+    pub(crate) fn instance_limit(&self, resource: &ResourceId) -> Option<usize> {
+        let (clone, nodes) =
+            (self.chain_to_clone(resource), self.nodes.values().filter(|it| !it.is_vote_only()).count());
+        let limits = self.possible_values(&clone, |meta| meta.clone_max).into_iter();
+        let limit = limits.map(|it| it.and_then(|it| usize::try_from(it).ok()).unwrap_or(nodes)).max().unwrap_or(nodes);
+        if clone.is_empty() { Some(1) } else { (limit < nodes || !self.may_run_everywhere(resource)).then_some(limit) }
+    }
+
     /// Returns the maximum number of instances of a resource that may be promoted at the same time.
     #[must_use]
     pub fn promoted_max(&self, resource: &ResourceId) -> usize {

@@ -105,6 +105,13 @@ impl<'c> Cluster<'c> {
         (1 + holders.count() >= most).then_some(first)
     }
 
+    /// Returns the nodes other than `node` on which an instance may be promoted, because its probe has failed.
+    pub fn nodes_with_unknown_role(self, resource: &ResourceId, node: &NodeId) -> impl Iterator<Item = &'c NodeId> {
+        let is_unknown = |(_, it): (_, &History)| it.has_unknown_role && it.activity() == Activity::Doubtful;
+        let holders = self.possible_holders(node, resource);
+        holders.filter(move |(_, it)| it.resources.instances(resource.base_name()).any(is_unknown)).map(|it| it.0)
+    }
+
     /// Checks that a cleanup can apply to this resource, which may no longer be in the cluster file.
     pub fn check_cleanup(self, resource: &ResourceId) -> Result<(), RefusedChange> {
         if self.nodes.knows(resource) { Ok(()) } else { self.check_resource(resource) }
@@ -238,7 +245,14 @@ impl Cib {
         }
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
         let report = &status.resources.get_or_default(&report.resource).doubt_result(report.clone());
-        self.verify(node, report);
+        let has_ended = |it: &History| match report.outcome {
+            Outcome::NotRunning => it.activity() == Activity::Active || it.ran_when_last_known(),
+            Outcome::Ok => report.name == OperationName::Monitor && it.is_promoted(),
+            _ => false,
+        };
+        if self.history(node, &report.resource).is_some_and(has_ended) {
+            self.probe_maintenance_nodes(Some(&report.resource));
+        }
         let pending = report.order.and_then(|order| self.history(node, &report.resource)?.pending.get(&order));
         let without_quorum = !quorate || pending.is_some_and(|pending| pending.without_quorum);
         let excused = report.is_probe() && without_quorum;
@@ -286,6 +300,8 @@ impl Cib {
             None => (history.fingerprint_of(report), None),
         };
         let record = OperationRecord { call, report: report.clone(), wall_ms, fingerprint, migration };
+        history.has_unknown_role = record.shows_promoted().is_none()
+            && (history.has_unknown_role || (report.is_probe() || released) && record.activity() == Activity::Doubtful);
         history.setbacks.add_result(report, counts, wall_ms);
         let last_failure = history.last_failure.clone();
         history.keep_record(record);
@@ -296,6 +312,7 @@ impl Cib {
             self.status.nodes.doubt_pending_orders(&report.resource, node);
         }
         self.status.nodes.drop_ended_migrations(&report.resource);
+        self.verify(node, report);
         Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() })
     }
 
@@ -336,8 +353,7 @@ impl Cib {
             |id: &ResourceId| wanted.as_ref().is_none_or(|all| all.iter().any(|it| it.as_str() == id.base_name()));
         // By naming both, the operator confirms that the service is stopped where its agent cannot run.
         if let Some(node) = node.filter(|_| resource.is_some()) {
-            let named: Vec<_> = self.status.unverified.keys().filter(|id| is_meant(id)).cloned().collect();
-            named.iter().for_each(|id| cleaned |= self.status.mark_verified(id, node));
+            cleaned |= self.confirm_stopped(node, is_meant);
         }
         let mut sent = Vec::new();
         // The cluster never stops these, and their checks show no stop. So the operator confirms it.

@@ -521,6 +521,7 @@ mod tests {
             expect: Outcome::Ok,
             reason: None,
             elapsed: Duration::ZERO,
+            lacks_program: false,
             log: Vec::new(),
         }
     }

@@ -27,13 +27,18 @@ pub struct ArbiterReply {
 
 impl Cluster<'_> {
     /// Checks that nodes missing from the new file can be removed: they must be known to be off.
-    pub(crate) fn may_remove_nodes(self, config: &Config) -> Result<(), RefusedChange> {
+    /// `is_unverified` selects the nodes on which a service may have been started by hand.
+    pub(crate) fn may_remove_nodes(
+        self,
+        config: &Config,
+        is_unverified: impl Fn(&NodeId) -> bool,
+    ) -> Result<(), RefusedChange> {
         for name in self.config.nodes.keys().filter(|name| !config.nodes.contains_key(*name)) {
             let state = self.nodes.get(name).map_or(NodeState::Unseen, |node| node.state);
             let (why, hint) = match state {
-                NodeState::Offline => continue,
+                NodeState::Offline if !is_unverified(name) => continue,
                 NodeState::Online { .. } => ("it is online", format!("stop the daemon on {name} first")),
-                NodeState::Lost { .. } | NodeState::Unseen => (
+                NodeState::Offline | NodeState::Lost { .. } | NodeState::Unseen => (
                     "it is not known to be off, so it may still run resources",
                     format!("if you are sure that it is off, first run: paceline fencing confirm {name}"),
                 ),

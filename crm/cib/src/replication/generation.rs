@@ -65,6 +65,7 @@ impl Cib {
     fn copy_from_status(&mut self) {
         self.durable.stored_by = self.stored_by();
         self.durable.strays.clone_from(&self.status.strays);
+        self.durable.unverified.clone_from(&self.status.unverified);
         self.durable.unprobed = self.cluster().unprobed_services(&self.durable.unprobed);
         let may_run_services = |node: &NodeId| self.config.is_remote(node) && !self.status.nodes.is_off(node);
         self.durable.inventory_due.retain(may_run_services);

@@ -87,6 +87,7 @@ impl History {
             expect: outcome,
             reason: None,
             elapsed: Duration::ZERO,
+            lacks_program: false,
             log: Vec::new(),
         };
         let single = self.records.iter().find(|record| record.slot() == RecordSlot::Single);

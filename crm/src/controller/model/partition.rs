@@ -377,6 +377,7 @@ fn perform(runs: &mut bool, order: OrderId, operation: &Operation) -> ActionRepo
         expect: operation.expect,
         reason: None,
         elapsed: Duration::ZERO,
+        lacks_program: false,
         log: Vec::new(),
     }
 }

@@ -209,6 +209,7 @@ fn expected_report(
         expect,
         reason: None,
         elapsed,
+        lacks_program: false,
         log: Vec::new(),
     }
 }

@@ -38,12 +38,18 @@ enum Step {
     RemoveOption,
     ChangeParameter,
     RenameAndChange,
+    /// One file makes the resource managed and renames it; with `true`, it also changes it.
+    ManageAndRename(bool),
+    /// The next change of the file adds the resource again.
+    Delete,
     Cleanup,
     CleanupOn(&'static str),
     KillDaemon(&'static str),
     RestartMembers,
     /// The daemon leaves the cluster for a while.
     StopDaemon(&'static str),
+    /// The daemon leaves the cluster, and does not return.
+    Leave(&'static str),
     /// The host loses power for a while.
     PowerOff(&'static str),
     /// The host loses power. An operator starts the service on gamma, and has the host fenced.
@@ -58,14 +64,23 @@ struct Scenario {
     parameter: u32,
     /// Hosts whose check fails until the service has stopped there.
     weak_hosts: Vec<&'static str>,
+    /// Host whose daemon has left permanently.
+    absent: Option<&'static str>,
 }
 
 impl Scenario {
     /// Returns a cluster in which the service runs on `place`.
     fn new(place: &'static str, has_weak_check: bool) -> Scenario {
         let cluster = Cluster::new(THREE, &file(THREE, &far()));
-        let mut scenario =
-            Scenario { cluster, has_weak_check, is_managed: true, name: NAMES[0], parameter: 0, weak_hosts: vec![] };
+        let mut scenario = Scenario {
+            cluster,
+            has_weak_check,
+            is_managed: true,
+            name: NAMES[0],
+            parameter: 0,
+            weak_hosts: vec![],
+            absent: None,
+        };
         scenario.cluster.same.insert(NAMES[1].to_owned(), NAMES[0].to_owned());
         scenario.cluster.boot_remote("far");
         scenario.cluster.join(&[THREE]);
@@ -131,6 +146,12 @@ impl Scenario {
             Step::RemoveOption => self.change(|it| it.has_weak_check = false),
             Step::ChangeParameter => self.change(|it| it.parameter += 1),
             Step::RenameAndChange => self.change(|it| (it.name, it.parameter) = (NAMES[1], it.parameter + 1)),
+            Step::ManageAndRename(changes) => {
+                self.change(|it| {
+                    (it.is_managed, it.name, it.parameter) = (true, NAMES[1], it.parameter + u32::from(changes))
+                });
+            }
+            Step::Delete => self.request(apply(&file(THREE, &far()))),
             Step::Cleanup => self.request(ControlRequest::Cleanup { resource: None, node: None }),
             Step::CleanupOn(host) => self.request(ControlRequest::Cleanup { resource: None, node: Some(node(host)) }),
             Step::KillDaemon("far") => self.cluster.kill_remote("far", false),
@@ -142,6 +163,10 @@ impl Scenario {
                     self.cluster.request(host, ControlRequest::Shutdown);
                 }
                 self.cluster.pass_with_losses(Duration::from_secs(20));
+            }
+            Step::Leave(host) => {
+                self.absent = Some(host);
+                self.take(Step::StopDaemon(host));
             }
             Step::PowerOff(host) => {
                 self.cluster.power_off(host);
@@ -180,12 +205,13 @@ impl Scenario {
     }
 
     fn start_daemons(&mut self) {
-        let ended: Vec<_> = THREE.iter().filter(|it| !self.cluster.nodes.contains_key(**it)).collect();
+        let members = Vec::from_iter(THREE.iter().copied().filter(|it| self.absent != Some(it)));
+        let ended: Vec<_> = members.iter().filter(|it| !self.cluster.nodes.contains_key(**it)).collect();
         if !ended.is_empty() {
             ended.into_iter().for_each(|it| self.cluster.boot(it));
-            self.cluster.join(&[THREE]);
+            self.cluster.join(&[&members]);
         }
-        if !self.cluster.remote.is_on(&node("far")) {
+        if self.absent != Some("far") && !self.cluster.remote.is_on(&node("far")) {
             self.cluster.boot_remote("far");
         }
         self.cluster.settle();
@@ -273,18 +299,29 @@ fn a_remote_node_knows_what_it_has_started_after_all_daemons_have_restarted() {
 
 #[test]
 fn no_second_copy_follows_a_start_by_hand_where_the_agent_is_broken() {
+    use Step::*;
     let mut failures = Vec::new();
-    for seed in seeds(40) {
+    for seed in seeds(60) {
         let mut random = fastrand::Rng::with_seed(seed);
         let (place, host) = (["alpha", "far"][random.usize(..2)], HOSTS[random.usize(..HOSTS.len())]);
-        let fault = Step::Break(host, [NOT_FOUND, NOT_EXECUTABLE][random.usize(..2)]);
-        let mut steps = Vec::new();
-        for step in [Step::Manage(false), Step::StopByHand, Step::StartByHand(host), fault] {
-            steps.push((step, 1));
+        let (resource, nodes) = ([Manage(false)], [Maintenance(place, true), Maintenance(host, true)]);
+        let begin = [&resource[..], &nodes, &[&resource[..], &nodes].concat()][random.usize(..3)].to_vec();
+        let mut steps: Vec<_> = begin.into_iter().map(|it| (it, 1)).collect();
+        let restarts = [KillDaemon(host), KillDaemon(place), RestartMembers];
+        let others = [Cleanup, CleanupOn(host), RenameAndChange, ChangeParameter];
+        let ends = [Manage(true), ManageAndRename(false), ManageAndRename(true), Delete, Maintenance(host, false)];
+        let losses = [Maintenance(place, false), StopDaemon(place), Ban(place, true)];
+        // Only an unmanaged resource stays stopped for certain until the operator starts it.
+        let mut noise = if matches!(steps[0].0, Manage(_)) { [&restarts[..], &others].concat() } else { Vec::new() };
+        for step in [StopByHand, StartByHand(host), Break(host, [NOT_FOUND, NOT_EXECUTABLE][random.usize(..2)])] {
+            steps.push((step, 0));
             for _ in 0..random.usize(..3) {
-                let others = [Step::Cleanup, Step::KillDaemon(host), Step::RestartMembers, Step::RenameAndChange];
-                steps.push((others[random.usize(..others.len())], [1, 12][random.usize(..2)]));
+                steps.extend(random.choice(&noise).map(|it| (*it, [1, 12][random.usize(..2)])));
             }
+        }
+        noise = [&restarts[..], &others, &ends, &losses].concat();
+        for _ in 0..random.usize(..7) {
+            steps.extend(random.choice(&noise).map(|it| (*it, [0, 1, 12][random.usize(..3)])));
         }
         let result = Scenario::run(place, false, &steps);
         failures.extend(result.err().map(|text| format!("to repeat it: SEED={seed}: {text}")));
@@ -308,23 +345,158 @@ impl Scenario {
 
 #[test]
 fn a_start_waits_for_the_operator_if_the_agent_was_lost_in_maintenance() {
-    use Step::{Break, Cleanup, KillDaemon, Manage, StopByHand, StopDaemon};
-    let lose = Break("gamma", NOT_FOUND);
-    let steps = [Manage(false), StopByHand, lose, Manage(true), Cleanup, KillDaemon("gamma"), StopDaemon("gamma")];
-    let (mut scenario, note) = Scenario::after(&steps);
-    assert!(note.ends_with("then run: paceline resource cleanup web --on gamma"), "{note}");
-    for (name, host, copies) in [(Some("web"), None, 0), (None, Some("gamma"), 0), (Some("web"), Some("gamma"), 1)] {
-        scenario.request(ControlRequest::Cleanup { resource: name.map(resource), node: host.map(node) });
-        scenario.wait(20);
-        assert_eq!(scenario.cluster.running.len(), copies, "{}", scenario.cluster.last_events(40));
+    use Step::{Break, Cleanup, KillDaemon, Manage, RenameAndChange, RestartMembers, StopByHand, StopDaemon};
+    for host in ["gamma", "far"] {
+        let lost = [Manage(false), StopByHand, Break(host, NOT_FOUND), Manage(true), RestartMembers, Cleanup];
+        let later = [KillDaemon(host), StopDaemon(host), RenameAndChange, RestartMembers];
+        let (mut scenario, note) = Scenario::after(&[&lost[..], &later].concat());
+        assert!(note.ends_with(&format!("then run: paceline resource cleanup site --on {host}")), "{note}");
+        for (name, on, copies) in [(Some("site"), None, 0), (None, Some(host), 0), (Some("site"), Some(host), 1)] {
+            scenario.request(ControlRequest::Cleanup { resource: name.map(resource), node: on.map(node) });
+            scenario.wait(20);
+            assert_eq!(scenario.cluster.running.len(), copies, "{}", scenario.cluster.last_events(40));
+        }
+        assert!(scenario.cluster.disks.values().all(|it| it.unverified.is_empty()));
     }
+}
+
+#[test]
+fn a_probe_that_fails_in_maintenance_outlasts_its_node_and_its_resource() {
+    use Step::*;
+    for host in ["gamma", "far"] {
+        let moved = [Manage(false), StopByHand, StartByHand(host), Break(host, NOT_FOUND), Cleanup];
+        let ends: [&[Step]; 4] = [
+            &[Leave(host)],
+            &[Delete],
+            &[Delete, RestartMembers, ManageAndRename(true)],
+            &[Leave(host), Delete, ManageAndRename(true)],
+        ];
+        for end in ends {
+            let (scenario, note) = Scenario::after(&[&moved, end, &[Manage(true)]].concat());
+            assert!(note.ends_with(&format!("--on {host}")) && scenario.runs_on(host), "{end:?}: {note}");
+        }
+    }
+}
+
+#[test]
+fn a_service_that_was_deleted_in_maintenance_waits_under_its_next_name() {
+    use Step::*;
+    let (_, note) = Scenario::after(&[
+        Manage(false),
+        StopByHand,
+        Cleanup,
+        StartByHand("gamma"),
+        Break("gamma", NOT_FOUND),
+        Delete,
+        ManageAndRename(true),
+    ]);
+    assert!(note.ends_with("--on gamma"), "{note}");
+    let moved = [Maintenance("far", true), Maintenance("gamma", true), StopByHand, StartByHand("gamma")];
+    let steps = moved.into_iter().chain([Break("gamma", NOT_EXECUTABLE), Delete, Maintenance("gamma", false)]);
+    Scenario::run("far", false, &Vec::from_iter(steps.map(|it| (it, 1)))).unwrap();
+}
+
+#[test]
+fn a_clone_gets_no_further_instance_or_primary_than_it_may_have() {
+    let cases =
+        [("clone-max = 2", (0, 0)), ("globally-unique = true", (0, 0)), ("", (2, 0)), ("promotable = true", (2, 1))];
+    for (options, (started, promoted)) in cases {
+        let text = |managed| {
+            let many = format!("[resources.many]\nagent = 'ocf:test:Stateful'\nmanaged = {managed}");
+            file(THREE, &format!("{many}\n[clones.all]\nresource = 'many'\n{options}\n"))
+        };
+        let mut cluster = Cluster::new(THREE, &text(false));
+        cluster.join(&[THREE]);
+        cluster.pass(Duration::from_secs(30));
+        cluster.set_attribute("alpha", "master-many", Some("10"));
+        cluster.answers.extend(["", ":0", ":1", ":2"].map(|it| (format!("check many{it} on gamma"), 5)));
+        cluster.request("beta", apply(&text(true)));
+        cluster.pass(Duration::from_secs(30));
+        assert_eq!((cluster.running.len(), cluster.promoted.len()), (started, 0), "{options}");
+        cluster.request("beta", ControlRequest::Cleanup { resource: Some(resource("all")), node: Some(node("gamma")) });
+        cluster.pass(Duration::from_secs(30));
+        assert_eq!((cluster.running.len(), cluster.promoted.len()), (2, promoted), "{options}");
+    }
+}
+
+#[test]
+fn a_node_with_an_unverified_service_is_removed_only_when_it_is_off() {
+    use Step::*;
+    let (mut scenario, _) =
+        Scenario::after(&[Manage(false), StopByHand, Break("far", NOT_FOUND), Manage(true), Leave("far")]);
+    let refusal = format!("{:?}", scenario.cluster.ask("beta", apply(&file(THREE, ""))));
+    assert!(refusal.contains("paceline fencing confirm far"), "{refusal}");
+    scenario.request(ControlRequest::ConfirmFenced { node: node("far") });
+    scenario.wait(20);
+    assert!(scenario.runs_on("beta"));
+}
+
+#[test]
+fn a_confirmation_counts_for_a_node_in_maintenance_but_not_before_the_question() {
+    use Step::*;
+    let (mut scenario, _) =
+        Scenario::after(&[Maintenance("gamma", true), Manage(false), StopByHand, Break("gamma", NOT_FOUND), Cleanup]);
+    for copies in [0, 1] {
+        scenario.request(ControlRequest::Cleanup { resource: Some(resource("web")), node: Some(node("gamma")) });
+        scenario.take(Manage(true));
+        scenario.wait(20);
+        assert_eq!(scenario.cluster.running.len(), copies);
+    }
+}
+
+#[test]
+fn a_result_from_before_the_end_of_maintenance_does_not_end_the_wait() {
+    let (mut scenario, _) = Scenario::after(&[Step::Manage(false)]);
+    for step in [Step::StopByHand, Step::StartByHand("gamma"), Step::Break("gamma", NOT_FOUND), Step::Manage(true)] {
+        scenario.take(step);
+    }
+    scenario.wait(30);
+    assert!(scenario.runs_on("gamma") && scenario.cluster.running.len() == 1);
+}
+
+#[test]
+fn a_start_waits_if_the_members_restart_before_the_first_probe_after_maintenance() {
+    let (mut scenario, _) = Scenario::after(&[Step::Manage(false), Step::StopByHand]);
+    scenario.take(Step::StartByHand("gamma"));
+    scenario.cluster.hanging.insert("check web on gamma".to_owned());
+    scenario.take(Step::Manage(true));
+    scenario.set_answers("gamma", &["check"], Some(NOT_FOUND));
+    scenario.cluster.hanging.clear();
+    scenario.take(Step::RestartMembers);
+    scenario.wait(30);
+    assert!(scenario.runs_on("gamma") && scenario.cluster.running.len() == 1);
+}
+
+#[test]
+fn a_start_waits_if_maintenance_ends_before_a_restarted_daemon_has_reported() {
+    let moved = [Step::StopByHand, Step::StartByHand("far"), Step::Break("far", NOT_FOUND)];
+    let (mut scenario, _) = Scenario::after(&[&[Step::Manage(false)], &moved[..]].concat());
+    scenario.cluster.kill_remote("far", false);
+    THREE.iter().for_each(|name| scenario.cluster.kill_daemon(name));
+    THREE.iter().for_each(|name| scenario.cluster.boot(name));
+    scenario.cluster.join(&[THREE]);
+    scenario.cluster.settle();
+    scenario.take(Step::Manage(true));
+    scenario.wait(30);
+    assert!(scenario.runs_on("far") && scenario.cluster.running.len() == 1, "{}", scenario.cluster.last_events(40));
+}
+
+#[test]
+fn a_service_that_was_started_by_hand_is_found_if_one_file_renames_and_manages_it() {
+    let steps = [Step::Manage(false), Step::StopByHand, Step::Cleanup, Step::StartByHand("gamma")];
+    let (scenario, _) = Scenario::after(&[&steps[..], &[Step::ManageAndRename(false)]].concat());
+    assert!(scenario.runs_on("gamma"));
 }
 
 #[test]
 fn a_node_without_the_agent_delays_no_other_start() {
     use Step::{Ban, Break, Cleanup, Maintenance, Manage, StopByHand};
     let lose = Break("gamma", NOT_FOUND);
-    let cases: [&[Step]; 6] = [
+    let cases: [&[Step]; 10] = [
+        &[Step::Delete, Maintenance("gamma", true), lose, Manage(true)],
+        &[lose, Cleanup, Manage(false), StopByHand, Step::RestartMembers, Manage(true)],
+        &[lose, Cleanup, Maintenance("gamma", true), Step::RestartMembers, Manage(false), StopByHand, Manage(true)],
+        &[Manage(false), lose, Cleanup, Step::Leave("gamma"), Manage(true), Ban("alpha", true)],
         &[Manage(false), StopByHand, lose, Manage(true), Step::PowerOff("gamma")],
         &[
             Maintenance("alpha", true),
@@ -362,6 +534,10 @@ fn a_service_that_was_moved_to_a_node_in_maintenance_starts_nowhere_else() {
         ] {
             cases.push([&both[..], &moved, &[end]].concat());
             cases.push([&both[..], &moved, &[Break(host, NOT_EXECUTABLE), end]].concat());
+            cases.push(
+                [&both[..], &moved, &[Break(host, NOT_FOUND), Step::RestartMembers, end, Step::RestartMembers]]
+                    .concat(),
+            );
         }
 
         cases.extend((host == "gamma").then(|| [&both[..], &[Step::Fence(place)]].concat()));
@@ -378,4 +554,68 @@ fn a_failover_does_not_wait_for_a_node_in_maintenance() {
     scenario.cluster.power_off("alpha");
     scenario.cluster.pass_with_losses(Duration::from_secs(10));
     assert!(scenario.runs_on("beta"), "{}", scenario.cluster.last_events(40));
+}
+
+/// Returns a cluster whose primary runs on alpha. Each node can be promoted.
+fn with_primary(stop: &str) -> Cluster {
+    let text = super::clones::PROMOTABLE.replace("operations = [", &format!("operations = [{stop}"));
+    let mut cluster = Cluster::started(THREE, &text);
+    for (host, score) in THREE.iter().zip(["30", "20", "10"]) {
+        cluster.set_attribute(host, "master-many", Some(score));
+    }
+    cluster.pass(Duration::from_secs(30));
+    assert!(cluster.promoted.contains(&(node("alpha"), "many".to_owned())));
+    cluster
+}
+
+#[test]
+#[expect(clippy::print_stdout, reason = "the last line names the seed that has failed")]
+fn no_history_of_a_broken_agent_promotes_a_second_instance() {
+    for seed in seeds(60) {
+        let mut random = fastrand::Rng::with_seed(seed);
+        let mut cluster = with_primary(["", "{ name = 'stop', on-fail = 'block' },"][random.usize(..2)]);
+        let unmanaged = &["alpha", "gamma"][..random.usize(..3)];
+        unmanaged.iter().for_each(|it| assert!(cluster.change("beta", node_mode(it, Some(NodeMode::Maintenance)))));
+        cluster.pass(Duration::from_secs(1));
+        // With both nodes in maintenance mode, an operator moves the role by hand.
+        let host = *unmanaged.last().unwrap_or(&"alpha");
+        cluster.promoted = [(node(host), "many".to_owned())].into();
+        if let Some(code) = [None, Some(1), Some(5)][random.usize(..3)] {
+            cluster.answers.extend(["check", "demote", "stop"].map(|it| (format!("{it} many on {host}"), code)));
+        }
+        println!("to repeat it: SEED={seed}");
+        for _ in 0..6 {
+            let other = ["alpha", "gamma"][random.usize(..2)];
+            match random.u8(..4) {
+                0 if cluster.nodes.contains_key(other) => cluster.kill_daemon(other),
+                1 => cluster.request("beta", node_mode(other, None)),
+                _ => cluster.request(
+                    "beta",
+                    ControlRequest::Cleanup { resource: None, node: random.bool().then(|| node(other)) },
+                ),
+            }
+            if !cluster.nodes.contains_key(other) {
+                Vec::from_iter(THREE.iter().filter(|it| !cluster.nodes.contains_key(**it)))
+                    .into_iter()
+                    .for_each(|it| cluster.boot(it));
+                cluster.join(&[THREE]);
+            }
+            cluster.pass_with_losses(Duration::from_secs([1, 15][random.usize(..2)]));
+        }
+    }
+}
+
+#[test]
+fn a_promotion_waits_for_a_failed_probe_in_maintenance_until_its_repair() {
+    let mut cluster = with_primary("");
+    assert!(cluster.change("beta", node_mode("alpha", Some(NodeMode::Maintenance))));
+    cluster.pass(Duration::from_secs(1));
+    cluster.promoted.clear();
+    for (code, promoted) in [(1, 0), (0, 1)] {
+        cluster.answers.insert("check many on alpha".to_owned(), code);
+        cluster.request("beta", ControlRequest::Cleanup { resource: None, node: None });
+        cluster.pass(Duration::from_secs(15));
+        let waits = cluster.summary("beta").resources[0].wait_reason.is_some();
+        assert_eq!((cluster.promoted.len(), waits), (promoted, promoted == 0), "{}", cluster.last_events(40));
+    }
 }

@@ -51,6 +51,7 @@ impl Scenario {
             expect: Outcome::Ok,
             reason: None,
             elapsed: Duration::ZERO,
+            lacks_program: false,
             log: Vec::new(),
         };
         let incarnation = Incarnation(at as u64 + 1);

@@ -1,0 +1,222 @@
+//! Services that people may have started by hand.
+//!
+//! A resource becomes unverified on a node when it becomes unmanaged there, unless the node lacks its agent. It stays
+//! so until it is managed again, and then its agent has run there, the node was fenced, or all its instances run under
+//! the cluster's control.
+//!
+//! If a probe cannot run the agent in the meantime, the service does not start until an operator confirms that it is
+//! stopped there. The members store all this, so their restart changes nothing. A new resource inherits the entries of
+//! removed ones, because it may be the same service.
+
+use crate::{Activity, ChangeNews, Cib, CibChange, Generation, History, ViewContext};
+use config::{Config, NodeId, OperationName, Renames, ResourceId};
+use resource_agents::ActionReport;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// Probes that must show whether people have started a service, by primitive and node.
+pub type Unverified = BTreeMap<ResourceId, Arc<BTreeMap<NodeId, ProbeState>>>;
+
+/// State of the probe that must show whether people have started a service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ProbeState {
+    /// A probe must follow the unmanaged period.
+    Due,
+    /// The last probe could not run the agent.
+    Failed,
+}
+
+impl Cib {
+    /// Returns the node whose unverified service forbids this operation of an instance.
+    pub fn unverified_node(&self, id: &ResourceId, operation: OperationName) -> Option<&NodeId> {
+        let node = self.failed_probe(id)?;
+        let is_limited = operation == OperationName::Start && self.definitions.instance_limit(id).is_some();
+        (is_limited || operation == OperationName::Promote).then_some(node)
+    }
+
+    fn failed_probe(&self, id: &ResourceId) -> Option<&NodeId> {
+        let mut nodes = self.status.unverified.get(id.base_name())?.iter();
+        nodes.find(|(_, state)| **state == ProbeState::Failed).map(|(node, _)| node)
+    }
+
+    /// Returns `true` if a probe on this node could not verify a service.
+    pub(crate) fn has_failed_probe(&self, node: &NodeId) -> bool {
+        self.status.unverified.values().any(|it| it.get(node) == Some(&ProbeState::Failed))
+    }
+
+    /// Returns the primitives that are not managed, with their nodes, if `change` can add some.
+    pub(crate) fn unmanaged_places(&self, change: &CibChange) -> BTreeSet<(ResourceId, NodeId)> {
+        let cluster = self.cluster();
+        let nodes = self.config.nodes.keys().filter(|node| change.can_change_managed() && cluster.has_unmanaged(node));
+        let all = nodes.flat_map(|node| self.config.resources.keys().map(move |name| (name, node)));
+        all.filter(|(name, node)| cluster.is_unmanaged(node, name)).map(|it| (it.0.clone(), it.1.clone())).collect()
+    }
+
+    /// Marks what `change` has made unmanaged. `before` is the earlier result of [`Cib::unmanaged_places`].
+    pub(crate) fn mark_unmanaged(&mut self, change: &CibChange, before: &BTreeSet<(ResourceId, NodeId)>) {
+        for (name, node) in self.unmanaged_places(change).difference(before) {
+            // The agent of a new resource may not be installed yet on a node in maintenance mode.
+            let is_new =
+                self.status.nodes.histories_of(name.as_str()).next().is_none() && self.is_managed_anywhere(name);
+            if !is_new && !self.status.nodes.instances(name, node).any(|(_, it)| it.lacks_agent) {
+                self.mark_unverified(name, node, ProbeState::Due);
+            }
+        }
+    }
+
+    fn mark_unverified(&mut self, name: &ResourceId, node: &NodeId, state: ProbeState) {
+        if self.definitions.is_probed(name, node) {
+            self.set_probe_state(name, node, self.probe_state(name, node).max(Some(state)));
+        }
+    }
+
+    /// Passes the entries of removed resources on to those that the cluster file `before` did not have. Failed probes
+    /// are also kept for later files.
+    pub(crate) fn inherit_unverified(&mut self, before: &Config, renames: &Renames) {
+        let config = Arc::clone(&self.config);
+        let is_new = |id: &&ResourceId| !before.resources.contains_key(*id) && !renames.values().any(|it| it == *id);
+        let added = Vec::from_iter(config.resources.keys().filter(is_new));
+        let mut inherited = BTreeSet::new();
+        for (name, node, state) in self.unverified_entries() {
+            let is_replaced = !config.resources.contains_key(&name) && !added.is_empty();
+            if !config.nodes.contains_key(&node) || is_replaced && state == ProbeState::Due {
+                self.set_probe_state(&name, &node, None);
+            }
+            if added.contains(&&name) {
+                self.probe_again(&node, &name);
+            } else if is_replaced {
+                // A node that is online probes the new resource before it starts.
+                inherited.insert((self.online_incarnation(&node).map_or(state, |_| ProbeState::Due), node));
+            }
+        }
+        for (state, node) in inherited.iter().filter(|(_, node)| config.nodes.contains_key(node)) {
+            added.iter().for_each(|name| self.mark_unverified(name, node, *state));
+        }
+    }
+
+    /// Updates the entries of a resource, and [`History::lacks_agent`], after its history has got this result.
+    pub(crate) fn verify(&mut self, node: &NodeId, report: &ActionReport) {
+        let (id, lacks_agent) = (&report.resource, report.strict_outcome().is_agent_error());
+        if let Some(history) = self.status.nodes.get_mut(node).and_then(|status| status.resources.get_mut(id)) {
+            history.lacks_agent = lacks_agent && report.is_probe();
+        }
+        let Ok(name) = &ResourceId::new(id.base_name()) else { return };
+        let is_configured = self.config.resources.contains_key(name);
+        if !lacks_agent && is_configured {
+            self.mark_verified(name, node);
+        } else if lacks_agent && report.is_probe() && self.probe_state(name, node).is_some() {
+            self.set_probe_state(name, node, Some(ProbeState::Failed));
+            self.probe_released(name);
+        }
+        if let Some(nodes) =
+            self.status.unverified.get(name).filter(|_| is_configured && self.runs_completely(name)).cloned()
+        {
+            nodes.keys().for_each(|node| self.mark_verified(name, node));
+        }
+    }
+
+    /// Has a service probed where it ran while it was unmanaged, if it cannot be verified on another node. A monitor
+    /// would not show that it still runs, because it reports only changes.
+    pub(crate) fn probe_released(&mut self, id: &ResourceId) {
+        if self.failed_probe(id).is_none() {
+            return;
+        }
+        let all = self
+            .status
+            .nodes
+            .histories_of(id.base_name())
+            .filter(|(.., it)| it.released && it.activity() == Activity::Active);
+        for (node, id) in Vec::from_iter(all.map(|(node, id, _)| (node.clone(), id.clone()))) {
+            self.probe_again(&node, &id);
+        }
+    }
+
+    /// Returns `true` if all instances that may run or be promoted do so under the cluster's control.
+    fn runs_completely(&self, name: &ResourceId) -> bool {
+        let runs = |it: &History| it.activity() == Activity::Active && !it.released && !it.is_unconfirmed();
+        let all = self.status.nodes.histories_of(name.as_str());
+        let running = Vec::from_iter(all.filter(|(node, id, it)| runs(it) && !self.cluster().is_unmanaged(node, id)));
+        let promoted = self.definitions.promotable_clone(name).map(|_| self.definitions.promoted_max(name));
+        // A later cluster file can give a plain clone a limit.
+        self.definitions.instance_limit(name).map_or(promoted.is_some(), |limit| running.len() >= limit)
+            && promoted.is_none_or(|limit| running.iter().filter(|(.., it)| it.is_promoted()).count() >= limit)
+    }
+
+    /// Records that the state of a service on a node is known now. While it is unmanaged, people can change it again.
+    fn mark_verified(&mut self, name: &ResourceId, node: &NodeId) {
+        self.set_probe_state(name, node, self.cluster().is_unmanaged(node, name).then_some(ProbeState::Due));
+    }
+
+    /// Records that a node is off, and so runs no service that people have started.
+    pub(crate) fn mark_node_verified(&mut self, node: &NodeId) {
+        for (name, ..) in self.unverified_entries().iter().filter(|(_, on, _)| on == node) {
+            self.mark_verified(name, node);
+        }
+    }
+
+    /// Records an operator's confirmation that the selected services are stopped on a node. Returns `true` if one of
+    /// them waits for this. It then also covers the removed resources that it may have inherited this from.
+    pub(crate) fn confirm_stopped(&mut self, node: &NodeId, is_selected: impl Fn(&ResourceId) -> bool) -> bool {
+        let mut failed = self.unverified_entries();
+        let waits = |name: &ResourceId| is_selected(name) && self.is_managed_anywhere(name);
+        failed.retain(|(name, on, state)| {
+            on == node && *state == ProbeState::Failed && (waits(name) || !self.config.resources.contains_key(name))
+        });
+        let is_awaited = failed.iter().any(|(name, ..)| waits(name));
+        failed.iter().filter(|_| is_awaited).for_each(|(name, ..)| self.set_probe_state(name, node, None));
+        is_awaited
+    }
+
+    /// Stores the entries after a change, before which the version was `before`. Probes that have worked need no
+    /// version of their own: a restart repeats them.
+    pub(crate) fn store_unverified(&mut self, news: &ChangeNews, before: Generation, context: ViewContext) {
+        let (now, stored) = (&self.status.unverified, &self.durable.unverified);
+        let is_outdated = |name: &str| {
+            let mut nodes = [now, stored].into_iter().filter_map(|all| all.get(name)).flat_map(|it| it.keys());
+            nodes.any(|node| match [now, stored].map(|all| all.get(name)?.get(node)) {
+                [None, Some(ProbeState::Due)] => false,
+                [now, stored] => now != stored,
+            })
+        };
+        let needs_version = match news {
+            _ if now.is_empty() => !stored.is_empty(),
+            ChangeNews::Recorded { report, .. } => is_outdated(report.resource.base_name()),
+            ChangeNews::Cleaned { .. } | ChangeNews::Fenced { .. } => stored.keys().any(|it| is_outdated(it.as_str())),
+            _ => false,
+        };
+        if self.durable.generation != before {
+            self.durable.unverified.clone_from(&self.status.unverified);
+        } else if needs_version && context.quorate {
+            self.create_version(context);
+        }
+    }
+
+    fn is_managed_anywhere(&self, name: &ResourceId) -> bool {
+        self.config.nodes.keys().any(|node| self.cluster().is_managed(node, name))
+    }
+
+    fn unverified_entries(&self) -> Vec<(ResourceId, NodeId, ProbeState)> {
+        let all = self.status.unverified.iter();
+        all.flat_map(|(name, nodes)| nodes.iter().map(|(node, state)| (name.clone(), node.clone(), *state))).collect()
+    }
+
+    fn probe_state(&self, name: &ResourceId, node: &NodeId) -> Option<ProbeState> {
+        self.status.unverified.get(name)?.get(node).copied()
+    }
+
+    fn set_probe_state(&mut self, name: &ResourceId, node: &NodeId, state: Option<ProbeState>) {
+        if self.probe_state(name, node) == state {
+            return;
+        }
+        let nodes = Arc::make_mut(self.status.unverified.entry(name.clone()).or_default());
+        match state {
+            Some(state) => nodes.insert(node.clone(), state),
+            None => nodes.remove(node),
+        };
+        if nodes.is_empty() {
+            self.status.unverified.remove(name);
+        }
+    }
+}

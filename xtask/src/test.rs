@@ -193,6 +193,8 @@ fn compare_with_pacemaker(count: &mut TestCount) -> Result<()> {
 /// (`cargo deny fetch db`).
 fn check_dependencies(count: &mut TestCount) {
     if succeeds_quietly(cargo(&["deny", "--version"])) {
+        // A build downloads no crates for other systems. If this fails, cargo-deny names the missing one.
+        succeeds(cargo(&["fetch", "--quiet", "--locked"]));
         let mut words = vec!["deny", "--offline", "--log-level", "error", "check", "bans", "licenses", "sources"];
         let home = std::env::var_os("CARGO_HOME").map(PathBuf::from);
         let home = home.or_else(|| Some(std::env::home_dir()?.join(".cargo")));

@@ -272,6 +272,14 @@ impl Client {
         }
     }
 
+    /// Returns the incarnation of a node, if it is lost.
+    pub(crate) fn request_lost_incarnation(
+        &mut self,
+        node: &NodeId,
+    ) -> Result<Option<membership::Incarnation>, Failure> {
+        Ok(self.request_status()?.nodes.iter().find(|it| it.name == *node).and_then(|it| it.lost_incarnation))
+    }
+
     /// Returns all events that the node stores, oldest first, including those from earlier incarnations of its daemon.
     pub(crate) fn stored_events(&mut self) -> Result<Vec<Event>, Failure> {
         self.send(&ControlRequest::StoredEvents)?;

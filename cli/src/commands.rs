@@ -56,6 +56,7 @@ mod validate;
 mod wait;
 
 pub(crate) use config::request_changes;
+pub(crate) use explain::add_wait;
 pub(crate) use fencing::FencingState;
 pub(crate) use incident::all_incidents;
 pub(crate) use node::online_mode;
@@ -159,7 +160,7 @@ enum Command {
     /// Set where resources run, with which others, and in which order
     #[command(subcommand)]
     Constraint(constraint::ConstraintCommand),
-    /// Set options of the whole cluster
+    /// Set options of the whole cluster, such as maintenance mode
     #[command(subcommand)]
     Property(property::PropertyCommand),
     /// Run a program when something fails or moves

@@ -73,7 +73,8 @@ impl Overview {
 
     /// Returns `true` if a visible duration grows, so that the overview changes without news.
     pub(crate) fn is_counting(&self) -> bool {
-        let counts = |it: &Summary| !it.fencing.is_empty() || it.resources.iter().any(|it| it.outage.is_some());
+        let counts =
+            |it: &Summary| !it.fencing.is_empty() || it.resources.iter().any(|it| headline::down_since(it).is_some());
         self.silent.is_none() && self.summary.as_deref().is_some_and(counts)
     }
 

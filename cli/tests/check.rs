@@ -23,7 +23,7 @@ fn text(output: &Output) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
-/// Replies to the requests of one command: the situation after `what_if`, and the cluster file.
+/// Replies to the requests of one command: the situation after `what_if`, any status, and the cluster file.
 fn daemon(home: &Path, file: &str, what_if: &[&str]) -> std::thread::JoinHandle<()> {
     let file = file.to_owned();
     std::fs::write(home.join("shop.toml"), &file).unwrap();
@@ -34,11 +34,15 @@ fn daemon(home: &Path, file: &str, what_if: &[&str]) -> std::thread::JoinHandle<
     std::thread::spawn(move || {
         let (stream, _) = listener.accept().unwrap();
         let requests = BufReader::new(&stream).lines().map(Result::unwrap).filter(|line| line.contains("POST"));
-        for request in requests.take(2) {
+        for request in requests.take(3) {
             let answer = match request.split(' ').nth(1).unwrap() {
                 "/situation" => serde_json::json!({ "response": "situation", "situation": state }),
                 "/config" => {
                     serde_json::json!({ "response": "config", "text": file, "revision": 1 })
+                }
+                "/status" => {
+                    let status = serde_json::from_str(include_str!("../../crm/api/src/summary/examples/failover.json"));
+                    serde_json::json!(api::control::ControlResponse::Summary(status.unwrap()))
                 }
                 other => panic!("unexpected request {other}"),
             };

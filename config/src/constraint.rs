@@ -3,6 +3,7 @@
 //! Constraints refer to resources, groups, clones, templates and tags. The short forms of a cluster file
 //! (`prefer`, `avoid`, `with`, `after`) are stored like all others. Unset options have their defaults here.
 
+use crate::NodeId;
 use crate::choice::choice;
 use crate::role::Role;
 use crate::score::Score;
@@ -68,6 +69,19 @@ pub struct Location {
 }
 
 impl Location {
+    /// Returns a constraint that gives a resource a score on one node, in one role or in all.
+    #[must_use]
+    pub fn on_node(id: &str, subject: String, role: Option<Role>, node: &NodeId, score: Score) -> Location {
+        Location {
+            id: id.to_owned(),
+            subject: LocationSubject::Resource(subject),
+            role,
+            discovery: Discovery::Always,
+            preference: LocationPreference::Node(LocationScore { node: node.to_string(), score }),
+            lifetime: None,
+        }
+    }
+
     /// Returns a constraint that bans a resource from the nodes that match `rule`, and disables its probes there.
     ///
     /// # Panics

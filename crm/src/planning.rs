@@ -147,7 +147,6 @@ fn complete_schedule(
         graph = append_graph(graph, rest, |it| removed::is_stop_of_removed(situation.cib, it));
         answer = after;
     }
-    let waits = held.blocked.into_iter().map(|(name, why)| (name, format!("{}{why}", api::summary::WAIT_NOTE)));
     let ends = held.pauses.iter().map(|pause| pause.until_wall_ms);
     Ok(Schedule {
         placement: placement(&answer),
@@ -155,7 +154,8 @@ fn complete_schedule(
         continues: answer.continues,
         reasons: placement_reasons(&answer),
         intended: intended_stops(facts, &answer),
-        blocked_starts: waits.chain(blocked_starts(&answer)).collect(),
+        blocked_starts: blocked_starts(&answer),
+        wait_reasons: held.blocked,
         standby: standby_nodes(facts),
         staying: BTreeMap::new(),
         after_jobs: BTreeMap::new(),

@@ -27,6 +27,8 @@ pub struct Schedule {
     pub intended: BTreeSet<ResourceId>,
     /// Reasons why resources cannot start on their target nodes: a partner is missing, or a resource cannot stop.
     pub blocked_starts: BTreeMap<ResourceId, String>,
+    /// Reasons why primitives wait for the stop of another resource, a secret or an operator.
+    pub wait_reasons: BTreeMap<ResourceId, String>,
     /// Nodes put in standby by `on-fail`.
     pub standby: BTreeSet<NodeId>,
     /// Reasons why actions must wait.

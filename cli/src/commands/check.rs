@@ -8,7 +8,8 @@ use crate::failure::Failure;
 use crate::output::Style;
 use crate::render::text::wrap;
 use api::format_count;
-use config::{Config, NodeId};
+use api::summary::Summary;
+use config::{Config, Location, NodeId, Score};
 use membership::Electorate;
 use scheduler::check::{Finding, findings, missing_resources, with_ideal_attributes};
 use scheduler::facts;
@@ -126,17 +127,29 @@ fn cluster_of_file(file: &Path, context: &Context<'_>) -> Result<CheckedCluster,
 fn running_cluster(context: &Context<'_>) -> Result<CheckedCluster, Failure> {
     let elsewhere = "to check a cluster file: paceline check cluster.toml";
     let mut client = context.connect().map_err(|failure| failure.hint(elsewhere))?;
-    let situation = running_situation(&mut client)?;
+    let (mut situation, status) = (running_situation(&mut client)?, client.request_status()?);
+    let mut missing = hold_waiting_resources(&mut situation, &status);
     let config = config::parse(&client.request_config_text()?.0).config.ok_or_else(Failure::unreadable_config)?;
     let rest = simulate_until_idle(&assume_promotion(&situation, context))
         .ok_or_else(|| never_idle_failure("the running cluster"))?;
-    let missing = missing_resources(&rest);
+    let waiting = Vec::from_iter(missing.iter().map(|it| it.absent.clone()));
+    missing.extend(missing_resources(&rest).into_iter().filter(|it| !waiting.contains(&it.absent)));
     let mut voters = vote_only_nodes(&config);
-    if !voters.is_empty() {
-        let nodes = client.request_status()?.nodes;
-        voters.retain(|name| nodes.iter().any(|it| it.name == *name && it.state.is_member()));
-    }
+    voters.retain(|name| status.nodes.iter().any(|it| it.name == *name && it.state.is_member()));
     Ok(CheckedCluster { config, rest, voters, title: "Present nodes, when the cluster is idle", missing })
+}
+
+/// Keeps the simulation from starting resources that the DC holds back. Returns a finding for each of them.
+fn hold_waiting_resources(situation: &mut Situation, status: &Summary) -> Vec<Finding> {
+    let mut found = Vec::new();
+    for resource in status.resources.iter().filter(|it| !it.planned.is_empty()) {
+        let (name, Some(why)) = (&resource.name, &resource.wait_reason) else { continue };
+        let others = status.nodes.iter().map(|it| &it.name).filter(|node| !resource.nodes.contains(node));
+        let bans = others.map(|node| Location::on_node("waiting", name.to_string(), None, node, Score::NEVER));
+        situation.configuration_mut().constraints.locations.extend(bans);
+        found.push(Finding { absent: Some(name.to_string()), behind: None, words: format!("{name} must wait: {why}") });
+    }
+    found
 }
 
 fn vote_only_nodes(config: &Config) -> BTreeSet<NodeId> {

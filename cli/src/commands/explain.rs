@@ -8,7 +8,7 @@ use crate::failure::Failure;
 use crate::render::explanation::wrap_explanation;
 use crate::render::status::format_failures;
 use crate::render::time::Clock;
-use api::summary::{ResourceSummary, WAIT_NOTE};
+use api::summary::ResourceSummary;
 use scheduler::explain::{PartExplanation, explain};
 use scheduler::report::text::describe_action;
 
@@ -77,12 +77,12 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
 }
 
 /// Corrects the decision if the DC holds the start back. The scheduler does not know this.
-fn add_wait(part: &mut PartExplanation, resources: &[ResourceSummary]) {
+pub(crate) fn add_wait(part: &mut PartExplanation, resources: &[ResourceSummary]) {
     let name = part.resource.split(':').next();
-    let own = resources.iter().filter(|it| Some(it.name.base_name()) == name);
+    let mut own = resources.iter().filter(|it| Some(it.name.base_name()) == name);
     let starts = part.wanted.as_ref().is_some_and(|node| !part.runs_on.contains(node));
-    if let Some(note) = own.filter_map(|it| it.note.as_ref()).find(|it| starts && it.starts_with(WAIT_NOTE)) {
-        part.decision.clone_from(note);
+    if let Some(why) = own.find_map(|it| it.wait_reason.as_ref()).filter(|_| starts) {
+        part.decision = format!("must wait: {why}");
         part.nodes.iter_mut().for_each(|it| it.held |= it.chosen && !it.runs);
     }
 }
@@ -95,7 +95,7 @@ mod tests {
     fn a_start_that_must_wait_is_not_announced() {
         let mut resources: Vec<ResourceSummary> =
             serde_json::from_value(crate::overview::examples::healthy()["resources"].take()).unwrap();
-        resources[0].note = Some(format!("{WAIT_NOTE}the secret pw is missing"));
+        resources[0].wait_reason = Some("the secret pw is missing".to_owned());
         for (runs_on, expected) in [(vec![], "must wait: the secret pw is missing"), (vec!["beta"], "starts")] {
             let part = serde_json::json!({
                 "resource": resources[0].name, "runs_on": runs_on, "role_now": "Stopped", "wanted": "beta",

@@ -136,7 +136,12 @@ pub(crate) fn run(command: FencingCommand, context: &Context<'_>) -> Result<(), 
             if how.dry_run {
                 context.output.line(&danger);
             } else if !how.yes {
+                let lost = client.request_lost_incarnation(&target)?;
                 confirm_node(&mut client, &danger, &target, "is still unclean")?;
+                if client.request_lost_incarnation(&target)?.is_some_and(|now| Some(now) != lost) {
+                    let message = format!("{target} was not confirmed as off: it was online after the question");
+                    return Err(Failure::refused(message).hint("check its host, and repeat the command"));
+                }
             }
             let done = format!("{target} is now treated as off, as you confirmed");
             how.request_recovery(&mut client, &ControlRequest::ConfirmFenced { node: target }, &done, context)

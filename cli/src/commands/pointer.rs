@@ -27,6 +27,12 @@ const SYNONYMS: &[(&[&str], &str)] = &[
 const POINTERS: &[(&[&str], &str)] = &[
     (&["resource stop"], "use: paceline resource disable NAME"),
     (&["resource start"], "use: paceline resource enable NAME"),
+    (&["resource unmove", "resource unban"], "use: paceline resource clear NAME"),
+    (&["resource promote"], "use: paceline resource move NAME NODE"),
+    (
+        &["cluster maintenance", "maintenance"],
+        "for all nodes: paceline property set maintenance-mode=true; for one: paceline node maintenance NODE",
+    ),
     (&["resource failcount reset"], "use: paceline resource cleanup NAME"),
     (&["resource failcount show", "resource failcount"], "use: paceline resource failures NAME"),
     (&["node unstandby", "node unmaintenance"], "use: paceline node online NAME"),

@@ -7,7 +7,7 @@ use config_edit::{FileChange, FilePart};
 
 #[derive(clap::Subcommand, Debug)]
 pub(crate) enum PropertyCommand {
-    /// Set options: paceline property set no-quorum-policy=freeze
+    /// Set options: paceline property set maintenance-mode=true
     Set {
         /// Options; NAME= without a value restores the default
         #[arg(required = true, value_name = "NAME=VALUE")]

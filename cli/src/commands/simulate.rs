@@ -48,6 +48,12 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
         Format::Dot => dot::write(&simulation.schedule),
     };
     context.output.print(&shown);
+    if args.source.is_running_cluster() {
+        for it in context.connect()?.request_status()?.resources {
+            let Some(why) = it.wait_reason else { continue };
+            context.output.note(&format!("unlike in this simulation, {} must wait: {why}", it.name));
+        }
+    }
     let violations = audit(&situation, &simulation.schedule);
     if violations.is_empty() {
         return Ok(());

@@ -24,6 +24,15 @@ pub(super) struct Confirmation<'a> {
     pub(super) choices: Vec<(String, String)>,
 }
 
+/// Dialog for a move that is refused. The user can choose another node.
+#[derive(Template)]
+#[template(path = "refused-move.html")]
+struct RefusedMove<'a> {
+    action: &'a Action,
+    text: &'a str,
+    choices: Vec<(String, String)>,
+}
+
 /// Dialog with a result.
 #[derive(Template)]
 #[template(path = "message.html")]
@@ -71,6 +80,7 @@ pub(super) fn answer(cluster: &ShownCluster, fields: &Fields) -> String {
         ActionResult::Unknown => {
             render(&Message { title: title(Mark::Warn, "result unknown"), text: ActionResult::UNKNOWN, reloads: false })
         }
+        ActionResult::Failed(text) if choices.len() > 1 => render(&RefusedMove { action: &action, text, choices }),
         ActionResult::Failed(text) => render(&Message { title: title(Mark::Bad, "failed"), text, reloads: false }),
     }
 }

@@ -2,7 +2,7 @@
 
 use super::ShownCluster;
 use super::page::{Content, EventList, Moment, Table, View, render};
-use crate::commands::running_situation;
+use crate::commands::{add_wait, running_situation};
 use crate::failure::Failure;
 use crate::overview::{Label, Mark, Matrix, Overview, Place, RecentEvents, describe_resource, failures_of, sentence};
 use crate::render::time::Clock;
@@ -156,7 +156,10 @@ pub(super) fn content(
     let tiles = Vec::from_iter(matrix.columns.iter().filter_map(tile));
     let reasons = match &details.explanation {
         // Members of a group, and instances of a clone, mostly have the same reasons.
-        Ok(it) => it.parts.iter().find(|it| it.block.is_some()).or(it.parts.first()).map(reasons_table),
+        Ok(it) => it.parts.iter().find(|it| it.block.is_some()).or(it.parts.first()).cloned().map(|mut part| {
+            add_wait(&mut part, &summary.resources);
+            reasons_table(&part)
+        }),
         Err(why) => Some(Table { notes: vec![sentence(why)], ..Table::new("Reasons for its place", &[], []) }),
     };
     let reasons = reasons.map(|it| it.render_with(format!("paceline explain {name}")));

@@ -133,3 +133,30 @@ fn paths_lead_back_to_their_places() {
         assert_eq!(parse(page, &Fields::parse([query.as_bytes()])), Some(place));
     }
 }
+
+#[test]
+fn the_headline_states_only_what_is_known_of_an_outage() {
+    type Edit = fn(&mut Value);
+    let cases: [(Edit, &str); 5] = [
+        (|all| all[1]["outage"]["began_earlier"] = json!(true), "site has been down for over 4 min"),
+        (|all| (all[1]["outage"], all[1]["nodes"]) = (json!(null), json!(["alpha"])), "site has failed"),
+        (|all| (all[1]["outage"], all[1]["state"]) = (json!(null), json!("stopped")), "site has been down for"),
+        (|all| all[2]["lacks_promoted"] = json!(true), "site and pg are down, site for 4 min"),
+        (|all| (all[3]["state"], all[3]["instances"]) = (json!("starting"), json!([])), "site and store are down"),
+    ];
+    for (edit, expected) in cases {
+        let mut status = examples::cannot_start("error");
+        edit(&mut status["resources"]);
+        let text = examples::overview(status, AccessRole::Admin).headline(&clock()).text;
+        assert!(text.starts_with(expected), "{text}");
+    }
+}
+
+#[test]
+fn a_cleanup_is_not_the_remedy_for_an_unmanaged_service() {
+    let mut status = examples::cannot_start("error");
+    status["resources"][1]["managed"] = json!(false);
+    status["overrides"] = json!([{ "what": "web is unmanaged", "undo": "paceline resource manage web" }]);
+    let needs = examples::overview(status, AccessRole::Admin).needs(&clock());
+    assert_eq!(needs[0].command.as_deref(), Some("paceline resource manage web"));
+}

@@ -78,7 +78,7 @@ impl Overview {
                 undoes.filter(|it| matches!(it, Action::Enable(it) if parts.iter().all(|part| part.has_name(it))));
             return main(enables.next().unwrap_or_else(|| Action::Enable(name.clone())), true).into_iter().collect();
         }
-        let needs_cleanup = |it: &&ResourceSummary| is_down(it) && super::failures_of(summary, it).next().is_some();
+        let needs_cleanup = |it: &&ResourceSummary| is_down(it) && it.managed && super::needs::has_failed(summary, it);
         let target = move_targets(summary, name).first().map_or(&summary.node, |it| it).clone();
         let moves = self.button(Action::Move(name.clone(), target));
         let group = parts[0].group.clone().filter(|group| parts[0].name == *name && group != name);
@@ -108,6 +108,10 @@ impl Overview {
 
 /// Returns the reason why the cluster would refuse an action, as far as the status shows it.
 fn find_obstacle(action: &Action, summary: &Summary) -> Option<&'static str> {
+    if let Action::Confirm(node) = action {
+        let is_online = summary.nodes.iter().any(|it| it.name == *node && it.state.is_member());
+        return is_online.then_some("The node is still online. Switch its host off first.");
+    }
     let (Action::Restart(name) | Action::Move(name, _)) = action else { return None };
     let mut running = summary.resources.iter().filter(|it| it.has_name(name) && it.state.is_up()).peekable();
     match running.peek().copied() {

@@ -1,12 +1,14 @@
 //! Headline that states the worst thing about a cluster or resource.
 
-use super::needs::{describe_failure, failures_of, split_risk};
+use super::needs::{describe_failure, failures_of, has_failed, split_risk};
 use super::{Label, Mark, Overview, join_some, sentence};
 use crate::render::status::describe_quorum;
 use crate::render::time::{Clock, format_long_span};
 use api::event::{EventKind, IncidentId};
 use api::format_count;
-use api::health::{Health, Problem, ProblemSource, describe_shortage, is_down, is_present, sorted_problems};
+use api::health::{
+    Health, Problem, ProblemSource, describe_shortage, down_resources, is_down, is_present, sorted_problems,
+};
 use api::incident::Incident;
 use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, ResourceSummary, Summary};
 use config::ResourceId;
@@ -54,7 +56,7 @@ impl Overview {
         if let Some(problem) = problems.iter().find(runs_twice) {
             return Headline::new(Mark::Bad, "A service runs twice", split_risk(summary, &problem.text).0);
         }
-        let down = Vec::from_iter(summary.resources.iter().filter(|it| is_down(it)));
+        let down = down_resources(summary.resources.iter());
         if !down.is_empty() {
             return describe_outage(summary, &down, clock);
         }
@@ -144,7 +146,7 @@ impl Overview {
                 let incident =
                     self.events.last_incident().filter(|it| fenced.is_some_and(|event| event.incident == Some(it.id)));
                 let history = incident.map(|it| format!("Cause: {}. {}. ", it.cause, describe_outages(&it)));
-                let since = fenced.map(|it| format!("It was fenced at {}. ", clock.moment(it.wall_ms)));
+                let since = fenced.map(|it| format!("{about} was confirmed off at {}. ", clock.moment(it.wall_ms)));
                 let detail = format!("{calm} {}{}", since.unwrap_or_default(), history.unwrap_or_default())
                     .trim_end()
                     .to_owned();
@@ -229,22 +231,45 @@ pub(crate) fn describe_outages(incident: &Incident) -> String {
     }
 }
 
+/// Returns the time since which a resource is down, in milliseconds since 1970. A stop by an operator has no outage.
+pub(super) fn down_since(resource: &ResourceSummary) -> Option<u64> {
+    let stopped = resource.since_ms.filter(|_| resource.state == ResourceCondition::Stopped && is_down(resource));
+    resource.outage.as_ref().map(|it| it.down_since_ms).or(stopped)
+}
+
+/// Formats the time for which a resource has been down, if it is known.
+pub(super) fn format_outage(resource: &ResourceSummary, clock: &Clock) -> Option<String> {
+    let over = if resource.outage.as_ref().is_some_and(|it| it.began_earlier) { "over " } else { "" };
+    Some(format!("{over}{}", format_long_span(clock.since(down_since(resource)?))))
+}
+
 /// Describes services that are down: since when, why, and what happens next.
 fn describe_outage(summary: &Summary, down: &[&ResourceSummary], clock: &Clock) -> Headline {
     let names = short_names(summary, down);
     let (are, have) = if names.len() == 1 { ("is", "has") } else { ("are", "have") };
-    let (names, outages) = (list_services(&names), down.iter().flat_map(|it| &it.outage));
-    let first = outages.clone().min_by_key(|it| it.down_since_ms);
-    let text = match first.map(|it| (it.down_since_ms, format_long_span(clock.since(it.down_since_ms)))) {
-        None => format!("{names} {are} down"),
-        Some((ms, span)) if outages.filter(|it| it.down_since_ms <= ms + SAME_TIME_MS).count() == down.len() => {
-            format!("{names} {have} been down for {span}")
-        }
-        Some((_, span)) => format!("{names} {are} down, the first for {span}"),
-    };
+    let (names, times) = (list_services(&names), down.iter().filter_map(|it| Some((down_since(it)?, it))));
+    // After a failed stop, the service may still run.
+    let may_run = |it: &&ResourceSummary| it.state == ResourceCondition::Failed && !it.nodes.is_empty();
+    let text =
+        match times.clone().min_by_key(|(ms, _)| *ms).and_then(|(ms, it)| Some((ms, it, format_outage(it, clock)?))) {
+            first if down.iter().any(may_run) => {
+                let or_down = if down.iter().all(may_run) { String::new() } else { format!(" or {are} down") };
+                let since = first.map(|(.., span)| format!(", beginning {span} ago")).unwrap_or_default();
+                format!("{names} {have} failed{or_down}{since}")
+            }
+            None => format!("{names} {are} down"),
+            Some((ms, _, span)) if times.filter(|(other, _)| *other <= ms + SAME_TIME_MS).count() == down.len() => {
+                format!("{names} {have} been down for {span}")
+            }
+            Some((_, first, span)) => format!("{names} {are} down, {} for {span}", first.name),
+        };
+    let first = down.iter().flat_map(|it| &it.outage).min_by_key(|it| it.down_since_ms);
     let awaited =
         summary.fencing.iter().map(|it| &it.node).filter(|node| down.iter().any(|it| it.nodes.contains(node)));
-    let failed = down.iter().filter_map(|it| Some((it, failures_of(summary, it).next_back()?)));
+    let failed = down
+        .iter()
+        .filter(|it| has_failed(summary, it))
+        .filter_map(|it| Some((it, failures_of(summary, it).next_back()?)));
     let detail = match (Vec::from_iter(awaited), failed.max_by_key(|(_, failure)| failure.wall_ms)) {
         (nodes, _) if !nodes.is_empty() => {
             let is_lost = |node: &&_| summary.nodes.iter().any(|it| it.name == **node && !it.state.is_member());
@@ -285,7 +310,7 @@ pub(super) fn describe_next_step(summary: &Summary, resource: &ResourceSummary) 
 /// Returns the headline of a resource, group or clone, if it exists.
 pub(crate) fn describe_resource(summary: &Summary, name: &ResourceId, clock: &Clock) -> Option<Headline> {
     let parts = Vec::from_iter(summary.resources.iter().filter(|it| it.has_name(name)));
-    let down = Vec::from_iter(parts.iter().copied().filter(|it| is_down(it)));
+    let down = down_resources(parts.iter().copied());
     let part = *parts.iter().max_by_key(|it| super::matrix::state_label(summary, it, clock).mark)?;
     if !summary.quorum.quorate && !part.is_serving() {
         let detail = "There is no quorum here. It may run on nodes that this one cannot reach.";

@@ -3,7 +3,7 @@
 use super::needs::failures_of;
 use super::{Label, Mark, join_some};
 use crate::render::status::group_members;
-use crate::render::time::{Clock, format_long_span};
+use crate::render::time::Clock;
 use api::format_count;
 use api::health::is_down;
 use api::summary::{
@@ -150,11 +150,9 @@ fn condition_mark(state: ResourceCondition) -> Mark {
 /// Returns the state of a primitive on all nodes together, with its duration as the note.
 pub(super) fn state_label(summary: &Summary, resource: &ResourceSummary, clock: &Clock) -> Label {
     let (state, running, wanted) = (resource.state, resource.running().instances, resource.wanted.instances);
-    match &resource.outage {
+    match super::headline::format_outage(resource, clock) {
         _ if !summary.quorum.quorate && !resource.is_serving() && wanted > 0 => Label::new(Mark::Unclean, "unknown"),
-        Some(outage) if is_down(resource) => {
-            Label::new(Mark::Bad, "down").with_note(format_long_span(clock.since(outage.down_since_ms)))
-        }
+        Some(span) if is_down(resource) => Label::new(Mark::Bad, "down").with_note(span),
         _ if is_down(resource) && condition_mark(state) == Mark::Bad => Label::new(Mark::Bad, state),
         _ if is_down(resource) => Label::new(Mark::Bad, "down"),
         _ if resource.clone.is_none() && running > 1 => Label::new(Mark::Bad, "runs twice"),

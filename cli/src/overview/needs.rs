@@ -72,7 +72,16 @@ impl Overview {
                 resources.insert(name).then(|| failure_need(summary, resource, Mark::Warn))?
             }
         };
-        sorted_problems(summary).into_iter().filter_map(need).collect()
+        // A risk about a service that is down, or about its node, is the cause, and has the remedy.
+        let down = Vec::from_iter(summary.resources.iter().filter(|it| is_down(it)));
+        let holds_service = |node: &str| down.iter().flat_map(|it| &it.nodes).any(|it| it.as_str() == node);
+        let mut problems = sorted_problems(summary);
+        problems.sort_by_key(|it| match it.source {
+            ProblemSource::Quorum | ProblemSource::Fencing(_) => 0,
+            ProblemSource::Risk(_) if it.health == Health::Critical || holds_service(&it.about) => 1,
+            _ => 2,
+        });
+        problems.into_iter().filter_map(need).collect()
     }
 
     fn fencing_need(&self, fencing: &FencingSummary, clock: &Clock) -> Option<Need> {
@@ -172,17 +181,21 @@ fn quorum_need(summary: &Summary, problem: &Problem) -> Need {
 
 fn resource_need(summary: &Summary, resource: &ResourceSummary, problem: &Problem) -> Option<Need> {
     let mark = if problem.health == Health::Critical { Mark::Bad } else { Mark::Warn };
-    let has_failed = |it: &ResourceSummary| failures_of(summary, it).any(|it| !it.is_over);
+    let has_failed = |it: &ResourceSummary| has_failed(summary, it);
     let is_primary = |it: &&ResourceSummary| {
         it.group.is_some() && it.group == resource.group || resource.with.iter().any(|name| it.has_name(name))
     };
     if has_failed(resource) {
         return failure_need(summary, resource, mark);
     }
+    // The lost node has its own entry.
+    let is_lost = !resource.managed
+        && summary.nodes.iter().any(|it| it.state == NodeCondition::Unclean && resource.nodes.contains(&it.name));
     let is_planned = resource.missing() > 0
         && resource.planned.len() >= resource.wanted.instances
         && summary.activity != api::summary::ClusterActivity::Idle
-        && resource.state != ResourceCondition::Blocked;
+        && resource.state != ResourceCondition::Blocked
+        && resource.wait_reason.is_none();
     // It has a node, so it can only wait for another resource.
     let waits = resource.planned.len() > resource.instances.len()
         && summary.resources.iter().any(|it| is_down(it) && has_failed(it));
@@ -190,6 +203,7 @@ fn resource_need(summary: &Summary, resource: &ResourceSummary, problem: &Proble
     let is_maintained = mark == Mark::Warn && resource.instances.iter().any(|it| it.unmonitored && !it.outdated);
     if is_planned
         || waits
+        || is_lost
         || is_maintained
         || summary.fencing.iter().any(|it| resource.nodes.contains(&it.node))
         || summary.resources.iter().filter(is_primary).any(|it| is_down(it) && has_failed(it))
@@ -198,10 +212,20 @@ fn resource_need(summary: &Summary, resource: &ResourceSummary, problem: &Proble
     }
     let name = &resource.name;
     Some(Need {
-        command: Some(format!("paceline explain {name}")),
+        command: Some(manage_command(summary, resource).unwrap_or_else(|| format!("paceline explain {name}"))),
         button: Some(Button::page(format!("Show {name}"), Place::Resource(name.clone(), None))),
         ..Need::new(mark, problem.text.clone(), String::new())
     })
+}
+
+/// Returns the command without which the cluster does not start a resource that is down and unmanaged.
+fn manage_command(summary: &Summary, resource: &ResourceSummary) -> Option<String> {
+    let names = [Some(&resource.name), resource.group.as_ref(), resource.clone.as_ref()].into_iter().flatten();
+    let undo = names
+        .map(|it| format!("paceline resource manage {it}"))
+        .find(|line| summary.overrides.iter().any(|it| it.undo == *line));
+    (!resource.managed && is_down(resource))
+        .then(|| undo.unwrap_or_else(|| format!("paceline explain {}", resource.name)))
 }
 
 fn failure_need(summary: &Summary, resource: &ResourceSummary, mark: Mark) -> Option<Need> {
@@ -216,10 +240,15 @@ fn failure_need(summary: &Summary, resource: &ResourceSummary, mark: Mark) -> Op
         format!("{name} failed on {nodes}. {}", describe_next_step(summary, resource))
     };
     Some(Need {
-        command: Some(Action::Cleanup(name.clone()).line()),
+        command: Some(manage_command(summary, resource).unwrap_or_else(|| Action::Cleanup(name.clone()).line())),
         button: Some(Button::page(format!("Show {name}"), Place::Resource(name.clone(), None))),
         ..Need::new(mark, title.trim_end().to_owned(), format!("{}: {}", last.node, describe_failure(last)))
     })
+}
+
+/// Returns `true` if failures may be the reason for the state of a primitive.
+pub(super) fn has_failed(summary: &Summary, resource: &ResourceSummary) -> bool {
+    resource.state != ResourceCondition::Stopped && failures_of(summary, resource).any(|it| !it.is_over)
 }
 
 /// Returns the failures of all instances of a primitive, newest last.

@@ -77,18 +77,29 @@ fn request_effects(place: &DaemonOptions, action: &Action) -> Result<Effects, St
     }
     let preview = place.connect(&Output::new()).and_then(|mut client| {
         let request = action.request(Some(&client.request_config()?));
-        request_dry_run(&mut client, &request)
+        let lost = if let Action::Confirm(node) = action { client.request_lost_incarnation(node)? } else { None };
+        Ok((request_dry_run(&mut client, &request)?, lost))
     });
-    let mut preview = preview.map_err(|it| it.with_hint_as_text())?;
+    let (mut preview, lost) = preview.map_err(|it| it.with_hint_as_text())?;
     // The failover is planned already, but waits for this confirmation.
     preview.actions.iter_mut().for_each(|it| it.anyway &= !matches!(action, Action::Confirm(_)));
-    Ok(Effects::new(&preview, Vec::new(), &[]))
+    let effects = Effects::new(&preview, Vec::new(), &[]);
+    // The user has seen that the host is off. This does not hold for a later incarnation, whose number is random.
+    Ok(Effects { harm: effects.harm ^ lost.map_or(0, |it| it.0 as u32), ..effects })
 }
 
 /// Runs an action, unless it would now cause other losses than those with the checksum `harm`.
 pub(crate) fn run_action(place: &DaemonOptions, action: &Action, harm: u32) -> ActionResult {
     match request_effects(place, action) {
         Err(why) => ActionResult::Failed(why),
+        Ok(effects)
+            if effects.harm != harm
+                && let Action::Confirm(node) = action =>
+        {
+            ActionResult::Failed(format!(
+                "Nothing was changed: {node} may have been switched on since this dialog was opened. Check its host again."
+            ))
+        }
         Ok(effects) if effects.harm != harm => ActionResult::Outdated(effects),
         Ok(_) => {
             let input = if let Action::Apply(text) = action { text } else { "" };

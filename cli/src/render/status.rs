@@ -4,7 +4,7 @@ use crate::output::{Paint, Style};
 use crate::render::job::format_jobs;
 use crate::render::text::{capitalize, cell, clean, max_width, name_cell, wrap};
 use crate::render::time::Clock;
-use api::health::{describe_shortage, is_down};
+use api::health::{describe_shortage, down_resources};
 use api::summary::{NodeCondition, NodeSummary, ResourceCondition, ResourceSummary, Summary};
 use api::{format_count, join_names};
 use config::NodeId;
@@ -52,7 +52,7 @@ pub(crate) fn format_status(summary: &Summary, sections: &[StatusSection], clock
         let text = match section {
             StatusSection::Cluster => headline(summary, paint),
             StatusSection::Problems => format_risks(summary, paint),
-            StatusSection::Nodes => format_nodes(summary, paint),
+            StatusSection::Nodes => format_nodes(summary, clock, paint),
             StatusSection::Resources => format_resources(summary, clock, paint),
             StatusSection::Jobs if summary.jobs.is_empty() => String::new(),
             StatusSection::Jobs => {
@@ -66,9 +66,9 @@ pub(crate) fn format_status(summary: &Summary, sections: &[StatusSection], clock
     out
 }
 
-fn format_nodes(summary: &Summary, paint: Paint) -> String {
+fn format_nodes(summary: &Summary, clock: &Clock, paint: Paint) -> String {
     let names = max_width(summary.nodes.iter().map(|node| node.name.as_str()), 8, MAX_NAME_WIDTH);
-    let lines = summary.nodes.iter().map(|node| node_line(node, names, summary, paint));
+    let lines = summary.nodes.iter().map(|node| node_line(node, names, summary, clock, paint));
     format!("\n{}\n{}", paint.text(Style::Head, "Nodes"), lines.collect::<String>())
 }
 
@@ -130,6 +130,7 @@ fn format_risks(summary: &Summary, paint: Paint) -> String {
             let tries = format_count(fencing.failed_attempts as usize, "failed attempt");
             let last = fencing.last_failure.as_deref().unwrap_or("no reason given");
             text.push_str(&wrap("   ", &format!("{tries}, the last one: {last}")));
+            text.extend(fencing.next_attempt_ms.map(|_| wrap("   ", "The cluster keeps trying.")));
             text.push_str(&wrap(
                 "   ",
                 "Resources that may still run on this node are not started on other nodes until it is confirmed off.",
@@ -138,9 +139,10 @@ fn format_risks(summary: &Summary, paint: Paint) -> String {
         }
         out.push_str(&paint_lines(paint, style, &text));
     }
-    let down: Vec<_> = summary.resources.iter().filter(|it| is_down(it)).map(|it| &it.name).collect();
+    let down: Vec<_> = down_resources(summary.resources.iter()).into_iter().map(|it| &it.name).collect();
     if let Some(first) = down.first() {
-        let text = format!("failed or down: {}. To see why: paceline explain {first}", join_names(&down));
+        let state = if summary.quorum.quorate { "failed or down" } else { "failed, or not running in this partition" };
+        let text = format!("{state}: {}. To see why: paceline explain {first}", join_names(&down));
         out.push_str(&paint_lines(paint, Style::Bad, &wrap("!  ", &text)));
     }
     for resource in summary.resources.iter().filter(|it| it.is_serving() && it.planned.len() < it.wanted.instances) {
@@ -170,8 +172,9 @@ fn node_style(state: NodeCondition) -> Style {
     }
 }
 
-fn node_line(node: &NodeSummary, names: usize, summary: &Summary, paint: Paint) -> String {
-    let mut marks = Vec::new();
+fn node_line(node: &NodeSummary, names: usize, summary: &Summary, clock: &Clock, paint: Paint) -> String {
+    let age = node.fenced_ms.map(|it| format!("for {}", clock.age(it)));
+    let mut marks = Vec::from_iter(age.as_deref());
     // The release is shown only while the nodes have different ones.
     let differs = |other: &NodeSummary| !other.release.is_empty() && other.release != node.release;
     if !node.release.is_empty() && summary.nodes.iter().any(differs) {
@@ -208,7 +211,10 @@ fn format_resources(summary: &Summary, clock: &Clock, paint: Paint) -> String {
     let resources = group_members(&summary.resources);
     let places: Vec<String> = resources.iter().map(|resource| format_place(resource)).collect();
     let place_width = max_width(places.iter().map(String::as_str), 6, 18);
-    let since = |resource: &ResourceSummary| resource.since_ms.map(|since| format!("for {}", clock.age(since)));
+    let since = |resource: &ResourceSummary| match resource.outage.as_ref().filter(|_| !resource.state.is_up()) {
+        Some(it) => Some(format!("{} {}", if it.began_earlier { "over" } else { "for" }, clock.age(it.down_since_ms))),
+        None => resource.since_ms.map(|since| format!("for {}", clock.age(since))),
+    };
     let ages: Vec<String> = resources.iter().map(|resource| since(resource).unwrap_or_default()).collect();
     // Reports of earlier releases have no times.
     let age_width = match max_width(ages.iter().map(String::as_str), 0, 13) {

@@ -64,6 +64,7 @@ fn resource(name: &str, group: Option<&str>, state: ResourceCondition, nodes: &[
         disabled: false,
         intended: false,
         note: None,
+        wait_reason: None,
         service: None,
         instances: nodes
             .iter()
@@ -97,6 +98,8 @@ pub(crate) fn promoted_database() -> ResourceSummary {
 
 fn healthy() -> Summary {
     let online = |name: &str| NodeSummary {
+        lost_incarnation: None,
+        fenced_ms: None,
         name: node(name),
         state: NodeCondition::Online,
         is_remote: false,

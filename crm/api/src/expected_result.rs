@@ -231,6 +231,7 @@ mod tests {
             nodes: nodes.iter().map(|name| node(name)).collect(),
             promoted: Vec::new(),
             note: None,
+            wait_reason: None,
             service: None,
             instances: Vec::new(),
             wanted: Default::default(),

@@ -93,6 +93,13 @@ pub fn is_down(resource: &ResourceSummary) -> bool {
     }
 }
 
+/// Returns the resources that are down. If there are any, this includes those that are still starting, because the
+/// others may only wait for these.
+pub fn down_resources<'s>(all: impl Iterator<Item = &'s ResourceSummary> + Clone) -> Vec<&'s ResourceSummary> {
+    let has_down = all.clone().any(is_down);
+    all.filter(|it| is_down(it) || has_down && it.state == ResourceCondition::Starting && !it.is_serving()).collect()
+}
+
 /// Describes the instances that a resource lacks, as the rest of a sentence after its name.
 #[must_use]
 pub fn describe_shortage(resource: &ResourceSummary) -> Option<String> {

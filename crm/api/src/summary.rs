@@ -10,12 +10,9 @@ use crate::event::IncidentId;
 use crate::risk::Risk;
 use crate::{JobRun, Reboots, Revision, join_names};
 use config::{DeviceId, JobId, NodeId, ResourceId, Schedule};
-use membership::Quorum;
+use membership::{Incarnation, Quorum};
 use resource_agents::LogLine;
 use serde::{Deserialize, Serialize};
-
-/// Beginning of the note of a resource that the scheduler would start, but that waits for a stop or a secret.
-pub const WAIT_NOTE: &str = "must wait: ";
 
 /// Status of the whole cluster, as in `paceline status`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
@@ -79,6 +76,12 @@ pub struct NodeSummary {
     /// Release of the node's daemon, such as "0.1.0"; the last one if the node is offline.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub release: String,
+    /// Incarnation of the daemon, if the node is lost.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lost_incarnation: Option<Incarnation>,
+    /// Time at which an offline node was fenced or confirmed as off, milliseconds since 1970.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fenced_ms: Option<u64>,
     /// Explanation of a state that no operator requested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
@@ -140,6 +143,9 @@ pub struct ResourceSummary {
     pub intended: bool,
     /// Remark as a sentence, for example why the primitive is not in its target state.
     pub note: Option<String>,
+    /// Reason why a planned start or probe waits for a stop, a secret or an operator.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub wait_reason: Option<String>,
     /// Name under which agents know the primitive, if it was renamed while it ran.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub service: Option<ResourceId>,
@@ -178,6 +184,9 @@ fn is_none_wanted(count: &InstanceCount) -> bool {
 pub struct OpenOutage {
     /// Time at which the service was last known to run, milliseconds since 1970.
     pub down_since_ms: u64,
+    /// `true` if the service was already down before that time, for a period that this node has not measured.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub began_earlier: bool,
     /// Incident of the outage.
     pub incident: IncidentId,
 }

@@ -2,7 +2,7 @@
 //! are none, and the plan shares the configuration.
 
 use super::Situation;
-use super::settings::{Settings, find_resource, overriding_set, place};
+use super::settings::{Settings, find_resource, overriding_set};
 use cib::{Activity, Cib, RollOutStage};
 use config::written::possible_values;
 use config::{MetaAttributes, NodeId, OperationName, PropertyOptions, ResourceId, Role, Score};
@@ -10,7 +10,7 @@ use fencing::HistoryEntry;
 use scheduler::reason::{
     JOB_CONSTRAINT, REBALANCE_CONSTRAINT, ROLL_OUT_CONSTRAINT, UNARMED_CONSTRAINT, UNSTABLE_CONSTRAINT,
 };
-use scheduler::situation::{Configuration, InstanceId, LocationPreference, LossPolicy, OrderKind, Resource};
+use scheduler::situation::{Configuration, InstanceId, Location, LocationPreference, LossPolicy, OrderKind, Resource};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -51,7 +51,7 @@ fn avoid_nodes(configuration: &mut Arc<Configuration>, cib: &Cib) {
         });
         let stays: BTreeSet<&str> = stays.map(|(id, _)| id.base_name()).collect();
         let is_absent = |top: &&Resource| !top.with_contents().iter().any(|part| stays.contains(part.id.as_str()));
-        let ban = |top: &Resource| place(id, top.id.clone(), None, node, Score::NEVER);
+        let ban = |top: &Resource| Location::on_node(id, top.id.clone(), None, node, Score::NEVER);
         let configuration = Arc::make_mut(configuration);
         configuration.constraints.locations.extend(configuration.resources.iter().filter(is_absent).map(ban));
     }
@@ -98,7 +98,8 @@ fn keep_for_jobs(configuration: &mut Arc<Configuration>, cib: &Cib) {
                 .nodes
                 .iter()
                 .filter(|(node, it)| it.resources.iter().any(is_primary) && cib.offers_promotion(&name, node));
-            let keep = |(node, _)| place(JOB_CONSTRAINT, clone.id.clone(), Some(Role::Promoted), node, score);
+            let keep =
+                |(node, _)| Location::on_node(JOB_CONSTRAINT, clone.id.clone(), Some(Role::Promoted), node, score);
             Arc::make_mut(configuration).constraints.locations.extend(nodes.map(keep));
         } else if possible_values(written, &around, |it| it.stickiness).iter().all(|it| *it < Some(score))
             && let Some(resource) =
@@ -134,7 +135,7 @@ fn make_planned_move(configuration: &mut Arc<Configuration>, cib: &Cib, facts: &
         return;
     }
     let locations = &mut Arc::make_mut(configuration).constraints.locations;
-    let locate = |node, score| place(REBALANCE_CONSTRAINT, resource.to_string(), None, node, score);
+    let locate = |node, score| Location::on_node(REBALANCE_CONSTRAINT, resource.to_string(), None, node, score);
     if !matches!(top.kind, config::written::ResourceKind::Clone(_)) {
         return locations.push(locate(to, Score::MANDATORY));
     }
@@ -150,7 +151,7 @@ fn make_planned_move(configuration: &mut Arc<Configuration>, cib: &Cib, facts: &
 fn avoid_restarting_instances(configuration: &mut Arc<Configuration>, cib: &Cib) {
     for (name, node) in cib.durable.roll_outs.values().flat_map(|it| &it.bans) {
         let role = cib.definitions.promotable_clone(name).map(|_| Role::Promoted);
-        Arc::make_mut(configuration).constraints.locations.push(place(
+        Arc::make_mut(configuration).constraints.locations.push(Location::on_node(
             ROLL_OUT_CONSTRAINT,
             name.to_string(),
             role,
@@ -194,13 +195,13 @@ fn keep_places_of_turns(configuration: &mut Arc<Configuration>, cib: &Cib) {
             Arc::make_mut(configuration)
                 .constraints
                 .locations
-                .extend(stop.map(|(node, _)| place(ROLL_OUT_CONSTRAINT, id, None, node, Score::new(1))));
+                .extend(stop.map(|(node, _)| Location::on_node(ROLL_OUT_CONSTRAINT, id, None, node, Score::new(1))));
         }
         let used: BTreeSet<NodeId> = primitives.iter().flat_map(|it| cib.status.nodes.active_nodes(it)).collect();
         let is_kept = |node: &&NodeId| used.contains(*node) || it.turn.contains(&InstanceId::Node(node.to_string()));
         let kept: Vec<&NodeId> = cib.config.nodes.keys().filter(is_kept).collect();
         if used.len() < kept.len() && kept.len() < cib.config.nodes.len() {
-            let keep = |node| place(ROLL_OUT_CONSTRAINT, clone.to_string(), None, node, Score::new(1));
+            let keep = |node| Location::on_node(ROLL_OUT_CONSTRAINT, clone.to_string(), None, node, Score::new(1));
             Arc::make_mut(configuration).constraints.locations.extend(kept.into_iter().map(keep));
         }
     }

@@ -5,12 +5,12 @@
 //! share the result until a setting changes.
 
 use cib::{AgentAdvice, Cib, Definitions, Durable};
-use config::{MetaAttributes, NodeId, NodeMode, ResourceId, Role, Score, TargetRole};
+use config::{MetaAttributes, NodeMode, ResourceId, Role, Score, TargetRole};
 use scheduler::facts::{Facts, read_settings};
 use scheduler::reason::{BAN_CONSTRAINT, MOVE_CONSTRAINT, OUTDATED_CONSTRAINT};
 use scheduler::situation::{
-    AdvisedTimeouts, AttributeSet, Configuration, Discovery, Location, LocationPreference, LocationScore,
-    LocationSubject, Node, NodeKind, Resource, ResourceKind, Situation, Value,
+    AdvisedTimeouts, AttributeSet, Configuration, Location, LocationPreference, LocationSubject, Node, NodeKind,
+    Resource, ResourceKind, Situation, Value,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -116,15 +116,24 @@ fn added_locations(cib: &Cib) -> Vec<Location> {
             continue;
         }
         let subject = promotable.map_or_else(|| name.to_string(), |clone| clone.id.clone());
-        locations.push(place(MOVE_CONSTRAINT, subject, promotable.map(|_| Role::Promoted), node, Score::MANDATORY));
+        locations.push(Location::on_node(
+            MOVE_CONSTRAINT,
+            subject,
+            promotable.map(|_| Role::Promoted),
+            node,
+            Score::MANDATORY,
+        ));
     }
     for (name, nodes) in &cib.durable.overrides.bans {
-        locations.extend(nodes.iter().map(|node| place(BAN_CONSTRAINT, name.to_string(), None, node, Score::NEVER)));
+        locations.extend(
+            nodes.iter().map(|node| Location::on_node(BAN_CONSTRAINT, name.to_string(), None, node, Score::NEVER)),
+        );
     }
     for (disk, node) in cib.durable.attributes.outdated_copies() {
         let mirrors = cib.definitions.written.resources.iter().filter(|resource| uses_drbd_resource(resource, disk));
-        let ban =
-            |mirror: &Resource| place(OUTDATED_CONSTRAINT, mirror.id.clone(), Some(Role::Promoted), node, Score::NEVER);
+        let ban = |mirror: &Resource| {
+            Location::on_node(OUTDATED_CONSTRAINT, mirror.id.clone(), Some(Role::Promoted), node, Score::NEVER)
+        };
         locations.extend(mirrors.map(ban));
     }
     locations
@@ -145,17 +154,6 @@ fn awaits_first_score(cib: &Cib, clone: &Resource) -> bool {
             .any(|it| it.dependent == clone.id && it.dependent_role == Some(Role::Promoted))
         && ResourceId::new(&clone.id)
             .is_ok_and(|name| cib.config.nodes.keys().all(|node| cib::promotion_offer(cib, &name, node).is_none()))
-}
-
-pub(super) fn place(id: &str, subject: String, role: Option<Role>, node: &NodeId, score: Score) -> Location {
-    Location {
-        id: id.to_owned(),
-        subject: LocationSubject::Resource(subject),
-        role,
-        discovery: Discovery::Always,
-        preference: LocationPreference::Node(LocationScore { node: node.to_string(), score }),
-        lifetime: None,
-    }
 }
 
 /// Starts the members of a cloned group in their order, unless the group itself sets `ordered`. The option `ordered` of

@@ -199,8 +199,22 @@ fn summarize_node(cib: &Cib, now: &Facts<'_>, name: &NodeId, schedule: Option<&S
         is_remote: cib.config.is_remote(name),
         guest_of: cib.config.guest_of(name).cloned(),
         release: status.map(|status| status.release.name.clone()).unwrap_or_default(),
+        lost_incarnation: status
+            .and_then(|it| if let NodeState::Lost { incarnation } = it.state { Some(incarnation) } else { None }),
+        fenced_ms: None,
         note: note.map(str::to_owned),
     };
+    if status.is_some_and(|it| it.state == NodeState::Offline && it.was_fenced)
+        && let Some(entry) = cib.fencing().fencings().rfind(|it| it.target == *name && it.result.is_ok())
+    {
+        let how = if entry.is_proof() {
+            format!("fenced, with the reason \"{}\"", entry.reason)
+        } else {
+            "confirmed as off".to_owned()
+        };
+        let note = format!("was {how}; to see the outages: paceline incident");
+        return NodeSummary { fenced_ms: Some(entry.wall_ms), ..summary(NodeCondition::Offline, Some(&note)) };
+    }
     let settings = now.node_named(name.as_str()).map(|at| &now[at]);
     let (standby, maintenance) = settings.map_or((false, false), |node| (node.standby, node.maintenance));
     let state = match status.map(|status| (status.state, status.leaving)) {
@@ -329,7 +343,7 @@ pub(super) fn describe_override(cib: &Cib, active: &ActiveOverride) -> OverrideS
 }
 
 /// Returns `true` if failures still keep a resource from running on their node.
-fn has_lasting_effect(cib: &Cib, now: &Facts<'_>, resource: &ResourceId, history: &History) -> bool {
+pub(super) fn has_lasting_effect(cib: &Cib, now: &Facts<'_>, resource: &ResourceId, history: &History) -> bool {
     let threshold = now.resource_named(resource.base_name()).and_then(|at| now[at].meta.migration_threshold);
     let is_hard = |report: &ActionReport| {
         report.outcome.is_agent_error()

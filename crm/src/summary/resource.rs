@@ -1,6 +1,6 @@
 //! Summary of one resource: its state, its instances, and the reason if it is not as it should be.
 
-use super::derive::{end_maintenance, is_disabled, is_in_maintenance, is_managed};
+use super::derive::{end_maintenance, has_lasting_effect, is_disabled, is_in_maintenance, is_managed};
 use super::wanted::wanted_instances;
 use crate::schedule::{Schedule, TargetPlace};
 use api::join_names;
@@ -135,10 +135,18 @@ pub(super) fn summarize_resource(
     let blocked = blocked.iter().find(|blocked| blocked.resource.base_name() == name.as_str());
     let disabled = is_disabled(now, name);
     let intended = active.is_empty() && schedule.is_some_and(|schedule| schedule.intended.contains(name));
+    let has_other_obstacle = |plan: &Schedule| {
+        let mut failed = known.iter().filter(|(.., it)| it.failure_count() > 0);
+        plan.placement.get(name).is_some_and(Vec::is_empty)
+            && !failed.any(|(node, id, it)| plan.standby.contains(*node) || has_lasting_effect(cib, now, id, it))
+    };
     let state = match resource_state(&places) {
         _ if blocked.is_some() => ResourceCondition::Blocked,
         // Its failures are not the reason why it is stopped.
         ResourceCondition::Failed if intended || disabled && active.is_empty() => ResourceCondition::Stopped,
+        ResourceCondition::Failed if active.is_empty() && schedule.is_some_and(has_other_obstacle) => {
+            ResourceCondition::Stopped
+        }
         state => state,
     };
     let hidden = (state == ResourceCondition::Stopped).then(|| find_hidden_place(cib, now, name)).flatten();
@@ -155,6 +163,7 @@ pub(super) fn summarize_resource(
             .collect(),
         wanted,
         planned: schedule.and_then(|it| it.placement.get(name)).cloned().unwrap_or_default(),
+        wait_reason: schedule.and_then(|it| it.wait_reasons.get(name)).cloned(),
         outage: None,
         address: if let AgentRef::Service(Service::Address(it)) = agent { Some(it.to_string()) } else { None },
         unit: if let AgentRef::Service(Service::Unit(it)) = agent { Some(it.clone()) } else { None },
@@ -209,7 +218,13 @@ fn state_since(cib: &Cib, state: ResourceCondition, known: &[InstanceHistory<'_>
         ResourceCondition::Started | ResourceCondition::Degraded => {
             histories.filter(|history| history.activity() == Activity::Active).filter_map(History::changed_ms).max()
         }
-        ResourceCondition::Stopped => histories.filter_map(History::changed_ms).max(),
+        ResourceCondition::Stopped => {
+            // The service may have run later on a node that has lost its history since.
+            let since = histories.clone().filter_map(History::changed_ms).max()?;
+            let is_new = |it: &History| it.changed_ms().is_none() && it.records.iter().all(|it| it.wall_ms > since);
+            let is_complete = cib.config.nodes.keys().all(|it| cib.online_incarnation(it).is_some());
+            (is_complete && !histories.clone().any(is_new)).then_some(since)
+        }
         ResourceCondition::Failed => histories.filter_map(|it| Some(it.last_failure.as_ref()?.wall_ms)).max(),
         ResourceCondition::Blocked => {
             let lost =
@@ -305,6 +320,9 @@ fn placement_note(
         let to = join_names(wanted.iter().map(|place| &place.node));
         let lost = places.iter().find(|place| place.is_lost() && active.contains(place.node));
         return Some(match lost {
+            Some(KnownInstance { node, .. }) if !quorate && !missing.is_empty() => {
+                format!("may still run on {node}; otherwise it will run on {to} once there is quorum")
+            }
             _ if !quorate && !missing.is_empty() => format!("will run on {to} once there is quorum"),
             Some(place) if !missing.is_empty() => {
                 format!("starts on {} once {} is confirmed off", join_names(missing), place.node)
@@ -314,13 +332,16 @@ fn placement_note(
                     "{node} was lost, and it may still run there; when {node} is off: paceline fencing confirm {node}"
                 )
             }
-            None => schedule?.blocked_starts.get(name).cloned().unwrap_or_else(|| format!("will run on {to}")),
+            None if let Some(why) = schedule?.blocked_starts.get(name) => why.clone(),
+            None if let Some(why) = schedule?.wait_reasons.get(name) => format!("must wait: {why}"),
+            None => format!("will run on {to}"),
         });
     }
     let to: Vec<&NodeId> = wanted.iter().filter(|place| place.promoted).map(|place| &place.node).collect();
     let differs =
         to.iter().copied().chain(promoted).filter(can_change).any(|it| to.contains(&it) != promoted.contains(it));
     match (differs, to.is_empty()) {
+        (true, false) if let Some(why) = schedule?.wait_reasons.get(name) => Some(format!("must wait: {why}")),
         (true, false) => Some(format!("will be promoted on {}", join_names(to))),
         (true, true) => Some("will be demoted".to_owned()),
         (false, true) => schedule?.unpromoted.get(name).map(|why| format!("not promoted on any node: {why}")),

@@ -191,7 +191,9 @@ fn next_failure_risk(cib: &Cib, arbiter: bool) -> Option<Risk> {
     }
     let remedy = match (offline.is_empty(), arbiter, voters.len()) {
         (false, ..) => {
-            format!("Start {}: switch the host on, or run there: paceline cluster start", join_names(offline))
+            let is_fencing = cib.status.fencing.open.values().any(|it| offline.contains(&&it.target));
+            let when = if is_fencing { " after the fencing" } else { "" };
+            format!("Start {}{when}: switch the host on, or run there: paceline cluster start", join_names(offline))
         }
         (true, false, _) => "Restore the connection to the arbiter".to_owned(),
         (true, true, 2) if cib.config.quorum.two_node => "Check that both nodes can write their state".to_owned(),

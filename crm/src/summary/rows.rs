@@ -55,7 +55,13 @@ pub(super) fn summarize_resources(
 /// Returns the resources whose rows may differ; `None` for all.
 fn changed_resources<'r>(old: &'r Rows, new: &'r Rows) -> Option<BTreeSet<&'r str>> {
     let common = |it: &'r Rows| {
-        (it.settings.as_ptr(), it.quorate, it.schedule.is_some(), &it.durable, common_status(&it.status))
+        (
+            it.settings.as_ptr(),
+            it.quorate,
+            it.schedule.as_ref().map(|it| &it.standby),
+            &it.durable,
+            common_status(&it.status),
+        )
     };
     if common(old) != common(new) {
         return None;
@@ -67,7 +73,7 @@ fn changed_resources<'r>(old: &'r Rows, new: &'r Rows) -> Option<BTreeSet<&'r st
         names.extend(old.intended.symmetric_difference(&new.intended));
         for it in [old, new] {
             names.extend(it.staying.keys().chain(it.unpromoted.keys()).chain(it.blocked_starts.keys()));
-            names.extend(it.after_jobs.keys());
+            names.extend(it.after_jobs.keys().chain(it.wait_reasons.keys()));
             names.extend(it.pauses.iter().map(|it| &it.resource).chain(it.outdated.iter().map(|it| &it.1)));
         }
     }

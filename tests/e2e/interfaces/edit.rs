@@ -87,6 +87,7 @@ pub fn in_editor() -> Result<(), String> {
         for (editor, command, code, text, is_kept) in [
             ("true", edit, 0, "was not edited", false),
             ("missing-editor", edit, 1, "127", false),
+            ("rm $1; mkfifo $1", edit, 1, "no longer a regular file", false),
             (&format!("{add}; false"), edit, 1, "failed", true),
             (&format!("{add}; echo wrong >>$1"), edit, 1, "not a valid cluster file", true),
             (

@@ -173,3 +173,39 @@ pub fn tolerated_failures() -> Result<(), String> {
         )
     })
 }
+
+/// A service that may have been started by hand waits for the operator, also after a restart of all daemons. No command
+/// announces its start meanwhile.
+pub fn start_by_hand() -> Result<(), String> {
+    let web = "[resources.web]\nstart = 'touch @DIRECTORY@/../up.$PACELINE_NODE'\n\
+               stop = 'rm -f @DIRECTORY@/../up.$PACELINE_NODE'\ncheck = 'cd @DIRECTORY@/..; bash check.$PACELINE_NODE'\n";
+    with("", |sandbox| {
+        for node in NODES {
+            sandbox.write(&format!("check.{node}"), &format!("test -e up.{node}"))?;
+        }
+        sandbox.apply_services("beta", web)?;
+        let by_hand = "paceline wait web started && paceline resource unmanage web --wait && rm up.* && touch up.gamma && \
+                       echo '/opt/rapid/ctl | grep up' >check.gamma && paceline resource manage web";
+        let (remedy, only_gamma) = ("cleanup web --on gamma", "test \"$(ls up.*)\" = up.gamma");
+        let waits = |status: &serde_json::Value| status["resources"][0]["wait_reason"].is_string();
+        sandbox.expect_steps("beta", &[(by_hand, 0, &[])])?;
+        sandbox.wait_for_status("beta", "the wait", waits)?;
+        let pids = NODES.iter().map(|node| Ok(format!(" {}", sandbox.daemon_pid(node)?)));
+        let pids = pids.collect::<Result<String, String>>()?;
+        let kill = format!("kill -9 {pids}; for it in {pids}; do tail --pid $it -f /dev/null; done");
+        let start = "for it in alpha beta gamma; do paceline sandbox start $it --no-wait; done";
+        sandbox.expect_steps("beta", &[(&kill, 0, &[]), (start, 0, &[])])?;
+        sandbox.wait_for_status("beta", "the wait after the restart", waits)?;
+        sandbox.expect_steps(
+            "beta",
+            &[
+                ("paceline check --json", 1, &["web must wait", remedy]),
+                ("paceline check --losses 0", 1, &["alpha: nothing", "beta: nothing", "gamma: nothing"]),
+                ("paceline explain web --json", 0, &["must wait", remedy]),
+                ("paceline simulate", 0, &["web must wait"]),
+                (only_gamma, 0, &[]),
+                (&format!("rm up.gamma; paceline resource {remedy} && paceline wait web started && ls up.*"), 0, &[]),
+            ],
+        )
+    })
+}

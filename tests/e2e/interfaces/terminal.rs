@@ -96,3 +96,40 @@ pub fn monitor() -> Result<(), String> {
         terminal.wait_for(&["some are missing"])
     })
 }
+
+/// Test: the monitor and the command each ask whether a host is off. The answers come after it has returned and was
+/// lost again, so they do not count.
+pub fn old_confirmation() -> Result<(), String> {
+    sandbox::with(&service("db", "prefer = { beta = 100 }"), |cluster| {
+        let (terminal, program) = (Terminal(cluster), programs::directory().join("paceline"));
+        let socket = cluster.node_file("alpha", "control.sock");
+        let line = |words| format!("'{}' --socket '{}' {words}; read end", program.display(), socket.display());
+        let lose = || {
+            let mark = now_ms();
+            cluster.break_fencing("beta")?;
+            cluster.request_power("beta", "unplug")?;
+            cluster.wait_for_event("alpha", mark, &["fencing of beta by", "failed"])
+        };
+        lose()?;
+        terminal.run(&["new-session", "-d", "-x", "110", "-y", "24", &line("monitor")])?;
+        terminal.wait_for(&["enter: Confirm that beta is off"])?;
+        terminal.press(&["Enter"])?;
+        terminal.wait_for(&["type beta"])?;
+        terminal.run(&["new-window", &line("fencing confirm beta")])?;
+        terminal.wait_for(&["Type the name"])?;
+
+        cluster.paceline("alpha", &["fencing", "confirm", "beta", "--yes"])?;
+        cluster.expect_status_text("alpha", &["offline      for", "was confirmed as off"])?;
+        cluster.repair_fencing("beta")?;
+        cluster.sandbox("start", "beta")?;
+        cluster.wait_for_agreement(&sandbox::NODES)?;
+        lose()?;
+        for refusal in ["it was online after the question", "may have been switched on"] {
+            terminal.press(&["beta", "Enter"])?;
+            terminal.wait_for(&[refusal])?;
+            terminal.run(&["next-window"])?;
+        }
+        cluster.expect_status_text("alpha", &["UNCLEAN", "keeps trying", "Start beta after the fencing"])?;
+        cluster.repair_fencing("beta")
+    })
+}

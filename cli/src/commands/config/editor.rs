@@ -22,7 +22,7 @@ pub(super) fn run(mut how: ApplyOptions, context: &Context<'_>) -> Result<(), Fa
     // After a signal, this is the only trace of the file.
     context.output.note(&format!("editing configuration {revision} in {}", path.display()));
     let edited = edit_until_valid(&path, context);
-    let is_edited = path.exists() && !ClusterFile::read(&path).is_ok_and(|it| it.text == text);
+    let is_edited = path.is_file() && !ClusterFile::read(&path).is_ok_and(|it| it.text == text);
     let result = edited.and_then(|file| {
         if is_edited || how.json {
             // The operator may have deleted the line with the base.
@@ -57,6 +57,9 @@ fn edit_until_valid(path: &Path, context: &Context<'_>) -> Result<ClusterFile, F
         let status = status.map_err(|error| failure(error.to_string()))?;
         if !status.success() {
             return Err(failure(status.to_string()));
+        }
+        if !path.is_file() {
+            return Err(failure(format!("{} is no longer a regular file", path.display())));
         }
         let file = ClusterFile::read(path)?;
         match file.valid_config(context.output) {

@@ -154,14 +154,19 @@ impl Explainer<'_, '_> {
                 && !matches!(entry.cause, ScoreCause::Follows(..) | ScoreCause::TargetRole | ScoreCause::Ticket(_));
             let because = if one && own {
                 format!("{}: {}", self.node_name(entry.node), self.describe_entry(entry))
+            } else if matches!(entry.cause, ScoreCause::Failures(..)) {
+                format!("each usable node: {}", block.because)
             } else {
                 block.because
             };
             return Some(Obstacle { because, ..block });
         }
+        let standby = self.facts.all_nodes().filter(|&node| self.facts[node].standby);
+        let standby = Vec::from_iter(standby.filter_map(|node| self.node_obstacle(node)));
         let each = ends
             .iter()
             .map(|(node, end)| format!("{}: {}", self.node_name(*node), self.describe_forbidding(*end)))
+            .chain(standby.into_iter().map(|it| it.because))
             .collect();
         // If capacity is missing, the node that lacks least comes first.
         let lacking = |entry: &&ScoreChange| match entry.cause {

@@ -41,6 +41,8 @@ pub(crate) struct RunningServices {
     /// Wanted services that have not run since nodes were last lost or back. They can have an outage that began before
     /// this daemon joined.
     absent: BTreeSet<ResourceId>,
+    /// Absent services whose outage is measured only from a failed start.
+    unmeasured: BTreeSet<ResourceId>,
     /// Times at which agents have withdrawn the score of a promoted instance, since the cluster was idle. The plan that
     /// follows can end the monitor before it reports its failure.
     withdrawn: BTreeMap<ResourceId, Instant>,
@@ -107,6 +109,7 @@ impl RunningServices {
         self.places = self.find_places();
         rename_keys(&mut self.down, renames);
         self.absent = self.absent.iter().map(|it| renames.get(it).unwrap_or(it).clone()).collect();
+        self.unmeasured = self.unmeasured.iter().map(|it| renames.get(it).unwrap_or(it).clone()).collect();
         rename_keys(&mut self.interrupted, renames);
     }
 
@@ -208,11 +211,12 @@ impl RunningServices {
 
     /// Returns the outages that have not ended, by the clock of this node.
     pub(crate) fn open_outages(&self, now: Moment) -> BTreeMap<ResourceId, OpenOutage> {
-        let outage = |(since, incident)| OpenOutage {
+        let outage = |service, (since, incident)| OpenOutage {
+            began_earlier: self.unmeasured.contains(service),
             down_since_ms: now.wall_ms.saturating_sub(to_millis(now.at.duration_since(since))),
             incident,
         };
-        self.down.iter().map(|(service, it)| (service.clone(), outage(*it))).collect()
+        self.down.iter().map(|(service, it)| (service.clone(), outage(service, *it))).collect()
     }
 
     /// Records when a remote node was last heard, if its connection has ended.
@@ -285,6 +289,8 @@ impl RunningServices {
         }
         self.record_instances(cib, now, &service, Instances { started_ms: None, ..instances }, began, event);
         if (is_start || report.interval.is_some()) && is_down && !report.outcome.meets(report.expect) {
+            let is_measured = self.down.contains_key(&service) || self.interrupted.contains_key(&service);
+            self.unmeasured.extend(self.absent.get(&service).filter(|_| !is_measured).cloned());
             self.interrupted.entry(service.clone()).or_insert((began, Vec::new()));
         }
         self.begin_outages(cib, now, event);
@@ -331,6 +337,7 @@ impl RunningServices {
         let ended = self.down.extract_if(.., |service, _| !is_wanted(&mut self.unwanted, cib, now, service));
         let mut ended = BTreeSet::from_iter(ended.map(|(service, _)| service));
         ended.extend(self.absent.extract_if(.., |service| !is_wanted(&mut self.unwanted, cib, now, service)));
+        self.unmeasured.retain(|it| !ended.contains(it));
         event.details.unwanted.extend(ended);
         self.interrupted.retain(|service, _| is_wanted(&mut self.unwanted, cib, now, service));
     }
@@ -384,6 +391,7 @@ impl RunningServices {
             };
             self.interrupted.remove(service);
             self.absent.remove(service);
+            self.unmeasured.remove(service);
             self.withdrawn.remove(service);
             event.services.push(change(true, &new.serving, before_ms));
         } else if new.serving.is_empty() && !old.serving.is_empty() {

@@ -394,3 +394,29 @@ fn what_stands_still_with_a_node_lost_in_maintenance_has_a_reason_and_a_way_out(
     cluster.pass(Duration::from_secs(60));
     assert!(cluster.place("web").is_some_and(|now| now != place), "the suggested command recovers the service");
 }
+
+#[test]
+fn a_recovered_failure_is_not_the_state_of_a_later_stop() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    cluster.running.clear();
+    cluster.pass(Duration::from_secs(30));
+    THREE.iter().rev().for_each(|it| assert!(cluster.change("alpha", node_mode(it, Some(NodeMode::Standby)))));
+    cluster.pass(Duration::from_secs(5));
+    let (web, failed_ms) = (state(&mut cluster, "web"), cluster.summary("alpha").failures[0].wall_ms);
+    assert!(web.state == ResourceCondition::Stopped && web.since_ms > Some(failed_ms), "{web:?}");
+}
+
+#[test]
+fn a_restarted_daemon_does_not_claim_to_know_the_start_of_an_outage() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    cluster.answers.extend(THREE.iter().map(|it| (format!("start web on {it}"), 1)));
+    cluster.running.clear();
+    cluster.pass(Duration::from_secs(30));
+    assert!(!state(&mut cluster, "web").outage.unwrap().began_earlier);
+    cluster.power_off("alpha");
+    cluster.pass_with_losses(Duration::from_secs(30));
+    cluster.boot("alpha");
+    cluster.join(&[THREE]);
+    cluster.pass(Duration::from_secs(30));
+    assert!(state(&mut cluster, "web").outage.unwrap().began_earlier);
+}

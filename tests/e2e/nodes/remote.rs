@@ -20,6 +20,9 @@ pub fn services() -> Result<(), String> {
         sandbox.run_on("web1", &["node", "standby", "alpha"])?.expect_output(1, &["may only read the status"])?;
         sandbox.run_on("web1", &["metrics"])?.expect_output(0, &["paceline_up 1"])?;
         sandbox.run_on("web1", &["cluster", "stop", "--dry-run"])?.expect_output(0, &["stop shop on web1"])?;
+        let restore = "paceline cluster backup backup --ca box/ca && \
+                       paceline cluster restore backup --name web1 --directory new --no-start --with-authority --yes";
+        sandbox.expect_steps("alpha", &[(restore, 2, &["the authority"]), ("test -e new", 1, &[])])?;
         let process = watch::service_processes(&sandbox.dir, "shop");
 
         let mark = watch::now_ms();

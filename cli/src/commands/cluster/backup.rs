@@ -73,7 +73,11 @@ pub(super) fn backup(args: &Backup, context: &Context<'_>) -> Result<(), Failure
         other => return Err(Failure::unexpected(&other)),
     };
     // The audit log records each export, so all checks come before it.
-    check_key(args, request_secrets(&mut client)?.iter().any(|it| it.is_set))?;
+    let listed = request_secrets(&mut client)?;
+    check_key(args, listed.iter().any(|it| it.is_set))?;
+    for name in listed.iter().filter(|it| !it.is_set).map(|it| &it.name) {
+        context.output.note(&format!("the backup lacks the missing secret {name}; run: paceline secret set {name}"));
+    }
     let shown = args.file.display();
     confirm_path(&args.file, args.how, &mut client)?;
     if args.how.dry_run {
@@ -155,11 +159,11 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
         return Err(Failure::refused(format!("the cluster {} has no node {node}", config.cluster.name))
             .hint(format!("specify the node of this host with --name: {}", names.join(", "))));
     }
-    if config.is_remote(&node) && args.key.is_some() {
+    if config.is_remote(&node) && (args.key.is_some() || *with_authority) {
         return Err(Failure::usage(format!(
-            "this host was not changed: the remote node {node} cannot restore secrets"
+            "this host was not changed: the remote node {node} cannot restore secrets or the authority"
         ))
-        .hint("omit --key here, and use it on a member"));
+        .hint("omit --key and --with-authority here, and use them on a member"));
     }
     let secrets = open_secrets(args, mark.secrets.take().filter(|_| !config.is_remote(&node)))?;
     if machine.has_other_address(&config.nodes[&node].addresses) {
@@ -187,14 +191,14 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
         let subject = Subject { host: host_name(), cluster: Some(config.cluster.name.clone()) };
         subject.confirm_by_text(&danger, "the name of the node", node.as_str(), "this host was not changed")?;
     }
+    create_private_dir(&machine.directory)?;
+    let directory = machine.directory.join("ca");
+    let authority = restore_authority(&directory, &files)?.with_validity(config.cluster.certificate_validity);
     if let Some(secrets) = &secrets {
         let keys = machine.directory.join("keys");
         create_private_dir(&keys)?;
         mark.secrets = seal_secrets(&keys.join(SecretKey::FILE), secrets)?;
     }
-    create_private_dir(&machine.directory)?;
-    let directory = machine.directory.join("ca");
-    let authority = restore_authority(&directory, &files)?.with_validity(config.cluster.certificate_validity);
     let role = Role::in_config(&config, &node);
     let mark = (role == Role::Member).then_some(mark);
     let keys =
@@ -279,6 +283,8 @@ fn restore_authority(directory: &Path, files: &BTreeMap<String, String>) -> Resu
     loaded.and_then(complete).map_err(|why| {
         // The cause matters more than a failure to clean up.
         let _ = Authority::delete(directory);
-        Failure::refused("the authority in the backup cannot be used").because(why)
+        Failure::refused("the authority in the backup cannot be used")
+            .because(why)
+            .hint("use a newer backup, or create a new cluster from its cluster file: paceline cluster init --help")
     })
 }

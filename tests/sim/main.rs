@@ -38,7 +38,8 @@ const FILE_SEEDS: [(u64, u64); 2] = [(30, 10), (30, 1_000)];
 const PLANNED_SEEDS: [(u64, u64); 2] = [(10, 10), (30, 500)];
 /// Seeds that once failed, without and with random cluster files.
 const FAILED_SEEDS: [u64; 3] = [921_100_064, 97_123_820_061, 612_320_205_071];
-const FAILED_FILE_SEEDS: [u64; 17] = [
+const FAILED_FILE_SEEDS: [u64; 18] = [
+    658_336_060_966,
     752_000_428,
     751_000_082,
     751_000_281,
@@ -90,7 +91,8 @@ const FAILED_ANSWER_SEEDS: &[u64] = &[
     880_002_926,
 ];
 /// Seeds that once failed with planned work.
-const FAILED_PLANNED_SEEDS: [u64; 28] = [
+const FAILED_PLANNED_SEEDS: [u64; 29] = [
+    658_336_060_319,
     900_000_035,
     841_000_010,
     820_002_792,

@@ -325,7 +325,11 @@ impl World {
         let Some(drawn) = &mut self.drawn else { return };
         drawn.client = None;
         match response {
-            ControlResponse::Done { .. } => drop(drawn.parts.pop_front()),
+            ControlResponse::Done { .. } => {
+                drawn.parts.pop_front();
+                // A status from before the change does not show that the cluster is at rest.
+                self.machines.iter_mut().flat_map(|it| &mut it.daemon).for_each(|it| it.summary = None);
+            }
             ControlResponse::Preview(preview) | ControlResponse::Plan { preview, .. } => {
                 let names =
                     preview.actions.iter().filter_map(|it| Some(it.interrupts.as_ref()?.base_name().to_owned()));

@@ -139,7 +139,13 @@ fn the_headline_states_only_what_is_known_of_an_outage() {
     type Edit = fn(&mut Value);
     let cases: [(Edit, &str); 5] = [
         (|all| all[1]["outage"]["began_earlier"] = json!(true), "site has been down for over 4 min"),
-        (|all| (all[1]["outage"], all[1]["nodes"]) = (json!(null), json!(["alpha"])), "site has failed"),
+        (
+            |all| {
+                all[1]["instances"] =
+                    json!([{ "node": "alpha", "state": "failed", "promoted": false, "outdated": false }])
+            },
+            "site has failed",
+        ),
         (|all| (all[1]["outage"], all[1]["state"]) = (json!(null), json!("stopped")), "site has been down for"),
         (|all| all[2]["lacks_promoted"] = json!(true), "site and pg are down, site for 4 min"),
         (|all| (all[3]["state"], all[3]["instances"]) = (json!("starting"), json!([])), "site and store are down"),

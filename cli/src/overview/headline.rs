@@ -7,7 +7,8 @@ use crate::render::time::{Clock, format_long_span};
 use api::event::{EventKind, IncidentId};
 use api::format_count;
 use api::health::{
-    Health, Problem, ProblemSource, describe_shortage, down_resources, is_down, is_present, sorted_problems,
+    Health, Problem, ProblemSource, describe_shortage, down_resources, has_failed_instance, is_down, is_present,
+    sorted_problems,
 };
 use api::incident::Incident;
 use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, ResourceSummary, Summary};
@@ -248,8 +249,7 @@ fn describe_outage(summary: &Summary, down: &[&ResourceSummary], clock: &Clock) 
     let names = short_names(summary, down);
     let (are, have) = if names.len() == 1 { ("is", "has") } else { ("are", "have") };
     let (names, times) = (list_services(&names), down.iter().filter_map(|it| Some((down_since(it)?, it))));
-    // After a failed stop, the service may still run.
-    let may_run = |it: &&ResourceSummary| it.state == ResourceCondition::Failed && !it.nodes.is_empty();
+    let may_run = |it: &&ResourceSummary| has_failed_instance(it);
     let text =
         match times.clone().min_by_key(|(ms, _)| *ms).and_then(|(ms, it)| Some((ms, it, format_outage(it, clock)?))) {
             first if down.iter().any(may_run) => {

@@ -10,8 +10,11 @@ pub(crate) fn check_health(summary: &Summary) -> (Health, String) {
     let findings = sorted_problems(summary);
     let worst = findings.first().map_or(Health::Ok, |problem| problem.health);
     let online = summary.nodes.iter().filter(|node| is_present(node.state)).count();
-    let running =
-        summary.resources.iter().filter(|resource| resource.state.is_up() && !api::health::is_down(resource)).count();
+    let running = summary
+        .resources
+        .iter()
+        .filter(|resource| (resource.state.is_up() || resource.is_serving()) && !api::health::is_down(resource))
+        .count();
     let (nodes, resources) = (summary.nodes.len(), summary.resources.len());
     let text = match findings.is_empty() {
         true => {

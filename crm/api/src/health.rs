@@ -93,6 +93,12 @@ pub fn is_down(resource: &ResourceSummary) -> bool {
     }
 }
 
+/// Returns `true` if an instance has failed and was not stopped, so that it may still provide the service.
+#[must_use]
+pub fn has_failed_instance(resource: &ResourceSummary) -> bool {
+    resource.instances.iter().any(|it| it.state == ResourceCondition::Failed)
+}
+
 /// Returns the resources that are down. If there are any, this includes those that are still starting, because the
 /// others may only wait for these.
 pub fn down_resources<'s>(all: impl Iterator<Item = &'s ResourceSummary> + Clone) -> Vec<&'s ResourceSummary> {
@@ -159,6 +165,7 @@ fn find_resource_problem(resource: &ResourceSummary) -> Option<(Health, String)>
     let (name, state) = (&resource.name, resource.state);
     let why = resource.note.as_ref().map(|note| format!(" ({note})")).unwrap_or_default();
     if is_down(resource) {
+        let state = if has_failed_instance(resource) && state.is_up() { ResourceCondition::Failed } else { state };
         let has_failed = matches!(state, ResourceCondition::Failed | ResourceCondition::Blocked);
         return Some((
             Health::Critical,

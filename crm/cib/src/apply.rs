@@ -506,6 +506,7 @@ impl Cib {
         self.cluster().may_remove_nodes(config, |node| self.has_failed_probe(node))?;
         self.cluster().may_change_roles(config)?;
         self.may_change_guests(config)?;
+        self.check_lower_limits(config)?;
         self.cluster().check_migrations(config, || self.renamed_by(config))?;
         self.votes().roll_for(config).map(drop)
     }

@@ -212,7 +212,8 @@ pub struct History {
     /// `true` if the last result was that of a probe that could not run the agent.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lacks_agent: bool,
-    /// `true` if a probe has failed, and no result has shown since whether the service is promoted.
+    /// `true` if a failed instance may be promoted: its probe has failed, or it was unmanaged. This ends with a
+    /// result that shows its role, or when the cluster has its primaries on other nodes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_unknown_role: bool,
     /// State in which the service was last seen. It decides which results show that the service has ended.

@@ -46,6 +46,7 @@ mod tickets;
 mod tolerated_failures;
 mod underway;
 mod unfencing;
+mod unknown_roles;
 
 use super::Input;
 use api::control::{ControlRequest, ControlResponse, EventQuery, Refusal};

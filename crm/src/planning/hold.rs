@@ -22,7 +22,8 @@
 //! - the metadata of its agent, which contains timeouts and monitors, is not loaded yet.
 //! - it probes or starts a service whose secret is missing, as after a restore. The probe and its stop would fail.
 //! - it starts or promotes a service that people may have started on a node whose probe cannot run the agent.
-//! - it promotes an instance, while the probe of another one has failed and the plan does not end that one.
+//! - it promotes an instance, while another one has failed in an unknown role and the plan does not end that one.
+//! - it starts a monitor before the probe that follows an unmanaged period.
 //! - the daemon does not support it.
 //! - the resource failed several times in a row ([`super::pause`]).
 //! - it stops a service for a resource that was not probed yet ([`super::unprobed`]).
@@ -112,6 +113,7 @@ pub(super) fn find_held_actions<'k>(
                     .or_else(|| waits_for_disks(situation, kind))
                     .or_else(|| waits_for_recovery(situation, kind))
                     .or_else(|| waits_for_sibling(situation, facts, kind))
+                    .or_else(|| waits_for_release(situation, &probes, kind))
                     .or_else(advice)
                     .or_else(probe)
                     .or_else(obstacle)
@@ -223,6 +225,19 @@ fn waits_for_probe(probes: &BTreeMap<&str, PlannedProbe<'_>>, kind: &ActionKind)
     Some((*at, why))
 }
 
+/// Returns a reason to wait if the action starts the monitor of a service that is managed again, and is being probed.
+/// The monitor would count what people have changed as a failure.
+fn waits_for_release(
+    situation: &Situation<'_>,
+    probes: &BTreeMap<&str, PlannedProbe<'_>>,
+    kind: &ActionKind,
+) -> Option<String> {
+    let Operation { resource, node, .. } = performed(kind).filter(|it| it.interval.is_some())?;
+    probes.get(resource.base_name())?;
+    let history = situation.cib.history(node, resource)?;
+    (history.released && history.is_unconfirmed()).then(|| format!("{resource} is still being probed on {node}"))
+}
+
 /// Returns the instances whose start stops a dependent that waits for a probe, each with that probe and the reason.
 fn unconfirmed_restarts<'a>(
     probes: &BTreeMap<&str, PlannedProbe<'_>>,
@@ -287,8 +302,8 @@ fn waits_for_role(
     let mut others = situation.cib.cluster().nodes_with_unknown_role(resource, node);
     let other = others.find(|other| !kinds.iter().flatten().any(|it| ends_on(it, other)))?;
     Some(format!(
-        "{name} may be promoted on {other}, where its probe has failed; fence {other}, or correct the cause and run: \
-         paceline resource cleanup {name}"
+        "{name} may be promoted on {other}, where it has failed; fence {other} and keep it off, or correct the cause \
+         and run: paceline resource cleanup {name}"
     ))
 }
 

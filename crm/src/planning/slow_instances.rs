@@ -45,6 +45,7 @@ impl Instance<'_> {
     fn stays_unpromoted(&self) -> bool {
         let is_certain = |it: &&History| {
             !it.ran_when_last_known()
+                && !it.has_unknown_role
                 && it.activity() != Activity::Unknown
                 && it.records.iter().all(|it| {
                     !it.is_failure() || it.report.interval.is_some() || it.report.name == OperationName::Start

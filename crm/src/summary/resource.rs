@@ -141,6 +141,15 @@ pub(super) fn summarize_resource(
             && !failed.any(|(node, id, it)| plan.standby.contains(*node) || has_lasting_effect(cib, now, id, it))
     };
     let state = match resource_state(&places) {
+        // Other instances of a clone still provide the service.
+        state
+            if state.is_up()
+                && blocked.is_some_and(|it| {
+                    places.iter().any(|one| one.activity == Activity::Active && one.node != it.node)
+                }) =>
+        {
+            state
+        }
         _ if blocked.is_some() => ResourceCondition::Blocked,
         // Its failures are not the reason why it is stopped.
         ResourceCondition::Failed if intended || disabled && active.is_empty() => ResourceCondition::Stopped,
@@ -154,7 +163,7 @@ pub(super) fn summarize_resource(
     let wanted = wanted_instances(cib, now, name, schedule);
     ResourceSummary {
         lacks_promoted: promoted.is_empty()
-            && schedule.is_some_and(|it| it.unpromoted.contains_key(name))
+            && schedule.is_some_and(|it| it.unpromoted.contains_key(name) || it.wait_reasons.contains_key(name))
             && wanted.promoted > 0,
         instances: known
             .iter()
@@ -187,6 +196,11 @@ pub(super) fn summarize_resource(
                 .map(|node| format!("may run on {node}, where it is unmanaged and was not probed"))
                 .or_else(|| left_running_note(cib, &active))
                 .or_else(|| not_recovered_note(cib, name, &places))
+                .or_else(|| {
+                    let is_replaced = cib.is_stopping(name) && schedule?.unpromoted.contains_key(name);
+                    is_replaced
+                        .then(|| "not promoted until all instances of its old definition have stopped".to_owned())
+                })
                 .or_else(|| withheld_note(cib, name))
                 .or_else(|| placement_note(now, name, &places, &active, &promoted, schedule, quorate))
                 .or_else(|| status_remark(cib, now, &places))
@@ -264,6 +278,7 @@ fn not_recovered_note(cib: &Cib, name: &ResourceId, places: &[KnownInstance<'_>]
         let on_fail = cib.cluster().reported_options(name, &last.report).on_fail;
         let is_blocked = on_fail == Some(OnFail::Block);
         let (operation, node, outcome) = (last.report.name.as_str(), place.node, last.report.outcome);
+        let outcome = if outcome.is_running() { "unexpected role" } else { outcome.as_str() };
         if last.report.name == OperationName::Stop && on_fail.is_none() && !cib.config.properties.fencing_enabled {
             return Some(format!(
                 "its stop failed on {node} ({outcome}): it may still run there, and fencing is disabled; to retry \

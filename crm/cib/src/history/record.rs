@@ -95,17 +95,23 @@ impl<'c> Cluster<'c> {
             promoting
                 || history.is_promoted() && history.activity() != Activity::Inactive
                 || history.ran_when_last_known()
+                || history.has_unknown_role && history.activity() == Activity::Doubtful
         };
-        let mut holders = self.possible_holders(node, resource).filter(|(_, status)| {
-            let instances = status.resources.instances(resource.base_name());
-            instances.map(|(_, history)| history).any(promoted)
+        let mut holders = self.possible_holders(node, resource).filter(|(other, status)| {
+            let mut instances = status.resources.instances(resource.base_name()).map(|(_, history)| history);
+            // A fencing in the same transition can make a new probe of a node in maintenance mode due.
+            let awaits_probe = self.is_in_maintenance(other)
+                && matches!(status.state, NodeState::Online { .. })
+                && instances.clone().map(|it| it.records.is_empty()).min() == Some(true)
+                && self.definitions.is_probed(resource, other);
+            awaits_probe || instances.any(promoted)
         });
         let (first, _) = holders.next()?;
         let most = self.definitions.promoted_max(resource);
         (1 + holders.count() >= most).then_some(first)
     }
 
-    /// Returns the nodes other than `node` on which an instance may be promoted, because its probe has failed.
+    /// Returns the nodes other than `node` on which a failed instance may be promoted.
     pub fn nodes_with_unknown_role(self, resource: &ResourceId, node: &NodeId) -> impl Iterator<Item = &'c NodeId> {
         let is_unknown = |(_, it): (_, &History)| it.has_unknown_role && it.activity() == Activity::Doubtful;
         let holders = self.possible_holders(node, resource);
@@ -301,7 +307,7 @@ impl Cib {
         };
         let record = OperationRecord { call, report: report.clone(), wall_ms, fingerprint, migration };
         history.has_unknown_role = record.shows_promoted().is_none()
-            && (history.has_unknown_role || (report.is_probe() || released) && record.activity() == Activity::Doubtful);
+            && (history.has_unknown_role || report.is_probe() && record.activity() == Activity::Doubtful);
         history.setbacks.add_result(report, counts, wall_ms);
         let last_failure = history.last_failure.clone();
         history.keep_record(record);

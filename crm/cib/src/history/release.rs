@@ -92,21 +92,24 @@ impl Cib {
                 continue;
             }
             match self.status.nodes.get_mut(node).and_then(|status| status.resources.get_mut(id)) {
-                Some(history) if history.activity() == Activity::Active => {
-                    history.released = true;
-                    self.probe_released(id);
-                }
+                Some(history) if history.activity() == Activity::Active => history.released = true,
                 _ => self.probe_again(node, id),
             }
         }
         if !unmanaged.is_empty() {
             self.probe_maintenance_nodes(None);
+            for id in BTreeSet::from_iter(unmanaged.iter().map(|(_, id)| id)) {
+                self.probe_released(id);
+                self.settle_roles(id);
+            }
         }
     }
 
     /// Has a service probed on a node, because people may have started, stopped or promoted it since its last result.
+    /// A failed instance gets no probe, so its role becomes unknown.
     pub(crate) fn probe_again(&mut self, node: &NodeId, id: &ResourceId) {
         let Some(history) = self.status.nodes.get_mut(node).and_then(|it| it.resources.get_mut(id)) else { return };
+        history.has_unknown_role |= history.activity() == Activity::Doubtful;
         // The record of a live migration may be the only trace of the service.
         if history.activity() == Activity::Inactive && history.pending.is_empty() && !history.has_sent() {
             history.records.clear();

@@ -1,17 +1,20 @@
 //! Services that people may have started by hand.
 //!
 //! A resource becomes unverified on a node when it becomes unmanaged there, unless the node lacks its agent. It stays
-//! so until it is managed again, and then its agent has run there, the node was fenced, or all its instances run under
-//! the cluster's control.
+//! so until the node is fenced, or until it is managed again and then its agent has run there, or all its instances
+//! run under the cluster's control.
 //!
 //! If a probe cannot run the agent in the meantime, the service does not start until an operator confirms that it is
 //! stopped there. The members store all this, so their restart changes nothing. A new resource inherits the entries of
 //! removed ones, because it may be the same service.
 
-use crate::{Activity, ChangeNews, Cib, CibChange, Generation, History, ViewContext};
+use crate::{Activity, ChangeNews, Cib, CibChange, Definitions, Generation, History, ViewContext};
+use api::RefusedChange;
+use api::control::Refusal;
 use config::{Config, NodeId, OperationName, Renames, ResourceId};
 use resource_agents::ActionReport;
 use serde::{Deserialize, Serialize};
+use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -44,6 +47,28 @@ impl Cib {
     /// Returns `true` if a probe on this node could not verify a service.
     pub(crate) fn has_failed_probe(&self, node: &NodeId) -> bool {
         self.status.unverified.values().any(|it| it.get(node) == Some(&ProbeState::Failed))
+    }
+
+    /// Refuses a file that allows fewer instances or primaries while the cluster cannot tell how many there are.
+    pub(crate) fn check_lower_limits(&self, config: &Arc<Config>) -> Result<(), RefusedChange> {
+        let new = LazyCell::new(|| (Definitions::new(Arc::clone(config)), self.renamed_by(config)));
+        let limits =
+            |file: &Definitions, name| (file.instance_limit(name).unwrap_or(usize::MAX), file.promoted_max(name));
+        for name in self.config.resources.keys() {
+            let roles =
+                self.definitions.promotable_clone(name).map(|_| self.select_instances(name, |it| it.has_unknown_role));
+            let Some(node) = self.failed_probe(name).or(roles.iter().flatten().next().map(|it| &it.0)) else {
+                continue;
+            };
+            let later = new.1.get(name).unwrap_or(name);
+            let (before, after) = (limits(&self.definitions, name), limits(&new.0, later));
+            if config.resources.contains_key(later) && (after.0 < before.0 || after.1 < before.1) {
+                let what = format!("{name} cannot get fewer instances or primaries: its state on {node} is unknown");
+                let hint = format!("fence {node}, or repair its agent and run: paceline resource cleanup {name}");
+                return Err(RefusedChange::new(Refusal::Invalid, what, Some(&hint)));
+            }
+        }
+        Ok(())
     }
 
     /// Returns the primitives that are not managed, with their nodes, if `change` can add some.
@@ -110,6 +135,7 @@ impl Cib {
             self.set_probe_state(name, node, Some(ProbeState::Failed));
             self.probe_released(name);
         }
+        self.settle_roles(name);
         if let Some(nodes) =
             self.status.unverified.get(name).filter(|_| is_configured && self.runs_completely(name)).cloned()
         {
@@ -117,31 +143,53 @@ impl Cib {
         }
     }
 
-    /// Has a service probed where it ran while it was unmanaged, if it cannot be verified on another node. A monitor
-    /// would not show that it still runs, because it reports only changes.
+    /// Has a service probed where it ran while it was unmanaged, if it has roles or cannot be verified on another node.
+    /// A monitor may run too late, and reports only changes.
     pub(crate) fn probe_released(&mut self, id: &ResourceId) {
-        if self.failed_probe(id).is_none() {
-            return;
+        if self.failed_probe(id).is_some() || self.definitions.promotable_clone(id).is_some() {
+            for (node, id) in self.select_instances(id, |it| it.released && it.activity() == Activity::Active) {
+                self.probe_again(&node, &id);
+            }
         }
-        let all = self
-            .status
-            .nodes
-            .histories_of(id.base_name())
-            .filter(|(.., it)| it.released && it.activity() == Activity::Active);
-        for (node, id) in Vec::from_iter(all.map(|(node, id, _)| (node.clone(), id.clone()))) {
-            self.probe_again(&node, &id);
+    }
+
+    /// Resets [`History::has_unknown_role`] if the cluster has its primaries, so that their failover does not wait.
+    pub(crate) fn settle_roles(&mut self, id: &ResourceId) {
+        if self.definitions.promotable_clone(id).is_some() && self.has_primaries(id) {
+            for (node, id) in self.select_instances(id, |it| it.has_unknown_role) {
+                let status = self.status.nodes.get_mut(&node).expect("the node has a history");
+                status.resources.get_or_default(&id).has_unknown_role = false;
+            }
         }
+    }
+
+    fn select_instances(&self, id: &ResourceId, is_selected: fn(&History) -> bool) -> Vec<(NodeId, ResourceId)> {
+        let all = self.status.nodes.histories_of(id.base_name());
+        all.filter(|(.., it)| is_selected(it)).map(|(node, id, _)| (node.clone(), id.clone())).collect()
+    }
+
+    /// Returns the instances that run under the cluster's control.
+    fn controlled_instances(&self, name: &ResourceId) -> impl Iterator<Item = &History> {
+        let managed =
+            self.status.nodes.histories_of(name.base_name()).filter(|it| !self.cluster().is_unmanaged(it.0, it.1));
+        managed
+            .map(|it| it.2)
+            .filter(|it| it.last_record().is_some_and(|last| !last.is_failure()))
+            .filter(|it| it.activity() == Activity::Active && !it.released && !it.is_unconfirmed())
+    }
+
+    /// Returns `true` if `promoted-max` instances are promoted under the cluster's control.
+    fn has_primaries(&self, name: &ResourceId) -> bool {
+        self.controlled_instances(name).filter(|it| it.is_promoted()).count() >= self.definitions.promoted_max(name)
     }
 
     /// Returns `true` if all instances that may run or be promoted do so under the cluster's control.
     fn runs_completely(&self, name: &ResourceId) -> bool {
-        let runs = |it: &History| it.activity() == Activity::Active && !it.released && !it.is_unconfirmed();
-        let all = self.status.nodes.histories_of(name.as_str());
-        let running = Vec::from_iter(all.filter(|(node, id, it)| runs(it) && !self.cluster().is_unmanaged(node, id)));
-        let promoted = self.definitions.promotable_clone(name).map(|_| self.definitions.promoted_max(name));
+        let (limit, is_promotable) =
+            (self.definitions.instance_limit(name), self.definitions.promotable_clone(name).is_some());
         // A later cluster file can give a plain clone a limit.
-        self.definitions.instance_limit(name).map_or(promoted.is_some(), |limit| running.len() >= limit)
-            && promoted.is_none_or(|limit| running.iter().filter(|(.., it)| it.is_promoted()).count() >= limit)
+        limit.map_or(is_promotable, |limit| self.controlled_instances(name).count() >= limit)
+            && (!is_promotable || self.has_primaries(name))
     }
 
     /// Records that the state of a service on a node is known now. While it is unmanaged, people can change it again.
@@ -149,10 +197,11 @@ impl Cib {
         self.set_probe_state(name, node, self.cluster().is_unmanaged(node, name).then_some(ProbeState::Due));
     }
 
-    /// Records that a node is off, and so runs no service that people have started.
+    /// Records that a node is off, and so runs no service that people have started. If it returns unmanaged, the
+    /// probes that work mark it again.
     pub(crate) fn mark_node_verified(&mut self, node: &NodeId) {
         for (name, ..) in self.unverified_entries().iter().filter(|(_, on, _)| on == node) {
-            self.mark_verified(name, node);
+            self.set_probe_state(name, node, None);
         }
     }
 

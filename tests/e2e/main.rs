@@ -216,6 +216,7 @@ fn untimed_tests() -> Vec<Test> {
         ("conventions: questions and hints", Needs::Nothing, conventions::questions),
         ("conventions: on a host", Needs::Long(page::FILES), conventions::on_host),
         ("operator: every command", Needs::Nothing, operator::commands),
+        ("operator: a sandbox next to a daemon", Needs::Root(&[]), operator::sandbox_next_to_daemon),
         ("ring: status, recording and replay", Needs::Nothing, ring::seen_and_replayed),
         (
             "records: outlast their node",

@@ -1,12 +1,12 @@
 //! Selects the daemon that a command connects to.
 //!
 //! In this order: `--socket PATH`; `--node NAME`, a node of the sandbox; `$PACELINE_SOCKET`; the default socket; the
-//! first reachable node of a running sandbox, with a note.
+//! first reachable node of a running sandbox, with a note. `$PACELINE_SANDBOX` excludes the default socket.
 
 use crate::client::{Client, NOT_RUNNING};
 use crate::failure::Failure;
 use crate::output::Output;
-use crate::sandbox::layout::Layout;
+use crate::sandbox::layout::{DIRECTORY_VARIABLE, Layout};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
@@ -99,7 +99,10 @@ impl DaemonOptions {
             return Client::connect(Path::new(&path), NOT_RUNNING);
         }
         let usual = Path::new(DEFAULT_SOCKET);
-        if usual.exists() || !sandbox.exists() {
+        // An experiment must not reach the real cluster, even after the end of its sandbox.
+        let is_selected = std::env::var_os(DIRECTORY_VARIABLE).is_some_and(|value| !value.is_empty());
+        let uses_sandbox = if usual.exists() { is_selected } else { sandbox.exists() };
+        if !uses_sandbox {
             return Client::connect(
                 usual,
                 "check the daemon: systemctl status pacelined; to use another socket: --socket PATH; to try a test \

@@ -76,12 +76,14 @@ pub(crate) fn run(args: &Args, context: &Context<'_>) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Corrects the decision if the DC holds the start back. The scheduler does not know this.
+/// Corrects the decision if the DC holds the start back, or cannot confirm the stop. The scheduler does not know this.
 pub(crate) fn add_wait(part: &mut PartExplanation, resources: &[ResourceSummary]) {
     let name = part.resource.split(':').next();
-    let mut own = resources.iter().filter(|it| Some(it.name.base_name()) == name);
-    let starts = part.wanted.as_ref().is_some_and(|node| !part.runs_on.contains(node));
-    if let Some(why) = own.find_map(|it| it.wait_reason.as_ref()).filter(|_| starts) {
+    let Some(own) = resources.iter().find(|it| Some(it.name.base_name()) == name) else { return };
+    let Some(why) = &own.wait_reason else { return };
+    if api::health::has_unconfirmed_stop(own) {
+        part.decision = format!("may still run: {why}");
+    } else if part.wanted.as_ref().is_some_and(|node| !part.runs_on.contains(node)) {
         part.decision = format!("must wait: {why}");
         part.nodes.iter_mut().for_each(|it| it.held |= it.chosen && !it.runs);
     }

@@ -258,7 +258,7 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
         }
         RunningCommand::Clear(args) => {
             let done = format!("moves and bans of {} are removed", args.resource);
-            let expected = ExpectedResult::Runs(args.resource.clone());
+            let expected = runs_unless_disabled(&client.request_status()?, &args.resource);
             let edit = OverrideEdit::Move { resource: args.resource, to: None };
             (ControlRequest::Override { edit }, done, args.how, expected)
         }
@@ -288,14 +288,25 @@ fn run_on_cluster(command: RunningCommand, context: &Context<'_>) -> Result<(), 
             let what = resource.as_ref().map_or("all resources".to_owned(), ToString::to_string);
             let place = node.as_ref().map_or(String::new(), |node| format!(" on {node}"));
             let done = format!("the failures of {what}{place} are deleted, and the state is checked again");
+            let mut expected = ExpectedResult::Well;
             if let Some(resource) = &resource {
-                warn_of_adoption(&client.request_status()?, resource, node.as_ref(), context);
+                let status = client.request_status()?;
+                warn_of_adoption(&status, resource, node.as_ref(), context);
+                expected = runs_unless_disabled(&status, resource);
             }
-            let expected = resource.clone().map_or(ExpectedResult::Well, ExpectedResult::Runs);
             (ControlRequest::Cleanup { resource, node }, done, how, expected)
         }
     };
     how.request_or_preview(&mut client, &request, &done, expected, context)
+}
+
+/// Returns the result of a command that removes an obstacle for a resource, but does not enable it.
+fn runs_unless_disabled(status: &Summary, resource: &ResourceId) -> ExpectedResult {
+    let parts = Vec::from_iter(status.resources.iter().filter(|it| it.has_name(resource)));
+    if parts.is_empty() || parts.iter().any(|it| !it.disabled) {
+        return ExpectedResult::Runs(resource.clone());
+    }
+    ExpectedResult::Changed { names: parts.iter().map(|it| it.name.to_string()).collect(), stops_others: false }
 }
 
 /// Returns the override that enables a resource. It needs one only if the cluster file disables it.

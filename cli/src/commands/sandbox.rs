@@ -4,7 +4,7 @@ use super::Context;
 use super::new_file::expect_writable;
 use super::run_options::{RunOptions, always_waits, never_asks, poll, wait_for_node};
 use super::settle::{ExpectedResult, wait_and_check};
-use crate::client::{Client, NOT_RUNNING};
+use crate::client::{Client, DaemonOptions, NOT_RUNNING};
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use crate::output::Style;
@@ -334,9 +334,14 @@ fn dc_name(summary: &api::summary::Summary) -> &str {
 /// Returns the summary after the start, with commands to copy.
 fn next_steps(layout: &Layout, names: &[&str], state: &str) -> String {
     let last = names.last().expect("a cluster file has nodes");
-    let elsewhere = Layout::find(None) != *layout;
-    let export =
-        if elsewhere { format!("  export PACELINE_SANDBOX={}\n", layout.dir().display()) } else { String::new() };
+    let export = format!("  export PACELINE_SANDBOX={}", layout.dir().display());
+    let export = if DaemonOptions::default().has_socket() {
+        format!("{export}    # without this, commands go to the real cluster of this host\n")
+    } else if Layout::find(None) == *layout {
+        String::new()
+    } else {
+        format!("{export}\n")
+    };
     format!(
         "{} {state}.\nFiles and logs: {}\n\nTry:\n{export}  paceline status\n  paceline events --follow\n  \
          paceline sandbox kill {last}      # power failure; to undo: start {last}\n  \

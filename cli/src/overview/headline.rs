@@ -7,8 +7,8 @@ use crate::render::time::{Clock, format_long_span};
 use api::event::{EventKind, IncidentId};
 use api::format_count;
 use api::health::{
-    Health, Problem, ProblemSource, describe_shortage, down_resources, has_failed_instance, is_down, is_present,
-    sorted_problems,
+    Health, Problem, ProblemSource, describe_shortage, down_resources, has_failed_instance, has_unconfirmed_stop,
+    is_down, is_present, sorted_problems,
 };
 use api::incident::Incident;
 use api::summary::{ClusterActivity, NodeCondition, ResourceCondition, ResourceSummary, Summary};
@@ -325,6 +325,7 @@ pub(crate) fn describe_resource(summary: &Summary, name: &ResourceId, clock: &Cl
         (_, ResourceCondition::Starting | ResourceCondition::Stopping) => (Mark::Busy, format!("is {}", part.state)),
         (Some(shortage), _) => (Mark::Warn, shortage),
         (None, ResourceCondition::Degraded) => (Mark::Warn, "is degraded".to_owned()),
+        _ if has_unconfirmed_stop(part) => (Mark::Warn, "may still run".to_owned()),
         _ if is_unmonitored(part) => (Mark::Warn, "is not monitored".to_owned()),
         _ if !part.managed => (Mark::Warn, "is unmanaged".to_owned()),
         (None, ResourceCondition::Started) if part.promoted.is_empty() => {

@@ -160,6 +160,7 @@ pub(super) fn state_label(summary: &Summary, resource: &ResourceSummary, clock: 
             Label::new(Mark::Warn, format!("{running} of {wanted}")).with_note("started")
         }
         _ if !resource.managed => Label::new(Mark::Warn, "unmanaged").with_note(state),
+        _ if api::health::has_unconfirmed_stop(resource) => Label::new(Mark::Warn, state),
         _ if resource.disabled && resource.instances.is_empty() => Label::new(Mark::Off, "disabled"),
         _ if resource.intended && resource.instances.is_empty() => Label::new(Mark::Off, "stopped"),
         _ => Label::new(condition_mark(state), state)

@@ -1,6 +1,6 @@
 //! State that a command requests. `--wait` compares it with the status of the idle cluster.
 
-use crate::health::describe_shortage;
+use crate::health::{describe_shortage, has_unconfirmed_stop};
 use crate::join_names;
 use crate::risk::RiskKind;
 use crate::summary::{FailureSummary, NodeCondition, ResourceSummary, Summary};
@@ -165,6 +165,9 @@ impl ExpectedResult {
     fn wrong_place(&self, old: Option<&ResourceSummary>, now: &ResourceSummary) -> Option<String> {
         let (nodes, names) = (&now.nodes, join_names(&now.nodes));
         match self {
+            _ if has_unconfirmed_stop(now) && (matches!(self, Self::Stopped(_)) || self.requires(now)) => {
+                Some("may still run".to_owned())
+            }
             _ if nodes.is_empty() => None,
             Self::Restarted(_)
                 if now.instances.iter().any(|it| {

@@ -99,6 +99,12 @@ pub fn has_failed_instance(resource: &ResourceSummary) -> bool {
     resource.instances.iter().any(|it| it.state == ResourceCondition::Failed)
 }
 
+/// Returns `true` if a resource should be stopped, and the cluster needs an operator to find out whether it is.
+#[must_use]
+pub fn has_unconfirmed_stop(resource: &ResourceSummary) -> bool {
+    resource.state == ResourceCondition::Unknown && resource.wanted.instances == 0 && resource.wait_reason.is_some()
+}
+
 /// Returns the resources that are down. If there are any, this includes those that are still starting, because the
 /// others may only wait for these.
 pub fn down_resources<'s>(all: impl Iterator<Item = &'s ResourceSummary> + Clone) -> Vec<&'s ResourceSummary> {
@@ -177,6 +183,8 @@ fn find_resource_problem(resource: &ResourceSummary) -> Option<(Health, String)>
         format!("{name} {text}{why}")
     } else if state == ResourceCondition::Degraded {
         format!("{name} is degraded{why}")
+    } else if has_unconfirmed_stop(resource) {
+        format!("{name} may still run{why}")
     } else if !resource.managed
         && let Some(it) = resource.instances.iter().find(|it| it.outdated)
     {

@@ -143,7 +143,7 @@ pub struct ResourceSummary {
     pub intended: bool,
     /// Remark as a sentence, for example why the primitive is not in its target state.
     pub note: Option<String>,
-    /// Reason why a planned start or probe waits for a stop, a secret or an operator.
+    /// Reason why the primitive waits for the stop of another one, a secret or an operator.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wait_reason: Option<String>,
     /// Name under which agents know the primitive, if it was renamed while it ran.

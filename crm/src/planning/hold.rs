@@ -279,11 +279,7 @@ pub(super) fn waits_for_secret(cib: &Cib, operation: &Operation) -> Option<Strin
 /// Returns a reason to wait if the action starts or promotes a service that may have been started by hand.
 fn waits_for_confirmation(Situation { cib, .. }: &Situation<'_>, kind: &ActionKind) -> Option<String> {
     let Operation { resource: id, name: operation, .. } = performed(kind)?;
-    let (node, name) = (cib.unverified_node(id, *operation)?, id.base_name());
-    Some(format!(
-        "{id} may have been started by hand on {node}, where it cannot be checked; repair its agent or make sure that \
-         it is stopped there, then run: paceline resource cleanup {name} --on {node}"
-    ))
+    cib.unverified_node(id, *operation).and_then(|_| cib.describe_unverified(id))
 }
 
 /// Returns a reason to wait if the action promotes an instance while another one stays in an unknown role.

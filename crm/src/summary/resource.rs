@@ -159,7 +159,9 @@ pub(super) fn summarize_resource(
         state => state,
     };
     let hidden = (state == ResourceCondition::Stopped).then(|| find_hidden_place(cib, now, name)).flatten();
-    let state = if hidden.is_some() { ResourceCondition::Unknown } else { state };
+    let seems_stopped = state == ResourceCondition::Stopped && (disabled || intended);
+    let unverified = cib.describe_unverified(name).filter(|_| seems_stopped);
+    let state = if hidden.is_some() || unverified.is_some() { ResourceCondition::Unknown } else { state };
     let wanted = wanted_instances(cib, now, name, schedule);
     ResourceSummary {
         lacks_promoted: promoted.is_empty()
@@ -172,7 +174,7 @@ pub(super) fn summarize_resource(
             .collect(),
         wanted,
         planned: schedule.and_then(|it| it.placement.get(name)).cloned().unwrap_or_default(),
-        wait_reason: schedule.and_then(|it| it.wait_reasons.get(name)).cloned(),
+        wait_reason: schedule.and_then(|it| it.wait_reasons.get(name)).or(unverified.as_ref()).cloned(),
         outage: None,
         address: if let AgentRef::Service(Service::Address(it)) = agent { Some(it.to_string()) } else { None },
         unit: if let AgentRef::Service(Service::Unit(it)) = agent { Some(it.clone()) } else { None },
@@ -194,6 +196,7 @@ pub(super) fn summarize_resource(
             Some(blocked) => Some(cib::describe_blocked(blocked)),
             None => hidden
                 .map(|node| format!("may run on {node}, where it is unmanaged and was not probed"))
+                .or(unverified)
                 .or_else(|| left_running_note(cib, &active))
                 .or_else(|| not_recovered_note(cib, name, &places))
                 .or_else(|| {

@@ -68,6 +68,7 @@ fn changed_resources<'r>(old: &'r Rows, new: &'r Rows) -> Option<BTreeSet<&'r st
     }
     let mut names = Vec::from_iter(old.status.nodes.differences(&new.status.nodes));
     names.extend(changed_keys(&old.status.restarts, &new.status.restarts));
+    names.extend(changed_keys(&old.status.unverified, &new.status.unverified));
     if let Some((old, new)) = old.schedule.as_ref().zip(new.schedule.as_ref()).filter(|it| !Arc::ptr_eq(it.0, it.1)) {
         names.extend(changed_keys(&old.placement, &new.placement).chain(changed_keys(&old.reasons, &new.reasons)));
         names.extend(old.intended.symmetric_difference(&new.intended));

@@ -203,8 +203,35 @@ pub fn start_by_hand() -> Result<(), String> {
                 ("paceline check --losses 0", 1, &["alpha: nothing", "beta: nothing", "gamma: nothing"]),
                 ("paceline explain web --json", 0, &["must wait", remedy]),
                 ("paceline simulate", 0, &["web must wait"]),
+                ("paceline resource disable web --wait", 1, &["web may still run", remedy]),
+                ("paceline health", 1, &["web may still run"]),
+                ("paceline explain web", 0, &["web: may still run"]),
+                ("paceline resource cleanup web --wait", 1, &["web may still run"]),
+                ("paceline resource enable web --wait", 1, &[remedy]),
                 (only_gamma, 0, &[]),
                 (&format!("rm up.gamma; paceline resource {remedy} && paceline wait web started && ls up.*"), 0, &[]),
+                ("paceline resource disable web --wait && paceline resource cleanup web --wait", 0, &[]),
+                ("paceline resource clear web --wait", 0, &[]),
+            ],
+        )
+    })
+}
+
+/// Commands for a selected sandbox never reach the daemon of the host, which a link to gamma stands for.
+pub fn sandbox_next_to_daemon() -> Result<(), String> {
+    let on_host = |line: &str| {
+        format!(
+            "unshare --mount sh -c 'mount -t tmpfs none /run && ln -s $PACELINE_SANDBOX/gamma /run/paceline && \
+             unset PACELINE_SOCKET && {line}'"
+        )
+    };
+    with("", |sandbox| {
+        sandbox.expect_steps(
+            "beta",
+            &[
+                (&on_host("paceline status"), 0, &["using sandbox node alpha"]),
+                (&on_host("PACELINE_SANDBOX=/run/ended paceline status"), 1, &["there is no sandbox"]),
+                (&on_host("PACELINE_SANDBOX= paceline status"), 0, &["gamma"]),
             ],
         )
     })

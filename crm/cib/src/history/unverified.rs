@@ -39,6 +39,15 @@ impl Cib {
         (is_limited || operation == OperationName::Promote).then_some(node)
     }
 
+    /// Describes where people may have started a service that the cluster cannot check, with the remedy.
+    pub fn describe_unverified(&self, id: &ResourceId) -> Option<String> {
+        let (node, name) = (self.failed_probe(id)?, id.base_name());
+        Some(format!(
+            "{id} may have been started by hand on {node}, where it cannot be checked; repair its agent or make sure \
+             that it is stopped there, then run: paceline resource cleanup {name} --on {node}"
+        ))
+    }
+
     fn failed_probe(&self, id: &ResourceId) -> Option<&NodeId> {
         let mut nodes = self.status.unverified.get(id.base_name())?.iter();
         nodes.find(|(_, state)| **state == ProbeState::Failed).map(|(node, _)| node)

@@ -3,12 +3,12 @@
 
 use super::THREE;
 use super::chaos::seeds;
-use super::cluster::{Cluster, apply, file, node, node_mode, resource};
+use super::cluster::{Cluster, apply, file, node, node_mode, resource, target_role};
 use super::remote::far;
 use crate::remote::RemoteInput;
-use api::OverrideEdit;
 use api::control::ControlRequest;
-use config::NodeMode;
+use api::{ExpectedResult, OverrideEdit};
+use config::{NodeMode, TargetRole};
 use std::time::Duration;
 
 const HOSTS: [&str; 4] = ["alpha", "beta", "gamma", "far"];
@@ -357,6 +357,22 @@ fn a_start_waits_for_the_operator_if_the_agent_was_lost_in_maintenance() {
             assert_eq!(scenario.cluster.running.len(), copies, "{}", scenario.cluster.last_events(40));
         }
         assert!(scenario.cluster.disks.values().all(|it| it.unverified.is_empty()));
+    }
+}
+
+#[test]
+fn a_disabled_service_that_cannot_be_checked_is_not_shown_as_stopped() {
+    use Step::{Break, Manage, StopByHand};
+    let (mut scenario, _) = Scenario::after(&[Manage(false), StopByHand, Break("gamma", NOT_FOUND), Manage(true)]);
+    scenario.cluster.change("beta", target_role("web", TargetRole::Stopped));
+    for (on, state) in [(None, "unknown"), (Some("gamma"), "stopped")] {
+        scenario.request(ControlRequest::Cleanup { resource: Some(resource("web")), node: on.map(node) });
+        scenario.wait(20);
+        let status = scenario.cluster.summary("beta");
+        let differences = ExpectedResult::Stopped(resource("web")).differences(&status, &status);
+        let problem = api::health::sorted_problems(&status).into_iter().find(|it| it.about == "web");
+        assert_eq!(status.resources[0].state.as_str(), state);
+        assert_eq!([differences.is_empty(), problem.is_none()], [state == "stopped"; 2], "{differences:?} {problem:?}");
     }
 }
 

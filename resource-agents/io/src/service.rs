@@ -201,7 +201,7 @@ impl SharedState {
         if started.0 != Outcome::Ok {
             return started;
         }
-        let mut pause = FIRST_READINESS_PAUSE;
+        let (mut pause, mut earlier) = (FIRST_READINESS_PAUSE, None);
         loop {
             let timeout = deadline.saturating_duration_since(Instant::now());
             // If the program ends during the check, only the next one has its exit status.
@@ -213,11 +213,16 @@ impl SharedState {
                     return (Outcome::Error, format!("ended before its check succeeded: {why}"));
                 }
                 _ if Instant::now() + pause >= deadline => {
+                    // The deadline may have cut the last check short.
+                    let why = match earlier.filter(|_| outcome == Outcome::TimedOut) {
+                        Some(earlier) => format!("{earlier}; the last check timed out after {timeout:.0?}"),
+                        None => why,
+                    };
                     return (Outcome::TimedOut, format!("not ready within {:.0?}: {why}", task.timeout));
                 }
                 _ => sleep(pause).await,
             }
-            pause = (pause * 2).min(MAX_READINESS_PAUSE);
+            (pause, earlier) = ((pause * 2).min(MAX_READINESS_PAUSE), Some(why));
         }
     }
 

@@ -169,6 +169,13 @@ async fn a_program_has_started_when_its_check_succeeds() {
     assert_eq!(node.ask(&never, ServiceAction::Stop).await.0, Outcome::Ok);
     assert!(!incarnations(&read(&pid).await), "a stop ends the program that was never ready");
 
+    // The start times out during the second check.
+    let check = Some(format!("mkdir {} || sleep 10; exit 4", ready.display()));
+    let late = Service::Program(Program { run: "sleep 1000".to_owned(), check, ..Program::default() });
+    let (_, why) = node.ask_within(&late, ServiceAction::Start, Duration::from_secs(4)).await;
+    assert!(why.contains("exit code 4") && why.contains("last check timed out"), "{why}");
+    assert_eq!(node.ask(&late, ServiceAction::Stop).await.0, Outcome::Ok);
+
     // The program ends while its check runs.
     let (run, check) = ("sleep 0.4; exit 3".to_owned(), Some("sleep 0.8; false".to_owned()));
     let ends = Service::Program(Program { run, check, ..Program::default() });

@@ -62,6 +62,10 @@ pub fn there_and_back() -> Result<(), String> {
         page::write_files(machine, directory)?;
         pacemaker::install_config(machine)
     })?;
+    // All hosts see the PID file, so they need different PIDs: see `findings/probe-that-finds-itself.sh`.
+    for (node, pid) in NODES.iter().zip([10_000, 20_000, 30_000]) {
+        page.hosts.run(node, &["unshare", "--mount-proc", "sysctl", &format!("kernel.ns_last_pid={pid}")])?;
+    }
     let database = Database::new(page.hosts.directory.join("database"), |command| page.hosts.run("alpha", command))?;
     let peer = PacemakerCluster::start(&page.hosts)??;
     peer.replace_resources(&resources(&database.data()))?;

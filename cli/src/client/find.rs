@@ -6,7 +6,7 @@
 use crate::client::{Client, NOT_RUNNING};
 use crate::failure::Failure;
 use crate::output::Output;
-use crate::sandbox::layout::{DIRECTORY_VARIABLE, Layout};
+use crate::sandbox::layout::{DIRECTORY_VARIABLE, Layout, path_variable};
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
@@ -95,12 +95,12 @@ impl DaemonOptions {
             let hint = format!("check the node: paceline sandbox status; start it: paceline sandbox start {name}");
             return Client::connect(&sandbox.control_socket(&seat.name), &hint);
         }
-        if let Some(path) = std::env::var_os(SOCKET_VARIABLE).filter(|value| !value.is_empty()) {
-            return Client::connect(Path::new(&path), NOT_RUNNING);
+        if let Some(path) = path_variable(SOCKET_VARIABLE) {
+            return Client::connect(&path, NOT_RUNNING);
         }
         let usual = Path::new(DEFAULT_SOCKET);
         // An experiment must not reach the real cluster, even after the end of its sandbox.
-        let is_selected = std::env::var_os(DIRECTORY_VARIABLE).is_some_and(|value| !value.is_empty());
+        let is_selected = path_variable(DIRECTORY_VARIABLE).is_some();
         let uses_sandbox = if usual.exists() { is_selected } else { sandbox.exists() };
         if !uses_sandbox {
             return Client::connect(

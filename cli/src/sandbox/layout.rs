@@ -55,11 +55,10 @@ impl Layout {
     /// Returns the sandbox in this directory, by default `$PACELINE_SANDBOX`, else `paceline-sandbox` in
     /// `$XDG_RUNTIME_DIR`, else `/tmp/paceline-sandbox-UID`.
     pub(crate) fn find(dir: Option<&Path>) -> Layout {
-        let variable = |name| std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
         let dir = dir
             .map(Path::to_owned)
-            .or_else(|| variable(DIRECTORY_VARIABLE))
-            .or_else(|| variable("XDG_RUNTIME_DIR").map(|base| base.join("paceline-sandbox")))
+            .or_else(|| path_variable(DIRECTORY_VARIABLE))
+            .or_else(|| path_variable("XDG_RUNTIME_DIR").map(|base| base.join("paceline-sandbox")))
             .unwrap_or_else(|| PathBuf::from(format!("/tmp/paceline-sandbox-{}", nix::unistd::getuid())));
         Layout { dir: std::path::absolute(&dir).unwrap_or(dir) }
     }
@@ -220,6 +219,11 @@ impl SandboxDescription {
                 .hint(format!("its nodes are {}", names.join(", ")))
         })
     }
+}
+
+/// Returns the path in an environment variable; `None` if it is unset or empty.
+pub(crate) fn path_variable(name: &str) -> Option<PathBuf> {
+    std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from)
 }
 
 #[cfg(test)]

@@ -194,6 +194,15 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     create_private_dir(&machine.directory)?;
     let directory = machine.directory.join("ca");
     let authority = restore_authority(&directory, &files)?.with_validity(config.cluster.certificate_validity);
+    if !with_authority {
+        fs::remove_dir_all(&directory).map_err(|error| {
+            Failure::refused(format!(
+                "cannot delete the key of the certificate authority: delete {} by hand",
+                directory.display()
+            ))
+            .because(error)
+        })?;
+    }
     if let Some(secrets) = &secrets {
         let keys = machine.directory.join("keys");
         create_private_dir(&keys)?;
@@ -204,15 +213,6 @@ pub(super) fn restore(args: &Restore, context: &Context<'_>) -> Result<(), Failu
     let keys =
         authority.issue_as(&node, role).map_err(|error| Failure::refused("cannot create the keys").because(error))?;
     machine.write_node_files(&node, &keys, text, mark.as_ref())?;
-    if !with_authority {
-        fs::remove_dir_all(&directory).map_err(|error| {
-            Failure::refused(format!(
-                "cannot delete the key of the certificate authority: delete {} by hand",
-                directory.display()
-            ))
-            .because(error)
-        })?;
-    }
     let last_state = machine.stop_pacemaker(context)?;
     if machine.start_daemon(context)? {
         let has_quorum = super::keys::expect_accepted(&node, &mut context.connect()?)?;

@@ -287,6 +287,8 @@ fn read_nodes(situation: &Situation) -> Facts<'_> {
     facts.recheck_at(sets::next_change_ms(&configuration.properties, situation.now_ms));
     facts.recheck_at(sets::next_change_ms(&configuration.resource_defaults, situation.now_ms));
     facts.recheck_at(sets::next_change_ms(&configuration.operation_defaults, situation.now_ms));
+    let of_nodes = configuration.nodes.iter().flat_map(|it| it.attributes.iter().chain(&it.utilization));
+    facts.recheck_at(sets::next_change_ms(of_nodes, situation.now_ms));
     let of_constraints = configuration.constraints.rules().filter_map(|rule| next_change_ms(rule, situation.now_ms));
     facts.recheck_at(of_constraints.min());
     facts

@@ -299,6 +299,7 @@ pub fn keeps_leases(bytes: &[u8]) -> bool {
                 | CibChange::Dampen { .. }
                 | CibChange::Cleanup { .. }
                 | CibChange::Restart(_)
+                | CibChange::Unmanaged(_)
                 | CibChange::Risks { .. }
                 | CibChange::Forget { .. }
                 | CibChange::ClearFailures { .. }

@@ -28,6 +28,7 @@ mod plan_cache;
 mod report;
 mod requests;
 mod shutdown;
+mod unmanaged;
 
 pub use crate::summary::SummarySource;
 pub use interface::{Effect, Input, InvocationKey, NodeOptions, RemoteEvent};

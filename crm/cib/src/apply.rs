@@ -167,6 +167,8 @@ pub enum ChangeNews {
         /// `true` if the watchdog is armed.
         armed: bool,
     },
+    /// The DC has decided about unmanaged services.
+    Unmanaged(crate::UnmanagedChange),
     /// The history of a resource on a node was deleted.
     Forgotten {
         /// Name of the resource.
@@ -280,7 +282,7 @@ impl Cib {
                     }
                     _ => self.release(&unmanaged),
                 }
-                if matches!(&news, ChangeNews::Remote { node, turns } if !turns.is_empty() && self.cluster().is_in_maintenance(node))
+                if matches!(&news, ChangeNews::Remote { node, turns } if !turns.is_empty() && self.cluster().manages_nothing(node))
                 {
                     self.probe_maintenance_nodes(None);
                 }
@@ -361,7 +363,11 @@ impl Cib {
             CibChange::ConfirmFenced { target, wall_ms, .. } => {
                 self.confirm_fenced(target, *wall_ms, origin.user.as_deref(), context)
             }
-            CibChange::Leaving { node } => Ok(self.status.nodes.mark_leaving(node)),
+            CibChange::Leaving { node } => Ok(self.begin_leaving(node)),
+            CibChange::Unmanaged(change) => {
+                self.change_unmanaged(change);
+                Ok(Some(ChangeNews::Unmanaged(change.clone())))
+            }
             CibChange::ClearFailures { node, resource, known } => {
                 Ok(self.status.clear_failures(node, resource, *known))
             }

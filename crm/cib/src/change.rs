@@ -249,6 +249,8 @@ pub enum CibChange {
     },
     /// Sets a secret, or with `None` deletes it. Durable.
     Secret(SecretId, Option<SecretValue>),
+    /// Has services probed that people may have started. Sent by the DC.
+    Unmanaged(crate::UnmanagedChange),
 }
 
 /// News of a fence device, other than checks and attempts to fence a node.
@@ -339,6 +341,7 @@ impl CibChange {
             CibChange::Record { .. }
             | CibChange::Cleanup { .. }
             | CibChange::Restart(_)
+            | CibChange::Unmanaged(_)
             | CibChange::RequestFencing { .. }
             | CibChange::FencingAttempted { .. }
             | CibChange::ConfirmFenced { .. }

@@ -191,6 +191,7 @@ impl Cib {
                 | CibChange::Record { .. }
                 | CibChange::Cleanup { .. }
                 | CibChange::Restart(_)
+                | CibChange::Unmanaged(_)
                 | CibChange::RequestFencing { .. }
                 | CibChange::FencingAttempted { .. }
                 | CibChange::ConfirmFenced { .. }

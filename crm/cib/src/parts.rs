@@ -17,6 +17,7 @@ pub struct Cluster<'c> {
     pub(crate) overrides: &'c Overrides,
     pub(crate) nodes: &'c Nodes,
     pub(crate) advice: &'c AgentAdvice,
+    pub(crate) by_rules: &'c crate::UnmanagedByRules,
 }
 
 /// Votes of nodes and arbiters.
@@ -65,8 +66,8 @@ impl Cib {
     /// Returns the nodes and resources.
     #[must_use]
     pub fn cluster(&self) -> Cluster<'_> {
-        let Cib { config, definitions, durable, status: Status { nodes, advice, .. } } = self;
-        Cluster { config, definitions, overrides: &durable.overrides, nodes, advice }
+        let Cib { config, definitions, durable, status: Status { nodes, advice, by_rules, .. } } = self;
+        Cluster { config, definitions, overrides: &durable.overrides, nodes, advice, by_rules }
     }
 
     /// Returns the votes.
@@ -86,9 +87,10 @@ impl Cib {
     /// Like [`Cib::fencing`]. It cannot use the methods above, which borrow the whole CIB.
     pub(crate) fn fencing_mut(&mut self) -> FencingMut<'_> {
         let Durable { overrides, roll, forced, fencings: stored, .. } = &self.durable;
-        let Status { nodes, advice, blank, arbiter_replies, fenced_for, losses, fencing, had_quorum, .. } =
+        let Status { nodes, advice, by_rules, blank, arbiter_replies, fenced_for, losses, fencing, had_quorum, .. } =
             &mut self.status;
-        let cluster = Cluster { config: &self.config, definitions: &self.definitions, overrides, nodes, advice };
+        let cluster =
+            Cluster { config: &self.config, definitions: &self.definitions, overrides, nodes, advice, by_rules };
         let votes = Votes { cluster, roll, forced, blank, arbiter_replies, had_quorum: *had_quorum };
         Fencing { cluster, votes, status: fencing, stored, fenced_for, losses }
     }

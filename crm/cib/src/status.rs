@@ -2,7 +2,7 @@
 
 use crate::{
     ActiveOverride, AgentAdvice, FailureSeries, FencingCauses, Generation, Incidents, Losses, Nodes, OpenReport,
-    PowerOn, ResourceMap, Unverified,
+    PowerOn, ResourceMap, UnmanagedByRules, Unverified,
 };
 use api::DeviceAnswer;
 use api::image::FoundImages;
@@ -62,6 +62,9 @@ pub struct Status {
     /// Nodes on which people may have started a resource while it was unmanaged.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub unverified: Unverified,
+    /// What the DC has last reported as unmanaged by a rule.
+    #[serde(default, skip_serializing_if = "UnmanagedByRules::is_empty")]
+    pub by_rules: UnmanagedByRules,
     /// Removed resources that have stopped, but are still in the durable part.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub stopped: BTreeSet<ResourceId>,
@@ -98,6 +101,9 @@ pub struct NodeStatus {
     /// Set once the member itself has announced that it leaves. A request of another one may not have reached it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_said_goodbye: bool,
+    /// Progress of the probes of unmanaged services before the node leaves.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_probes: Option<crate::LastProbes>,
     /// `true` if the node has last become offline by a fencing or a confirmation.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub was_fenced: bool,
@@ -209,9 +215,6 @@ pub struct History {
     /// `true` since the resource is managed again, until its next result: people may have stopped it in the meantime.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
-    /// `true` if the last result was that of a probe that could not run the agent.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub lacks_agent: bool,
     /// `true` if a failed instance may be promoted: its probe has failed, or it was unmanaged. This ends with a
     /// result that shows its role, or when the cluster has its primaries on other nodes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -310,6 +310,22 @@ fn a_node_that_is_about_to_be_gone_gets_no_orders() {
 }
 
 #[test]
+fn a_start_waits_if_a_node_has_left_without_its_last_probe() {
+    for is_probed in [false, true] {
+        let (mut cib, alpha) = (cib_of(format!("{}managed = false\n", cib().durable.text)), node("alpha"));
+        say_goodbye(&mut cib);
+        assert!(cib.awaits_last_probes(&alpha));
+        if is_probed {
+            cib.apply(&from(1), &result(0, OperationName::Monitor, Outcome::NotRunning, 0), QUORATE);
+            cib.cleanup(None, None).unwrap();
+            assert!(!cib.awaits_last_probes(&alpha), "its ring may be leaving already");
+        }
+        assert_eq!(begin(&mut cib, &[("beta", 2)]), [MemberChange::Left(alpha)]);
+        assert_eq!(cib.awaited_confirmation(&web(), OperationName::Start).is_none(), is_probed);
+    }
+}
+
+#[test]
 fn what_is_not_configured_any_more_is_not_started() {
     let mut cib = cib();
     let resource = ResourceId::new("gone").unwrap();

@@ -7,13 +7,14 @@ use super::peers::electorate::ElectorateProposals;
 use super::peers::guests::Guests;
 use super::plan::rebalance::observation_time;
 use super::plan::scheduler_request::{RequestSubject, Requester};
+use super::unmanaged::{DormantServices, changed_rules};
 use super::{Effect, Member, SchedulerRequest};
 use crate::schedule::{Graph, RestartPause, Schedule, performed};
 use crate::shell::Moment;
 use crate::transition::{Engine, OrderDeadlines, OwedNotifications, Progress, TransitionCommand};
 use api::event::EventKind;
 use api::{Attribute, AttributeTarget, RefusedChange, format_count};
-use cib::{ChangeNews, Cib, CibChange, JobChange, RollOut};
+use cib::{ChangeNews, Cib, CibChange, JobChange, RollOut, UnmanagedChange};
 use config::{Config, Job, NodeId, PlannedMove};
 use fencing::FencingPurpose;
 use membership::{Quorum, Term};
@@ -38,8 +39,11 @@ pub(crate) struct DcState {
     pub(crate) engine: Engine,
     overdue: OrderDeadlines,
     delays: AttributeDelays,
+    dormant: DormantServices,
     /// Reason why a new plan is due, if one is.
     stale: Option<String>,
+    /// Set until the change of [`DcState::plan_after`] is delivered.
+    awaits_change: bool,
     /// Number of the open plan request, and its reason.
     asked: Option<(u64, String)>,
     /// Number of consecutive plans that were outdated when they were finished.
@@ -87,7 +91,9 @@ impl DcState {
             engine: Engine::with_owed(owed),
             overdue,
             delays: AttributeDelays::default(),
+            dormant: DormantServices::default(),
             stale: Some("new view".to_owned()),
+            awaits_change: false,
             asked: None,
             overtaken: 0,
             planned: None,
@@ -222,7 +228,11 @@ impl DcState {
         self.send_owed(member);
         // Messages that are not delivered yet are missing in the CIB. A plan without them could contradict them.
         let is_delivered = || !self.engine.has_undelivered() && queued_releases(member).next().is_none();
-        if self.stale.is_some() && self.asked.is_none() && is_delivered() {
+        if self.stale.is_some() && self.asked.is_none() && !self.awaits_change && is_delivered() {
+            if let Some(change) = changed_rules(member.cib(), now.wall_ms) {
+                self.plan_after(member, change);
+                return None;
+            }
             match self.request_plan(member, now) {
                 // Events arrive faster than plans are made: make this plan before the next event.
                 Some(question) if self.overtaken >= MAX_OUTDATED_PLANS => return Some(question),
@@ -269,6 +279,13 @@ impl DcState {
                 member.controller.send_order(id, operation, fingerprint);
             }
         }
+    }
+
+    /// Sends a change that the next plan needs.
+    fn plan_after(&mut self, member: &mut Member, change: UnmanagedChange) {
+        self.engine.drop_graph();
+        self.awaits_change = true;
+        member.controller.submit_change(CibChange::Unmanaged(change));
     }
 
     fn request_plan(&mut self, member: &mut Member, now: Moment) -> Option<SchedulerRequest> {
@@ -318,10 +335,13 @@ impl DcState {
         match news {
             ChangeNews::Recorded { node, report } => self.overdue.clear_deadline(node, report),
             ChangeNews::Configured(renames) if !renames.is_empty() => self.overdue.track_orders(member.cib(), now.at),
+            ChangeNews::Unmanaged(UnmanagedChange::Probe(names)) => self.dormant.on_probes(names),
             _ => {}
         }
         let is_awaited = |job| member.cib().durable.roll_outs.values().any(|it| it.jobs.contains(job));
         let progress = match news {
+            // A plan is due already, and keeps its reason.
+            ChangeNews::Unmanaged(_) if std::mem::take(&mut self.awaits_change) => Progress::Foreseen,
             ChangeNews::Job(job, _) if is_awaited(job) => Progress::Unforeseen(format!("job {job} has changed")),
             // Its resource may move now. A transition that runs is followed by a new plan anyway.
             ChangeNews::Job(job, JobChange::End { .. }) if !self.engine.is_busy() => {
@@ -342,6 +362,13 @@ impl DcState {
                 if name.starts_with(api::replication::REPLICATION) =>
             {
                 Progress::Foreseen
+            }
+            // A confirmation has made new probes due.
+            ChangeNews::Fenced { entry, .. }
+                if entry.by.is_none() && !member.cib().cluster().doubted_instances(None).is_empty() =>
+            {
+                self.engine.handle_news(news);
+                Progress::Unforeseen(format!("{} is confirmed off", entry.target))
             }
             _ => self.engine.handle_news(news),
         };
@@ -417,6 +444,10 @@ impl DcState {
             member.controller.submit_change(steps);
             (self.idle, self.planned) = (false, Some(Arc::new(schedule)));
             return;
+        }
+        if let Some(probes) = self.dormant.on_plan(member.cib(), &schedule, now.at) {
+            (self.idle, self.planned, self.stale) = (false, Some(Arc::new(schedule)), Some(why));
+            return self.plan_after(member, probes);
         }
         for (job, &number) in &schedule.ending_jobs {
             member.controller.submit_change(CibChange::Job { job: job.clone(), change: JobChange::Terminate(number) });

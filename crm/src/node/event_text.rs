@@ -270,6 +270,7 @@ pub(crate) fn news_event(news: &ChangeNews, origin: &NodeId, cib: &Cib) -> (Even
             let text = format!("failures of {resource} on {node} were cleared");
             (EventKind::Configuration, Some(resource.to_string()), text)
         }
+        ChangeNews::Unmanaged(change) => (EventKind::Configuration, None, super::unmanaged::describe(change)),
         ChangeNews::Forgotten { resource, node } => {
             (EventKind::Configuration, Some(resource.to_string()), format!("history of {resource} on {node} deleted"))
         }

@@ -151,6 +151,11 @@ pub(super) fn summarize_resource(
             state
         }
         _ if blocked.is_some() => ResourceCondition::Blocked,
+        ResourceCondition::Stopped
+            if !(disabled || intended) && cib.awaited_confirmation(name, OperationName::Start).is_some() =>
+        {
+            ResourceCondition::Blocked
+        }
         // Its failures are not the reason why it is stopped.
         ResourceCondition::Failed if intended || disabled && active.is_empty() => ResourceCondition::Stopped,
         ResourceCondition::Failed if active.is_empty() && schedule.is_some_and(has_other_obstacle) => {
@@ -160,8 +165,11 @@ pub(super) fn summarize_resource(
     };
     let hidden = (state == ResourceCondition::Stopped).then(|| find_hidden_place(cib, now, name)).flatten();
     let seems_stopped = state == ResourceCondition::Stopped && (disabled || intended);
-    let unverified = cib.describe_unverified(name).filter(|_| seems_stopped);
-    let state = if hidden.is_some() || unverified.is_some() { ResourceCondition::Unknown } else { state };
+    let unverified = cib
+        .describe_unverified(name)
+        .filter(|_| seems_stopped || state == ResourceCondition::Blocked && active.is_empty());
+    let state =
+        if hidden.is_some() || seems_stopped && unverified.is_some() { ResourceCondition::Unknown } else { state };
     let wanted = wanted_instances(cib, now, name, schedule);
     ResourceSummary {
         lacks_promoted: promoted.is_empty()

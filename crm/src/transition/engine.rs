@@ -348,6 +348,7 @@ impl Engine {
             ChangeNews::Overridden(edit) => Progress::Unforeseen(edit.to_string()),
             ChangeNews::Cleaned { .. } => Progress::Unforeseen("failures were cleared".to_owned()),
             ChangeNews::Restart(resource) => Progress::Unforeseen(format!("restart of {resource} requested")),
+            ChangeNews::Unmanaged(_) => Progress::Unforeseen("services may have been started by hand".to_owned()),
             ChangeNews::Leaving(node) => Progress::Unforeseen(format!("{node} is leaving")),
             ChangeNews::RollOuts(_) => Progress::Unforeseen("a roll-out has progressed".to_owned()),
             ChangeNews::Reboots => Progress::Unforeseen("the reboots have progressed".to_owned()),
@@ -391,6 +392,7 @@ impl Engine {
             | CibChange::Record { .. }
             | CibChange::Cleanup { .. }
             | CibChange::Restart(_)
+            | CibChange::Unmanaged(_)
             | CibChange::RequestFencing { .. }
             | CibChange::FencingAttempted { .. }
             | CibChange::ConfirmFenced { .. }

@@ -56,7 +56,7 @@ pub enum ResourceCondition {
     Stopping,
     /// Failed, and not known to be running.
     Failed,
-    /// Not started or recovered: it may run on a lost node, or its node is not fenced for its failure.
+    /// Not started or recovered: it may run where it cannot be checked, or its node is not fenced for its failure.
     Blocked,
     /// Being probed, or a state that was added in a later release.
     #[serde(other)]

@@ -216,7 +216,7 @@ impl Cib {
                 node.was_fenced = true;
                 self.recheck_resources(&sent);
                 self.mark_node_verified(&request.target);
-                if self.cluster().is_in_maintenance(&request.target) {
+                if attempt.is_none() || self.cluster().manages_nothing(&request.target) {
                     self.probe_maintenance_nodes(None);
                 }
             }

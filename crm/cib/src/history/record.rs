@@ -100,7 +100,7 @@ impl<'c> Cluster<'c> {
         let mut holders = self.possible_holders(node, resource).filter(|(other, status)| {
             let mut instances = status.resources.instances(resource.base_name()).map(|(_, history)| history);
             // A fencing in the same transition can make a new probe of a node in maintenance mode due.
-            let awaits_probe = self.is_in_maintenance(other)
+            let awaits_probe = self.manages_nothing(other)
                 && matches!(status.state, NodeState::Online { .. })
                 && instances.clone().map(|it| it.records.is_empty()).min() == Some(true)
                 && self.definitions.is_probed(resource, other);
@@ -161,7 +161,10 @@ impl Cib {
             return Err(format!("{node} is not online"));
         }
         // The node leaves as soon as it finds that it runs nothing, so it must not get any more orders.
-        if self.status.nodes.get(node).is_some_and(|status| status.leaving) && self.cluster().runs_nothing(node) {
+        if self.status.nodes.get(node).is_some_and(|status| status.leaving)
+            && self.cluster().runs_nothing(node)
+            && !self.awaits_last_probes(node)
+        {
             return Err(format!("{node} is leaving and accepts no more orders"));
         }
         let is_configured = self.config.resources.contains_key(resource.base_name()) && !self.is_stopping(resource);
@@ -259,6 +262,14 @@ impl Cib {
         if self.history(node, &report.resource).is_some_and(has_ended) {
             self.probe_maintenance_nodes(Some(&report.resource));
         }
+        let has_arrived = |it: &History| match report.outcome {
+            Outcome::Ok => !it.may_run() && !self.definitions.may_run_everywhere(&report.resource),
+            Outcome::Promoted => !it.is_promoted(),
+            _ => false,
+        };
+        if report.is_probe() && self.history(node, &report.resource).is_some_and(has_arrived) {
+            self.probe_former_places(node, &report.resource);
+        }
         let pending = report.order.and_then(|order| self.history(node, &report.resource)?.pending.get(&order));
         let without_quorum = !quorate || pending.is_some_and(|pending| pending.without_quorum);
         let excused = report.is_probe() && without_quorum;
@@ -319,6 +330,7 @@ impl Cib {
         }
         self.status.nodes.drop_ended_migrations(&report.resource);
         self.verify(node, report);
+        self.finish_last_probes(node);
         Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() })
     }
 

@@ -4,18 +4,48 @@
 //! before it may start anywhere, and one that ran may be found stopped without counting as failed.
 //!
 //! People may also have moved a service to a node that is still in maintenance mode. So such nodes are probed again
-//! after each event that may let the service start.
+//! after each event that may let the service start, and when the DC asks for it.
 //!
 //! If such a probe cannot run the agent, the state of the service is unknown; see [`super::unverified`].
 
-use crate::{Activity, Cib, CibChange, Cluster, History};
+use crate::{Activity, Cib, CibChange, Cluster, History, ProbeState};
 use config::{NodeId, Renames, ResourceId};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+
+/// Decision of the DC about unmanaged services. It depends on the time, and the clocks of members differ.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum UnmanagedChange {
+    /// Rules have other results now.
+    Rules(UnmanagedByRules),
+    /// These primitives are about to start or be promoted, so nodes in maintenance mode must probe them.
+    Probe(BTreeSet<ResourceId>),
+}
+
+/// Parts of the cluster that are unmanaged only because a rule holds.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UnmanagedByRules {
+    /// Unmanaged primitives.
+    pub resources: BTreeSet<ResourceId>,
+    /// Nodes in maintenance mode.
+    pub nodes: BTreeSet<NodeId>,
+}
+
+impl UnmanagedByRules {
+    /// Returns `true` if no such rule holds.
+    pub fn is_empty(&self) -> bool {
+        self.resources.is_empty() && self.nodes.is_empty()
+    }
+}
 
 impl CibChange {
     /// Returns `true` if this change can begin or end an unmanaged period.
     pub(crate) fn can_change_managed(&self) -> bool {
-        matches!(self, CibChange::Configure { .. } | CibChange::Override(_))
+        matches!(
+            self,
+            CibChange::Configure { .. } | CibChange::Override(_) | CibChange::Unmanaged(UnmanagedChange::Rules(_))
+        )
     }
 }
 
@@ -25,26 +55,56 @@ impl Cluster<'_> {
         if change.can_change_managed() { self.unmanaged_services(|_| true) } else { Vec::new() }
     }
 
-    /// Returns `true` if a service is managed on some node, and does not run under the cluster's control.
+    /// Returns `true` if a service is managed on some node, and has fewer instances under the cluster's control than
+    /// its limit.
     fn may_start(self, id: &ResourceId) -> bool {
         let mut managed = self.nodes.iter().filter(|(node, _)| !self.is_unmanaged(node, id)).peekable();
         let runs = |it: &History| it.activity() == Activity::Active && !it.released;
-        managed.peek().is_some() && !managed.any(|(_, it)| it.resources.get(id).is_some_and(runs))
+        let limit = if self.definitions.may_run_everywhere(id) { self.definitions.instance_limit(id) } else { Some(1) };
+        managed.peek().is_some()
+            && Some(managed.filter(|(_, it)| it.resources.get(id).is_some_and(runs)).count()) < limit
     }
 
-    /// Returns `true` if a promotable service is managed on some node, and is not known to be promoted. With
+    /// Returns `true` if a promotable service is managed on some node, and is not known to have its primaries. With
     /// `is_doubted`, this is known only of managed instances.
     fn may_promote(self, id: &ResourceId, is_doubted: bool) -> bool {
         let all = self.nodes.histories_of(id.base_name());
-        let mut known = all.filter(|(node, id, it)| !(it.released || is_doubted && self.is_unmanaged(node, id)));
+        let known = all.filter(|(node, id, it)| !(it.released || is_doubted && self.is_unmanaged(node, id)));
         self.definitions.promotable_clone(id).is_some()
             && self.nodes.keys().any(|node| !self.is_unmanaged(node, id))
-            && !known.any(|(.., it)| it.is_promoted())
+            && known.filter(|(.., it)| it.is_promoted()).count() < self.definitions.promoted_max(id)
     }
 
     /// Returns `false` if all resources are certainly managed on this node.
     pub(crate) fn has_unmanaged(self, node: &NodeId) -> bool {
-        !self.definitions.possibly_unmanaged().is_empty() || self.is_in_maintenance(node)
+        !self.definitions.possibly_unmanaged().is_empty()
+            || !self.by_rules.resources.is_empty()
+            || self.manages_nothing(node)
+    }
+
+    /// Like [`Cluster::is_in_maintenance`], but also if a rule sets the mode.
+    pub fn manages_nothing(self, node: &NodeId) -> bool {
+        self.is_in_maintenance(node) || self.by_rules.nodes.contains(node)
+    }
+
+    /// Returns the instances on nodes in maintenance mode that people may have started or promoted, while other nodes
+    /// may do the same. `None` selects all resources.
+    pub fn doubted_instances(self, selected: Option<&ResourceId>) -> Vec<(NodeId, ResourceId)> {
+        if self.config.properties.maintenance_mode {
+            return Vec::new();
+        }
+        let nodes = self.nodes.online().filter(|(node, it)| !it.leaving && self.manages_nothing(node));
+        nodes
+            .flat_map(|(node, status)| status.resources.iter().map(move |(id, history)| (node, id, history)))
+            .filter(|(_, id, history)| {
+                selected.is_none_or(|it| it.base_name() == id.base_name()) && !history.is_promoted()
+            })
+            .filter(|(_, id, _)| self.definitions.resources.contains_key(id.base_name()))
+            .filter(|(_, id, history)| {
+                history.activity() != Activity::Active && self.may_start(id) || self.may_promote(id, selected.is_some())
+            })
+            .map(|(node, id, _)| (node.clone(), id.clone()))
+            .collect()
     }
 
     /// Returns the services that are not managed, of those with the selected histories.
@@ -70,13 +130,22 @@ impl Cluster<'_> {
 
     /// Returns `true` for a configured resource that the cluster does not manage on this node.
     pub fn is_unmanaged(self, node: &NodeId, id: &ResourceId) -> bool {
-        (self.definitions.possibly_unmanaged().contains(id.base_name()) || self.is_in_maintenance(node))
-            && self.definitions.resources.contains_key(id.base_name())
-            && !self.is_managed(node, id)
+        let name = id.base_name();
+        let by_file = self.definitions.possibly_unmanaged().contains(name) && !self.is_managed(node, id);
+        (by_file || self.by_rules.resources.contains(name) || self.manages_nothing(node))
+            && self.definitions.resources.contains_key(name)
     }
 }
 
 impl Cib {
+    /// Applies a decision of the DC. [`Cib::release`] must follow.
+    pub(crate) fn change_unmanaged(&mut self, change: &UnmanagedChange) {
+        match change {
+            UnmanagedChange::Rules(results) => self.status.by_rules.clone_from(results),
+            UnmanagedChange::Probe(names) => names.iter().for_each(|it| self.probe_maintenance_nodes(Some(it))),
+        }
+    }
+
     /// Like [`Cib::release`], after a change of the cluster file. The services have their names of the earlier file.
     pub(crate) fn release_by_file(&mut self, unmanaged: &[(NodeId, ResourceId)], renames: &Renames) {
         let name =
@@ -90,6 +159,9 @@ impl Cib {
         for (node, id) in unmanaged {
             if self.cluster().is_unmanaged(node, id) {
                 continue;
+            }
+            if self.config.resources.contains_key(id.base_name()) && self.config.nodes.contains_key(node) {
+                self.mark_unverified(id, node, ProbeState::Due);
             }
             match self.status.nodes.get_mut(node).and_then(|status| status.resources.get_mut(id)) {
                 Some(history) if history.activity() == Activity::Active => history.released = true,
@@ -121,20 +193,26 @@ impl Cib {
     /// Has nodes in maintenance mode probed for services that other nodes may start or promote; `None` selects all.
     /// The failover of a service that has run under the cluster's control does not wait for these nodes.
     pub(crate) fn probe_maintenance_nodes(&mut self, selected: Option<&ResourceId>) {
-        let cluster = self.cluster();
-        let nodes = cluster.nodes.online().filter(|(node, it)| !it.leaving && cluster.is_in_maintenance(node));
-        let doubted: Vec<_> = nodes
-            .flat_map(|(node, status)| status.resources.iter().map(move |(id, history)| (node, id, history)))
-            .filter(|(_, id, history)| {
-                selected.is_none_or(|it| it.base_name() == id.base_name()) && !history.is_promoted()
-            })
-            .filter(|(_, id, _)| self.definitions.resources.contains_key(id.base_name()))
-            .filter(|(_, id, history)| {
-                let is_single = history.activity() != Activity::Active && !self.definitions.may_run_everywhere(id);
-                is_single && cluster.may_start(id) || cluster.may_promote(id, selected.is_some())
-            })
-            .map(|(node, id, _)| (node.clone(), id.clone()))
-            .collect();
-        doubted.iter().for_each(|(node, id)| self.probe_again(node, id));
+        for (node, id) in self.cluster().doubted_instances(selected) {
+            self.probe_unmanaged(&node, &id);
+        }
+    }
+
+    /// Like [`Cib::probe_again`] for a service that stays unmanaged. If the probe fails, a start needs a confirmation.
+    pub(super) fn probe_unmanaged(&mut self, node: &NodeId, id: &ResourceId) {
+        if self.probe_state(id, node).is_none() {
+            self.mark_unverified(id, node, ProbeState::Due);
+        }
+        self.probe_again(node, id);
+    }
+
+    /// Has an unmanaged service probed where it has run so far, after a probe on another node has found it.
+    pub(super) fn probe_former_places(&mut self, found_on: &NodeId, id: &ResourceId) {
+        for (node, other) in self.select_instances(id, |it| it.activity() == Activity::Active) {
+            let stays = self.online_incarnation(&node).is_some() && !self.status.nodes[&node].leaving;
+            if stays && node != *found_on && other == *id && self.cluster().is_unmanaged(&node, id) {
+                self.probe_again(&node, id);
+            }
+        }
     }
 }

@@ -1,8 +1,7 @@
 //! Services that people may have started by hand.
 //!
-//! A resource becomes unverified on a node when it becomes unmanaged there, unless the node lacks its agent. It stays
-//! so until the node is fenced, or until it is managed again and then its agent has run there, or all its instances
-//! run under the cluster's control.
+//! A resource becomes unverified on a node when it becomes unmanaged there. It stays so until the node is fenced, or
+//! until it is managed again and then its agent has run there, or all its instances run under the cluster's control.
 //!
 //! If a probe cannot run the agent in the meantime, the service does not start until an operator confirms that it is
 //! stopped there. The members store all this, so their restart changes nothing. A new resource inherits the entries of
@@ -25,18 +24,22 @@ pub type Unverified = BTreeMap<ResourceId, Arc<BTreeMap<NodeId, ProbeState>>>;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ProbeState {
+    /// An operator has confirmed the stop on a node that stays in maintenance mode. Probes may fail there until the
+    /// service has started.
+    Confirmed,
     /// A probe must follow the unmanaged period.
     Due,
-    /// The last probe could not run the agent.
+    /// The last probe could not run the agent, or the node has left without it.
     Failed,
 }
 
 impl Cib {
-    /// Returns the node whose unverified service forbids this operation of an instance.
-    pub fn unverified_node(&self, id: &ResourceId, operation: OperationName) -> Option<&NodeId> {
-        let node = self.failed_probe(id)?;
-        let is_limited = operation == OperationName::Start && self.definitions.instance_limit(id).is_some();
-        (is_limited || operation == OperationName::Promote).then_some(node)
+    /// Like [`Cib::describe_unverified`], if the unverified service forbids this operation of an instance.
+    pub fn awaited_confirmation(&self, id: &ResourceId, operation: OperationName) -> Option<String> {
+        self.describe_unverified(id).filter(|_| match operation {
+            OperationName::Start => self.definitions.instance_limit(id).is_some(),
+            other => other == OperationName::Promote,
+        })
     }
 
     /// Describes where people may have started a service that the cluster cannot check, with the remedy.
@@ -94,14 +97,17 @@ impl Cib {
             // The agent of a new resource may not be installed yet on a node in maintenance mode.
             let is_new =
                 self.status.nodes.histories_of(name.as_str()).next().is_none() && self.is_managed_anywhere(name);
-            if !is_new && !self.status.nodes.instances(name, node).any(|(_, it)| it.lacks_agent) {
+            if !is_new {
                 self.mark_unverified(name, node, ProbeState::Due);
             }
         }
     }
 
-    fn mark_unverified(&mut self, name: &ResourceId, node: &NodeId, state: ProbeState) {
-        if self.definitions.is_probed(name, node) {
+    /// Raises the state of an instance's resource on a node, if the resource is probed there.
+    pub(super) fn mark_unverified(&mut self, id: &ResourceId, node: &NodeId, state: ProbeState) {
+        if let Ok(name) = &ResourceId::new(id.base_name())
+            && self.definitions.is_probed(name, node)
+        {
             self.set_probe_state(name, node, self.probe_state(name, node).max(Some(state)));
         }
     }
@@ -115,7 +121,7 @@ impl Cib {
         let mut inherited = BTreeSet::new();
         for (name, node, state) in self.unverified_entries() {
             let is_replaced = !config.resources.contains_key(&name) && !added.is_empty();
-            if !config.nodes.contains_key(&node) || is_replaced && state == ProbeState::Due {
+            if !config.nodes.contains_key(&node) || is_replaced && state != ProbeState::Failed {
                 self.set_probe_state(&name, &node, None);
             }
             if added.contains(&&name) {
@@ -130,17 +136,14 @@ impl Cib {
         }
     }
 
-    /// Updates the entries of a resource, and [`History::lacks_agent`], after its history has got this result.
+    /// Updates the entries of a resource after its history has got this result.
     pub(crate) fn verify(&mut self, node: &NodeId, report: &ActionReport) {
         let (id, lacks_agent) = (&report.resource, report.strict_outcome().is_agent_error());
-        if let Some(history) = self.status.nodes.get_mut(node).and_then(|status| status.resources.get_mut(id)) {
-            history.lacks_agent = lacks_agent && report.is_probe();
-        }
         let Ok(name) = &ResourceId::new(id.base_name()) else { return };
         let is_configured = self.config.resources.contains_key(name);
         if !lacks_agent && is_configured {
             self.mark_verified(name, node);
-        } else if lacks_agent && report.is_probe() && self.probe_state(name, node).is_some() {
+        } else if lacks_agent && report.is_probe() && self.probe_state(name, node) >= Some(ProbeState::Due) {
             self.set_probe_state(name, node, Some(ProbeState::Failed));
             self.probe_released(name);
         }
@@ -172,7 +175,11 @@ impl Cib {
         }
     }
 
-    fn select_instances(&self, id: &ResourceId, is_selected: fn(&History) -> bool) -> Vec<(NodeId, ResourceId)> {
+    pub(super) fn select_instances(
+        &self,
+        id: &ResourceId,
+        is_selected: fn(&History) -> bool,
+    ) -> Vec<(NodeId, ResourceId)> {
         let all = self.status.nodes.histories_of(id.base_name());
         all.filter(|(.., it)| is_selected(it)).map(|(node, id, _)| (node.clone(), id.clone())).collect()
     }
@@ -193,7 +200,7 @@ impl Cib {
     }
 
     /// Returns `true` if all instances that may run or be promoted do so under the cluster's control.
-    fn runs_completely(&self, name: &ResourceId) -> bool {
+    pub(super) fn runs_completely(&self, name: &ResourceId) -> bool {
         let (limit, is_promotable) =
             (self.definitions.instance_limit(name), self.definitions.promotable_clone(name).is_some());
         // A later cluster file can give a plain clone a limit.
@@ -206,8 +213,8 @@ impl Cib {
         self.set_probe_state(name, node, self.cluster().is_unmanaged(node, name).then_some(ProbeState::Due));
     }
 
-    /// Records that a node is off, and so runs no service that people have started. If it returns unmanaged, the
-    /// probes that work mark it again.
+    /// Records that a node is off, and so runs no service that people have started. If it returns unmanaged, its
+    /// first probes may fail.
     pub(crate) fn mark_node_verified(&mut self, node: &NodeId) {
         for (name, ..) in self.unverified_entries().iter().filter(|(_, on, _)| on == node) {
             self.set_probe_state(name, node, None);
@@ -223,7 +230,9 @@ impl Cib {
             on == node && *state == ProbeState::Failed && (waits(name) || !self.config.resources.contains_key(name))
         });
         let is_awaited = failed.iter().any(|(name, ..)| waits(name));
-        failed.iter().filter(|_| is_awaited).for_each(|(name, ..)| self.set_probe_state(name, node, None));
+        for (name, ..) in failed.iter().filter(|_| is_awaited) {
+            self.set_probe_state(name, node, self.cluster().is_unmanaged(node, name).then_some(ProbeState::Confirmed));
+        }
         is_awaited
     }
 
@@ -241,7 +250,11 @@ impl Cib {
         let needs_version = match news {
             _ if now.is_empty() => !stored.is_empty(),
             ChangeNews::Recorded { report, .. } => is_outdated(report.resource.base_name()),
-            ChangeNews::Cleaned { .. } | ChangeNews::Fenced { .. } => stored.keys().any(|it| is_outdated(it.as_str())),
+            ChangeNews::Remote { turns, .. } if turns.is_empty() => false,
+            ChangeNews::Cleaned { .. }
+            | ChangeNews::Fenced { .. }
+            | ChangeNews::Remote { .. }
+            | ChangeNews::Unmanaged(_) => now.keys().chain(stored.keys()).any(|it| is_outdated(it.as_str())),
             _ => false,
         };
         if self.durable.generation != before {
@@ -260,8 +273,8 @@ impl Cib {
         all.flat_map(|(name, nodes)| nodes.iter().map(|(node, state)| (name.clone(), node.clone(), *state))).collect()
     }
 
-    fn probe_state(&self, name: &ResourceId, node: &NodeId) -> Option<ProbeState> {
-        self.status.unverified.get(name)?.get(node).copied()
+    pub(super) fn probe_state(&self, id: &ResourceId, node: &NodeId) -> Option<ProbeState> {
+        self.status.unverified.get(id.base_name())?.get(node).copied()
     }
 
     fn set_probe_state(&mut self, name: &ResourceId, node: &NodeId, state: Option<ProbeState>) {

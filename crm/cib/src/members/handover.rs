@@ -154,6 +154,7 @@ impl Cib {
         let last = histories.filter_map(calls).max();
         self.status.calls = self.status.calls.max(last.unwrap_or(0));
         self.probe_maintenance_nodes(None);
+        members.keys().for_each(|it| self.begin_last_probes(it));
         turns
     }
 
@@ -179,6 +180,7 @@ impl Cib {
         (node.release, node.left) = (own.release, None);
         node.boot.clone_from(&own.boot);
         (node.leaving, node.has_said_goodbye) = (own.leaving, own.has_said_goodbye);
+        node.last_probes = own.last_probes.filter(|_| own.leaving);
         (node.attributes, node.dampened) = (own.attributes, own.dampened);
         node.resources = own.resources;
         node.recheck_arrivals(since);
@@ -231,6 +233,9 @@ impl Cib {
         let left = self.cluster().possibly_running(name);
         let idle = left.is_empty() || is_empty;
         let only_votes = self.cluster().is_vote_only(name) && idle;
+        if has_left {
+            self.fail_last_probes(name);
+        }
         let node = self.status.nodes.get_mut(name).expect("taken from its keys");
         if only_votes && !knows {
             node.mark_offline();
@@ -253,7 +258,7 @@ impl Cib {
             self.status.fencing.end_retest(name);
             turns.push(MemberChange::Left(name.clone()));
         } else {
-            (node.leaving, node.has_said_goodbye) = (false, false);
+            (node.leaving, node.has_said_goodbye, node.last_probes) = (false, false, None);
             node.state = NodeState::Lost { incarnation };
             node.clear_attributes();
             self.status.fencing.open.values_mut().for_each(|request| request.lost_member = Some(name.clone()));

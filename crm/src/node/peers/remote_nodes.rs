@@ -400,7 +400,9 @@ impl RemoteNodes {
             }
             let has_left = status.is_some_and(|status| status.left == Some(incarnation));
             let is_leaving = is_known && status.is_some_and(|status| status.leaving);
-            let is_emptied = is_leaving && cib.cluster().runs_nothing_except(node, &unmanaged_at(cib, now.wall_ms));
+            let is_emptied = is_leaving
+                && !cib.awaits_last_probes(node)
+                && cib.cluster().runs_nothing_except(node, &unmanaged_at(cib, now.wall_ms));
             if is_emptied && link.emptied_in != Some(view) {
                 change(RemoteChange::Emptied(incarnation));
             }

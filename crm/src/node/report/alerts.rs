@@ -105,6 +105,7 @@ impl Alerts {
             | ChangeNews::Overridden(_)
             | ChangeNews::Cleaned { .. }
             | ChangeNews::Restart(_)
+            | ChangeNews::Unmanaged(_)
             | ChangeNews::FencingRequested(_)
             | ChangeNews::Leaving(_)
             | ChangeNews::FailuresCleared { .. }

@@ -113,7 +113,7 @@ impl LeaveProgress {
                     || cib.votes().wanted_electorate().is_some_and(|(_, grows)| grows);
                 let is_needed =
                     empty && member.is_quorate() && (is_counting || cib.needs_leaving_members() || remote.awaits_end());
-                if !(apart || empty && !is_needed || late) {
+                if !(apart || empty && !is_needed && !cib.awaits_last_probes(&member.me) || late) {
                     return;
                 }
                 let clients = std::mem::take(clients);

@@ -306,14 +306,18 @@ fn no_second_copy_follows_a_start_by_hand_where_the_agent_is_broken() {
         let (place, host) = (["alpha", "far"][random.usize(..2)], HOSTS[random.usize(..HOSTS.len())]);
         let (resource, nodes) = ([Manage(false)], [Maintenance(place, true), Maintenance(host, true)]);
         let begin = [&resource[..], &nodes, &[&resource[..], &nodes].concat()][random.usize(..3)].to_vec();
-        let mut steps: Vec<_> = begin.into_iter().map(|it| (it, 1)).collect();
+        let (is_unmanaged, broken) =
+            (matches!(begin[0], Manage(_)), Break(host, [NOT_FOUND, NOT_EXECUTABLE][random.usize(..2)]));
+        let (before, after) = [(broken, broken), (Repair(host), broken), (Repair(host), Repair(host))]
+            [random.usize(usize::from(place == host)..3)];
+        let mut steps: Vec<_> = [before, Cleanup].into_iter().chain(begin).map(|it| (it, 1)).collect();
         let restarts = [KillDaemon(host), KillDaemon(place), RestartMembers];
         let others = [Cleanup, CleanupOn(host), RenameAndChange, ChangeParameter];
         let ends = [Manage(true), ManageAndRename(false), ManageAndRename(true), Delete, Maintenance(host, false)];
-        let losses = [Maintenance(place, false), StopDaemon(place), Ban(place, true)];
+        let losses = [Maintenance(place, false), StopDaemon(place), Ban(place, true), StopDaemon(host)];
         // Only an unmanaged resource stays stopped for certain until the operator starts it.
-        let mut noise = if matches!(steps[0].0, Manage(_)) { [&restarts[..], &others].concat() } else { Vec::new() };
-        for step in [StopByHand, StartByHand(host), Break(host, [NOT_FOUND, NOT_EXECUTABLE][random.usize(..2)])] {
+        let mut noise = if is_unmanaged { [&restarts[..], &others].concat() } else { Vec::new() };
+        for step in [StopByHand, StartByHand(host), after] {
             steps.push((step, 0));
             for _ in 0..random.usize(..3) {
                 steps.extend(random.choice(&noise).map(|it| (*it, [1, 12][random.usize(..2)])));
@@ -323,6 +327,8 @@ fn no_second_copy_follows_a_start_by_hand_where_the_agent_is_broken() {
         for _ in 0..random.usize(..7) {
             steps.extend(random.choice(&noise).map(|it| (*it, [0, 1, 12][random.usize(..3)])));
         }
+        // Requests go to beta.
+        steps.extend((host != "beta" && random.bool()).then_some((Leave(host), 1)));
         let result = Scenario::run(place, false, &steps);
         failures.extend(result.err().map(|text| format!("to repeat it: SEED={seed}: {text}")));
     }
@@ -351,6 +357,7 @@ fn a_start_waits_for_the_operator_if_the_agent_was_lost_in_maintenance() {
         let later = [KillDaemon(host), StopDaemon(host), RenameAndChange, RestartMembers];
         let (mut scenario, note) = Scenario::after(&[&lost[..], &later].concat());
         assert!(note.ends_with(&format!("then run: paceline resource cleanup site --on {host}")), "{note}");
+        assert_eq!(scenario.cluster.summary("beta").resources[0].state.as_str(), "blocked");
         for (name, on, copies) in [(Some("site"), None, 0), (None, Some(host), 0), (Some("site"), Some(host), 1)] {
             scenario.request(ControlRequest::Cleanup { resource: name.map(resource), node: on.map(node) });
             scenario.wait(20);
@@ -508,10 +515,10 @@ fn a_service_that_was_started_by_hand_is_found_if_one_file_renames_and_manages_i
 fn a_node_without_the_agent_delays_no_other_start() {
     use Step::{Ban, Break, Cleanup, Maintenance, Manage, StopByHand};
     let lose = Break("gamma", NOT_FOUND);
-    let cases: [&[Step]; 10] = [
+    let cases: [&[Step]; 9] = [
         &[Step::Delete, Maintenance("gamma", true), lose, Manage(true)],
-        &[lose, Cleanup, Manage(false), StopByHand, Step::RestartMembers, Manage(true)],
-        &[lose, Cleanup, Maintenance("gamma", true), Step::RestartMembers, Manage(false), StopByHand, Manage(true)],
+        &[lose, Cleanup, Maintenance("gamma", true), Step::Leave("gamma"), Ban("alpha", true)],
+        &[lose, Cleanup, Maintenance("gamma", true), Step::PowerOff("alpha")],
         &[Manage(false), lose, Cleanup, Step::Leave("gamma"), Manage(true), Ban("alpha", true)],
         &[Manage(false), StopByHand, lose, Manage(true), Step::PowerOff("gamma")],
         &[
@@ -522,7 +529,6 @@ fn a_node_without_the_agent_delays_no_other_start() {
             Maintenance("alpha", false),
             Ban("alpha", true),
         ],
-        &[lose, Cleanup, Manage(false), StopByHand, Cleanup, Manage(true)],
         &[Manage(false), lose, Manage(true), Ban("alpha", true)],
         &[Maintenance("gamma", true), lose, Maintenance("gamma", false), Ban("alpha", true)],
         &[Manage(false), StopByHand, lose, Manage(true), Step::Repair("gamma"), Cleanup],
@@ -570,4 +576,98 @@ fn a_failover_does_not_wait_for_a_node_in_maintenance() {
     scenario.cluster.power_off("alpha");
     scenario.cluster.pass_with_losses(Duration::from_secs(10));
     assert!(scenario.runs_on("beta"), "{}", scenario.cluster.last_events(40));
+}
+
+#[test]
+fn a_node_is_probed_before_it_leaves() {
+    use Step::*;
+    for (host, last) in [("gamma", StartByHand("gamma")), ("far", StartByHand("far")), ("gamma", StopByHand)] {
+        let moved = [Manage(false), Maintenance("alpha", true), StopByHand, last, Leave(host)];
+        let (mut scenario, note) = Scenario::after(&moved);
+        let is_left = scenario.runs_on(host);
+        assert_eq!(note.starts_with("was left running"), is_left, "{note}");
+        assert_eq!(scenario.cluster.summary("beta").resources[0].nodes, [node(if is_left { host } else { "alpha" })]);
+        [Manage(true), Maintenance("alpha", false)].into_iter().for_each(|it| scenario.take(it));
+        scenario.wait(20);
+        assert_eq!((scenario.cluster.running.len(), scenario.cluster.fenced.len()), (1, usize::from(is_left)));
+    }
+}
+
+#[test]
+fn a_start_waits_if_the_agent_was_missing_before_the_maintenance() {
+    use Step::*;
+    let (lose, gamma) = (Break("gamma", NOT_FOUND), |on| Maintenance("gamma", on));
+    let cases: [(&[Step], &[Step]); 4] = [
+        (&[lose, Cleanup, Manage(false)], &[]),
+        (&[lose, Manage(false), PowerOff("gamma")], &[]),
+        (&[Delete, gamma(true), lose, Manage(true), Manage(false)], &[]),
+        (&[lose, Cleanup, Manage(false)], &[Leave("gamma")]),
+    ];
+    for (before, after) in cases {
+        let (_, note) =
+            Scenario::after(&[before, &[StopByHand, StartByHand("gamma")], after, &[Manage(true)]].concat());
+        assert!(note.ends_with("--on gamma"), "{before:?}: {note}");
+    }
+}
+
+#[test]
+fn a_service_that_has_failed_everywhere_is_probed_on_nodes_in_maintenance() {
+    for is_started in [true, false] {
+        let (mut scenario, _) = Scenario::after(&[Step::Maintenance("gamma", true)]);
+        HOSTS.iter().for_each(|it| scenario.set_answers(it, &["start"], Some(1)));
+        scenario.take(Step::StopByHand);
+        scenario.wait(60);
+        scenario.take(if is_started { Step::StartByHand("gamma") } else { Step::StopByHand });
+        [Step::Repair("beta"), Step::CleanupOn("beta")].into_iter().for_each(|it| scenario.take(it));
+        scenario.wait(20);
+        assert_eq!([scenario.runs_on("gamma"), scenario.runs_on("beta")], [is_started, !is_started]);
+    }
+}
+
+#[test]
+fn nodes_in_maintenance_are_probed_when_an_operator_confirms_a_node_as_off() {
+    let (mut scenario, _) = Scenario::after(&[Step::Maintenance("far", true)]);
+    scenario.cluster.fencing_fails = u32::MAX;
+    scenario.absent = Some("alpha");
+    [Step::PowerOff("alpha"), Step::StartByHand("far")].into_iter().for_each(|it| scenario.take(it));
+    scenario.request(ControlRequest::ConfirmFenced { node: node("alpha") });
+    scenario.wait(20);
+    assert_eq!(scenario.cluster.summary("beta").resources[0].nodes, [node("far")]);
+}
+
+#[test]
+fn the_end_of_a_maintenance_window_finds_a_service_that_was_moved_by_hand() {
+    // The simulated clock starts in minute 17.
+    let rule = "rule = 'date gt 1970-01-01T00:19:00Z and date lt 1970-01-01T00:21:00Z'";
+    let set = |of: &str, value: &str| format!("sets = [{{ of = '{of}', {rule}, values = {{ {value} }} }}]\n");
+    let plain = file(THREE, &(super::cluster::service("web") + "prefer = { alpha = 50 }\nstickiness = 100\n"));
+    let texts = [
+        plain.clone() + &set("meta", "is-managed = false"),
+        plain.clone() + &set("meta", "maintenance = true"),
+        plain.replace("addresses", &(set("attributes", "maintenance = 'on'") + "addresses")),
+    ];
+    for (text, is_broken) in texts.iter().flat_map(|it| [(it, false), (it, true)]) {
+        let mut cluster = Cluster::new(THREE, text);
+        cluster.join(&[THREE]);
+        cluster.pass(Duration::from_secs(180));
+        cluster.running = [(node("gamma"), "web".to_owned())].into();
+        cluster.answers.extend(is_broken.then(|| ("check web on gamma".to_owned(), NOT_FOUND)));
+        cluster.pass(Duration::from_secs(180));
+        let state = cluster.summary("beta").resources[0].state.as_str();
+        assert_eq!((cluster.running.len(), state == "started"), (1, !is_broken), "{text}{}", cluster.last_events(40));
+    }
+}
+
+#[test]
+fn an_instance_that_was_started_by_hand_counts_against_the_limit_of_its_clone() {
+    let text = "[resources.many]\nagent = 'ocf:test:Dummy'\n[clones.all]\nresource = 'many'\nclone-max = 2\n";
+    let mut cluster = Cluster::idle(THREE, text);
+    cluster.change("beta", target_role("all", TargetRole::Stopped));
+    cluster.pass(Duration::from_secs(10));
+    cluster.change("beta", node_mode("gamma", Some(NodeMode::Maintenance)));
+    cluster.pass(Duration::from_secs(10));
+    cluster.running.insert((node("gamma"), "many".to_owned()));
+    cluster.change("beta", target_role("all", TargetRole::Started));
+    cluster.pass(Duration::from_secs(30));
+    assert_eq!(cluster.running.len(), 2, "{}", cluster.last_events(40));
 }

@@ -160,3 +160,19 @@ fn a_switchover_by_hand_is_no_failure() {
     }
     assert_eq!(cluster.summary("beta").failures, []);
 }
+
+#[test]
+fn an_instance_that_was_promoted_by_hand_is_found_before_its_node_leaves() {
+    let mut cluster = with_primary(PROMOTABLE);
+    ["gamma", "alpha"]
+        .iter()
+        .for_each(|it| assert!(cluster.change("beta", node_mode(it, Some(NodeMode::Maintenance)))));
+    cluster.pass(Duration::from_secs(15));
+    cluster.promoted = [(node("gamma"), "many".to_owned())].into();
+    cluster.request("gamma", ControlRequest::Shutdown);
+    cluster.pass_with_losses(Duration::from_secs(15));
+    assert_eq!(cluster.summary("beta").resources[0].promoted, [node("gamma")]);
+    assert!(cluster.change("beta", node_mode("alpha", None)));
+    cluster.pass(Duration::from_secs(30));
+    assert_eq!(cluster.promoted.len(), 1);
+}

@@ -1,0 +1,85 @@
+//! Duties of the DC for services that people may start by hand. Both need a clock, which the CIB lacks:
+//!
+//! - It reports what rules make unmanaged, so that probes follow the end of a maintenance window.
+//! - It has nodes in maintenance mode probed before a dormant service starts: one that is down, and for which no start
+//!   was planned. A failover does not wait for these nodes, whose agents may not work.
+
+use crate::planning::{settings_at, unmanaged_at};
+use crate::schedule::{Schedule, performed};
+use cib::{Cib, UnmanagedByRules, UnmanagedChange};
+use config::{OperationName, ResourceId};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::{Duration, Instant};
+
+/// Shorter times without a planned start belong to a failover, for example while agents elect a primary.
+const MIN_DORMANT_TIME: Duration = Duration::from_secs(3);
+
+/// Primitives that are dormant while a node is in maintenance mode, and since when.
+#[derive(Debug, Default)]
+pub(super) struct DormantServices(BTreeMap<ResourceId, Instant>);
+
+impl DormantServices {
+    /// Handles a new plan. Returns the probes that must come first; the plan is then void.
+    pub(super) fn on_plan(&mut self, cib: &Cib, plan: &Schedule, now: Instant) -> Option<UnmanagedChange> {
+        let doubted = cib.cluster().doubted_instances(None);
+        let doubted = BTreeSet::from_iter(doubted.iter().filter_map(|(_, id)| ResourceId::new(id.base_name()).ok()));
+        self.0.retain(|name, _| doubted.contains(name));
+        doubted.first()?;
+        let operations = plan.graph.actions.iter().filter_map(|it| performed(&it.kind));
+        let rising = operations.filter(|it| matches!(it.name, OperationName::Start | OperationName::Promote));
+        let (rising, mut due) = (BTreeSet::from_iter(rising.map(|it| it.resource.base_name())), BTreeSet::new());
+        for name in doubted {
+            let pauses = plan.pauses.iter().any(|it| it.resource.base_name() == name.as_str());
+            if !rising.contains(name.as_str()) {
+                if pauses || plan.wait_reasons.contains_key(&name) || !plan.held_resources.contains(&name) {
+                    self.0.entry(name).or_insert(now);
+                }
+            } else if self.0.get(&name).is_some_and(|since| now - *since >= MIN_DORMANT_TIME) {
+                due.insert(name);
+            } else {
+                self.0.remove(&name);
+            }
+        }
+        (!due.is_empty()).then_some(UnmanagedChange::Probe(due))
+    }
+
+    /// Handles the delivery of a request for probes.
+    pub(super) fn on_probes(&mut self, names: &BTreeSet<ResourceId>) {
+        self.0.retain(|name, _| !names.contains(name));
+    }
+}
+
+/// Returns the change that the CIB needs before a plan for this time, in milliseconds since 1970.
+pub(super) fn changed_rules(cib: &Cib, wall_ms: u64) -> Option<UnmanagedChange> {
+    let mut now = UnmanagedByRules::default();
+    let managed = Vec::from_iter(cib.config.nodes.keys().filter(|it| !cib.cluster().is_in_maintenance(it)));
+    // These checks save the evaluation of all settings.
+    if cib.definitions.possibly_unmanaged().iter().any(|it| cib.definitions.may_be_managed(it)) && !managed.is_empty() {
+        now.resources.extend(unmanaged_at(cib, wall_ms).into_iter().filter(|it| cib.definitions.may_be_managed(it)));
+    }
+    let sets = cib.definitions.written.nodes.iter().flat_map(|it| &it.attributes);
+    if sets.flat_map(|it| &it.values).any(|it| it.name == "maintenance") {
+        let settings = settings_at(cib, wall_ms);
+        let facts = settings.facts();
+        let is_set = |name: &str| facts.node_named(name).is_some_and(|at| facts[at].maintenance);
+        now.nodes.extend(managed.into_iter().filter(|it| is_set(it.as_str())).cloned());
+    }
+    (now != cib.status.by_rules).then_some(UnmanagedChange::Rules(now))
+}
+
+/// Returns the text of the event for a change.
+pub(super) fn describe(change: &UnmanagedChange) -> String {
+    match change {
+        UnmanagedChange::Rules(it) if it.is_empty() => {
+            "no rule sets maintenance mode or makes a resource unmanaged".to_owned()
+        }
+        UnmanagedChange::Rules(UnmanagedByRules { resources, nodes }) => format!(
+            "rules make {} unmanaged, and put {} in maintenance mode",
+            api::format_count(resources.len(), "resource"),
+            api::format_count(nodes.len(), "node")
+        ),
+        UnmanagedChange::Probe(names) => {
+            format!("nodes in maintenance mode are probed for {}", api::format_count(names.len(), "resource"))
+        }
+    }
+}

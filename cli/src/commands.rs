@@ -269,7 +269,9 @@ impl Context<'_> {
         let expected =
             expected.map(|expected| Ok((expected, settle::request_status_once_joined(client)?))).transpose()?;
         let answer = client.request_change(request)?;
-        self.output.line(if answer.changed { done } else { "nothing changed: already up to date" });
+        // A view change can announce a leave before its request does.
+        let is_news = answer.changed || matches!(request, ControlRequest::Leave { .. });
+        self.output.line(if is_news { done } else { "nothing changed: already up to date" });
         expected.map_or(Ok(()), |(expected, before)| settle::wait_and_check(client, self, &expected, &before))
     }
 }

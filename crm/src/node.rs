@@ -753,6 +753,10 @@ impl Node {
         self.returns.await_network_after_view(&mut self.member, now);
         self.last_known.remember_status(&mut self.member);
         self.restarts.on_synced(&mut self.member);
+        // The view change has announced a request to leave, so its delivery is no news.
+        if self.cib().status.nodes.get(&self.member.me).is_some_and(|it| it.leaving) {
+            self.leave.begin(&mut self.member, now);
+        }
         let mut owed = std::mem::take(&mut self.owed);
         owed.keep_members(|node| self.cib().online_incarnation(node).is_some());
         let view = self.view().filter(|_| self.is_dc()).map(|view| view.ring.number);

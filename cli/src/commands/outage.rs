@@ -102,7 +102,9 @@ fn confirm_fencings(client: &mut Client, actions: &[PlannedAction]) -> Result<()
         // If no node leaves, this is the plan without the command.
         let planned = request_preview(client, PreviewCommand::Leave(BTreeSet::new()))?.actions;
         let is_spared = |node: &NodeSummary| match node.state {
-            NodeCondition::Unclean => planned.iter().all(|action| action.fences.as_ref() != Some(&node.name)),
+            NodeCondition::Unclean | NodeCondition::Offline => {
+                planned.iter().all(|action| action.fences.as_ref() != Some(&node.name))
+            }
             state => state.is_member(),
         };
         let is_new = |node: &NodeId| {

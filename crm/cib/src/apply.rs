@@ -301,6 +301,7 @@ impl Cib {
                 let is_ignored = matches!(&news, ChangeNews::Recorded { report, .. }
                     if is_failure(report) && self.cluster().ignores_failure(&report.resource, report));
                 self.record_failure(change, &news, is_ignored, context);
+                self.advance_last_probes();
                 self.store_unverified(&news, stored, context);
                 Applied::Changed(news)
             }
@@ -363,7 +364,7 @@ impl Cib {
             CibChange::ConfirmFenced { target, wall_ms, .. } => {
                 self.confirm_fenced(target, *wall_ms, origin.user.as_deref(), context)
             }
-            CibChange::Leaving { node } => Ok(self.begin_leaving(node)),
+            CibChange::Leaving { node } => Ok(self.status.nodes.mark_leaving(node)),
             CibChange::Unmanaged(change) => {
                 self.change_unmanaged(change);
                 Ok(Some(ChangeNews::Unmanaged(change.clone())))

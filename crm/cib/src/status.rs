@@ -62,7 +62,7 @@ pub struct Status {
     /// Nodes on which people may have started a resource while it was unmanaged.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub unverified: Unverified,
-    /// What the DC has last reported as unmanaged by a rule.
+    /// Results of rules, as the DC has last reported them.
     #[serde(default, skip_serializing_if = "UnmanagedByRules::is_empty")]
     pub by_rules: UnmanagedByRules,
     /// Removed resources that have stopped, but are still in the durable part.

@@ -77,6 +77,8 @@ pub(crate) struct DcState {
     counting: ElectorateProposals,
     /// Nodes whose fencing this DC has requested for quorum.
     fenced: BTreeSet<NodeId>,
+    /// Leaving nodes whose last probes have caused a plan.
+    last_probed: BTreeSet<NodeId>,
     pub(crate) guests: Guests,
     view: u64,
     orders: u32,
@@ -111,6 +113,7 @@ impl DcState {
             observed: None,
             counting: ElectorateProposals::new(now),
             fenced: BTreeSet::new(),
+            last_probed: BTreeSet::new(),
             guests: Guests::default(),
             view,
             orders: 0,
@@ -211,6 +214,11 @@ impl DcState {
         let plan = self.planned.as_ref().filter(|_| self.stale.is_none() && self.asked.is_none());
         if let Some(why) = plan.filter(|it| it.steps.is_none()).and_then(|plan| ended_wait(plan, member.cib())) {
             self.handle_progress(member, now, Progress::Unforeseen(why), false);
+        }
+        let waiting = member.cib().config.nodes.keys().filter(|it| member.cib().awaits_last_probes(it));
+        let known = std::mem::replace(&mut self.last_probed, waiting.cloned().collect());
+        if let Some(node) = self.last_probed.difference(&known).next() {
+            self.handle_progress(member, now, Progress::Unforeseen(format!("{node} is about to leave")), false);
         }
         self.fence_for_quorum(member, now);
         if self.engine.is_done() {

@@ -97,6 +97,7 @@ impl Cib {
         self.forget_stopped();
         self.forget_service_names();
         let renames = self.renamed_by(&config);
+        let repeated = self.probe_before_file(&config, &renames);
         self.durable.removed = self.removed_by(&config, &renames);
         self.rename_resources(&renames, &config);
         keep_disabled(&mut self.durable.overrides.target_roles, &self.config, &config);
@@ -106,7 +107,7 @@ impl Cib {
         let old = self.definitions.clone();
         let before = if renames.is_empty() { Arc::clone(&old) } else { Arc::new(old.with_names(&renames)) };
         self.update_definitions();
-        self.status.nodes.keep_due_probes(&old, &self.definitions, &renames, &self.config);
+        self.status.nodes.keep_due_probes(&old, &self.definitions, &renames, &self.config, &repeated);
         self.durable.unprobed = self.cluster().unprobed_services(&BTreeSet::new());
         self.durable.redefined.extend(self.cluster().redefined_services(&before));
         for (node, id) in self.cluster().outdated_probes(&before) {

@@ -330,7 +330,6 @@ impl Cib {
         }
         self.status.nodes.drop_ended_migrations(&report.resource);
         self.verify(node, report);
-        self.finish_last_probes(node);
         Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() })
     }
 
@@ -382,10 +381,17 @@ impl Cib {
             if node.is_some_and(|node| node != name) {
                 continue;
             }
+            let gets_no_probe =
+                matches!(status.state, NodeState::Lost { .. }) || status.last_probes == Some(crate::LastProbes::Done);
             for (resource, history) in status.resources.select_mut(|id, _| is_meant(id)) {
                 if confirmed.contains(&(name.clone(), resource.clone())) {
                     history.confirm_stop();
                     cleaned = true;
+                    continue;
+                }
+                // Only these results show that the service may run.
+                if gets_no_probe && history.activity() == Activity::Doubtful {
+                    cleaned |= history.clear_failures();
                     continue;
                 }
                 sent.extend(history.has_sent().then(|| resource.clone()));

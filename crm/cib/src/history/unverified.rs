@@ -64,8 +64,6 @@ impl Cib {
     /// Refuses a file that allows fewer instances or primaries while the cluster cannot tell how many there are.
     pub(crate) fn check_lower_limits(&self, config: &Arc<Config>) -> Result<(), RefusedChange> {
         let new = LazyCell::new(|| (Definitions::new(Arc::clone(config)), self.renamed_by(config)));
-        let limits =
-            |file: &Definitions, name| (file.instance_limit(name).unwrap_or(usize::MAX), file.promoted_max(name));
         for name in self.config.resources.keys() {
             let roles =
                 self.definitions.promotable_clone(name).map(|_| self.select_instances(name, |it| it.has_unknown_role));
@@ -73,14 +71,39 @@ impl Cib {
                 continue;
             };
             let later = new.1.get(name).unwrap_or(name);
-            let (before, after) = (limits(&self.definitions, name), limits(&new.0, later));
-            if config.resources.contains_key(later) && (after.0 < before.0 || after.1 < before.1) {
+            if config.resources.contains_key(later) && self.lowers_limits(name, &new.0, later) {
                 let what = format!("{name} cannot get fewer instances or primaries: its state on {node} is unknown");
                 let hint = format!("fence {node}, or repair its agent and run: paceline resource cleanup {name}");
                 return Err(RefusedChange::new(Refusal::Invalid, what, Some(&hint)));
             }
         }
         Ok(())
+    }
+
+    /// Returns `true` if the `next` file, in which a resource is named `later`, allows it fewer instances or primaries.
+    fn lowers_limits(&self, id: &ResourceId, next: &Definitions, later: &ResourceId) -> bool {
+        let [before, after] = [(&self.definitions, id), (next, later)]
+            .map(|(file, id)| (file.instance_limit(id).unwrap_or(usize::MAX), file.promoted_max(id)));
+        after.0 < before.0 || after.1 < before.1
+    }
+
+    /// Has the unmanaged services probed that the `next` file removes, or whose limits it lowers. Returns them.
+    pub(crate) fn probe_before_file(
+        &mut self,
+        next: &Arc<Config>,
+        renames: &Renames,
+    ) -> BTreeSet<(NodeId, ResourceId)> {
+        let definitions = LazyCell::new(|| Definitions::new(Arc::clone(next)));
+        let mut due = self.cluster().unmanaged_services(|it| it.activity() != Activity::Unknown && !it.is_promoted());
+        due.retain(|(node, id)| {
+            self.config.resources.contains_key(id.base_name()) && self.online_incarnation(node).is_some()
+        });
+        due.retain(|(node, id)| match renames.get(id.base_name()).unwrap_or(id) {
+            later if next.resources.contains_key(later.base_name()) => self.lowers_limits(id, &definitions, later),
+            _ => self.history(node, id).is_some_and(|it| !it.may_run()) && !self.runs_completely(id),
+        });
+        due.iter().for_each(|(node, id)| self.probe_unmanaged(node, id));
+        due.into_iter().collect()
     }
 
     /// Returns the primitives that are not managed, with their nodes, if `change` can add some.

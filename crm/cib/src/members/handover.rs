@@ -154,7 +154,7 @@ impl Cib {
         let last = histories.filter_map(calls).max();
         self.status.calls = self.status.calls.max(last.unwrap_or(0));
         self.probe_maintenance_nodes(None);
-        members.keys().for_each(|it| self.begin_last_probes(it));
+        self.advance_last_probes();
         turns
     }
 

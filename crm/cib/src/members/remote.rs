@@ -396,7 +396,7 @@ impl Cib {
                 }
                 Some(news)
             }
-            RemoteReport::Leaving => self.begin_leaving(node),
+            RemoteReport::Leaving => self.status.nodes.mark_leaving(node),
             RemoteReport::Running(number) => self.disprove_report(node, *number, context),
             RemoteReport::Images(images) => {
                 self.status.nodes.get_mut(node)?.images.clone_from(images);

@@ -29,13 +29,14 @@ impl Cluster<'_> {
 
 impl Nodes {
     /// Keeps the probes that remote nodes owe by the `old` file, and that the `new` one may skip. Until such a node has
-    /// answered, it may run the resource.
+    /// answered, it may run the resource. This does not hold for `repeated` probes, which had an answer before.
     pub(crate) fn keep_due_probes(
         &mut self,
         old: &Definitions,
         new: &Definitions,
         renames: &Renames,
         configured: &Config,
+        repeated: &BTreeSet<(NodeId, ResourceId)>,
     ) {
         if !self.keys().any(|node| old.is_remote(node)) {
             return;
@@ -52,9 +53,11 @@ impl Nodes {
             let ends =
                 |node: &NodeId| !old.may_skip_probe(resource, node) && (is_removed || new.may_skip_probe(name, node));
             let remote = self.iter_mut().filter(|(node, it)| new.is_remote(node) && it.state != NodeState::Offline);
-            for (_, status) in remote.filter(|(node, _)| old.is_remote(node) && ends(node)) {
+            for (node, status) in remote.filter(|(node, _)| old.is_remote(node) && ends(node)) {
                 for id in instances.iter().copied().chain(instances.is_empty().then_some(name)) {
-                    status.require_probe(id);
+                    if !repeated.contains(&(node.clone(), id.clone())) {
+                        status.require_probe(id);
+                    }
                 }
             }
         }

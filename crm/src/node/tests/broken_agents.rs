@@ -396,7 +396,11 @@ fn a_probe_that_fails_in_maintenance_outlasts_its_node_and_its_resource() {
         ];
         for end in ends {
             let (scenario, note) = Scenario::after(&[&moved, end, &[Manage(true)]].concat());
-            assert!(note.ends_with(&format!("--on {host}")) && scenario.runs_on(host), "{end:?}: {note}");
+            assert!(
+                note.ends_with(&format!("--on {host}")) && scenario.runs_on(host),
+                "{end:?}: {note}\n{}",
+                scenario.cluster.last_events(90)
+            );
         }
     }
 }
@@ -571,8 +575,9 @@ fn a_service_that_was_moved_to_a_node_in_maintenance_starts_nowhere_else() {
 
 #[test]
 fn a_failover_does_not_wait_for_a_node_in_maintenance() {
-    let (mut scenario, _) = Scenario::after(&[Step::Maintenance("gamma", true)]);
-    scenario.cluster.hanging.insert("check web on gamma".to_owned());
+    let (mut scenario, _) = Scenario::after(&[Step::Maintenance("gamma", true), Step::Maintenance("far", true)]);
+    scenario.cluster.hanging.extend(["gamma", "far"].map(|it| format!("check web on {it}")));
+    scenario.take(Step::Leave("far"));
     scenario.cluster.power_off("alpha");
     scenario.cluster.pass_with_losses(Duration::from_secs(10));
     assert!(scenario.runs_on("beta"), "{}", scenario.cluster.last_events(40));
@@ -599,7 +604,7 @@ fn a_start_waits_if_the_agent_was_missing_before_the_maintenance() {
     let (lose, gamma) = (Break("gamma", NOT_FOUND), |on| Maintenance("gamma", on));
     let cases: [(&[Step], &[Step]); 4] = [
         (&[lose, Cleanup, Manage(false)], &[]),
-        (&[lose, Manage(false), PowerOff("gamma")], &[]),
+        (&[lose, Manage(false), Fence("gamma")], &[]),
         (&[Delete, gamma(true), lose, Manage(true), Manage(false)], &[]),
         (&[lose, Cleanup, Manage(false)], &[Leave("gamma")]),
     ];
@@ -670,4 +675,49 @@ fn an_instance_that_was_started_by_hand_counts_against_the_limit_of_its_clone() 
     cluster.change("beta", target_role("all", TargetRole::Started));
     cluster.pass(Duration::from_secs(30));
     assert_eq!(cluster.running.len(), 2, "{}", cluster.last_events(40));
+}
+
+#[test]
+fn a_cleanup_keeps_a_failed_service_on_a_node_that_has_left() {
+    use Step::*;
+    for host in ["gamma", "far"] {
+        let moved = [Maintenance("alpha", true), Maintenance(host, true), StopByHand, StartByHand(host)];
+        let (mut scenario, _) = Scenario::after(&moved);
+        scenario.cluster.hanging.insert(format!("check web on {host}"));
+        for step in [Leave(host), Maintenance("alpha", false), Cleanup, Maintenance(host, false)] {
+            assert!(scenario.runs_on(host));
+            scenario.take(step);
+            scenario.wait(120);
+        }
+        assert!(scenario.runs_on("beta") && scenario.cluster.fenced == [node(host)]);
+    }
+}
+
+#[test]
+fn a_service_that_was_stopped_by_hand_is_not_left_running() {
+    use Step::*;
+    let (scenario, _) =
+        Scenario::after(&[Maintenance("alpha", true), StopByHand, Leave("alpha"), Maintenance("alpha", false)]);
+    assert!(scenario.runs_on("beta") && scenario.cluster.fenced.is_empty());
+}
+
+#[test]
+fn an_unmanaged_service_is_probed_when_its_resource_is_deleted() {
+    use Step::*;
+    for fault in [Repair("far"), Break("far", NOT_EXECUTABLE)] {
+        let steps = [Manage(false), StopByHand, Cleanup, StartByHand("far"), fault, Delete, Leave("far")];
+        Scenario::run("alpha", false, &steps.map(|it| (it, 2))).unwrap();
+    }
+}
+
+#[test]
+fn a_node_in_maintenance_is_probed_when_a_clone_gets_a_lower_limit() {
+    let text = "[resources.many]\nagent = 'ocf:test:Dummy'\n[clones.all]\nresource = 'many'\navoid = 'gamma'\n";
+    let mut cluster = Cluster::idle(THREE, text);
+    cluster.change("beta", node_mode("gamma", Some(NodeMode::Maintenance)));
+    cluster.pass(Duration::from_secs(10));
+    cluster.running.insert((node("gamma"), "many".to_owned()));
+    cluster.change_file("beta", &format!("{text}clone-max = 2"));
+    cluster.pass(Duration::from_secs(30));
+    assert!(cluster.summary("beta").resources[0].nodes.contains(&node("gamma")));
 }

@@ -214,3 +214,26 @@ fn a_machine_survives_the_shutdown_of_a_node_that_keeps_an_unmanaged_resource() 
     expect_machine_keeps_running(&mut cluster);
     assert_eq!(cluster.place("pet"), on("gamma"));
 }
+
+#[test]
+fn a_node_leaves_if_the_request_meets_a_view_change() {
+    let mut cluster = Cluster::idle(THREE, &service("web"));
+    cluster.request("alpha", ControlRequest::Leave { nodes: [node("alpha")].into(), hold: false });
+    cluster.power_off("gamma");
+    cluster.join(&[&["alpha", "beta"]]);
+    cluster.pass_with_losses(Duration::from_secs(10));
+    assert_eq!(cluster.stops[&node("alpha")], "left the cluster");
+}
+
+#[test]
+fn the_last_probe_follows_the_stops_and_does_not_wait_for_other_nodes() {
+    let web = service("web") + "prefer = { gamma = 50, beta = 10 }\n";
+    let mut cluster = Cluster::idle(THREE, &(web + &service("db") + "managed = false\n"));
+    cluster.hanging.extend(["stop web on gamma", "start web on beta"].map(str::to_owned));
+    cluster.request("gamma", ControlRequest::Shutdown);
+    cluster.pass(Duration::from_secs(2));
+    cluster.running.insert((node("gamma"), "db".to_owned()));
+    cluster.hanging.remove("stop web on gamma");
+    cluster.pass(Duration::from_secs(6));
+    assert!(cluster.stops[&node("gamma")].ends_with("db (unmanaged)"));
+}

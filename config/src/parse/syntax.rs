@@ -26,7 +26,14 @@ pub(super) fn remove_invalid(text: &str, report: &mut Report<'_>) -> String {
         let mut errors = DeTable::parse_recoverable(&mended).1;
         errors.sort_by_key(|error| error.span().map_or(0, |span| span.start));
         let last = round >= rounds || errors.len() > MAX_ERRORS;
-        let mut refused = errors.iter().filter_map(|error| report_error(error, text, &mended, &mut done, report));
+        let mut reported = 0..0;
+        let mut refused = errors.iter().filter_map(|error| {
+            if error.span().is_some_and(|it| reported.contains(&it.start)) {
+                return None;
+            }
+            reported = report_error(error, text, &mended, &mut done, report)?;
+            Some(reported.clone())
+        });
         if last {
             // Report the remaining errors without removing their statements.
             refused.for_each(drop);
@@ -163,4 +170,13 @@ fn blank_out(text: &str, range: Range<usize>) -> String {
     blanked.extend(gone);
     blanked.push_str(&text[range.end..]);
     blanked
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_long_invalid_statement_is_reported_once() {
+        let parsed = crate::parse(&format!("[cluster]\nname = \"\n{}", "[\n".repeat(2000)));
+        assert_eq!(parsed.problems.iter().filter(|it| it.message.starts_with("not TOML")).count(), 1);
+    }
 }

@@ -235,6 +235,7 @@ fn untimed_tests() -> Vec<Test> {
         ("racks: loss and rebalance", Needs::Nothing, racks::loss_and_rebalance),
         ("monitors: tolerated failures", Needs::Nothing, operator::tolerated_failures),
         ("monitors: a start by hand without its check", Needs::Nothing, operator::start_by_hand),
+        ("operator: other parameters by hand", Needs::Nothing, operator::start_by_hand_with_other_parameters),
         ("operator: the history of a power cut", Needs::Nothing, operator::history),
         ("incident: reported by a node that was off", Needs::Nothing, incident::reported_by_a_node_that_was_off),
         ("operator: a fencing confirmed by hand", Needs::Nothing, operator::confirmed_by_hand),

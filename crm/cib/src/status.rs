@@ -215,6 +215,9 @@ pub struct History {
     /// `true` since the resource is managed again, until its next result: people may have stopped it in the meantime.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub released: bool,
+    /// `true` from a change of a service that runs unmanaged, until a result shows it stopped.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_redefined: bool,
     /// `true` if a failed instance may be promoted: its probe has failed, or it was unmanaged. This ends with a
     /// result that shows its role, or when the cluster has its primaries on other nodes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -371,6 +371,13 @@ impl DcState {
             {
                 Progress::Foreseen
             }
+            ChangeNews::Recorded { node, report }
+                if (report.is_probe() || report.name == config::OperationName::Stop)
+                    && member.cib().history(node, &report.resource).is_some_and(|it| it.records.is_empty()) =>
+            {
+                self.engine.handle_news(news);
+                Progress::Unforeseen(format!("{} needs another probe on {node}", report.resource))
+            }
             // A confirmation has made new probes due.
             ChangeNews::Fenced { entry, .. }
                 if entry.by.is_none() && !member.cib().cluster().doubted_instances(None).is_empty() =>

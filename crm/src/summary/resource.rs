@@ -195,7 +195,10 @@ pub(super) fn summarize_resource(
         state,
         since_ms: state_since(cib, state, known),
         managed: match active.as_slice() {
-            [] => hidden.is_none() && cib.config.nodes.keys().any(|node| is_managed(now, node, name)),
+            [] => {
+                hidden.is_none_or(|it| is_managed(now, it, name))
+                    && cib.config.nodes.keys().any(|node| is_managed(now, node, name))
+            }
             places => places.iter().all(|node| is_managed(now, node, name)),
         },
         disabled,
@@ -203,7 +206,10 @@ pub(super) fn summarize_resource(
         note: match blocked {
             Some(blocked) => Some(cib::describe_blocked(blocked)),
             None => hidden
-                .map(|node| format!("may run on {node}, where it is unmanaged and was not probed"))
+                .map(|node| {
+                    let verb = if is_managed(now, node, name) { "was" } else { "is" };
+                    format!("may run on {node}, where it {verb} unmanaged and was not probed")
+                })
                 .or(unverified)
                 .or_else(|| left_running_note(cib, &active))
                 .or_else(|| not_recovered_note(cib, name, &places))
@@ -226,7 +232,9 @@ pub(super) fn summarize_resource(
 /// Returns a node on which a resource may run unmanaged, although no result shows it: the node was not seen yet, or it
 /// is the target of a live migration.
 fn find_hidden_place<'c>(cib: &'c Cib, now: &Facts<'_>, name: &ResourceId) -> Option<&'c NodeId> {
-    let mut unmanaged = cib.status.nodes.iter().filter(|(node, _)| !is_managed(now, node, name));
+    let mut unmanaged = cib.status.nodes.iter().filter(|(node, status)| {
+        !is_managed(now, node, name) || status.state == NodeState::Unseen && cib.probe_state(name, node).is_some()
+    });
     let found = unmanaged.find(|(node, status)| match status.state {
         NodeState::Unseen => !cib.cluster().is_vote_only(node) && cib.definitions.is_probed(name, node),
         _ => cib.status.nodes.was_sent_to(name, node),

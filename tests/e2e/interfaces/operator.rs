@@ -217,6 +217,29 @@ pub fn start_by_hand() -> Result<(), String> {
     })
 }
 
+/// Probes find a service that was restarted by hand with its new parameters.
+pub fn start_by_hand_with_other_parameters() -> Result<(), String> {
+    let file = "@DIRECTORY@/../up.$F.$PACELINE_NODE";
+    let web = format!(
+        "[resources.web]\nstart = 'touch {file}'\nstop = 'rm -f {file}'\n\
+         check = 'test -e {file}'\nparams.F = 'two'\nprefer.alpha = 10\n"
+    );
+    with("", |sandbox| {
+        sandbox.apply_services("beta", &web)?;
+        let steps = [
+            "paceline wait web started",
+            "paceline node maintenance alpha --wait && paceline resource update web F=three && paceline wait",
+            "mv up.two.alpha up.three.alpha && paceline node standby alpha --yes --wait && test ! -e up.three.alpha",
+            "paceline node online alpha --wait && paceline resource move web alpha --wait && paceline resource clear web",
+            "paceline node maintenance alpha --wait && paceline resource update web F=four && paceline wait",
+            "mv up.three.alpha up.four.alpha && paceline cluster stop alpha --yes && paceline wait alpha offline",
+            "paceline wait && test \"$(ls up.*)\" = up.four.alpha",
+        ];
+        steps.iter().try_for_each(|it| sandbox.expect_steps("beta", &[(it, 0, &[])]))?;
+        sandbox.expect_steps("beta", &[("paceline node online alpha 2>&1 | cat", 0, &["This switches off nodes"])])
+    })
+}
+
 /// Commands for a selected sandbox never reach the daemon of the host, which a link to gamma stands for.
 pub fn sandbox_next_to_daemon() -> Result<(), String> {
     let on_host = |line: &str| {

@@ -286,6 +286,12 @@ impl Cib {
         };
         let expiry = self.definitions.failure_timeout(&report.resource);
         let was_sent = self.status.nodes.was_sent_to(&report.resource, node);
+        let may_be_outdated = self.history(node, &report.resource).is_some_and(|it| {
+            let was_unmanaged = || it.ran_when_last_known() && self.probe_state(&report.resource, node).is_some();
+            (report.is_probe() || report.name == OperationName::Stop)
+                && (it.is_redefined || was_unmanaged())
+                && self.definitions.is_probed(&report.resource, node)
+        });
         self.status.calls += 1;
         let call = self.status.calls;
         let status = self.status.nodes.get_mut(node).expect("online_incarnation() found it");
@@ -322,6 +328,7 @@ impl Cib {
         history.setbacks.add_result(report, counts, wall_ms);
         let last_failure = history.last_failure.clone();
         history.keep_record(record);
+        history.is_redefined &= !report.name.brings_up() && history.activity() != Activity::Inactive;
         if excused {
             history.last_failure = last_failure;
         }
@@ -329,7 +336,13 @@ impl Cib {
             self.status.nodes.doubt_pending_orders(&report.resource, node);
         }
         self.status.nodes.drop_ended_migrations(&report.resource);
-        self.verify(node, report);
+        if may_be_outdated && self.history(node, &report.resource).is_some_and(|it| it.activity() == Activity::Inactive)
+        {
+            // The agent may have got an old definition, and people may have started the service with the new one.
+            self.probe_again(node, &report.resource);
+        } else {
+            self.verify(node, report);
+        }
         Some(ChangeNews::Recorded { node: node.clone(), report: report.clone() })
     }
 

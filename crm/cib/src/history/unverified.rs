@@ -87,20 +87,31 @@ impl Cib {
         after.0 < before.0 || after.1 < before.1
     }
 
-    /// Has the unmanaged services probed that the `next` file removes, or whose limits it lowers. Returns them.
+    /// Has the unmanaged services probed that the `next` file removes, or whose limits it lowers.
+    /// Returns them. Also sets [`History::is_redefined`].
     pub(crate) fn probe_before_file(
         &mut self,
         next: &Arc<Config>,
         renames: &Renames,
     ) -> BTreeSet<(NodeId, ResourceId)> {
         let definitions = LazyCell::new(|| Definitions::new(Arc::clone(next)));
-        let mut due = self.cluster().unmanaged_services(|it| it.activity() != Activity::Unknown && !it.is_promoted());
+        let mut due = self.cluster().unmanaged_services(|it| it.activity() != Activity::Unknown || it.may_run());
         due.retain(|(node, id)| {
-            self.config.resources.contains_key(id.base_name()) && self.online_incarnation(node).is_some()
+            self.config.resources.contains_key(id.base_name())
+                && self.online_incarnation(node).is_some()
+                && self.definitions.is_probed(id, node)
         });
-        due.retain(|(node, id)| match renames.get(id.base_name()).unwrap_or(id) {
-            later if next.resources.contains_key(later.base_name()) => self.lowers_limits(id, &definitions, later),
-            _ => self.history(node, id).is_some_and(|it| !it.may_run()) && !self.runs_completely(id),
+        due.retain(|(node, id)| {
+            let later = renames.get(id.base_name()).unwrap_or(id);
+            let may_run = self.history(node, id).is_some_and(History::may_run);
+            if !next.resources.contains_key(later.base_name()) {
+                return !may_run && !self.runs_completely(id);
+            }
+            let is_redefined = may_run && later == id && !self.config.has_same_service(next, id.base_name());
+            if let Some(status) = self.status.nodes.get_mut(node).filter(|_| is_redefined) {
+                status.resources.get_or_default(id).is_redefined = true;
+            }
+            self.lowers_limits(id, &definitions, later)
         });
         due.iter().for_each(|(node, id)| self.probe_unmanaged(node, id));
         due.into_iter().collect()
@@ -296,7 +307,8 @@ impl Cib {
         all.flat_map(|(name, nodes)| nodes.iter().map(|(node, state)| (name.clone(), node.clone(), *state))).collect()
     }
 
-    pub(super) fn probe_state(&self, id: &ResourceId, node: &NodeId) -> Option<ProbeState> {
+    /// Returns the entry of an instance's resource for a node.
+    pub fn probe_state(&self, id: &ResourceId, node: &NodeId) -> Option<ProbeState> {
         self.status.unverified.get(id.base_name())?.get(node).copied()
     }
 

@@ -721,3 +721,22 @@ fn a_node_in_maintenance_is_probed_when_a_clone_gets_a_lower_limit() {
     cluster.pass(Duration::from_secs(30));
     assert!(cluster.summary("beta").resources[0].nodes.contains(&node("gamma")));
 }
+
+#[test]
+fn a_service_is_not_shown_as_stopped_until_its_node_was_seen_after_maintenance() {
+    let (mut scenario, _) = Scenario::after(&[Step::Manage(false), Step::Leave("alpha")]);
+    ["beta", "gamma"].iter().for_each(|it| scenario.cluster.power_off(it));
+    scenario.start_daemons();
+    scenario.take(Step::Manage(true));
+    assert!(scenario.runs_on("alpha"));
+    assert_eq!(scenario.cluster.summary("beta").resources[0].state.as_str(), "unknown");
+}
+
+#[test]
+fn a_node_is_probed_if_a_view_change_announces_its_leave() {
+    let (mut scenario, _) = Scenario::after(&[Step::Manage(false), Step::StopByHand, Step::StartByHand("gamma")]);
+    scenario.cluster.request("gamma", ControlRequest::Shutdown);
+    scenario.cluster.join(&[THREE]);
+    scenario.cluster.pass_with_losses(Duration::from_secs(10));
+    assert!(scenario.cluster.stops[&node("gamma")].ends_with("web (unmanaged)"));
+}

@@ -227,10 +227,7 @@ pub fn everything() -> Result<(), String> {
         return Err(format!("unexpected error for a wrong password: {refused}"));
     }
 
-    // One pause of the host would decide a single measurement, so the median counts.
-    let mut times = [scenario.disconnect_gamma()?, scenario.disconnect_gamma()?, scenario.disconnect_gamma()?];
-    times.sort();
-    let own = times[1];
+    let own = scenario.disconnect_gamma()?;
     scenario.apply("public.toml", &with("fence_ipmilan", "secret"))?;
     let public = scenario.disconnect_gamma()?;
     println!("off within {} ms, with fence_ipmilan within {} ms", own.as_millis(), public.as_millis());

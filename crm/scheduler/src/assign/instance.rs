@@ -57,9 +57,11 @@ impl Draft<'_> {
             }
             let staying = || {
                 let later = instances.iter().zip(&held).skip(at);
-                later.filter(|(it, held)| held.is_some() && !self.placed.is_assigned(**it)).count()
+                later
+                    .filter(|(it, held)| held.is_some_and(|on| !facts[on].unclean) && !self.placed.is_assigned(**it))
+                    .count()
             };
-            let taken = if surplus.is_empty() || here.is_some() { 0 } else { surplus.len() + staying() };
+            let taken = if here.is_some() { 0 } else { surplus.len() + staying() };
             if assigned.saturating_add(i64::try_from(taken).unwrap_or(i64::MAX)) >= most {
                 self.forbid_all_nodes(instance);
                 self.note_cause(|| ScoreCause::EnoughInstances);

@@ -406,7 +406,8 @@ impl Step<'_> {
     }
 
     fn observation_ms(&self, now: &RollOut) -> u64 {
-        if now.is_proven { 0 } else { self.clone.min_healthy_ms }
+        let has_no_instance = now.turn.iter().map(|id| self.clone.running.contains_key(id)).max() == Some(false);
+        if now.is_proven || has_no_instance { 0 } else { self.clone.min_healthy_ms }
     }
 
     /// Returns the state in which the stage lasts this long; `None` if it has. The time begins again with another DC,
